@@ -4,7 +4,6 @@
  * @module
  */
 
-import { assertEquals } from "@std/assert";
 import type { Outcome } from "../../../scripts/simulate/run_seed.ts";
 import { edit } from "./edit.ts";
 import type { Change, Mutant } from "./mutant.ts";
@@ -36,29 +35,41 @@ async function* filesIn(folder: string): AsyncGenerator<string> {
   }
 }
 
+const SOURCES = new Map<string, string>();
+for (const place of CODE) {
+  for await (const path of filesIn(place)) SOURCES.set(path, await Deno.readTextFile(new URL(path, ROOT)));
+}
+
+/** Returns the new text of each changed file, by path. Throws unless each change fits exactly one function. */
+export function mutate(changes: readonly Change[]): ReadonlyMap<string, string> {
+  const mutated = new Map<string, string>();
+  for (const change of changes) {
+    const name = change.of.split(".").at(-1)!;
+    let count = 0;
+    for (const [path, source] of SOURCES) {
+      if (!path.endsWith(`${change.in ?? ""}.ts`) || !source.includes(name)) continue;
+      const text = edit(mutated.get(path) ?? source, change);
+      if (text === undefined) continue;
+      mutated.set(path, text);
+      count++;
+    }
+    if (count !== 1) {
+      throw new Error(`the core and the wire have ${count} functions named ${change.of}, instead of one`);
+    }
+  }
+  return mutated;
+}
+
 /** Copies all that runs into a folder, with the bug planted. */
 async function plant({ changes }: Mutant, folder: string, beside: readonly string[]): Promise<void> {
-  const planted = new Map<Change, number>(changes.map((change) => [change, 0]));
-  const copy = async (path: string, isMutated: boolean) => {
-    let text = await Deno.readTextFile(new URL(path, ROOT));
-    for (const change of isMutated ? changes : []) {
-      if (!path.endsWith(`${change.in ?? ""}.ts`)) continue;
-      const changed = edit(text, change);
-      if (changed === undefined) continue;
-      planted.set(change, planted.get(change)! + 1);
-      text = changed;
-    }
+  const mutated = mutate(changes);
+  const copy = async (path: string) => {
     const target = `${folder}/${path}`;
     await Deno.mkdir(target.slice(0, target.lastIndexOf("/")), { recursive: true });
-    await Deno.writeTextFile(target, text);
+    await Deno.writeTextFile(target, mutated.get(path) ?? await Deno.readTextFile(new URL(path, ROOT)));
   };
-  for (const place of [...CODE, ...beside]) {
-    for await (const path of filesIn(place)) await copy(path, CODE.includes(place));
-  }
-  for (const path of ALONE) await copy(path, false);
-  for (const [{ of }, count] of planted) {
-    assertEquals(count, 1, `functions of the core and the wire that are called ${of}`);
-  }
+  for (const place of [...CODE, ...beside]) for await (const path of filesIn(place)) await copy(path);
+  for (const path of ALONE) await copy(path);
 }
 
 /** Plants the bug, and loads what runs seeds and walks with it. */

@@ -1,0 +1,15 @@
+import { assertEquals } from "@std/assert";
+import { MUTANTS } from "./mod.ts";
+import { mutate } from "./plant.ts";
+
+Deno.test("every mutant can still be planted", () => {
+  const stale = MUTANTS.flatMap(({ bug, changes }) => {
+    try {
+      mutate(changes);
+      return [];
+    } catch (error) {
+      return [`${bug}: ${(error as Error).message}`];
+    }
+  });
+  assertEquals(stale, [], "mutants that no longer fit the code");
+});
