@@ -18,91 +18,169 @@ export interface Trespass {
 const WINGS = ["membership", "election"] as const;
 type Wing = typeof WINGS[number];
 
-/** Methods by which collections change. */
-const MUTATORS = new Set([
-  ...["add", "set", "delete", "clear", "push", "pop", "shift", "unshift", "splice", "sort", "reverse", "fill"],
-  ...["copyWithin", "take", "spread", "begin", "end", "offer", "free", "reset"],
-]);
+/** Built-in methods that change their collection. */
+const MUTATORS = [
+  "add",
+  "set",
+  "delete",
+  "clear",
+  "push",
+  "pop",
+  "shift",
+  "unshift",
+  "splice",
+  "sort",
+  "reverse",
+  "fill",
+  "copyWithin",
+];
+/** Built-in methods that return their collection's own items. */
+const ACCESSORS = ["get", "at", "find", "findLast", "values", "entries", "subarray"];
+/** Built-in functions that change their first argument. */
+const WRITERS = /^(Object|Reflect)\.(assign|set|defineProperty|defineProperties|deleteProperty|setPrototypeOf)$/;
+/** Both wings hold the ground, and both may write it. */
+const SHARED = "/src/core/ground.ts";
 
-function wingOf(path: string): Wing | undefined {
-  return WINGS.find((wing) => path.startsWith(`src/core/${wing}/`));
+/** TypeScript's own declarations, parsed once. Without them, the items of a collection have no type. */
+const libraries = new Map<string, ts.SourceFile | undefined>();
+
+function wingOf(node: ts.Node | undefined): Wing | undefined {
+  return WINGS.find((wing) => node?.getSourceFile().fileName.startsWith(`/src/core/${wing}/`));
 }
 
 function programOf(files: readonly SourceText[]): ts.Program {
   const texts = new Map(files.map(({ path, text }) => [`/${path}`, text]));
-  const host: ts.CompilerHost = {
-    fileExists: (path) => texts.has(path),
-    readFile: (path) => texts.get(path),
-    getSourceFile: (path, version) => {
-      const text = texts.get(path);
-      return text === undefined ? undefined : ts.createSourceFile(path, text, version, true);
-    },
-    getDefaultLibFileName: () => "lib.d.ts",
-    getCurrentDirectory: () => "/",
-    getCanonicalFileName: (path) => path,
-    useCaseSensitiveFileNames: () => true,
-    getNewLine: () => "\n",
-    writeFile: () => {},
-  };
   const options: ts.CompilerOptions = {
     target: ts.ScriptTarget.ESNext,
     module: ts.ModuleKind.ESNext,
     moduleResolution: ts.ModuleResolutionKind.Bundler,
     allowImportingTsExtensions: true,
     noEmit: true,
-    noLib: true,
+    lib: ["lib.esnext.d.ts"],
+    types: [],
     strict: true,
   };
-  return ts.createProgram([...texts.keys()], options, host);
+  const disk = ts.createCompilerHost(options);
+  return ts.createProgram([...texts.keys()], options, {
+    ...disk,
+    fileExists: (path) => texts.has(path),
+    directoryExists: undefined,
+    getCurrentDirectory: () => "/",
+    getSourceFile: (path, version) => {
+      const text = texts.get(path);
+      if (text !== undefined) return ts.createSourceFile(path, text, version, true);
+      if (!libraries.has(path)) libraries.set(path, disk.getSourceFile(path, version));
+      return libraries.get(path);
+    },
+  });
 }
 
-/** What an expression stands for: the interface's property behind it, whatever it is called here. */
-function propertyOf(checker: ts.TypeChecker, expression: ts.Expression): ts.Declaration | undefined {
-  if (ts.isNonNullExpression(expression) || ts.isParenthesizedExpression(expression)) {
-    return propertyOf(checker, expression.expression);
-  }
-  if (ts.isElementAccessExpression(expression)) {
-    const { argumentExpression: key, expression: object } = expression;
-    const named = ts.isStringLiteralLike(key) ? checker.getTypeAtLocation(object).getProperty(key.text) : undefined;
-    return named?.declarations?.[0] ?? propertyOf(checker, object);
-  }
-  if (ts.isPropertyAccessExpression(expression)) {
-    return checker.getSymbolAtLocation(expression.name)?.declarations?.[0];
-  }
-  if (!ts.isIdentifier(expression)) return undefined;
-  const declaration = checker.getSymbolAtLocation(expression)?.declarations?.[0];
-  if (declaration === undefined) return undefined;
-  if (ts.isBindingElement(declaration) && ts.isObjectBindingPattern(declaration.parent)) {
-    const name = declaration.propertyName ?? declaration.name;
-    if (!ts.isIdentifier(name)) return undefined;
-    return checker.getTypeAtLocation(declaration.parent).getProperty(name.text)?.declarations?.[0];
-  }
-  if (ts.isVariableDeclaration(declaration) && declaration.initializer !== undefined) {
-    return propertyOf(checker, declaration.initializer);
-  }
-  return undefined;
+/** The wing that owns an object: the one that declares its type, or else the one that holds it. */
+function ownerOf(checker: ts.TypeChecker, node: ts.Node): Wing | undefined {
+  const declaration = checker.getTypeAtLocation(node).getNonNullableType().getSymbol()?.declarations?.[0];
+  if (declaration?.getSourceFile().fileName === SHARED) return undefined;
+  return wingOf(declaration) ?? holderOf(checker, node);
 }
 
-/** The expression that is written by a node, if it writes one. */
-function writtenBy(node: ts.Node): ts.Expression | undefined {
+/** The wing in whose state an expression or a variable points. Follows aliases, destructuring and loops. */
+function holderOf(checker: ts.TypeChecker, node: ts.Node): Wing | undefined {
+  if (ts.isPropertyAccessExpression(node)) {
+    return wingOf(checker.getSymbolAtLocation(node.name)?.declarations?.[0]) ?? ownerOf(checker, node.expression);
+  }
+  if (ts.isBindingElement(node)) return node.dotDotDotToken ? undefined : ownerOf(checker, node.parent.parent);
+  const owners = originsOf(checker, node).flatMap((origin) => ownerOf(checker, origin) ?? []);
+  return owners.find((owner) => owner !== wingOf(node)) ?? owners[0];
+}
+
+/** The expressions or declarations that a value comes from without being copied. */
+function originsOf(checker: ts.TypeChecker, node: ts.Node): ts.Node[] {
+  if (
+    ts.isNonNullExpression(node) || ts.isParenthesizedExpression(node) || ts.isAsExpression(node) ||
+    ts.isElementAccessExpression(node)
+  ) return [node.expression];
+  if (ts.isConditionalExpression(node)) return [node.whenTrue, node.whenFalse];
+  if (ts.isBinaryExpression(node)) return [node.left, node.right];
+  if (ts.isCallExpression(node) && ts.isPropertyAccessExpression(node.expression)) {
+    return ACCESSORS.includes(node.expression.name.text) ? [node.expression.expression] : [];
+  }
+  if (ts.isVariableDeclaration(node)) {
+    const statement = node.parent.parent;
+    return ts.isForOfStatement(statement) ? [statement.expression] : node.initializer ? [node.initializer] : [];
+  }
+  if (!ts.isIdentifier(node)) return [];
+  const symbol = checker.getShorthandAssignmentValueSymbol(node.parent) ?? checker.getSymbolAtLocation(node);
+  return symbol?.valueDeclaration ? [symbol.valueDeclaration] : [];
+}
+
+/** The properties and elements on the left of an assignment, which may destructure. */
+function targetsIn(node: ts.Node): ts.Node[] {
+  if (ts.isArrayLiteralExpression(node)) return node.elements.flatMap(targetsIn);
+  if (ts.isObjectLiteralExpression(node)) return node.properties.flatMap(targetsIn);
+  if (ts.isPropertyAssignment(node)) return targetsIn(node.initializer);
+  if (
+    ts.isSpreadElement(node) || ts.isSpreadAssignment(node) || ts.isNonNullExpression(node) ||
+    ts.isParenthesizedExpression(node)
+  ) return targetsIn(node.expression);
+  return ts.isPropertyAccessExpression(node) || ts.isElementAccessExpression(node) ? [node] : [];
+}
+
+/** The properties and elements that a node assigns to or deletes. */
+function assignedBy(node: ts.Node): ts.Node[] {
   if (ts.isBinaryExpression(node)) {
     const { kind } = node.operatorToken;
-    const assigns = kind >= ts.SyntaxKind.FirstAssignment && kind <= ts.SyntaxKind.LastAssignment;
-    return assigns && !ts.isIdentifier(node.left) ? node.left : undefined;
+    return kind >= ts.SyntaxKind.FirstAssignment && kind <= ts.SyntaxKind.LastAssignment ? targetsIn(node.left) : [];
   }
   if (ts.isPrefixUnaryExpression(node) || ts.isPostfixUnaryExpression(node)) {
     const { operator, operand } = node;
     const counts = operator === ts.SyntaxKind.PlusPlusToken || operator === ts.SyntaxKind.MinusMinusToken;
-    return counts && !ts.isIdentifier(operand) ? operand : undefined;
+    return counts ? targetsIn(operand) : [];
   }
-  if (ts.isDeleteExpression(node)) return node.expression;
-  if (ts.isCallExpression(node) && ts.isPropertyAccessExpression(node.expression)) {
-    return MUTATORS.has(node.expression.name.text) ? node.expression.expression : undefined;
-  }
-  return undefined;
+  return ts.isDeleteExpression(node) ? targetsIn(node.expression) : [];
 }
 
-/** Every place in the core that writes the state of a wing from outside of it. */
+/** The object that a call changes. A method of the core changes its object if its body writes anything. */
+function changedBy(checker: ts.TypeChecker, node: ts.Node, callers: readonly ts.Node[] = []): ts.Node | undefined {
+  if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return undefined;
+  if (WRITERS.test(node.expression.getText())) return node.arguments[0];
+  const { name, expression: object } = node.expression;
+  if (MUTATORS.includes(name.text)) return object;
+  const method = checker.getSymbolAtLocation(name)?.valueDeclaration;
+  if (method === undefined || !ts.isMethodDeclaration(method) || callers.includes(method)) return undefined;
+  const writes = (part: ts.Node): boolean =>
+    assignedBy(part).length > 0 || changedBy(checker, part, [...callers, method]) !== undefined ||
+    ts.forEachChild(part, writes) === true;
+  return writes(method) ? object : undefined;
+}
+
+/** Whether a value is passed, returned or stored under a writable type that no longer shows its owner. */
+function escapes(checker: ts.TypeChecker, node: ts.Expression, owner: Wing): boolean {
+  const { parent } = node;
+  if (ts.isVariableDeclaration(parent)) return false;
+  if (ts.isCallExpression(parent) && wingOf(checker.getResolvedSignature(parent)?.declaration) === owner) return false;
+  const type = checker.getContextualType(node)?.getNonNullableType();
+  return type !== undefined && type.getProperties().some(({ name, valueDeclaration: member }) => {
+    if (member === undefined || wingOf(member) === owner) return false;
+    if (!ts.isPropertySignature(member)) return MUTATORS.includes(name);
+    return (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Readonly) === 0;
+  });
+}
+
+/** What a node does to the state of a wing that it is not in. */
+function* offencesOf(checker: ts.TypeChecker, node: ts.Node): Generator<string> {
+  const isForeign = (owner: Wing | undefined): owner is Wing => owner !== undefined && owner !== wingOf(node);
+  const changed = changedBy(checker, node);
+  for (const target of changed === undefined ? assignedBy(node) : [changed]) {
+    const owner = target === changed ? ownerOf(checker, target) : holderOf(checker, target);
+    if (isForeign(owner)) yield `writes ${target.getText()}, which only src/core/${owner} may write`;
+  }
+  if (!ts.isExpression(node) || checker.getContextualType(node) === undefined) return;
+  const owner = ownerOf(checker, node);
+  if (isForeign(owner) && escapes(checker, node, owner)) {
+    yield `passes on ${node.getText()} as writable, which only src/core/${owner} may write: use a readonly type`;
+  }
+}
+
+/** Every place in the core that writes the state of a wing from outside of it, or passes it on to be written. */
 export function trespasses(files: readonly SourceText[]): Trespass[] {
   const core = files.filter(({ path }) => path.startsWith("src/core/") || path === "src/limits.ts");
   const program = programOf(core);
@@ -112,14 +190,9 @@ export function trespasses(files: readonly SourceText[]): Trespass[] {
     const file = program.getSourceFile(`/${path}`);
     if (file === undefined) continue;
     const visit = (node: ts.Node): void => {
-      const written = writtenBy(node);
-      const declaration = written && propertyOf(checker, written);
-      const owner = declaration && wingOf(declaration.getSourceFile().fileName.slice(1));
-      if (written !== undefined && owner !== undefined && owner !== wingOf(path)) {
-        const line = file.getLineAndCharacterOfPosition(node.getStart(file)).line + 1;
-        found.push({ path, line, message: `writes ${written.getText(file)}, which only src/core/${owner} may write` });
-      }
-      ts.forEachChild(node, visit);
+      const [message] = offencesOf(checker, node);
+      if (message === undefined) return ts.forEachChild(node, visit);
+      found.push({ path, line: file.getLineAndCharacterOfPosition(node.getStart(file)).line + 1, message });
     };
     visit(file);
   }

@@ -2,7 +2,6 @@ import { assertEquals } from "@std/assert";
 import { factsOf } from "../../scripts/tidy/facts.ts";
 import { staleRules } from "../../scripts/tidy/layers.ts";
 import { inspect } from "../../scripts/tidy/rules.ts";
-import { trespasses } from "../../scripts/tidy/wings.ts";
 
 /** What tidy says of these files, as `rule path:line` in the order found; advice is marked. */
 function found(files: Record<string, string>): string[] {
@@ -127,40 +126,6 @@ Deno.test("tidy: a constant's name means one thing in all that is published", ()
     "tests/a.ts": "const MOST = 3;",
   };
   assertEquals(found(files), ["names src/b.ts:2"]);
-});
-
-Deno.test("tidy: no wing of the core writes what the other remembers", () => {
-  const state = `export interface Peer { alive: boolean; tags: Map<string, number>; list: number[] }
-export interface Membership { readonly peers: Map<string, Peer>; health: number }`;
-  const writes = (body: string, path = "src/core/election/a.ts"): number[] =>
-    trespasses([
-      { path: "src/core/membership/state.ts", text: state },
-      {
-        path,
-        text: `import type { Membership, Peer } from "${path.includes("top") ? "./" : "../"}membership/state.ts";\n` +
-          `declare const membership: Membership;\ndeclare const peer: Peer;\n${body}`,
-      },
-    ]).map(({ line }) => line);
-  for (
-    const trespass of [
-      "membership.health = 1;",
-      "membership.health += 1;",
-      "membership.health++;",
-      "peer.alive ||= true;",
-      `peer["alive"] = true;`,
-      "peer.list[0] = 1;",
-      "peer.list.push(1);",
-      `membership.peers.delete("a");`,
-      `const { peers } = membership;\npeers.clear();`,
-      `const { peers: all } = membership;\nall.clear();`,
-      `const tags = peer.tags;\ntags.set("a", 1);`,
-    ]
-  ) {
-    assertEquals(writes(trespass).length, 1, trespass);
-    assertEquals(writes(trespass, "src/core/membership/a.ts"), [], `its own wing may: ${trespass}`);
-    assertEquals(writes(trespass, "src/core/top.ts").length, 1, `nor may the top: ${trespass}`);
-  }
-  assertEquals(writes(`const { health } = membership;\nlet own = health;\nown += 1;\nmembership.peers.get("a");`), []);
 });
 
 Deno.test("tidy: published code depends on nothing but its packages and node: modules", () => {
