@@ -60,6 +60,8 @@ export const LIMITS = {
   /** Elections in which a voter remembers what it promised, and those in one request, or answer, or release. */
   elections: 10_000,
   electionsPerMessage: 64,
+  /** Parts of one request. A voter tracks them as the bits of an integer. */
+  requestParts: 31,
   /** Candidacies of one member in named elections that wait for votes at once. */
   candidacies: 200,
   /** Sets of voters whose leases are told apart. */

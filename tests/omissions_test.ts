@@ -15,9 +15,7 @@ interface Addition {
 }
 
 const MESSAGE = "src/core/message/message.ts";
-const [BLANK, CODEC] = ["src/core/message/blank.ts", "src/wire/codec.ts"];
-const [ASKING, BALLOTS] = ["src/core/election/asking.ts", "src/wire/ballots.ts"];
-const [GOSSIP, HEARTBEAT] = ["src/wire/gossip.ts", "src/wire/heartbeat.ts"];
+const BLANK = "src/core/message/blank.ts";
 
 const ADDITIONS: readonly Addition[] = [
   {
@@ -30,50 +28,60 @@ const ADDITIONS: readonly Addition[] = [
   },
   { file: "src/options.ts", to: "Options", wanted: ["src/cli/settings.ts", "src/options.ts"] },
   { file: "src/options.ts", to: "Settings", wanted: ["src/options.ts"] },
-  { file: MESSAGE, to: "Status", wanted: [BLANK, "src/core/speak.ts", HEARTBEAT] },
-  { file: MESSAGE, to: "Ping", wanted: [BLANK, "src/core/membership/sending.ts", HEARTBEAT] },
-  { file: MESSAGE, to: "Ack", wanted: [BLANK, "src/core/membership/sending.ts", HEARTBEAT] },
-  { file: MESSAGE, to: "Request", wanted: [BLANK, ASKING, BALLOTS] },
-  { file: MESSAGE, to: "Answer", wanted: [BLANK, "src/core/election/support.ts", BALLOTS] },
-  { file: MESSAGE, to: "Claim", wanted: [ASKING, BALLOTS] },
-  { file: MESSAGE, to: "TermId", wanted: ["src/core/election/candidate.ts", BALLOTS] },
-  { file: MESSAGE, to: "Vote", wanted: ["src/core/election/voter.ts", BALLOTS] },
-  { file: MESSAGE, to: "VoterList", wanted: ["src/core/membership/electorate.ts", HEARTBEAT] },
-  { file: MESSAGE, to: "Gossip", wanted: [BLANK, "src/core/membership/sending.ts", GOSSIP] },
-  { file: MESSAGE, to: "LeaderHint", wanted: [BLANK, "src/core/election/word.ts", GOSSIP] },
-  { file: MESSAGE, to: "AliveRumor", wanted: ["src/core/membership/gossip.ts", GOSSIP] },
-  { file: MESSAGE, to: "SuspectRumor", wanted: ["src/core/membership/gossip.ts", GOSSIP] },
-  { file: MESSAGE, to: "DeadRumor", wanted: ["src/core/membership/gossip.ts", GOSSIP] },
-  { file: MESSAGE, to: "Release", wanted: ["src/core/election/releases.ts", CODEC] },
-  { file: MESSAGE, to: "ReleasedTerm", wanted: ["src/core/election/candidate.ts", BALLOTS] },
-  { file: MESSAGE, to: "Leave", wanted: ["src/core/closing.ts", CODEC] },
-  { file: MESSAGE, to: "Probe", wanted: ["src/core/membership/probing.ts", CODEC] },
-  { file: MESSAGE, to: "Vouch", wanted: ["src/core/membership/probing.ts", CODEC] },
-  { file: MESSAGE, to: "Nack", wanted: ["src/core/membership/probing.ts", CODEC] },
-  { file: MESSAGE, to: "Pull", wanted: ["src/core/membership/anti_entropy.ts", CODEC] },
-  { file: MESSAGE, to: "Page", wanted: ["src/core/membership/anti_entropy.ts", CODEC] },
 ];
+
+/** A compiler error. */
+interface Complaint {
+  readonly file: string;
+  readonly text: string;
+}
+
+const messageSource = await Deno.readTextFile(`${ROOT}/${MESSAGE}`);
+/** Every message and every part of one. They come from the source, so a new one is covered at once. */
+const MESSAGE_PARTS = [...messageSource.matchAll(/^export interface (\w+)/gm)].map(([, name]) => name!);
+const WHOLE_MESSAGES: readonly string[] = /^export type Message =([^;]+);/m.exec(messageSource)![1]!.match(/\w+/g)!;
+const POOLED = ["Status", "Ping", "Ack", "Request", "Answer", "Gossip", "LeaderHint"];
+
+type Duty = "filled" | "pooled" | "measured" | "written" | "read";
+
+/** What must happen to each field of a part. */
+function dutiesOf(part: string): Duty[] {
+  const duties: Duty[] = ["filled", "written", "read"];
+  if (POOLED.includes(part)) duties.push("pooled");
+  // The head of any other message fits into the room of a ping's: see tests/wire/size_test.ts.
+  if (POOLED.includes(part) || !WHOLE_MESSAGES.includes(part)) duties.push("measured");
+  return duties;
+}
+
+/** The duty that a compiler error asks for. */
+function dutyIn({ file, text }: Complaint): Duty | undefined {
+  if (text.includes("Sizes<")) return "measured";
+  if (file.startsWith("src/wire/")) return text.includes("Steps<") ? "written" : "read";
+  if (file === BLANK) return "pooled";
+  return file.startsWith("src/core/") ? "filled" : undefined;
+}
 
 const ENTRIES = ["mod.ts", "src/worker/entry.ts", "src/cli/mod.ts", "src/sidecar/mod.ts", "src/ui/mod.ts"];
 
-/** The name of the member that is added to an interface. */
+/** The name of the member that is added to an interface. No such name contains another. */
 function plantIn(name: string): string {
-  return `plantedIn${name}`;
+  return `planted_${name}_member`;
 }
 
 /**
  * The files in which the compiler finds something wrong, and what it says of each. It is TypeScript itself that is asked: Deno would
  * remember what it found, and tell it of the library as it is. What it cannot resolve, as packages, has no type and is no matter.
  */
-function complaints(): { readonly file: string; readonly text: string }[] {
+function complaints(): Complaint[] {
   // TypeScript has slashes on every system.
   const root = ROOT.replaceAll("\\", "/");
   const planted = `${root}/tests/plants.ts`;
-  const plants = ADDITIONS.map(({ file, to }) =>
+  const plants = [...ADDITIONS, ...MESSAGE_PARTS.map((to) => ({ file: MESSAGE, to }))].map(({ file, to }) =>
     `declare module "../${file}" { interface ${to} { ${plantIn(to)}: "planted" } }`
   );
   const options: ts.CompilerOptions = {
     ...{ strict: true, noEmit: true, allowImportingTsExtensions: true, skipLibCheck: true, types: [] },
+    noErrorTruncation: true,
     target: ts.ScriptTarget.ESNext,
     module: ts.ModuleKind.ESNext,
     moduleResolution: ts.ModuleResolutionKind.Bundler,
@@ -103,6 +111,16 @@ Deno.test("an addition that is forgotten where it is needed does not compile", a
         wanted.filter((each) => !asked.has(each)),
         [],
         `the compiler asks for a new member of ${to} in ${[...asked].join(", ") || "no file"}; also wanted`,
+      );
+    });
+  }
+  for (const part of new Set([...MESSAGE_PARTS, ...POOLED])) {
+    await t.step(`a new field of ${part} must be ${dutiesOf(part).join(", ")}`, () => {
+      const asked = found.filter(({ text }) => text.includes(plantIn(part))).map(dutyIn);
+      assertEquals(
+        dutiesOf(part).filter((duty) => !asked.includes(duty)),
+        [],
+        "duties that the compiler does not enforce",
       );
     });
   }

@@ -16,9 +16,10 @@ import {
   type TermId,
   type Vote,
 } from "../core/message/message.ts";
+import { CLAIM_BYTES, INTEGER_BYTES, type Sizes, total } from "../core/message/size.ts";
 import { BOUNDS, LIMITS } from "../limits.ts";
-import { BOOT_BYTES, type ByteReader, type ByteWriter, DURATION_BYTES, INTEGER_BYTES, MICROSECONDS } from "./bytes.ts";
-import { type Sizes, type Steps, total } from "./fields.ts";
+import { type ByteReader, type ByteWriter, DURATION_BYTES, MICROSECONDS } from "./bytes.ts";
+import type { Steps } from "./fields.ts";
 import { readFlags } from "./flags.ts";
 
 /** By their numbers on the wire; 0 is a grant. */
@@ -53,13 +54,6 @@ const UNANSWERED = 1;
 const request = newRequest();
 const answer = newAnswer();
 
-/** Of one claim, in the default election. */
-const CLAIM_BYTES = total(
-  {
-    ...{ election: 1, term: INTEGER_BYTES, inOffice: 1 },
-    succeeds: total({ boot: BOOT_BYTES, term: INTEGER_BYTES } satisfies Sizes<TermId>),
-  } satisfies Sizes<Claim>,
-);
 /** Of one vote, in the default election. */
 const VOTE_BYTES = total(
   { election: 1, term: INTEGER_BYTES, refusal: 1, limit: INTEGER_BYTES } satisfies Sizes<Vote>,
@@ -189,7 +183,7 @@ function readClaim(reader: ByteReader, exact: boolean): Claim {
   const election = readElection(reader);
   const term = reader.integer();
   const flags = readFlags(reader, IN_OFFICE | SUCCEEDS, exact);
-  const succeeds = flags & SUCCEEDS ? { boot: reader.boot(), term: reader.integer() } : undefined;
+  const succeeds: TermId | undefined = flags & SUCCEEDS ? { boot: reader.boot(), term: reader.integer() } : undefined;
   return { election, term, succeeds, inOffice: (flags & IN_OFFICE) !== 0 };
 }
 

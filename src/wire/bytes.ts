@@ -7,18 +7,13 @@
 import { isPrintable } from "../base/printable.ts";
 import { remember } from "../base/remembered.ts";
 import type { Boot } from "../core/message/message.ts";
+import { BOOT_BYTES, DOUBLE_BYTES, INTEGER_BYTES } from "../core/message/size.ts";
 import { LIMITS } from "../limits.ts";
 import { Interned } from "./interned.ts";
 
-/** The size of a boot: 8 bytes, 16 hex digits as text. */
-export const BOOT_BYTES = 8;
 const NO_BOOT = "00".repeat(BOOT_BYTES);
-/** The size of an integer from 0 to 2^53 - 1. */
-export const INTEGER_BYTES = 7;
 /** The size of a duration, in whole microseconds. */
 export const DURATION_BYTES = 4;
-/** The size of a finite number. */
-export const DOUBLE_BYTES = 8;
 
 /** Microseconds in a ms. */
 export const MICROSECONDS = 1000;

@@ -122,7 +122,7 @@ function writeOther(writer: ByteWriter, message: Exclude<Payload, { kind: "ping"
       return void ({
         kind: writer.u8(KINDS[message.kind]),
         target: writeAddress(writer, message.target, "target"),
-      } satisfies Steps<Probe> & Steps<Nack>);
+      } satisfies Steps<Probe> satisfies Steps<Nack>);
     case "vouch":
       return void ({
         kind: writer.u8(KINDS.vouch),

@@ -10,11 +10,3 @@
  * each datagram, as a table of functions for each field would.
  */
 export type Steps<Part> = { readonly [Name in keyof Part]: unknown };
-
-/** What each field takes at most, in bytes. */
-export type Sizes<Part> = { readonly [Name in keyof Part]: number };
-
-/** What all fields take at most, in bytes. */
-export function total(sizes: Readonly<Record<string, number>>): number {
-  return Object.values(sizes).reduce((sum, size) => sum + size, 0);
-}

@@ -8,8 +8,9 @@
  * @module
  */
 
+import { INTEGER_BYTES } from "../core/message/size.ts";
 import { BOUNDS, LIMITS } from "../limits.ts";
-import { ByteReader, INTEGER_BYTES } from "./bytes.ts";
+import { ByteReader } from "./bytes.ts";
 import { envelopeBytes } from "./header.ts";
 
 /** One piece of a custom message. */

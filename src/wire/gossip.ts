@@ -6,10 +6,11 @@
 
 import type { AliveRumor, DeadRumor, Gossip, LeaderHint, Rumor, SuspectRumor } from "../core/message/message.ts";
 import { newGossip, newLeaderHint, NO_RUMORS } from "../core/message/blank.ts";
+import { BOOT_BYTES, INTEGER_BYTES, type Sizes, total } from "../core/message/size.ts";
 import { BOUNDS } from "../limits.ts";
 import { readAddress, writeAddress } from "./address_bytes.ts";
-import { BOOT_BYTES, type ByteReader, type ByteWriter, DURATION_BYTES, INTEGER_BYTES, MICROSECONDS } from "./bytes.ts";
-import { type Sizes, type Steps, total } from "./fields.ts";
+import { type ByteReader, type ByteWriter, DURATION_BYTES, MICROSECONDS } from "./bytes.ts";
+import type { Steps } from "./fields.ts";
 
 const ALIVE = 1;
 const SUSPECT = 2;

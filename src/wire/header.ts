@@ -24,8 +24,9 @@
  */
 
 import type { Boot, Cookie } from "../core/message/message.ts";
+import { BOOT_BYTES } from "../core/message/size.ts";
 import { BOUNDS } from "../limits.ts";
-import { BOOT_BYTES, type ByteReader, ByteWriter } from "./bytes.ts";
+import { type ByteReader, ByteWriter } from "./bytes.ts";
 
 /** Tells datagrams of this protocol from any other. */
 export const MAGIC = 0xd3c4;

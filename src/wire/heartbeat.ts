@@ -6,19 +6,12 @@
 
 import { type Lead, newAck, newLead, newPing, newStatus } from "../core/message/blank.ts";
 import type { Ack, Answer, Gossip, Ping, Status, VoterList } from "../core/message/message.ts";
+import { BOOT_BYTES, DOUBLE_BYTES, INTEGER_BYTES, type Sizes, total } from "../core/message/size.ts";
 import { BOUNDS, LIMITS } from "../limits.ts";
 import { readAddress, writeAddress } from "./address_bytes.ts";
-import {
-  BOOT_BYTES,
-  type ByteReader,
-  type ByteWriter,
-  DOUBLE_BYTES,
-  DURATION_BYTES,
-  INTEGER_BYTES,
-  MICROSECONDS,
-} from "./bytes.ts";
+import { type ByteReader, type ByteWriter, DURATION_BYTES, MICROSECONDS } from "./bytes.ts";
 import { ANSWER_BYTES, readAnswer, readRequest, REQUEST_BYTES, writeAnswer, writeRequest } from "./ballots.ts";
-import { type Sizes, type Steps, total } from "./fields.ts";
+import type { Steps } from "./fields.ts";
 import { known, readFlags } from "./flags.ts";
 import { GOSSIP_BYTES, readGossip, writeGossip } from "./gossip.ts";
 

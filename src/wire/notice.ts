@@ -7,9 +7,10 @@
  */
 
 import type { Boot } from "../core/message/message.ts";
+import { BOOT_BYTES } from "../core/message/size.ts";
 import { BOUNDS } from "../limits.ts";
 import { isPrintable } from "../base/printable.ts";
-import { BOOT_BYTES, ByteReader, ByteWriter, decodeText } from "./bytes.ts";
+import { ByteReader, ByteWriter, decodeText } from "./bytes.ts";
 import { crc32 } from "./checksum.ts";
 import { CHECKSUM_BYTES, FIXED_BYTES, headerPrefix, MAGIC, MAJOR, NOTICE } from "./header.ts";
 

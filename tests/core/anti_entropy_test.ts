@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import type { Effect } from "../../src/core/effect.ts";
 import type { Page, Pull, Rumor } from "../../src/core/message/message.ts";
-import { bytesOf, LEAST_RUMOR_BYTES } from "../../src/core/membership/rumor.ts";
+import { bytesOf, LEAST_RUMOR_BYTES } from "../../src/core/message/size.ts";
 import { Cluster } from "./cluster.ts";
 import { INTERVAL, messages, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 import { alive, dead } from "./rumors.ts";

@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import type { AliveRumor, DeadRumor, Rumor, SuspectRumor } from "../../src/core/message/message.ts";
-import { bytesOf, LEAST_RUMOR_BYTES } from "../../src/core/membership/rumor.ts";
+import { bytesOf, LEAST_RUMOR_BYTES } from "../../src/core/message/size.ts";
 import { BroadcastQueue } from "../../src/core/membership/broadcast_queue.ts";
 import { addressOf, bootOf } from "./harness.ts";
 

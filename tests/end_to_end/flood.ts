@@ -8,7 +8,7 @@
 import { createSocket } from "node:dgram";
 import process from "node:process";
 import { crc32 } from "../../src/wire/checksum.ts";
-import { BOOT_BYTES } from "../../src/wire/bytes.ts";
+import { BOOT_BYTES } from "../../src/core/message/size.ts";
 import { CHECKSUM_BYTES, FIXED_BYTES } from "../../src/wire/header.ts";
 import { createWire } from "../../src/wire/wire.ts";
 

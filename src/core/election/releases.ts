@@ -7,13 +7,10 @@
 import type { Peer } from "../membership/peer.ts";
 import { send } from "../membership/sending.ts";
 import { nextNonce } from "../membership/state.ts";
-import { textBytes } from "../membership/rumor.ts";
+import { RELEASE_BYTES, textBytes } from "../message/size.ts";
 import type { Boot, Release, ReleasedTerm } from "../message/message.ts";
 import { LIMITS } from "../../limits.ts";
 import type { Election, PendingRelease } from "./state.ts";
-
-/** Of a released term without its election's name. */
-const RELEASE_BYTES = 1 + 7 + 8 + 1;
 
 /** Tells a peer that terms of this member in named elections are over, with as few messages as it takes. */
 export function sendReleases(self: Election, peer: Peer, terms: readonly ReleasedTerm[]): void {

@@ -10,9 +10,6 @@ import type { Answer, Boot, Request, Vote } from "../message/message.ts";
 import { LIMITS } from "../../limits.ts";
 import type { Ballot, Election, GivenVote, Support } from "./state.ts";
 
-/** How many parts a request may have: their bits fit into an integer. */
-const MOST_PARTS = 31;
-
 /**
  * Takes a request of the process `from`: what it asks for is to be carried out with the support that is returned. Undefined where
  * it must not be: it is older than what was carried out already, or came before, or its support has lapsed meanwhile.
@@ -24,7 +21,7 @@ export function support(
 ): Support | undefined {
   const { now, config } = self.ground;
   const known = supportOf(self, from);
-  if (part > MOST_PARTS - 1) return undefined;
+  if (part >= LIMITS.requestParts) return undefined;
   const bit = 1 << part;
   if (sequence < known.sequence) return undefined;
   if (sequence === known.sequence) {

@@ -11,7 +11,7 @@ import { UNKNOWN_BOOT } from "../message/message.ts";
 import { aliveRumor, deadRumor } from "./gossip.ts";
 import { mergeRemote } from "./updates.ts";
 import { sample } from "../random.ts";
-import { bytesOf, LEAST_RUMOR_BYTES } from "./rumor.ts";
+import { bytesOf, LEAST_RUMOR_BYTES } from "../message/size.ts";
 import { send } from "./sending.ts";
 import { isCredible, type Membership } from "./state.ts";
 

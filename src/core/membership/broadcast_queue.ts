@@ -7,7 +7,7 @@
 
 import { NO_RUMORS } from "../message/blank.ts";
 import type { Rumor } from "../message/message.ts";
-import { bytesOf, LEAST_RUMOR_BYTES } from "./rumor.ts";
+import { bytesOf, LEAST_RUMOR_BYTES } from "../message/size.ts";
 
 interface Entry {
   readonly rumor: Rumor;

@@ -16,9 +16,6 @@ const TELLINGS = 3;
 /** Timeouts that two lists may differ, because members learn of changes at different times, before that is told; and between two looks. */
 const MISFIT_TIMEOUTS = 10;
 
-/** What the longest list takes on the wire. */
-export const VOTERS_BYTES: number = 2 + 4 * LIMITS.toldVoters;
-
 /** FNV-1a of 32 bits (draft-eastlake-fnv): what stands for an address in a list. */
 export function hashOf(address: string): number {
   let hash = 0x811c9dc5;

@@ -8,7 +8,7 @@ import { NO_RUMORS } from "../message/blank.ts";
 import type { DeadRumor, Rumor, SuspectRumor } from "../message/message.ts";
 import { LIMITS } from "../../limits.ts";
 import type { Peer } from "./peer.ts";
-import { bytesOf, LEAST_RUMOR_BYTES } from "./rumor.ts";
+import { bytesOf, LEAST_RUMOR_BYTES } from "../message/size.ts";
 import type { Membership } from "./state.ts";
 import { transmissions } from "./swim.ts";
 

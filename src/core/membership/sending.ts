@@ -16,7 +16,8 @@ import {
   type Ping,
 } from "../message/message.ts";
 import type { Sent } from "../message/pool.ts";
-import { voterListDue, voterListFor, VOTERS_BYTES } from "./electorate.ts";
+import { VOTERS_BYTES } from "../message/size.ts";
+import { voterListDue, voterListFor } from "./electorate.ts";
 import { rumorsFor } from "./gossip.ts";
 import type { Peer } from "./peer.ts";
 import { type Membership, nextNonce } from "./state.ts";

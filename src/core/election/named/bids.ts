@@ -8,7 +8,7 @@ import { LIMITS } from "../../../limits.ts";
 import type { ResignReason } from "../../effect.ts";
 import { drop } from "../../drop.ts";
 import { nameOf, type Peer } from "../../membership/peer.ts";
-import { textBytes } from "../../membership/rumor.ts";
+import { CLAIM_BYTES, textBytes } from "../../message/size.ts";
 import { send } from "../../membership/sending.ts";
 import type { Boot, Claim, ElectionName, Request, TermId, Vote } from "../../message/message.ts";
 import { nextRandom } from "../../random.ts";
@@ -24,10 +24,6 @@ import { countLease, isGranted, leanAnew, leave } from "./leases.ts";
 import { enrol, reviewLead } from "./rolls.ts";
 import type { Bid, Contest, SharedLease } from "./state.ts";
 
-/** Of a claim without its name. */
-const CLAIM_HEAD_BYTES = 1 + 7 + 1 + 8 + 7;
-/** Parts of a request beside the one that rides on a ping. */
-const MORE_PARTS = 30;
 /** Stands with that term; `succeeds` is the one released to this member, if any. */
 export function bid(self: Election, contest: Contest, term: number, succeeds: TermId | undefined): void {
   const { named, ground: { now }, membership: { voters } } = self;
@@ -95,9 +91,9 @@ function claimFrom(self: Election, peer: Peer, bids: ReadonlySet<Bid>): void {
     [part, room, claims] = [part + 1, config.rumorBytes, []];
   };
   for (const made of bids) {
-    const bytes = CLAIM_HEAD_BYTES + textBytes(made.election);
+    const bytes = CLAIM_BYTES + textBytes(made.election);
     if (claims.length > 0 && (room < bytes || claims.length >= LIMITS.electionsPerMessage)) flush();
-    if (part > MORE_PARTS) return;
+    if (part >= LIMITS.requestParts) return;
     made.claimed.add(peer);
     claims.push(claimOf(made));
     room -= bytes;

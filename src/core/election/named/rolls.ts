@@ -12,14 +12,12 @@ import { drop } from "../../drop.ts";
 import type { Peer } from "../../membership/peer.ts";
 import { send } from "../../membership/sending.ts";
 import { audience, isTrusted } from "../../membership/state.ts";
-import { textBytes } from "../../membership/rumor.ts";
+import { ENTRY_BYTES, textBytes } from "../../message/size.ts";
 import type { Boot, ElectionName, Roll, RollEntry } from "../../message/message.ts";
 import { isAbsurd } from "../leader.ts";
 import type { Election } from "../state.ts";
 import type { KnownLead, OwnRoll, PeerRoll } from "./state.ts";
 
-/** Of an entry without its name: the name's length, flags and a term. */
-const ENTRY_BYTES = 1 + 1 + 7;
 /** Part of an interval in which changes are told at most once. */
 const TOGETHER = 1 / 40;
 /** Part of an interval after which what is missing is asked for once more. */
