@@ -77,6 +77,7 @@ export type { Fencing, MintRequest } from "./src/leadership/fencing.ts";
 export type { QuorumInfo, VoterInfo } from "./src/leadership/quorum.ts";
 export type { NodeInfo } from "./src/leadership/roster.ts";
 export type { LeadContext } from "./src/leadership/lead_tasks.ts";
+export type { ViewHandle } from "./src/leadership/view_handle.ts";
 export type { LeadWork, WhileLeadingOptions } from "./src/leadership/work.ts";
 export type { Logger } from "./src/logger.ts";
 export type { Options } from "./src/options.ts";

@@ -10,6 +10,7 @@ import { describe } from "./errors.ts";
 import { checkMessageName, TypedEvents } from "./leadership/events.ts";
 import type { QuorumInfo } from "./leadership/quorum.ts";
 import type { NodeInfo } from "./leadership/roster.ts";
+import type { ViewHandle } from "./leadership/view_handle.ts";
 import type { LeadWork, WhileLeadingOptions } from "./leadership/work.ts";
 import { BOUNDS } from "./limits.ts";
 import { LocalMember } from "./local_member.ts";
@@ -100,6 +101,24 @@ export class Democracy extends TypedEvents implements Election {
     return this.#member.host.view.remaining();
   }
 
+  /**
+   * Lets the application's own threads read `isLeader()`, `token` and `remaining()`.
+   *
+   * @returns A handle to pass by `postMessage` or `workerData`, for `attach` of `@polis/democracy/view`.
+   *
+   * @example
+   * ```ts
+   * import { Democracy } from "@polis/democracy";
+   * import { attach } from "@polis/democracy/view";
+   *
+   * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
+   * console.log(attach(democracy.share()).isLeader());
+   * ```
+   */
+  share(): ViewHandle {
+    return this.#member.host.view.share();
+  }
+
   /** Who leads, as this member knows, or `null`. */
   leader(): LeaderInfo | null {
     return this.#member.seat.leader();
@@ -168,6 +187,7 @@ export class Democracy extends TypedEvents implements Election {
     });
     return new Spread(names, handlers, { patience, settle: readSettle(options.settle) }, {
       timeout,
+      clock: member.host.clock,
       enter: (name, target, settle) => {
         this.#wantUnspread(name);
         const named = member.enter(name, { byWeight: false, rebalances: "asked", settle }, target);

@@ -7,6 +7,7 @@
 import type { LeaderInfo } from "./core/effect.ts";
 import type { LifecycleHandler } from "./leadership/events.ts";
 import type { ElectionEvents } from "./leadership/seat.ts";
+import type { ViewHandle } from "./leadership/view_handle.ts";
 import type { LeadWork, WhileLeadingOptions } from "./leadership/work.ts";
 
 /**
@@ -30,6 +31,8 @@ export interface Election {
   isLeader(): boolean;
   /** ms for which this member leads for certain, unless the lease is renewed in the meantime; 0 when it does not lead. */
   remaining(): number;
+  /** Returns a handle for the application's own threads; see {@linkcode Democracy.share}. */
+  share(): ViewHandle;
   /** Who leads, as this member knows, or `null`. */
   leader(): LeaderInfo | null;
   /** Waits until this member leads, and then runs `work` once. */

@@ -9,6 +9,7 @@ import type { LeaderInfo } from "./core/effect.ts";
 import { Following } from "./discovery/following.ts";
 import { ClosedError, closedError } from "./errors.ts";
 import { CustomMessageEvent, emit, type LifecycleEvents } from "./leadership/events.ts";
+import { LeaseClock } from "./leadership/lease_clock.ts";
 import { NamedView } from "./leadership/named_view.ts";
 import { NO_TALLY, type QuorumInfo, reasonOf } from "./leadership/quorum.ts";
 import { Requests } from "./leadership/requests.ts";
@@ -22,6 +23,7 @@ import type { ElectionTerms } from "./options/election_options.ts";
 import { decodeValue } from "./wire/value.ts";
 import { atExit } from "./worker/exit.ts";
 import { Host, type News } from "./worker/host.ts";
+import { platformOf } from "./worker/platform.ts";
 import { type EncodedMessage, transferOf } from "./worker/protocol.ts";
 import { closeOn } from "./worker/signals.ts";
 
@@ -95,7 +97,7 @@ export class LocalMember {
     this.ready = new Promise((resolve, reject) => this.#settle = { resolve, reject });
     // Whoever does not wait for it hears of the same trouble by the event `error`, or reads it in the log.
     this.ready.catch(() => {});
-    this.host = new Host(settings, { workerUrl, fenced: fencing !== undefined }, {
+    this.host = new Host(settings, { workerUrl, fenced: fencing !== undefined, platform: platformOf(options) }, {
       onReport: (news) => this.#hear(news),
       onDeath: (error) => this.#die(error),
     });
@@ -104,6 +106,7 @@ export class LocalMember {
       over: this.#over.signal,
       requests: this.#resignations,
       fencing,
+      clock: this.host.clock,
       period: settings.interval,
       isLeaving: () => this.#over.signal.aborted || this.#closing !== undefined,
       post: (command) => this.host.post(command),
@@ -129,7 +132,7 @@ export class LocalMember {
         `Cannot stand in "${election}": a member stands in ${LIMITS.elections} named elections at most`,
       );
     }
-    const view = new NamedView(this.host.leases);
+    const view = new NamedView(this.host.leases, undefined, new LeaseClock(this.host.clock));
     const seat = new Seat({ election, settle }, view, target, this.#owner);
     seat.known = this.#leaders.get(election) ?? null;
     const named: NamedSeat = { seat, relocate: undefined };
@@ -184,7 +187,7 @@ export class LocalMember {
     if (signal.aborted) return signal.reason instanceof Error ? signal.reason.message : String(signal.reason);
     if (this.#closing !== undefined) return "This member is closing";
     if (!this.#joined) return "This member has not joined: its socket is not bound yet";
-    return this.seat.minting ?? reasonOf(this.#tally, Date.now());
+    return this.seat.minting ?? reasonOf(this.#tally, this.host.clock.wall());
   }
 
   /** Gives all leads away. */

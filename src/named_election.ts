@@ -9,6 +9,7 @@ import type { Election } from "./election.ts";
 import { describe } from "./errors.ts";
 import { TypedEvents } from "./leadership/events.ts";
 import type { Seat } from "./leadership/seat.ts";
+import type { ViewHandle } from "./leadership/view_handle.ts";
 import type { LeadWork, WhileLeadingOptions } from "./leadership/work.ts";
 
 /** What a named election needs of its member. */
@@ -67,6 +68,11 @@ export class NamedElection extends TypedEvents implements Election {
   /** ms for which this member leads for certain, unless the lease is renewed in the meantime; 0 when it does not lead. */
   remaining(): number {
     return this.#seat.view.remaining();
+  }
+
+  /** Returns a handle for the application's own threads; see {@linkcode Democracy.share}. */
+  share(): ViewHandle {
+    return this.#seat.view.share();
   }
 
   /** Who leads, as this member knows, or `null`. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Clock } from "./base/clock.ts";
 import type { LeaderInfo } from "./core/effect.ts";
 import { describe } from "./errors.ts";
 import { TypedEvents } from "./leadership/events.ts";
@@ -51,6 +52,7 @@ export interface ShardSeat {
 /** What shards need of their member. */
 export interface SpreadOwner {
   readonly timeout: number;
+  readonly clock: Clock;
   enter(name: string, target: EventTarget, settle: number): ShardSeat;
   leaderOf(name: string): LeaderInfo | null;
   beforeLeaving(farewell: () => Promise<void>): () => void;
@@ -206,10 +208,10 @@ export class Spread {
 
   /** Waits for the work of a shard, for as long as it may take. */
   async #ended({ work }: Held): Promise<void> {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const patience = new Promise<void>((resolve) => timer = setTimeout(resolve, this.#patience));
+    let cancel: (() => void) | undefined;
+    const patience = new Promise<void>((resolve) => cancel = this.#owner.clock.after(this.#patience, resolve));
     await Promise.race([work, patience]);
-    clearTimeout(timer);
+    cancel?.();
   }
 }
 

@@ -28,6 +28,7 @@ const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
   cli: ["commander", "@bomb.sh/tab", "yaml"],
   manifests: ["kubernetes-models"],
   ui: [],
+  view: [],
 };
 
 function layerOf(path: string): number {

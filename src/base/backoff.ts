@@ -4,14 +4,18 @@
  * @module
  */
 
+import { type Clock, SYSTEM_CLOCK } from "./clock.ts";
+
 /** Waits that double, spread at random so that pods which failed together do not come back together. Durations are ms. */
 export class Backoff {
   readonly #first: number;
   readonly #longest: number;
+  readonly #clock: Clock;
   #failures = 0;
 
   /** The first wait is about `first`, none is longer than `longest`. */
-  constructor(first: number, longest: number) {
+  constructor(first: number, longest: number, clock: Clock = SYSTEM_CLOCK) {
+    this.#clock = clock;
     this.#first = first;
     this.#longest = longest;
   }
@@ -30,6 +34,6 @@ export class Backoff {
   next(atLeast = 0): number {
     const wait = Math.min(this.#first * 2 ** Math.min(this.#failures, 20), this.#longest);
     this.#failures++;
-    return Math.max(wait * (0.5 + 0.5 * Math.random()), atLeast);
+    return Math.max(wait * (0.5 + 0.5 * this.#clock.jitter()), atLeast);
   }
 }

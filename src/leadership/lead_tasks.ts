@@ -5,6 +5,7 @@
  */
 
 import { onAbort } from "../base/abort.ts";
+import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 import type { ResignReason } from "../core/effect.ts";
 
 /** What the work of `lead` is given. */
@@ -18,6 +19,11 @@ export interface LeadContext {
 /** The works that run while this member leads. */
 export class LeadTasks {
   readonly #running = new Set<{ readonly token: number; readonly controller: AbortController }>();
+  readonly #clock: Clock;
+
+  constructor(clock: Clock = SYSTEM_CLOCK) {
+    this.#clock = clock;
+  }
 
   /**
    * Runs `work`, and returns what it returns. Its signal aborts on {@linkcode LeadTasks.end}, when `signal` does, and when
@@ -33,13 +39,15 @@ export class LeadTasks {
     const task = { token, controller };
     this.#running.add(task);
     const callOff = signal && onAbort(signal, () => controller.abort(signal.reason));
-    const watch = setInterval(() => {
-      if (!holds()) controller.abort(lost(token, "lease-expired"));
-    }, period);
+    const watch = (): void => {
+      if (holds()) stopWatching = this.#clock.after(period, watch);
+      else controller.abort(lost(token, "lease-expired"));
+    };
+    let stopWatching = this.#clock.after(period, watch);
     try {
       return await work({ token, signal: controller.signal });
     } finally {
-      clearInterval(watch);
+      stopWatching();
       callOff?.();
       this.#running.delete(task);
     }

@@ -8,6 +8,8 @@
 import { LIMITS } from "../limits.ts";
 import { LeaseClock } from "./lease_clock.ts";
 import { Seqlock } from "./seqlock.ts";
+import { Silence } from "./silence.ts";
+import { VIEW_FORMAT, type ViewHandle } from "./view_handle.ts";
 
 /** Of a lease: how often its place was taken before, and the deadline by two clocks, as `SharedView` has them. */
 const LEASE_NUMBERS = 3;
@@ -62,8 +64,8 @@ export class NamedView {
   readonly buffer: SharedArrayBuffer;
   readonly #leases: SharedLeases;
   readonly #cell: Seqlock;
-  readonly #clock = new LeaseClock();
-  #silenced = false;
+  readonly #clock: LeaseClock;
+  readonly #silence: Silence;
   // What was read of the cell, and of the lease that it names, at these versions.
   readonly #lead = [0, 0, 0, 0];
   #leadVersion = -1;
@@ -71,7 +73,13 @@ export class NamedView {
   readonly #lease = [0, 0, 0];
   #leaseVersion = -1;
 
-  constructor(leases: SharedLeases, buffer = new SharedArrayBuffer(Seqlock.bytes(CELL_NUMBERS))) {
+  constructor(
+    leases: SharedLeases,
+    buffer = new SharedArrayBuffer(Seqlock.bytes(CELL_NUMBERS) + Silence.BYTES),
+    clock: LeaseClock = new LeaseClock(),
+  ) {
+    this.#clock = clock;
+    this.#silence = new Silence(buffer);
     this.buffer = buffer;
     this.#leases = leases;
     this.#cell = new Seqlock(buffer, 0, CELL_NUMBERS);
@@ -82,19 +90,24 @@ export class NamedView {
     this.#cell.write(leading ? 1 : 0, term, slot, generation);
   }
 
-  /** The application's side: from now on this object believes in no leadership, until told otherwise. */
+  /** The application's side: from now on no thread believes in a leadership, until told otherwise. */
   silence(silenced: boolean): void {
-    this.#silenced = silenced;
+    this.#silence.isOn = silenced;
   }
 
-  /** Whether the lease holds at this instant, by both clocks; to be asked on the application's thread. */
+  /** Whether the lease holds at this instant, by both clocks. */
   isLeader(): boolean {
-    if (this.#silenced || !this.#isFresh()) return false;
+    if (this.#silence.isOn || !this.#isFresh()) return false;
     const [leading, , , generation] = this.#lead;
     const [taken, deadline, wallDeadline] = this.#lease;
     if (leading !== 1 || taken !== generation || !this.#clock.isBefore(deadline!, wallDeadline!)) return false;
     // The lease was prolonged for others, perhaps, after this lead had ended.
     return this.#cell.version === this.#leadVersion;
+  }
+
+  /** Returns what another thread needs to read this view. */
+  share(): ViewHandle {
+    return { format: VIEW_FORMAT, view: this.buffer, leases: this.#leases.buffer };
   }
 
   /** The term of the lease that holds at this instant, or `undefined`. */
@@ -104,7 +117,7 @@ export class NamedView {
 
   /** ms that the lease which holds at this instant has left unless it is renewed; 0 when there is none. */
   remaining(): number {
-    return this.isLeader() ? LeaseClock.until(this.#lease[1]!, this.#lease[2]!) : 0;
+    return this.isLeader() ? this.#clock.until(this.#lease[1]!, this.#lease[2]!) : 0;
   }
 
   #isFresh(): boolean {

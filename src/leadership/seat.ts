@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Clock } from "../base/clock.ts";
 import type { LeaderInfo, ResignReason } from "../core/effect.ts";
 import type { Resignation } from "../core/input.ts";
 import { describe, HandOverError } from "../errors.ts";
@@ -12,6 +13,7 @@ import type { Fencing } from "./fencing.ts";
 import { Minting } from "./minting.ts";
 import type { Requests } from "./requests.ts";
 import type { Self } from "./roster.ts";
+import type { ViewHandle } from "./view_handle.ts";
 import { Work } from "./work.ts";
 
 /** What tells whether the member leads. */
@@ -21,6 +23,7 @@ export interface LeadView {
   term(): number | undefined;
   /** ms that the lease has left. */
   remaining(): number;
+  share(): ViewHandle;
   /** From now on it believes in no leadership, until told otherwise. */
   silence(silenced: boolean): void;
 }
@@ -40,6 +43,7 @@ export interface SeatOwner {
   readonly over: AbortSignal;
   readonly requests: Requests<string | undefined>;
   readonly fencing: Fencing | undefined;
+  readonly clock: Clock;
   /** ms between two looks at a lease. */
   readonly period: number;
   /** Whether it is over, or about to be. */
@@ -78,7 +82,7 @@ export class Seat {
     this.#owner = owner;
     this.#target = target;
     this.#election = election;
-    const { fencing, self } = owner;
+    const { fencing, self, over, clock, period } = owner;
     this.#minting = fencing && new Minting(fencing, { id: self.id, election }, {
       onToken: (term, token) => owner.post({ type: "minted", term, token, ...this.#scope }),
       onFailure: (term, error) => {
@@ -89,7 +93,7 @@ export class Seat {
     this.work = new Work({
       token: () => this.token,
       giveAway: (reason, aside) => this.giveAway({ reason, aside }),
-    }, { over: owner.over, period: owner.period, settle, warn: (message, error) => owner.warn(message, error) });
+    }, { over, clock, period, settle, warn: (message, error) => owner.warn(message, error) });
   }
 
   get #scope(): { readonly election?: string } {

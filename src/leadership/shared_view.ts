@@ -7,12 +7,14 @@
 
 import { LeaseClock } from "./lease_clock.ts";
 import { Seqlock } from "./seqlock.ts";
+import { Silence } from "./silence.ts";
+import { VIEW_FORMAT, type ViewHandle } from "./view_handle.ts";
 
 /** Whether it leads, the term, and the deadline by two clocks: microseconds of the monotonic one, ms of the wall clock. */
 const VIEW_NUMBERS = 4;
 /** The heartbeat of the application's thread, in microseconds of its monotonic clock; a 64-bit cell behind the numbers. */
 const STAMP_BYTE = Seqlock.bytes(VIEW_NUMBERS);
-const VIEW_BYTES = STAMP_BYTE + 8;
+const VIEW_BYTES = STAMP_BYTE + 8 + Silence.BYTES;
 
 /** What the loop says of its own leadership. */
 export interface Leadership {
@@ -33,13 +35,15 @@ export class SharedView {
   readonly buffer: SharedArrayBuffer;
   readonly #lock: Seqlock;
   readonly #stamp: BigInt64Array;
-  readonly #clock = new LeaseClock();
-  #silenced = false;
+  readonly #clock: LeaseClock;
+  readonly #silence: Silence;
   // What was read of the buffer at `#version`: the same version means the same lease.
   readonly #read = [0, 0, 0, 0];
   #version = -1;
 
-  constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(VIEW_BYTES)) {
+  constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(VIEW_BYTES), clock: LeaseClock = new LeaseClock()) {
+    this.#clock = clock;
+    this.#silence = new Silence(buffer);
     this.buffer = buffer;
     this.#lock = new Seqlock(buffer, 0, VIEW_NUMBERS);
     this.#stamp = new BigInt64Array(buffer, STAMP_BYTE, 1);
@@ -60,16 +64,21 @@ export class SharedView {
     return Number(Atomics.load(this.#stamp, 0)) / 1000;
   }
 
-  /** The application's side: from now on this object believes in no leadership, until told otherwise. */
+  /** The application's side: from now on no thread believes in a leadership, until told otherwise. */
   silence(silenced: boolean): void {
-    this.#silenced = silenced;
+    this.#silence.isOn = silenced;
   }
 
-  /** Whether the lease holds at this instant, by both clocks; to be asked on the application's thread. */
+  /** Whether the lease holds at this instant, by both clocks. */
   isLeader(): boolean {
-    if (this.#silenced || (this.#lock.version !== this.#version && !this.#refresh())) return false;
+    if (this.#silence.isOn || (this.#lock.version !== this.#version && !this.#refresh())) return false;
     const [leading, , deadline, wallDeadline] = this.#read;
     return leading === 1 && this.#clock.isBefore(deadline!, wallDeadline!);
+  }
+
+  /** Returns what another thread needs to read this view. */
+  share(): ViewHandle {
+    return { format: VIEW_FORMAT, view: this.buffer };
   }
 
   /** The term of the lease that holds at this instant, or `undefined`. */
@@ -79,7 +88,7 @@ export class SharedView {
 
   /** ms that the lease which holds at this instant has left unless it is renewed; 0 when there is none. */
   remaining(): number {
-    return this.isLeader() ? LeaseClock.until(this.#read[2]!, this.#read[3]!) : 0;
+    return this.isLeader() ? this.#clock.until(this.#read[2]!, this.#read[3]!) : 0;
   }
 
   #refresh(): boolean {

@@ -6,6 +6,7 @@
 
 import { onAbort } from "../base/abort.ts";
 import { Backoff } from "../base/backoff.ts";
+import type { Clock } from "../base/clock.ts";
 import type { ResignReason } from "../core/effect.ts";
 import { ClosedError, describe } from "../errors.ts";
 import { BOUNDS, DEFAULTS } from "../limits.ts";
@@ -39,6 +40,7 @@ export interface Office {
 export interface WorkContext {
   /** Aborts when the member is over; the reason says why. */
   readonly over: AbortSignal;
+  readonly clock: Clock;
   /** ms between two looks at the lease. */
   readonly period: number;
   /** ms after an election before work begins. */
@@ -57,7 +59,7 @@ interface StandAside {
 export class Work {
   readonly #office: Office;
   readonly #context: WorkContext;
-  readonly #tasks = new LeadTasks();
+  readonly #tasks: LeadTasks;
   /** Those who wait for the lead, or for its end. */
   readonly #waiting = new Set<() => void>();
   /** When work may begin under that token, where it has to wait. */
@@ -66,6 +68,7 @@ export class Work {
   constructor(office: Office, context: WorkContext) {
     this.#office = office;
     this.#context = context;
+    this.#tasks = new LeadTasks(context.clock);
   }
 
   /** Waits for the lead, and runs `work` once; if that throws, the lead is given away before this rejects. */
@@ -84,7 +87,7 @@ export class Work {
   async whileLeading(work: LeadWork<unknown>, options: WhileLeadingOptions = {}): Promise<void> {
     checkWork("Cannot lead", work);
     const { signal } = options;
-    const standAside = readBackoff(options.backoff);
+    const standAside = readBackoff(this.#context.clock, options.backoff);
     const { over } = this.#context;
     for (;;) {
       let token: number;
@@ -101,7 +104,7 @@ export class Work {
   /** The member leads now. */
   begin(token: number): void {
     const { settle = 0 } = this.#context;
-    if (settle > 0) this.#settles = { token, at: performance.now() + settle };
+    if (settle > 0) this.#settles = { token, at: this.#context.clock.now() + settle };
     this.#wake();
   }
 
@@ -115,7 +118,7 @@ export class Work {
   #settlesIn(token: number): number {
     const { settle = 0 } = this.#context;
     if (settle === 0) return 0;
-    return this.#settles.token === token ? this.#settles.at - performance.now() : Infinity;
+    return this.#settles.token === token ? this.#settles.at - this.#context.clock.now() : Infinity;
   }
 
   #wake(): void {
@@ -129,7 +132,7 @@ export class Work {
     { waits, longest }: StandAside,
     signal: AbortSignal | undefined,
   ): Promise<void> {
-    const startedAt = performance.now();
+    const startedAt = this.#context.clock.now();
     try {
       await this.#run(work, token, signal);
       waits.reset();
@@ -137,7 +140,7 @@ export class Work {
       // A work that was told to stop may say so by throwing.
       if (this.#office.token() === token && signal?.aborted !== true) {
         // It had worked before.
-        if (performance.now() - startedAt >= longest) waits.reset();
+        if (this.#context.clock.now() - startedAt >= longest) waits.reset();
         const ms = Math.ceil(waits.next());
         this.#context.warn(
           `The work of the leader (token ${token}) failed; this member stands aside for ${ms} ms`,
@@ -169,9 +172,9 @@ export class Work {
       const token = this.#office.token();
       const wait = token === null ? Infinity : this.#settlesIn(token);
       if (token !== null && wait <= 0) return token;
-      const timer = wait === Infinity ? undefined : setTimeout(() => this.#wake(), wait);
+      const cancel = wait === Infinity ? undefined : this.#context.clock.after(wait, () => this.#wake());
       await this.#change(signal);
-      clearTimeout(timer);
+      cancel?.();
     }
   }
 
@@ -195,10 +198,10 @@ function checkWork(action: string, work: unknown): void {
   if (typeof work !== "function") throw new TypeError(`${action}: "work" must be a function, got ${describe(work)}`);
 }
 
-function readBackoff({ first, longest }: NonNullable<WhileLeadingOptions["backoff"]> = {}): StandAside {
+function readBackoff(clock: Clock, { first, longest }: NonNullable<WhileLeadingOptions["backoff"]> = {}): StandAside {
   const most = checkWait("longest", longest ?? Math.max(DEFAULTS.longestBackoff, first ?? 0));
   const least = checkWait("first", first ?? Math.min(DEFAULTS.firstBackoff, most));
-  if (least <= most) return { waits: new Backoff(least, most), longest: most };
+  if (least <= most) return { waits: new Backoff(least, most, clock), longest: most };
   throw new RangeError(`Cannot lead: "backoff.first" must be at most "backoff.longest" (${most}), got ${least}`);
 }
 

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Clock } from "../base/clock.ts";
 import { electionsOf, leaderOf, type MemberState, peersOf } from "../core/citizen.ts";
 import type { Effect, LeaderInfo } from "../core/effect.ts";
 import { Broadcast, type BroadcastChange, type BroadcastState } from "../leadership/broadcast.ts";
@@ -63,6 +64,7 @@ export class Announcer {
   readonly #id: string;
   readonly #member: MemberState;
   readonly #gate: MintGate | undefined;
+  readonly #clock: Clock;
   readonly #post: (report: LoopReport) => void;
   readonly #broadcast: Broadcast | undefined;
   /** As the application's thread sees it. */
@@ -73,11 +75,13 @@ export class Announcer {
     { id, cluster, broadcast }: Settings,
     member: MemberState,
     gate: MintGate | undefined,
+    clock: Clock,
     post: (report: LoopReport) => void,
   ) {
     this.#id = id;
     this.#member = member;
     this.#gate = gate;
+    this.#clock = clock;
     this.#post = post;
     if (broadcast === false) return;
     this.#broadcast = new Broadcast(broadcast, { cluster, self: id }, () => this.#state());
@@ -118,7 +122,7 @@ export class Announcer {
       id: this.#id,
       leader,
       term: leader?.token ?? null,
-      isLeader: leading && performance.now() < deadline && Date.now() < wallDeadline,
+      isLeader: leading && this.#clock.now() < deadline && this.#clock.wall() < wallDeadline,
       members: peersOf(this.#member),
       elections: electionsOf(this.#member),
     };

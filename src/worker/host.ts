@@ -4,10 +4,12 @@
  * @module
  */
 
-import { clearInterval, setInterval, setTimeout } from "node:timers";
+import { clearInterval, setInterval } from "node:timers";
+import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 import { errorFromData, PermissionError, WorkerError } from "../errors.ts";
 import { STAY } from "../core/closing.ts";
 import { Counters } from "../stats/counters.ts";
+import { LeaseClock } from "../leadership/lease_clock.ts";
 import { SharedLeases } from "../leadership/named_view.ts";
 import { SharedView } from "../leadership/shared_view.ts";
 import type { Settings } from "../options.ts";
@@ -16,6 +18,7 @@ import { Backlog } from "./backlog.ts";
 import { workerEntry } from "./entry.ts";
 import { Latch } from "./latch.ts";
 import { serve } from "./loop.ts";
+import type { Platform } from "./platform.ts";
 import { localPorts, spawn, type Thread } from "./port.ts";
 import type { LoopCommand, LoopReport } from "./protocol.ts";
 
@@ -28,6 +31,8 @@ export interface HostStart {
   readonly workerUrl: string | undefined;
   /** Whether a leadership counts only once its token was minted. */
   readonly fenced: boolean;
+  /** Replaces the machine in tests of applications. */
+  readonly platform: Platform | undefined;
 }
 
 /** What a host reports. */
@@ -45,7 +50,8 @@ const CLOSE_GRACE = 1000;
 
 /** One loop, and what it shares with this thread. */
 export class Host {
-  readonly view = new SharedView();
+  readonly clock: Clock;
+  readonly view: SharedView;
   readonly leases = new SharedLeases();
   readonly counters = new Counters();
   readonly #backlog = new Backlog();
@@ -61,12 +67,14 @@ export class Host {
 
   /** Starts a loop. Trouble comes as `onDeath`, and never before the constructor has returned. */
   constructor(settings: Settings, start: HostStart, handlers: HostHandlers) {
-    const { workerUrl, fenced } = start;
+    const { workerUrl, fenced, platform } = start;
+    this.clock = platform?.clock ?? SYSTEM_CLOCK;
+    this.view = new SharedView(undefined, new LeaseClock(this.clock));
     this.#settings = settings;
     this.#handlers = handlers;
     const watched = settings.isolation === "worker";
     if (watched) this.#stamps = this.#stamp();
-    this.#thread = settings.isolation === "none" ? this.#local() : this.#spawn(workerUrl);
+    this.#thread = watched ? this.#spawn(workerUrl) : platform?.start() ?? this.#local();
     this.#thread.receive((report) => this.#receive(report));
     this.post({
       type: "start",
@@ -76,7 +84,7 @@ export class Host {
       counters: this.counters.buffer,
       backlog: this.#backlog.buffer,
       latch: this.#latch.buffer,
-      sentAt: performance.now(),
+      sentAt: this.clock.now(),
       watched,
       fenced,
     });
@@ -113,9 +121,9 @@ export class Host {
       // A worker that hangs would not answer.
       const { timeout } = this.#settings;
       const stay = graceful ? STAY * timeout : 0;
-      const limit = setTimeout(resolve, stay + Math.min(2 * timeout, LONGEST_FAREWELL) + CLOSE_GRACE);
+      const cancel = this.clock.after(stay + Math.min(2 * timeout, LONGEST_FAREWELL) + CLOSE_GRACE, resolve);
       this.#closed = (): void => {
-        clearTimeout(limit);
+        cancel();
         resolve();
       };
       this.post({ type: "close", graceful });
@@ -130,7 +138,7 @@ export class Host {
     // The first reading came by way of the start of a thread, which takes long.
     if (report.type === "ready") {
       this.#bound = true;
-      this.post({ type: "clock", sentAt: performance.now() });
+      this.post({ type: "clock", sentAt: this.clock.now() });
     }
     if (report.type === "message") this.#backlog.taken(report);
     this.#handlers.onReport(report);
@@ -151,11 +159,11 @@ export class Host {
   }
 
   #stamp(): ReturnType<typeof setInterval> {
-    this.view.stamp(performance.now());
+    this.view.stamp(this.clock.now());
     const period = Math.min(this.#settings.stallTimeout / 10, STAMP_PERIOD);
-    let due = performance.now() + period;
+    let due = this.clock.now() + period;
     const stamps = setInterval(() => {
-      const now = performance.now();
+      const now = this.clock.now();
       this.view.stamp(now);
       this.counters.mainLateness.add(Math.max(0, now - due));
       due = now + period;

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 import { advertisedAddress } from "../base/address.ts";
 import {
   createMember,
@@ -31,6 +32,7 @@ import type { Bind, Datagram, DatagramHandlers } from "../transport/datagram.ts"
 import type { Payload } from "../wire/codec.ts";
 import { readOrigin } from "../wire/notice.ts";
 import { createWire, type Opened, type Wire } from "../wire/wire.ts";
+import { Alarm } from "./alarm.ts";
 import { Announcer } from "./announcer.ts";
 import { randomBoot } from "./random_boot.ts";
 import { Backlog } from "./backlog.ts";
@@ -45,16 +47,15 @@ import { type LoopCommand, type LoopReport, transferOf } from "./protocol.ts";
 import { Threshold } from "./threshold.ts";
 import { Warnings } from "./warnings.ts";
 
+type LoopPort = Port<LoopReport, LoopCommand>;
 type Start = Extract<LoopCommand, { type: "start" }>;
 type Command = Exclude<LoopCommand, Start>;
 type PacketInput = Mutable<Extract<Input, { kind: "packet" }>>;
 
 type Refused = Extract<Opened, { ok: false }>;
-/** A timer that would fire earlier than by this part of an interval is set anew. */
-const TIMER_SLACK = 8;
 
 /** Runs one member at the end of `port`, from its `start` to its `close`. */
-export function serve(port: Port<LoopReport, LoopCommand>, bind: Bind): void {
+export function serve(port: LoopPort, bind: Bind, clock: Clock = SYSTEM_CLOCK): void {
   const waiting: Command[] = [];
   const stop = new AbortController();
   let loop: Loop | undefined;
@@ -66,7 +67,7 @@ export function serve(port: Port<LoopReport, LoopCommand>, bind: Bind): void {
       else loop.obey(command);
       return;
     }
-    open(command, port, bind, stop.signal).then((opened) => {
+    open(command, port, bind, clock, stop.signal).then((opened) => {
       loop = opened;
       for (const early of waiting) opened.obey(early);
     }, (error: unknown) => port.post(stop.signal.aborted ? { type: "closed" } : failure(error)));
@@ -77,7 +78,7 @@ function failure(error: unknown): LoopReport {
   return { type: "failed", error: errorToData(error) };
 }
 
-async function open(start: Start, port: Port<LoopReport, LoopCommand>, bind: Bind, stop: AbortSignal): Promise<Loop> {
+async function open(start: Start, port: LoopPort, bind: Bind, clock: Clock, stop: AbortSignal): Promise<Loop> {
   let loop: Loop | undefined;
   const { source, maxPacketSize } = start.settings;
   const handlers: DatagramHandlers = {
@@ -86,7 +87,7 @@ async function open(start: Start, port: Port<LoopReport, LoopCommand>, bind: Bin
   };
   const socket = await bind(source, handlers, maxPacketSize, stop);
   try {
-    return loop = new Loop(start, port, socket);
+    return loop = new Loop(start, port, socket, clock);
   } catch (error) {
     await socket.close();
     throw error;
@@ -96,8 +97,10 @@ async function open(start: Start, port: Port<LoopReport, LoopCommand>, bind: Bin
 class Loop {
   readonly #settings: Settings;
   readonly #watched: boolean;
-  readonly #port: Port<LoopReport, LoopCommand>;
+  readonly #port: LoopPort;
   readonly #socket: Datagram;
+  readonly #clock: Clock;
+  readonly #alarm: Alarm;
   readonly #view: SharedView;
   readonly #counters: Counters;
   readonly #offset: ClockOffset;
@@ -125,23 +128,23 @@ class Loop {
   #source: string | undefined;
   /** What it says, as soon as that is known. */
   #message: Message | undefined;
-  readonly #mayDerive = (): boolean => this.#threshold.admits(this.#source ?? "", performance.now());
+  readonly #mayDerive = (): boolean => this.#threshold.admits(this.#source ?? "", this.#clock.now());
   /** The core wants to know its peers before anything else. */
   #hasPeers = false;
   #stalled = false;
   #over = false;
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  #due = Number.POSITIVE_INFINITY;
 
-  constructor(start: Start, port: Port<LoopReport, LoopCommand>, socket: Datagram) {
+  constructor(start: Start, port: LoopPort, socket: Datagram, clock: Clock) {
     const { settings, watched, fenced } = start;
-    const now = performance.now();
+    const now = clock.now();
     const address = advertisedAddress(settings, socket.address);
     this.#settings = settings;
     this.#address = address;
     this.#watched = watched;
     this.#port = port;
     this.#socket = socket;
+    this.#clock = clock;
+    this.#alarm = new Alarm(clock, settings.interval, (lateness) => this.#tick(lateness));
     this.#view = new SharedView(start.view);
     this.#counters = new Counters(start.counters);
     this.#latch = new Latch(start.latch);
@@ -157,9 +160,9 @@ class Loop {
       lifeguard: true,
       rumorBytes: this.#wire.rumorRoom(settings.maxPacketSize, settings.id),
       sealed: settings.secrets.length > 0,
-      seed: crypto.getRandomValues(new Uint32Array(1))[0] ?? 0,
+      seed: Math.floor(clock.jitter() * 2 ** 32),
       nonceSeed: [...crypto.getRandomValues(new Uint32Array(NONCE_SEED_WORDS))],
-    }, { now, wall: Date.now() });
+    }, { now, wall: clock.wall() });
     this.#messenger = new Messenger(this.#wire.payloadRoom(settings.maxPacketSize), settings.channels);
     this.#exchange = new Exchange(this.#member, this.#messenger, new Backlog(start.backlog), settings.timeout, {
       send: (to, cookie, piece) => this.#send(to, cookie, piece),
@@ -174,7 +177,7 @@ class Loop {
     const gateFor = (election: string) =>
       new MintGate(settings.id, (term) => port.post({ type: "mint", term, election }));
     this.#named = new NamedLeads(start.leases, (event) => this.#run(event), fenced ? gateFor : undefined);
-    this.#announcer = new Announcer(settings, this.#member, this.#gate, (report) => port.post(report));
+    this.#announcer = new Announcer(settings, this.#member, this.#gate, clock, (report) => port.post(report));
     port.post({ type: "ready", address });
   }
 
@@ -183,11 +186,11 @@ class Loop {
     if (this.#over) return;
     switch (command.type) {
       case "clock":
-        if (this.#watched) this.#offset.observe(command.sentAt, performance.now());
+        if (this.#watched) this.#offset.observe(command.sentAt, this.#clock.now());
         return;
       case "peers":
         this.#hasPeers = true;
-        this.#warnings.unresolved(command.unresolved ?? [], performance.now());
+        this.#warnings.unresolved(command.unresolved ?? [], this.#clock.now());
         this.#run({ ...command, kind: "peers" });
         return this.#named.begin();
       case "stale":
@@ -202,7 +205,7 @@ class Loop {
       case "minted":
         return this.#admit(command);
       case "send":
-        return this.#exchange.spread(command, performance.now());
+        return this.#exchange.spread(command, this.#clock.now());
       case "subscribe":
         return this.#messenger.subscribe(command.channel);
       case "unsubscribe":
@@ -241,7 +244,7 @@ class Loop {
     const opened = this.#wire.open(bytes, this.#mayDerive);
     if (!opened.ok) return this.#refuse(bytes, source, opened);
     const { from, cookie, payload } = opened.packet;
-    if (payload.kind === "data") return this.#exchange.take(from, cookie, payload, performance.now());
+    if (payload.kind === "data") return this.#exchange.take(from, cookie, payload, this.#clock.now());
     if (!this.#hasPeers) return;
     const input = this.#packet;
     input.source = source;
@@ -249,20 +252,20 @@ class Loop {
     input.cookie = cookie;
     input.message = payload;
     this.#message = payload;
-    input.now = performance.now();
-    input.wall = Date.now();
+    input.now = this.#clock.now();
+    input.wall = this.#clock.wall();
     this.#step(input);
   }
 
   #refuse(bytes: Uint8Array, source: string, { reason, notice }: Refused): void {
-    this.#notices.refuse(bytes, source, reason, performance.now());
+    this.#notices.refuse(bytes, source, reason, this.#clock.now());
     this.#drop(reason, 1, bytes);
-    if (notice !== undefined) this.#warnings.refused(notice, source, performance.now());
+    if (notice !== undefined) this.#warnings.refused(notice, source, this.#clock.now());
   }
 
   #admit({ term, token, election }: Extract<Command, { type: "minted" }>): void {
     // A token far ahead of the clocks fences, but would carry the terms of the cluster away.
-    const isTerm = token <= Date.now() + LIMITS.clockLead;
+    const isTerm = token <= this.#clock.wall() + LIMITS.clockLead;
     if (token > term && isTerm) return this.#run({ kind: "advance-term", term: token, election });
     for (const effect of this.#gateOf(election)?.minted(term, token) ?? []) this.#perform(effect);
   }
@@ -271,19 +274,17 @@ class Loop {
     return election === undefined ? this.#gate : this.#named.gateOf(election);
   }
 
-  #tick(): void {
-    this.#counters.workerLateness.add(Math.max(0, performance.now() - this.#due));
-    this.#timer = undefined;
-    this.#due = Number.POSITIVE_INFINITY;
+  #tick(lateness: number): void {
+    this.#counters.workerLateness.add(lateness);
     this.#run({ kind: "tick" });
     if (this.#watched) this.#watch();
-    const now = performance.now();
+    const now = this.#clock.now();
     this.#exchange.expire(now);
-    if (this.#hasPeers) this.#warnings.turnout(turnoutOf(this.#member), now, Date.now());
+    if (this.#hasPeers) this.#warnings.turnout(turnoutOf(this.#member), now, this.#clock.wall());
   }
 
   #watch(): void {
-    const now = performance.now();
+    const now = this.#clock.now();
     const stamped = this.#view.stamped();
     this.#offset.observe(stamped, now);
     const stalled = this.#offset.translate(now) - stamped > this.#settings.stallTimeout;
@@ -293,7 +294,7 @@ class Loop {
   }
 
   #run(event: InputEvent): void {
-    this.#step({ ...event, now: performance.now(), wall: Date.now() });
+    this.#step({ ...event, now: this.#clock.now(), wall: this.#clock.wall() });
   }
 
   #step(input: Input): void {
@@ -321,14 +322,8 @@ class Loop {
 
   #schedule(): void {
     if (this.#over) return;
-    const now = performance.now();
-    const due = Math.min(wakeAt(this.#member), now + this.#settings.timeout);
-    // A timer that fires a little early costs one tick; setting it anew for every datagram would cost more.
-    const slack = this.#settings.interval / TIMER_SLACK;
-    if (due >= this.#due && due < this.#due + slack) return;
-    clearTimeout(this.#timer);
-    this.#due = due;
-    this.#timer = setTimeout(() => this.#tick(), Math.max(0, Math.ceil(due - now)));
+    const now = this.#clock.now();
+    this.#alarm.set(Math.min(wakeAt(this.#member), now + this.#settings.timeout), now);
   }
 
   #perform(effect: Effect): void {
@@ -348,9 +343,9 @@ class Loop {
       case "dropped":
         return this.#drop(effect.reason);
       case "mismatch":
-        return this.#warnings.mismatch(effect, performance.now());
+        return this.#warnings.mismatch(effect, this.#clock.now());
       case "refuted":
-        return this.#warnings.refuted(effect.left, performance.now());
+        return this.#warnings.refuted(effect.left, this.#clock.now());
       case "readiness":
         return this.#port.post({ type: "readiness", ready: effect.ready });
       case "round-trip":
@@ -372,7 +367,7 @@ class Loop {
     this.#warnings.dropped(reason, this.#source, () => ({
       ...{ source: this.#source, message: this.#message, self, members: peersOf(this.#member) },
       cluster: bytes && readOrigin(bytes)?.cluster,
-    }), performance.now());
+    }), this.#clock.now());
   }
 
   #show(leadership: Leadership): void {
@@ -389,7 +384,7 @@ class Loop {
   #end(last: LoopReport): void {
     if (this.#over) return;
     this.#over = true;
-    clearTimeout(this.#timer);
+    this.#alarm.stop();
     this.#show(NOT_LEADING);
     this.#named.clear();
     this.#latch.open();

@@ -1,4 +1,5 @@
 import { assert, assertEquals, assertLessOrEqual, assertRejects } from "@std/assert";
+import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
 import { ClosedError, WorkerError } from "../../src/errors.ts";
 import type { LeadWork, WhileLeadingOptions } from "../../src/leadership/work.ts";
 import { Work } from "../../src/leadership/work.ts";
@@ -19,7 +20,7 @@ class Stage {
         this.lose(reason);
         return Promise.resolve();
       },
-    }, { over: this.over.signal, period: 5, warn: (message) => this.warnings.push(message) });
+    }, { over: this.over.signal, clock: SYSTEM_CLOCK, period: 5, warn: (message) => this.warnings.push(message) });
   }
 
   async elect(token: number): Promise<void> {

@@ -1,0 +1,21 @@
+/**
+ * What carries an election's view to another thread.
+ *
+ * @module
+ */
+
+/**
+ * The result of `share()`. Pass it to a thread by `postMessage` or `workerData`, and there to `attach` of
+ * `@polis/democracy/view`. Its fields are internal.
+ */
+export interface ViewHandle {
+  /** The layout of the buffers. */
+  readonly format: string;
+  /** The election's state. */
+  readonly view: SharedArrayBuffer;
+  /** The member's leases, for a named election. */
+  readonly leases?: SharedArrayBuffer;
+}
+
+/** Change this with the layout of the buffers: a thread may load another version of the package. */
+export const VIEW_FORMAT = "democracy-view/1";

@@ -1,0 +1,82 @@
+/**
+ * Turns a handle back into a view.
+ *
+ * @module
+ */
+
+import { describe } from "../errors.ts";
+import { NamedView, SharedLeases } from "../leadership/named_view.ts";
+import { SharedView } from "../leadership/shared_view.ts";
+import { VIEW_FORMAT, type ViewHandle } from "../leadership/view_handle.ts";
+import { GuestClock } from "./guest_clock.ts";
+
+/** A member's leadership of one election, read from shared memory. Every `Election` is a `View` too. */
+export interface View {
+  /** The fencing token while the member leads, else `null`. */
+  readonly token: number | null;
+  /** Returns whether the member leads at this instant. It checks the lease's deadline and waits for no other thread. */
+  isLeader(): boolean;
+  /** Returns the ms left on the lease, or 0 if the member does not lead. */
+  remaining(): number;
+}
+
+/**
+ * Opens a view of an election in any thread of the member's process. Attach once and keep the view: it follows every
+ * later lead, needs no clean-up, and does not keep the thread alive.
+ *
+ * @param handle The result of `share()` on a member or a named election.
+ * @returns The view.
+ * @throws {TypeError} If `handle` is not from `share()`, or was serialized on its way.
+ *
+ * @example
+ * ```ts
+ * import { attach, type ViewHandle } from "@polis/democracy/view";
+ *
+ * function crunch(handle: ViewHandle, jobs: (() => void)[]): void {
+ *   const view = attach(handle);
+ *   while (jobs.length > 0 && view.isLeader()) jobs.pop()?.();
+ * }
+ * ```
+ */
+export function attach(handle: ViewHandle): View {
+  checkHandle(handle);
+  const view = handle.leases === undefined
+    ? new SharedView(handle.view, new GuestClock())
+    : new NamedView(new SharedLeases(handle.leases), handle.view, new GuestClock());
+  // The first look at a lease measures the clocks.
+  view.isLeader();
+  return new AttachedView(view);
+}
+
+class AttachedView implements View {
+  readonly #view: SharedView | NamedView;
+
+  constructor(view: SharedView | NamedView) {
+    this.#view = view;
+  }
+
+  get token(): number | null {
+    return this.#view.term() ?? null;
+  }
+
+  isLeader(): boolean {
+    return this.#view.isLeader();
+  }
+
+  remaining(): number {
+    return this.#view.remaining();
+  }
+}
+
+function checkHandle(handle: ViewHandle): void {
+  if (handle?.format !== VIEW_FORMAT) {
+    throw new TypeError(
+      `Cannot attach: "handle" must come from share() of this version of the library, got ${describe(handle)}`,
+    );
+  }
+  // `instanceof` fails across realms, which some test runners use.
+  if (handle.view?.[Symbol.toStringTag] === "SharedArrayBuffer") return;
+  throw new TypeError(
+    "Cannot attach: the handle has lost its shared memory; pass it by postMessage or workerData, within one process",
+  );
+}

@@ -1,0 +1,20 @@
+/**
+ * Leadership checks in the application's own threads. This entry point does not load the rest of the library.
+ *
+ * @example
+ * ```ts
+ * import { Democracy } from "@polis/democracy";
+ * import { attach } from "@polis/democracy/view";
+ *
+ * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
+ * const handle = democracy.share(); // post this to a worker
+ *
+ * const view = attach(handle); // in the worker
+ * await democracy.lead(() => console.log(view.isLeader(), view.token, view.remaining()));
+ * ```
+ *
+ * @module
+ */
+
+export type { ViewHandle } from "../leadership/view_handle.ts";
+export { attach, type View } from "./attach.ts";

@@ -1,0 +1,36 @@
+/**
+ * The seam through which `@polis/democracy/testing` replaces a member's time and its loop.
+ *
+ * @module
+ */
+
+import type { Clock } from "../base/clock.ts";
+import type { Thread } from "./port.ts";
+import type { LoopCommand, LoopReport } from "./protocol.ts";
+
+/** What a member runs on in place of the machine. */
+export interface Platform {
+  readonly clock: Clock;
+  /** Starts the member's loop on this thread. */
+  start(): Thread<LoopCommand, LoopReport>;
+}
+
+// Registered, because the npm package has a copy of this module in each entry point.
+const PLATFORM = Symbol.for("@polis/democracy/platform");
+
+/** Returns options for a member that runs on `platform` and leaves the process's exit and signals alone. */
+export function onPlatform<Given extends object>(options: Given, platform: Platform): Given {
+  return {
+    ...options,
+    isolation: "none",
+    workerUrl: undefined,
+    handOverOnExit: false,
+    signals: [],
+    [PLATFORM]: platform,
+  };
+}
+
+/** Returns the platform that {@linkcode onPlatform} put into the options, if any. */
+export function platformOf(options: object): Platform | undefined {
+  return Reflect.get(options, PLATFORM);
+}

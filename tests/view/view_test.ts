@@ -1,0 +1,80 @@
+import { assert, assertEquals, assertThrows } from "@std/assert";
+import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
+import { NamedView, SharedLeases } from "../../src/leadership/named_view.ts";
+import { SharedView } from "../../src/leadership/shared_view.ts";
+import { GuestClock } from "../../src/view/guest_clock.ts";
+import { attach } from "../../src/view/mod.ts";
+
+const LEASE = 1000;
+const HOUR = 3_600_000;
+
+/** A guest whose monotonic clock is `ahead` ms ahead of the owner's. */
+function threads(ahead: number) {
+  const time = { now: 2 * HOUR, skew: 1_800_000_000_000 };
+  const wall = () => time.now + time.skew;
+  const owner = new SharedView();
+  const guest = new SharedView(owner.buffer, new GuestClock({ ...SYSTEM_CLOCK, now: () => time.now + ahead, wall }));
+  const renew = () =>
+    owner.publish({ leading: true, term: 7, deadline: time.now + LEASE, wallDeadline: wall() + LEASE });
+  const assertOneLease = (): void => {
+    time.now += LEASE - 10;
+    assert(guest.isLeader(), "the guest leads until shortly before the deadline");
+    assert(guest.remaining() <= 10, `at most 10 ms remain, got ${guest.remaining()}`);
+    time.now += 10;
+    assertEquals([guest.isLeader(), guest.remaining()], [false, 0], "the guest's lead ends at the deadline");
+  };
+  return { time, guest, renew, assertOneLease };
+}
+
+for (const ahead of [-HOUR, 0, HOUR]) {
+  Deno.test(`a lease ends on time in a thread whose clock is ${ahead} ms ahead`, () => {
+    const { renew, assertOneLease } = threads(ahead);
+    renew();
+    assertOneLease();
+  });
+}
+
+Deno.test("setting the wall clock back neither prolongs an unseen renewal nor shortens later ones", () => {
+  const { time, renew, assertOneLease } = threads(-HOUR);
+  renew();
+  assertOneLease();
+  renew();
+  time.skew -= HOUR;
+  assertOneLease();
+  renew();
+  assertOneLease();
+});
+
+Deno.test("a suspend ends the guest's lease, and later leases have their full length", () => {
+  const { time, guest, renew, assertOneLease } = threads(-HOUR);
+  renew();
+  assert(guest.isLeader(), "the guest leads before the suspend");
+  time.skew += HOUR;
+  assert(!guest.isLeader(), "the guest does not lead after the suspend");
+  renew();
+  time.now += 0.5;
+  assert(guest.isLeader(), "the guest leads again");
+  time.skew -= 2 * HOUR;
+  assertOneLease();
+});
+
+Deno.test("silencing a view reaches attached views, of the default election and of named ones", () => {
+  const lease = { leading: true, term: 7, slot: 0, generation: 1, deadline: Infinity, wallDeadline: Infinity };
+  const leases = new SharedLeases();
+  leases.publish(lease);
+  for (const owner of [new SharedView(), new NamedView(leases)]) {
+    const view = attach(owner.share());
+    assertEquals(view.token, null);
+    owner.publish(lease);
+    assertEquals(view.token, 7);
+    owner.silence(true);
+    assertEquals([view.isLeader(), view.token, view.remaining()], [false, null, 0]);
+  }
+});
+
+Deno.test("attach refuses what is no handle", () => {
+  const handle = new SharedView().share();
+  assertThrows(() => attach(undefined as never), TypeError, "must come from share()");
+  assertThrows(() => attach({ ...handle, format: "democracy-view/0" }), TypeError, "this version");
+  assertThrows(() => attach(JSON.parse(JSON.stringify(handle))), TypeError, "lost its shared memory");
+});
