@@ -12,7 +12,7 @@ import { LIMITS } from "../limits.ts";
 import { sleep } from "../base/sleep.ts";
 import type { Datagram, DatagramHandlers } from "./datagram.ts";
 import { localHosts } from "./interfaces.ts";
-import { OutgoingPool } from "./outgoing.ts";
+import { type Outgoing, OutgoingPool } from "./outgoing.ts";
 import { canonicalSource, Sources } from "./sources.ts";
 import { remember } from "../base/remembered.ts";
 
@@ -87,6 +87,14 @@ const UNDELIVERED: ReadonlySet<string> = new Set([
   ...["ECONNREFUSED", "ECONNRESET", "EHOSTDOWN", "EHOSTUNREACH", "ENETDOWN", "ENETUNREACH", "EMSGSIZE", "EPERM"],
 ]);
 
+/**
+ * Bun reports the ICMP error of one datagram by failing the next send, whatever its destination. Without another attempt, a
+ * dead peer would cost every heartbeat to the peer after it.
+ */
+const BLAMES_NEXT_SEND = "bun" in process.versions;
+/** Each failure uses up one ICMP error, so each attempt halves what remains of a burst. This covers 2048 datagrams. */
+const SEND_ATTEMPTS = 12;
+
 class UdpDatagram implements Datagram {
   readonly address: string;
   unsent = 0;
@@ -121,15 +129,31 @@ class UdpDatagram implements Datagram {
     }
     try {
       const outgoing = this.#outgoing.copy(bytes);
-      this.#socket.send(outgoing.bytes, target.port, target.host, outgoing.sent);
+      if (BLAMES_NEXT_SEND) this.#sendWithRetries(outgoing, target, SEND_ATTEMPTS);
+      else this.#socket.send(outgoing.bytes, target.port, target.host, outgoing.sent);
     } catch {
       this.unsent++;
     }
   }
 
   close(): Promise<void> {
-    this.#closed ??= new Promise((resolve) => this.#socket.close(resolve));
+    this.#closed ??= new Promise((resolve) => {
+      // Retries finish within this turn of the event loop, and the farewell may be among them.
+      if (BLAMES_NEXT_SEND) setTimeout(() => this.#socket.close(resolve));
+      else this.#socket.close(resolve);
+    });
     return this.#closed;
+  }
+
+  #sendWithRetries(outgoing: Outgoing, target: Target, attempts: number): void {
+    this.#socket.send(outgoing.bytes, target.port, target.host, (error: NodeJS.ErrnoException | null) => {
+      if (attempts === 1 || !UNDELIVERED.has(error?.code ?? "")) return outgoing.sent(error);
+      try {
+        this.#sendWithRetries(outgoing, target, attempts - 1);
+      } catch {
+        outgoing.sent(error);
+      }
+    });
   }
 
   #learn(to: string): Target | undefined {

@@ -35,6 +35,14 @@ describe("election", () => {
     });
   }
 
+  it("elects although each live peer follows a dead one in the list", async () => {
+    const peers = await freeAddresses(8);
+    const voters = [peers[3], peers[7]];
+    const members = voters.map((source) => new Democracy({ source, peers, voters, broadcast: false, ...PACE }));
+    members.forEach((member) => open.add(member));
+    await until(() => agreedLeader(members), "the two live members to agree on a leader");
+  });
+
   it("elects the heaviest", async () => {
     const [heavy, ...peers] = await freeAddresses(3);
     const name = `npm-weight-${process.pid}`;
