@@ -1,10 +1,18 @@
 import { assert, assertEquals, assertGreater, assertThrows } from "@std/assert";
-import { Democracy } from "../mod.ts";
+import { Democracy, type Election } from "../mod.ts";
 import type { MintRequest } from "../src/leadership/fencing.ts";
 import type { Effect } from "../src/core/effect.ts";
 import { MintGate } from "../src/worker/mint_gate.ts";
 
-const options = { source: "127.0.0.1:0", peers: [], id: "a", interval: 20, timeout: 100, broadcast: false } as const;
+const options = {
+  source: "127.0.0.1:0",
+  peers: [],
+  id: "a",
+  interval: 20,
+  timeout: 1000,
+  quarantine: "until-idle",
+  broadcast: false,
+} as const;
 
 function until(happened: () => boolean): Promise<void> {
   const started = Date.now();
@@ -34,7 +42,7 @@ for (const isolation of ["worker", "none"] as const) {
     democracy.on("elected", ({ token }) => told.push(token));
     await until(() => asked.length === 1);
     // The core renews the lease it holds all the time; that must not be taken for a leadership.
-    await new Promise((resolve) => setTimeout(resolve, 5 * options.timeout));
+    await new Promise((resolve) => setTimeout(resolve, 10 * options.interval));
     assertEquals([democracy.isLeader(), democracy.token, democracy.leader(), told], [false, null, null, []]);
     const term = asked[0]?.term ?? 0;
     mint(term);
@@ -151,3 +159,23 @@ Deno.test("a token years ahead fences, and does not carry the terms of the clust
   await democracy.close();
   assertEquals(tokens, [next - 1], "it was minted once");
 });
+
+for (const quorum of ["majority", "none"] as const) {
+  for (const name of [undefined, "jobs"]) {
+    Deno.test(`tokens that are always above their term elect: quorum ${quorum}, ${name ?? "default"} election`, async () => {
+      const minted: number[] = [];
+      const mint = ({ term, election }: MintRequest): Promise<number> => {
+        if (election === name) minted.push(term + 10);
+        return Promise.resolve(term + 10);
+      };
+      await using democracy = new Democracy({ ...options, timeout: 10_000, quorum, fencing: { mint } });
+      const election: Pick<Election, "on" | "token"> = name === undefined ? democracy : democracy.election(name);
+      const reported: (number | undefined)[] = [];
+      election.on("elected", ({ token }) => reported.push(token));
+      election.on("leader", (leader) => reported.push(leader?.token));
+      await until(() => reported.length >= 2);
+      assertEquals(minted.length, 2, "the member should raise its term once, and then accept the token");
+      assertEquals([election.token, ...reported], Array(3).fill(minted[1]), "all should report the accepted token");
+    });
+  }
+}

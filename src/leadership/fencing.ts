@@ -39,8 +39,13 @@ export interface MintRequest {
  */
 export interface Fencing {
   /**
-   * Called once for each leadership, before anyone hears of it. Resolves to the token, a positive safe integer; rejects when
-   * there will be none, so that the member gives the lead away, and with the signal's reason when that aborts.
+   * Mints the token of a new leadership. The member does not lead until this resolves, and gives the lead away if it rejects.
+   *
+   * If the token is above the term, the member raises its term and calls once more. It accepts the second token as it is.
+   * Peers know only the term, so their `leader().token` may then be lower than the leader's own `token`.
+   *
+   * @param request The leadership that needs a token.
+   * @returns The token: a safe integer, at least `request.term`.
    */
   mint(request: MintRequest): Promise<number>;
 }

@@ -26,7 +26,7 @@ import { ClockOffset } from "../leadership/clock_offset.ts";
 import { Counters, type DropReason } from "../stats/counters.ts";
 import { type Leadership, NOT_LEADING, SharedView } from "../leadership/shared_view.ts";
 import { NONCE_SEED_WORDS } from "../core/nonce.ts";
-import { DEFAULTS, LIMITS } from "../limits.ts";
+import { DEFAULTS } from "../limits.ts";
 import type { Settings } from "../options.ts";
 import type { Bind, Datagram, DatagramHandlers } from "../transport/datagram.ts";
 import type { Payload } from "../wire/codec.ts";
@@ -264,10 +264,11 @@ class Loop {
   }
 
   #admit({ term, token, election }: Extract<Command, { type: "minted" }>): void {
-    // A token far ahead of the clocks fences, but would carry the terms of the cluster away.
-    const isTerm = token <= this.#clock.wall() + LIMITS.clockLead;
-    if (token > term && isTerm) return this.#run({ kind: "advance-term", term: token, election });
-    for (const effect of this.#gateOf(election)?.minted(term, token) ?? []) this.#perform(effect);
+    const gate = this.#gateOf(election);
+    if (gate?.catchUp(term, token, this.#clock.wall())) {
+      return this.#run({ kind: "advance-term", term: token, election });
+    }
+    for (const effect of gate?.minted(term, token) ?? []) this.#perform(effect);
   }
 
   #gateOf(election: string | undefined): MintGate | undefined {

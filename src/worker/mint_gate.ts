@@ -5,6 +5,7 @@
  */
 
 import type { Effect, LeaderInfo } from "../core/effect.ts";
+import { LIMITS } from "../limits.ts";
 
 /** What says whether this member leads: in the default election, or in a named one. */
 type View = Extract<Effect, { kind: "view" | "lead" }>;
@@ -16,11 +17,13 @@ export class MintGate {
   /** The leadership as the core has it. */
   #view: View | undefined;
   #asked = 0;
-  /** The term whose token was minted last, and that token: the term itself, unless that would be far ahead of the clocks. */
+  /** The term whose token was minted last, and that token. */
   #minted = 0;
   #token = 0;
   /** What is told once the token is there. */
   #held: Effect[] = [];
+  /** Whether the term was raised since a token was last accepted. */
+  #caughtUp = false;
 
   /** `id` is this member's. `ask` wants a token for a term, or with `null` none any more. */
   constructor(id: string, ask: (term: number | null) => void) {
@@ -52,12 +55,27 @@ export class MintGate {
     }
   }
 
+  /**
+   * Decides whether the term is raised above `token` and minted again, so that term and token agree. That happens once for a
+   * leadership: tokens from a clock, or from a sequence with steps, are ahead of every term. A token far ahead of `wall` (ms)
+   * only fences, because peers would refuse it as a term.
+   */
+  catchUp(term: number, token: number, wall: number): boolean {
+    if (this.#caughtUp || this.#view?.term !== term || token <= term || token > wall + LIMITS.clockLead) return false;
+    this.#caughtUp = true;
+    return true;
+  }
+
   /** The effects to carry out now that the `token` of `term` was minted. */
   minted(term: number, token: number): Effect[] {
     if (this.#view?.term !== term) return [];
     this.#minted = term;
     this.#token = token;
-    const told = [this.#view, ...this.#held].map((effect) => this.#withToken(effect));
+    this.#caughtUp = false;
+    // With quorum "none" the term may have been raised since `elected` was held back.
+    const told = [this.#view, ...this.#held].map((effect) =>
+      effect.kind === "elected" ? { ...effect, token } : this.#withToken(effect)
+    );
     this.#held = [];
     return told;
   }
@@ -78,7 +96,7 @@ export class MintGate {
 
   #hold(effect: Effect, term: number): Effect[] {
     if (term === this.#minted) return [this.#withToken(effect)];
-    this.#held.push(effect);
+    this.#held = [...this.#held.filter(({ kind }) => kind !== effect.kind), effect];
     return [];
   }
 
