@@ -53,9 +53,9 @@ export class LeadTasks {
     }
   }
 
-  /** The lead is lost. */
-  end(reason: ResignReason): void {
-    for (const { token, controller } of this.#running) controller.abort(lost(token, reason));
+  /** Aborts all work, except the work that runs under the token `spared`. */
+  end(reason: ResignReason, spared?: number): void {
+    for (const { token, controller } of this.#running) if (token !== spared) controller.abort(lost(token, reason));
   }
 }
 

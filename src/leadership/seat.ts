@@ -149,6 +149,10 @@ export class Seat {
   follow(leader: LeaderInfo | null): void {
     this.known = leader;
     this.#tell("leader", leader);
+    // With quorum "none" a leader that meets another continues under a higher token, without a new `elected`.
+    if (leader !== null && leader.id === this.#office?.id && leader.token !== this.#office.token) {
+      this.work.begin(leader.token);
+    }
   }
 
   /** The member leads no longer. */
@@ -156,7 +160,8 @@ export class Seat {
     const office = this.#office;
     if (office === undefined) return;
     this.#office = undefined;
-    this.work.end(reason);
+    // Reports lag behind the shared view: work may already run under the next leadership.
+    this.work.end(reason, this.view.term());
     this.#tell("resigned", { ...office, reason });
   }
 

@@ -108,9 +108,9 @@ export class Work {
     this.#wake();
   }
 
-  /** The lead is lost. */
-  end(reason: ResignReason): void {
-    this.#tasks.end(reason);
+  /** Aborts all work, except the work that runs under the token `spared`. */
+  end(reason: ResignReason, spared?: number): void {
+    this.#tasks.end(reason, spared);
     this.#wake();
   }
 
