@@ -10,7 +10,7 @@ import { capture, NPM_IMPORTS, print, ROOT } from "./harness/process.ts";
 import { closingLine, sum, type Tally } from "./tally.ts";
 import { runDenoTests } from "./test/deno_tests.ts";
 import { isRest, isTimed, modulesIn, patienceFor, REST, testFiles } from "./test/groups.ts";
-import { type Job, runJobs } from "./test/pool.ts";
+import { type Job, type Lanes, runJobs } from "./test/pool.ts";
 import { PATIENCE, type TestRun } from "./test/watched.ts";
 
 const NO_RUN: TestRun = { tally: { passed: 0, failed: 0 }, failures: [] };
@@ -28,17 +28,17 @@ function tellFailures(failures: readonly string[]): void {
 }
 
 /** One file of tests. Others run beside it, so what it prints is shown when it has ended. */
-function jobOf(file: string): Job<TestRun> {
+function jobOf(file: string, lanes: Lanes): Job<TestRun> {
   return {
     name: file,
     timed: isTimed(file),
-    async run(): Promise<TestRun> {
+    async run(lane): Promise<TestRun> {
       let text = "";
       // Types are checked once, for all.
       const run = await runDenoTests(["--no-check", file], {
         write: (part) => text += part,
         onWait: (at) => console.log(`... still at ${at}`),
-      });
+      }, { POLIS_LANE: `${lane}/${lanes.all}` });
       print(text);
       return run;
     },
@@ -75,8 +75,11 @@ export async function testFilesInLanes(
   { types }: { readonly types: boolean },
 ): Promise<Tally> {
   await fetchAll();
-  const jobs = [...(types ? [TYPES] : []), ...files.map(jobOf)];
-  const runs = await runJobs(jobs, navigator.hardwareConcurrency);
+  // The quick tests that use the real clock mostly wait, so two of them share a processor. The long ones keep it busy.
+  const timed = files.some(isRest) ? 1 : 2;
+  const lanes = { all: navigator.hardwareConcurrency + timed - 1, timed };
+  const jobs = [...(types ? [TYPES] : []), ...files.map((file) => jobOf(file, lanes))];
+  const runs = await runJobs(jobs, lanes);
   tellFailures(runs.flatMap(({ failures }) => failures));
   return sum(runs.map(({ tally }) => tally));
 }

@@ -49,7 +49,7 @@ const STEPS: readonly Step[] = [
     name: "control plane, and kubelets by request",
     async run() {
       await prepareControlPlane();
-      const files = (await testFiles()).filter((file) => isIn(file, SERVERS));
+      const files = (await testFiles()).filter((file) => isRest(file) && isIn(file, SERVERS));
       return await testFilesInLanes(files, { types: false });
     },
   },

@@ -5,9 +5,14 @@
  */
 
 import { createSocket } from "node:dgram";
+import process from "node:process";
+
+/** Processes that run side by side share out the ports: a port that one has found free may not be bound yet. */
+const [LANE = 0, LANES = 1] = process.env.POLIS_LANE?.split("/").map(Number) ?? [];
+const SHARE = Math.floor(12_000 / LANES);
 
 /** Below the ports that systems give to whoever binds port 0, so that nobody is given one in between. */
-const PORTS = { first: 20_000, count: 12_000 };
+const PORTS = { first: 20_000 + LANE * SHARE, count: SHARE };
 let nextPort = Math.floor(Math.random() * PORTS.count);
 
 /** Addresses on loopback that were free a moment ago. */

@@ -10,12 +10,16 @@ import { LiveReport } from "./live_report.ts";
 import { brokenRun, placeIn, type TestRun, watch, type Watching } from "./watched.ts";
 
 /** Runs `deno test -A` with these arguments, in the root of the repository; ends it when a test hangs. */
-export async function runDenoTests(args: readonly string[], watching: Watching): Promise<TestRun> {
+export async function runDenoTests(
+  args: readonly string[],
+  watching: Watching,
+  env: Record<string, string> = {},
+): Promise<TestRun> {
   const report = await Deno.makeTempFile({ prefix: "democracy_", suffix: ".xml" });
   try {
     const live = new LiveReport();
     const { status, hung } = await watch(
-      [Deno.execPath(), ["test", "-A", NPM_IMPORTS, `--junit-path=${report}`, ...args], {}],
+      [Deno.execPath(), ["test", "-A", NPM_IMPORTS, `--junit-path=${report}`, ...args], { env }],
       live,
       watching,
     );

@@ -30,6 +30,8 @@ export const REST: readonly Rest[] = [
   { path: "tests/simulation/long_sweep_test.ts", why: "800 more seeds" },
   { path: "tests/simulation/scale_targets_test.ts", why: "clusters of 100 members" },
   { path: "tests/simulation/scale_test.ts", why: "clusters of 100 members" },
+  { path: "tests/end_to_end/flood_test.ts", why: "a flood of forged datagrams, which takes a processor" },
+  { path: "tests/scripts/release_test.ts", why: "builds actionlint where there is Go" },
   { path: "tests/end_to_end/long_flood_test.ts", why: "half a minute of forged datagrams, six times" },
   { path: "tests/end_to_end/fuzz_test.ts", why: "400 000 datagrams over real sockets" },
   { path: "tests/scripts/bench_peers_test.ts", why: "processes that are killed and stopped" },

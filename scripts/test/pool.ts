@@ -1,6 +1,5 @@
 /**
- * Jobs side by side. Those that depend on the time of real clocks run one after the other in one lane, with the processor of that lane to
- * themselves; the others fill the rest.
+ * Runs jobs in parallel lanes. Only some lanes take jobs that depend on the real clock; the other jobs fill the rest.
  *
  * @module
  */
@@ -10,11 +9,19 @@ export interface Job<Result> {
   readonly name: string;
   /** Whether it is in trouble when others of its kind run beside it. */
   readonly timed: boolean;
-  run(): Promise<Result>;
+  /** `lane` counts from 0. */
+  run(lane: number): Promise<Result>;
+}
+
+/** How many jobs run at a time. */
+export interface Lanes {
+  readonly all: number;
+  /** How many of them may depend on the real clock. */
+  readonly timed: number;
 }
 
 /** Runs all jobs in so many lanes, in their order as far as that goes; the results come in the order of the jobs. */
-export async function runJobs<Result>(jobs: readonly Job<Result>[], lanes: number): Promise<Result[]> {
+export async function runJobs<Result>(jobs: readonly Job<Result>[], lanes: Lanes): Promise<Result[]> {
   const results: Result[] = [];
   const waiting = jobs.map((job, index) => ({ job, index }));
   const take = (timedToo: boolean): typeof waiting[number] | undefined => {
@@ -24,11 +31,11 @@ export async function runJobs<Result>(jobs: readonly Job<Result>[], lanes: numbe
   };
   const work = async (lane: number): Promise<void> => {
     for (;;) {
-      const next = take(lane === 0);
+      const next = take(lane < lanes.timed);
       if (next === undefined) return;
-      results[next.index] = await next.job.run();
+      results[next.index] = await next.job.run(lane);
     }
   };
-  await Promise.all(Array.from({ length: Math.max(1, lanes) }, (_, lane) => work(lane)));
+  await Promise.all(Array.from({ length: lanes.all }, (_, lane) => work(lane)));
   return results;
 }

@@ -4,7 +4,19 @@ import { sleep, until } from "../../scripts/harness/waiting.ts";
 import { Command, runCli } from "../../scripts/harness/command.ts";
 
 /** The lease is long: these tests are about commands, and a busy machine must not lose it meanwhile. */
-const ALONE = ["exec", "--source", "127.0.0.1:0", "--peers", "", "--interval", "100ms", "--timeout", "3s", "--"];
+const ALONE = [
+  "exec",
+  "--source",
+  "127.0.0.1:0",
+  "--peers",
+  "",
+  "--interval",
+  "100ms",
+  "--timeout",
+  "3s",
+  "--quarantine=until-idle",
+  "--",
+];
 
 /** The exit code must be this one, or what the program has said tells why not. */
 function assertEnded(

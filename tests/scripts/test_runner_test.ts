@@ -267,7 +267,7 @@ Deno.test("groups: a run that may have to build something first is waited for lo
   assertEquals(patienceFor(["tests/core", "tests/kubernetes/lease_test.ts"]), PATIENCE);
 });
 
-Deno.test("pool: jobs that go by the clock never run side by side, others do, and results are in order", async () => {
+Deno.test("pool: timed jobs keep to their lanes, others fill the rest, and results are in order", async () => {
   const running = new Set<string>();
   let together = 0;
   let clocks = 0;
@@ -287,10 +287,12 @@ Deno.test("pool: jobs that go by the clock never run side by side, others do, an
     { length: 24 },
     (_, index) => job(index % 3 === 0 ? `timed ${index}` : `${index}`, index % 3 === 0),
   );
-  assertEquals(await runJobs(jobs, 3), jobs.map(({ name }) => name));
+  assertEquals(await runJobs(jobs, { all: 3, timed: 1 }), jobs.map(({ name }) => name));
   assertEquals([together, clocks], [3, 1]);
+  await runJobs(jobs, { all: 3, timed: 2 });
+  assertEquals([together, clocks], [3, 2], "two of three lanes should take timed jobs");
   together = 0;
-  assertEquals(await runJobs(jobs, 1), jobs.map(({ name }) => name));
+  assertEquals(await runJobs(jobs, { all: 1, timed: 1 }), jobs.map(({ name }) => name));
   assertEquals(together, 1, "one lane runs one job at a time");
 });
 
