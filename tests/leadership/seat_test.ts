@@ -1,11 +1,12 @@
 import { assertEquals } from "@std/assert";
 import { Requests } from "../../src/leadership/requests.ts";
 import { Seat } from "../../src/leadership/seat.ts";
+import { SharedView } from "../../src/leadership/shared_view.ts";
 
 /** A seat whose shared view shows `shown.term`, whatever has been reported. */
 function seatWith(shown: { term: number }, settle = 0): Seat {
   const ignore = (): void => {};
-  const view = { isLeader: () => true, term: () => shown.term, remaining: () => 1000, silence: ignore };
+  const view = Object.assign(new SharedView(), { term: () => shown.term });
   return new Seat({ election: undefined, settle }, view, new EventTarget(), {
     self: { id: "a", source: "127.0.0.1:1", weight: 1, eligible: true, voter: true },
     over: new AbortController().signal,
