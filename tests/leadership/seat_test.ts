@@ -1,4 +1,5 @@
 import { assertEquals } from "@std/assert";
+import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
 import { Requests } from "../../src/leadership/requests.ts";
 import { Seat } from "../../src/leadership/seat.ts";
 import { SharedView } from "../../src/leadership/shared_view.ts";
@@ -13,6 +14,7 @@ function seatWith(shown: { term: number }, settle = 0): Seat {
     requests: new Requests(),
     fencing: undefined,
     period: 1000,
+    clock: SYSTEM_CLOCK,
     isLeaving: () => false,
     post: ignore,
     warn: ignore,
