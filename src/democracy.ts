@@ -54,7 +54,6 @@ export class Democracy extends TypedEvents implements Election {
   readonly ready: Promise<void>;
   readonly #member: LocalMember;
   readonly #elections = new Map<string, NamedElection>();
-  readonly #spread = new Set<string>();
 
   /**
    * Joins the cluster. The options are checked at once; what needs the network is told by `ready`.
@@ -148,13 +147,12 @@ export class Democracy extends TypedEvents implements Election {
     const known = this.#elections.get(checkElectionName(name));
     if (known !== undefined) return known;
     const member = this.#member;
-    this.#wantUnspread(name);
+    member.checkMayEnter([name]);
     const election = new NamedElection(name, {
       id: this.id,
-      enter: (target) => member.enter(name, terms, target).seat,
-      withdraw: () => {
-        this.#elections.delete(name);
-        return member.withdraw(name);
+      enter: (target) => member.named.enter(name, terms, target),
+      forget: (): void => {
+        if (this.#elections.get(name) === election) this.#elections.delete(name);
       },
       advise: (text) => member.advise(text),
     });
@@ -164,7 +162,7 @@ export class Democracy extends TypedEvents implements Election {
 
   /** Who leads each named election that this member knows of, by name, or `null`. The record has no prototype. */
   elections(): Record<string, LeaderInfo | null> {
-    return this.#member.elections();
+    return this.#member.named.leaders();
   }
 
   /**
@@ -185,34 +183,7 @@ export class Democracy extends TypedEvents implements Election {
       max: BOUNDS.maxTimeout,
       unit: "ms",
     });
-    return new Spread(names, handlers, { patience, settle: readSettle(options.settle) }, {
-      timeout,
-      clock: member.host.clock,
-      enter: (name, target, settle) => {
-        this.#wantUnspread(name);
-        const named = member.enter(name, { byWeight: false, rebalances: "asked", settle }, target);
-        this.#spread.add(name);
-        return {
-          seat: named.seat,
-          onRelocate: (move) => named.relocate = move,
-          withdraw: () => {
-            this.#spread.delete(name);
-            return member.withdraw(name);
-          },
-        };
-      },
-      leaderOf: (name) => member.leaderOf(name),
-      beforeLeaving: (farewell) => member.beforeLeaving(farewell),
-      warn: (message, error) => member.warn(message, error),
-    });
-  }
-
-  /** An election of the application must not have the name of a shard. */
-  #wantUnspread(name: string): void {
-    if (!this.#spread.has(name) && !this.#elections.has(name)) return;
-    throw new TypeError(
-      `This member stands in the election "${name}" already: shards and elections need names of their own`,
-    );
+    return new Spread(names, handlers, { patience, settle: readSettle(options.settle) }, member);
   }
 
   /** The members that are alive, self included, by id. The record has no prototype. */

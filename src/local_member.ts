@@ -5,21 +5,17 @@
  */
 
 import { onAbort } from "./base/abort.ts";
-import type { LeaderInfo } from "./core/effect.ts";
 import { Following } from "./discovery/following.ts";
 import { ClosedError, closedError } from "./errors.ts";
 import { CustomMessageEvent, emit, type LifecycleEvents } from "./leadership/events.ts";
-import { LeaseClock } from "./leadership/lease_clock.ts";
-import { NamedView } from "./leadership/named_view.ts";
 import { NO_TALLY, type QuorumInfo, reasonOf } from "./leadership/quorum.ts";
 import { Requests } from "./leadership/requests.ts";
 import { Roster } from "./leadership/roster.ts";
-import { LIMITS } from "./limits.ts";
 import { Seat, type SeatOwner } from "./leadership/seat.ts";
 import { type Journal, journalOf } from "./logger.ts";
+import { NamedSeats } from "./named_seats.ts";
 import { type Options, resolveOptions, type Settings } from "./options.ts";
 import { adviceOn } from "./options/advice.ts";
-import type { ElectionTerms } from "./options/election_options.ts";
 import { decodeValue } from "./wire/value.ts";
 import { atExit } from "./worker/exit.ts";
 import { Host, type News } from "./worker/host.ts";
@@ -37,13 +33,6 @@ export interface Listener {
   hears(name: string): boolean;
 }
 
-/** A seat in a named election. */
-export interface NamedSeat {
-  readonly seat: Seat;
-  /** Gives the lead to the member of that id, in its own time; undefined where the loop does that by itself. */
-  relocate: ((to: string) => void) | undefined;
-}
-
 /** A member, its loop, and the work that depends on its lead. */
 export class LocalMember {
   /** Resolves when the socket is bound. */
@@ -53,11 +42,7 @@ export class LocalMember {
   readonly roster: Roster;
   /** In the default election. */
   readonly seat: Seat;
-  readonly #named = new Map<string, NamedSeat>();
-  /** Who leads each named election, as was told last. */
-  readonly #leaders = new Map<string, LeaderInfo>();
-  /** What has to be done before the member leaves. */
-  readonly #farewells = new Set<() => Promise<void>>();
+  readonly named: NamedSeats;
   readonly #owner: SeatOwner;
   readonly #listener: Listener;
   readonly #following: Following;
@@ -69,6 +54,8 @@ export class LocalMember {
   /** What the end of the process, and signals to it, would do otherwise. */
   readonly #callOffs: (() => void)[] = [];
   #closing: Promise<void> | undefined;
+  /** False once any call has asked to close without grace. */
+  #isGraceful = true;
   #joined = false;
   #tally = NO_TALLY;
   #settle: { resolve(): void; reject(error: Error): void } = { resolve: () => {}, reject: () => {} };
@@ -108,12 +95,13 @@ export class LocalMember {
       fencing,
       clock: this.host.clock,
       period: settings.interval,
-      isLeaving: () => this.#over.signal.aborted || this.#closing !== undefined,
+      isLeaving: () => this.isLeaving(),
       post: (command) => this.host.post(command),
       warn: (message, error) => logger.warn(message, error),
       info: (message, detail) => logger.info(message, detail),
     };
     this.seat = new Seat({ election: undefined, settle }, this.host.view, listener.target, this.#owner);
+    this.named = new NamedSeats(this.host, this.#owner);
     if (handOverOnExit) this.#callOffs.push(this.#departAtExit());
     if (signals.length > 0) {
       onAbort(
@@ -124,56 +112,20 @@ export class LocalMember {
     if (signal !== undefined) onAbort(this.#over.signal, onAbort(signal, () => this.#end({ graceful: false, signal })));
   }
 
-  /** Stands in a named election; `target` hears what happens there. */
-  enter(election: string, { settle, ...terms }: ElectionTerms, target: EventTarget): NamedSeat {
+  /** Throws unless the member can begin to stand in all of these named elections. */
+  checkMayEnter(elections: readonly string[]): void {
     this.#wantMember("stand for election");
-    if (this.#named.size >= LIMITS.elections) {
-      throw new RangeError(
-        `Cannot stand in "${election}": a member stands in ${LIMITS.elections} named elections at most`,
-      );
-    }
-    const view = new NamedView(this.host.leases, undefined, new LeaseClock(this.host.clock));
-    const seat = new Seat({ election, settle }, view, target, this.#owner);
-    seat.known = this.#leaders.get(election) ?? null;
-    const named: NamedSeat = { seat, relocate: undefined };
-    this.#named.set(election, named);
-    this.host.post({ type: "enter", election, view: view.buffer, ...terms });
-    return named;
+    this.named.checkFree(elections);
   }
 
-  /** Hands over in a named election, and stands there no longer. */
-  async withdraw(election: string): Promise<void> {
-    const named = this.#named.get(election);
-    if (named === undefined || this.#owner.isLeaving()) return;
-    this.#named.delete(election);
-    named.seat.view.silence(true);
-    named.seat.work.end("requested");
-    await this.#resignations.open((request) => this.host.post({ type: "withdraw", election, request }));
-    named.seat.lose("requested");
+  /** Whether the member is over, or has begun to close. */
+  isLeaving(): boolean {
+    return this.#over.signal.aborted || this.#closing !== undefined;
   }
 
   /** Whether it has joined, may vote if it is a voter, and has not begun to close. */
   isReady(): boolean {
     return this.roster.ready && this.#closing === undefined;
-  }
-
-  /** Who leads the named elections that this member knows of, by name. The record has no prototype. */
-  elections(): Record<string, LeaderInfo | null> {
-    const elections: Record<string, LeaderInfo | null> = Object.create(null);
-    for (const [name, leader] of this.#leaders) elections[name] = leader;
-    for (const [name, { seat }] of this.#named) elections[name] = seat.leader();
-    return elections;
-  }
-
-  /** Who leads that election, as this member knows. */
-  leaderOf(election: string): LeaderInfo | null {
-    return this.#named.get(election)?.seat.leader() ?? this.#leaders.get(election) ?? null;
-  }
-
-  /** Is done, and waited for, before the member leaves; returns what calls it off. */
-  beforeLeaving(farewell: () => Promise<void>): () => void {
-    this.#farewells.add(farewell);
-    return () => void this.#farewells.delete(farewell);
   }
 
   /** Who of the voters is there, and why nobody leads. */
@@ -196,7 +148,7 @@ export class LocalMember {
   }
 
   #seats(): Seat[] {
-    return [this.seat, ...[...this.#named.values()].map(({ seat }) => seat)];
+    return [this.seat, ...this.named.all().map(({ seat }) => seat)];
   }
 
   /** Sends a message to all others. */
@@ -237,25 +189,34 @@ export class LocalMember {
 
   /** `signal` is the one that closes it by having aborted. */
   #end(end: { readonly graceful: boolean; readonly signal?: AbortSignal }): Promise<void> {
-    if (!end.graceful) this.#following.stop();
-    if (this.#closing !== undefined && !end.graceful) void this.host.close(false);
-    return this.#closing ??= this.#close(end);
+    if (!end.graceful) {
+      this.#isGraceful = false;
+      this.#following.stop();
+      // This ends a graceful stay. It does not cut short shards that are still stopping.
+      if (this.#over.signal.aborted) void this.host.close(false);
+    }
+    return this.#closing ??= this.#close(end.signal);
   }
 
-  async #close({ graceful, signal }: { readonly graceful: boolean; readonly signal?: AbortSignal }): Promise<void> {
-    this.host.view.silence(true);
-    this.seat.work.end("closed");
+  async #close(signal: AbortSignal | undefined): Promise<void> {
+    const named = this.named.all();
+    this.seat.quit("closed");
+    for (const { seat, shard } of named) if (shard === undefined) seat.quit("closed");
     this.#settle.reject(closedError("join", this.settings.id, signal));
-    if (this.#farewells.size > 0) await Promise.all([...this.#farewells].map((farewell) => farewell()));
-    for (const seat of this.#seats()) {
-      seat.view.silence(true);
-      seat.work.end("closed");
-      seat.mint(null);
+    if (named.some(({ shard }) => shard !== undefined)) {
+      this.host.post({ type: "step-down" });
+      await this.named.stopShards();
+      for (const { seat, shard } of named) if (shard !== undefined) seat.quit("closed");
     }
+    const closed = this.host.close(this.#isGraceful);
     this.#over.abort(closedError("lead", this.settings.id, signal));
-    await this.host.close(graceful);
+    await closed;
     this.#following.stop();
-    for (const seat of this.#seats()) seat.lose("closed");
+    for (const seat of this.#seats()) {
+      seat.lose("closed");
+      seat.known = null;
+    }
+    this.named.forgetLeaders();
     this.roster.clear();
     this.#endRequests();
   }
@@ -267,7 +228,11 @@ export class LocalMember {
 
   #departAtExit(): () => void {
     return atExit({
-      leave: () => void this.close(),
+      leave: () => {
+        void this.close();
+        // Shards end with the process, which cannot wait for them.
+        void this.host.close(false);
+      },
       handOver: () => this.#giveAllAway(),
       settle: (ms) => this.host.settle(ms),
     });
@@ -296,7 +261,7 @@ export class LocalMember {
       case "mint":
         return this.#seatOf(news.election)?.mint(news.term);
       case "relocate":
-        return this.#named.get(news.election)?.relocate?.(news.to);
+        return this.named.get(news.election)?.shard?.move(news.to);
       case "message":
         return this.#deliver(news);
       case "tally":
@@ -310,13 +275,12 @@ export class LocalMember {
   }
 
   #seatOf(election: string | undefined): Seat | undefined {
-    return election === undefined ? this.seat : this.#named.get(election)?.seat;
+    return election === undefined ? this.seat : this.named.get(election)?.seat;
   }
 
   #follow({ election, leader }: Extract<News, { type: "leader" }>): void {
     if (election === undefined) this.roster.leader = leader;
-    else if (leader === null) this.#leaders.delete(election);
-    else this.#leaders.set(election, leader);
+    else this.named.noteLeader(election, leader);
     this.#seatOf(election)?.follow(leader);
   }
 
@@ -356,7 +320,7 @@ export class LocalMember {
       seat.lose("worker-died");
       if (seat.known !== null) seat.follow(null);
     }
-    this.#leaders.clear();
+    this.named.forgetLeaders();
     const peers = this.roster.clear();
     for (const peer of peers) this.#emit("removed", peer);
     this.#endRequests();

@@ -11,14 +11,15 @@ import { TypedEvents } from "./leadership/events.ts";
 import type { Seat } from "./leadership/seat.ts";
 import type { ViewHandle } from "./leadership/view_handle.ts";
 import type { LeadWork, WhileLeadingOptions } from "./leadership/work.ts";
+import type { NamedSeat } from "./named_seats.ts";
 
 /** What a named election needs of its member. */
 export interface NamedElectionOwner {
   readonly id: string;
   /** Stands there; the events come to `target`. */
-  enter(target: EventTarget): Seat;
-  /** Hands over, and stands there no longer. */
-  withdraw(): Promise<void>;
+  enter(target: EventTarget): NamedSeat;
+  /** Frees the name for a new object. */
+  forget(): void;
   /** Says it to the logger. */
   advise(text: string): void;
 }
@@ -41,13 +42,16 @@ export class NamedElection extends TypedEvents implements Election {
   readonly name: string;
   readonly #owner: NamedElectionOwner;
   readonly #seat: Seat;
+  readonly #withdraw: () => Promise<void>;
 
   /** Use {@linkcode Democracy.election}. */
   constructor(name: string, owner: NamedElectionOwner) {
     super();
     this.name = name;
     this.#owner = owner;
-    this.#seat = owner.enter(this);
+    const { seat, withdraw } = owner.enter(this);
+    this.#seat = seat;
+    this.#withdraw = withdraw;
   }
 
   /** The name of this member. */
@@ -86,7 +90,7 @@ export class NamedElection extends TypedEvents implements Election {
    * @param work Is given the fencing token, and a signal that aborts when the lead is lost.
    * @param options `signal` ends the waiting, and aborts the signal of `work`.
    * @returns What `work` returns.
-   * @throws ClosedError When the member is closed before it leads; what `work` throws.
+   * @throws ClosedError When the member closes or withdraws before it leads; what `work` throws.
    */
   lead<Result>(work: LeadWork<Result>, options?: { readonly signal?: AbortSignal }): Promise<Result> {
     return this.#seat.work.lead(work, options);
@@ -97,7 +101,7 @@ export class NamedElection extends TypedEvents implements Election {
    *
    * @param work As `lead` has it.
    * @param options `signal` ends it as closing does.
-   * @returns Resolves when the member is closed or `signal` aborts, once `work` has ended.
+   * @returns Resolves when the member closes or withdraws, or `signal` aborts, once `work` has ended.
    */
   whileLeading(work: LeadWork<unknown>, options?: WhileLeadingOptions): Promise<void> {
     return this.#seat.work.whileLeading(work, options);
@@ -116,7 +120,8 @@ export class NamedElection extends TypedEvents implements Election {
 
   /** Hands over, and stands here no longer; this member still votes. `democracy.election(name)` then makes a new object. */
   withdraw(): Promise<void> {
-    return this.#owner.withdraw();
+    this.#owner.forget();
+    return this.#withdraw();
   }
 
   /** Says it to the logger. */

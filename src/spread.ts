@@ -4,30 +4,13 @@
  * @module
  */
 
-import type { Clock } from "./base/clock.ts";
 import type { LeaderInfo } from "./core/effect.ts";
-import { describe } from "./errors.ts";
-import { TypedEvents } from "./leadership/events.ts";
-import type { Seat } from "./leadership/seat.ts";
+import { ClosedError, describe } from "./errors.ts";
+import type { LocalMember } from "./local_member.ts";
 import { checkElectionName } from "./options/election_options.ts";
+import { type ShardContext, ShardRunner, type SpreadHandlers } from "./shard.ts";
 
-/** A shard that this member has. */
-export interface Shard {
-  /** As it was given to `spread`. */
-  readonly name: string;
-  /** The fencing token of this leadership: send it along with every write. */
-  readonly token: number;
-  /** Aborts when the shard has to be given up, or was lost; its reason is an Error that says why. */
-  readonly signal: AbortSignal;
-}
-
-/** What is done with shards. */
-export interface SpreadHandlers {
-  /** This member has the shard from now on. May go on for as long as the signal does not abort. */
-  start(shard: Shard): unknown;
-  /** The shard is given up. No other member starts it before this has ended, and what `start` returned, or `patience` is over. */
-  stop?(shard: Shard): unknown;
-}
+export type { Shard, SpreadHandlers } from "./shard.ts";
 
 /** How shards are spread. */
 export interface SpreadOptions {
@@ -39,33 +22,6 @@ export interface SpreadOptions {
   readonly patience?: number;
   /** ms after an election before `start`; as `Options.settle` has it. */
   readonly settle?: number;
-}
-
-/** A seat for a shard: its end, and what moves it. */
-export interface ShardSeat {
-  readonly seat: Seat;
-  /** Is called when another member should have it. */
-  onRelocate(move: (to: string) => void): void;
-  withdraw(): Promise<void>;
-}
-
-/** What shards need of their member. */
-export interface SpreadOwner {
-  readonly timeout: number;
-  readonly clock: Clock;
-  enter(name: string, target: EventTarget, settle: number): ShardSeat;
-  leaderOf(name: string): LeaderInfo | null;
-  beforeLeaving(farewell: () => Promise<void>): () => void;
-  warn(message: string, error: unknown): void;
-}
-
-/** One shard in which this member stands. */
-interface Held {
-  readonly seat: ShardSeat;
-  /** Ends the waiting for it, and aborts the signal of the work. */
-  readonly stop: AbortController;
-  /** Resolves when the work of the lead that is held now has ended. */
-  work: Promise<void>;
 }
 
 /**
@@ -90,26 +46,39 @@ interface Held {
  * ```
  */
 export class Spread {
-  readonly #handlers: SpreadHandlers;
-  readonly #owner: SpreadOwner;
-  readonly #patience: number;
-  readonly #settle: number;
-  readonly #held = new Map<string, Held>();
-  readonly #callOff: () => void;
+  readonly #member: LocalMember;
+  readonly #context: ShardContext;
+  /** Includes the shards that are still stopping. */
+  readonly #runners = new Map<string, ShardRunner>();
+  #wanted: ReadonlySet<string> = new Set();
+  #isClosed = false;
 
-  /** Use {@linkcode Democracy.spread}. */
-  constructor(names: Iterable<string>, handlers: SpreadHandlers, options: Required<SpreadOptions>, owner: SpreadOwner) {
-    this.#handlers = checkHandlers(handlers);
-    this.#owner = owner;
-    this.#patience = options.patience;
-    this.#settle = options.settle;
-    this.#callOff = owner.beforeLeaving(() => this.#stopAll());
-    this.#enterAll(checkNames(names));
+  /**
+   * Use {@linkcode Democracy.spread}.
+   *
+   * @ignore
+   */
+  constructor(
+    names: Iterable<string>,
+    handlers: SpreadHandlers,
+    options: Required<SpreadOptions>,
+    member: LocalMember,
+  ) {
+    const terms = { byWeight: false, rebalances: "asked", settle: options.settle } as const;
+    this.#member = member;
+    this.#context = {
+      handlers: checkHandlers(handlers),
+      clock: member.host.clock,
+      patience: options.patience,
+      enter: (name, work) => member.named.enter(name, terms, new EventTarget(), work),
+      warn: (message, error) => member.warn(message, error),
+    };
+    this.#want(checkNames(names));
   }
 
   /** The names of the shards that this member has now. */
   owned(): string[] {
-    return [...this.#held].filter(([, { seat }]) => seat.seat.view.isLeader()).map(([name]) => name);
+    return [...this.#runners].filter(([, { isOwned }]) => isOwned).map(([name]) => name);
   }
 
   /**
@@ -119,7 +88,7 @@ export class Spread {
    * @returns The member, or `null` while nobody has it.
    */
   owner(name: string): LeaderInfo | null {
-    return this.#owner.leaderOf(name);
+    return this.#member.named.leaderOf(name);
   }
 
   /**
@@ -127,91 +96,45 @@ export class Spread {
    *
    * @param names All of them.
    * @returns Resolves when those that are no more have ended here.
-   * @throws TypeError Or RangeError where one is no name of an election; then nothing changes.
+   * @throws TypeError If a name is invalid or taken. Nothing changes when it throws.
+   * @throws RangeError If a name is too long, or there are too many.
+   * @throws ClosedError If the spread or its member is closed.
    */
   async update(names: Iterable<string>): Promise<void> {
-    const wanted = checkNames(names);
-    const gone = [...this.#held.keys()].filter((name) => !wanted.has(name));
-    this.#enterAll(wanted);
-    await Promise.all(gone.map((name) => this.#leave(name)));
+    if (this.#isClosed) throw new ClosedError("Cannot update the shards: the spread was closed");
+    this.#want(checkNames(names));
+    await this.#leaveUnwanted();
   }
 
-  /** Gives all shards up, as `stop` has it, and stands for none any more. */
-  async close(): Promise<void> {
-    this.#callOff();
-    await Promise.all([...this.#held.keys()].map((name) => this.#leave(name)));
+  /** Stops all shards and hands them over. Resolves when they have ended here. */
+  close(): Promise<void> {
+    this.#isClosed = true;
+    this.#wanted = new Set();
+    return this.#leaveUnwanted();
   }
 
-  #enterAll(names: ReadonlySet<string>): void {
-    for (const name of names) if (!this.#held.has(name)) this.#enter(name);
+  #want(names: ReadonlySet<string>): void {
+    const added = [...names].filter((name) => !this.#runners.has(name));
+    this.#member.checkMayEnter(added);
+    this.#wanted = names;
+    for (const name of added) this.#runners.set(name, new ShardRunner(name, this.#context));
   }
 
-  #enter(name: string): void {
-    const seat = this.#owner.enter(name, new TypedEvents(), this.#settle);
-    const held: Held = { seat, stop: new AbortController(), work: Promise.resolve() };
-    this.#held.set(name, held);
-    seat.onRelocate((to) => void this.#move(held, to));
-    void this.#serve(name, held);
+  async #leaveUnwanted(): Promise<void> {
+    const unwanted = [...this.#runners].filter(([name]) => !this.#wanted.has(name));
+    await Promise.all(unwanted.map(([name, runner]) => this.#leave(name, runner)));
   }
 
-  /** Has the shard whenever this member leads it, until it is no more. */
-  async #serve(name: string, { seat: { seat }, stop: { signal } }: Held): Promise<void> {
-    const held = this.#held.get(name)!;
-    await seat.work.whileLeading(async (lead) => {
-      const ended = Promise.withResolvers<void>();
-      held.work = ended.promise;
-      try {
-        await this.#work({ name, ...lead });
-      } finally {
-        ended.resolve();
-      }
-    }, { signal }).catch((error) => this.#owner.warn(`The shard "${name}" is not served any more`, error));
-  }
-
-  async #work(shard: Shard): Promise<void> {
-    const { signal } = shard;
-    try {
-      await this.#handlers.start(shard);
-      if (!signal.aborted) await new Promise<void>((resolve) => signal.addEventListener("abort", () => resolve()));
-    } finally {
-      await this.#handlers.stop?.(shard);
+  async #leave(name: string, runner: ShardRunner): Promise<void> {
+    await runner.stop("requested");
+    const withdrawn = runner.withdraw();
+    if (this.#runners.get(name) === runner) {
+      // A later update may have brought the name back while it was stopping.
+      if (this.#wanted.has(name) && !this.#member.isLeaving()) {
+        this.#runners.set(name, new ShardRunner(name, this.#context));
+      } else this.#runners.delete(name);
     }
-  }
-
-  /** Another member comes first now: it gets the shard once the work here has ended. */
-  async #move(held: Held, to: string): Promise<void> {
-    const { seat: { seat } } = held;
-    const { token } = seat;
-    if (token === null) return;
-    seat.work.end("outweighed");
-    await this.#ended(held);
-    if (seat.token === token) await seat.giveAway({ reason: "outweighed", to }).catch(() => seat.giveAway({}));
-  }
-
-  async #leave(name: string): Promise<void> {
-    const held = this.#held.get(name);
-    if (held === undefined) return;
-    this.#held.delete(name);
-    held.seat.seat.work.end("requested");
-    await this.#ended(held);
-    held.stop.abort(new Error(`The shard "${name}" is spread no longer`));
-    await held.seat.withdraw();
-  }
-
-  /** The member leaves: what is served here ends before others are told. */
-  async #stopAll(): Promise<void> {
-    await Promise.all([...this.#held.values()].map((held) => {
-      held.seat.seat.work.end("closed");
-      return this.#ended(held);
-    }));
-  }
-
-  /** Waits for the work of a shard, for as long as it may take. */
-  async #ended({ work }: Held): Promise<void> {
-    let cancel: (() => void) | undefined;
-    const patience = new Promise<void>((resolve) => cancel = this.#owner.clock.after(this.#patience, resolve));
-    await Promise.race([work, patience]);
-    cancel?.();
+    await withdrawn;
   }
 }
 

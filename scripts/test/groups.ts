@@ -69,6 +69,7 @@ export const TIMED: readonly string[] = [
   "tests/scripts/bench_scale_test.ts",
   "tests/scripts/demo_test.ts",
   "tests/sidecar/",
+  "tests/spread_test.ts",
   "tests/ui/browser/",
   "tests/ui/member_page_test.ts",
   "tests/worker/",

@@ -13,6 +13,7 @@ const LEADERLESS = 3;
 const UNAVAILABLE = 69;
 /** ms. */
 const ANSWER_TIME = 5000;
+const LISTED_ELECTIONS = 20;
 
 /** Asks the member whose sidecar serves at that address, by default the usual one; resolves with the exit code. */
 export async function status(address: unknown, asJson: boolean): Promise<number> {
@@ -31,7 +32,7 @@ export async function status(address: unknown, asJson: boolean): Promise<number>
     );
     return UNAVAILABLE;
   }
-  say(...(asJson ? [JSON.stringify(state)] : describe(state)));
+  say(...(asJson ? [JSON.stringify(state)] : [...describe(state), ...named(state.elections)]));
   return state.leader === null ? LEADERLESS : 0;
 }
 
@@ -60,6 +61,23 @@ function voting(quorum: SidecarState["quorum"] | undefined): string[] {
     `${reachable} voters answer, ${needed ?? "an unknown number"} needed`,
     ...(why === null ? [] : [why]),
     ...absent,
+  ];
+}
+
+/** A line for each named election, those without a leader first. */
+function named(elections: SidecarState["elections"] | undefined): string[] {
+  if (!Array.isArray(elections) || elections.length === 0) return [];
+  const vacant = elections.filter(({ leader }) => leader === null);
+  const listed = [...vacant, ...elections.filter(({ leader }) => leader !== null)].slice(0, LISTED_ELECTIONS);
+  const width = Math.max(...listed.map(({ name }) => name.length));
+  const own = elections.filter(({ leading }) => leading).length;
+  const more = elections.length - listed.length;
+  return [
+    `named elections: ${elections.length}, led by this member: ${own}, without a leader: ${vacant.length}`,
+    ...listed.map(({ name, leader }) =>
+      `  ${name.padEnd(width)}  ${leader === null ? "no leader" : `${leader.id}, token ${leader.token}`}`
+    ),
+    ...(more > 0 ? [`  and ${more} more; --json lists all`] : []),
   ];
 }
 

@@ -8,7 +8,7 @@
 import { close, nextClosingDue, reviewClosing } from "./closing.ts";
 import { countGrants, endLapsedLease } from "./election/candidate.ts";
 import { noteClocks } from "./election/clock_jump.ts";
-import { advanceTerm, resign, setStalled } from "./election/commands.ts";
+import { advanceTerm, resign, setStalled, stepDown } from "./election/commands.ts";
 import { leaderOf as electedLeader } from "./election/leader.ts";
 import { endLapsedLeases, recount } from "./election/named/bids.ts";
 import { advanceTermIn, enter, obstacleIn, resignFrom, withdrawFrom } from "./election/named/commands.ts";
@@ -74,6 +74,9 @@ export function step(self: MemberState, input: Input): readonly Effect[] {
       break;
     case "introduce":
       introduce(membership, input.boot);
+      break;
+    case "step-down":
+      stepDown(election);
       break;
     case "close":
       close(self, input.graceful === true);

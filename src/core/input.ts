@@ -73,6 +73,8 @@ export type InputEvent =
   /** This member stands in a named election from now on; or hands over, and stands there no longer. */
   | ({ readonly kind: "enter"; readonly election: ElectionName } & ContestTerms)
   | { readonly kind: "withdraw"; readonly election: ElectionName }
+  /** The member is about to close: it stands no more, and keeps only the leads whose work the application has to stop first. */
+  | { readonly kind: "step-down" }
   | {
     readonly kind: "close";
     /** Whether it goes on voting as long as the others are no quorum without it, for two timeouts at most. */

@@ -138,6 +138,13 @@ export class Seat {
     throw new HandOverError(`Cannot hand the lead to ${describe(to)}: ${obstacle}`);
   }
 
+  /** Stops leading for good, before the loop confirms it. */
+  quit(reason: ResignReason): void {
+    this.view.silence(true);
+    this.work.end(reason);
+    this.mint(null);
+  }
+
   /** The member leads. */
   take(office: LifecycleEvents["elected"]): void {
     this.#office = office;
@@ -167,7 +174,7 @@ export class Seat {
 
   /** A token is wanted for that term, or none any more. */
   mint(term: number | null): void {
-    void this.#minting?.request(term);
+    void this.#minting?.request(this.#owner.isLeaving() ? null : term);
   }
 
   #tell<Name extends keyof ElectionEvents>(name: Name, detail: LifecycleEvents[Name]): void {

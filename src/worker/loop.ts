@@ -210,6 +210,8 @@ class Loop {
         return this.#messenger.subscribe(command.channel);
       case "unsubscribe":
         return this.#messenger.unsubscribe(command.channel);
+      case "step-down":
+        return this.#run({ kind: "step-down" });
       case "close":
         if (this.#hasPeers) this.#run({ kind: "close", graceful: command.graceful });
         else this.#end({ type: "closed" });

@@ -62,6 +62,8 @@ export type LoopCommand =
   | { readonly type: "minted"; readonly term: number; readonly token: number; readonly election?: string }
   | ({ readonly type: "send" } & EncodedMessage)
   | { readonly type: "subscribe" | "unsubscribe"; readonly channel: string }
+  /** See the core's input. */
+  | { readonly type: "step-down" }
   /** Answered by `closed`; see the core's input. */
   | { readonly type: "close"; readonly graceful?: boolean };
 

@@ -41,3 +41,24 @@ Deno.test("status shows nothing raw of what an error quotes", async () => {
     await close();
   }
 });
+
+Deno.test("status lists twenty named elections, those without a leader first", async () => {
+  const elections = Array.from({ length: 25 }, (_, n) => (
+    { name: `job-${n}`, leading: n < 2, leader: n === 24 ? null : { id: "m0", token: 7 } }
+  ));
+  const { address, close } = await listen(() => Response.json({ ...HOSTILE, elections }), {
+    host: "127.0.0.1",
+    port: 0,
+  });
+  try {
+    const lines = (await runCli(["status", address])).stdout.trimEnd().split("\n").slice(-22);
+    assertEquals([...lines.slice(0, 3), lines.at(-1)], [
+      "named elections: 25, led by this member: 2, without a leader: 1",
+      "  job-24  no leader",
+      "  job-0   m0, token 7",
+      "  and 5 more; --json lists all",
+    ]);
+  } finally {
+    await close();
+  }
+});

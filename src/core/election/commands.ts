@@ -6,7 +6,7 @@
 
 import { advanceLead, leaveOffice, stand, stepBack } from "./candidate.ts";
 import type { Resignation } from "../input.ts";
-import { giveUpAll } from "./named/commands.ts";
+import { giveUpAll, giveUpUnasked } from "./named/commands.ts";
 import { RETIREMENT } from "./patience.ts";
 import { findSuccessor } from "./standing.ts";
 import { type Election, isQuarantined } from "./state.ts";
@@ -34,11 +34,21 @@ export function advanceTerm(self: Election, term: number): void {
 
 /** Hands the lead over, and stands no more: this member closes. */
 export function withdraw(self: Election, isLeaving: boolean): void {
+  beginClosing(self);
+  giveUpAll(self, "closed", isLeaving);
+}
+
+/** Stands no more, and hands over every lead but those whose work the application has to stop first. */
+export function stepDown(self: Election): void {
+  beginClosing(self);
+  giveUpUnasked(self, "closed");
+}
+
+function beginClosing(self: Election): void {
   const successor = findSuccessor(self);
   self.closing = true;
   leaveOffice(self, "closed", successor);
   stepBack(self);
-  giveUpAll(self, "closed", isLeaving);
 }
 
 /** This member promises nothing any more. Returns whether it has promised nothing that is in force, as far as it remembers. */

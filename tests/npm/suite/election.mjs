@@ -43,6 +43,15 @@ describe("election", () => {
     await until(() => agreedLeader(members), "the two live members to agree on a leader");
   });
 
+  it("starts and stops the shards of a spread", async () => {
+    const [member] = await cluster(1);
+    const running = new Set();
+    member.spread(["a", "b"], { start: ({ name }) => running.add(name), stop: ({ name }) => running.delete(name) });
+    await until(() => running.size === 2, "both shards to start");
+    await member.close();
+    assert.deepEqual([...running], []);
+  });
+
   it("elects the heaviest", async () => {
     const [heavy, ...peers] = await freeAddresses(3);
     const name = `npm-weight-${process.pid}`;

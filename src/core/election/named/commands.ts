@@ -4,6 +4,7 @@
  * @module
  */
 
+import { LIMITS } from "../../../limits.ts";
 import type { ElectionName } from "../../message/message.ts";
 import type { ContestTerms, Resignation } from "../../input.ts";
 import type { ResignReason } from "../../effect.ts";
@@ -68,10 +69,19 @@ export function obstacleIn(self: Election, election: ElectionName, id: string): 
 
 /** Gives up all leads: to those that come next. Where this member leaves in this step its farewell says it for all of them. */
 export function giveUpAll(self: Election, reason: ResignReason, isLeaving = false): void {
-  const { named } = self;
-  if (named.bids.size === 0) return;
+  giveUp(self, [...self.named.bids], reason, isLeaving);
+}
+
+/** Gives up all candidacies, and the leads that may move without asking the application. */
+export function giveUpUnasked(self: Election, reason: ResignReason): void {
+  const bids = [...self.named.bids].filter(({ elected, contest }) => !elected || contest.rebalances !== "asked");
+  giveUp(self, bids, reason, false);
+}
+
+function giveUp(self: Election, bids: readonly Bid[], reason: ResignReason, isLeaving: boolean): void {
+  if (bids.length === 0) return;
   const others = rankedRivals(self);
-  for (const made of [...named.bids]) {
+  for (const made of bids) {
     if (!made.elected) makeWay(self, made);
     else {
       const heir = reason === "suspended" ? undefined : heirOf(self, made.contest, others)?.boot;
@@ -98,6 +108,7 @@ export function advanceTermIn(self: Election, election: ElectionName, term: numb
 function standAnew(self: Election, contest: Contest, made: Bid): void {
   if (made.elected) vacate(self, made, "outweighed", undefined);
   else makeWay(self, made);
+  if (self.closing || self.named.candidates >= LIMITS.candidacies) return;
   bid(self, contest, Math.max(self.seenTerm, self.named.seenTerm) + 1, undefined);
 }
 

@@ -1,0 +1,139 @@
+/**
+ * The named elections of one member, on the application's thread.
+ *
+ * @module
+ */
+
+import { onAbort } from "./base/abort.ts";
+import { endsWithin } from "./base/within.ts";
+import type { LeaderInfo } from "./core/effect.ts";
+import { ClosedError, describe } from "./errors.ts";
+import { LeaseClock } from "./leadership/lease_clock.ts";
+import { NamedView } from "./leadership/named_view.ts";
+import { Seat, type SeatOwner } from "./leadership/seat.ts";
+import { LIMITS } from "./limits.ts";
+import type { ElectionTerms } from "./options/election_options.ts";
+import type { Host } from "./worker/host.ts";
+
+/** Work that has to stop before its lead goes to another member. */
+export interface ShardWork {
+  /** Stops the work, and then hands the lead to the member with that id. */
+  move(to: string): void;
+  /** Stops the work for good. Resolves when the lead may be handed over. */
+  stop(reason: "closed"): Promise<void>;
+}
+
+/** A seat in a named election. */
+export interface NamedSeat {
+  readonly seat: Seat;
+  /** Undefined if the loop may move the lead without asking. */
+  readonly shard: ShardWork | undefined;
+  /** Hands over and leaves the election. Further calls return the same promise. */
+  withdraw(): Promise<void>;
+}
+
+/** The seats of one member, and the leaders of all named elections that it knows. */
+export class NamedSeats {
+  readonly #seats = new Map<string, NamedSeat>();
+  readonly #leaders = new Map<string, LeaderInfo>();
+  readonly #host: Host;
+  readonly #owner: SeatOwner;
+
+  constructor(host: Host, owner: SeatOwner) {
+    this.#host = host;
+    this.#owner = owner;
+  }
+
+  /** The seat in that election, if the member stands there. */
+  get(election: string): NamedSeat | undefined {
+    return this.#seats.get(election);
+  }
+
+  /** All seats. */
+  all(): NamedSeat[] {
+    return [...this.#seats.values()];
+  }
+
+  /** Throws unless all these names are free, and there is room for all of them. */
+  checkFree(elections: readonly string[]): void {
+    const taken = elections.find((election) => this.#seats.has(election));
+    if (taken !== undefined) {
+      throw new TypeError(
+        `This member stands in the election ${describe(taken)} already: shards and elections need names of their own`,
+      );
+    }
+    const count = this.#seats.size + elections.length;
+    if (count <= LIMITS.elections) return;
+    throw new RangeError(`A member stands in ${LIMITS.elections} named elections at most, got ${count}`);
+  }
+
+  /** Stands in an election whose name is free. `target` receives its events. */
+  enter(election: string, { settle, ...terms }: ElectionTerms, target: EventTarget, shard?: ShardWork): NamedSeat {
+    const owner = this.#owner;
+    const over = new AbortController();
+    const callOff = onAbort(owner.over, () => over.abort(owner.over.reason));
+    const view = new NamedView(this.#host.leases, undefined, new LeaseClock(owner.clock));
+    const seat = new Seat({ election, settle }, view, target, {
+      ...owner,
+      over: over.signal,
+      isLeaving: () => over.signal.aborted || owner.isLeaving(),
+      warn: (message, error) => owner.warn(`${election}: ${message}`, error),
+    });
+    seat.known = this.#leaders.get(election) ?? null;
+    let withdrawal: Promise<void> | undefined;
+    const withdraw = (): Promise<void> => withdrawal ??= this.#withdraw(election, seat, over).then(callOff);
+    const named = { seat, shard, withdraw };
+    this.#seats.set(election, named);
+    this.#host.post({ type: "enter", election, view: view.buffer, ...terms });
+    return named;
+  }
+
+  async #withdraw(election: string, seat: Seat, over: AbortController): Promise<void> {
+    if (over.signal.aborted) return;
+    const { self, requests } = this.#owner;
+    this.#seats.delete(election);
+    over.abort(new ClosedError(`Cannot lead: ${self.id} has withdrawn from ${describe(election)}`));
+    seat.quit("requested");
+    await requests.open((request) => this.#host.post({ type: "withdraw", election, request }));
+    seat.lose("requested");
+    seat.known = null;
+  }
+
+  /** Stops all shards, because the member closes. */
+  async stopShards(): Promise<void> {
+    const stops = this.all().flatMap(({ shard, withdraw }) =>
+      shard ? [{ stopped: shard.stop("closed"), withdraw }] : []
+    );
+    // Handing all over in one step is cheapest, but a slow shard must not keep the others idle.
+    if (await endsWithin(Promise.all(stops.map(({ stopped }) => stopped)), this.#owner.period, this.#owner.clock)) {
+      return;
+    }
+    await Promise.all(stops.map(({ stopped, withdraw }) => stopped.then(() => void withdraw())));
+  }
+
+  /** Records who leads an election. */
+  noteLeader(election: string, leader: LeaderInfo | null): void {
+    if (leader === null) this.#leaders.delete(election);
+    else this.#leaders.set(election, leader);
+  }
+
+  /** Forgets all leaders, because no more news will come. */
+  forgetLeaders(): void {
+    this.#leaders.clear();
+  }
+
+  /** Who leads that election, as this member knows. */
+  leaderOf(election: string): LeaderInfo | null {
+    const named = this.#seats.get(election);
+    if (named !== undefined) return named.seat.leader();
+    const leader = this.#leaders.get(election) ?? null;
+    return leader?.id === this.#owner.self.id ? null : leader;
+  }
+
+  /** Who leads each known election, by name. The record has no prototype. */
+  leaders(): Record<string, LeaderInfo | null> {
+    const leaders: Record<string, LeaderInfo | null> = Object.create(null);
+    for (const name of [...this.#leaders.keys(), ...this.#seats.keys()]) leaders[name] ??= this.leaderOf(name);
+    return leaders;
+  }
+}
