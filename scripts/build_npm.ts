@@ -8,10 +8,10 @@ import { mustRun, ROOT } from "./harness/process.ts";
 import { NPM } from "./npm/runtimes.ts";
 import { bundle, INLINED } from "./npm/bundle.ts";
 import { buildDeclarations, copyDeclarations } from "./npm/declarations.ts";
+import { copyDocuments } from "./npm/documents.ts";
 import {
   CODE,
   dependenciesOf,
-  DOCUMENTS,
   findRepository,
   LICENSES,
   manifestOf,
@@ -62,7 +62,7 @@ export async function buildNpm(): Promise<string> {
   await Deno.writeTextFile(`${PACKAGE}/${LICENSES}`, await licensesIn(packages));
   const manifest = { ...manifestOf(config, repository), ...dependenciesOf(imported, INLINED) };
   await Deno.writeTextFile(`${PACKAGE}/package.json`, JSON.stringify(manifest, null, 2) + "\n");
-  await Promise.all(DOCUMENTS.map((each) => Deno.copyFile(`${ROOT}/${each}`, `${PACKAGE}/${each}`)));
+  await copyDocuments(PACKAGE);
   await mustRun(NPM, ["pack", "--pack-destination", OUTPUT], { cwd: PACKAGE });
   const tarball = `${OUTPUT}/${config.name.slice(1).replace("/", "-")}-${config.version}.tgz`;
   const { size } = await Deno.stat(tarball);

@@ -1,22 +1,45 @@
 /**
- * What the README tells people to write into files, so that it can be tried.
+ * Reads the README and its chapters, so that tests can run their examples.
  *
  * @module
  */
 
-const README = new URL("../README.md", import.meta.url);
+import { ROOT } from "../scripts/harness/process.ts";
+import { chapterPaths } from "../scripts/npm/documents.ts";
 
-/** The one block of that language that begins like this, whatever else is said of it to those that run the examples. */
+/** The text of the README and of every chapter, by path. */
+export async function readChapters(): Promise<Map<string, string>> {
+  const chapters = new Map<string, string>();
+  for (const path of await chapterPaths()) chapters.set(path, await Deno.readTextFile(`${ROOT}/${path}`));
+  return chapters;
+}
+
+/** A fenced code block. */
+export interface Block {
+  readonly path: string;
+  readonly language: string;
+  /** Whether `deno test --doc` is told to skip it. */
+  readonly ignored: boolean;
+  readonly text: string;
+}
+
+/** Every code block of the README and its chapters. */
+export async function readmeBlocks(): Promise<Block[]> {
+  return [...await readChapters()].flatMap(([path, chapter]) =>
+    [...chapter.matchAll(/^```(\w+)( [^\n]*)?\n(.*?)^```$/gmsu)]
+      .map(([, language = "", flags = "", text = ""]) => ({ path, language, ignored: flags.includes("ignore"), text }))
+  );
+}
+
+/** The only block in that language that starts with `beginning`, in any chapter. */
 export async function readmeBlock(language: string, beginning: string): Promise<string> {
-  const blocks = (await Deno.readTextFile(README)).matchAll(/^```(\w+)(?: [^\n]*)?\n(.*?)^```$/gmsu);
-  const found = Array.from(blocks).filter(([, named, text]) => named === language && text?.startsWith(beginning));
-  const [[, , text] = []] = found;
-  if (text === undefined || found.length > 1) {
+  const found = (await readmeBlocks()).filter((each) => each.language === language && each.text.startsWith(beginning));
+  if (found.length !== 1) {
     throw new Error(
-      `The README has ${found.length} blocks of ${language} that begin with ${JSON.stringify(beginning)}`,
+      `Expected one ${language} block that starts with ${JSON.stringify(beginning)}, found ${found.length}`,
     );
   }
-  return text;
+  return found[0]!.text;
 }
 
 /** What the README begins with, for members at these addresses; nothing else of it is changed. */

@@ -2,6 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { resolveOptions } from "../src/options.ts";
+import { readChapters } from "./readme.ts";
 
 const ROOT = new URL("../", import.meta.url);
 const README = await Deno.readTextFile(new URL("README.md", ROOT));
@@ -13,7 +14,9 @@ function chapter(title: string): string {
 }
 
 Deno.test("the README names no file of the project that is not there", async () => {
-  const paths = new Set(README.match(/(?<![\w/.-])(?:src|tests|scripts)\/[\w/.-]*\w/g));
+  const paths = new Set(
+    [...(await readChapters()).values()].join("\n").match(/(?<![\w/.-])(?:src|tests|scripts)\/[\w/.-]*\w/g),
+  );
   assert(paths.size > 5, `only ${paths.size} paths were found`);
   const missing: string[] = [];
   for (const path of paths) await Deno.stat(new URL(path, ROOT)).catch(() => missing.push(path));
@@ -39,7 +42,6 @@ Deno.test("the README has a row for every option, and none for another", () => {
   } catch (error) {
     known = /known are (.*)$/u.exec(String(error))?.[1] ?? "";
   }
-  const [, table = ""] = README.split("\n### Options\n");
-  const rows = table.split("\n### ")[0]!.matchAll(/^\| `(\w+)`/gmu);
+  const rows = chapter("Options").matchAll(/^\| `(\w+)`/gmu);
   assertEquals([...rows].map(([, name]) => name).sort(), known.split(", ").sort());
 });

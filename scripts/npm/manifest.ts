@@ -5,6 +5,7 @@
  */
 
 import { capture, ROOT } from "../harness/process.ts";
+import { CHAPTER_FOLDERS } from "./documents.ts";
 
 /** What of `deno.json` the package is made of. */
 export interface Config {
@@ -20,9 +21,6 @@ export type Packages = Readonly<Record<string, string>>;
 /** Folders of the package: one module for each thread and companion, and the types of the entries. */
 export const CODE = "dist";
 export const TYPES = "types";
-
-/** What stands beside `package.json`. */
-export const DOCUMENTS: readonly string[] = ["README.md", "LICENSE", "CHANGELOG.md"];
 
 /** The licenses of the packages that became a part of the code. */
 export const LICENSES = "THIRD_PARTY_LICENSES";
@@ -92,7 +90,7 @@ export function manifestOf({ name, version, license, exports }: Config, reposito
     types: `./${TYPES}/mod.d.ts`,
     exports: { ...Object.fromEntries(Object.entries(exports).map(targetOf)), "./package.json": "./package.json" },
     bin: { democracy: `./${CODE}/cli.js` },
-    files: [CODE, TYPES, "CHANGELOG.md", LICENSES],
+    files: [CODE, TYPES, ...CHAPTER_FOLDERS, "CHANGELOG.md", LICENSES],
     engines: { node: ">=20.19.0" },
     publishConfig: { access: "public", provenance: true },
     devDependencies: { "@types/node": "^20.19.0" },

@@ -78,7 +78,7 @@ Deno.test("build:npm: each entry is a file with types, which can be required, to
   });
   assertEquals([fileOf("."), fileOf("./cli"), fileOf("./worker")], ["mod.js", "cli.js", "worker.mjs"]);
   assertEquals([bin.democracy, main, types], ["./dist/cli.js", "./dist/mod.js", "./types/mod.d.ts"]);
-  assertEquals(files, ["dist", "types", "CHANGELOG.md", "THIRD_PARTY_LICENSES"]);
+  assertEquals(files, ["dist", "types", "src", "scripts", "tests", "CHANGELOG.md", "THIRD_PARTY_LICENSES"]);
 });
 
 Deno.test("build:npm: the program of the package begins as one", async () => {
