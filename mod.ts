@@ -51,6 +51,7 @@ export {
   DiscoveryError,
   HandOverError,
   PermissionError,
+  StateError,
   WorkerError,
 } from "./src/errors.ts";
 export type {

@@ -14,11 +14,12 @@ import { median, percentile } from "./harness/statistics.ts";
 import { BLOCK, STOP } from "./bench/pauses.ts";
 import { benchPeers } from "./bench/peers.ts";
 import { benchScale } from "./bench/scale.ts";
+import { STATE } from "./bench/state.ts";
 import { table } from "./harness/table.ts";
 import { readWanted } from "./wanted.ts";
 
 const SECTIONS: readonly Section[] = [
-  ...[CALL, START, COLD_START, HAND_OVER, CRASH, BLOCK, STOP, PARTITION, LOSS, STEADY, ELECTIONS],
+  ...[CALL, START, COLD_START, HAND_OVER, CRASH, STATE, BLOCK, STOP, PARTITION, LOSS, STEADY, ELECTIONS],
 ];
 
 const NAMES = SECTIONS.map(({ name }) => name);

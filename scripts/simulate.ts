@@ -8,6 +8,8 @@
  *     deno task simulate --explore --seed 42 [--verbose]
  *     deno task simulate --scale [--help]
  *
+ * In seeds and walks from 1000000 on, members keep their votes on disks (the option `state`).
+ *
  * @module
  */
 

@@ -15,6 +15,7 @@ export type DemocracyErrorCode =
   | "closed"
   | "worker"
   | "discovery"
+  | "state"
   | "hand-over";
 
 /**
@@ -109,6 +110,15 @@ export class HandOverError extends DemocracyError {
   }
 }
 
+/** The file that the option `state` names is damaged, belongs to another member, or cannot be read or written. */
+export class StateError extends DemocracyError {
+  /** An error with this message. */
+  constructor(message: string, options?: ErrorOptions) {
+    super("state", message, options);
+    this.name = "StateError";
+  }
+}
+
 /** An error as plain data: what a message between threads keeps of it whatever the runtime. */
 export interface ErrorData {
   /** The class of the error. */
@@ -129,6 +139,7 @@ const CLASSES: ReadonlyMap<string, ErrorConstructor> = new Map<string, ErrorCons
   ["WorkerError", WorkerError],
   ["DiscoveryError", DiscoveryError],
   ["HandOverError", HandOverError],
+  ["StateError", StateError],
   ["RangeError", RangeError],
   ["TypeError", TypeError],
 ]);

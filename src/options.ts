@@ -20,6 +20,7 @@ import {
   readSeal,
   readSignal,
   readSignals,
+  readState,
   readWorkerUrl,
 } from "./options/fields.ts";
 
@@ -82,6 +83,14 @@ export interface Options {
    * all other voters have said that they are idle, a fast cold start; unsafe where lists of voters ever get shorter.
    */
   quarantine?: number | "until-idle";
+  /**
+   * The path of a file in which this member keeps its votes and terms. After a restart it then needs no quarantine, and
+   * tokens cannot fall if every voter has such a file. The directory must exist, and each member needs its own file.
+   * If the file cannot be used, the member ends with a `StateError`. Not for quorum `"none"`.
+   *
+   * @default undefined, nothing is written
+   */
+  state?: string;
   /**
    * ms that the main thread may be blocked before the lead is given away; default 10 000. At least `timeout`, at
    * most a day.
@@ -153,6 +162,8 @@ export interface Settings {
   readonly preemptAfter: number | undefined;
   /** ms, or `"until-idle"`. */
   readonly quarantine: number | "until-idle";
+  /** The absolute path of the state file, if there is one. */
+  readonly state: string | undefined;
   readonly stallTimeout: number;
   readonly channels: readonly string[];
   readonly maxPacketSize: number;
@@ -194,6 +205,7 @@ const NAMES: { readonly [Name in keyof Required<Options>]: true } = {
   eligible: true,
   preempt: true,
   quarantine: true,
+  state: true,
   stallTimeout: true,
   channels: true,
   maxPacketSize: true,
@@ -235,6 +247,7 @@ export function resolveOptions(options: Options): ResolvedOptions {
     advertise: formatAddress(own.advertise),
     quorum,
     clusterSize,
+    state: readState(given.state, quorum),
     ...readIdentity(given),
     ...readDurations(given),
     ...readSeal(given),

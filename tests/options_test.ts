@@ -32,6 +32,7 @@ Deno.test("two options are enough, and the rest has its default", () => {
     cluster: "democracy",
     eligible: true,
     preemptAfter: undefined,
+    state: undefined,
     quarantine: 1000,
     interval: 200,
     timeout: 1000,
@@ -177,7 +178,7 @@ Deno.test("an unknown option is refused, with the one that was probably meant", 
       { frobnicate: 1 },
       TypeError,
       'unknown option "frobnicate"; known are source, peers, voters, advertise, id, weight, interval, timeout, quorum, ' +
-      "clusterSize, cluster, secret, eligible, preempt, quarantine, stallTimeout, channels, maxPacketSize, broadcast, isolation, " +
+      "clusterSize, cluster, secret, eligible, preempt, quarantine, state, stallTimeout, channels, maxPacketSize, broadcast, isolation, " +
       "workerUrl, settle, fencing, signal, handOverOnExit, signals, logger",
     ],
   ]);

@@ -21,6 +21,8 @@ export interface ClusterSettings extends
     "interval" | "timeout" | "quarantine" | "stallTimeout" | "quorum" | "sampleEvery" | "statusEvery"
   > {
   readonly count: number;
+  /** The directory of the members' state files; they have none unless given. */
+  readonly stateFolder?: string;
   /** The addresses that members bind; free ones on loopback unless given. */
   readonly sources?: readonly string[];
   /** How to start the member with this index; in Deno unless given. */
@@ -168,6 +170,7 @@ export class Cluster {
       advertise: this.addresses[index],
       peers: this.addresses,
       cluster: this.#cluster,
+      state: this.settings.stateFolder && `${this.settings.stateFolder}/${member.id}`,
       workerUrl: this.#launch(index).workerUrl,
       ...{ interval, timeout, quarantine, stallTimeout, quorum, sampleEvery, statusEvery },
     };

@@ -20,6 +20,8 @@ export interface JoinSettings {
   readonly timeout: number;
   /** ms, or "until-idle"; the `timeout` unless given. */
   readonly quarantine?: number | "until-idle" | undefined;
+  /** The path of a state file; none unless given. */
+  readonly state?: string | undefined;
   readonly stallTimeout: number;
   /** A majority, unless given. */
   readonly quorum?: "none";

@@ -10,6 +10,7 @@ import type { MachinePlan } from "./machine.ts";
 import type { Random } from "./random.ts";
 import type { Roll } from "./roll.ts";
 import type { WorldPlan } from "./world_plan.ts";
+import type { Storage } from "../../src/core/saved_state.ts";
 
 type Peers = Extract<InputEvent, { kind: "peers" }>;
 
@@ -53,13 +54,16 @@ export class Enrolment {
   }
 
   /** What a member is made of: everything random about it is drawn here. */
-  configOf({ name, address, weight, eligible }: MachinePlan, random: Random): MemberConfig {
+  configOf({ name, address, weight, eligible }: MachinePlan, random: Random, storage?: Storage): MemberConfig {
+    // A member that finds its state knows its earlier timeout without being told.
+    const longest = storage?.saved === undefined ? this.#longest : this.#roll.timeout;
     const { interval, drift, quorum, lifeguard = true, rumorBytes = RUMOR_BYTES } = this.#plan;
-    const { preemptAfter, quarantine = this.#longest } = this.#plan;
+    const { preemptAfter, quarantine = longest } = this.#plan;
     return {
       ...{ id: name, boot: random.boot(), address, weight, eligible },
       ...{ preemptAfter, interval, timeout: this.#roll.timeout, drift, quorum, lifeguard, rumorBytes },
-      quarantine: quarantine === "until-idle" ? quarantine : Math.max(quarantine, this.#longest),
+      quarantine: quarantine === "until-idle" ? quarantine : Math.max(quarantine, longest),
+      storage,
       sealed: true,
       seed: random.bits(),
       nonceSeed: Array.from({ length: 12 }, () => random.bits()),

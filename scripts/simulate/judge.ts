@@ -68,6 +68,7 @@ export class Judge<MemberState> {
       ticks: 0,
     };
     this.named.started(machine);
+    this.#ledger.started(machine);
     this.#ledger.noteWall(machine, time);
   }
 

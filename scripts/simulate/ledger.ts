@@ -29,12 +29,19 @@ export class Ledger<MemberState> {
   readonly #succeeding = new Set<string>();
   /** When a term was claimed first, by `election term boot`. */
   readonly #minted = new Map<string, number>();
+  /** The disk of each boot that has one. */
+  readonly #disks = new Map<string, object>();
   #spread = { low: Infinity, high: -Infinity };
   readonly #drift: number;
 
   /** `drift` bounds how far clocks drift apart. */
   constructor(drift: number) {
     this.#drift = drift;
+  }
+
+  /** A process starts. It must remember the terms of all earlier processes on its disk. */
+  started({ boot, storage }: Machine<MemberState>): void {
+    if (storage !== undefined) this.#disks.set(boot, storage);
   }
 
   /** A member is told of a term from outside, which may be ahead of all clocks. */
@@ -90,8 +97,8 @@ export class Ledger<MemberState> {
         election === "" ? "" : ` in "${election}"`
       }`;
       const voters = this.#voters(election, next);
-      for (const boot of this.#voters(election, before)) {
-        if (voters.has(boot)) throw new Failure(next.at, "token", `${detail}, and a voter knew`);
+      for (const voter of this.#voters(election, before)) {
+        if (voters.has(voter)) throw new Failure(next.at, "token", `${detail}, and a voter knew`);
       }
       // No clock excuses a token that was made before the other: its candidate should have given up long ago.
       const gap = next.mintedAt - before.mintedAt;
@@ -103,7 +110,8 @@ export class Ledger<MemberState> {
     if (unknown) this.forgotten++;
   }
 
-  #voters(election: ElectionName, { term, boot }: Leadership): Set<string> {
-    return new Set(this.#granted.get(`${election} ${term} ${boot}`)).add(boot);
+  #voters(election: ElectionName, { term, boot }: Leadership): Set<string | object> {
+    const boots = [...this.#granted.get(`${election} ${term} ${boot}`) ?? [], boot];
+    return new Set(boots.map((voter) => this.#disks.get(voter) ?? voter));
   }
 }

@@ -53,6 +53,8 @@ export class Machine<MemberState> {
   readonly clock: MachineClock;
   phase: Phase = "down";
   boot = "";
+  /** Its disk, if it has one. */
+  storage: MemberConfig["storage"];
   /** Whether `close` was asked for and is not done. */
   closing = false;
   /** The true time of the tick that is planned; Infinity when none is. */
@@ -104,6 +106,7 @@ export class Machine<MemberState> {
   /** Starts a member with empty memory. */
   start(time: number, config: MemberConfig): void {
     this.boot = config.boot;
+    this.storage = config.storage;
     this.phase = "running";
     this.closing = false;
     this.stalled = false;
@@ -112,7 +115,10 @@ export class Machine<MemberState> {
     this.#view = NO_VIEW;
     this.#named = new NamedViews();
     this.#contests.clear();
-    this.#state = this.core.createMember(config, this.#instant(time));
+    this.#state = this.core.createMember(
+      { ...config, storage: config.storage && { ...config.storage } },
+      this.#instant(time),
+    );
   }
 
   /** The member is gone: crashed or closed. */

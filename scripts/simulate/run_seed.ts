@@ -69,7 +69,9 @@ function runChaos<MemberState>(world: World<MemberState>, plan: SeedPlan, livene
   liveness.watch(plan.end);
   world.adversary = adversaryOf({ world, plan, random });
   unleash(world, plan, random);
+  world.disks?.setFaulty(true);
   world.timeline.runUntil(plan.faultsEnd);
+  world.disks?.setFaulty(false);
   makePeace(world, plan, random);
   world.timeline.runUntil(plan.faultsEnd + REUNION * plan.timeout);
   world.judge.settled = true;

@@ -8,6 +8,7 @@ import { EPOCH, type MachinePlan } from "./machine.ts";
 import type { Delay, Weather } from "./network.ts";
 import { Random } from "./random.ts";
 import type { WorldPlan } from "./world_plan.ts";
+import { FIRST_SEED_WITH_DISKS } from "./disks.ts";
 
 /** How a cluster is treated: with every fault there is, with none, or with 20 % loss and nothing else. */
 export type Treatment = "chaos" | "calm" | "lossy";
@@ -80,6 +81,7 @@ export function planOf(seed: number): SeedPlan {
     rollouts: chaos && seed % 4 !== 3 && random.chance(0.5),
     base: random.chance(0.25) ? EPOCH + AHEAD : undefined,
     elections: namesOf(seed),
+    disks: seed >= FIRST_SEED_WITH_DISKS,
   };
 }
 

@@ -9,6 +9,7 @@ import type { Effect } from "../../src/core/effect.ts";
 import { BrokenInvariant } from "../harness/examine/broken_invariant.ts";
 import type { Core } from "./core.ts";
 import { Delivery } from "./delivery.ts";
+import { Disks } from "./disks.ts";
 import { Enrolment } from "./enrolment.ts";
 import { Failure } from "./failure.ts";
 import { quorumOf } from "../../src/core/election/lease.ts";
@@ -48,6 +49,7 @@ export class World<MemberState> {
   readonly network: Network;
   readonly machines: Machine<MemberState>[];
   readonly judge: Judge<MemberState>;
+  readonly disks: Disks | undefined;
   readonly faults = new Map<string, number>();
   adversary: Adversary<MemberState> | undefined;
   /** Datagrams of an earlier era are lost. */
@@ -69,6 +71,7 @@ export class World<MemberState> {
     this.machines = plan.machines.map((machine, index) => new Machine(index, machine, core, pace));
     for (const machine of this.machines) this.#byAddress.set(machine.plan.address, machine);
     this.judge = new Judge(plan, this.machines);
+    if (plan.disks === true && plan.quorum !== "none") this.disks = new Disks(plan.seed, plan.machines.length);
     this.enrolment = new Enrolment(plan);
     const nameOf = (index: number): string => this.machines[index]?.plan.name ?? "";
     const { linked } = spectator;
@@ -100,7 +103,7 @@ export class World<MemberState> {
   start(machine: Machine<MemberState>): void {
     const { plan } = machine;
     if (machine.alive || this.enrolment.isRemoved(plan)) return;
-    machine.start(this.now, this.enrolment.configOf(plan, this.#random));
+    machine.start(this.now, this.enrolment.configOf(plan, this.#random, this.disks?.mount(machine.index)));
     machine.settlesAt = this.now + QUARANTINES * this.plan.timeout;
     machine.roll = this.enrolment.roll;
     this.spectator.line?.(this.now, plan.name, "starts");
@@ -264,6 +267,7 @@ export class World<MemberState> {
       const detail = error instanceof Error ? error.stack ?? error.message : String(error);
       throw new Failure(this.now, "throws", `${machine.plan.name}: step threw on ${event.kind}: ${detail}`);
     }
+    if (!this.#save(machine, effects)) return;
     if (lapsed) this.judge.demotes(machine, effects, this.now);
     const { boot } = machine;
     for (const effect of effects) this.#carryOut(machine, effect);
@@ -273,6 +277,20 @@ export class World<MemberState> {
       for (const effect of effects) this.adversary(machine, effect);
     }
     if (machine.phase === "running" && machine.boot === boot) this.#planTick(machine);
+  }
+
+  /** Takes a `save` off the front of the effects, and carries it out. Returns whether the process survives that. */
+  #save(machine: Machine<MemberState>, effects: Effect[]): boolean {
+    const first = effects[0];
+    if (first?.kind !== "save") return true;
+    effects.shift();
+    this.spectator.line?.(this.now, machine.plan.name, `saves ${JSON.stringify(first.state)}`);
+    const fault = this.disks?.write(machine.index, first.state);
+    if (fault === undefined) return true;
+    this.fault(fault, machine.plan.name, fault);
+    this.crash(machine);
+    this.timeline.after(0, () => this.start(machine));
+    return false;
   }
 
   #carryOut(machine: Machine<MemberState>, effect: Effect): void {

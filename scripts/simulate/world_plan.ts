@@ -21,6 +21,8 @@ export interface WorldPlan {
   readonly quarantine?: number | "until-idle";
   /** A term far ahead of all clocks, to which a token outside has come: terms follow one another from there. None unless set. */
   readonly base?: number;
+  /** Whether members keep their votes on disks; they do not unless set. */
+  readonly disks?: boolean;
   readonly weather: Weather;
   /** Datagrams that a stopped machine keeps; the rest are lost. */
   readonly socketBuffer: number;

@@ -27,6 +27,7 @@ export const REST: readonly Rest[] = [
     path: "tests/simulation/mutants_test.ts",
     why: "seeds, walks, or the core's tests for each of the bugs that are planted",
   },
+  { path: "tests/simulation/disks_test.ts", why: "seeds and walks in which members have disks" },
   { path: "tests/simulation/long_sweep_test.ts", why: "800 more seeds" },
   { path: "tests/simulation/scale_targets_test.ts", why: "clusters of 100 members" },
   { path: "tests/simulation/scale_test.ts", why: "clusters of 100 members" },

@@ -59,7 +59,18 @@ const CORE_FLOORS = [
 ];
 
 /** Files of the core that stand on the ground, though they lie beside those at the top. */
-const CORE_GROUND = ["bucket", "drop", "effect", "ground", "input", "nonce", "random", "siphash", "small_set"]
+const CORE_GROUND = [
+  "bucket",
+  "drop",
+  "effect",
+  "ground",
+  "input",
+  "nonce",
+  "random",
+  "saved_state",
+  "siphash",
+  "small_set",
+]
   .map((name) => `src/core/${name}.ts`);
 
 function coreProblem(path: string, target: string): string | undefined {

@@ -97,6 +97,7 @@ export const MEMBER_SETTINGS = [
     help: "how long a member that started withholds its vote, or until-idle; default: the timeout",
     parse: parseQuarantine,
   },
+  { name: "state", value: "<file>", help: "keeps votes and terms, so that a restart needs no quarantine" },
   {
     name: "stallTimeout",
     value: "<duration>",

@@ -9,6 +9,7 @@ import { close, nextClosingDue, reviewClosing } from "./closing.ts";
 import { countGrants, endLapsedLease } from "./election/candidate.ts";
 import { noteClocks } from "./election/clock_jump.ts";
 import { advanceTerm, resign, setStalled, stepDown } from "./election/commands.ts";
+import { restoreVotes, saveState } from "./election/durability.ts";
 import { leaderOf as electedLeader } from "./election/leader.ts";
 import { endLapsedLeases, recount } from "./election/named/bids.ts";
 import { advanceTermIn, enter, obstacleIn, resignFrom, withdrawFrom } from "./election/named/commands.ts";
@@ -38,7 +39,7 @@ export type { MemberState } from "./state.ts";
 /** Takes one input and returns the effects to carry out, in order: before the next step, which overwrites them. */
 export function step(self: MemberState, input: Input): readonly Effect[] {
   begin(self, input);
-  const { membership, election } = self;
+  const { membership, election, nextHeartbeat } = self;
   switch (input.kind) {
     case "tick":
       tick(self);
@@ -48,6 +49,7 @@ export function step(self: MemberState, input: Input): readonly Effect[] {
       break;
     case "peers":
       setPeers(membership, input);
+      restoreVotes(election);
       self.nextHeartbeat = self.ground.now;
       countGrants(election);
       recount(election);
@@ -84,6 +86,7 @@ export function step(self: MemberState, input: Input): readonly Effect[] {
   }
   review(election, input.kind !== "packet" || isMeshed(membership));
   reviewClosing(self);
+  saveState(election, self.nextHeartbeat > nextHeartbeat || self.closing?.farewell?.done === true);
   self.dueAt = nextTick(self);
   speak(self);
   return self.ground.effects;

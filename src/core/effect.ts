@@ -6,6 +6,7 @@
  */
 
 import type { Boot, Cookie, ElectionName, Message } from "./message/message.ts";
+import type { SavedState } from "./saved_state.ts";
 
 /** Why a leadership ended. */
 export type ResignReason =
@@ -91,6 +92,8 @@ export interface Mismatch {
 
 /** Something for the driver of the core to do. */
 export type Effect =
+  /** Always the first effect of its step. No other may be carried out until the state is on the disk. */
+  | { readonly kind: "save"; readonly state: SavedState }
   | { readonly kind: "send"; readonly address: string; readonly cookie: Cookie; readonly message: Message }
   /** Leads in `term` until `deadline` (monotonic ms) or `wallDeadline` (wall clock ms), whichever ends first. */
   | {

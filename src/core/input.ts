@@ -5,6 +5,7 @@
  */
 
 import type { Boot, Cookie, ElectionName, Message } from "./message/message.ts";
+import type { Storage } from "./saved_state.ts";
 
 /** The two clocks of the member at the instant of an input, both in ms. */
 export interface Instant {
@@ -101,6 +102,8 @@ export interface MemberConfig {
    * `"until-idle"`: a `timeout`, or until all other voters have said that they are idle.
    */
   readonly quarantine: number | "until-idle";
+  /** Present if the driver carries out the effect `save`. Not for quorum `"none"`. */
+  readonly storage?: Storage;
   /** ms between heartbeats. */
   readonly interval: number;
   /** ms without a sign of life before a peer is removed; the length of a lease. */

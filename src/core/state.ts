@@ -4,6 +4,7 @@
  * @module
  */
 
+import { loadState } from "./election/durability.ts";
 import { createElection, type Election } from "./election/state.ts";
 import { createGround, type Ground } from "./ground.ts";
 import type { Instant, MemberConfig } from "./input.ts";
@@ -48,10 +49,12 @@ export interface MemberState {
 export function createMember(config: MemberConfig, at: Instant): MemberState {
   const ground = createGround(config, at);
   const membership = createMembership(ground);
+  const election = createElection(membership);
+  if (config.storage !== undefined) loadState(election, config.storage);
   return {
     ground,
     membership,
-    election: createElection(membership),
+    election,
     beat: 0,
     closing: undefined,
     nextHeartbeat: at.now,

@@ -5,6 +5,7 @@
  */
 
 import { constants } from "node:os";
+import { resolve } from "node:path";
 import { describe } from "../errors.ts";
 import type { Fencing } from "../leadership/fencing.ts";
 import { checkMessageName } from "../leadership/events.ts";
@@ -171,6 +172,14 @@ function readBroadcast(value: unknown): string | false {
   if (value === false) return false;
   if (typeof value !== "string") throw wrongType("broadcast", "the name of a BroadcastChannel or false", value);
   return checkText("broadcast", value, BOUNDS.maxNameBytes);
+}
+
+/** Reads `state`, as an absolute path: the working directory may change later. */
+export function readState(value: unknown, quorum: string | number): string | undefined {
+  if (value === undefined) return undefined;
+  if (typeof value !== "string" || value === "") throw wrongType("state", "the path of a file", value);
+  if (quorum === "none") throw outOfRange("state", 'left out with quorum "none", which has no votes to keep', value);
+  return resolve(value);
 }
 
 /** Reads `workerUrl`, as an absolute URL. */

@@ -25,8 +25,6 @@ import { errorToData } from "../errors.ts";
 import { ClockOffset } from "../leadership/clock_offset.ts";
 import { Counters, type DropReason } from "../stats/counters.ts";
 import { type Leadership, NOT_LEADING, SharedView } from "../leadership/shared_view.ts";
-import { NONCE_SEED_WORDS } from "../core/nonce.ts";
-import { DEFAULTS } from "../limits.ts";
 import type { Settings } from "../options.ts";
 import type { Bind, Datagram, DatagramHandlers } from "../transport/datagram.ts";
 import type { Payload } from "../wire/codec.ts";
@@ -38,12 +36,14 @@ import { randomBoot } from "./random_boot.ts";
 import { Backlog } from "./backlog.ts";
 import { Exchange } from "./exchange.ts";
 import { MintGate } from "./mint_gate.ts";
+import { memberConfig } from "./member_config.ts";
 import { Messenger } from "./messenger.ts";
 import { Latch } from "./latch.ts";
 import type { Port } from "./port.ts";
 import { NamedLeads } from "./named_leads.ts";
 import { NoticeBoard } from "./notice_board.ts";
 import { type LoopCommand, type LoopReport, transferOf } from "./protocol.ts";
+import { openStateFile, type StateFile } from "./state_file.ts";
 import { Threshold } from "./threshold.ts";
 import { Warnings } from "./warnings.ts";
 
@@ -107,6 +107,7 @@ class Loop {
   readonly #boot: Boot = randomBoot();
   readonly #member: MemberState;
   readonly #wire: Wire;
+  readonly #stateFile: StateFile | undefined;
   readonly #messenger: Messenger;
   readonly #exchange: Exchange;
   readonly #announcer: Announcer;
@@ -150,19 +151,9 @@ class Loop {
     this.#latch = new Latch(start.latch);
     this.#offset = new ClockOffset(watched ? start.sentAt : now, now);
     this.#wire = createWire({ cluster: settings.cluster, boot: this.#boot, secrets: settings.secrets });
-    this.#member = createMember({
-      ...settings,
-      boot: this.#boot,
-      address,
-      // A random id is another with each start, and would move what the member led.
-      ...(settings.anonymous ? { rankKey: address } : {}),
-      drift: DEFAULTS.drift,
-      lifeguard: true,
-      rumorBytes: this.#wire.rumorRoom(settings.maxPacketSize, settings.id),
-      sealed: settings.secrets.length > 0,
-      seed: Math.floor(clock.jitter() * 2 ** 32),
-      nonceSeed: [...crypto.getRandomValues(new Uint32Array(NONCE_SEED_WORDS))],
-    }, { now, wall: clock.wall() });
+    this.#stateFile = openStateFile(settings, address, this.#boot);
+    const config = memberConfig(settings, { boot: this.#boot, address, storage: this.#stateFile }, this.#wire, clock);
+    this.#member = createMember(config, { now, wall: clock.wall() });
     this.#messenger = new Messenger(this.#wire.payloadRoom(settings.maxPacketSize), settings.channels);
     this.#exchange = new Exchange(this.#member, this.#messenger, new Backlog(start.backlog), settings.timeout, {
       send: (to, cookie, piece) => this.#send(to, cookie, piece),
@@ -333,6 +324,8 @@ class Loop {
     switch (effect.kind) {
       case "send":
         return this.#send(effect.address, effect.cookie, effect.message);
+      case "save":
+        return this.#stateFile?.save(effect.state);
       case "introduced":
         return this.#exchange.introduced(effect.boot);
       case "view":

@@ -10,6 +10,7 @@ import { createMember, type MemberState, step, wakeAt } from "../../src/core/cit
 import type { Effect, Mismatch } from "../../src/core/effect.ts";
 import type { InputEvent, MemberConfig } from "../../src/core/input.ts";
 import type { Message } from "../../src/core/message/message.ts";
+import type { SavedState } from "../../src/core/saved_state.ts";
 import { bootOf, configOf, EPOCH, keepEvent, leadsAt, type Send } from "./harness.ts";
 
 /** What is remembered of what a member has done. */
@@ -32,6 +33,8 @@ export interface Happening {
 /** Citizens m1 to mN on a network with 1 ms of delay. */
 export class Cluster {
   readonly happenings: Happening[] = [];
+  /** What members have saved, oldest first, by number. A member with `storage` starts from its last entry. */
+  readonly saves = new Map<number, SavedState[]>();
   readonly tokens: number[] = [];
   now = 0;
   delay = 1;
@@ -71,6 +74,7 @@ export class Cluster {
   start(...names: readonly number[]): void {
     for (const n of names.length > 0 ? names : this.configs.map((_, index) => index + 1)) {
       const config = { ...this.configs[n - 1]!, boot: bootOf(n + 0x100 * ++this.#starts) };
+      config.storage &&= { saved: this.saves.get(n)?.at(-1) };
       const state = createMember(config, { now: this.now, wall: this.#wallOf(n) });
       this.#running.set(n, { n, state, effects: [], named: new NamedViews() });
       this.tell(n);
@@ -260,6 +264,7 @@ export class Cluster {
     const election = "election" in effect && effect.election !== undefined ? ` ${effect.election}` : "";
     if (effect.kind === "leader") note(`leader ${effect.leader?.id ?? "none"}${election}`);
     if (effect.kind === "resigned") note(`resigned ${effect.reason}${election}`);
+    if (effect.kind === "save") this.saves.set(n, [...this.saves.get(n) ?? [], effect.state]);
     if (effect.kind === "closed") note("closed");
     if (effect.kind === "mismatch") this.mismatches.push({ at: this.now, by: `m${n}`, ...effect });
     if (effect.kind !== "elected") return;

@@ -96,7 +96,12 @@ function checkBallot(self: Election): void {
   const { ballot, voting: { supports, epoch, floorTerm, quarantineUntil }, ground: { config, now } } = self;
   const { vote, deferred, promisedTerm } = ballot;
   const quarantine = config.quarantine === "until-idle" ? config.timeout : config.quarantine;
-  expect(quarantineUntil <= now + quarantine, "a quarantine is no longer than it was said to be");
+  const saved = config.storage?.saved;
+  const inherited = saved === undefined ? 0 : Math.max(saved.timeout, saved.quarantine);
+  expect(
+    quarantineUntil <= Math.max(now + quarantine, self.startedAt + inherited),
+    "a quarantine is no longer than it was said to be",
+  );
   expect(promisedTerm >= 0 && floorTerm >= 0, "terms are numbers");
   if (deferred !== undefined) {
     const { claim: { term, inOffice }, receivedAt } = deferred;

@@ -38,6 +38,7 @@ export function runWalk<MemberState>(
       timeline.after(random.between(0, 1) * plan.interval, () => world.start(machine));
     }
     timeline.runUntil(BEFORE * plan.timeout);
+    world.disks?.setFaulty(true);
     for (let made = 0; made < plan.moves; made++) {
       move(walk);
       timeline.runUntil(world.now + pauseAfter(walk));

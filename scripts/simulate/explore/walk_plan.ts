@@ -7,6 +7,7 @@
 import { EPOCH, type MachinePlan } from "../machine.ts";
 import { Random } from "../random.ts";
 import type { WorldPlan } from "../world_plan.ts";
+import { FIRST_SEED_WITH_DISKS } from "../disks.ts";
 
 /** Everything that follows from the seed of a walk before its first move. */
 export interface WalkPlan extends WorldPlan {
@@ -33,6 +34,7 @@ export function walkPlanOf(seed: number): WalkPlan {
     quorum: "majority",
     preemptAfter: random.chance(0.2) ? timeout : undefined,
     weather: { loss: 0, duplication: 0, delay: random.pick(DELAYS) },
+    disks: seed >= FIRST_SEED_WITH_DISKS,
     socketBuffer: 64,
     lateness: random.pick([0, 1]),
     elections: seed % 5 === 4 ? ["invoices", "reports"] : [],

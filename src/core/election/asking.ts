@@ -9,7 +9,7 @@ import { NO_CLAIMS } from "../message/blank.ts";
 import type { Claim, Request } from "../message/message.ts";
 import type { SendTime } from "./lease.ts";
 import type { PromiseId } from "./promise_id.ts";
-import type { Backing, Candidacy, Election } from "./state.ts";
+import { type Backing, type Candidacy, type Election, recordOf } from "./state.ts";
 
 /** Begins another round of requests. Returns when it is sent: what is promised for it counts from then. */
 export function openRequest({ asking, ground: { now, wall, config } }: Election): SendTime {
@@ -39,7 +39,7 @@ export function requestTo(self: Election, peer: Peer): Request {
 }
 
 function claimsTo(self: Election, candidacy: Candidacy, peer: Peer): readonly Claim[] {
-  if (isBacked(self, candidacy, peer.address)) return NO_CLAIMS;
+  if (isBacked(self, candidacy, peer.address) && recordOf(self, peer).changeover === undefined) return NO_CLAIMS;
   candidacy.claimed.add(peer);
   const { election, term, succeeds, elected: inOffice } = candidacy;
   return [{ election, term, succeeds, inOffice }];

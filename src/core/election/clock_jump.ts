@@ -18,11 +18,16 @@ const JUMP = 0.5;
  * may have forgotten: it withholds its vote as if it had just started. Plain democracy has no promises to keep.
  */
 export function noteClocks(self: Election): void {
-  const { ballot, voting, ground: { config, now, wall } } = self;
+  const { ballot, durability, voting, ground: { config, now, wall } } = self;
   const jump = wall - now - self.skew;
   self.skew = wall - now;
   if (config.quorum === "none" || Math.abs(jump) <= JUMP * config.timeout) return;
-  voting.quarantineUntil = now + quarantineOf(config);
+  voting.quarantineUntil = Math.max(voting.quarantineUntil, now + quarantineOf(config));
+  if (durability !== undefined) {
+    // The disk may have been set back, too: a restart must not end this quarantine.
+    durability.restorable = undefined;
+    durability.isUrgent = true;
+  }
   voting.floorTerm = 0;
   endAllSupport(self);
   ballot.deferred = undefined;

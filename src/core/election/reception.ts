@@ -21,6 +21,7 @@ import {
   type Vote,
 } from "../message/message.ts";
 import { advanceLead, keepVote, leaveOffice, stepBack, takeAnswer } from "./candidate.ts";
+import { completeAnswer } from "./changeover.ts";
 import { followLeader, forgetLeader, isAbsurd, takeLeaderHint } from "./leader.ts";
 import { settleDuels } from "./named/duel.ts";
 import { keepVotes } from "./named/leases.ts";
@@ -48,7 +49,7 @@ export function respond(self: Election, heard: Heard): Answer | undefined {
     case "claims":
       return takeRequest(self, message.request, { peer, from, nonce: 0, status: undefined });
     case "votes":
-      takeAnswer(self, peer, from, message.answer);
+      hearAnswer(self, peer, from, message.answer);
       return undefined;
     case "roll-call":
       answerRollCall(self, peer, message.known);
@@ -60,9 +61,14 @@ export function respond(self: Election, heard: Heard): Answer | undefined {
   }
   if (heard.isNews) takeStatus(self, peer, message.status);
   if (heard.leaderHint !== undefined) takeLeaderHint(self, heard.leaderHint);
-  if (message.answer !== undefined) takeAnswer(self, peer, from, message.answer);
+  if (message.answer !== undefined) hearAnswer(self, peer, from, message.answer);
   if (message.kind === "ack" || message.request === undefined) return undefined;
   return takeRequest(self, message.request, { peer, from, nonce: message.nonce, status: message.status });
+}
+
+function hearAnswer(self: Election, peer: Peer, from: Boot, answer: Answer): void {
+  const complete = completeAnswer(self, peer, from, answer);
+  if (complete !== undefined) takeAnswer(self, peer, from, complete);
 }
 
 function takeStatus(self: Election, peer: Peer, status: Status): void {
@@ -108,6 +114,7 @@ interface Asked {
 /** What is promised to who gets nothing. */
 const NO_SUPPORT: Support = {
   ...{ epoch: 0, sequence: 0, parts: 0, promisedBy: 0, expiresAt: -Infinity, owesAnswer: false, elections: 0 },
+  restoredUntil: -Infinity,
 };
 
 /** Carries a request out, unless that was done, or overtaken: then there is nothing to answer. */

@@ -16,12 +16,14 @@ import {
   type ElectionName,
   type Release,
   type TermId,
+  type Vote,
 } from "../message/message.ts";
 import type { SmallSet } from "../small_set.ts";
 import { quorumOf, type SendTime } from "./lease.ts";
 import { createNamed, type Named } from "./named/state.ts";
 import { Offices } from "./offices.ts";
 import type { PromiseId } from "./promise_id.ts";
+import type { SavedState } from "../saved_state.ts";
 
 /** A voter's promise to one process: the votes given to it in this epoch are in force until it expires. */
 export interface Support {
@@ -34,6 +36,8 @@ export interface Support {
   promisedBy: number;
   /** On the voter's monotonic clock. */
   expiresAt: number;
+  /** When the votes end that were restored for this process. Requests do not prolong them. */
+  restoredUntil: number;
   /** Whether a request waits for its answer to ride on a heartbeat. */
   owesAnswer: boolean;
   /** How many elections that process was given the last vote in. */
@@ -85,11 +89,34 @@ export interface Voting {
   quarantineUntil: number;
 }
 
+/** What a member with the option `state` has saved, and has yet to save. */
+export interface Durability {
+  /** The highest term granted to another member, or won. */
+  term: number;
+  /** What the member found at its start, as long as that can replace the quarantine. */
+  restorable: SavedState | undefined;
+  saved: SavedState | undefined;
+  /** One saved vote for each promise: the others expire with it. */
+  samples: GivenVote[];
+  /** Whether a vote has changed since the last save. */
+  isStale: boolean;
+  /** Whether this step must save before it has any other effect. */
+  isUrgent: boolean;
+}
+
 /** What a voter has promised to this process, as far as it has said. */
 export interface Backing extends PromiseId {
   /** The newest request that it has acknowledged, and when that was sent. */
   sequence: number;
   sentAt: SendTime;
+}
+
+/** The answers of a restarted voter that are held back until it has voted again in all elections. */
+export interface Changeover {
+  readonly epoch: number;
+  /** The newest request that it has answered. */
+  sequence: number;
+  readonly votes: Map<ElectionName, Vote>;
 }
 
 /** What this process asks of the voters, for all elections in which it stands or leads. */
@@ -163,6 +190,7 @@ export interface PeerRecord {
   toldIdleAt: number;
   /** Whether it said last that it votes. */
   voting: boolean;
+  changeover: Changeover | undefined;
   /** The newest of its leaderships that is known to be over. */
   endedTerm: number;
   /** The newest word on its leading, whoever passed it on: term and beat. */
@@ -182,6 +210,8 @@ export interface Election {
   readonly membership: Membership;
   readonly records: WeakMap<Peer, PeerRecord>;
   readonly voting: Voting;
+  /** Undefined without the option `state`. */
+  durability: Durability | undefined;
   /** Of the default election. */
   readonly ballot: Ballot;
   readonly asking: Asking;
@@ -242,6 +272,7 @@ export function createElection(membership: Membership): Election {
       floorTerm: 0,
       quarantineUntil: now + quarantineOf(config),
     },
+    durability: undefined,
     ballot,
     asking: {
       sequence: 0,
@@ -324,6 +355,7 @@ export function recordOf({ records }: Election, peer: Peer): PeerRecord {
     boot: peer.boot,
     toldIdleAt: -Infinity,
     voting: false,
+    changeover: undefined,
     endedTerm: 0,
     leading: undefined,
     wasted: 0,

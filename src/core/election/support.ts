@@ -10,6 +10,9 @@ import type { Answer, Boot, Request, Vote } from "../message/message.ts";
 import { LIMITS } from "../../limits.ts";
 import type { Ballot, Election, GivenVote, Support } from "./state.ts";
 
+/** The epoch of votes that were given before a restart. No promise of this process has it. */
+export const RESTORED_EPOCH = -1;
+
 /**
  * Takes a request of the process `from`: what it asks for is to be carried out with the support that is returned. Undefined where
  * it must not be: it is older than what was carried out already, or came before, or its support has lapsed meanwhile.
@@ -43,13 +46,21 @@ export function endSupport(self: Election, from: Boot): void {
   const known = self.voting.supports.get(from);
   if (known === undefined) return;
   known.sequence = Infinity;
-  known.expiresAt = -Infinity;
+  known.expiresAt = known.restoredUntil = -Infinity;
   known.owesAnswer = false;
 }
 
 /** All support ends: this member may have forgotten what it promised. What was asked for before is not carried out. */
 export function endAllSupport(self: Election): void {
-  for (const known of self.voting.supports.values()) known.expiresAt = -Infinity;
+  for (const known of self.voting.supports.values()) known.expiresAt = known.restoredUntil = -Infinity;
+}
+
+/**
+ * Keeps the votes that `boot` got before a restart in force `until` then. They are never prolonged, because their holder
+ * may have released them already. It claims those again that it still wants.
+ */
+export function restoreSupport(self: Election, boot: Boot, until: number): void {
+  supportOf(self, boot).restoredUntil = until;
 }
 
 /** What a voter says of its support for a process, and of the votes that it asked for. */
@@ -75,6 +86,9 @@ export function owedAnswer(self: Election, to: Boot): Answer | undefined {
 export function forceEnds({ voting, ground: { now } }: Election, vote: GivenVote | undefined): number {
   if (vote === undefined) return -Infinity;
   const known = voting.supports.get(vote.boot);
+  if (vote.epoch === RESTORED_EPOCH) {
+    return known !== undefined && now < known.restoredUntil ? known.restoredUntil : -Infinity;
+  }
   return known?.epoch === vote.epoch && now < known.expiresAt ? known.expiresAt : -Infinity;
 }
 
@@ -95,6 +109,7 @@ function supportOf(self: Election, from: Boot): Support {
   makeRoom(self);
   const fresh: Support = {
     ...{ epoch: 0, sequence: 0, parts: 0, promisedBy: 0, expiresAt: -Infinity, owesAnswer: false, elections: 0 },
+    restoredUntil: -Infinity,
   };
   supports.set(from, fresh);
   return fresh;
@@ -103,8 +118,8 @@ function supportOf(self: Election, from: Boot): Support {
 /** What lapsed first is forgotten first, of processes that are not there any more; what is promised never is. */
 function makeRoom({ voting: { supports }, membership: { byBoot }, ground: { now, config } }: Election): void {
   if (supports.size < LIMITS.supports) return;
-  for (const [boot, { expiresAt }] of supports) {
-    if (now < expiresAt || byBoot.has(boot) || boot === config.boot) continue;
+  for (const [boot, { expiresAt, restoredUntil }] of supports) {
+    if (now < Math.max(expiresAt, restoredUntil) || byBoot.has(boot) || boot === config.boot) continue;
     supports.delete(boot);
     return;
   }

@@ -1,5 +1,5 @@
 /**
- * The voter: gives its vote in an election to one candidate at a time, in memory only. PaxosLease, arXiv:1209.4187.
+ * The voter: gives its vote in an election to one candidate at a time. PaxosLease, arXiv:1209.4187.
  *
  * @module
  */
@@ -15,6 +15,7 @@ import {
   type ElectionName,
   type Refusal,
   type Request,
+  type TermId,
   type Vote,
 } from "../message/message.ts";
 import { LIMITS } from "../../limits.ts";
@@ -29,7 +30,7 @@ import {
   recordOf,
   type Support,
 } from "./state.ts";
-import { answerWith, forceEnds, isInForce, support } from "./support.ts";
+import { answerWith, forceEnds, isInForce, RESTORED_EPOCH, support } from "./support.ts";
 
 /** Timeouts after which a wasted vote is forgiven. */
 const FORGIVEN = 10;
@@ -141,20 +142,40 @@ export function voteForSelf(self: Election, known: Support, claim: Claim): boole
 }
 
 /** Gives this member's vote to the process `from`, or gives it again. */
-function promise(self: Election, from: Boot, { epoch }: Support, { election, term }: Claim): void {
+function promise(self: Election, from: Boot, { epoch }: Support, claim: Claim): void {
+  const { election, term } = claim;
   const ballot = ballotOf(self, election) ?? addBallot(self, election);
   ballot.promisedTerm = Math.max(ballot.promisedTerm, term);
   const { vote } = ballot;
   if (vote?.boot === from && vote.term === term && vote.epoch === epoch) return;
   if (ballot === self.ballot) reviewVote(self, true);
+  requireSave(self, ballot, from, claim);
   setVote(self, ballot, { term, boot: from, epoch, inOffice: false, isWasted: false });
 }
 
+/** Has a new vote saved before it counts. A vote that is in force was saved when it was first given. */
+function requireSave(self: Election, ballot: Ballot, from: Boot, { term, inOffice }: Claim): void {
+  const { durability, ground: { config } } = self;
+  if (durability === undefined || (from === config.boot && !inOffice)) return;
+  if (ballot.vote?.boot === from && ballot.vote.term === term && isInForce(self, ballot)) return;
+  durability.term = Math.max(durability.term, term);
+  durability.isUrgent = true;
+}
+
+/** Puts back a vote that was given before a restart. */
+export function restoreVote(self: Election, election: ElectionName, { term, boot }: TermId): void {
+  const ballot = ballotOf(self, election) ?? addBallot(self, election);
+  ballot.promisedTerm = Math.max(ballot.promisedTerm, term);
+  // Whether its holder was elected is unknown, so the vote must not count as wasted.
+  setVote(self, ballot, { term, boot, epoch: RESTORED_EPOCH, inOffice: true, isWasted: false });
+}
+
 /** Gives the vote of a ballot, or takes it back; how many elections each process has votes in is counted. */
-function setVote({ voting: { supports } }: Election, ballot: Ballot, given: GivenVote | undefined): void {
+function setVote({ durability, voting: { supports } }: Election, ballot: Ballot, given: GivenVote | undefined): void {
   const before = ballot.vote && supports.get(ballot.vote.boot);
   if (before !== undefined) before.elections -= 1;
   ballot.vote = given;
+  if (durability !== undefined) durability.isStale = true;
   const after = given && supports.get(given.boot);
   if (after !== undefined) after.elections += 1;
 }

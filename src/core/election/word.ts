@@ -12,7 +12,9 @@ import { type Election, isEligible, isQuarantined } from "./state.ts";
 function isIdle(self: Election): boolean {
   const { candidacy, named: { bids }, asking, voting: { supports }, ground: { now, config } } = self;
   if (candidacy !== undefined || bids.size > 0 || now < asking.lastAt + config.timeout) return false;
-  for (const { elections, expiresAt } of supports.values()) if (elections > 0 && now < expiresAt) return false;
+  for (const { elections, expiresAt, restoredUntil } of supports.values()) {
+    if (elections > 0 && now < Math.max(expiresAt, restoredUntil)) return false;
+  }
   return true;
 }
 

@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { describe, it } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Democracy } from "@polis/democracy";
+import { Democracy, StateError } from "@polis/democracy";
 import { freeAddresses, MemberProcess, PACE, until } from "./support.mjs";
 
 const DENO = process.env.POLIS_DENO;
@@ -37,6 +40,30 @@ function tokens(members) {
 }
 
 describe("lifecycle", () => {
+  it("a member with state restarts without a quarantine, and refuses a broken file", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "democracy-"));
+    const [source] = await freeAddresses(1);
+    const options = { source, peers: [source], state: join(folder, "state"), broadcast: false, ...PACE };
+    const lead = async (quarantine) => {
+      const member = new Democracy({ ...options, quarantine });
+      member.on("error", () => {});
+      try {
+        await member.ready;
+        return await until(() => member.token, `the lead with quarantine ${quarantine}`);
+      } finally {
+        await member.close();
+      }
+    };
+    try {
+      const first = await lead("until-idle");
+      assert.ok(await lead(3_600_000) > first, "the token grows");
+      writeFileSync(options.state, "");
+      await assert.rejects(lead(undefined), StateError);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
+
   it("many that wait for the lead, and many names, are no leak that Node would warn of", async () => {
     const warnings = [];
     const warned = (warning) => warnings.push(String(warning));

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { DURABILITY } from "./durability.ts";
 import { LEASES } from "./leases.ts";
 import { MEMBERSHIP } from "./membership.ts";
 import { MESSAGES } from "./messages.ts";
@@ -11,4 +12,4 @@ import type { Mutant } from "./mutant.ts";
 import { NAMED } from "./named.ts";
 import { VOTES } from "./votes.ts";
 
-export const MUTANTS: readonly Mutant[] = [...VOTES, ...LEASES, ...MEMBERSHIP, ...NAMED, ...MESSAGES];
+export const MUTANTS: readonly Mutant[] = [...VOTES, ...LEASES, ...MEMBERSHIP, ...NAMED, ...MESSAGES, ...DURABILITY];

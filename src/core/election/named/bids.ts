@@ -53,7 +53,7 @@ export function bid(self: Election, contest: Contest, term: number, succeeds: Te
 }
 
 /** This voter has not granted the bid in its present epoch. */
-function owe({ named: { owed } }: Election, address: string, made: Bid): void {
+export function owe({ named: { owed } }: Election, address: string, made: Bid): void {
   const known = owed.get(address);
   if (known === undefined) owed.set(address, new Set([made]));
   else known.add(made);

@@ -1,0 +1,59 @@
+/**
+ * Moving from a voter's old process to its new one, if the voter has restarted with its saved state.
+ *
+ * The first answer of the new process would void all votes of the old one, and end the leases that need them. The old
+ * promise still holds, however. So the candidate claims everything again, and holds the answers back until they are
+ * complete. That is safe, because the network could delay them just as well.
+ *
+ * @module
+ */
+
+import type { Peer } from "../membership/peer.ts";
+import type { Answer, Boot } from "../message/message.ts";
+import { backingOf } from "./asking.ts";
+import { leaseLength } from "./lease.ts";
+import { owe } from "./named/bids.ts";
+import { type Changeover, type Election, recordOf } from "./state.ts";
+
+/** The answer to count now, with the votes that were held back for it; undefined while it is held back itself. */
+export function completeAnswer(self: Election, peer: Peer, from: Boot, answer: Answer): Answer | undefined {
+  const record = recordOf(self, peer);
+  const mayWait = answer.epoch > 0 && record.voting && hasOldPromise(self, peer, from);
+  if (record.changeover?.epoch !== answer.epoch) {
+    record.changeover = mayWait ? beginChangeover(self, peer, answer) : undefined;
+  }
+  const { changeover } = record;
+  if (changeover === undefined) return answer;
+  collectVotes(self, peer, changeover, answer);
+  if (mayWait && !hasAllVotes(self, changeover)) return undefined;
+  record.changeover = undefined;
+  return { ...answer, sequence: changeover.sequence, votes: [...changeover.votes.values()] };
+}
+
+/** Whether a promise of an earlier process at the peer's address still holds. */
+function hasOldPromise(self: Election, peer: Peer, from: Boot): boolean {
+  const { now, config } = self.ground;
+  const old = backingOf(self, peer.address);
+  return old !== undefined && old.boot !== from && now < old.sentAt.now + leaseLength(config.timeout, config.drift);
+}
+
+function beginChangeover(self: Election, { address }: Peer, { epoch, sequence }: Answer): Changeover {
+  for (const made of self.named.bids) owe(self, address, made);
+  return { epoch, sequence, votes: new Map() };
+}
+
+function collectVotes({ candidacy, named }: Election, { address }: Peer, changeover: Changeover, answer: Answer): void {
+  changeover.sequence = Math.max(changeover.sequence, answer.sequence);
+  for (const vote of answer.votes) {
+    const made = named.contests.get(vote.election)?.bid;
+    if (made?.term === vote.term) named.owed.get(address)?.delete(made);
+    else if (candidacy?.election !== vote.election || candidacy.term !== vote.term) continue;
+    changeover.votes.set(vote.election, vote);
+  }
+}
+
+function hasAllVotes({ candidacy, named: { bids } }: Election, { votes }: Changeover): boolean {
+  if (candidacy?.elected === true && !votes.has(candidacy.election)) return false;
+  for (const { elected, election } of bids) if (elected && !votes.has(election)) return false;
+  return true;
+}

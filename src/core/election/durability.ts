@@ -1,0 +1,103 @@
+/**
+ * Saving votes and terms, and restoring them after a restart.
+ *
+ * A new vote is saved before anybody learns of it. The end of a vote is saved with the next heartbeat: restoring a vote
+ * too many only delays an election. Prolonging a vote saves nothing, because a restored vote holds for a whole timeout.
+ *
+ * A member's vote for itself is saved only once it has won. A candidacy that has not won ends with its process, and its
+ * term may come from a clock that is years ahead.
+ *
+ * @module
+ */
+
+import { hashOf } from "../membership/electorate.ts";
+import { electorateSize } from "../membership/state.ts";
+import { DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
+import type { SavedState, SavedVote, Storage } from "../saved_state.ts";
+import { leadIn } from "./named/bids.ts";
+import { type Durability, type Election, isQuarantined, quorum } from "./state.ts";
+import { forceEnds, isInForce, restoreSupport } from "./support.ts";
+import { restoreVote } from "./voter.ts";
+
+/** Makes a new member durable. It stays in quarantine until {@linkcode restoreVotes} ends that. */
+export function loadState(self: Election, { saved }: Storage): void {
+  const { voting, ground: { config, now } } = self;
+  const term = saved?.term ?? 0;
+  self.durability = { term, restorable: undefined, saved, samples: [], isStale: true, isUrgent: false };
+  if (saved === undefined) return;
+  self.seenTerm = term;
+  voting.forgottenTerm = term;
+  const promised = saved.votes.length > 0 ? saved.timeout : 0;
+  voting.quarantineUntil = Math.max(voting.quarantineUntil, now + promised, now + saved.quarantine);
+  // Granting a vote again under a shorter timeout would cut the old promise short.
+  if (saved.quarantine === 0 && promised <= config.timeout) self.durability.restorable = saved;
+}
+
+/** Replaces the quarantine by the saved votes, as soon as the voters are known to be the same as before. */
+export function restoreVotes(self: Election): void {
+  const { durability } = self;
+  if (durability?.restorable === undefined || !isQuarantined(self)) return;
+  const { electorate, votes, timeout } = durability.restorable;
+  if (electorate !== electorateFingerprint(self)) return;
+  durability.restorable = undefined;
+  self.voting.quarantineUntil = self.ground.now;
+  for (const [election, term, boot] of votes) {
+    restoreSupport(self, boot, self.startedAt + timeout);
+    restoreVote(self, election, { term, boot });
+  }
+}
+
+/** Puts a `save` before all other effects of this step if they depend on it, or if `mayCatchUp` and anything has changed. */
+export function saveState(self: Election, mayCatchUp: boolean): void {
+  const { durability, ground: { effects } } = self;
+  if (durability === undefined) return;
+  // The member has granted nothing yet, so what it found is still true.
+  if (durability.restorable !== undefined && isQuarantined(self)) return;
+  for (const effect of effects) {
+    if (effect.kind !== "elected") continue;
+    durability.term = Math.max(durability.term, effect.token);
+    durability.isUrgent = true;
+  }
+  if (durability.isUrgent || (mayCatchUp && hasChanged(self, durability))) {
+    effects.unshift({ kind: "save", state: takeSnapshot(self, durability) });
+  }
+}
+
+function hasChanged(self: Election, { isStale, saved, samples }: Durability): boolean {
+  if (isStale || saved?.electorate !== electorateFingerprint(self)) return true;
+  return (saved.quarantine > 0 && !isQuarantined(self)) || samples.some((vote) => forceEnds(self, vote) === -Infinity);
+}
+
+function takeSnapshot(self: Election, durability: Durability): SavedState {
+  const { voting, ground: { config, now } } = self;
+  const votes: SavedVote[] = [];
+  const samples: Durability["samples"] = [];
+  for (const [election, ballot] of voting.ballots) {
+    const { vote } = ballot;
+    if (vote === undefined || !isInForce(self, ballot)) continue;
+    if (vote.boot === config.boot && !hasWon(self, election)) continue;
+    votes.push([election, vote.term, vote.boot]);
+    if (!samples.some(({ boot, epoch }) => epoch === vote.epoch && boot === vote.boot)) samples.push(vote);
+  }
+  durability.samples = samples;
+  durability.isStale = durability.isUrgent = false;
+  return durability.saved = {
+    term: durability.term,
+    votes,
+    timeout: config.timeout,
+    quarantine: Math.max(0, voting.quarantineUntil - now),
+    electorate: electorateFingerprint(self),
+  };
+}
+
+function hasWon(self: Election, election: ElectionName): boolean {
+  return election === DEFAULT_ELECTION ? self.candidacy?.elected === true : leadIn(self, election) !== undefined;
+}
+
+/** Includes voters that are leaving: a restart forgets that they still count. */
+function electorateFingerprint(self: Election): string {
+  const { membership, ground: { config } } = self;
+  const addresses = membership.voters.items.map(({ address }) => address);
+  if (membership.electorate.votes) addresses.push(config.address);
+  return `${quorum(self).all} of ${electorateSize(membership).all}, ${hashOf(addresses.sort().join())}`;
+}

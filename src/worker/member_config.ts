@@ -1,0 +1,33 @@
+/**
+ * The core's configuration for one start of a member.
+ *
+ * @module
+ */
+
+import type { Clock } from "../base/clock.ts";
+import type { MemberConfig } from "../core/input.ts";
+import { NONCE_SEED_WORDS } from "../core/nonce.ts";
+import { DEFAULTS } from "../limits.ts";
+import type { Settings } from "../options.ts";
+import type { Wire } from "../wire/wire.ts";
+
+/** Completes the settings with what is only known at the start, and with fresh random seeds. */
+export function memberConfig(
+  settings: Settings,
+  start: Pick<MemberConfig, "boot" | "address" | "storage">,
+  wire: Wire,
+  clock: Clock,
+): MemberConfig {
+  return {
+    ...settings,
+    ...start,
+    // A random id changes with each start, which would move the member's leads.
+    ...(settings.anonymous ? { rankKey: start.address } : {}),
+    drift: DEFAULTS.drift,
+    lifeguard: true,
+    rumorBytes: wire.rumorRoom(settings.maxPacketSize, settings.id),
+    sealed: settings.secrets.length > 0,
+    seed: Math.floor(clock.jitter() * 2 ** 32),
+    nonceSeed: [...crypto.getRandomValues(new Uint32Array(NONCE_SEED_WORDS))],
+  };
+}

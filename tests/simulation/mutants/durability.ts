@@ -1,0 +1,31 @@
+/**
+ * Bugs in saving and restoring votes.
+ *
+ * @module
+ */
+
+import { FIRST_SEED_WITH_DISKS } from "../../../scripts/simulate/disks.ts";
+import { seedsFrom } from "../../../scripts/simulate/sweep.ts";
+import type { Mutant } from "./mutant.ts";
+
+const first = [...seedsFrom(FIRST_SEED_WITH_DISKS + 3, 300)];
+const byTests = "tests/core/durability_test.ts";
+
+export const DURABILITY: readonly Mutant[] = [
+  { bug: "saved votes are not restored", changes: [{ of: "restoreVote", instead: "() => {}" }], first },
+  {
+    bug: "the saved term is not restored",
+    changes: [{
+      of: "loadState",
+      instead: "(real, self, { saved }) => real(self, { saved: saved && { ...saved, term: 0 } })",
+    }],
+    first,
+  },
+  { bug: "a vote is sent before it is saved", changes: [{ of: "requireSave", without: ["isUrgent"] }], byTests },
+  { bug: "a saved quarantine is skipped", changes: [{ of: "takeSnapshot", swap: ["max", "min"] }], byTests },
+  {
+    bug: "a saved promise is cut short by a clock jump",
+    changes: [{ of: "noteClocks", swap: ["max", "min"] }],
+    byTests,
+  },
+];

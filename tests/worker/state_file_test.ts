@@ -1,0 +1,91 @@
+import { assertEquals, assertInstanceOf, assertRejects, assertThrows } from "@std/assert";
+import { AddressInUseError, Democracy, StateError } from "../../mod.ts";
+import { freeAddresses } from "../../scripts/harness/addresses.ts";
+import { QUICK, quiet } from "../../scripts/harness/members.ts";
+import { until } from "../../scripts/harness/waiting.ts";
+import type { SavedState } from "../../src/core/saved_state.ts";
+import { resolveOptions } from "../../src/options.ts";
+import { StateFile } from "../../src/worker/state_file.ts";
+
+const OWNER = { cluster: "shop", member: "m1", address: "127.0.0.1:7001", boot: "00000000000000a1" };
+const NEXT = { ...OWNER, boot: "00000000000000a2" };
+const STATE: SavedState = {
+  term: 7,
+  votes: [["größe\n", 7, "00000000000000b1"]],
+  timeout: 1000,
+  quarantine: 0,
+  electorate: "2 of 3, 1",
+};
+
+function test(title: string, body: (path: string) => void | Promise<void>): void {
+  Deno.test(`state file: ${title}`, async () => {
+    const folder = await Deno.makeTempDir();
+    try {
+      await body(`${folder}/state`);
+    } finally {
+      await Deno.remove(folder, { recursive: true });
+    }
+  });
+}
+
+test("the next process finds the last complete write", (path) => {
+  const file = new StateFile(path, OWNER);
+  assertEquals(file.saved, undefined, "the state in a new file");
+  file.save(STATE);
+  Deno.writeTextFileSync(`${path}.tmp`, "half of the next wri");
+  assertEquals(new StateFile(path, NEXT).saved, STATE, "the state after a crash during a write");
+});
+
+test("every truncation and every changed byte is refused, and the file is left alone", (path) => {
+  new StateFile(path, OWNER).save(STATE);
+  const whole = Deno.readFileSync(path);
+  for (const [at, byte] of whole.entries()) {
+    for (const broken of [whole.slice(0, at), whole.with(at, byte ^ 1)]) {
+      Deno.writeFileSync(path, broken);
+      assertThrows(() => new StateFile(path, NEXT), StateError, "delete the file");
+      assertEquals(Deno.readFileSync(path), broken, "the refused file");
+    }
+  }
+});
+
+test("the file of another member or cluster, and a missing directory, are refused", (path) => {
+  new StateFile(path, OWNER);
+  for (const other of [{ ...NEXT, member: "m2" }, { ...NEXT, cluster: "bank" }]) {
+    assertThrows(() => new StateFile(path, other), StateError, 'belongs to member "m1" of cluster "shop"');
+  }
+  assertThrows(() => new StateFile(`${path}-missing/state`, OWNER), StateError, "a directory that exists");
+});
+
+test("a process at another address takes the term but not the votes, and the first can write no more", (path) => {
+  const first = new StateFile(path, OWNER);
+  first.save(STATE);
+  const second = new StateFile(path, { ...NEXT, address: "127.0.0.1:7002" });
+  assertEquals(second.saved, { ...STATE, electorate: "" }, "the state at another address");
+  assertThrows(() => first.save(STATE), StateError, "another process has written it");
+});
+
+test("a second start leaves the file alone, and a member that cannot write ends without leading", async (state) => {
+  const [source = ""] = await freeAddresses(1);
+  const options = { ...QUICK, source, peers: [source], state, logger: quiet, broadcast: false } as const;
+  await using member = new Democracy({ ...options, timeout: 60_000, quarantine: "until-idle" });
+  const events: unknown[] = [];
+  member.on("error", (error) => events.push(error));
+  await member.ready;
+  await until("the member leads", () => member.isLeader());
+  const written = Deno.readTextFileSync(state);
+  await using twin = new Democracy(options);
+  await assertRejects(() => twin.ready, AddressInUseError);
+  assertEquals(Deno.readTextFileSync(state), written, "the file after the second start");
+
+  Deno.mkdirSync(`${state}.tmp`);
+  member.election("jobs").on("elected", () => events.push("elected"));
+  await until("the write fails", () => events.length > 0);
+  assertInstanceOf(events[0], StateError);
+  assertEquals(member.isLeader(), false, "whether the member leads after the failed write");
+});
+
+Deno.test("state file: the option needs a path and a quorum", () => {
+  const options = { source: OWNER.address, peers: [OWNER.address] };
+  assertThrows(() => resolveOptions({ ...options, state: "" }), TypeError, "the path of a file");
+  assertThrows(() => resolveOptions({ ...options, state: "votes", quorum: "none" }), RangeError, "no votes to keep");
+});
