@@ -82,3 +82,5 @@ export type { ViewHandle } from "./src/leadership/view_handle.ts";
 export type { LeadWork, WhileLeadingOptions } from "./src/leadership/work.ts";
 export type { Logger } from "./src/logger.ts";
 export type { Options } from "./src/options.ts";
+export type { UpdateOptions } from "./src/options/update.ts";
+export type { JsonValue, Metadata } from "./src/core/message/metadata.ts";

@@ -24,6 +24,7 @@ import {
 } from "./options/election_options.ts";
 import { Spread, type SpreadHandlers, type SpreadOptions } from "./spread.ts";
 import type { Options } from "./options.ts";
+import type { UpdateOptions } from "./options/update.ts";
 import type { Stats } from "./stats/counters.ts";
 import { encodeValue } from "./wire/value.ts";
 
@@ -274,6 +275,29 @@ export class Democracy extends TypedEvents implements Election {
   resign({ to }: { readonly to?: string } = {}): Promise<void> {
     if (to === undefined || typeof to === "string") return this.#member.seat.giveAway({ to });
     return Promise.reject(new TypeError(`Cannot resign: "to" must be the id of a member, got ${describe(to)}`));
+  }
+
+  /**
+   * Changes the weight, eligibility, metadata or secrets of this member without a restart. Up to ten members learn of it
+   * within two intervals, more by gossip; each emits `updated`. Secrets are never sent.
+   *
+   * With `eligible: false`, `isLeader()` is false when the call returns, and each shard moves once its `stop` has ended.
+   *
+   * @param options What changes; the rest stays.
+   * @returns Resolves when the changes are in force here and, with `eligible: false`, all leads are given up.
+   * @throws TypeError Or RangeError if an option is wrong, and then nothing changes; ClosedError after `close()`.
+   *
+   * @example
+   * ```ts
+   * import { Democracy } from "@polis/democracy";
+   *
+   * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
+   * democracy.on("updated", ({ id, metadata }) => console.log(id, metadata?.url));
+   * await democracy.update({ metadata: { url: "http://127.0.0.1:8080" } });
+   * ```
+   */
+  update(options: UpdateOptions): Promise<void> {
+    return this.#member.update(options);
   }
 
   /**

@@ -38,6 +38,8 @@ export const BOUNDS = {
   maxNameBytes: 128,
   /** What an election is called on the wire. */
   maxElectionBytes: 64,
+  /** A member's metadata, as JSON in UTF-8. */
+  maxMetadataBytes: 512,
   maxChannels: 256,
   maxSecrets: 8,
   /** A secret of fewer bytes is taken, with a warning. */

@@ -5,17 +5,20 @@
  */
 
 import { onAbort } from "./base/abort.ts";
+import type { MemberInfo } from "./core/effect.ts";
+import { metadataField, parseMetadata } from "./core/message/metadata.ts";
 import { Following } from "./discovery/following.ts";
 import { ClosedError, closedError } from "./errors.ts";
 import { CustomMessageEvent, emit, type LifecycleEvents } from "./leadership/events.ts";
 import { NO_TALLY, type QuorumInfo, reasonOf } from "./leadership/quorum.ts";
 import { Requests } from "./leadership/requests.ts";
-import { Roster } from "./leadership/roster.ts";
+import { refreshed, Roster } from "./leadership/roster.ts";
 import { Seat, type SeatOwner } from "./leadership/seat.ts";
 import { type Journal, journalOf } from "./logger.ts";
 import { NamedSeats } from "./named_seats.ts";
 import { type Options, resolveOptions, type Settings } from "./options.ts";
 import { adviceOn } from "./options/advice.ts";
+import { readUpdate, type UpdateOptions } from "./options/update.ts";
 import { decodeValue } from "./wire/value.ts";
 import { atExit } from "./worker/exit.ts";
 import { Host, type News } from "./worker/host.ts";
@@ -80,7 +83,7 @@ export class LocalMember {
     this.#logger = logger;
     for (const advice of adviceOn(settings)) logger.warn(advice);
     const { id, advertise: source, weight, eligible } = settings;
-    this.roster = new Roster({ id, source, weight, eligible, voter: true });
+    this.roster = new Roster({ id, source, weight, eligible, voter: true, ...metadataField(settings.metadata) });
     this.ready = new Promise((resolve, reject) => this.#settle = { resolve, reject });
     // Whoever does not wait for it hears of the same trouble by the event `error`, or reads it in the log.
     this.ready.catch(() => {});
@@ -121,6 +124,25 @@ export class LocalMember {
   /** Whether the member is over, or has begun to close. */
   isLeaving(): boolean {
     return this.#over.signal.aborted || this.#closing !== undefined;
+  }
+
+  /** Changes options at run time. Throws before anything changes if one of them is wrong. */
+  update(options: UpdateOptions): Promise<void> {
+    const changes = readUpdate(options, this.settings.maxPacketSize);
+    this.#wantMember("update");
+    for (const advice of adviceOn(changes)) this.#logger.warn(advice);
+    const { metadata } = changes;
+    this.roster.updateSelf({ ...changes, metadata: metadata === undefined ? undefined : parseMetadata(metadata) });
+    const applied = this.#resignations.open((request) => this.host.post({ type: "update", request, ...changes }));
+    return changes.eligible === false ? this.#standDown(applied) : applied.then(() => {});
+  }
+
+  /** Ends all leads at once, except shards: those stop their work first, once the loop wins no new ones. */
+  async #standDown(applied: Promise<unknown>): Promise<void> {
+    const named = this.named.all();
+    const seats = [this.seat, ...named.filter(({ shard }) => shard === undefined).map(({ seat }) => seat)];
+    await Promise.all([applied, ...seats.map((seat) => seat.giveAway({}))]);
+    if (!this.roster.self.eligible) await Promise.all(named.map(({ shard }) => shard?.move()));
   }
 
   /** Whether it has joined, may vote if it is a voter, and has not begun to close. */
@@ -246,7 +268,7 @@ export class LocalMember {
         this.roster.set(news.member);
         return this.#emit("added", news.member);
       case "updated":
-        return this.roster.set(news.member);
+        return this.#noteUpdate(news.member);
       case "removed":
         this.roster.delete(news.member);
         return this.#emit("removed", news.member);
@@ -261,7 +283,7 @@ export class LocalMember {
       case "mint":
         return this.#seatOf(news.election)?.mint(news.term);
       case "relocate":
-        return this.named.get(news.election)?.shard?.move(news.to);
+        return void this.named.get(news.election)?.shard?.move(news.to);
       case "message":
         return this.#deliver(news);
       case "tally":
@@ -272,6 +294,13 @@ export class LocalMember {
         // It is `done`: any other report has no request with an obstacle, and does not compile.
         this.#resignations.answer(news.request, news.obstacle);
     }
+  }
+
+  #noteUpdate(member: MemberInfo): void {
+    if (member.id !== this.settings.id) this.roster.set(member);
+    this.named.refreshLeaders(member);
+    for (const seat of this.#seats()) seat.known &&= refreshed(seat.known, member);
+    this.#emit("updated", member);
   }
 
   #seatOf(election: string | undefined): Seat | undefined {

@@ -6,10 +6,11 @@
 
 import { onAbort } from "./base/abort.ts";
 import { endsWithin } from "./base/within.ts";
-import type { LeaderInfo } from "./core/effect.ts";
+import type { LeaderInfo, MemberInfo } from "./core/effect.ts";
 import { ClosedError, describe } from "./errors.ts";
 import { LeaseClock } from "./leadership/lease_clock.ts";
 import { NamedView } from "./leadership/named_view.ts";
+import { refreshed } from "./leadership/roster.ts";
 import { Seat, type SeatOwner } from "./leadership/seat.ts";
 import { LIMITS } from "./limits.ts";
 import type { ElectionTerms } from "./options/election_options.ts";
@@ -17,8 +18,8 @@ import type { Host } from "./worker/host.ts";
 
 /** Work that has to stop before its lead goes to another member. */
 export interface ShardWork {
-  /** Stops the work, and then hands the lead to the member with that id. */
-  move(to: string): void;
+  /** Stops the work, and then hands the lead to the member with that id, or to the next in rank. */
+  move(to?: string): Promise<void>;
   /** Stops the work for good. Resolves when the lead may be handed over. */
   stop(reason: "closed"): Promise<void>;
 }
@@ -115,6 +116,11 @@ export class NamedSeats {
   noteLeader(election: string, leader: LeaderInfo | null): void {
     if (leader === null) this.#leaders.delete(election);
     else this.#leaders.set(election, leader);
+  }
+
+  /** Takes over the new metadata of a member wherever it leads. */
+  refreshLeaders(member: MemberInfo): void {
+    for (const [election, leader] of this.#leaders) this.#leaders.set(election, refreshed(leader, member));
   }
 
   /** Forgets all leaders, because no more news will come. */

@@ -5,6 +5,7 @@
  */
 
 import { formatAddress } from "./base/address.ts";
+import type { Metadata } from "./core/message/metadata.ts";
 import type { Discovery } from "./discovery/discovery.ts";
 import type { Fencing } from "./leadership/fencing.ts";
 import type { Logger } from "./logger.ts";
@@ -23,6 +24,8 @@ import {
   readState,
   readWorkerUrl,
 } from "./options/fields.ts";
+import { readMetadata } from "./options/metadata.ts";
+import type { Secrets } from "./wire/wire.ts";
 
 /** How a member takes part. Durations are ms, sizes are bytes. Only `source` and `peers` are required. */
 export interface Options {
@@ -67,9 +70,14 @@ export interface Options {
   cluster?: string;
   /**
    * Seals every datagram: the first secret seals, all of up to 8 open, for rotation. Unsealed unless set. One of fewer than
-   * 16 bytes is warned of.
+   * 16 bytes is warned of. `null` in a list stands for unsealed datagrams, to roll out a first secret.
    */
-  secret?: string | readonly string[];
+  secret?: string | readonly (string | null)[];
+  /**
+   * A JSON object that all members see in `nodes()`, `leader()` and events, like `{ url: "http://10.0.0.7:8080" }`. At most 512
+   * bytes when encoded; the smallest `maxPacketSize` grows by its size and 2 bytes.
+   */
+  metadata?: Metadata;
   /** `false`: votes and observes, but never leads; default `true`. */
   eligible?: boolean;
   /**
@@ -156,7 +164,9 @@ export interface Settings {
   readonly clusterSize: number;
   readonly cluster: string;
   /** The first seals, all open; empty when datagrams are not sealed. */
-  readonly secrets: readonly string[];
+  readonly secrets: Secrets;
+  /** As JSON. */
+  readonly metadata: string | undefined;
   readonly eligible: boolean;
   /** ms that a heavier member must have been healthy before it is handed the lead; undefined when it never is. */
   readonly preemptAfter: number | undefined;
@@ -202,6 +212,7 @@ const NAMES: { readonly [Name in keyof Required<Options>]: true } = {
   clusterSize: true,
   cluster: true,
   secret: true,
+  metadata: true,
   eligible: true,
   preempt: true,
   quarantine: true,
@@ -242,6 +253,7 @@ export function resolveOptions(options: Options): ResolvedOptions {
   const given: { readonly [Name in keyof Options]?: unknown } = { ...options };
   const own = readOwnAddresses(given);
   const { discovery, clusterSize, quorum } = readElectorate(given, own);
+  const messaging = readMessaging(given);
   const settings: Settings = {
     source: formatAddress(own.source),
     advertise: formatAddress(own.advertise),
@@ -251,7 +263,8 @@ export function resolveOptions(options: Options): ResolvedOptions {
     ...readIdentity(given),
     ...readDurations(given),
     ...readSeal(given),
-    ...readMessaging(given),
+    ...messaging,
+    metadata: readMetadata(given.metadata, messaging.maxPacketSize),
   };
   return {
     settings,

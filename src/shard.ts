@@ -66,8 +66,8 @@ export class ShardRunner implements ShardWork {
     return this.#named.seat.view.isLeader();
   }
 
-  move(to: string): void {
-    if (this.#stopping === undefined) this.#moving ??= this.#move(to).finally(() => this.#moving = undefined);
+  move(to?: string): Promise<void> {
+    return this.#stopping ?? (this.#moving ??= this.#move(to).finally(() => this.#moving = undefined));
   }
 
   stop(reason: "closed" | "requested"): Promise<void> {
@@ -79,11 +79,12 @@ export class ShardRunner implements ShardWork {
     return this.#named.withdraw();
   }
 
-  async #move(to: string): Promise<void> {
+  async #move(to: string | undefined): Promise<void> {
     const { seat } = this.#named;
-    await this.#interrupt("outweighed");
+    const reason = to === undefined ? "requested" : "outweighed";
+    await this.#interrupt(reason);
     // The work has ended, so the lead has to end too, even if the heir is gone by now.
-    await seat.giveAway({ reason: "outweighed", to }).catch(() => seat.giveAway({ reason: "outweighed" }));
+    await seat.giveAway({ reason, to }).catch(() => seat.giveAway({ reason }));
   }
 
   async #interrupt(reason: "closed" | "requested" | "outweighed"): Promise<void> {

@@ -38,6 +38,7 @@ Deno.test("two options are enough, and the rest has its default", () => {
     timeout: 1000,
     stallTimeout: 10_000,
     secrets: [],
+    metadata: undefined,
     channels: [],
     maxPacketSize: 1200,
     broadcast: "democracy",
@@ -178,7 +179,7 @@ Deno.test("an unknown option is refused, with the one that was probably meant", 
       { frobnicate: 1 },
       TypeError,
       'unknown option "frobnicate"; known are source, peers, voters, advertise, id, weight, interval, timeout, quorum, ' +
-      "clusterSize, cluster, secret, eligible, preempt, quarantine, state, stallTimeout, channels, maxPacketSize, broadcast, isolation, " +
+      "clusterSize, cluster, secret, metadata, eligible, preempt, quarantine, state, stallTimeout, channels, maxPacketSize, broadcast, isolation, " +
       "workerUrl, settle, fencing, signal, handOverOnExit, signals, logger",
     ],
   ]);

@@ -41,7 +41,21 @@ export function keepMessage(message: Message): Message {
 function keepStatus(status: Status): Status {
   const { beat, incarnation, id, address, weight, eligible, idle, voting, highestTerm, leading, roll } = status;
   const lead = leading === undefined ? undefined : { term: leading.term, remaining: leading.remaining };
-  return { beat, incarnation, id, address, weight, eligible, idle, voting, highestTerm, leading: lead, roll };
+  const { hasMetadata } = status;
+  return {
+    beat,
+    incarnation,
+    id,
+    address,
+    weight,
+    eligible,
+    idle,
+    voting,
+    highestTerm,
+    leading: lead,
+    roll,
+    hasMetadata,
+  };
 }
 
 function keepGossip(gossip: Gossip | undefined): Gossip | undefined {

@@ -36,6 +36,8 @@ export function describeMessage(message: Message): string {
       return `does not hear ${message.target} either`;
     case "pull":
       return `asks for who is behind "${message.after}"`;
+    case "metadata-query":
+      return "asks for metadata";
     case "page":
       return `tells of ${message.rumors.length} behind "${message.after}"`;
     case "claims":

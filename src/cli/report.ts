@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { MemberInfo } from "../core/effect.ts";
 import type { Democracy } from "../democracy.ts";
 import { onEach } from "../leadership/events.ts";
 
@@ -18,11 +19,15 @@ export function report(democracy: Democracy, format: Format, say: (line: string)
       format === "json" ? JSON.stringify({ at, type, ...detail }) : `${at.slice(11, 23)}  ${type.padEnd(8)}  ${text}`,
     );
   };
+  const tellMember = (type: string, { id, source, weight, eligible, voter, metadata }: MemberInfo): void => {
+    const facts = [`${id} at ${source}`, `weight ${weight}`];
+    if (!eligible) facts.push("not eligible");
+    if (metadata !== undefined) facts.push(JSON.stringify(metadata));
+    tell(type, { id, source, weight, eligible, voter, metadata }, facts.join(", "));
+  };
   onEach(democracy, {
-    added: ({ id, source, weight, eligible, voter }) => {
-      const text = `${id} at ${source}, weight ${weight}${eligible ? "" : ", not eligible"}`;
-      tell("added", { id, source, weight, eligible, voter }, text);
-    },
+    added: (member) => tellMember("added", member),
+    updated: (member) => tellMember("updated", member),
     removed: ({ id, source }) => tell("removed", { id, source }, `${id} at ${source}`),
     leader: (leader) => {
       const text = leader === null ? "nobody leads" : `${leader.id} leads with token ${leader.token}`;

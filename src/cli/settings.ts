@@ -17,6 +17,7 @@ import {
   parseBoolean,
   parseBroadcast,
   parseDuration,
+  parseJson,
   parseLease,
   parseList,
   parseNumber,
@@ -84,6 +85,7 @@ export const MEMBER_SETTINGS = [
     value: "<file>",
     help: "file with the secret; several, for rotation, one a line",
   },
+  { name: "metadata", value: "<json>", help: "JSON object that all members see; at most 512 bytes", parse: parseJson },
   { name: "eligible", value: "[boolean]", help: "false: votes, but never leads", parse: parseBoolean },
   {
     name: "preempt",

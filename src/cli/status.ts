@@ -99,6 +99,7 @@ function describe({ id, cluster, source, leading, token, remaining, leader, memb
       `weight ${member.weight}`,
       member.eligible ? "" : "not eligible",
       member.voter ? "" : "no voter",
+      member.metadata === undefined ? "" : JSON.stringify(member.metadata),
     ].filter((part) => part !== "").join("  ")
   );
   return [`${id} at ${source} in ${cluster}: ${own}`, lead, ...voting(quorum), ...lines];

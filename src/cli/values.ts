@@ -6,7 +6,7 @@
 
 import { describe } from "../errors.ts";
 import { DURATION, millisecondsIn } from "../options/duration_text.ts";
-import { secretsIn } from "../options/secret_text.ts";
+import { secretOfLine, secretsIn } from "../options/secret_text.ts";
 import { UsageError } from "./usage_error.ts";
 
 function wrong(label: string, must: string, value: unknown): UsageError {
@@ -62,9 +62,19 @@ export function parseSecret(value: unknown, label: string): string {
 }
 
 /** Secrets, one a line or in a list of a file: what stands between the lines may have any other character. */
-export function parseSecrets(value: unknown, label: string): string[] {
-  if (Array.isArray(value)) return value.map((item) => parseSecret(item, label));
+export function parseSecrets(value: unknown, label: string): (string | null)[] {
+  if (Array.isArray(value)) return value.map((item) => secretOfLine(parseSecret(item, label)));
   return secretsIn(parseSecret(value, label));
+}
+
+/** JSON text, or a mapping of a file. */
+export function parseJson(value: unknown, label: string): unknown {
+  if (typeof value !== "string") return value;
+  try {
+    return JSON.parse(value);
+  } catch {
+    throw wrong(label, 'a JSON object, like {"url":"http://10.0.0.7:8080"}', value);
+  }
 }
 
 /** A name of a quorum, or a number. */

@@ -28,6 +28,7 @@ import { isMeshed } from "./membership/state.ts";
 import { nextRemovalDue, reviewSuspects } from "./membership/suspicion.ts";
 import type { Boot, Cookie, ElectionName } from "./message/message.ts";
 import { receive } from "./receive.ts";
+import { reconfigure } from "./reconfigure.ts";
 import { empty } from "./small_set.ts";
 import { speak } from "./speak.ts";
 import type { MemberState } from "./state.ts";
@@ -56,6 +57,9 @@ export function step(self: MemberState, input: Input): readonly Effect[] {
       break;
     case "stale":
       setStale(membership, input.isStale);
+      break;
+    case "update":
+      reconfigure(self, input);
       break;
     case "resign":
       if (input.election === undefined) resign(election, input);

@@ -7,6 +7,7 @@
 
 import type { Boot, Cookie, ElectionName, Message } from "./message/message.ts";
 import type { SavedState } from "./saved_state.ts";
+import type { Metadata } from "./message/metadata.ts";
 
 /** Why a leadership ended. */
 export type ResignReason =
@@ -52,6 +53,8 @@ export interface MemberInfo {
   readonly eligible: boolean;
   /** Whether its vote counts: configured by the user, or named by discovery. */
   readonly voter: boolean;
+  /** What its application published with the option `metadata` or with `update()`; absent if nothing. */
+  readonly metadata?: Metadata;
 }
 
 /** Who leads, as this member knows. */
@@ -62,6 +65,8 @@ export interface LeaderInfo {
   readonly source: string;
   /** Its fencing token. */
   readonly token: number;
+  /** What its application published with the option `metadata` or with `update()`; absent if nothing. */
+  readonly metadata?: Metadata;
 }
 
 /** What keeps another member, or this one, from counting; with the value that a {@linkcode Mismatch} has. */

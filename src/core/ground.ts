@@ -12,7 +12,8 @@ import type { Random } from "./random.ts";
 
 /** The ground floor. Times are monotonic ms unless said. */
 export interface Ground {
-  readonly config: MemberConfig;
+  /** Replaced by the input `update`. */
+  config: MemberConfig;
   now: number;
   /** ms since 1970. */
   wall: number;

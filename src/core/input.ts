@@ -38,6 +38,9 @@ export interface Resignation {
   readonly election?: ElectionName;
 }
 
+/** The part of the configuration that can change at run time. What is left out stays. */
+export type ConfigChanges = Partial<Pick<MemberConfig, "weight" | "eligible" | "metadata" | "sealed">>;
+
 /** Something that happened. */
 export type InputEvent =
   /** Time has passed. Due at `wakeAt(state)` at the latest; earlier or extra ticks do no harm. */
@@ -63,6 +66,8 @@ export type InputEvent =
   }
   /** What discovery said last may be out of date, or is not any more. */
   | { readonly kind: "stale"; readonly isStale: boolean }
+  /** The application changes the configuration. */
+  | ({ readonly kind: "update" } & ConfigChanges)
   /** The lead is given away. */
   | ({ readonly kind: "resign" } & Resignation)
   /** The application has something for the peer of that boot, which has not told yet what to show. */
@@ -95,6 +100,8 @@ export interface MemberConfig {
   readonly address: string;
   readonly weight: number;
   readonly eligible: boolean;
+  /** JSON: an object, or `null` once it was removed. */
+  readonly metadata?: string;
   /** ms that a heavier member must have been healthy before the lead is handed to it; undefined when it is not. */
   readonly preemptAfter: number | undefined;
   /**

@@ -33,6 +33,7 @@ function completeStatus(self: MemberState): void {
     id: status.id = config.id,
     address: status.address = config.address,
     weight: status.weight = config.weight,
+    hasMetadata: status.hasMetadata = config.metadata !== undefined,
   } satisfies Omit<Status, SaidByElection>);
   sayStatus(self.election, status);
 }

@@ -86,7 +86,7 @@ export interface KubernetesMember {
   /** As it was given; five where seven of more than nine replicas vote because nobody said how many. */
   readonly quorum?: "majority" | "none" | number;
   /** Seals the datagrams: the first seals, all open. */
-  readonly secret?: string | readonly string[];
+  readonly secret?: string | readonly (string | null)[];
   /** Mints the tokens. */
   readonly fencing?: Fencing;
 }
@@ -170,7 +170,7 @@ function readService(options: KubernetesOptions, variables: Environment): string
 }
 
 /** One a line, in a variable or in a file. */
-function readSecret(variables: Environment): string | readonly string[] | undefined {
+function readSecret(variables: Environment): string | readonly (string | null)[] | undefined {
   const { DEMOCRACY_SECRET: text, DEMOCRACY_SECRET_FILE: path } = variables;
   if (text && path) {
     throw new TypeError("Cannot join: of DEMOCRACY_SECRET and DEMOCRACY_SECRET_FILE only one may be set");
@@ -179,7 +179,7 @@ function readSecret(variables: Environment): string | readonly string[] | undefi
   const secrets = path ? secretsOfFile(path) : secretsIn(text ?? "");
   const [first, ...others] = secrets;
   if (first === undefined) throw new TypeError("Cannot join: DEMOCRACY_SECRET must have a secret, one a line");
-  return others.length === 0 ? first : secrets;
+  return others.length === 0 && first !== null ? first : secrets;
 }
 
 /** Names of both kinds have 63 characters at most, so that the two fit. */

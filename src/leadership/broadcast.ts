@@ -19,7 +19,7 @@ export type BroadcastChange =
     readonly leader: LeaderInfo | null;
   }
   | {
-    readonly type: "added" | "removed";
+    readonly type: "added" | "updated" | "removed";
     /** The id of the peer. */
     readonly id: string;
     readonly term: number | null;

@@ -16,6 +16,8 @@ import { Audience, type Callback, type ListenOptions, type UnlistenOptions } fro
 export interface LifecycleEvents {
   /** A peer is there, for the first time or again. */
   added: MemberInfo;
+  /** The weight, eligibility or metadata of a member has changed, this member included; or a peer has become a voter. */
+  updated: MemberInfo;
   /** A peer is gone: it said so, or nobody has heard of it for `timeout` ms. */
   removed: MemberInfo;
   /** Who leads now, as this member knows, or `null` when nobody does. */
@@ -77,6 +79,7 @@ export class CustomMessageEvent extends CustomEvent<unknown> {
 /** The names that no custom event may have, so that no peer can forge an event; the compiler wants each of them here. */
 const RESERVED: Readonly<Record<keyof LifecycleEvents, true>> = {
   added: true,
+  updated: true,
   removed: true,
   leader: true,
   elected: true,

@@ -6,6 +6,8 @@
 
 import type { LeaderInfo, MemberInfo } from "../core/effect.ts";
 import type { Boot } from "../core/message/message.ts";
+import type { Metadata } from "../core/message/metadata.ts";
+import type { Mutable } from "../core/message/blank.ts";
 
 /** A member as `nodes()` shows it. */
 export interface NodeInfo {
@@ -25,10 +27,17 @@ export interface NodeInfo {
   readonly leader: boolean;
   /** Whether it is the member that was asked. */
   readonly self: boolean;
+  /** What its application published with the option `metadata` or with `update()`; absent if nothing. */
+  readonly metadata?: Metadata;
 }
 
 /** What a member knows of itself. */
-export type Self = Pick<NodeInfo, "id" | "weight" | "eligible"> & { source: string; voter: boolean };
+export type Self = Mutable<Pick<NodeInfo, "id" | "source" | "weight" | "eligible" | "voter" | "metadata">>;
+
+/** The leader with the present metadata of `member`, if they are the same. */
+export function refreshed(leader: LeaderInfo, { id, metadata }: Pick<MemberInfo, "id" | "metadata">): LeaderInfo {
+  return leader.id === id ? { id, source: leader.source, token: leader.token, ...(metadata && { metadata }) } : leader;
+}
 
 /** The members of one cluster, seen by one of them. */
 export class Roster {
@@ -40,6 +49,17 @@ export class Roster {
 
   constructor(self: Self) {
     this.self = self;
+  }
+
+  /** Applies an update of the member itself. */
+  updateSelf(
+    { weight, eligible, metadata }: Partial<Pick<Self, "weight" | "eligible">> & { metadata?: Metadata | null },
+  ): void {
+    const { self } = this;
+    self.weight = weight ?? self.weight;
+    self.eligible = eligible ?? self.eligible;
+    if (metadata === null) delete self.metadata;
+    else if (metadata !== undefined) self.metadata = metadata;
   }
 
   set(peer: MemberInfo): void {
@@ -78,8 +98,9 @@ export class Roster {
     return nodes;
   }
 
-  #node({ id, source, weight, eligible, voter }: MemberInfo): NodeInfo {
+  #node({ id, source, weight, eligible, voter, metadata }: MemberInfo): NodeInfo {
     const leader = this.leader?.id === id;
-    return { id, source, weight, state: leader ? "leader" : "citizen", eligible, voter, leader, self: false };
+    const state = leader ? "leader" : "citizen";
+    return { id, source, weight, state, eligible, voter, leader, self: false, ...(metadata && { metadata }) };
   }
 }

@@ -108,8 +108,8 @@ export class Seat {
   /** Who leads, as the member knows, or `null`. */
   leader(): LeaderInfo | null {
     const { token, known } = this;
-    const { id, source } = this.#owner.self;
-    if (token !== null) return { id, source, token };
+    const { id, source, metadata } = this.#owner.self;
+    if (token !== null) return { id, source, token, ...(metadata && { metadata }) };
     return known?.id === id ? null : known;
   }
 

@@ -5,15 +5,23 @@
  */
 
 import { BOUNDS } from "../limits.ts";
+import type { Secrets } from "../wire/wire.ts";
 
 const encoder = new TextEncoder();
 
 /** What somebody should know of these options; a message each, without a secret in it. */
-export function adviceOn({ secrets }: { readonly secrets: readonly string[] }): readonly string[] {
-  const isShort = secrets.some((secret) => encoder.encode(secret).length < BOUNDS.wiseSecretBytes);
-  if (!isShort) return [];
-  return [
-    `"secret" has fewer than ${BOUNDS.wiseSecretBytes} bytes: whoever reads one datagram can guess it at leisure; take a ` +
-    'random one, as "openssl rand -base64 32" makes it',
-  ];
+export function adviceOn({ secrets = [] }: { readonly secrets?: Secrets }): readonly string[] {
+  const advice: string[] = [];
+  if (secrets.some((secret) => secret !== null && encoder.encode(secret).length < BOUNDS.wiseSecretBytes)) {
+    advice.push(
+      `"secret" has fewer than ${BOUNDS.wiseSecretBytes} bytes: whoever reads one datagram can guess it at leisure; take a ` +
+        'random one, as "openssl rand -base64 32" makes it',
+    );
+  }
+  if (secrets.includes(null)) {
+    advice.push(
+      '"secret" still accepts unsealed datagrams, so it keeps nobody out; remove that entry once all members seal',
+    );
+  }
+  return advice;
 }

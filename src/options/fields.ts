@@ -11,6 +11,7 @@ import type { Fencing } from "../leadership/fencing.ts";
 import { checkMessageName } from "../leadership/events.ts";
 import { BOUNDS, DEFAULTS } from "../limits.ts";
 import { defaultLogger, isLogger, type Logger } from "../logger.ts";
+import type { Secrets } from "../wire/wire.ts";
 import { checkBoolean, checkChoice, checkNumber, checkText, outOfRange, wrongType } from "./checks.ts";
 
 /** What a member is. */
@@ -26,16 +27,21 @@ export interface Identity {
 /** Reads `id`, `weight`, `cluster` and `eligible`. */
 export function readIdentity(given: { readonly [Name in Exclude<keyof Identity, "anonymous">]?: unknown }): Identity {
   const { id = randomId(), weight = randomWeight(), cluster = DEFAULTS.cluster, eligible = true } = given;
-  if (typeof weight !== "number") throw wrongType("weight", "a number", weight);
-  if (!Number.isFinite(weight)) throw outOfRange("weight", "a finite number", weight);
   return {
     id: checkText("id", id, BOUNDS.maxNameBytes),
     anonymous: given.id === undefined,
-    // Of 0 and -0 neither is heavier, so one of them must be enough.
-    weight: weight + 0,
+    weight: readWeight(weight),
     cluster: checkText("cluster", cluster, BOUNDS.maxNameBytes),
     eligible: checkBoolean("eligible", eligible),
   };
+}
+
+/** Reads `weight`. */
+export function readWeight(weight: unknown): number {
+  if (typeof weight !== "number") throw wrongType("weight", "a number", weight);
+  if (!Number.isFinite(weight)) throw outOfRange("weight", "a finite number", weight);
+  // Of 0 and -0 neither is heavier, so one of them must be enough.
+  return weight + 0;
 }
 
 function randomId(): string {
@@ -108,11 +114,11 @@ function readPreempt(value: unknown, timeout: number): number | undefined {
 }
 
 /** Reads `secret`. No error shows one. */
-export function readSeal({ secret }: { readonly secret?: unknown }): { readonly secrets: readonly string[] } {
+export function readSeal({ secret }: { readonly secret?: unknown }): { readonly secrets: Secrets } {
   if (secret === undefined) return { secrets: [] };
   if (typeof secret === "string") return { secrets: [checkSecret("secret", secret)] };
   if (!Array.isArray(secret)) throw new TypeError('Cannot join: "secret" must be a string or an array of strings');
-  if (secret.length === 0) {
+  if (secret.every((each) => each === null)) {
     throw new RangeError(
       'Cannot join: "secret" must have at least one secret; leave it out to send unsealed datagrams',
     );
@@ -120,7 +126,8 @@ export function readSeal({ secret }: { readonly secret?: unknown }): { readonly 
   if (secret.length > BOUNDS.maxSecrets) {
     throw new RangeError(`Cannot join: "secret" must have at most ${BOUNDS.maxSecrets} secrets, got ${secret.length}`);
   }
-  return { secrets: Array.from(secret, (each: unknown, index) => checkSecret(`secret[${index}]`, each)) };
+  const read = (each: unknown, index: number) => each === null ? null : checkSecret(`secret[${index}]`, each);
+  return { secrets: Array.from(secret, read) };
 }
 
 function checkSecret(name: string, value: unknown): string {

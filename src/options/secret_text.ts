@@ -6,6 +6,9 @@
 
 import { readFileSync } from "node:fs";
 
+/** The line that stands for `null` in the option `secret`. */
+const UNSEALED = "(unsealed)";
+
 /**
  * The secrets in a text, one a line; spaces at a line's end and empty lines are none. The first seals, all open.
  *
@@ -16,8 +19,13 @@ import { readFileSync } from "node:fs";
  * console.log(secretsIn("new secret, since May\nold secret\n").length); // 2
  * ```
  */
-export function secretsIn(text: string): string[] {
-  return text.split("\n").map((line) => line.trimEnd()).filter((line) => line !== "");
+export function secretsIn(text: string): (string | null)[] {
+  return text.split("\n").map((line) => line.trimEnd()).filter((line) => line !== "").map(secretOfLine);
+}
+
+/** The entry of the option `secret` that a line stands for. */
+export function secretOfLine(line: string): string | null {
+  return line === UNSEALED ? null : line;
 }
 
 /**
@@ -25,7 +33,7 @@ export function secretsIn(text: string): string[] {
  *
  * @throws TypeError Where the file cannot be read, or has none; it names the file, and nothing of what stands in it.
  */
-export function secretsOfFile(path: string): string[] {
+export function secretsOfFile(path: string): (string | null)[] {
   let text: string;
   try {
     text = readFileSync(path, "utf8");

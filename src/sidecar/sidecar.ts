@@ -103,6 +103,7 @@ export class Sidecar {
     this.#metrics = new PrometheusText(democracy, { "democracy.cluster": cluster });
     const stopListening = onEach(democracy, {
       added: (member) => this.#note("added", { member }),
+      updated: (member) => this.#note("updated", { member }),
       removed: (member) => this.#note("removed", { member }),
       leader: (leader) => this.#change(leader),
       elected: (detail) => this.#note("elected", detail),
@@ -181,6 +182,7 @@ export class Sidecar {
       elected: (detail) => this.#note("elected", { election: name, ...detail }),
       resigned: (detail) => this.#note("resigned", { election: name, ...detail }),
       added: undefined,
+      updated: undefined,
       removed: undefined,
       error: undefined,
     });

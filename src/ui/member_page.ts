@@ -22,7 +22,7 @@ export interface MemberPageOptions {
   readonly timeout: number;
 }
 
-/** ms between two looks at what has no event: the lease, heartbeats, weights. */
+/** ms between two looks at what has no event: the lease, heartbeats. */
 const LOOK = 250;
 
 type Note = Extract<Change, { kind: "note" }>;
@@ -61,6 +61,7 @@ export class MemberPage {
     this.#chronicle = new Chronicle({ title: cluster, detail, timeout, exclusive: true, observer: democracy.id });
     this.#stopListening = onEach(democracy, {
       added: ({ id }) => this.#note(id, "is heard", "plain"),
+      updated: () => this.#look(),
       removed: ({ id }) => this.#note(id, "is not heard any more", "bad"),
       leader: (leader) => this.#change(leader),
       elected: ({ id, token }) => this.#note(id, `was elected, token ${token}`, "good"),
@@ -115,10 +116,11 @@ export class MemberPage {
       this.#known.delete(id);
       changes.push({ kind: "phase", at, id, phase: "gone" });
     }
-    for (const { id, weight, source, eligible } of Object.values(nodes)) {
-      const facts = JSON.stringify([weight, source, eligible]);
+    for (const { id, weight, source, eligible, metadata } of Object.values(nodes)) {
+      const member = { weight, source, eligible, ...(metadata && { metadata: JSON.stringify(metadata) }) };
+      const facts = JSON.stringify(member);
       const known = this.#known.get(id);
-      if (known !== facts) changes.push({ kind: "member", at, id, weight, source, eligible });
+      if (known !== facts) changes.push({ kind: "member", at, id, ...member });
       if (known === undefined) changes.push({ kind: "phase", at, id, phase: "up" });
       this.#known.set(id, facts);
     }
@@ -174,7 +176,14 @@ export class MemberPage {
     const own = now.id === democracy.id;
     // The lease of another is known to that one alone.
     if (!same || own) {
-      changes.push({ kind: "lead", at, ...now, until: own ? at + democracy.remaining() : null });
+      changes.push({
+        kind: "lead",
+        at,
+        id: now.id,
+        token: now.token,
+        from: now.from,
+        until: own ? at + democracy.remaining() : null,
+      });
     }
     return changes;
   }

@@ -49,6 +49,8 @@ const KINDS = {
   votes: 12,
   "roll-call": 13,
   roll: 14,
+  "pull-with-metadata": 15,
+  "metadata-query": 16,
 } as const;
 /** Of a piece of a custom message. */
 const CHANNEL = 1;
@@ -133,9 +135,11 @@ function writeOther(writer: ByteWriter, message: Exclude<Payload, { kind: "ping"
       } satisfies Steps<Vouch>);
     case "pull":
       return void ({
-        kind: writer.u8(KINDS.pull),
+        withMetadata: writer.u8(message.withMetadata ? KINDS["pull-with-metadata"] : KINDS.pull),
         after: writeAddressOrNone(writer, message.after, "after"),
-      } satisfies Steps<Pull>);
+      } satisfies Steps<Omit<Pull, "kind">>);
+    case "metadata-query":
+      return writer.u8(KINDS["metadata-query"]);
     case "page":
       return void ({
         kind: writer.u8(KINDS.page),
@@ -197,7 +201,11 @@ function readKind(reader: ByteReader, exact: boolean): Payload | undefined {
     case KINDS.nack:
       return { kind: "nack", target: readAddress(reader) };
     case KINDS.pull:
-      return { kind: "pull", after: readAddressOrNone(reader) };
+      return { kind: "pull", after: readAddressOrNone(reader), withMetadata: false };
+    case KINDS["pull-with-metadata"]:
+      return { kind: "pull", after: readAddressOrNone(reader), withMetadata: true };
+    case KINDS["metadata-query"]:
+      return { kind: "metadata-query" };
     case KINDS.page:
       return {
         kind: "page",

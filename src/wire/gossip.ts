@@ -11,6 +11,7 @@ import { BOUNDS } from "../limits.ts";
 import { readAddress, writeAddress } from "./address_bytes.ts";
 import { type ByteReader, type ByteWriter, DURATION_BYTES, MICROSECONDS } from "./bytes.ts";
 import type { Steps } from "./fields.ts";
+import { readMetadata, writeMetadata } from "./metadata.ts";
 
 const ALIVE = 1;
 const SUSPECT = 2;
@@ -18,6 +19,8 @@ const DEAD = 3;
 const LEFT = 4;
 /** Added to {@linkcode ALIVE}. */
 const RUMOR_ELIGIBLE = 16;
+const WITH_METADATA = 32;
+const METADATA_LEFT_OUT = 64;
 
 /** Read into again and again, as the ping or the ack is that it rides on. */
 const leaderHint = newLeaderHint();
@@ -99,13 +102,14 @@ function writeRumor(writer: ByteWriter, rumor: Rumor): void {
   switch (rumor.kind) {
     case "alive":
       return void ({
-        eligible: writer.u8(ALIVE | (rumor.eligible ? RUMOR_ELIGIBLE : 0)),
+        eligible: writer.u8(ALIVE | (rumor.eligible ? RUMOR_ELIGIBLE : 0) | metadataFlag(rumor)),
         address: writeAddress(writer, address, "rumor.address"),
         boot: writer.boot(boot, "rumor.boot"),
         incarnation: writer.integer(incarnation, "rumor.incarnation"),
         id: writer.text(rumor.id, BOUNDS.maxNameBytes, "rumor.id"),
         weight: writer.finite(rumor.weight, "rumor.weight"),
-      } satisfies Steps<Omit<AliveRumor, "kind">>);
+        metadata: typeof rumor.metadata === "string" && writeMetadata(writer, rumor.metadata),
+      } satisfies Steps<Omit<Required<AliveRumor>, "kind">>);
     case "suspect":
       return void ({
         kind: writer.u8(SUSPECT),
@@ -124,16 +128,22 @@ function writeRumor(writer: ByteWriter, rumor: Rumor): void {
   }
 }
 
+function metadataFlag({ metadata }: AliveRumor): number {
+  if (metadata === undefined) return 0;
+  return metadata === null ? METADATA_LEFT_OUT : WITH_METADATA;
+}
+
 function readRumor(reader: ByteReader): Rumor {
   const kind = reader.u8();
   const address = readAddress(reader);
   const subject = { address, boot: reader.boot(), incarnation: reader.integer() };
+  const form = kind & ~RUMOR_ELIGIBLE;
+  if (form === ALIVE || form === (ALIVE | WITH_METADATA) || form === (ALIVE | METADATA_LEFT_OUT)) {
+    const id = reader.text(BOUNDS.maxNameBytes);
+    const rumor: AliveRumor = { kind: "alive", ...subject, id, weight: reader.finite(), eligible: kind !== form };
+    return form === ALIVE ? rumor : { ...rumor, metadata: form & WITH_METADATA ? readMetadata(reader) : null };
+  }
   switch (kind) {
-    case ALIVE:
-    case ALIVE | RUMOR_ELIGIBLE: {
-      const id = reader.text(BOUNDS.maxNameBytes);
-      return { kind: "alive", ...subject, id, weight: reader.finite(), eligible: kind !== ALIVE };
-    }
     case SUSPECT:
       return { kind: "suspect", ...subject, by: reader.boot() };
     case DEAD:

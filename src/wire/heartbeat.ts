@@ -14,6 +14,7 @@ import { ANSWER_BYTES, readAnswer, readRequest, REQUEST_BYTES, writeAnswer, writ
 import type { Steps } from "./fields.ts";
 import { known, readFlags } from "./flags.ts";
 import { GOSSIP_BYTES, readGossip, writeGossip } from "./gossip.ts";
+import { readMetadata, writeMetadata } from "./metadata.ts";
 
 const STATUS_ELIGIBLE = 1;
 const IDLE = 2;
@@ -29,8 +30,12 @@ const VOTERS = 128;
 const REQUEST = 256;
 /** A roll that is not empty. */
 const ROLL = 512;
-const ACK_FLAGS = STATUS_ELIGIBLE | IDLE | LEADING | ANSWER | GOSSIP | VOTING | VOTERS | ROLL;
-const PING_FLAGS = ACK_FLAGS | HEARS | REQUEST;
+const HAS_METADATA = 4096;
+/** Of an ack. */
+const METADATA = 8192;
+const COMMON_FLAGS = STATUS_ELIGIBLE | IDLE | LEADING | ANSWER | GOSSIP | VOTING | VOTERS | ROLL | HAS_METADATA;
+const ACK_FLAGS = COMMON_FLAGS | METADATA;
+const PING_FLAGS = COMMON_FLAGS | HEARS | REQUEST;
 /** Of a list of voters. */
 const LISTS_RECEIVER = 1;
 const IS_MANY = 2;
@@ -53,7 +58,7 @@ const STATUS_BYTES = total(
     // Its length: what it says itself is measured by `statusBytes`.
     id: 1,
     // They are flags.
-    ...{ eligible: 0, idle: 0, voting: 0 },
+    ...{ eligible: 0, idle: 0, voting: 0, hasMetadata: 0 },
   } satisfies Sizes<Status>,
 );
 /** Where a list of voters is due, rumors make room for it: `VOTERS_BYTES` of the core. */
@@ -61,7 +66,8 @@ const COMMON_BYTES = {
   ...{ kind: 1, nonce: INTEGER_BYTES, status: STATUS_BYTES, answer: ANSWER_BYTES, gossip: GOSSIP_BYTES, voters: 0 },
 };
 const PING_BYTES = total({ ...COMMON_BYTES, hears: 0, request: REQUEST_BYTES } satisfies Sizes<Ping>);
-const ACK_BYTES = total({ ...COMMON_BYTES, cookie: BOOT_BYTES } satisfies Sizes<Ack>);
+/** An ack with metadata has no rumors, and takes their room. */
+const ACK_BYTES = total({ ...COMMON_BYTES, metadata: 0, cookie: BOOT_BYTES } satisfies Sizes<Ack>);
 
 /** At most what a ping or an ack of that member takes without its rumors. */
 export function statusBytes(id: string): number {
@@ -84,8 +90,8 @@ export function writePing(writer: ByteWriter, ping: Ping): void {
 }
 
 /** Writes what follows the kind of an ack. */
-export function writeAck(writer: ByteWriter, { nonce, cookie, status, answer, gossip, voters }: Ack): void {
-  const flags = answerFlag(answer) | gossipFlag(gossip) | votersFlag(voters);
+export function writeAck(writer: ByteWriter, { nonce, cookie, status, answer, gossip, voters, metadata }: Ack): void {
+  const flags = answerFlag(answer) | gossipFlag(gossip) | votersFlag(voters) | (metadata === undefined ? 0 : METADATA);
   void ({
     nonce: writer.integer(nonce, "nonce"),
     cookie: writer.boot(cookie, "cookie"),
@@ -93,6 +99,7 @@ export function writeAck(writer: ByteWriter, { nonce, cookie, status, answer, go
     answer: answer && writeAnswer(writer, answer),
     gossip: gossip && writeGossip(writer, gossip),
     voters: voters && writeVoters(writer, voters),
+    metadata: metadata !== undefined && writeMetadata(writer, metadata),
   } satisfies Steps<Omit<Ack, "kind">>);
 }
 
@@ -109,7 +116,7 @@ function votersFlag(voters: VoterList | undefined): number {
 }
 
 /** What a status says by its flags alone. */
-type Flag = "eligible" | "idle" | "voting";
+type Flag = "eligible" | "idle" | "voting" | "hasMetadata";
 
 function writeStatus(writer: ByteWriter, status: Status, others: number): void {
   const { leading } = status;
@@ -118,6 +125,7 @@ function writeStatus(writer: ByteWriter, status: Status, others: number): void {
     eligible: flags |= status.eligible ? STATUS_ELIGIBLE : 0,
     idle: flags |= status.idle ? IDLE : 0,
     voting: flags |= status.voting ? VOTING : 0,
+    hasMetadata: flags |= status.hasMetadata ? HAS_METADATA : 0,
   } satisfies Steps<Pick<Status, Flag>>);
   writer.u16(flags);
   void ({
@@ -183,6 +191,7 @@ export function readAck(reader: ByteReader, exact: boolean): Ack {
     answer: ack.answer = flags & ANSWER ? readAnswer(reader) : undefined,
     gossip: ack.gossip = flags & GOSSIP ? readGossip(reader) : undefined,
     voters: ack.voters = flags & VOTERS ? readVoters(reader, exact) : undefined,
+    metadata: ack.metadata = flags & METADATA ? readMetadata(reader) : undefined,
   } satisfies Omit<Ack, "kind" | "nonce" | "cookie">);
   return ack;
 }
@@ -200,6 +209,7 @@ function readStatus(reader: ByteReader, flags: number): Status {
     highestTerm: status.highestTerm = reader.integer(),
     leading: status.leading = flags & LEADING ? readLead(reader) : undefined,
     roll: status.roll = flags & ROLL ? reader.integer() : 0,
+    hasMetadata: status.hasMetadata = (flags & HAS_METADATA) !== 0,
   } satisfies Status);
   return status;
 }

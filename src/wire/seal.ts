@@ -21,10 +21,15 @@ const OPTIONS = { authTagLength: TAG_BYTES };
 /** What six bytes can count: at a million datagrams a second, nine years. */
 const MAX_SEQUENCE = 2 ** 48 - 1;
 const MAX_UDP_BYTES = 65_535;
+/** The secrets of a rotation. So many are always tried for a known sender, so that no flood can lock it out. */
+const ALWAYS_TRIED = 2;
 
 /** A sender that has proved to know a secret. */
 interface Sender {
-  readonly key: KeyObject;
+  /** The secret that opened its last datagram. */
+  secret: string;
+  /** Its keys by secret, derived on first use. */
+  readonly keys: Map<string, KeyObject>;
   readonly window: ReplayWindow;
   /** How many datagrams had been opened when its last one was. */
   heard: number;
@@ -47,9 +52,10 @@ const received = new Scratch(MAX_UDP_BYTES);
  */
 export class Sealer {
   readonly #cluster: string;
+  readonly #boot: Boot;
   /** In the order in which they are tried. */
-  readonly #secrets: string[];
-  readonly #own: KeyObject;
+  #secrets: string[];
+  #own: KeyObject;
   readonly #senders = new Map<Boot, Sender>();
   readonly #nonce = Buffer.alloc(NONCE_BYTES);
   #sequence = 0;
@@ -57,11 +63,25 @@ export class Sealer {
 
   /** The first secret seals, all open. */
   constructor(cluster: string, boot: Boot, secrets: readonly string[]) {
-    const [first] = secrets;
-    if (first === undefined) throw new RangeError(`Cannot seal: "secrets" must hold at least one secret, got none`);
     this.#cluster = cluster;
+    this.#boot = boot;
     this.#secrets = [...secrets];
-    this.#own = this.#deriveKey(first, boot);
+    this.#own = this.#ownKey(secrets);
+  }
+
+  /** Replaces the secrets. The sequence and the replay windows go on, so a secret that returns repeats no nonce. */
+  rekey(secrets: readonly string[]): void {
+    this.#own = this.#ownKey(secrets);
+    this.#secrets = [...secrets];
+    for (const sender of this.#senders.values()) {
+      sender.keys.clear();
+      if (!secrets.includes(sender.secret)) sender.secret = secrets[0]!;
+    }
+  }
+
+  #ownKey([first]: readonly string[]): KeyObject {
+    if (first === undefined) throw new RangeError(`Cannot seal: "secrets" must hold at least one secret, got none`);
+    return this.#deriveKey(first, this.#boot);
   }
 
   /** Senders whose windows are kept. */
@@ -104,7 +124,10 @@ export class Sealer {
     const known = this.#senders.get(from);
     if (known !== undefined) {
       if (!known.window.isFresh(sequence)) return "replayed";
-      const body = this.#decrypt(known.key, sequence, header, datagram.length);
+      let body = this.#decrypt(this.#keyOf(known, known.secret, from), sequence, header, datagram.length);
+      if (body === undefined && (this.#secrets.length <= ALWAYS_TRIED || mayDerive())) {
+        body = this.#openRotated(known, from, sequence, header, datagram.length);
+      }
       if (body === undefined) return "bad-seal";
       known.window.mark(sequence);
       known.heard = ++this.#opened;
@@ -115,12 +138,30 @@ export class Sealer {
       const key = this.#deriveKey(secret, from);
       const body = this.#decrypt(key, sequence, header, datagram.length);
       if (body !== undefined) {
-        this.#admit(from, key, sequence);
+        this.#admit(from, secret, key, sequence);
         this.#prefer(secret);
         return body;
       }
     }
     return "bad-seal";
+  }
+
+  /** Tries the other secrets: the sender may have switched to one of them. */
+  #openRotated(sender: Sender, from: Boot, sequence: number, header: number, length: number): Uint8Array | undefined {
+    for (const secret of this.#secrets) {
+      if (secret === sender.secret) continue;
+      const body = this.#decrypt(this.#keyOf(sender, secret, from), sequence, header, length);
+      if (body === undefined) continue;
+      sender.secret = secret;
+      return body;
+    }
+    return undefined;
+  }
+
+  #keyOf({ keys }: Sender, secret: string, from: Boot): KeyObject {
+    let key = keys.get(secret);
+    if (key === undefined) keys.set(secret, key = this.#deriveKey(secret, from));
+    return key;
   }
 
   /** The secret that a member uses now is tried first for the next one. */
@@ -131,11 +172,11 @@ export class Sealer {
     this.#secrets.unshift(secret);
   }
 
-  #admit(from: Boot, key: KeyObject, sequence: number): void {
+  #admit(from: Boot, secret: string, key: KeyObject, sequence: number): void {
     if (this.#senders.size >= LIMITS.replayWindows) this.#forgetSilent();
     const window = new ReplayWindow();
     window.mark(sequence);
-    this.#senders.set(from, { key, window, heard: ++this.#opened });
+    this.#senders.set(from, { secret, keys: new Map([[secret, key]]), window, heard: ++this.#opened });
   }
 
   /** Forgets the sender that has been silent for the longest. */

@@ -29,14 +29,21 @@ import { isNotice, type Notice, type NoticeReason, readNotice, readOrigin, write
 import { Scratch } from "./scratch.ts";
 import { Sealer } from "./seal.ts";
 
+/** The first secret seals, all open. `null` stands for unsealed datagrams, which are checksummed and readable; so does an empty list. */
+export type Secrets = readonly (string | null)[];
+
+/** Whether a member with these secrets accepts sealed datagrams only. */
+export function isSealedOnly(secrets: Secrets): boolean {
+  return secrets.length > 0 && !secrets.includes(null);
+}
+
 /** Whose datagrams these are. */
 export interface WireConfig {
   /** 1 to `BOUNDS.maxNameBytes` bytes of UTF-8; datagrams of other clusters are dropped. */
   readonly cluster: string;
   /** Fresh for every wire that is made: with a secret, a boot used twice would give its messages away. */
   readonly boot: Boot;
-  /** The first seals, all open. Without any, datagrams are checksummed and readable. */
-  readonly secrets: readonly string[];
+  readonly secrets: Secrets;
 }
 
 /** What a valid datagram says; valid until the next one is opened on this thread, but for the rumors in it. */
@@ -69,6 +76,8 @@ export interface Wire {
   open(bytes: Uint8Array, mayDerive?: () => boolean): Opened;
   /** The datagram that tells the sender of another one why it was dropped; undefined where it is of no process. */
   notice(bytes: Uint8Array, reason: NoticeReason): Uint8Array | undefined;
+  /** Replaces the secrets with a list that has at least one. Both rooms below allow for a seal, so they do not change. */
+  rekey(secrets: Secrets): void;
   /** The most payload bytes of a fragment whose datagram must not be larger than `maxPacketSize` bytes. */
   payloadRoom(maxPacketSize: number): number;
   /** The bytes left for rumors in every ping, ack and page of the member with that id. */
@@ -102,8 +111,10 @@ const writer = new ByteWriter(scratch.bytes);
 class MemberWire implements Wire {
   readonly #boot: Boot;
   readonly #cluster: string;
-  readonly #sealer: Sealer | undefined;
-  readonly #prefix: Uint8Array;
+  #sealer: Sealer | undefined;
+  #sendsSealed = false;
+  #acceptsUnsealed = true;
+  #prefix: Uint8Array;
   readonly #clusterBytes: number;
   readonly #reader = new ByteReader(scratch.bytes);
   readonly #boots = new ByteReader(scratch.bytes);
@@ -122,16 +133,25 @@ class MemberWire implements Wire {
     }
     this.#boot = boot;
     this.#cluster = cluster;
-    this.#sealer = secrets.length > 0 ? new Sealer(cluster, boot, secrets) : undefined;
-    this.#prefix = headerPrefix(cluster, boot, this.#sealer ? SEALED : CHECKSUMMED);
+    this.#prefix = headerPrefix(cluster, boot, CHECKSUMMED);
     this.#clusterBytes = new TextEncoder().encode(cluster).length;
+    if (secrets.length > 0) this.rekey(secrets);
+  }
+
+  rekey(secrets: Secrets): void {
+    const keys = secrets.filter((secret) => secret !== null);
+    if (this.#sealer === undefined) this.#sealer = new Sealer(this.#cluster, this.#boot, keys);
+    else this.#sealer.rekey(keys);
+    this.#sendsSealed = secrets[0] !== null;
+    this.#acceptsUnsealed = !isSealedOnly(secrets);
+    this.#prefix = headerPrefix(this.#cluster, this.#boot, this.#sendsSealed ? SEALED : CHECKSUMMED);
   }
 
   seal(cookie: Cookie, payload: Payload): Uint8Array {
     writer.reset();
     writer.raw(this.#prefix);
     writer.boot(cookie, "cookie");
-    if (this.#sealer !== undefined) return seal(this.#sealer, payload);
+    if (this.#sealer !== undefined && this.#sendsSealed) return seal(this.#sealer, payload);
     writeBody(writer, payload);
     writer.u32(crc32(scratch.bytes, writer.length));
     return scratch.view(0, writer.length);
@@ -157,11 +177,11 @@ class MemberWire implements Wire {
   }
 
   payloadRoom(maxPacketSize: number): number {
-    return payloadRoom(maxPacketSize, this.#clusterBytes, this.#sealer !== undefined);
+    return payloadRoom(maxPacketSize, this.#clusterBytes, true);
   }
 
   rumorRoom(maxPacketSize: number, id: string): number {
-    return maxPacketSize - envelopeBytes(this.#clusterBytes, this.#sealer !== undefined) - statusBytes(id);
+    return maxPacketSize - envelopeBytes(this.#clusterBytes, true) - statusBytes(id);
   }
 
   #read(bytes: Uint8Array, mayDerive: () => boolean): WireDrop | undefined {
@@ -170,7 +190,8 @@ class MemberWire implements Wire {
     if (reason !== undefined) return reason;
     // Whoever sends a datagram back to where it came from needs no secret for it to be authentic.
     if (header.from === this.#boot) return "reflected";
-    const refused = this.#sealer === undefined ? this.#verify(bytes) : this.#unseal(this.#sealer, bytes, mayDerive);
+    const sealer = this.#acceptsUnsealed && header.form === CHECKSUMMED ? undefined : this.#sealer;
+    const refused = sealer === undefined ? this.#verify(bytes) : this.#unseal(sealer, bytes, mayDerive);
     if (refused !== undefined) return refused;
     rememberBoots(this.#boots, bytes, header);
     const payload = readBody(this.#reader, header.minor <= MINOR);

@@ -15,7 +15,7 @@ import type { MintGate } from "./mint_gate.ts";
 import type { LoopReport } from "./protocol.ts";
 
 /** What is told. */
-export type Told = Extract<Effect, { kind: LoopEvent | "updated" }>;
+export type Told = Extract<Effect, { kind: LoopEvent }>;
 
 /** What the channel and the application are told of one event. */
 interface Telling<Name extends LoopEvent> {
@@ -36,6 +36,10 @@ const EVENT_TELLINGS: Tellings = {
   added: ({ member }, term) => ({
     change: { type: "added", id: member.id, term, peer: member },
     report: { type: "added", member },
+  }),
+  updated: ({ member }, term) => ({
+    change: { type: "updated", id: member.id, term, peer: member },
+    report: { type: "updated", member },
   }),
   removed: ({ member }, term) => ({
     change: { type: "removed", id: member.id, term, peer: member },
@@ -93,7 +97,6 @@ export class Announcer {
   }
 
   tell(effect: Told): void {
-    if (effect.kind === "updated") return this.#post({ type: "updated", member: effect.member });
     const { change, report } = tellingOf(effect.kind, effect, this.#leader()?.token ?? null);
     const election = "election" in effect && effect.election !== undefined ? effect.election : null;
     this.#broadcast?.tell({ ...change, election });

@@ -17,7 +17,7 @@ import { bindUdp } from "../transport/udp.ts";
 import { Backlog } from "./backlog.ts";
 import { workerEntry } from "./entry.ts";
 import { Latch } from "./latch.ts";
-import { serve } from "./loop.ts";
+import { serve } from "./serve.ts";
 import type { Platform } from "./platform.ts";
 import { localPorts, spawn, type Thread } from "./port.ts";
 import type { LoopCommand, LoopReport } from "./protocol.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
+import type { Clock } from "../base/clock.ts";
 import { advertisedAddress } from "../base/address.ts";
 import {
   createMember,
@@ -26,10 +26,10 @@ import { ClockOffset } from "../leadership/clock_offset.ts";
 import { Counters, type DropReason } from "../stats/counters.ts";
 import { type Leadership, NOT_LEADING, SharedView } from "../leadership/shared_view.ts";
 import type { Settings } from "../options.ts";
-import type { Bind, Datagram, DatagramHandlers } from "../transport/datagram.ts";
+import type { Datagram } from "../transport/datagram.ts";
 import type { Payload } from "../wire/codec.ts";
 import { readOrigin } from "../wire/notice.ts";
-import { createWire, type Opened, type Wire } from "../wire/wire.ts";
+import { createWire, isSealedOnly, type Opened, type Wire } from "../wire/wire.ts";
 import { Alarm } from "./alarm.ts";
 import { Announcer } from "./announcer.ts";
 import { randomBoot } from "./random_boot.ts";
@@ -47,54 +47,20 @@ import { openStateFile, type StateFile } from "./state_file.ts";
 import { Threshold } from "./threshold.ts";
 import { Warnings } from "./warnings.ts";
 
-type LoopPort = Port<LoopReport, LoopCommand>;
-type Start = Extract<LoopCommand, { type: "start" }>;
-type Command = Exclude<LoopCommand, Start>;
+export type LoopPort = Port<LoopReport, LoopCommand>;
+export type Start = Extract<LoopCommand, { type: "start" }>;
+export type Command = Exclude<LoopCommand, Start>;
 type PacketInput = Mutable<Extract<Input, { kind: "packet" }>>;
 
 type Refused = Extract<Opened, { ok: false }>;
 
-/** Runs one member at the end of `port`, from its `start` to its `close`. */
-export function serve(port: LoopPort, bind: Bind, clock: Clock = SYSTEM_CLOCK): void {
-  const waiting: Command[] = [];
-  const stop = new AbortController();
-  let loop: Loop | undefined;
-  port.receive((command) => {
-    if (command.type !== "start") {
-      // Nobody waits any more for an address that may become one.
-      if (command.type === "close") stop.abort();
-      if (loop === undefined) waiting.push(command);
-      else loop.obey(command);
-      return;
-    }
-    open(command, port, bind, clock, stop.signal).then((opened) => {
-      loop = opened;
-      for (const early of waiting) opened.obey(early);
-    }, (error: unknown) => port.post(stop.signal.aborted ? { type: "closed" } : failure(error)));
-  });
-}
-
-function failure(error: unknown): LoopReport {
+/** The report of an error that ends the loop. */
+export function failure(error: unknown): LoopReport {
   return { type: "failed", error: errorToData(error) };
 }
 
-async function open(start: Start, port: LoopPort, bind: Bind, clock: Clock, stop: AbortSignal): Promise<Loop> {
-  let loop: Loop | undefined;
-  const { source, maxPacketSize } = start.settings;
-  const handlers: DatagramHandlers = {
-    onDatagram: (bytes, from) => loop?.receive(bytes, from),
-    onError: (error) => loop?.fail(error),
-  };
-  const socket = await bind(source, handlers, maxPacketSize, stop);
-  try {
-    return loop = new Loop(start, port, socket, clock);
-  } catch (error) {
-    await socket.close();
-    throw error;
-  }
-}
-
-class Loop {
+/** One running member. */
+export class Loop {
   readonly #settings: Settings;
   readonly #watched: boolean;
   readonly #port: LoopPort;
@@ -188,6 +154,8 @@ class Loop {
         return this.#run({ ...command, kind: "stale" });
       case "resign":
         return this.#resign(command);
+      case "update":
+        return this.#update(command);
       case "enter":
         return this.#named.enter(command);
       case "withdraw":
@@ -207,6 +175,12 @@ class Loop {
         if (this.#hasPeers) this.#run({ kind: "close", graceful: command.graceful });
         else this.#end({ type: "closed" });
     }
+  }
+
+  #update({ request, secrets, ...changes }: Extract<Command, { type: "update" }>): void {
+    if (secrets !== undefined) this.#wire.rekey(secrets);
+    this.#run({ ...changes, kind: "update", sealed: secrets && isSealedOnly(secrets) });
+    this.#port.post({ type: "done", request });
   }
 
   #resign({ request, ...resignation }: Extract<Command, { type: "resign" }>): void {

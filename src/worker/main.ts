@@ -5,7 +5,7 @@
  */
 
 import { bindUdp } from "../transport/udp.ts";
-import { serve } from "./loop.ts";
+import { serve } from "./serve.ts";
 import { parentPort } from "./port.ts";
 import type { LoopCommand, LoopReport } from "./protocol.ts";
 

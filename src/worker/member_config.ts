@@ -9,7 +9,7 @@ import type { MemberConfig } from "../core/input.ts";
 import { NONCE_SEED_WORDS } from "../core/nonce.ts";
 import { DEFAULTS } from "../limits.ts";
 import type { Settings } from "../options.ts";
-import type { Wire } from "../wire/wire.ts";
+import { isSealedOnly, type Wire } from "../wire/wire.ts";
 
 /** Completes the settings with what is only known at the start, and with fresh random seeds. */
 export function memberConfig(
@@ -26,7 +26,7 @@ export function memberConfig(
     drift: DEFAULTS.drift,
     lifeguard: true,
     rumorBytes: wire.rumorRoom(settings.maxPacketSize, settings.id),
-    sealed: settings.secrets.length > 0,
+    sealed: isSealedOnly(settings.secrets),
     seed: Math.floor(clock.jitter() * 2 ** 32),
     nonceSeed: [...crypto.getRandomValues(new Uint32Array(NONCE_SEED_WORDS))],
   };

@@ -9,6 +9,7 @@ import type { ContestTerms, Resignation } from "../core/input.ts";
 import type { ErrorData } from "../errors.ts";
 import type { Tally } from "../leadership/quorum.ts";
 import type { Settings } from "../options.ts";
+import type { SettingsUpdate } from "../options/update.ts";
 
 /** A custom message whose value is encoded already: the loop does not look inside. */
 export interface EncodedMessage {
@@ -54,6 +55,8 @@ export type LoopCommand =
   | { readonly type: "stale"; readonly isStale: boolean }
   /** Answered by `done` of the same number, once the loop has given the lead away, or says what keeps it from that. */
   | ({ readonly type: "resign"; readonly request: number } & Resignation)
+  /** Answered by `done` of the same number, once the changes are in force. */
+  | ({ readonly type: "update"; readonly request: number } & SettingsUpdate)
   /** Stands in a named election; `view` is what tells whether it leads, see `NamedView`. */
   | ({ readonly type: "enter"; readonly election: string; readonly view: SharedArrayBuffer } & ContestTerms)
   /** Hands over, and stands there no longer; answered by `done` of the same number. */

@@ -10,7 +10,7 @@ import { alive, dead } from "./rumors.ts";
 const PASS = 10;
 
 function pull(solo: Solo, asker: Puppet, after: string): Page {
-  const [page] = messages(solo.packet(asker, { kind: "pull", after }), "page");
+  const [page] = messages(solo.packet(asker, { kind: "pull", withMetadata: false, after }), "page");
   assert(page !== undefined && page.address === asker.address && page.cookie === asker.boot);
   return page.message;
 }
@@ -71,7 +71,7 @@ Deno.test("a page tells who is dead and who has left, and nothing of who never w
 Deno.test("whatever a page is asked to begin behind, it is answered by one page", () => {
   const { solo, teller } = pair();
   for (const after of ["", "~", "10.0.0.2:7000", "10.0.0.", "\u0000"]) {
-    const effects = solo.packet(teller, { kind: "pull", after });
+    const effects = solo.packet(teller, { kind: "pull", withMetadata: false, after });
     assertEquals(messages(effects, "page").length, 1);
     assertEquals(effects.length, 1);
   }
@@ -79,10 +79,10 @@ Deno.test("whatever a page is asked to begin behind, it is answered by one page"
 
 Deno.test("a new member reads everything at once, page by page from whoever answers", () => {
   const { solo, page } = pair();
-  assertEquals(pulls(solo.advance(0)), [{ kind: "pull", after: "" }]);
+  assertEquals(pulls(solo.advance(0)), [{ kind: "pull", withMetadata: true, after: "" }]);
   const news = [60, 61, 62, 63].map((n) => puppetOf(n));
   const first = page({ upTo: news[1]!.address, rumors: news.slice(0, 2).map((puppet) => alive(puppet)) });
-  assertEquals(pulls(first), [{ kind: "pull", after: news[1]!.address }]);
+  assertEquals(pulls(first), [{ kind: "pull", withMetadata: true, after: news[1]!.address }]);
   const second = page({ after: news[1]!.address, upTo: "", rumors: news.slice(2).map((puppet) => alive(puppet)) });
   assertEquals(pulls(second), []);
   assertEquals(solo.ids, ["m2", "m60", "m61", "m62", "m63"]);
@@ -172,7 +172,7 @@ Deno.test("who comes back from the dead is asked for all it knows, once in a whi
     teller.answers = true;
     return solo.introduce(teller);
   };
-  assertEquals(pulls(back()), [{ kind: "pull", after: "" }]);
+  assertEquals(pulls(back()), [{ kind: "pull", withMetadata: true, after: "" }]);
 });
 
 const TWELVE = Array.from({ length: 12 }, (_, index) => ({ weight: index }));

@@ -123,7 +123,15 @@ function meet(puppet: Puppet, voters: VoterList | undefined, overrides = {}): So
   const [greeting] = messages(solo.ping(puppet, undefined, { to: "" }), "ack");
   assert(greeting?.message.voters !== undefined || overrides !== undefined);
   solo.packet(puppet, {
-    ...{ kind: "ack", nonce: 0, cookie: puppet.boot, status: status(), answer: undefined, gossip: undefined },
+    ...{
+      kind: "ack",
+      metadata: undefined,
+      nonce: 0,
+      cookie: puppet.boot,
+      status: status(),
+      answer: undefined,
+      gossip: undefined,
+    },
     voters,
   });
   return solo;

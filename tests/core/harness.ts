@@ -112,7 +112,20 @@ export function puppetOf(n: number, overrides: Partial<Puppet> = {}): Puppet {
 /** What the puppet says of itself now. */
 export function statusOf(puppet: Puppet): Status {
   const { incarnation, id, address, weight, eligible, idle, voting, highestTerm, leading, roll } = puppet;
-  return { beat: ++puppet.beat, incarnation, id, address, weight, eligible, idle, voting, highestTerm, leading, roll };
+  return {
+    beat: ++puppet.beat,
+    incarnation,
+    id,
+    address,
+    weight,
+    eligible,
+    idle,
+    voting,
+    highestTerm,
+    leading,
+    roll,
+    hasMetadata: false,
+  };
 }
 
 /** A claim in the default election, and how many ms its candidate counts on; `sequence` tells those apart that a member has sent. */
@@ -256,6 +269,7 @@ export class Solo {
   ): Effect[] {
     const message: Ack = {
       kind: "ack",
+      metadata: undefined,
       nonce,
       cookie,
       status: statusOf(puppet),

@@ -39,6 +39,7 @@ const anyStatus = fc.record({
   eligible: fc.boolean(),
   idle: fc.boolean(),
   voting: fc.boolean(),
+  hasMetadata: fc.boolean(),
   highestTerm: anyTerm,
   beat: anyTerm,
   incarnation: anyTerm,
@@ -78,9 +79,11 @@ const anyAnswer = fc.record({
     { maxLength: 3 },
   ),
 });
+const anyMetadata = fc.constantFrom(undefined, "null", "{}", '{"__proto__":{"url":1}}');
 const anyRumor: fc.Arbitrary<Rumor> = fc.oneof(
   fc.record({
     kind: fc.constant("alive" as const),
+    metadata: fc.option(anyMetadata),
     address: anyAddress,
     boot: knownBoot,
     incarnation: anyTerm,
@@ -125,6 +128,7 @@ const anyMessage: fc.Arbitrary<Message> = fc.oneof(
     kind: fc.constant("ack"),
     nonce: anyNonce,
     challenge: anyNonce,
+    metadata: anyMetadata,
     status: anyStatus,
     answer: fc.option(anyAnswer, { nil: undefined }),
     gossip: fc.option(anyGossip, { nil: undefined }),
@@ -153,8 +157,9 @@ const anyMessage: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ kind: fc.constant("leave"), nonce: anyNonce, idle: fc.boolean() }),
   fc.record({ kind: fc.constant("probe"), target: anyAddress }),
   fc.record({ kind: fc.constant("vouch"), target: anyAddress, boot: anyBoot, age: anyAge }),
+  fc.constant({ kind: "metadata-query" }),
   fc.record({ kind: fc.constant("nack"), target: anyAddress }),
-  fc.record({ kind: fc.constant("pull"), after: anyAddress }),
+  fc.record({ kind: fc.constant("pull"), withMetadata: fc.boolean(), after: anyAddress }),
   fc.record({ kind: fc.constant("page"), after: anyAddress, upTo: anyAddress, rumors: anyRumors }),
 ) as fc.Arbitrary<Message>;
 

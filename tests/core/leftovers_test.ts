@@ -111,7 +111,13 @@ Deno.test("an ack that nobody has asked for of late does not bring a member back
   solo.pause(2 * TIMEOUT);
   markDead(solo.state.membership, peer);
   const nobody = { cookie: NO_COOKIE, answer: undefined, gossip: undefined, voters: undefined };
-  const dropped = solo.packet(puppet, { kind: "ack", nonce: 99_999, status: statusOf(puppet), ...nobody });
+  const dropped = solo.packet(puppet, {
+    kind: "ack",
+    metadata: undefined,
+    nonce: 99_999,
+    status: statusOf(puppet),
+    ...nobody,
+  });
   assertEquals(reasons(dropped), ["bad-cookie"]);
   assertEquals(solo.ids, []);
 });

@@ -69,7 +69,7 @@ export class Attacker {
   status(changes: Partial<Status> = {}): Status {
     return {
       ...{ beat: ++this.#beat, incarnation: Date.now(), id: this.persona.id, address: this.#address, weight: 1 },
-      ...{ eligible: true, idle: true, voting: true, highestTerm: 0, leading: undefined, roll: 0 },
+      ...{ eligible: true, idle: true, voting: true, highestTerm: 0, leading: undefined, roll: 0, hasMetadata: false },
       ...changes,
     };
   }
@@ -85,7 +85,7 @@ export class Attacker {
     await until(`${address} tells what to show`, () => this.#cookies.has(boot));
     const cookie = this.#cookies.get(boot)!;
     const ack: Ack = {
-      ...{ kind: "ack", nonce: 0, cookie: this.persona.boot, status: this.status() },
+      ...{ kind: "ack", metadata: undefined, nonce: 0, cookie: this.persona.boot, status: this.status() },
       ...{ answer: undefined, gossip: undefined, voters: undefined },
     };
     this.send(address, ack, cookie);

@@ -21,7 +21,7 @@ for (const isolation of ["worker", "none"] as const) {
         assertEquals(nodes.map(({ state }) => state), ["leader", "citizen", "citizen"]);
         assertEquals(nodes.filter(({ self }) => self).map(({ id }) => id), [member.id]);
         assertEquals(nodes.map(({ source }) => source), members.map(({ source }) => source));
-        assertEquals(member.leader(), { id: "m0", source: leader.source, token: leader.token });
+        assertEquals(member.leader(), { id: "m0", source: leader.source, token: leader.token! });
       }
     });
   });

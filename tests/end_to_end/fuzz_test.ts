@@ -27,6 +27,7 @@ function wellFormed(cluster: string, secret: string | undefined, to: string, tar
     idle: true,
     voting: true,
     roll: 3,
+    hasMetadata: false,
     highestTerm: Date.now() + 1e6,
     leading: { term: Date.now() + 1e6, remaining: 500 },
   };
@@ -48,6 +49,7 @@ function wellFormed(cluster: string, secret: string | undefined, to: string, tar
     { kind: "ping", nonce: 1, hears: true, status, gossip, request, answer, voters },
     {
       kind: "ack",
+      metadata: undefined,
       nonce: 1,
       cookie: boot,
       status,
@@ -63,7 +65,7 @@ function wellFormed(cluster: string, secret: string | undefined, to: string, tar
     { kind: "probe", target },
     { kind: "vouch", target, boot, age: 0 },
     { kind: "nack", target },
-    { kind: "pull", after: "" },
+    { kind: "pull", withMetadata: false, after: "" },
     { kind: "page", after: "", upTo: target, rumors: gossip.rumors },
     { kind: "data", channel: false, message: 1, index: 0, count: 1, total: 6, payload: new Uint8Array(6) },
     { kind: "data", channel: false, message: 2, index: 0, count: 9, total: 9000, payload: new Uint8Array(1000) },

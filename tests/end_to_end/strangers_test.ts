@@ -97,7 +97,15 @@ Deno.test("nothing that is written in the leader's name, without reading its tra
         ...more,
       })),
       {
-        ...{ kind: "ack", nonce: 9, cookie: "", answer: undefined, gossip: undefined, voters: undefined },
+        ...{
+          kind: "ack",
+          metadata: undefined,
+          nonce: 9,
+          cookie: "",
+          answer: undefined,
+          gossip: undefined,
+          voters: undefined,
+        },
         status: impostor.status({ address, highestTerm: term }),
       },
     ];

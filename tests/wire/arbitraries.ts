@@ -56,6 +56,7 @@ const status: fc.Arbitrary<Status> = fc.record({
   voting: fc.boolean(),
   highestTerm: integer,
   roll: integer,
+  hasMetadata: fc.boolean(),
   leading: fc.option(fc.record({ term: integer, remaining: duration }, { noNullPrototype: true }), { nil: undefined }),
 }, { noNullPrototype: true });
 const termId: fc.Arbitrary<TermId> = fc.record({ term: integer, boot }, { noNullPrototype: true });
@@ -105,11 +106,23 @@ const voters: fc.Arbitrary<VoterList | undefined> = fc.option(
 );
 
 const weight = fc.double({ noNaN: true, noDefaultInfinity: true });
+const metadata = fc.option(fc.record({ url: name })).map((value) => JSON.stringify(value));
 const subject = { address, boot, incarnation: integer };
 /** Everything that can be said of a member. */
 export const rumor: fc.Arbitrary<Rumor> = fc.oneof(
   fc.record(
     { kind: fc.constant("alive"), ...subject, id: name, weight, eligible: fc.boolean() } as const,
+    { noNullPrototype: true },
+  ),
+  fc.record(
+    {
+      kind: fc.constant("alive"),
+      ...subject,
+      id: name,
+      weight,
+      eligible: fc.boolean(),
+      metadata: fc.option(metadata),
+    } as const,
     { noNullPrototype: true },
   ),
   fc.record({ kind: fc.constant("suspect"), ...subject, by: boot } as const, { noNullPrototype: true }),
@@ -156,6 +169,7 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record(
     {
       kind: fc.constant("ack"),
+      metadata: fc.option(metadata, { nil: undefined }),
       nonce: integer,
       cookie: fc.oneof(fc.constant(""), boot),
       status,
@@ -177,8 +191,11 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ kind: fc.constant("leave"), nonce: integer, idle: fc.boolean() } as const, { noNullPrototype: true }),
   fc.record({ kind: fc.constant("probe"), target: address } as const, { noNullPrototype: true }),
   fc.record({ kind: fc.constant("vouch"), target: address, boot, age: duration } as const, { noNullPrototype: true }),
+  fc.constant({ kind: "metadata-query" } as const),
   fc.record({ kind: fc.constant("nack"), target: address } as const, { noNullPrototype: true }),
-  fc.record({ kind: fc.constant("pull"), after: cursor } as const, { noNullPrototype: true }),
+  fc.record({ kind: fc.constant("pull"), withMetadata: fc.boolean(), after: cursor } as const, {
+    noNullPrototype: true,
+  }),
   fc.record({ kind: fc.constant("page"), after: cursor, upTo: cursor, rumors } as const, { noNullPrototype: true }),
 );
 

@@ -34,6 +34,7 @@ export const PING: Ping = {
     voting: true,
     highestTerm: 1_700_000_000_000,
     roll: 0,
+    hasMetadata: false,
     leading: { term: 1_700_000_000_000, remaining: 989.5 },
   },
   request: {
@@ -53,6 +54,7 @@ export const PING: Ping = {
 
 export const ACK: Ack = {
   kind: "ack",
+  metadata: undefined,
   nonce: 7,
   cookie: ALICE,
   status: { ...PING.status, id: "böb", address: "[fd00::7]:80", idle: true, leading: undefined, roll: 12 },
@@ -85,10 +87,11 @@ export const SAMPLES: readonly Payload[] = [
   { kind: "probe", target: "10.0.0.9:65535" },
   { kind: "vouch", target: "[::1]:1", boot: BOB, age: 12.345 },
   { kind: "nack", target: "10.0.0.9:65535" },
-  { kind: "pull", after: "10.0.0.9:65535" },
+  { kind: "pull", withMetadata: false, after: "10.0.0.9:65535" },
   { kind: "page", after: "", upTo: "[::1]:1", rumors: GOSSIP.rumors },
   { kind: "claims", request: { ...PING.request!, part: 1 } },
   { kind: "votes", answer: ACK.answer! },
+  { kind: "metadata-query" },
   { kind: "roll-call", known: 7 },
   {
     ...{ kind: "roll", since: 7, through: 9, key: "alice" },
@@ -115,6 +118,7 @@ const status = {
   voting: true,
   highestTerm: MOST,
   roll: MOST,
+  hasMetadata: false,
   leading: { term: MOST, remaining: 3_600_000 },
 };
 
@@ -163,6 +167,7 @@ export const LONGEST: readonly Message[] = [
   },
   {
     kind: "ack",
+    metadata: undefined,
     nonce: MOST,
     cookie: BOB,
     status,
@@ -180,7 +185,7 @@ export const LONGEST: readonly Message[] = [
   { kind: "probe", target: address },
   { kind: "vouch", target: address, boot: BOB, age: 3_600_000 },
   { kind: "nack", target: address },
-  { kind: "pull", after: address },
+  { kind: "pull", withMetadata: false, after: address },
   { kind: "page", after: address, upTo: address, rumors: [LONGEST_RUMOR] },
 ];
 
@@ -212,6 +217,7 @@ export function keptWire(config: WireConfig): Wire {
   return {
     seal: (to, payload) => wire.seal(to, payload).slice(),
     open: (bytes) => wire.open(bytes),
+    rekey: (secrets) => wire.rekey(secrets),
     notice: (bytes, reason) => wire.notice(bytes, reason),
     payloadRoom: (maxPacketSize) => wire.payloadRoom(maxPacketSize),
     rumorRoom: (maxPacketSize, id) => wire.rumorRoom(maxPacketSize, id),

@@ -6,7 +6,7 @@ import { resolveOptions } from "../../src/options.ts";
 import type { Bind, DatagramHandlers } from "../../src/transport/datagram.ts";
 import { Backlog } from "../../src/worker/backlog.ts";
 import { Latch } from "../../src/worker/latch.ts";
-import { serve } from "../../src/worker/loop.ts";
+import { serve } from "../../src/worker/serve.ts";
 import { localPorts, type Port } from "../../src/worker/port.ts";
 import type { LoopCommand, LoopReport } from "../../src/worker/protocol.ts";
 import { block, until } from "../../scripts/harness/waiting.ts";

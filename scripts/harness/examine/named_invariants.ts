@@ -18,14 +18,15 @@ export function checkNamed(self: Election): void {
   let candidates = 0;
   for (const made of named.bids) {
     if (!made.elected) candidates += 1;
-    expect(!closing || (made.elected && made.contest.rebalances === "asked"), "a closing member keeps only its shards");
     checkBid(self, made);
+    const isDraining = made.elected && made.contest.rebalances === "asked";
+    expect((config.eligible && !closing) || isDraining, "a closing or ineligible member keeps only its shards");
   }
   expect(
     candidates === named.candidates && candidates <= LIMITS.candidacies,
     "candidacies are counted, and not too many",
   );
-  expect(named.bids.size === 0 || (config.eligible && !stalled), "who must not lead does not stand");
+  expect(named.bids.size === 0 || !stalled, "who must not lead does not stand");
   for (const { election, bid, openSince } of named.contests.values()) {
     const lead = named.leads.get(election);
     expect((lead === undefined) === (openSince !== undefined), "an election that nobody leads is vacant");

@@ -15,7 +15,7 @@ const WRECK = Object.freeze({ kind: SPOILT });
 
 const STATUS = {
   ...{ beat: NaN, incarnation: NaN, weight: NaN, highestTerm: NaN, roll: NaN, id: SPOILT, address: SPOILT },
-  ...{ eligible: SPOILT, idle: SPOILT, voting: SPOILT, leading: WRECK },
+  ...{ eligible: SPOILT, idle: SPOILT, voting: SPOILT, hasMetadata: SPOILT, leading: WRECK },
 };
 const LEAD = { term: NaN, remaining: NaN };
 const LEADER_HINT = { boot: SPOILT, term: NaN, beat: NaN, remaining: NaN };
@@ -23,7 +23,7 @@ const GOSSIP = { leaderHint: WRECK, rumors: WRECK };
 const REQUEST = { sequence: NaN, part: NaN, lease: NaN, urgent: SPOILT, claims: WRECK };
 const ANSWER = { sequence: NaN, epoch: NaN, votes: WRECK };
 const PING = { nonce: NaN, hears: SPOILT, request: WRECK, answer: WRECK, gossip: WRECK, voters: WRECK };
-const ACK = { nonce: NaN, cookie: SPOILT, answer: WRECK, gossip: WRECK, voters: WRECK };
+const ACK = { nonce: NaN, metadata: SPOILT, cookie: SPOILT, answer: WRECK, gossip: WRECK, voters: WRECK };
 
 function wreck(object: object | undefined, nonsense: object): void {
   // What is spoilt already was brought twice: its second copy shows that.

@@ -18,6 +18,7 @@ import type {
   Vote,
   VoterList,
 } from "../../../src/core/message/message.ts";
+import { parseMetadata } from "../../../src/core/message/metadata.ts";
 
 const REFUSALS: ReadonlySet<unknown> = new Set([
   ...[undefined, "quarantined", "held", "stale-term", "not-a-voter", "longer-lease", "future-term"],
@@ -56,7 +57,8 @@ function ping({ nonce, hears, status, request, answer, gossip, voters }: Ping): 
     spread(gossip) ?? list(voters);
 }
 
-function ack({ nonce, cookie, status, answer, gossip, voters }: Ack): string | undefined {
+function ack({ nonce, cookie, status, answer, gossip, voters, metadata }: Ack): string | undefined {
+  if (metadata !== undefined && parseMetadata(metadata) === undefined) return "metadata";
   if (cookie !== "" && boot(cookie, "cookie") !== undefined) return "cookie";
   return natural(nonce, "nonce") ?? say(status) ?? reply(answer) ?? spread(gossip) ?? list(voters);
 }
@@ -71,7 +73,7 @@ function say(status: Status): string | undefined {
   if (leading !== undefined && !(leading.remaining >= 0)) return "leading.remaining";
   return natural(status.beat, "beat") ?? natural(status.incarnation, "incarnation") ??
     natural(status.highestTerm, "highestTerm") ?? natural(status.roll, "roll") ?? flag(status.eligible, "eligible") ??
-    flag(status.idle, "idle") ??
+    flag(status.idle, "idle") ?? flag(status.hasMetadata, "hasMetadata") ??
     flag(status.voting, "voting") ?? (Number.isFinite(status.weight) ? undefined : "weight") ??
     (leading === undefined ? undefined : natural(leading.term, "leading.term"));
 }

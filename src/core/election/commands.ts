@@ -70,3 +70,10 @@ export function setStalled(self: Election, stalled: boolean): void {
   stepBack(self);
   giveUpAll(self, "stalled");
 }
+
+/** Hands over and ends all candidacies, because the member is no longer eligible. */
+export function standDown(self: Election): void {
+  leaveOffice(self, "requested", findSuccessor(self));
+  stepBack(self);
+  giveUpUnasked(self, "requested");
+}

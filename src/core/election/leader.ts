@@ -8,18 +8,22 @@ import { drop } from "../drop.ts";
 import type { LeaderInfo } from "../effect.ts";
 import { clockBound } from "../ground.ts";
 import { lookUp } from "../membership/membership.ts";
+import { lacksMetadata } from "../membership/metadata.ts";
 import type { Peer } from "../membership/peer.ts";
 import { isMeshed, isTrusted } from "../membership/state.ts";
 import type { Lead } from "../message/blank.ts";
 import type { Boot, LeaderHint, Status } from "../message/message.ts";
+import { metadataField } from "../message/metadata.ts";
 import { LIMITS } from "../../limits.ts";
 import { outranks } from "./rank.ts";
 import { type Election, type KnownLeader, recordOf } from "./state.ts";
 
 /** Who leads now, with the token. */
 export function leaderOf(self: Election): LeaderInfo | undefined {
-  const { leader } = self;
-  return leader === undefined ? undefined : { id: leader.id, source: leader.address, token: leader.term };
+  const { leader, ground: { config }, membership: { byBoot } } = self;
+  if (leader === undefined) return undefined;
+  const holder = leader.boot === config.boot ? config : byBoot.get(leader.boot);
+  return { id: leader.id, source: leader.address, token: leader.term, ...metadataField(holder?.metadata) };
 }
 
 /** Replaces the known leader, and tells of it when anything about it is new. */
@@ -65,6 +69,8 @@ export function takeLeaderHint(self: Election, leaderHint: LeaderHint): void {
     if (self.ground.config.quorum === "none") lookUp(self.membership, peer);
     return;
   }
+  // Among many members the leader's turn may be far off, and its metadata is what applications need first.
+  if (lacksMetadata(peer)) lookUp(self.membership, peer);
   follow(self, peer, leaderHint, leaderHint.beat);
 }
 

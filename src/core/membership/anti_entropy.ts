@@ -8,7 +8,8 @@
 import type { Peer } from "./peer.ts";
 import type { Boot, Page, Pull, Rumor } from "../message/message.ts";
 import { UNKNOWN_BOOT } from "../message/message.ts";
-import { aliveRumor, deadRumor } from "./gossip.ts";
+import { aliveRumor, deadRumor, fitted } from "./gossip.ts";
+import { abridged } from "./metadata.ts";
 import { mergeRemote } from "./updates.ts";
 import { sample } from "../random.ts";
 import { bytesOf, LEAST_RUMOR_BYTES } from "../message/size.ts";
@@ -43,14 +44,15 @@ export function pullAll(self: Membership, peer: Peer): void {
 }
 
 /** Answers with as much as one datagram holds. */
-export function answerPull(self: Membership, asker: Peer, { after }: Pull): void {
+export function answerPull(self: Membership, asker: Peer, { after, withMetadata }: Pull): void {
   const directory = self.directory ??= [...self.peers.keys()].sort();
   const rumors: Rumor[] = [];
   let room = self.ground.config.rumorBytes;
   let upTo = "";
   for (let place = firstBehind(directory, after); place < directory.length && room >= LEAST_RUMOR_BYTES; place++) {
-    const rumor = wordOn(self.peers.get(directory[place]!)!);
-    if (rumor === undefined) continue;
+    const word = wordOn(self.peers.get(directory[place]!)!);
+    if (word === undefined) continue;
+    const rumor = withMetadata ? fitted(self, word) : abridged(word);
     room -= bytesOf(rumor);
     if (room < 0) break;
     rumors.push(rumor);
@@ -78,7 +80,7 @@ export function takePage(self: Membership, peer: Peer, from: Boot, page: Page): 
 
 function pull(self: Membership, peer: Peer): void {
   self.antiEntropy.peer = peer.boot;
-  send(self, peer, { kind: "pull", after: self.antiEntropy.after });
+  send(self, peer, { kind: "pull", after: self.antiEntropy.after, withMetadata: self.antiEntropy.eager });
 }
 
 function wordOn(peer: Peer): Rumor | undefined {

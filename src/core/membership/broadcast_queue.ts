@@ -8,6 +8,10 @@
 import { NO_RUMORS } from "../message/blank.ts";
 import type { Rumor } from "../message/message.ts";
 import { bytesOf, LEAST_RUMOR_BYTES } from "../message/size.ts";
+import { abridged } from "./metadata.ts";
+
+/** With this many rumors waiting, new ones leave their metadata out: it must not hold up refutations. */
+const CONGESTED = 64;
 
 interface Entry {
   readonly rumor: Rumor;
@@ -35,7 +39,8 @@ export class BroadcastQueue {
   spread(rumor: Rumor): void {
     const before = this.#byAddress.get(rumor.address);
     if (before !== undefined) this.#levels[before.told]?.delete(before);
-    const entry: Entry = { rumor, bytes: bytesOf(rumor), told: 0 };
+    const queued = this.size >= CONGESTED ? abridged(rumor) : rumor;
+    const entry: Entry = { rumor: queued, bytes: bytesOf(queued), told: 0 };
     this.#byAddress.set(rumor.address, entry);
     this.#levelOf(0).add(entry);
   }

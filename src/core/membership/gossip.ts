@@ -7,6 +7,7 @@
 import { NO_RUMORS } from "../message/blank.ts";
 import type { DeadRumor, Rumor, SuspectRumor } from "../message/message.ts";
 import { LIMITS } from "../../limits.ts";
+import { abridged, lacksMetadata } from "./metadata.ts";
 import type { Peer } from "./peer.ts";
 import { bytesOf, LEAST_RUMOR_BYTES } from "../message/size.ts";
 import type { Membership } from "./state.ts";
@@ -14,12 +15,20 @@ import { transmissions } from "./swim.ts";
 
 /** Passes on what is said of a peer. */
 export function spread(self: Membership, rumor: Rumor): void {
-  self.broadcasts.spread(rumor);
+  self.broadcasts.spread(fitted(self, rumor));
+}
+
+/** Leaves out metadata that this member's datagrams are too small for: its owner may have a larger `maxPacketSize`. */
+export function fitted({ ground: { config } }: Membership, rumor: Rumor): Rumor {
+  return bytesOf(rumor) > config.rumorBytes ? abridged(rumor) : rumor;
 }
 
 /** What is to be said of a peer that is alive. */
-export function aliveRumor({ address, boot, incarnation, id, weight, eligible }: Peer): Rumor {
-  return { kind: "alive", address, boot, incarnation, id, weight, eligible };
+export function aliveRumor(peer: Peer): Rumor {
+  const { address, boot, incarnation, id, weight, eligible } = peer;
+  const rumor: Rumor = { kind: "alive", address, boot, incarnation, id, weight, eligible };
+  if (peer.metadataIncarnation === undefined) return rumor;
+  return { ...rumor, metadata: lacksMetadata(peer) ? null : peer.metadata };
 }
 
 /** What is to be said of a peer that is suspected, in the name of one that suspects it. */
@@ -55,8 +64,9 @@ export function tellEligible(self: Membership, eligible: boolean): void {
 
 /** Tells that this member is there, in its latest incarnation. */
 export function tellOfSelf(self: Membership): void {
-  const { incarnation, toldEligible: eligible, ground: { config: { address, boot, id, weight } } } = self;
-  spread(self, { kind: "alive", address, boot, incarnation, id, weight, eligible });
+  const { incarnation, toldEligible: eligible, ground: { config: { address, boot, id, weight, metadata } } } = self;
+  const rumor: Rumor = { kind: "alive", address, boot, incarnation, id, weight, eligible };
+  spread(self, metadata === undefined ? rumor : { ...rumor, metadata });
 }
 
 /** The rumors that a datagram to this peer carries beside its message, which takes `reserved` bytes more than usual. */

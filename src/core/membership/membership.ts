@@ -6,10 +6,11 @@
  */
 
 import { drop } from "../drop.ts";
-import { type Boot, type Cookie, NO_COOKIE, type Status, UNKNOWN_BOOT } from "../message/message.ts";
+import { type AliveRumor, type Boot, type Cookie, NO_COOKIE, type Status, UNKNOWN_BOOT } from "../message/message.ts";
 import { LIMITS } from "../../limits.ts";
 import { cookieOf } from "./cookie.ts";
 import { foreignVoters, renewElectorate } from "./electorate.ts";
+import { forgetMetadata, storeMetadata } from "./metadata.ts";
 import { infoOf, type Peer, unknownPeer } from "./peer.ts";
 import { noteRoundTrip } from "./round_trip.ts";
 import { type Membership, orderOf } from "./state.ts";
@@ -152,7 +153,7 @@ export function matchAck(self: Membership, peer: Peer, nonce: number): boolean {
 }
 
 /** What makes a member alive: its own status, or what others say. */
-export type Introduction = Pick<Status, "id" | "weight" | "eligible" | "incarnation">;
+export type Introduction = Pick<AliveRumor, "id" | "weight" | "eligible" | "incarnation" | "metadata">;
 
 /** A process is at the member's address: it was not known to be, or another one was. */
 export function markAlive(self: Membership, peer: Peer, boot: Boot, word: Introduction): void {
@@ -166,6 +167,7 @@ export function markAlive(self: Membership, peer: Peer, boot: Boot, word: Introd
   if (peer.boot !== boot) {
     peer.pings.clear();
     peer.lastHeardBy = -Infinity;
+    forgetMetadata(peer);
   }
   peer.alive = true;
   peer.boot = boot;
@@ -184,6 +186,7 @@ export function markAlive(self: Membership, peer: Peer, boot: Boot, word: Introd
   peer.id = word.id;
   peer.weight = word.weight;
   peer.eligible = word.eligible;
+  storeMetadata(peer, word.incarnation, word.metadata);
   peer.aliveSince = self.ground.now;
   self.changes += 1;
   // It has as much time to give a sign of life as anybody.
@@ -209,8 +212,14 @@ export function banish(self: Membership, peer: Peer, boot: Boot, shared: number,
 }
 
 /** Takes what is said of a member that is alive, and tells if it is new. */
-export function update(self: Membership, peer: Peer, word: Pick<Introduction, "weight" | "eligible">): void {
-  if (peer.weight === word.weight && peer.eligible === word.eligible) return;
+export function update(
+  self: Membership,
+  peer: Peer,
+  word: Pick<Introduction, "weight" | "eligible">,
+  hasNewMetadata: boolean,
+): void {
+  if (peer.weight !== word.weight || peer.eligible !== word.eligible) self.rankChanges += 1;
+  else if (!hasNewMetadata) return;
   peer.weight = word.weight;
   peer.eligible = word.eligible;
   self.ground.effects.push({ kind: "updated", member: infoOf(peer) });
@@ -306,6 +315,11 @@ function dismiss(self: Membership, peer: Peer): void {
   peer.votersTold = 0;
   if (peer.boot === UNKNOWN_BOOT) forget(self, peer);
   else place(self, peer);
+}
+
+/** Sorts all peers into their rings again: whether strangers are credible depends on the secret. */
+export function reviewCredibility(self: Membership): void {
+  for (const peer of self.byBoot.values()) place(self, peer);
 }
 
 /** Puts a member into the ring that it belongs to. */

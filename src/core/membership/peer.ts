@@ -6,6 +6,7 @@
 
 import type { MemberInfo, Mismatch } from "../effect.ts";
 import { type Boot, type Cookie, NO_COOKIE, UNKNOWN_BOOT, type VoterList } from "../message/message.ts";
+import { metadataField } from "../message/metadata.ts";
 import { PendingPings } from "./pending_pings.ts";
 
 /** A sign of life that is waited for. */
@@ -56,6 +57,10 @@ export interface Peer {
   id: string;
   weight: number;
   eligible: boolean;
+  /** The latest metadata known of this boot, as JSON. */
+  metadata: string | undefined;
+  /** The incarnation that `metadata` belongs to; -1 before it has arrived, undefined if the boot never had any. */
+  metadataIncarnation: number | undefined;
   /** Last sign of life, own or vouched for. */
   lastSign: number;
   /** Whether this process has proved that it is there, by its own datagram; others may only have said so. */
@@ -107,6 +112,8 @@ export function unknownPeer(address: string): Peer {
     id: "",
     weight: 0,
     eligible: false,
+    metadata: undefined,
+    metadataIncarnation: undefined,
     lastSign: -Infinity,
     proved: false,
     expected: NO_COOKIE,
@@ -144,5 +151,6 @@ export function infoOf(peer: Peer): MemberInfo {
     weight: peer.weight,
     eligible: peer.eligible,
     voter: peer.voter,
+    ...metadataField(peer.metadata),
   };
 }

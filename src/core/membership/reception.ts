@@ -9,6 +9,7 @@ import { drop } from "../drop.ts";
 import type { InputEvent } from "../input.ts";
 import type {
   Ack,
+  AliveRumor,
   Boot,
   Cookie,
   Gossip,
@@ -37,13 +38,14 @@ import {
   meet,
   update,
 } from "./membership.ts";
+import { lacksMetadata, metadataIn, storeMetadata } from "./metadata.ts";
 import type { Peer } from "./peer.ts";
 import { acceptNack, acceptVouch, answerProbe, noteSign } from "./probing.ts";
-import { ack, challenge, cookieTo, showCookie, tellVoters } from "./sending.ts";
+import { ack, askForMetadata, challenge, cookieTo, showCookie, tellMetadata, tellVoters } from "./sending.ts";
 import { type Heard, isCredible, type Membership, orderOf } from "./state.ts";
 import { declareDead } from "./suspicion.ts";
 import { isMesh } from "./swim.ts";
-import { believe, renew } from "./updates.ts";
+import { believe, renew, spreadMetadata } from "./updates.ts";
 
 type Packet = Extract<InputEvent, { kind: "packet" }>;
 type Question = Exclude<Message, Heard["message"]>;
@@ -86,6 +88,9 @@ function takeQuestion(self: Membership, peer: Peer, from: Boot, message: Questio
     case "nack":
       acceptNack(self, peer, message);
       break;
+    case "metadata-query":
+      tellMetadata(self, peer);
+      break;
     case "pull":
       answerPull(self, peer, message);
       break;
@@ -108,7 +113,7 @@ function takePing(self: Membership, packet: Packet, message: Ping): Heard | unde
     if (!isKin(self, peer, from, message)) return undefined;
     takeVoterList(self, peer, message.voters);
   }
-  const isNews = learn(self, peer, status);
+  const isNews = learn(self, peer, status, metadataIn(message, from));
   if (isNews) {
     noteSign(self, peer);
     if (hears) peer.lastHeardBy = now;
@@ -168,7 +173,7 @@ function takeAck(self: Membership, packet: Packet, message: Ack): Heard | undefi
   const peer = known ?? meet(self, status.address);
   if (peer === undefined) return undefined;
   if (isAnswer) {
-    admit(self, peer, from, status);
+    admit(self, peer, from, message);
     peer.lastHeardBy = self.ground.now;
   }
   if (message.cookie !== NO_COOKIE) {
@@ -176,7 +181,7 @@ function takeAck(self: Membership, packet: Packet, message: Ack): Heard | undefi
     showCookie(self, peer, from, shows ? NO_COOKIE : expected);
   }
   if (message.voters !== undefined) takeVoterList(self, peer, message.voters);
-  const isNews = learn(self, peer, status);
+  const isNews = learn(self, peer, status, metadataIn(message, from));
   if (isAnswer || isNews) noteSign(self, peer);
   const leaderHint = hear(self, peer, message.gossip);
   return result(self, peer, from, message, isNews, leaderHint, false);
@@ -255,16 +260,17 @@ function result(
 }
 
 /** The process `from` at the peer's address has proved that it is there now. */
-function admit(self: Membership, peer: Peer, from: Boot, status: Status): void {
+function admit(self: Membership, peer: Peer, from: Boot, message: Ack): void {
   if (peer.alive && peer.boot === from) {
     peer.proved = true;
     return;
   }
   const { incarnation, boot } = peer;
+  const { status } = message;
   // A process whose clock was far ahead leaves an incarnation that no later one reaches.
   const isReachable = incarnation <= status.incarnation + LIMITS.clockLead;
   const isOutdated = boot !== UNKNOWN_BOOT && status.incarnation <= incarnation && isReachable;
-  markAlive(self, peer, from, status);
+  markAlive(self, peer, from, { ...status, metadata: metadataIn(message, from) });
   peer.proved = true;
   if (isOutdated) {
     // The others will have it for dead, or an earlier process for alive, until it has refuted that.
@@ -276,11 +282,14 @@ function admit(self: Membership, peer: Peer, from: Boot, status: Status): void {
 }
 
 /** Takes what a verified peer says of itself; its id is fixed for as long as it is alive. Returns whether it is news. */
-function learn(self: Membership, peer: Peer, status: Status): boolean {
+function learn(self: Membership, peer: Peer, status: Status, metadata: AliveRumor["metadata"]): boolean {
   if (status.beat <= peer.beat) return false;
   peer.beat = status.beat;
-  update(self, peer, status);
+  const hasNewMetadata = storeMetadata(peer, status.incarnation, metadata);
+  update(self, peer, status, hasNewMetadata);
   renew(self, peer, status.incarnation);
+  if (hasNewMetadata) spreadMetadata(self, peer);
+  if (metadata === null && lacksMetadata(peer)) askForMetadata(self, peer);
   return true;
 }
 

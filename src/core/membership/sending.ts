@@ -87,6 +87,9 @@ export function challenge(
   message.cookie = expected;
   // No gossip: a process that has not proved to be there would be sent more than it sent.
   message.voters = voterListFor(self, peer);
+  // For the same reason, metadata goes only where a forged ping cannot direct it at a third party.
+  const { sealed, metadata } = self.ground.config;
+  if (sealed || peer?.configured === true) message.metadata = metadata;
 }
 
 /** Shows the peer what it has told this member to show. Where it has not shown its own cookie yet, it is told in turn. */
@@ -94,6 +97,17 @@ export function showCookie(self: Membership, peer: Peer, to: Boot, expected: Coo
   const { message } = takeAck(self, peer.address, cookieTo(peer, to), UNASKED_NONCE);
   message.cookie = expected;
   message.voters = voterListFor(self, peer);
+  message.metadata = self.ground.config.metadata;
+}
+
+/** Asks a peer for its metadata, unless a handshake is still to come: that brings it anyway. */
+export function askForMetadata(self: Membership, peer: Peer): void {
+  if (cookieTo(peer) !== NO_COOKIE) send(self, peer, { kind: "metadata-query" });
+}
+
+/** Answers a peer's query for this member's metadata. */
+export function tellMetadata(self: Membership, peer: Peer): void {
+  takeAck(self, peer.address, cookieTo(peer), UNASKED_NONCE).message.metadata = self.ground.config.metadata;
 }
 
 /** Tells a process that does not belong to this cluster whom this one takes for voters. */
@@ -111,6 +125,7 @@ function takeAck(self: Membership, address: string, cookie: Cookie, nonce: numbe
   void ({
     nonce: message.nonce = nonce,
     cookie: message.cookie = NO_COOKIE,
+    metadata: message.metadata = undefined,
     answer: message.answer = undefined,
     gossip: message.gossip = undefined,
     voters: message.voters = undefined,

@@ -101,6 +101,8 @@ export interface Membership {
   readonly peers: Map<string, Peer>;
   /** Counts the members that came and went. */
   changes: number;
+  /** Counts the changes of a peer's weight or eligibility. */
+  rankChanges: number;
   /** Alive peers by boot. */
   readonly byBoot: Map<Boot, Peer>;
   /** Peers by the boot that has left. */
@@ -171,6 +173,7 @@ export function createMembership(ground: Ground): Membership {
     named: new Set(),
     peers: new Map(),
     changes: 0,
+    rankChanges: 0,
     byBoot: new Map(),
     departed: new Map(),
     byId: new Map(),

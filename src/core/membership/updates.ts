@@ -11,6 +11,7 @@ import { type AliveRumor, type DeadRumor, type Rumor, type SuspectRumor, UNKNOWN
 import { LIMITS } from "../../limits.ts";
 import { aliveRumor, deadRumor, refute, retell, spread, tellOfSelf } from "./gossip.ts";
 import { isTaken, markAlive, meet, update } from "./membership.ts";
+import { storeMetadata } from "./metadata.ts";
 import type { Peer } from "./peer.ts";
 import type { Membership } from "./state.ts";
 import { changeLocalHealth, clearSuspicion, condemn, suspect } from "./suspicion.ts";
@@ -58,11 +59,7 @@ export function renew(self: Membership, peer: Peer, incarnation: number): void {
 function hearAlive(self: Membership, peer: Peer | undefined, rumor: AliveRumor): void {
   if (rumor.id === self.ground.config.id) return drop(self.ground, "duplicate-id");
   if (self.byBoot.has(rumor.boot) && self.byBoot.get(rumor.boot) !== peer) return drop(self.ground, "impostor");
-  if (peer?.alive === true && peer.boot === rumor.boot) {
-    if (rumor.incarnation <= peer.incarnation || rumor.id !== peer.id) return;
-    update(self, peer, rumor);
-    return renew(self, peer, rumor.incarnation);
-  }
+  if (peer?.alive === true && peer.boot === rumor.boot) return hearOfLiving(self, peer, rumor);
   const isOver = rumor.boot === peer?.departed || rumor.boot === peer?.foreign;
   if (peer !== undefined && (rumor.incarnation <= peer.incarnation || isOver)) return;
   // It may have moved: then the word comes again once its old address has been silent for long enough.
@@ -71,6 +68,19 @@ function hearAlive(self: Membership, peer: Peer | undefined, rumor: AliveRumor):
   if (newcomer === undefined) return;
   markAlive(self, newcomer, rumor.boot, rumor);
   spread(self, rumor);
+}
+
+function hearOfLiving(self: Membership, peer: Peer, rumor: AliveRumor): void {
+  if (rumor.id !== peer.id) return;
+  const hasNewMetadata = storeMetadata(peer, rumor.incarnation, rumor.metadata);
+  update(self, peer, rumor.incarnation > peer.incarnation ? rumor : peer, hasNewMetadata);
+  renew(self, peer, rumor.incarnation);
+  if (hasNewMetadata) spreadMetadata(self, peer);
+}
+
+/** Passes on metadata that may have arrived later than its incarnation. It must not displace the rumor of a suspicion. */
+export function spreadMetadata(self: Membership, peer: Peer): void {
+  if (peer.suspicion === undefined) spread(self, aliveRumor(peer));
 }
 
 function hearIll(self: Membership, peer: Peer, rumor: SuspectRumor | DeadRumor): void {

@@ -27,6 +27,7 @@ export function newStatus(): Mutable<Status> {
     ...{ voting: false, highestTerm: 0 },
     leading: undefined,
     roll: 0,
+    hasMetadata: false,
   };
 }
 
@@ -56,5 +57,6 @@ export function newPing(status: Status): Mutable<Ping> {
 }
 
 export function newAck(status: Status): Mutable<Ack> {
-  return { kind: "ack", nonce: 0, cookie: NO_COOKIE, status, answer: undefined, gossip: undefined, voters: undefined };
+  const empty = { answer: undefined, gossip: undefined, voters: undefined, metadata: undefined };
+  return { kind: "ack", nonce: 0, cookie: NO_COOKIE, status, ...empty };
 }

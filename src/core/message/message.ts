@@ -51,6 +51,8 @@ export interface Status {
   readonly leading: { readonly term: number; readonly remaining: number } | undefined;
   /** Of the member's {@linkcode Roll}: who knows an older one asks for what has changed. 0 where it never stood in a named election. */
   readonly roll: number;
+  /** Whether this boot has, or ever had, metadata. A receiver that lacks it for this incarnation asks for it. */
+  readonly hasMetadata: boolean;
 }
 
 /** What an election is called among members; "" is the one that each member stands in by itself. */
@@ -147,6 +149,8 @@ export interface AliveRumor {
   readonly id: string;
   readonly weight: number;
   readonly eligible: boolean;
+  /** Its metadata in this incarnation, as JSON; `null` if the rumor leaves it out; absent if it never had any. */
+  readonly metadata?: string | null;
 }
 
 /** A member did not answer `by`; a later incarnation refutes it. */
@@ -216,6 +220,8 @@ export interface Ack {
   /** What the receiver is to show from now on, first of all in an ack in turn; `NO_COOKIE` where it does already. */
   readonly cookie: Cookie;
   readonly status: Status;
+  /** The sender's metadata as JSON: in a handshake, and in answer to a {@linkcode MetadataQuery}. */
+  readonly metadata: string | undefined;
   readonly answer: Answer | undefined;
   readonly gossip: Gossip | undefined;
   readonly voters: VoterList | undefined;
@@ -290,6 +296,8 @@ export interface Nack {
 /** Asks for what is known of the members whose addresses come behind `after`, in code unit order; "" is the start. */
 export interface Pull {
   readonly kind: "pull";
+  /** Whether the page is to include metadata. Routine passes do without it. */
+  readonly withMetadata: boolean;
   readonly after: string;
 }
 
@@ -299,6 +307,11 @@ export interface Page {
   readonly after: string;
   readonly upTo: string;
   readonly rumors: readonly Rumor[];
+}
+
+/** Asks a member for its metadata; answered by an {@linkcode Ack}. */
+export interface MetadataQuery {
+  readonly kind: "metadata-query";
 }
 
 /** What the core understands. */
@@ -312,6 +325,7 @@ export type Message =
   | Nack
   | Pull
   | Page
+  | MetadataQuery
   | Claims
   | Votes
   | RollCall

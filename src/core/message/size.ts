@@ -67,7 +67,12 @@ export const VOTERS_BYTES: number = total(
 /** Bytes of a rumor. */
 export function bytesOf(rumor: Rumor): number {
   const fixed = BYTES_BY_RUMOR[rumor.kind] + (rumor.address.startsWith("[") ? IPV6_BYTES - IPV4_BYTES : 0);
-  return rumor.kind === "alive" ? fixed + textBytes(rumor.id) : fixed;
+  return rumor.kind === "alive" ? fixed + textBytes(rumor.id) + metadataBytes(rumor.metadata) : fixed;
+}
+
+/** Bytes of metadata, with the two of its length. */
+export function metadataBytes(metadata: AliveRumor["metadata"]): number {
+  return typeof metadata === "string" ? 2 + textBytes(metadata) : 0;
 }
 
 /** The bytes of a text in UTF-8. */

@@ -18,6 +18,8 @@ export type Change =
     readonly weight: number;
     readonly source: string;
     readonly eligible: boolean;
+    /** As JSON. */
+    readonly metadata?: string;
   }
   | { readonly kind: "phase"; readonly at: number; readonly id: string; readonly phase: Phase }
   /**
@@ -96,7 +98,7 @@ const orNull = (check: Check): Check => (value) => value === null || check(value
 const among = (...values: readonly string[]): Check => (value) => typeof value === "string" && values.includes(value);
 
 const CHANGE_FIELDS: Readonly<Record<Change["kind"], Readonly<Record<string, Check>>>> = {
-  member: { weight: time, source: text, eligible: truth },
+  member: { weight: time, source: text, eligible: truth, metadata: (value) => value === undefined || text(value) },
   phase: { phase: among("up", "down", "gone", "blocked", "paused", "suspended", "starting") },
   lead: { token: time, from: time, until: orNull(time) },
   yield: {},

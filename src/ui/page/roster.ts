@@ -132,9 +132,10 @@ export class Roster {
     setAttribute(card.item, "data-tone", tone);
     const facts = [`weight ${formatWeight(track.weight)}`];
     if (track.source !== "") facts.push(track.source);
-    if (!track.eligible) facts.push("never leads");
+    if (!track.eligible) facts.push("not eligible");
     if (observer === track.id) facts.push("this member");
     if (track.apart) facts.push("cut off");
+    if (track.metadata !== undefined) facts.push(track.metadata);
     setText(card.facts, facts.join(" · "));
     for (const [index, { now }] of CONTROLS.entries()) {
       const button = card.buttons[index];

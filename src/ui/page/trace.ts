@@ -28,6 +28,8 @@ export interface Track {
   weight: number;
   source: string;
   eligible: boolean;
+  /** As JSON. */
+  metadata?: string;
   /** Whether it is on the smaller side of a partition made on purpose. */
   apart: boolean;
   readonly beliefs: Belief[];
@@ -114,6 +116,7 @@ export class Trace {
         track.weight = change.weight;
         track.source = change.source;
         track.eligible = change.eligible;
+        track.metadata = change.metadata;
         return;
       case "phase":
         if (change.phase === "down" || change.phase === "gone") end(track, change.at);

@@ -48,7 +48,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     bug: "an older word comes over a newer one",
     changes: [{
       of: "learn",
-      instead: "(real, self, peer, status) => { peer.beat = -1; return real(self, peer, status); }",
+      instead: "(real, self, peer, ...word) => { peer.beat = -1; return real(self, peer, ...word); }",
     }],
     byTests: "tests/core/leftovers_test.ts",
   },

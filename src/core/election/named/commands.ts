@@ -49,7 +49,7 @@ export function resignFrom(
   const made = leadIn(self, election);
   if (made === undefined) return;
   const { contest } = made;
-  if (reason !== "outweighed") {
+  if (reason !== "outweighed" && config.eligible) {
     contest.retiredUntil = now + Math.max(aside, RETIREMENT * config.timeout);
     self.named.retired.add(contest);
     enrol(self, { election, stands: false, term: made.term });
@@ -108,7 +108,7 @@ export function advanceTermIn(self: Election, election: ElectionName, term: numb
 function standAnew(self: Election, contest: Contest, made: Bid): void {
   if (made.elected) vacate(self, made, "outweighed", undefined);
   else makeWay(self, made);
-  if (self.closing || self.named.candidates >= LIMITS.candidacies) return;
+  if (self.closing || !self.ground.config.eligible || self.named.candidates >= LIMITS.candidacies) return;
   bid(self, contest, Math.max(self.seenTerm, self.named.seenTerm) + 1, undefined);
 }
 

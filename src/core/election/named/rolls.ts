@@ -14,6 +14,7 @@ import { send } from "../../membership/sending.ts";
 import { audience, isTrusted } from "../../membership/state.ts";
 import { ENTRY_BYTES, textBytes } from "../../message/size.ts";
 import type { Boot, ElectionName, Roll, RollEntry } from "../../message/message.ts";
+import { metadataField } from "../../message/metadata.ts";
 import { isAbsurd } from "../leader.ts";
 import type { Election } from "../state.ts";
 import type { KnownLead, OwnRoll, PeerRoll } from "./state.ts";
@@ -206,6 +207,13 @@ export function noteUnrest(self: Election): void {
   named.rebalanceAt = now + config.timeout;
 }
 
+/** A weight or an eligibility has changed. Unlike {@linkcode noteUnrest} it postpones nothing: weights may change all the time. */
+export function noteRankChange({ named, ground: { now, config } }: Election): void {
+  named.rebalanceAt = Math.min(named.rebalanceAt, now + config.timeout);
+  named.isDirty = true;
+  named.rollChanges += 1;
+}
+
 /** A peer's lead in an election is over, as it has said otherwise than by its roll. */
 export function noteReleased(self: Election, boot: Boot, election: ElectionName, term: number): void {
   const roll = self.named.rolls.get(boot);
@@ -253,7 +261,6 @@ export function leaderIn(self: Election, election: ElectionName): LeaderInfo | u
 
 function infoOf({ ground: { config }, membership }: Election, lead: KnownLead | undefined): LeaderInfo | undefined {
   if (lead === undefined) return undefined;
-  if (lead.boot === config.boot) return { id: config.id, source: config.address, token: lead.term };
-  const peer = membership.byBoot.get(lead.boot);
-  return peer && { id: peer.id, source: peer.address, token: lead.term };
+  const holder = lead.boot === config.boot ? config : membership.byBoot.get(lead.boot);
+  return holder && { id: holder.id, source: holder.address, token: lead.term, ...metadataField(holder.metadata) };
 }

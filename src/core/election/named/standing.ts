@@ -13,7 +13,7 @@ import { type Election, isEligible, isQuarantined } from "../state.ts";
 import { forceEnds } from "../support.ts";
 import { bid, endExhausted, recount } from "./bids.ts";
 import { precedes, type Ranked } from "./rank.ts";
-import { enrol, forgetGone, keyOf, noteUnrest } from "./rolls.ts";
+import { enrol, forgetGone, keyOf, noteRankChange, noteUnrest } from "./rolls.ts";
 import type { Contest } from "./state.ts";
 
 /** Intervals that a member which is new has to say where it stands. */
@@ -32,6 +32,10 @@ export function considerNamed(self: Election): void {
     noteUnrest(self);
     named.isDirty = true;
     named.rollChanges += 1;
+  }
+  if (membership.rankChanges !== named.seenRankChanges) {
+    named.seenRankChanges = membership.rankChanges;
+    noteRankChange(self);
   }
   if (!named.isDirty && now < named.dueAt) return;
   named.isDirty = false;

@@ -147,6 +147,8 @@ export interface Named {
   rollChanges: number;
   /** The members that had come and gone when these elections were last looked at. */
   seenChanges: number;
+  /** The same for changes of weight and eligibility. */
+  seenRankChanges: number;
   /** When leads may move to members that come first in rank; Infinity while none has to. */
   rebalanceAt: number;
   /** When members were removed of late, by their keys of rank. */
@@ -177,6 +179,7 @@ export function createNamed(): Named {
     notReadySince: undefined,
     rollChanges: 0,
     seenChanges: 0,
+    seenRankChanges: 0,
     rebalanceAt: Infinity,
     departures: new Map(),
   };

@@ -1,0 +1,29 @@
+/**
+ * Changes of the configuration at run time.
+ *
+ * @module
+ */
+
+import { standDown } from "./election/commands.ts";
+import { noteRankChange } from "./election/named/rolls.ts";
+import { isEligible } from "./election/state.ts";
+import type { ConfigChanges } from "./input.ts";
+import { tellEligible } from "./membership/gossip.ts";
+import { reviewCredibility } from "./membership/membership.ts";
+import { metadataField } from "./message/metadata.ts";
+import type { MemberState } from "./state.ts";
+
+/** Applies the changes. Those that peers must know start a new incarnation, which the next heartbeat announces. */
+export function reconfigure({ ground, membership, election }: MemberState, changes: ConfigChanges): void {
+  const old = ground.config;
+  const { weight = old.weight, eligible = old.eligible, metadata = old.metadata, sealed = old.sealed } = changes;
+  ground.config = { ...old, weight, eligible, metadata, sealed };
+  if (sealed !== old.sealed) reviewCredibility(membership);
+  const changesRank = weight !== old.weight || eligible !== old.eligible;
+  if (!changesRank && metadata === old.metadata) return;
+  if (!eligible) standDown(election);
+  if (changesRank) noteRankChange(election);
+  tellEligible(membership, isEligible(election));
+  const identity = { id: old.id, boot: old.boot, source: old.address, voter: membership.electorate.votes };
+  ground.effects.push({ kind: "updated", member: { ...identity, weight, eligible, ...metadataField(metadata) } });
+}

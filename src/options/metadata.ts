@@ -1,0 +1,43 @@
+/**
+ * The option `metadata`.
+ *
+ * @module
+ */
+
+import { metadataBytes, textBytes } from "../core/message/size.ts";
+import { BOUNDS } from "../limits.ts";
+import { outOfRange, wrongType } from "./checks.ts";
+
+/** Reads `metadata` as JSON text, and checks that it fits into a datagram of `maxPacketSize` bytes. */
+export function readMetadata(value: unknown, maxPacketSize: number): string | undefined {
+  if (value === undefined) return undefined;
+  if (value !== null && !isPlainObject(value)) throw wrongType("metadata", "a plain object, like { url }", value);
+  checkJson("metadata", value, []);
+  const text = JSON.stringify(value);
+  const bytes = textBytes(text);
+  if (bytes > BOUNDS.maxMetadataBytes) {
+    throw outOfRange("metadata", `at most ${BOUNDS.maxMetadataBytes} bytes as JSON`, bytes);
+  }
+  const least = BOUNDS.minPacketSize + metadataBytes(text);
+  if (maxPacketSize >= least) return text;
+  throw outOfRange("maxPacketSize", `at least ${least} to carry ${bytes} bytes of "metadata"`, maxPacketSize);
+}
+
+function isPlainObject(value: unknown): value is object {
+  if (typeof value !== "object" || value === null) return false;
+  const prototype = Object.getPrototypeOf(value);
+  // Not compared with Object.prototype: test runners make objects in other realms.
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+/** Refuses what JSON would silently change or lose. */
+function checkJson(path: string, value: unknown, parents: readonly unknown[]): void {
+  if (value === null || typeof value === "string" || typeof value === "boolean" || Number.isFinite(value)) return;
+  if (!Array.isArray(value) && !isPlainObject(value)) {
+    throw wrongType(path, "a string, a finite number, a boolean, null, an array or a plain object", value);
+  }
+  if (parents.includes(value)) throw wrongType(path, "free of cycles", value);
+  for (const [key, item] of Object.entries(value)) {
+    if (item !== undefined || Array.isArray(value)) checkJson(`${path}.${key}`, item, [...parents, value]);
+  }
+}

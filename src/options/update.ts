@@ -1,0 +1,55 @@
+/**
+ * The options that can change at run time.
+ *
+ * @module
+ */
+
+import type { Metadata } from "../core/message/metadata.ts";
+import { describe } from "../errors.ts";
+import type { Settings } from "../options.ts";
+import { checkBoolean, wrongType } from "./checks.ts";
+import { readSeal, readWeight } from "./fields.ts";
+import { readMetadata } from "./metadata.ts";
+
+/** What `update()` changes. An option that is left out keeps its value. */
+export interface UpdateOptions {
+  /** Any finite number. A leader stays in office unless `preempt`, or `rebalance` of a named election, moves the lead. */
+  readonly weight?: number;
+  /** `false` hands all leads over and stays out of all elections until `true`. The member goes on voting. */
+  readonly eligible?: boolean;
+  /** Replaces the metadata as a whole; `null` removes it. */
+  readonly metadata?: Metadata | null;
+  /** Replaces the secrets of this member only. The first seals, all open; `null` in a list stands for unsealed datagrams. */
+  readonly secret?: string | readonly (string | null)[];
+}
+
+/** {@linkcode UpdateOptions}, checked. */
+export type SettingsUpdate = Partial<Pick<Settings, "weight" | "eligible" | "metadata" | "secrets">>;
+
+/** Checks an update by the rules of the constructor's options. Throws a TypeError or a RangeError. */
+export function readUpdate(options: UpdateOptions, maxPacketSize: number): SettingsUpdate {
+  try {
+    return readChanges(options, maxPacketSize);
+  } catch (error) {
+    if (!(error instanceof TypeError || error instanceof RangeError)) throw error;
+    const message = error.message.replace(/^Cannot join/u, "Cannot update");
+    throw error instanceof TypeError ? new TypeError(message) : new RangeError(message);
+  }
+}
+
+function readChanges(options: UpdateOptions, maxPacketSize: number): SettingsUpdate {
+  if (typeof options !== "object" || options === null) throw wrongType("options", "an object", options);
+  const { weight, eligible, metadata, secret, ...others } = options;
+  const [other] = Object.keys(others);
+  if (other !== undefined) {
+    throw new TypeError(
+      `Cannot update ${describe(other)}: only weight, eligible, metadata and secret change at run time`,
+    );
+  }
+  return {
+    weight: weight === undefined ? undefined : readWeight(weight),
+    eligible: eligible === undefined ? undefined : checkBoolean("eligible", eligible),
+    metadata: readMetadata(metadata, maxPacketSize),
+    secrets: secret === undefined ? undefined : readSeal({ secret }).secrets,
+  };
+}

@@ -1,0 +1,45 @@
+/**
+ * The start of a loop: binds its socket, and holds commands back until then.
+ *
+ * @module
+ */
+
+import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
+import type { Bind, DatagramHandlers } from "../transport/datagram.ts";
+import { type Command, failure, Loop, type LoopPort, type Start } from "./loop.ts";
+
+/** Runs one member at the end of `port`, from its `start` to its `close`. */
+export function serve(port: LoopPort, bind: Bind, clock: Clock = SYSTEM_CLOCK): void {
+  const waiting: Command[] = [];
+  const stop = new AbortController();
+  let loop: Loop | undefined;
+  port.receive((command) => {
+    if (command.type !== "start") {
+      // Nobody waits any more for an address that may become one.
+      if (command.type === "close") stop.abort();
+      if (loop === undefined) waiting.push(command);
+      else loop.obey(command);
+      return;
+    }
+    open(command, port, bind, clock, stop.signal).then((opened) => {
+      loop = opened;
+      for (const early of waiting) opened.obey(early);
+    }, (error: unknown) => port.post(stop.signal.aborted ? { type: "closed" } : failure(error)));
+  });
+}
+
+async function open(start: Start, port: LoopPort, bind: Bind, clock: Clock, stop: AbortSignal): Promise<Loop> {
+  let loop: Loop | undefined;
+  const { source, maxPacketSize } = start.settings;
+  const handlers: DatagramHandlers = {
+    onDatagram: (bytes, from) => loop?.receive(bytes, from),
+    onError: (error) => loop?.fail(error),
+  };
+  const socket = await bind(source, handlers, maxPacketSize, stop);
+  try {
+    return loop = new Loop(start, port, socket, clock);
+  } catch (error) {
+    await socket.close();
+    throw error;
+  }
+}
