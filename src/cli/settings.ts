@@ -4,13 +4,11 @@
  * @module
  */
 
-import { readFile } from "node:fs/promises";
 import { Option } from "commander";
-import { parse as parseYaml, YAMLError } from "yaml";
 import { closestTo } from "../base/closest.ts";
 import { describe } from "../errors.ts";
 import type { Options } from "../options.ts";
-import { checkKnown } from "../options/checks.ts";
+import { readConfig } from "./config_file.ts";
 import { UsageError } from "./usage_error.ts";
 import {
   parseAddress,
@@ -319,13 +317,15 @@ export async function readSettings(
   environment: Environment,
 ): Promise<Values> {
   const path = flags.config ?? environment.DEMOCRACY_CONFIG;
-  const file = typeof path === "string" && path !== "" ? await readConfig(path) : {};
+  const file = typeof path === "string" && path !== ""
+    ? await readConfig(path, ALL_SETTINGS.map(({ name }) => name))
+    : {};
   const values: Record<string, unknown> = {};
   for (const { name, choices, parse = parseText } of settings) {
     const sources = [
       { label: flagOf(name), value: flags[name] },
       { label: variableOf(name), value: environment[variableOf(name)] || undefined },
-      { label: `${name} in ${path}`, value: file[name] ?? undefined },
+      { label: `${name} in ${path}`, value: file[name] },
     ];
     const source = sources.find(({ value }) => value !== undefined);
     if (source === undefined) continue;
@@ -337,38 +337,4 @@ export async function readSettings(
     values[name] = read;
   }
   return values;
-}
-
-async function readConfigText(path: string): Promise<string> {
-  try {
-    return await readFile(path, "utf8");
-  } catch (error) {
-    throw new UsageError(`Cannot read the configuration ${path}: ${error instanceof Error ? error.message : error}`);
-  }
-}
-
-/** No error of the parser is shown, nor a warning printed: they quote the line, and the file may have secrets. */
-function parseConfig(text: string, path: string): unknown {
-  try {
-    return parseYaml(text, { logLevel: "error", prettyErrors: true });
-  } catch (error) {
-    const [start] = error instanceof YAMLError ? error.linePos ?? [] : [];
-    const where = start === undefined ? "" : ` at line ${start.line}, column ${start.col}`;
-    const what = error instanceof YAMLError ? ` (${error.code})` : "";
-    throw new UsageError(`Cannot read the configuration ${path}: it is no YAML or JSON${where}${what}`);
-  }
-}
-
-async function readConfig(path: string): Promise<Values> {
-  const content = parseConfig(await readConfigText(path), path);
-  if (content === null) return {};
-  if (typeof content !== "object" || Array.isArray(content)) {
-    throw new UsageError(`The configuration ${path} must be a mapping, like "source: 10.0.0.7:12345"`);
-  }
-  try {
-    checkKnown(content, ALL_SETTINGS.map(({ name }) => name));
-  } catch (error) {
-    throw new UsageError(`${path}: ${error instanceof Error ? error.message : error}`);
-  }
-  return { ...content };
 }

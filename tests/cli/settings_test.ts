@@ -105,16 +105,23 @@ Deno.test("a file that cannot be read quotes nothing of what stands in it, and p
     '{"secret": "hunter2",',
     "secret: hunter2\n id: x",
     "- hunter2",
+    "secret: !hunter2 x",
+    "%hunter2\n---\nsecret: x",
+    "secret: &hunter2",
+    "secret: #hunter2",
+    "{secret:hunter2}",
+    "{secret: a,hunter2}",
+    "timeout: 5s\n  secret:hunter2",
+    "peers:\n  secret: hunter2",
     "secret hunter2",
     "a: &a [hunter2,hunter2]\nb: &b [*a,*a,*a,*a,*a,*a,*a,*a,*a,*a]\nc: [*b,*b,*b,*b,*b,*b,*b,*b,*b,*b,*b,*b]",
   ];
   const warnings: unknown[] = [];
   const warned = (warning: unknown): void => void warnings.push(warning);
   process.on("warning", warned);
-  for (const content of [...broken, "secret: !hunter2 x", "%hunter2\n---\nsecret: x"]) {
+  for (const content of broken) {
     await withFile(content, async (config) => {
       const read = readSettings(MEMBER_SETTINGS, { config }, {});
-      if (!broken.includes(content)) return void await read.catch(() => {});
       const { message } = await assertRejects(() => read, UsageError);
       assertEquals(message.includes("hunter"), false, `${JSON.stringify(content)}: ${message}`);
       assertEquals(message.includes(config), true, message);
@@ -127,7 +134,7 @@ Deno.test("a file that cannot be read quotes nothing of what stands in it, and p
     await assertRejects(
       () => readSettings(MEMBER_SETTINGS, { config }, {}),
       UsageError,
-      `Cannot read the configuration ${config}: it is no YAML or JSON at line 2, column 9 (BAD_SCALAR_START)`,
+      `Cannot read the configuration ${config}: it is not plain YAML or JSON at line 2, column 9 (BAD_SCALAR_START)`,
     );
   });
 });
