@@ -144,6 +144,11 @@ export function isNamed(self: MemberState, address: string): boolean {
   return self.membership.named.has(address);
 }
 
+/** Whether the peer at that address votes. */
+export function isVoter(self: MemberState, address: string): boolean {
+  return self.membership.peers.get(address)?.voter === true;
+}
+
 /** The peer that is alive with that boot, if the datagram shows what that peer must. */
 export function speaker(self: MemberState, boot: Boot, cookie: Cookie): MemberInfo | undefined {
   const peer = self.membership.byBoot.get(boot);

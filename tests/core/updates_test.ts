@@ -215,7 +215,8 @@ Deno.test("a newer process at an address takes the place of the older one", () =
   const { solo, about, teller } = village();
   const young = puppetOf(2, { boot: bootOf(0x200), incarnation: 6, id: "young" });
   assertEquals(changes(solo.tell(teller, alive(young, { incarnation: 5 }))), [], "an older start");
-  assertEquals(changes(solo.tell(teller, alive(young))), ["removed m2", "added young"]);
+  assertEquals(changes(solo.tell(teller, alive(young))), [], "hearsay alone");
+  assertEquals(changes(solo.introduce(young)), ["removed m2", "added young"]);
   assertEquals(changes(solo.tell(teller, alive(about))), [], "old news");
 });
 

@@ -35,6 +35,9 @@ import { answerTo, deferClaim, noteEnd, noteWaste, obstacleFor, release, tellTim
 /** Takes what was heard; returns the answer where it asks for one. */
 export function respond(self: Election, heard: Heard): Answer | undefined {
   const { peer, from, message } = heard;
+  // A stranger only follows. Its requests are refused; its votes, releases and farewells count for nothing.
+  const hasSay = peer.wasConfigured || isTrusted(self.membership, peer);
+  if (!hasSay && (message.kind === "release" || message.kind === "leave" || message.kind === "votes")) return undefined;
   switch (message.kind) {
     case "release":
       takeRelease(self, peer, from, message);
@@ -61,7 +64,7 @@ export function respond(self: Election, heard: Heard): Answer | undefined {
   }
   if (heard.isNews) takeStatus(self, peer, message.status);
   if (heard.leaderHint !== undefined) takeLeaderHint(self, heard.leaderHint);
-  if (message.answer !== undefined) hearAnswer(self, peer, from, message.answer);
+  if (hasSay && message.answer !== undefined) hearAnswer(self, peer, from, message.answer);
   if (message.kind === "ack" || message.request === undefined) return undefined;
   return takeRequest(self, message.request, { peer, from, nonce: message.nonce, status: message.status });
 }

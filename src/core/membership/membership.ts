@@ -77,6 +77,7 @@ function configure(self: Membership, address: string, votes: boolean): void {
   if (!self.peers.has(address)) remember(self, peer);
   if (!peer.configured) peer.votersTold = 0;
   peer.configured = true;
+  peer.wasConfigured = true;
   place(self, peer);
   if (!votes) return;
   const known = peer.voter;
@@ -96,7 +97,8 @@ export function findSender(self: Membership, from: Boot, status: Status): Peer |
   if (status.incarnation >= LIMITS.maxTerm) return drop(ground, "absurd-term");
   if (status.id === config.id || isTaken(self, status, known)) return drop(ground, "duplicate-id");
   const holder = self.byBoot.get(from);
-  const isStolen = holder !== undefined && holder !== known;
+  // Boots are no secret, so a stranger that got here first must not lock a configured member out.
+  const isStolen = holder !== undefined && holder !== known && (holder.configured || known?.configured !== true);
   if (isStolen || status.address === config.address) return drop(ground, "impostor");
   if (known === undefined) return "stranger";
   return from === known.departed ? drop(ground, "departed") : known;
@@ -158,11 +160,8 @@ export type Introduction = Pick<AliveRumor, "id" | "weight" | "eligible" | "inca
 /** A process is at the member's address: it was not known to be, or another one was. */
 export function markAlive(self: Membership, peer: Peer, boot: Boot, word: Introduction): void {
   if (peer.alive) markDead(self, peer);
-  const namesake = self.byId.get(word.id);
-  if (namesake !== undefined) {
-    markDead(self, namesake);
-    if (!namesake.configured) forget(self, namesake);
-  }
+  evict(self, self.byId.get(word.id));
+  evict(self, self.byBoot.get(boot));
   // What the process before was asked must not bring it back.
   if (peer.boot !== boot) {
     peer.pings.clear();
@@ -195,6 +194,13 @@ export function markAlive(self: Membership, peer: Peer, boot: Boot, word: Introd
   self.byId.set(word.id, peer);
   place(self, peer);
   self.ground.effects.push({ kind: "added", member: infoOf(peer) });
+}
+
+/** Removes the peer whose id or boot now belongs to another address. */
+function evict(self: Membership, holder: Peer | undefined): void {
+  if (holder === undefined) return;
+  markDead(self, holder);
+  if (!holder.configured) forget(self, holder);
 }
 
 /** The process at the peer's address belongs to another cluster, and shares only so many voters with this member. */

@@ -39,6 +39,8 @@ export interface Peer {
   readonly address: string;
   /** Named by the options or by discovery: it may lead, and it is never forgotten. */
   configured: boolean;
+  /** Whether it is configured or was before: a member that was taken off the list may still hold votes. */
+  wasConfigured: boolean;
   /** Its vote counts. */
   voter: boolean;
   /** Discovery no longer names it as a voter; it stays one until it is silent. */
@@ -101,6 +103,7 @@ export function unknownPeer(address: string): Peer {
   return {
     address,
     configured: false,
+    wasConfigured: false,
     voter: false,
     leaving: false,
     alive: false,

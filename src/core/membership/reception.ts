@@ -139,7 +139,9 @@ function greet(self: Membership, { source, from }: Packet, { nonce, status: { ad
   const { ground, ground: { now } } = self;
   const isConfigured = known?.configured === true;
   const bucket = isConfigured ? self.greetings.configured : self.greetings.others;
-  if (!takeToken(bucket, LIMITS.greetings, now)) return drop(ground, "flooded");
+  // Each voter has one greeting an interval in reserve, so that a flood in one member's name locks out no other.
+  const isReserved = known?.voter === true && now - known.challengedAt >= ground.config.interval;
+  if (!isReserved && !takeToken(bucket, LIMITS.greetings, now)) return drop(ground, "flooded");
   if (known === undefined && isFull(self)) return drop(ground, "too-many-members");
   // It may be behind a translator of addresses, and out of reach where it says it is.
   if (!isConfigured && source !== address) drop(ground, "elsewhere");

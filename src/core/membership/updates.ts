@@ -10,7 +10,7 @@ import { clockBound } from "../ground.ts";
 import { type AliveRumor, type DeadRumor, type Rumor, type SuspectRumor, UNKNOWN_BOOT } from "../message/message.ts";
 import { LIMITS } from "../../limits.ts";
 import { aliveRumor, deadRumor, refute, retell, spread, tellOfSelf } from "./gossip.ts";
-import { isTaken, markAlive, meet, update } from "./membership.ts";
+import { isTaken, lookUp, markAlive, meet, update } from "./membership.ts";
 import { storeMetadata } from "./metadata.ts";
 import type { Peer } from "./peer.ts";
 import type { Membership } from "./state.ts";
@@ -62,6 +62,8 @@ function hearAlive(self: Membership, peer: Peer | undefined, rumor: AliveRumor):
   if (peer?.alive === true && peer.boot === rumor.boot) return hearOfLiving(self, peer, rumor);
   const isOver = rumor.boot === peer?.departed || rumor.boot === peer?.foreign;
   if (peer !== undefined && (rumor.incarnation <= peer.incarnation || isOver)) return;
+  // Hearsay does not replace a process that answers. The ack to a direct ping shows which process is there.
+  if (peer?.alive === true && peer.proved) return lookUp(self, peer);
   // It may have moved: then the word comes again once its old address has been silent for long enough.
   if (isTaken(self, rumor, peer)) return;
   const newcomer = peer ?? meet(self, rumor.address);

@@ -65,7 +65,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     changes: [
       { of: "markAlive", without: ["alive", "markDead"] },
       // They have the same id, too.
-      { of: "markAlive", without: ["namesake", "undefined", "configured"] },
+      { of: "markAlive", without: ["evict", "byId"] },
     ],
   },
   {

@@ -1,0 +1,64 @@
+/** A process that is in no list joins from its own address, and tries to change who leads. */
+
+import { assert, assertEquals } from "@std/assert";
+import { LIMITS } from "../../src/limits.ts";
+import { Threshold } from "../../src/worker/threshold.ts";
+import { bootOf, claimOf, EPOCH, messages, ofKind, puppetOf, Solo, TIMEOUT, voteFor } from "./harness.ts";
+import { alive } from "./rumors.ts";
+
+Deno.test("a stranger's release raises no term", () => {
+  const [candidate, stranger] = [puppetOf(2), puppetOf(50)];
+  const solo = new Solo([candidate], { eligible: false });
+  for (const puppet of [candidate, stranger]) solo.introduce(puppet);
+  solo.release(stranger, EPOCH + LIMITS.clockLead);
+  assertEquals(solo.claim(candidate, claimOf(EPOCH)), "granted", "m1 should still vote for an ordinary term");
+});
+
+Deno.test("a stranger's refusal ends no candidacy", () => {
+  const [voter, stranger] = [puppetOf(2, { answers: false }), puppetOf(50)];
+  const solo = new Solo([voter], { weight: 9 });
+  for (const puppet of [stranger, voter]) solo.introduce(puppet);
+  const { election } = solo.state;
+  for (let ms = 0; ms < TIMEOUT && election.candidacy === undefined; ms++) solo.advance(1);
+  const term = election.candidacy?.term;
+  assert(term !== undefined, "m1 should stand");
+  solo.packet(stranger, { kind: "votes", answer: voteFor({ term, sequence: 1 }, "stale-term") });
+  assertEquals(election.candidacy?.term, term, "m1 should still stand");
+});
+
+for (const leaves of [false, true]) {
+  Deno.test(`a stranger that takes a voter's boot${leaves ? " and leaves" : ""} does not lock the voter out`, () => {
+    const voter = puppetOf(2);
+    const thief = puppetOf(50, { boot: voter.boot });
+    const solo = new Solo([voter], { eligible: false });
+    solo.introduce(thief);
+    if (leaves) solo.leave(thief);
+    solo.introduce(voter);
+    assertEquals(solo.ids, ["m2"], "the boot should belong to the configured address");
+    assertEquals(solo.claim(voter, claimOf(EPOCH)), "granted", "m1 should vote for m2");
+  });
+}
+
+Deno.test("hearsay of a new process does not replace a member that answers", () => {
+  const [member, teller] = [puppetOf(2), puppetOf(3)];
+  const solo = new Solo([member, teller]);
+  for (const puppet of [member, teller]) solo.introduce(puppet);
+  solo.tell(teller, alive({ ...member, id: "other", boot: bootOf(99), incarnation: 9 }));
+  solo.advance(TIMEOUT);
+  assertEquals(ofKind(solo.log, "removed"), [], "m1 should remove nobody");
+});
+
+Deno.test("a flood in one voter's name locks out no other voter", () => {
+  const [forged, restarted] = [puppetOf(2), puppetOf(3)];
+  const solo = new Solo([forged, restarted]);
+  const threshold = new Threshold(solo.state, 0);
+  for (let count = 0; count <= LIMITS.greetings.atOnce; count++) {
+    solo.ping(forged, undefined, { to: "" });
+    threshold.admits(forged.address, 0);
+  }
+  const served = [forged, restarted].map((puppet) => [
+    threshold.admits(puppet.address, 0),
+    messages(solo.ping(puppet, undefined, { to: "" }), "ack").length > 0,
+  ]);
+  assertEquals(served, [[false, false], [true, true]], "m3 alone should get a key derived, and a greeting");
+});
