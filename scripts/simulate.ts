@@ -41,7 +41,8 @@ interface Options {
   port: number;
 }
 
-function parse(args: readonly string[]): Options {
+/** Reads the arguments of a sweep or a replay. Throws a RangeError for a wrong one. */
+export function parseArguments(args: readonly string[]): Options {
   const options: Options = {
     seeds: 500,
     from: 0,
@@ -181,7 +182,7 @@ async function main(args: readonly string[]): Promise<number> {
   }
   let options: Options;
   try {
-    options = parse(args);
+    options = parseArguments(args);
   } catch (error) {
     console.error(error instanceof Error ? error.message : error);
     return 2;

@@ -65,3 +65,18 @@ export async function firstSteps(addresses: readonly string[]): Promise<FirstSte
   if (shown.length !== addresses.length) throw new Error(`Not ${addresses.length} peers: ${peers}`);
   return { program: text.replace(peers, JSON.stringify(addresses)), args: addresses };
 }
+
+/**
+ * Every command in a shell block, and every `deno task` in the text. Pipelines are split, comments and variables are removed,
+ * and launchers such as `npx` are replaced by the program that they start.
+ */
+export async function readmeCommands(): Promise<string[]> {
+  const lines = (await readmeBlocks()).filter(({ language }) => language === "sh")
+    .flatMap(({ text }) => text.replaceAll("\\\n", "").replaceAll(/(^| )#.*$/gmu, "").split(/\n| \| | && /u));
+  const inline = [...(await readChapters()).values()].flatMap((text) => text.match(/(?<=`)deno\stask\s[^`]+/gu) ?? []);
+  const commands = [...lines, ...inline].map((line) =>
+    line.trim().replaceAll(/\s+/gu, " ").replace(/^(\w+=\S+ )+/u, "").replace("npx -y deno@2", "deno")
+      .replace(/^npx (-p \S+ )*(@polis\/)?democracy/u, "democracy")
+  );
+  return [...new Set(commands)].filter((command) => command !== "");
+}

@@ -1,7 +1,9 @@
-/** What the README names is there: files, what holds each promise, every option. */
+/** The documentation matches the code: paths, promises, options, metrics, drop reasons and the source map. */
 
 import { assert, assertEquals } from "@std/assert";
+import { DURATIONS, NUMBERS } from "../src/metrics/catalogue.ts";
 import { resolveOptions } from "../src/options.ts";
+import { Counters, SUSPICIOUS } from "../src/stats/counters.ts";
 import { readChapters } from "./readme.ts";
 
 const ROOT = new URL("../", import.meta.url);
@@ -44,4 +46,31 @@ Deno.test("the README has a row for every option, and none for another", () => {
   }
   const rows = chapter("Options").matchAll(/^\| `(\w+)`/gmu);
   assertEquals([...rows].map(([, name]) => name).sort(), known.split(", ").sort());
+});
+
+Deno.test("the README has at most 300 lines", () => {
+  const lines = README.trimEnd().split("\n").length;
+  assert(lines <= 300, `the README has ${lines} lines; move details into a chapter`);
+});
+
+/** The sorted names in the first column of the tables under a heading. */
+async function rowsOf(path: string, heading: string): Promise<string[]> {
+  const [, text = ""] = (await Deno.readTextFile(new URL(path, ROOT))).split(`# ${heading}\n`);
+  return [...text.split("\n#")[0]!.matchAll(/^\| \[?`([^`]+)`/gmu)].map(([, name]) => name!).sort();
+}
+
+Deno.test("the metrics chapter has a row for every metric", async () => {
+  const names = [...NUMBERS, ...DURATIONS].map(({ name }) => name);
+  assertEquals(await rowsOf("src/metrics/README.md", "Reference"), names.sort());
+});
+
+Deno.test("the metrics chapter explains every drop reason, in the right table", async () => {
+  const normal = Object.keys(new Counters().read().dropped).filter((reason) => !SUSPICIOUS.includes(reason));
+  assertEquals(await rowsOf("src/metrics/README.md", "Normal drops"), normal.sort());
+  assertEquals(await rowsOf("src/metrics/README.md", "Suspicious drops"), SUSPICIOUS.toSorted());
+});
+
+Deno.test("the source guide's map has a row for every folder", async () => {
+  const folders = [...Deno.readDirSync(new URL("src", ROOT))].filter(({ isDirectory }) => isDirectory);
+  assertEquals(await rowsOf("src/README.md", "Map"), folders.map(({ name }) => `src/${name}`).sort());
 });

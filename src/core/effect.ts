@@ -23,13 +23,19 @@ export type ResignReason =
 
 /** Why a datagram, or a part of it, was ignored by the core. */
 export type CoreDrop =
+  /** A datagram or rumor has no boot, or a datagram has this member's own. */
   | "misdirected"
   /** What claims to come from a member does not show what that member was told to show. */
   | "bad-cookie"
+  /** The sender claims this member's address, or another member's boot. */
   | "impostor"
+  /** Two members use the same `id`. */
   | "duplicate-id"
+  /** A probe result or a page of members came from an untrusted peer, or the page was not requested. */
   | "unverified"
+  /** A late datagram came from a process that has already left. */
   | "departed"
+  /** The member table has no room for another unlisted member. */
   | "too-many-members"
   /** More than a member can greet of those that it does not know. */
   | "flooded"
@@ -37,6 +43,7 @@ export type CoreDrop =
   | "elsewhere"
   /** A process of another cluster, which has other voters. */
   | "foreign"
+  /** A term is over a day ahead of this clock, or an incarnation is implausibly high. */
   | "absurd-term";
 
 /** One member as others are told of it. */

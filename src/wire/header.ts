@@ -52,10 +52,15 @@ export const FIXED_BYTES = 5;
 
 /** Why a datagram was ignored before the core saw it. */
 export type WireDrop =
+  /** The datagram is too short for its header and its checksum or seal. */
   | "too-short"
+  /** The datagram belongs to another protocol. */
   | "bad-magic"
+  /** The sender uses another major protocol version. */
   | "bad-version"
+  /** The sender has a different `cluster` name. */
   | "other-cluster"
+  /** The datagram was corrupted or truncated. */
   | "bad-checksum"
   /** Not sealed, where a secret is set. */
   | "unsealed"
@@ -63,6 +68,7 @@ export type WireDrop =
   | "sealed"
   /** Sealed with another secret, or changed on its way. */
   | "bad-seal"
+  /** A sealed datagram was seen before, or is too old for the replay window. */
   | "replayed"
   /** One's own datagram, come back. */
   | "reflected"
@@ -70,7 +76,9 @@ export type WireDrop =
   | "refused"
   /** More than this member can look into of senders that it does not know. */
   | "flooded"
+  /** The message kind is unknown, probably from a newer minor version. */
   | "unknown-kind"
+  /** The header or body cannot be decoded. */
   | "malformed";
 
 /** What a header says, once the magic, the major version and the cluster are known to be ours. */

@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { brokenLinks } from "./links.mjs";
 
 const require = createRequire(import.meta.url);
 const root = fileURLToPath(new URL("..", import.meta.resolve("@polis/democracy")));
@@ -88,6 +90,12 @@ describe("package", () => {
       for (const path of Object.values(target)) assert.ok((await readFile(join(root, path))).length > 0, path);
     }
     assert.equal(manifest.bin.democracy, manifest.exports["./cli"].default);
+  });
+
+  it("ships the chapters, and their links resolve", async () => {
+    const paths = await files(/./);
+    assert.ok(paths.includes("src/README.md"), "the package should have the chapters");
+    assert.deepEqual(brokenLinks(paths, (path) => readFileSync(join(root, path), "utf8")), []);
   });
 
   it("has no source in it, neither of the library nor of the page, and the licenses of what it has taken in", async () => {

@@ -1,0 +1,53 @@
+/** Runs the documented `democracy` commands. Their three machines become one member on loopback. */
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { freeAddresses } from "../../scripts/harness/addresses.ts";
+import { Command, runCli } from "../../scripts/harness/command.ts";
+import { until } from "../../scripts/harness/waiting.ts";
+import { readmeCommands } from "../readme.ts";
+
+/** A lease that outlasts a busy machine, without the wait of a cold start. */
+const PATIENT = { DEMOCRACY_TIMEOUT: "30s", DEMOCRACY_QUARANTINE: "until-idle" };
+
+/** The arguments of each documented command that matches. */
+async function documented(pattern: RegExp): Promise<string[][]> {
+  const [address] = await freeAddresses(1);
+  const commands = (await readmeCommands()).filter((command) => pattern.test(command));
+  assert(commands.length > 0, `the documentation should have a command like ${pattern}`);
+  return commands.map((command) => command.replaceAll(/(--source|--peers) \S+/gu, `$1 ${address}`).split(" ").slice(1));
+}
+
+Deno.test("the documented manifests commands print a workload", async () => {
+  for (const args of await documented(/^democracy manifests (?!.*--output)/u)) {
+    const { code, stdout, stderr } = await runCli(args);
+    assertEquals(code, 0, `"${args.join(" ")}" should succeed: ${stderr}`);
+    assertMatch(stdout, /^kind: (StatefulSet|Deployment)$/mu);
+  }
+});
+
+Deno.test(
+  "the documented exec command runs its program with a token",
+  { ignore: Deno.build.os === "windows" },
+  async () => {
+    const [args = []] = await documented(/^democracy exec --source \S+ --peers \S+ -- node scheduler\.js$/u);
+    const { code, stdout, stderr } = await runCli([...args.slice(0, -2), "printenv", "DEMOCRACY_TOKEN"], PATIENT);
+    assertEquals(code, 0, `exec should exit with its program: ${stderr}`);
+    assertMatch(stdout, /^\d+$/mu);
+  },
+);
+
+Deno.test("the documented status command reports the documented sidecar's lead", async () => {
+  const [args = []] = await documented(/^democracy sidecar --source \S+ --peers \S+$/u);
+  const [status = []] = await documented(/^democracy status$/u);
+  const sidecar = new Command(args, { ...PATIENT, DEMOCRACY_HTTP: "127.0.0.1:0", DEMOCRACY_ID: "documented" });
+  try {
+    const http = () => /http:\/\/(127\.0\.0\.1:\d+)\D/u.exec(sidecar.stdout + sidecar.stderr)?.[1] ?? "";
+    await until("the sidecar serves and leads", () => http() !== "" && sidecar.stdout.includes('"elected"'), 60_000);
+    const { code, stdout, stderr } = await runCli(status, { DEMOCRACY_HTTP: http() });
+    assertEquals(code, 0, `status should find a leader: ${stderr}`);
+    assertMatch(stdout, /documented/u);
+  } finally {
+    await sidecar.kill();
+    await sidecar.ended;
+  }
+});

@@ -1,0 +1,152 @@
+/** Every example and command in the documentation runs in a test, or is listed here with the reason why it cannot. */
+
+import { assert, assertEquals } from "@std/assert";
+import { existsSync } from "node:fs";
+import { DatabaseSync } from "node:sqlite";
+import { parse } from "yaml";
+import config from "../deno.json" with { type: "json" };
+import { parseArguments as parseBench } from "../scripts/bench.ts";
+import { parsePeersArguments } from "../scripts/bench/peers.ts";
+import { parseScaleBench } from "../scripts/bench/scale/arguments.ts";
+import { parseArguments as parseDemo } from "../scripts/demo.ts";
+import { capture, ROOT } from "../scripts/harness/process.ts";
+import { parseArguments as parseSimulate } from "../scripts/simulate.ts";
+import { parseScale } from "../scripts/simulate/scale/arguments.ts";
+import { modulesIn } from "../scripts/test/groups.ts";
+import * as cli from "../src/cli/settings.ts";
+import { type Block, readmeBlock, readmeBlocks, readmeCommands } from "./readme.ts";
+
+/** Commands that a test runs, by how they start. */
+const RUN: Readonly<Record<string, string>> = {
+  "node invoices.mjs": "tests/end_to_end/readme_test.ts",
+  "democracy exec": "tests/cli/readme_test.ts",
+  "democracy manifests": "tests/cli/readme_test.ts",
+  "democracy sidecar": "tests/cli/readme_test.ts",
+  "democracy status": "tests/cli/readme_test.ts",
+  "deno check": "scripts/ok.ts",
+};
+
+/** Commands that no test runs as written, and why. */
+const NOT_RUN: Readonly<Record<string, string>> = {
+  "deno task":
+    "most take minutes or run these tests; their arguments are checked here, and tests/scripts runs short forms",
+  "npm install @polis/democracy": "needs the published package; tests/npm installs the tarball",
+  "deno add jsr:@polis/democracy": "needs the published package; tests/registry serves it locally",
+  "docker build": "needs Docker and base images; tests/npm/suite/image.mjs checks the Dockerfile",
+  "kubectl": "needs the reader's cluster; tests/kubernetes uses the API directly",
+  "deno run -A scripts/kubernetes/control_plane.ts": "builds an API server; tests/kubernetes uses the same module",
+};
+
+Deno.test("every command is run by a test, or has a reason why not", async () => {
+  const commands = await readmeCommands();
+  const listed = Object.keys({ ...RUN, ...NOT_RUN });
+  const unlisted = commands.filter((command) => !listed.some((start) => command.startsWith(start)));
+  assertEquals(unlisted, [], "test these commands and add them to RUN, or add them to NOT_RUN");
+  const stale = listed.filter((start) => !commands.some((command) => command.startsWith(start)));
+  assertEquals(stale, [], "the documentation no longer has these commands");
+  for (const path of Object.values(RUN)) assert(existsSync(`${ROOT}/${path}`), `${path} should exist`);
+});
+
+/** The language and beginning that each call of `readmeBlock` in the tests asks for. */
+async function requestedBlocks(): Promise<{ language: string; beginning: string }[]> {
+  return (await Array.fromAsync(modulesIn("tests"))).flatMap((path) =>
+    [...Deno.readTextFileSync(`${ROOT}/${path}`).matchAll(/readmeBlock\(\s*"(\w+)",\s*(["'])(.*?)\2/gu)]
+      .map(([, language = "", , text = ""]) => ({ language, beginning: text.replaceAll("\\n", "\n") }))
+  );
+}
+
+/** Whether `deno task ok` runs the block with `deno test --doc`. */
+function isDocTest({ path, language, ignored }: Block): boolean {
+  return ["ts", "js"].includes(language) && !ignored && (path === "README.md" || path.startsWith("src/"));
+}
+
+Deno.test("every example is a doc test or is read by a test, and every test finds its example", async () => {
+  const [blocks, requested] = [await readmeBlocks(), await requestedBlocks()];
+  const untested = new Set(blocks.filter((block) => !["sh", "text"].includes(block.language) && !isDocTest(block)));
+  for (const { language, beginning } of requested) {
+    const found = blocks.filter((block) => block.language === language && block.text.startsWith(beginning));
+    assertEquals(found.length, 1, `a test expects one ${language} block that starts with ${beginning}`);
+    untested.delete(found[0]!);
+  }
+  const names = [...untested].map(({ path, text }) => `${path}: ${text.split("\n")[0]}`);
+  assertEquals(names, [], "make these examples runnable, or test them through readmeBlock() with literal arguments");
+});
+
+/** Each task's own parser, which throws for arguments that the task would refuse. */
+const PARSERS: Readonly<Record<string, (args: string[]) => unknown>> = {
+  demo: parseDemo,
+  simulate: (args) => args.includes("--scale") ? parseScale(args) : parseSimulate(args),
+  bench(args) {
+    if (args.includes("--scale")) return parseScaleBench(args);
+    const rest = args.filter((arg) => arg !== "--peers" && arg !== "--elections");
+    return args.includes("--peers") ? parsePeersArguments(rest) : parseBench(rest);
+  },
+  test(args) {
+    for (const path of args.filter((arg) => arg.includes("/"))) Deno.statSync(`${ROOT}/${path}`);
+  },
+};
+
+Deno.test("every documented task exists and accepts its arguments", async () => {
+  for (const command of (await readmeCommands()).filter((each) => each.startsWith("deno task "))) {
+    const [, , task = "", ...args] = command.split(" ");
+    assert(task in config.tasks, `deno.json should have the task of "${command}"`);
+    try {
+      PARSERS[task]?.(args);
+    } catch (cause) {
+      throw new Error(`"${command}" should be accepted`, { cause });
+    }
+  }
+});
+
+const SETTINGS: Readonly<Record<string, Parameters<typeof cli.optionsOf>[0]>> = {
+  exec: [...cli.MEMBER_SETTINGS, ...cli.EXEC_SETTINGS],
+  join: [...cli.MEMBER_SETTINGS, ...cli.SIDECAR_SETTINGS],
+  sidecar: [...cli.MEMBER_SETTINGS, ...cli.SIDECAR_SETTINGS],
+  manifests: cli.MANIFEST_SETTINGS,
+  status: cli.STATUS_SETTINGS,
+};
+
+// The container cannot start outside a pod, so only its flags are checked.
+Deno.test("the documented commands and the sidecar container use only flags that exist", async () => {
+  const [container] = parse(await readmeBlock("yaml", "- name: elector"));
+  const commands = (await readmeCommands()).filter((each) => each.startsWith("democracy "));
+  for (const command of [...commands, `democracy ${container.args.join(" ")}`]) {
+    const [, name = "", ...args] = command.replace(/ -- .*/u, "").split(/[ =]/u);
+    const known = cli.optionsOf(SETTINGS[name] ?? []).map(({ long }) => long);
+    assertEquals(
+      args.filter((arg) => arg.startsWith("--") && !known.includes(arg)),
+      [],
+      `unknown flags in "${command}"`,
+    );
+  }
+});
+
+Deno.test("the SQL example refuses an older token", async () => {
+  const [guard = "", write = ""] = (await readmeBlock("sql", "UPDATE accounts_lock")).split(";");
+  const database = new DatabaseSync(":memory:");
+  try {
+    database.exec("CREATE TABLE accounts_lock AS SELECT 'billing' AS name, 0 AS token");
+    database.exec("CREATE TABLE accounts AS SELECT 42 AS id, 100 AS balance");
+    const changed = [5, 5, 7, 5].map((token) => database.prepare(guard).run({ token }).changes);
+    assertEquals(changed, [1, 1, 1, 0], "token 5 should pass until token 7 has written");
+    assertEquals(database.prepare(write).run().changes, 1, "the guarded write should change the account");
+  } finally {
+    database.close();
+  }
+});
+
+Deno.test("the Deno KV example refuses an older token", async () => {
+  const program = `using kv = await Deno.openKv(":memory:");
+    for (const [total, token] of [5, 7, 5].entries()) {
+      try { ${await readmeBlock("ts", "const entry = await kv.get")} } catch ({ message }) { console.log(message); }
+    }
+    console.log(JSON.stringify((await kv.get(["billing"])).value));`;
+  const { stdout, stderr } = await capture(Deno.execPath(), [
+    "eval",
+    "--no-config",
+    "--ext=ts",
+    "--unstable-kv",
+    program,
+  ]);
+  assertEquals(stdout, 'A newer leader has written\n{"token":7,"total":1}\n', `token 7 should win: ${stderr}`);
+});

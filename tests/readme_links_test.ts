@@ -1,0 +1,38 @@
+/** Links resolve in the repository and in the JSR package. `tests/npm/suite/package.mjs` checks the npm tarball. */
+
+import { assert, assertEquals } from "@std/assert";
+import { capture, ROOT } from "../scripts/harness/process.ts";
+import { chapterPaths, documentPaths } from "../scripts/npm/documents.ts";
+import { brokenLinks } from "./npm/suite/links.mjs";
+
+const read = (path: string): string => Deno.readTextFileSync(`${ROOT}/${path}`);
+
+Deno.test("the link checker finds a missing file and a missing heading", () => {
+  const files: Record<string, string> = {
+    "a.md": "# A\n[1](b/b.md#why-x) [2](#a) [3](https://example.com) [4](c.md) [5](b/b.md#comment)",
+    "b/b.md": "## Why `x`?\n[6](../a.md) [7](a.md)\n```sh\n# comment\nf[0](x)\n```",
+  };
+  const broken = brokenLinks(Object.keys(files), (path) => files[path]!);
+  assertEquals(broken, ["a.md: c.md", "a.md: b/b.md#comment", "b/b.md: a.md"]);
+});
+
+Deno.test("every link leads to a document that the packages ship, and to a heading in it", async () => {
+  const paths = [...await documentPaths(), ".github/CONTRIBUTING.md", ".github/SECURITY.md"];
+  assertEquals(brokenLinks(paths, read), [], "fix these links; name source files in backticks instead of linking them");
+});
+
+Deno.test("the README links to every chapter", async () => {
+  const [readme = "", ...chapters] = await chapterPaths();
+  assertEquals(chapters.filter((path) => !read(readme).includes(`](${path}`)), [], "these chapters have no link");
+});
+
+Deno.test("the JSR package has every document, and its links resolve", async () => {
+  const args = ["publish", "--dry-run", "--allow-dirty", "--no-check"];
+  const { ok, stderr } = await capture(Deno.execPath(), args, { env: { NO_COLOR: "1" } });
+  assert(ok, `the dry run should succeed:\n${stderr}`);
+  const root = new URL("../", import.meta.url).href;
+  const paths = stderr.split(/\s+/u).filter((word) => word.startsWith(root)).map((url) => url.slice(root.length));
+  const missing = (await documentPaths()).filter((path) => !paths.includes(path));
+  assertEquals(missing, [], "add these to publish.include in deno.json");
+  assertEquals(brokenLinks(paths, read), [], "these links are broken on JSR");
+});
