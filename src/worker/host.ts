@@ -52,8 +52,8 @@ const CLOSE_GRACE = 1000;
 export class Host {
   readonly clock: Clock;
   readonly view: SharedView;
-  readonly leases = new SharedLeases();
-  readonly counters = new Counters();
+  readonly leases: SharedLeases = new SharedLeases();
+  readonly counters: Counters = new Counters();
   readonly #backlog = new Backlog();
   readonly #latch = new Latch();
   readonly #settings: Settings;
