@@ -150,3 +150,12 @@ Deno.test("the Deno KV example refuses an older token", async () => {
   ]);
   assertEquals(stdout, 'A newer leader has written\n{"token":7,"total":1}\n', `token 7 should win: ${stderr}`);
 });
+
+Deno.test("the documented replays of a seed and of a walk succeed", async () => {
+  const replays = (await readmeCommands()).filter((each) => /^deno task simulate .*--seed \d+ --verbose$/u.test(each));
+  assert(replays.length >= 2, `the documentation should replay a seed and a walk, found ${replays}`);
+  for (const command of replays) {
+    const { ok, stdout, stderr } = await capture(Deno.execPath(), command.split(" ").slice(1));
+    assert(ok && stdout !== "", `"${command}" should print a trace and succeed: ${stdout.slice(-500)}${stderr}`);
+  }
+});
