@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Programs that some tests need and skip without: haproxy, promtool (package prometheus), nft, ip, Chromium. They are no
+# Programs that some tests need and skip without: haproxy, promtool (package prometheus), nft, ip, Chromium, Redis. They are no
 # requirement, so nothing here may fail a run or take long; where there is no root or no apt, nothing happens.
 set -uo pipefail
 [ "$(id -u)" = 0 ] && command -v apt-get timeout >/dev/null || exit 0
@@ -23,4 +23,5 @@ want promtool prometheus
 want nft nftables
 want ip iproute2
 want chromium chromium
+want redis-server redis-server
 exit 0

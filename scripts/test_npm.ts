@@ -6,6 +6,7 @@
  */
 
 import { buildNpm, OUTPUT } from "./build_npm.ts";
+import { writeExamples } from "../tests/examples.ts";
 import { capture, print, ROOT, show } from "./harness/process.ts";
 import { INLINED } from "./npm/bundle.ts";
 import { lintPackage } from "./npm/lint.ts";
@@ -17,13 +18,24 @@ import { brokenRun, placeIn, type TestRun, watch } from "./test/watched.ts";
 /** Runtimes beside the Node at hand, by the versions that npm knows: `latest` is whatever it says. */
 export const OTHERS: readonly string[] = ["22", "24", "latest", "bun"];
 
-const SUITE = ["package.mjs", "election.mjs", "lifecycle.mjs", "cli.mjs", "manifests.mjs", "readme.mjs", "endings.mjs"];
+const SUITE = [
+  "package.mjs",
+  "election.mjs",
+  "lifecycle.mjs",
+  "cli.mjs",
+  "manifests.mjs",
+  "readme.mjs",
+  "endings.mjs",
+  "threads.mjs",
+  "examples.mjs",
+];
 
 /** The types are the same in every runtime, the image has one, and both are slow: once is enough. */
 const ONCE = ["types.mjs", "image.mjs"];
 
-/** What bundlers make of the package; minutes, so not for every change. */
-const LONG = ["bundlers.mjs"];
+/** What bundlers make of the package, and the examples with other packages; minutes, so not for every change. */
+const LONG = ["bundlers.mjs", "third_party.mjs"];
+const THIRD_PARTY = ["vitest@^4", "croner@^11", "bullmq@^6", "ioredis@^5"];
 const BUNDLERS = ["esbuild@^0.28", "rollup@^4", "@rollup/plugin-node-resolve@^16", "vite@^7", "webpack@^5", "bun@1"];
 
 /** ms that a test may take, or a file, which is one to Node, and a suite in a runtime that does not say which test it is at. */
@@ -54,6 +66,7 @@ async function consumer(tarball: string): Promise<string> {
   const suite = `${ROOT}/tests/npm/suite`;
   for await (const { name } of Deno.readDir(suite)) await Deno.copyFile(`${suite}/${name}`, `${folder}/${name}`);
   await Deno.copyFile(`${ROOT}/scripts/image/Dockerfile`, `${folder}/Dockerfile`);
+  await writeExamples(`${folder}/examples`);
   await Deno.copyFile(tarball, `${folder}/democracy.tgz`);
   await installInto(folder, [tarball, "typescript@^5", "@types/node@^20"]);
   for (const major of [4, 5]) {
@@ -118,7 +131,10 @@ export async function testNpm(wanted: WantedRuntimes): Promise<Tally> {
   try {
     const tallies: Tally[] = wanted.here ? [await lintPackage(tarball)] : [];
     const long = wanted.others.length > 0 ? LONG : [];
-    if (long.length > 0) await installBundlers(tarball, `${folder}/bundlers`);
+    if (long.length > 0) {
+      await installBundlers(tarball, `${folder}/bundlers`);
+      await installInto(`${folder}/examples`, THIRD_PARTY);
+    }
     let files = wanted.here ? [...SUITE, ...ONCE, ...long] : [...SUITE, ...long];
     const before = tallies.length;
     for await (const runtime of runtimes(wanted, OUTPUT)) {

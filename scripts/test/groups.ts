@@ -66,6 +66,7 @@ export const TIMED: readonly string[] = [
   "tests/logger_test.ts",
   "tests/metrics/",
   "tests/netns/",
+  "tests/npm/",
   "tests/scripts/bench_peers_test.ts",
   "tests/scripts/bench_scale_test.ts",
   "tests/scripts/demo_test.ts",

@@ -27,6 +27,7 @@ const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
   sidecar: ["hono", "@hono/node-server"],
   cli: ["commander", "@bomb.sh/tab", "yaml"],
   manifests: ["kubernetes-models"],
+  testing: [],
   ui: [],
   view: [],
 };

@@ -1,5 +1,7 @@
 // What an application would write; compiled, never run.
-import Default, { Democracy } from "@polis/democracy";
+import Default, { Democracy, type Election } from "@polis/democracy";
+import { FakeDemocracy, memoryNetwork } from "@polis/democracy/testing";
+import { attach, type View } from "@polis/democracy/view";
 
 const democracy: Democracy = new Default({
   source: "10.0.0.7:12345",
@@ -13,6 +15,9 @@ const democracy: Democracy = new Default({
   signal: new AbortController().signal,
 });
 
+export const members: Democracy[] = [new FakeDemocracy(), ...memoryNetwork().cluster(3)];
+export const elections: Election[] = [democracy, new FakeDemocracy()];
+export const views: View[] = [democracy, attach(democracy.share())];
 export const leads: boolean = democracy.isLeader();
 export const token: number | null = democracy.token;
 

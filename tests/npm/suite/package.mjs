@@ -54,6 +54,14 @@ describe("package", () => {
     }
   });
 
+  it("has an entry for threads that does not load the library", async () => {
+    const loaded = new Set(["./view.js"]);
+    for (const name of loaded) {
+      for (const each of await importsOf(`dist/${name}`)) if (!each.startsWith("node:")) loaded.add(each);
+    }
+    assert.ok(!loaded.has("./mod.js"), `view.js should not load mod.js, and loads ${[...loaded]}`);
+  });
+
   const can = process.features.require_module === true;
   for (const entry of entries) {
     const specifier = `@polis/democracy${entry.slice(1)}`;

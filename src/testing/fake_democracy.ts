@@ -1,0 +1,193 @@
+/**
+ * A member whose elections a test decides.
+ *
+ * @module
+ */
+
+import type { MemberInfo, ResignReason } from "../core/effect.ts";
+import { Democracy } from "../democracy.ts";
+import { describe } from "../errors.ts";
+import { checkMessageName } from "../leadership/events.ts";
+import { DEFAULTS } from "../limits.ts";
+import type { NamedElection } from "../named_election.ts";
+import type { Options } from "../options.ts";
+import type { ElectionOptions } from "../options/election_options.ts";
+import { readUpdate, type UpdateOptions } from "../options/update.ts";
+import type { Spread, SpreadHandlers, SpreadOptions } from "../spread.ts";
+import { decodeValue, encodeValue } from "../wire/value.ts";
+import { onPlatform } from "../worker/platform.ts";
+import { localPorts } from "../worker/port.ts";
+import type { LoopCommand, LoopReport } from "../worker/protocol.ts";
+import { randomBoot } from "../worker/random_boot.ts";
+import { FakeLoop, STOPPED_CLOCK } from "./fake_loop.ts";
+import { turn } from "./turn.ts";
+
+/** The options of a member that mean something to a fake. `id` defaults to `"self"`, `weight` to 1. */
+export type FakeOptions = Partial<
+  Pick<
+    Options,
+    "id" | "source" | "weight" | "eligible" | "metadata" | "interval" | "timeout" | "channels" | "signal" | "logger"
+  >
+>;
+
+/** What a test may say about a peer. By default it is an eligible voter of weight 1 at a made-up address. */
+export type FakePeer = Partial<Omit<MemberInfo, "id" | "boot">>;
+
+const FAKE_PORT = 12_345;
+
+/**
+ * A {@linkcode Democracy} without a cluster. Nobody leads until the test says so. It fits wherever a `Democracy` or an
+ * `Election` is expected, and `lead`, `whileLeading`, `spread`, events and errors run the real code.
+ *
+ * It has no timers: a lease lasts until the test ends it, `settle` and back-off take no time, and closing is optional.
+ * Each method that it adds resolves after the application's handlers have run, and rejects with a ClosedError after
+ * `close()`.
+ *
+ * @example
+ * ```ts
+ * import { FakeDemocracy } from "@polis/democracy/testing";
+ *
+ * const democracy = new FakeDemocracy();
+ * void democracy.whileLeading(({ token }) => console.log(`works under token ${token}`));
+ * await democracy.elect();
+ * await democracy.lose();
+ * await democracy.addPeer("beta");
+ * await democracy.elect({ id: "beta" });
+ * console.log(democracy.leader()?.id); // beta
+ * ```
+ */
+export class FakeDemocracy extends Democracy {
+  /** Returns the loop after it has carried out the application's pending commands. */
+  readonly #loop: () => FakeLoop;
+  #added = 0;
+
+  /**
+   * Creates a member that is alone and does not lead.
+   *
+   * @param options As for a real member; all are optional.
+   * @throws {TypeError | RangeError} If an option is invalid.
+   */
+  constructor(options: FakeOptions = {}) {
+    const [near, far] = localPorts<LoopCommand, LoopReport>();
+    let loop: FakeLoop;
+    far.receive((command) => {
+      if (command.type === "start") loop = new FakeLoop(command, far);
+      else loop.obey(command);
+    });
+    super(onPlatform({ id: "self", source: `127.0.0.1:${FAKE_PORT}`, weight: 1, ...options, peers: [], settle: 0 }, {
+      clock: STOPPED_CLOCK,
+      start: () => ({ ...near, terminate: () => Promise.resolve() }),
+    }));
+    this.#loop = (): FakeLoop => {
+      near.flush();
+      return loop;
+    };
+  }
+
+  /** What the application has passed to `send` and `publish`, oldest first. `channel` is true for `publish`. */
+  get sent(): { name: string; data: unknown; channel: boolean }[] {
+    return this.#loop().sent.map(({ name, body, channel }) => ({ name, data: decodeValue(body)?.value, channel }));
+  }
+
+  /**
+   * Makes a member the leader. If it leads already, nothing changes.
+   *
+   * @param options `id` names a peer; default: this member. `election` names an election or a shard.
+   * @returns The leader's token. Tokens count up from 1.
+   * @throws {RangeError} If the member is unknown, is not eligible, or does not stand in that election.
+   */
+  elect(options: { readonly id?: string; readonly election?: string } = {}): Promise<number> {
+    return this.#act("elect", (loop) => {
+      const { id = this.id, election } = checkObject("elect", options);
+      return loop.elect(election, id);
+    });
+  }
+
+  /**
+   * Ends the current lead, whoever holds it. Nobody leads afterwards.
+   *
+   * @param options `reason` is for the `resigned` event; default: `"lease-expired"`. `election` is as for `elect`.
+   */
+  lose(options: { readonly reason?: ResignReason; readonly election?: string } = {}): Promise<void> {
+    return this.#act("lose", (loop) => {
+      const { reason = "lease-expired", election } = checkObject("lose", options);
+      loop.vacate(election, reason);
+    });
+  }
+
+  /**
+   * Adds a peer and raises `added`.
+   *
+   * @param id The peer's name.
+   * @param peer What differs from the defaults.
+   * @throws {RangeError} If a member has that id already.
+   */
+  addPeer(id: string, peer: FakePeer = {}): Promise<void> {
+    return this.#act("add a peer", (loop) => {
+      if (typeof id !== "string") throw new TypeError(`Cannot add a peer: "id" must be a string, got ${describe(id)}`);
+      const source = `127.0.0.1:${FAKE_PORT + ++this.#added}`;
+      loop.add({ source, weight: 1, eligible: true, voter: true, ...peer, id, boot: randomBoot() });
+    });
+  }
+
+  /**
+   * Changes a peer as its own `update()` would, and raises `updated`. A peer that is no longer eligible loses its leads.
+   *
+   * @param id The peer's name.
+   * @param changes What changes; the rest stays.
+   * @throws {TypeError | RangeError} If there is no such peer, or a change is invalid.
+   */
+  updatePeer(id: string, changes: Omit<UpdateOptions, "secret">): Promise<void> {
+    return this.#act("update a peer", (loop) => loop.update(id, readUpdate(changes, DEFAULTS.maxPacketSize)));
+  }
+
+  /**
+   * Removes a peer, ends its leads, and raises `removed`.
+   *
+   * @param id The peer's name.
+   * @throws {RangeError} If there is no such peer.
+   */
+  removePeer(id: string): Promise<void> {
+    return this.#act("remove a peer", (loop) => loop.remove(id));
+  }
+
+  /**
+   * Delivers a custom event from a peer.
+   *
+   * @param name The event's name.
+   * @param data Anything that `send` takes.
+   * @param options `from` is the peer's id. With `channel` it arrives only if this member has subscribed to `name`.
+   * @throws {RangeError} If there is no such peer.
+   */
+  receive(name: string, data: unknown, options: { readonly from: string; readonly channel?: boolean }): Promise<void> {
+    return this.#act("receive", (loop) => {
+      checkMessageName("Cannot receive", name);
+      const { from, channel = false } = checkObject("receive", options);
+      loop.deliver(from, { name, channel, body: encodeValue(data) });
+    });
+  }
+
+  /** As {@linkcode Democracy.election}, but `settle` takes no time. */
+  override election(name: string, options: ElectionOptions = {}): NamedElection {
+    return super.election(name, { ...options, settle: 0 });
+  }
+
+  /** As {@linkcode Democracy.spread}, but `settle` takes no time. */
+  override spread(names: Iterable<string>, handlers: SpreadHandlers, options: SpreadOptions = {}): Spread {
+    return super.spread(names, handlers, { ...options, settle: 0 });
+  }
+
+  async #act<Result>(action: string, act: (loop: FakeLoop) => Result): Promise<Result> {
+    const loop = this.#loop();
+    loop.checkOpen(action);
+    const result = act(loop);
+    await turn();
+    return result;
+  }
+}
+
+/** Without this, `elect("beta")` would silently elect the member itself. */
+function checkObject<Given>(action: string, options: Given): Given {
+  if (typeof options === "object" && options !== null) return options;
+  throw new TypeError(`Cannot ${action}: "options" must be an object, got ${describe(options)}`);
+}

@@ -1,0 +1,210 @@
+/**
+ * A loop that holds no election: it reports what a test dictates. The application's side of the member is the real one.
+ *
+ * @module
+ */
+
+import { isDeepStrictEqual } from "node:util";
+import type { Clock } from "../base/clock.ts";
+import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
+import { quorumOf } from "../core/election/lease.ts";
+import { metadataField } from "../core/message/metadata.ts";
+import { ClosedError, describe } from "../errors.ts";
+import { NamedView, SharedLeases } from "../leadership/named_view.ts";
+import type { VoterInfo } from "../leadership/quorum.ts";
+import { SharedView } from "../leadership/shared_view.ts";
+import type { SettingsUpdate } from "../options/update.ts";
+import type { Port } from "../worker/port.ts";
+import type { EncodedMessage, LoopCommand, LoopReport } from "../worker/protocol.ts";
+import { randomBoot } from "../worker/random_boot.ts";
+
+/** Time stands still, so a lease never ends and no timer is left behind. */
+export const STOPPED_CLOCK: Clock = { now: () => 0, wall: () => 0, after: () => () => {}, jitter: () => 0 };
+
+/** The name of an election; `undefined` is the default one. */
+type Name = string | undefined;
+type Command<Type> = Extract<LoopCommand, { type: Type }>;
+
+/** The cluster as one fake member sees it. */
+export class FakeLoop {
+  /** What the application has sent or published. */
+  readonly sent: EncodedMessage[] = [];
+  readonly #port: Port<LoopReport, LoopCommand>;
+  readonly #lease: { slot: number; generation: number; deadline: number; wallDeadline: number };
+  readonly #leases: SharedLeases;
+  readonly #views = new Map<Name, SharedView | NamedView>();
+  readonly #leaders = new Map<Name, LeaderInfo>();
+  readonly #peers = new Map<string, MemberInfo>();
+  readonly #channels: Set<string>;
+  #self: MemberInfo;
+  #lastToken = 0;
+  #isClosed = false;
+
+  constructor({ settings, view, leases }: Command<"start">, port: Port<LoopReport, LoopCommand>) {
+    this.#port = port;
+    const { id, advertise: source, weight, eligible, metadata } = settings;
+    this.#self = { id, boot: randomBoot(), source, weight, eligible, voter: true, ...metadataField(metadata) };
+    this.#channels = new Set(settings.channels);
+    this.#lease = { slot: 0, generation: 1, deadline: settings.timeout, wallDeadline: Infinity };
+    this.#leases = new SharedLeases(leases);
+    this.#leases.publish(this.#lease);
+    this.#views.set(undefined, new SharedView(view));
+    port.post({ type: "ready", address: source });
+    port.post({ type: "readiness", ready: true });
+    this.#tally();
+  }
+
+  /** Carries out a command of the application. Commands about the network mean nothing here. */
+  obey(command: LoopCommand): void {
+    switch (command.type) {
+      case "resign":
+        return this.#resign(command);
+      case "enter":
+        return void this.#views.set(command.election, new NamedView(this.#leases, command.view));
+      case "withdraw":
+        this.#giveUp(command.election, "requested");
+        this.#views.delete(command.election);
+        return this.#port.post({ type: "done", request: command.request });
+      case "update":
+        this.#self = this.#updated(this.#self, command);
+        this.#tally();
+        return this.#port.post({ type: "done", request: command.request });
+      case "step-down":
+        this.#isClosed = true;
+        return this.#giveUp(undefined, "closed");
+      case "send":
+        return void this.sent.push(command);
+      case "subscribe":
+        return void this.#channels.add(command.channel);
+      case "unsubscribe":
+        return void this.#channels.delete(command.channel);
+      case "close":
+        this.#isClosed = true;
+        for (const election of this.#views.keys()) this.#giveUp(election, "closed");
+        return this.#port.post({ type: "closed" });
+    }
+  }
+
+  /** Throws a ClosedError after `close()`. */
+  checkOpen(action: string): void {
+    if (this.#isClosed) throw new ClosedError(`Cannot ${action}: ${this.#self.id} was closed`);
+  }
+
+  /** Makes a member the leader, and returns its token. */
+  elect(election: Name, id: string): number {
+    const obstacle = this.#obstacle(election, id);
+    if (obstacle !== undefined) throw new RangeError(`Cannot elect ${describe(id)}: ${obstacle}`);
+    const current = this.#leaders.get(election);
+    if (current?.id === id) return current.token;
+    this.#giveUp(election, "lease-expired");
+    const token = ++this.#lastToken;
+    const { source, metadata } = this.#peers.get(id) ?? this.#self;
+    const leader = { id, source, token, ...(metadata && { metadata }) };
+    this.#leaders.set(election, leader);
+    if (id === this.#self.id) {
+      this.#views.get(election)?.publish({ ...this.#lease, leading: true, term: token });
+      this.#port.post({ type: "elected", id, token, election });
+    }
+    this.#port.post({ type: "leader", leader, election });
+    return token;
+  }
+
+  /** Leaves an election without a leader. */
+  vacate(election: Name, reason: ResignReason): void {
+    const leader = this.#leaders.get(election);
+    if (leader === undefined) return;
+    const { id, token } = leader;
+    this.#leaders.delete(election);
+    if (id === this.#self.id) {
+      this.#views.get(election)?.publish({ ...this.#lease, leading: false, term: token });
+      this.#port.post({ type: "resigned", id, token, reason, election });
+    }
+    this.#port.post({ type: "leader", leader: null, election });
+  }
+
+  add(member: MemberInfo): void {
+    if (member.id === this.#self.id || this.#peers.has(member.id)) {
+      throw new RangeError(`Cannot add the peer ${describe(member.id)}: a member has that id already`);
+    }
+    this.#peers.set(member.id, member);
+    this.#port.post({ type: "added", member });
+    this.#tally();
+  }
+
+  update(id: string, changes: SettingsUpdate): void {
+    this.#peers.set(id, this.#updated(this.#peer("update", id), changes));
+    if (changes.eligible === false) this.#depose(id);
+    this.#tally();
+  }
+
+  remove(id: string): void {
+    const member = this.#peer("remove", id);
+    this.#peers.delete(id);
+    this.#depose(id);
+    this.#port.post({ type: "removed", member });
+    this.#tally();
+  }
+
+  deliver(id: string, message: EncodedMessage): void {
+    const from = this.#peer("receive from", id);
+    if (!message.channel || this.#channels.has(message.name)) this.#port.post({ type: "message", from, ...message });
+  }
+
+  /** Returns the peer with that id, or throws a RangeError. */
+  #peer(action: string, id: string): MemberInfo {
+    const peer = this.#peers.get(id);
+    if (peer === undefined) throw new RangeError(`Cannot ${action} ${describe(id)}: no such peer was added`);
+    return peer;
+  }
+
+  /** Returns the member with the changes, and reports it if it differs. */
+  #updated(before: MemberInfo, changes: SettingsUpdate): MemberInfo {
+    const { metadata: old, ...rest } = before;
+    const { weight = before.weight, eligible = before.eligible, metadata = JSON.stringify(old) } = changes;
+    const member = { ...rest, weight, eligible, ...metadataField(metadata) };
+    if (!isDeepStrictEqual(member, before)) this.#port.post({ type: "updated", member });
+    return member;
+  }
+
+  #depose(id: string): void {
+    for (const [election, leader] of this.#leaders) if (leader.id === id) this.vacate(election, "requested");
+  }
+
+  #obstacle(election: Name, id: string): string | undefined {
+    const member = id === this.#self.id ? this.#self : this.#peers.get(id);
+    if (member === undefined) return "no such peer was added";
+    if (!member.eligible) return "it is not eligible";
+    if (member === this.#self && !this.#views.has(election)) return `it does not stand in ${describe(election)}`;
+    return undefined;
+  }
+
+  #leads(election: Name): boolean {
+    return this.#leaders.get(election)?.id === this.#self.id;
+  }
+
+  #giveUp(election: Name, reason: ResignReason): void {
+    if (this.#leads(election)) this.vacate(election, reason);
+  }
+
+  #resign({ request, election, to, reason = "requested" }: Command<"resign">): void {
+    if (!this.#leads(election)) return this.#port.post({ type: "done", request });
+    if (to === this.#self.id) return this.#port.post({ type: "done", request, obstacle: "it is this member" });
+    const obstacle = to === undefined ? undefined : this.#obstacle(election, to);
+    if (obstacle === undefined) {
+      this.vacate(election, reason);
+      if (to !== undefined) this.elect(election, to);
+    }
+    this.#port.post({ type: "done", request, obstacle });
+  }
+
+  #tally(): void {
+    const members = [this.#self, ...this.#peers.values()];
+    const voters = members.filter(({ voter }) => voter).map(({ id, source }): VoterInfo => (
+      { id, source, self: id === this.#self.id, state: "votes", since: 0, until: null, reason: null }
+    ));
+    const size = voters.length;
+    const candidates = members.filter(({ eligible }) => eligible).length;
+    const needed = quorumOf("majority", size);
+    this.#port.post({ type: "tally", tally: { needed, reachable: size, voters, isQuorum: true, size, candidates } });
+  }
+}

@@ -1,0 +1,63 @@
+/**
+ * Time that passes only on request.
+ *
+ * @module
+ */
+
+import type { Clock } from "../base/clock.ts";
+import { nextRandom, type Random } from "../core/random.ts";
+import { turn } from "./turn.ts";
+
+/** Fixed, so that tokens repeat from run to run; in the future, so that attached views do not take leases as expired. */
+const VIRTUAL_EPOCH = Date.UTC(2100, 0);
+
+interface Timer {
+  readonly due: number;
+  readonly run: () => void;
+}
+
+/** A clock whose timers fire in order, with a turn for the application's promises after each instant. */
+export class VirtualClock implements Clock {
+  /** Sorted, the next one first. */
+  readonly #timers: Timer[] = [];
+  readonly #random: Random;
+  #now = 0;
+
+  constructor(seed: number) {
+    this.#random = { word: seed };
+  }
+
+  now(): number {
+    return this.#now;
+  }
+
+  wall(): number {
+    return VIRTUAL_EPOCH + Math.floor(this.#now);
+  }
+
+  jitter(): number {
+    return nextRandom(this.#random);
+  }
+
+  /** Waits at least 1 ms, like Node's timers: a timer that sets itself again cannot stop time. */
+  after(ms: number, run: () => void): () => void {
+    const timer = { due: this.#now + Math.max(1, ms), run };
+    this.#timers.splice(this.#timers.findLastIndex(({ due }) => due <= timer.due) + 1, 0, timer);
+    return () => {
+      const index = this.#timers.indexOf(timer);
+      if (index !== -1) this.#timers.splice(index, 1);
+    };
+  }
+
+  /** Lets time pass until `look` returns something truthy, for `ms` at most, and returns its last result. Runs may overlap. */
+  async run<Seen>(ms: number, look: () => Seen): Promise<Seen> {
+    const end = this.#now + ms;
+    for (;;) {
+      await turn();
+      const seen = look();
+      if (seen || this.#now >= end) return seen;
+      this.#now = Math.min(end, this.#timers[0]?.due ?? end);
+      while (this.#timers[0]?.due === this.#now) this.#timers.shift()?.run();
+    }
+  }
+}

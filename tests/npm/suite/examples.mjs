@@ -1,0 +1,61 @@
+// The examples of the documentation that need no other package.
+import "./examples/cluster.test.mjs";
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { it } from "node:test";
+import { promisify } from "node:util";
+import { ClosedError, Democracy } from "@polis/democracy";
+import { FakeDemocracy } from "@polis/democracy/testing";
+import { operate } from "./examples/operator.mjs";
+import { createApp } from "./examples/server.mjs";
+
+it("the fake is a Democracy, and throws the library's errors", async () => {
+  const fake = new FakeDemocracy();
+  assert.ok(fake instanceof Democracy, "the fake extends the class of the main entry");
+  await fake.close();
+  await assert.rejects(fake.elect(), ClosedError);
+});
+
+it("the example of threads works under the lead, and ends", async () => {
+  const options = { cwd: import.meta.dirname, timeout: 60_000 };
+  const { stdout } = await promisify(execFile)(process.execPath, ["examples/crunch.mjs"], options);
+  assert.match(stdout, /^(?:job \d under token \d+\n){3}$/);
+});
+
+it("the HTTP server reads everywhere, and writes only while it leads", async () => {
+  const fake = new FakeDemocracy();
+  const writes = [];
+  const server = createApp(fake, { read: () => writes.join(), write: (body, token) => writes.push(body + token) });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  try {
+    const url = `http://127.0.0.1:${server.address().port}/`;
+    const put = async (body) => (await fetch(url, { method: "PUT", body })).status;
+    assert.equal(await put("a"), 503);
+    await fake.elect();
+    assert.equal(await put("b"), 204);
+    await fake.lose();
+    assert.equal(await put("c"), 503);
+    assert.equal(await (await fetch(url)).text(), "b1");
+  } finally {
+    server.close();
+    server.closeAllConnections();
+  }
+});
+
+it("the operator stops within a round, and resumes at its next lead", async () => {
+  const fake = new FakeDemocracy();
+  const done = [];
+  const running = operate(fake, {
+    list: () => ["a", "b"],
+    reconcile(resource, { token }) {
+      done.push(resource + token);
+      if (token === 1) void fake.lose();
+    },
+  });
+  await fake.elect();
+  await fake.elect();
+  await fake.close();
+  await running;
+  assert.deepEqual(done, ["a1", "a2", "b2"]);
+});

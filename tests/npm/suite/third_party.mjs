@@ -1,0 +1,84 @@
+// The examples of the documentation that need vitest, croner or BullMQ.
+import assert from "node:assert/strict";
+import { execFile, spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { it } from "node:test";
+import { promisify } from "node:util";
+import { memoryNetwork } from "@polis/democracy/testing";
+import { consume } from "./examples/consume.mjs";
+import { schedule } from "./examples/schedule.mjs";
+import { until } from "./support.mjs";
+
+const EXAMPLES = join(import.meta.dirname, "examples");
+
+/** Runs a recipe on three members, across a partition: two jobs on each leader, none elsewhere. */
+async function assertJobsFollowTheLead(start, addJob = () => {}) {
+  const network = memoryNetwork();
+  const members = network.cluster(3);
+  let jobs = [];
+  let works = 0;
+  const running = members.map((member) => {
+    const whileLeading = member.whileLeading.bind(member);
+    member.whileLeading = (work) =>
+      whileLeading((lead) => {
+        works++;
+        return work(lead).finally(() => works--);
+      });
+    return start(member, ({ token }) => void jobs.push(`${member.id} ${token}`));
+  });
+  try {
+    for (const leader of members.slice(0, 2)) {
+      await network.until(() => leader.isLeader());
+      await until(() => works === 1, "the former leader's work to end");
+      jobs = [];
+      await addJob();
+      await addJob();
+      await until(() => jobs.length >= 2, `two jobs on ${leader.id}`);
+      assert.deepEqual([...new Set(jobs)], [`${leader.id} ${leader.token}`]);
+      network.partition([leader]);
+    }
+  } finally {
+    await network.close();
+    await Promise.all(running);
+  }
+}
+
+it("the vitest example passes", async () => {
+  const args = ["node_modules/vitest/vitest.mjs", "run", "--testTimeout=60000", "service.spec.mjs"];
+  const options = { cwd: EXAMPLES, env: { ...process.env, NO_COLOR: "1" }, timeout: 120_000 };
+  const { stdout } = await promisify(execFile)(process.execPath, args, options);
+  assert.match(stdout, /Tests +1 passed/);
+});
+
+it("croner runs its schedule on the leader only", async () => {
+  await assertJobsFollowTheLead((member, job) => schedule(member, "* * * * * *", job));
+});
+
+const skip = spawnSync("redis-server", ["--version"]).status !== 0 &&
+  "there is no redis-server here: it is in Debian's package redis-server";
+
+it("BullMQ hands its jobs to the leader only", { skip }, async () => {
+  const { Queue } = createRequire(`${EXAMPLES}/`)("bullmq");
+  const connection = { path: join(EXAMPLES, "redis.sock") };
+  const redis = spawn("redis-server", ["--port", "0", "--unixsocket", connection.path, "--save", ""], {
+    cwd: EXAMPLES,
+  });
+  const ended = once(redis, "exit");
+  let log = "";
+  redis.stdout.on("data", (chunk) => log += chunk);
+  let queue;
+  try {
+    await until(() => /ready to accept/i.test(log), "Redis to start");
+    queue = new Queue("mail", { connection });
+    await assertJobsFollowTheLead(
+      (member, job) => consume(member, "mail", connection, (_, lead) => job(lead)),
+      () => queue.add("send", {}),
+    );
+  } finally {
+    await queue?.close();
+    redis.kill("SIGKILL");
+    await ended;
+  }
+});

@@ -1,0 +1,11 @@
+// Registers the Deno test of src/testing/README.md as it stands.
+import { pathToFileURL } from "node:url";
+import { writeExamples } from "../examples.ts";
+
+const folder = await Deno.makeTempDir({ prefix: "democracy_examples_" });
+try {
+  await writeExamples(folder);
+  await import(pathToFileURL(`${folder}/service_test.mjs`).href);
+} finally {
+  await Deno.remove(folder, { recursive: true });
+}
