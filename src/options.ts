@@ -162,6 +162,8 @@ export interface Settings {
   readonly quorum: "majority" | "none" | number;
   /** The number of voters as far as the options tell; an update of the discovery that has one replaces it. */
   readonly clusterSize: number;
+  /** Whether the options name every voter by its IP address, and a bare majority of them elects. */
+  readonly fixedVoters: boolean;
   readonly cluster: string;
   /** The first seals, all open; empty when datagrams are not sealed. */
   readonly secrets: Secrets;
@@ -252,7 +254,7 @@ export function resolveOptions(options: Options): ResolvedOptions {
   checkKnown(options, Object.keys(NAMES));
   const given: { readonly [Name in keyof Options]?: unknown } = { ...options };
   const own = readOwnAddresses(given);
-  const { discovery, clusterSize, quorum } = readElectorate(given, own);
+  const { discovery, clusterSize, quorum, fixedVoters } = readElectorate(given, own);
   const messaging = readMessaging(given);
   const settings: Settings = {
     source: formatAddress(own.source),
@@ -260,6 +262,7 @@ export function resolveOptions(options: Options): ResolvedOptions {
     quorum,
     clusterSize,
     state: readState(given.state, quorum),
+    fixedVoters,
     ...readIdentity(given),
     ...readDurations(given),
     ...readSeal(given),

@@ -29,6 +29,7 @@ Deno.test("two options are enough, and the rest has its default", () => {
     anonymous: true,
     quorum: "majority",
     clusterSize: 3,
+    fixedVoters: true,
     cluster: "democracy",
     eligible: true,
     preemptAfter: undefined,

@@ -90,6 +90,8 @@ export type MismatchKind =
   | "unlisted"
   /** This member takes itself for a voter, and the other does not; nothing. */
   | "own-unlisted"
+  /** The lists of voters differ by more than one; by how many. */
+  | "other-voters"
   /** The other remembers votes of this member in as many elections as it may; how many. */
   | "too-many-elections"
   /** The other belongs to another cluster that has taken over the address, or has this one in its lists; how many voters both have in theirs. */

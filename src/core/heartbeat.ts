@@ -6,10 +6,12 @@
 
 import { requestTo } from "./election/asking.ts";
 import { abandon, ask, countGrants, isExhausted, isUnanswered, owesVote } from "./election/candidate.ts";
-import { awaitsAnswers, owesAnswer as owesNamedAnswer, sendClaims } from "./election/named/bids.ts";
+import { awaitsAnswers, owesAnswer as owesNamedAnswer } from "./election/named/bids.ts";
+import { sendClaims } from "./election/named/claims.ts";
 import { considerRebalance } from "./election/named/rebalance.ts";
 import { considerHandOver } from "./election/preemption.ts";
 import { repeatReleases } from "./election/releases.ts";
+import { remindOfVacancies } from "./election/reminders.ts";
 import { isAboutToStand } from "./election/standing.ts";
 import { isEligible, isQuarantined } from "./election/state.ts";
 import { owedAnswer } from "./election/support.ts";
@@ -43,6 +45,7 @@ export function heartbeat(self: MemberState): void {
   considerRebalance(election);
   if (election.candidacy !== undefined && isExhausted(election, election.candidacy)) abandon(election);
   repeatReleases(election);
+  remindOfVacancies(election);
   const eligible = isEligible(election);
   if (eligible !== membership.toldEligible) tellEligible(membership, eligible);
   // Whether it reaches a quorum is found out before it stands.

@@ -118,6 +118,8 @@ export interface MemberConfig {
   /** Bound on the relative difference in clock rate between two members, 0.01 for 1 %. */
   readonly drift: number;
   readonly quorum: "majority" | "none" | number;
+  /** Whether the list of voters is complete, and changes only with a restart. */
+  readonly fixedVoters?: boolean;
   /** Whether datagrams are authenticated, so that a member that was not configured can be trusted. */
   readonly sealed: boolean;
   /** Bytes of rumors that fit into a datagram, see `bytesOf`. */

@@ -71,6 +71,8 @@ export interface Electorate {
   readonly discovery: Discovery;
   readonly clusterSize: number;
   readonly quorum: "majority" | "none" | number;
+  /** Whether the options name every voter by its IP address, and a bare majority of them elects. */
+  readonly fixedVoters: boolean;
 }
 
 /** The options that {@linkcode readElectorate} reads. */
@@ -99,7 +101,7 @@ export function readElectorate(options: ElectorateOptions, own: OwnAddresses): E
           `set "quorum" to "none"`,
       );
     }
-    return { discovery: peers, clusterSize: checkQuorum(quorum, given ?? 1), quorum };
+    return { discovery: peers, clusterSize: checkQuorum(quorum, given ?? 1), quorum, fixedVoters: false };
   }
   const { least, most } = countVoters(peers, own.advertise);
   // In plain democracy each member needs no vote but its own.
@@ -114,6 +116,7 @@ export function readElectorate(options: ElectorateOptions, own: OwnAddresses): E
     discovery: new StaticPeers(peers.map(formatAddress), { clusterSize: given }),
     clusterSize,
     quorum: isRuled ? chosenQuorum(most) : quorum,
+    fixedVoters: isRuled && most < ALL_VOTE && peers.every(isIp),
   };
 }
 
@@ -126,14 +129,16 @@ interface Count {
 
 /** The user says who votes. */
 function withVoters(peers: Discovery | readonly Address[], value: unknown, { given, quorum, own }: Count): Electorate {
-  const voters = [...new Set(readPeers("voters", value, own.source).map(formatAddress))];
+  const addresses = readPeers("voters", value, own.source);
+  const voters = [...new Set(addresses.map(formatAddress))];
   if (voters.length === 0) throw outOfRange("voters", "at least one address, or nobody could ever be elected", []);
   if (given !== undefined && given < voters.length) {
     throw outOfRange("clusterSize", `at least ${voters.length}, as many as "voters" are`, given);
   }
   const clusterSize = checkQuorum(quorum, given ?? voters.length);
   const found = isList(peers) ? new StaticPeers(peers.map(formatAddress)) : peers;
-  return { discovery: new WithVoters(found, new StaticPeers(voters), clusterSize), clusterSize, quorum };
+  const fixedVoters = given === undefined && quorum === "majority" && addresses.every(isIp);
+  return { discovery: new WithVoters(found, new StaticPeers(voters), clusterSize), clusterSize, quorum, fixedVoters };
 }
 
 /** The list is too long for all to vote. */
@@ -159,7 +164,13 @@ function withChosenVoters(
     discovery: new WithVoters(new StaticPeers(all), new StaticPeers(voters), clusterSize),
     clusterSize,
     quorum: quorum === "majority" ? chosenQuorum(members.size) : quorum,
+    // One more member may replace a voter here. `chosenQuorum` allows for that.
+    fixedVoters: false,
   };
+}
+
+function isIp({ kind }: Address): boolean {
+  return kind !== "name";
 }
 
 function isList(peers: Discovery | readonly Address[]): peers is readonly Address[] {

@@ -28,16 +28,21 @@ export function mismatchText({ what, member, value }: Mismatch, { cluster, timeo
       } ahead of its own, and refuses to vote for this member: ` +
         "one of the two clocks is wrong";
     case "longer-timeout":
-      return `${other} has a "timeout" of ${value} ms, which is longer than this member's ${timeout} ms, and gets no vote of this member: ` +
+      return `${other} has a "timeout" of ${value} ms, which is longer than this member's ${timeout} ms, and gets only leases of the shorter one: ` +
         "give all members the same";
     case "shorter-timeout":
-      return `${other} has a "timeout" of ${value} ms, which is shorter than this member's ${timeout} ms, and does not vote for this ` +
-        "member: give all members the same";
+      return `${other} has a "timeout" of ${value} ms, which is shorter than this member's ${timeout} ms, and grants no longer lease: ` +
+        "give all members the same";
     case "unlisted":
       return `${other} takes itself for a voter, and is none in the lists of this member: its votes do not count here; ` +
         "give all members the same lists";
     case "own-unlisted":
       return `${other} does not take this member for a voter: its vote does not count there; give all members the same lists`;
+    case "other-voters":
+      return `${other} has a list of voters that differs from this member's by ${
+        votersOf(value)
+      }, and gets no new vote: ` +
+        "add or remove one voter at a time";
     case "too-many-elections":
       return `${other} remembers votes of this member in ${value} elections, and in no more: it cannot lead in others; use fewer elections`;
     case "foreign":

@@ -224,3 +224,28 @@ Deno.test("a voter that grants what nobody has asked for, and acknowledges nothi
   const kept = election.releases.filter(({ peer }) => peer.address === second.address);
   assert(kept.length <= 2, `one release is kept, got ${kept.length}`);
 });
+
+Deno.test("candidates that stand in the same instant do not block each other for ever", () => {
+  for (const size of [2, 3]) {
+    const cluster = new Cluster(Array.from({ length: size }, () => ({})), { timeout: 3 * INTERVAL });
+    cluster.start();
+    cluster.run(TIMEOUT);
+    const names = namesOf(5);
+    enterAll(cluster, names, [1, 2, 3].slice(0, size));
+    cluster.runUntil(() => ledBy(cluster, names) === names.length, 10 * INTERVAL);
+  }
+});
+
+Deno.test("a member that steps down keeps its shards, and wins no others", () => {
+  const cluster = new Cluster([{}, {}, {}]);
+  cluster.start();
+  const enter = (election: string) =>
+    cluster.command(1, { kind: "enter", election, byWeight: false, rebalances: "asked" });
+  enter("led");
+  enterAll(cluster, ["plain"], [1]);
+  cluster.runUntil(() => cluster.shares.get(1) === 2, 3 * TIMEOUT);
+  enter("claimed");
+  cluster.command(1, { kind: "step-down" });
+  cluster.run(2 * TIMEOUT);
+  assertEquals(["led", "plain", "claimed"].map((name) => cluster.leadersOf(name)), [[1], [], []]);
+});

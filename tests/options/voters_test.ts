@@ -250,3 +250,12 @@ Deno.test("more than nine peers with a host name among them are refused, because
   ]);
   assertEquals(resolve({ peers: [...list(7), "web-1:1"] }).settings.clusterSize, 9, "nine at most");
 });
+
+Deno.test("voters are fixed only if IP addresses name them all and a bare majority elects", () => {
+  const nine = Array.from({ length: 9 }, (_, n) => `127.0.0.1:${7000 + n}`);
+  const peers = nine.slice(0, 3);
+  const isFixed = (more: object) => resolveOptions({ source: nine[0]!, peers, ...more }).settings.fixedVoters;
+  assertEquals([{}, { peers: nine, voters: peers }].map(isFixed), [true, true]);
+  const loose = [{ peers: ["localhost:7001"] }, { clusterSize: 5 }, { quorum: 3 }, { peers: nine }];
+  assertEquals(loose.filter(isFixed), []);
+});

@@ -4,16 +4,26 @@
  * @module
  */
 
-import type { Peer } from "../membership/peer.ts";
+import { nameOf, type Peer } from "../membership/peer.ts";
+import { isMeshed } from "../membership/state.ts";
 import { NO_CLAIMS } from "../message/blank.ts";
 import type { Claim, Request } from "../message/message.ts";
-import type { SendTime } from "./lease.ts";
+import { leaseLength, type SendTime } from "./lease.ts";
 import type { PromiseId } from "./promise_id.ts";
 import { type Backing, type Candidacy, type Election, recordOf } from "./state.ts";
 
-/** Begins another round of requests. Returns when it is sent: what is promised for it counts from then. */
-export function openRequest({ asking, ground: { now, wall, config } }: Election): SendTime {
-  const sentAt = { now, wall };
+/** The shortest lease that heartbeats can keep alive, in intervals. */
+const LEAST_LEASE = 2;
+
+/**
+ * Begins another round of requests, and returns the time from which its promises count. A request for a shorter lease is
+ * backdated by the difference, so that all leases are counted with one length.
+ */
+export function openRequest(self: Election): SendTime {
+  const { asking, ground: { now, wall, config } } = self;
+  asking.lease = grantedLease(self);
+  const shorter = leaseLength(config.timeout - asking.lease, config.drift);
+  const sentAt = { now: now - shorter, wall: wall - shorter };
   asking.sequence += 1;
   asking.newest = sentAt;
   asking.sent.set(asking.sequence, sentAt);
@@ -24,15 +34,43 @@ export function openRequest({ asking, ground: { now, wall, config } }: Election)
   return sentAt;
 }
 
+/** The longest lease in ms that all live voters grant. */
+function grantedLease(self: Election): number {
+  const { items } = self.membership.voters;
+  let lease = self.ground.config.timeout;
+  for (let place = 0; place < items.length; place++) {
+    if (items[place]!.alive) lease = Math.min(lease, recordOf(self, items[place]!).longestLease);
+  }
+  return lease;
+}
+
+/** A voter has answered with its own, shorter `timeout`. This member asks for no more from now on, if it can renew that in time. */
+export function noteShorterLease(self: Election, peer: Peer, timeout: number): void {
+  const { effects, config } = self.ground;
+  effects.push({ kind: "mismatch", what: "shorter-timeout", member: nameOf(peer), value: timeout });
+  if (timeout >= LEAST_LEASE * config.interval) recordOf(self, peer).longestLease = timeout;
+}
+
+/**
+ * Whether the answers to a heartbeat may ride on the voters' next heartbeats, so that named leads cost no packets. They may while
+ * every lease has half of its time left, and would keep that with answers that are an interval late.
+ */
+export function mayWait({ candidacy, named, asking, membership, ground: { now, config } }: Election): boolean {
+  if (candidacy !== undefined || named.candidates > 0 || !isMeshed(membership)) return false;
+  const half = asking.lease / 2;
+  if (2 * config.interval >= half) return false;
+  return named.leases.every((lease) => lease === undefined || lease.deadline - now >= half);
+}
+
 /** The request of this round to a voter: it claims what that one has not granted in its present epoch. */
 export function requestTo(self: Election, peer: Peer): Request {
-  const { asking, candidacy, ground: { config, pool } } = self;
+  const { asking, candidacy, ground: { pool } } = self;
   const request = pool.request();
   void ({
     sequence: request.sequence = asking.sequence,
     part: request.part = 0,
-    lease: request.lease = config.timeout,
-    urgent: request.urgent = true,
+    lease: request.lease = asking.lease,
+    urgent: request.urgent = asking.isUrgent,
     claims: request.claims = candidacy === undefined ? NO_CLAIMS : claimsTo(self, candidacy, peer),
   } satisfies Request);
   return request;

@@ -7,7 +7,6 @@
 import { drop } from "../drop.ts";
 import type { ResignReason } from "../effect.ts";
 import { nameOf, type Peer } from "../membership/peer.ts";
-import { answerTime } from "../membership/round_trip.ts";
 import { ping } from "../membership/sending.ts";
 import { audience } from "../membership/state.ts";
 import {
@@ -18,20 +17,18 @@ import {
   type TermId,
   type Vote,
 } from "../message/message.ts";
-import { backingOf, isBacked, noteBacking, openRequest, requestTo } from "./asking.ts";
+import { backingOf, isBacked, mayWait, noteBacking, noteShorterLease, openRequest, requestTo } from "./asking.ts";
 import { nextRandom } from "../random.ts";
 import { empty, SmallSet } from "../small_set.ts";
 import { isAbsurd, setLeader } from "./leader.ts";
 import { leaseFrom, leaseLength, type SendTime } from "./lease.ts";
-import { countAnswer, sendClaims, voteForOwn } from "./named/bids.ts";
-import { ASKING_INTERVALS, LONGEST_WAIT, RETRY, WALL_GRAIN } from "./patience.ts";
+import { countAnswer, voteForOwn } from "./named/bids.ts";
+import { sendClaims } from "./named/claims.ts";
+import { askingTime, isOutdated, LONGEST_WAIT, RETRY, WALL_GRAIN } from "./patience.ts";
 import { sendRelease } from "./releases.ts";
 import type { PromiseId } from "./promise_id.ts";
 import { type Candidacy, type Election, isQuorum, quorum, type Support } from "./state.ts";
 import { isVoteFree, release, supportSelf, voteForSelf } from "./voter.ts";
-
-/** Round trips as long as answers take that a candidate asks for a quorum before it makes way, beside so many intervals. */
-const ASKING_TRIPS = 1.5;
 
 /** Stands with a term above every other, and asks all voters. `succeeds` is the term released to this member, if any. */
 export function stand(self: Election, succeeds: TermId | undefined): void {
@@ -78,7 +75,8 @@ function mint({ seenTerm, distantTerms, ground: { wall } }: Election): number {
 export function ask(self: Election, all: boolean): boolean {
   const { asking, candidacy, ground: { now, config } } = self;
   const sentAt = openRequest(self);
-  if (all) asking.askedAt = now;
+  asking.isUrgent = !all || !mayWait(self);
+  if (all && asking.isUrgent) asking.askedAt = sentAt.now;
   const own = supportSelf(self, asking.sequence);
   if (own !== undefined) {
     const { epoch } = own;
@@ -105,12 +103,13 @@ function voteForCandidacy(self: Election, candidacy: Candidacy, own: Support, pr
 export function askForFresh(self: Election): void {
   if (self.named.fresh.size === 0) return;
   self.named.claimedAt = self.ground.now;
-  if (ask(self, false)) sendClaims(self);
+  if (ask(self, false)) sendClaims(self, true);
   else self.named.fresh.clear();
 }
 
 /** Takes the answer of the voter `from`: what it has promised, then its votes, which count as long as that promise. */
 export function takeAnswer(self: Election, peer: Peer, from: Boot, { sequence, epoch, votes }: Answer): void {
+  if (votes[0]?.refusal === "longer-lease") noteShorterLease(self, peer, votes[0].limit);
   const sentAt = self.asking.sent.get(sequence);
   const isPromise = epoch > 0 && sentAt !== undefined;
   const before = backingOf(self, peer.address);
@@ -158,9 +157,6 @@ function noteLimit(self: Election, { distant }: Candidacy, peer: Peer, { refusal
     if (isAbsurd(self, limit)) drop(ground, "absurd-term");
     else self.seenTerm = Math.max(self.seenTerm, limit);
   }
-  if (refusal === "longer-lease") {
-    ground.effects.push({ kind: "mismatch", what: "shorter-timeout", member, value: limit });
-  }
   if (refusal !== "future-term") return;
   distant.add(peer);
   ground.effects.push({ kind: "mismatch", what: "own-clock-ahead", member, value: ground.wall - limit });
@@ -194,10 +190,7 @@ export function endLapsedLease(self: Election): void {
   const { candidacy } = self;
   if (candidacy === undefined) return;
   if (!candidacy.elected) {
-    // Older than a lease, its term could win after a newer one that a restarted voter has forgotten.
-    const { timeout, drift } = self.ground.config;
-    const isOutdated = self.ground.now >= candidacy.startedAt + leaseLength(timeout, drift);
-    if (isOutdated || (self.membership.electorate.votes && isVoteFree(self))) abandon(self);
+    if (isOutdated(self, candidacy) || (self.membership.electorate.votes && isVoteFree(self))) abandon(self);
   } else if (self.ground.now >= candidacy.deadline) {
     leaveOffice(self, "lease-expired", undefined);
   } else if (self.ground.wall >= candidacy.wallDeadline) {
@@ -271,9 +264,8 @@ export function owesVote(self: Election, candidacy: Candidacy, peer: Peer): bool
 }
 
 /** Whether a candidate has asked long enough. */
-export function isExhausted({ ground: { now, config }, membership }: Election, candidacy: Candidacy): boolean {
-  const patience = Math.max(ASKING_INTERVALS * config.interval, ASKING_TRIPS * answerTime(membership.roundTrips));
-  return !candidacy.elected && now >= candidacy.startedAt + patience;
+export function isExhausted(self: Election, candidacy: Candidacy): boolean {
+  return !candidacy.elected && self.ground.now >= candidacy.startedAt + askingTime(self);
 }
 
 /**

@@ -5,6 +5,7 @@
  */
 
 import { drop } from "../drop.ts";
+import { votersApart } from "../membership/electorate.ts";
 import type { Peer } from "../membership/peer.ts";
 import { nameOf } from "../membership/peer.ts";
 import { type Heard, isTrusted } from "../membership/state.ts";
@@ -28,6 +29,7 @@ import { keepVotes } from "./named/leases.ts";
 import { takeNamedClaim, takeNamedRelease } from "./named/reception.ts";
 import { answerRollCall, noteVersion, takeRoll } from "./named/rolls.ts";
 import { outranks } from "./rank.ts";
+import { remindHolders } from "./reminders.ts";
 import { type Election, recordOf, type Support } from "./state.ts";
 import { answerWith, endSupport, support } from "./support.ts";
 import { answerTo, deferClaim, noteEnd, noteWaste, obstacleFor, release, tellTimeout, vote } from "./voter.ts";
@@ -120,6 +122,8 @@ const NO_SUPPORT: Support = {
   restoredUntil: -Infinity,
 };
 
+const NO_CLAIM: Claim = { election: DEFAULT_ELECTION, term: 0, succeeds: undefined, inOffice: false };
+
 /** Carries a request out, unless that was done, or overtaken: then there is nothing to answer. */
 function takeRequest(self: Election, request: Request, asked: Asked): Answer | undefined {
   const { peer, from } = asked;
@@ -128,11 +132,19 @@ function takeRequest(self: Election, request: Request, asked: Asked): Answer | u
   const obstacle = obstacleFor(self, peer, request);
   if (obstacle === "longer-lease") tellTimeout(self, peer, "longer-timeout", lease);
   if (obstacle !== undefined) {
-    return answerWith(self, NO_SUPPORT, claims.map((claim) => answerTo(self, claim, obstacle)));
+    // A leader that only renews has to learn this voter's timeout, too.
+    const refused = obstacle === "longer-lease" && claims.length === 0 ? [NO_CLAIM] : claims;
+    return answerWith(self, NO_SUPPORT, refused.map((claim) => answerTo(self, claim, obstacle)));
   }
   const known = support(self, from, request);
   if (known === undefined) return undefined;
   const votes = claims.length === 0 ? NO_VOTES : claims.map((claim) => takeClaim(self, known, claim, asked));
+  if (votes.length > 0) {
+    remindHolders(
+      self,
+      votes.flatMap(({ election, refusal }) => refusal === "held" ? election : []),
+    );
+  }
   known.owesAnswer = !request.urgent;
   return answerWith(self, known, votes);
 }
@@ -140,6 +152,7 @@ function takeRequest(self: Election, request: Request, asked: Asked): Answer | u
 function takeClaim(self: Election, known: Support, claim: Claim, { peer, from, nonce, status }: Asked): Vote {
   const { candidacy, ground: { config } } = self;
   if (isAbsurd(self, claim.term)) return refuseFuture(self, peer, claim);
+  if (!claim.inOffice && votersApart(self.membership, peer) > 1) return refuseOtherVoters(self, peer, claim);
   if (status === undefined || claim.election !== DEFAULT_ELECTION) {
     return takeNamedClaim(self, peer, claim, () => vote(self, peer, from, known, claim));
   }
@@ -159,6 +172,13 @@ function refuseFuture(self: Election, peer: Peer, claim: Claim): Vote {
   drop(self.ground, "absurd-term");
   effects.push({ kind: "mismatch", what: "clock-ahead", member: nameOf(peer), value: claim.term - wall });
   return answerTo(self, claim, "future-term");
+}
+
+/** Majorities of two lists need not share a voter if the lists differ by more than one. */
+function refuseOtherVoters(self: Election, peer: Peer, claim: Claim): Vote {
+  const value = votersApart(self.membership, peer);
+  self.ground.effects.push({ kind: "mismatch", what: "other-voters", member: nameOf(peer), value });
+  return answerTo(self, claim, "not-a-voter");
 }
 
 function takeRelease(self: Election, peer: Peer, from: Boot, { terms }: Release): void {

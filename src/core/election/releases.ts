@@ -8,9 +8,12 @@ import type { Peer } from "../membership/peer.ts";
 import { send } from "../membership/sending.ts";
 import { nextNonce } from "../membership/state.ts";
 import { RELEASE_BYTES, textBytes } from "../message/size.ts";
-import type { Boot, Release, ReleasedTerm } from "../message/message.ts";
+import { type Boot, DEFAULT_ELECTION, type Release, type ReleasedTerm } from "../message/message.ts";
 import { LIMITS } from "../../limits.ts";
 import type { Election, PendingRelease } from "./state.ts";
+
+/** Terms that are repeated to one peer without a sign that they were lost. */
+const BLIND_REPEATS = 16;
 
 /** Tells a peer that terms of this member in named elections are over, with as few messages as it takes. */
 export function sendReleases(self: Election, peer: Peer, terms: readonly ReleasedTerm[]): void {
@@ -70,17 +73,32 @@ export function sendRelease(self: Election, peer: Peer, released: ReleasedTerm):
   if (peer.alive) send(membership, peer, message);
 }
 
-/** Sends the releases that were not acknowledged once more. */
+/**
+ * Repeats unacknowledged releases: the newest few, and those that were overtaken. The others may still wait in the queue of a
+ * busy peer, which would never catch up if all came again.
+ */
 export function repeatReleases(self: Election): void {
   if (self.releases.length === 0) return;
   self.releases = self.releases.filter((pending) => isOwed(self, pending));
-  for (const { peer, message } of self.releases) if (peer.alive) send(self.membership, peer, message);
+  const repeated = new Map<Peer, number>();
+  for (const pending of self.releases.toReversed()) {
+    const { peer, message, isOvertaken } = pending;
+    const count = repeated.get(peer) ?? 0;
+    const isDue = isOvertaken === true || count < BLIND_REPEATS || message.terms[0]?.election === DEFAULT_ELECTION;
+    if (!peer.alive || !isDue) continue;
+    pending.isOvertaken = false;
+    repeated.set(peer, count + message.terms.length);
+    send(self.membership, peer, message);
+  }
 }
 
 /** A release was acknowledged, if `nonce` is that of one. */
 export function acknowledgeRelease(self: Election, from: Boot, nonce: number): void {
   if (self.releases.length === 0) return;
-  self.releases = self.releases.filter((pending) => pending.boot !== from || pending.message.nonce !== nonce);
+  const place = self.releases.findIndex(({ boot, message }) => boot === from && message.nonce === nonce);
+  if (place < 0) return;
+  self.releases.splice(place, 1);
+  for (const older of self.releases.slice(0, place)) if (older.boot === from) older.isOvertaken = true;
 }
 
 function isOwed({ membership, ground: { now } }: Election, { peer, boot, until }: PendingRelease): boolean {

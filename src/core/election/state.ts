@@ -53,6 +53,8 @@ export interface GivenVote {
   inOffice: boolean;
   /** Whether it was noted that it did not. */
   isWasted: boolean;
+  /** When it first stood in the way of another claim, or its holder was last reminded of it. */
+  contestedAt?: number;
 }
 
 /** The newest claim that could not be granted yet; answered when the vote becomes free while it is fresh. */
@@ -123,9 +125,13 @@ export interface Changeover {
 export interface Asking {
   /** Of the newest request, or release. */
   sequence: number;
-  /** When this process asked last, and when it last asked all voters. */
+  /** When this process asked last, and when it last asked all voters to answer at once. */
   lastAt: number;
   askedAt: number;
+  /** Whether the newest request is to be answered at once. */
+  isUrgent: boolean;
+  /** ms that the newest request asks for: the own `timeout`, or the shorter one of a voter. */
+  lease: number;
   /** When the newest request was sent. */
   newest: SendTime | undefined;
   /** Send times of the requests of the last timeout, by sequence. */
@@ -181,6 +187,8 @@ export interface PendingRelease {
   /** A voter is told until it has heard it, for its vote would stay as long as its support; others only for so long. */
   readonly until: number;
   readonly message: Release;
+  /** Whether a later release was acknowledged since this one was last sent. */
+  isOvertaken?: boolean;
 }
 
 /** What one process has said of itself as a voter, a candidate and a leader. */
@@ -191,6 +199,8 @@ export interface PeerRecord {
   /** Whether it said last that it votes. */
   voting: boolean;
   changeover: Changeover | undefined;
+  /** The longest lease in ms that it grants; Infinity until it has refused one. */
+  longestLease: number;
   /** The newest of its leaderships that is known to be over. */
   endedTerm: number;
   /** The newest word on its leading, whoever passed it on: term and beat. */
@@ -278,6 +288,8 @@ export function createElection(membership: Membership): Election {
       sequence: 0,
       lastAt: -Infinity,
       askedAt: -Infinity,
+      isUrgent: true,
+      lease: config.timeout,
       newest: undefined,
       sent: new Map(),
       backings: new Map(),
@@ -356,6 +368,7 @@ export function recordOf({ records }: Election, peer: Peer): PeerRecord {
     toldIdleAt: -Infinity,
     voting: false,
     changeover: undefined,
+    longestLease: Infinity,
     endedTerm: 0,
     leading: undefined,
     wasted: 0,

@@ -333,10 +333,11 @@ export function reviewDeferred(self: Election): void {
 
 /** A claim may name the vote's own term as released to it, unless this member itself still holds that term. */
 function isReleasedTo(
-  { candidacy, ground: { config } }: Election,
+  { candidacy, named, ground: { config } }: Election,
   given: GivenVote | undefined,
-  { succeeds }: Claim,
+  { election, succeeds }: Claim,
 ): boolean {
   if (succeeds === undefined || succeeds.term !== given?.term || succeeds.boot !== given.boot) return false;
-  return given.boot !== config.boot || candidacy?.term !== given.term;
+  const own = election === DEFAULT_ELECTION ? candidacy : named.contests.get(election)?.bid;
+  return given.boot !== config.boot || own?.term !== given.term;
 }

@@ -74,6 +74,16 @@ export function foreignVoters(
   return 2 * shared < Math.min(told.hashes.length, theirs.hashes.length) ? shared : undefined;
 }
 
+/**
+ * By how many voters the peer's list differs from the own one; 0 if they cannot be compared. Only fixed lists can: discovered ones
+ * differ whenever an address changes, and stay safe because a voter that was dropped counts until it is silent.
+ */
+export function votersApart({ electorate: { told }, ground }: Membership, { voterList }: Peer): number {
+  if (ground.config.fixedVoters !== true || voterList === undefined || voterList.isMany || told.isMany) return 0;
+  const shared = voterList.hashes.filter((hash) => told.hashes.includes(hash)).length;
+  return told.hashes.length + voterList.hashes.length - 2 * shared;
+}
+
 /** A peer of the same cluster has told its list. */
 export function takeVoterList(self: Membership, peer: Peer, theirs: VoterList): void {
   peer.voterList = theirs;

@@ -8,6 +8,44 @@ import type { Mutant } from "./mutant.ts";
 
 export const NAMED: readonly Mutant[] = [
   {
+    bug: "claims are repeated while they wait in a voter's queue",
+    changes: [{ of: "isInFlight", instead: "() => false" }],
+    byTests: "tests/core/slow_answers_test.ts",
+  },
+  {
+    bug: "a slow member stands in as many elections at once as a fast one",
+    changes: [{ of: "adjustWindow", instead: "() => {}" }],
+    byTests: "tests/core/slow_answers_test.ts",
+  },
+  {
+    bug: "a candidate gives up before an answer can arrive",
+    changes: [{ of: "askingTime", instead: "(real, self) => 3 * self.ground.config.interval" }],
+    byTests: "tests/core/slow_answers_test.ts",
+  },
+  {
+    bug: "a vote that its holder does not know of stays",
+    changes: [{ of: "remindHolders", instead: "() => {}" }],
+    byTests: "tests/core/disagreement_test.ts",
+  },
+  {
+    bug: "a voter with a shorter timeout is never regained",
+    changes: [{ of: "noteShorterLease", instead: "() => {}" }],
+    byTests: "tests/core/disagreement_test.ts",
+  },
+  {
+    bug: "a shorter lease counts as a full one",
+    changes: [{
+      of: "openRequest",
+      instead: "(real, self) => Object.assign(real(self), { now: self.ground.now, wall: self.ground.wall })",
+    }],
+    byTests: "tests/core/disagreement_test.ts",
+  },
+  {
+    bug: "a candidate with quite another list of voters gets votes",
+    changes: [{ of: "votersApart", instead: "() => 0" }],
+    byTests: "tests/core/disagreement_test.ts",
+  },
+  {
     bug: "a vote in a named election counts in another epoch than its own",
     changes: [{ of: "isGranted", instead: "(real, self, bid, address) => bid.granted.has(address)" }],
   },

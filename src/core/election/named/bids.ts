@@ -8,18 +8,17 @@ import { LIMITS } from "../../../limits.ts";
 import type { ResignReason } from "../../effect.ts";
 import { drop } from "../../drop.ts";
 import { nameOf, type Peer } from "../../membership/peer.ts";
-import { CLAIM_BYTES, textBytes } from "../../message/size.ts";
-import { send } from "../../membership/sending.ts";
-import type { Boot, Claim, ElectionName, Request, TermId, Vote } from "../../message/message.ts";
+import type { Boot, ElectionName, TermId, Vote } from "../../message/message.ts";
 import { nextRandom } from "../../random.ts";
 import { backingOf } from "../asking.ts";
 import { isAbsurd } from "../leader.ts";
 import { leaseLength } from "../lease.ts";
-import { ASKING_INTERVALS, LONGEST_WAIT, RETRY, WALL_GRAIN } from "../patience.ts";
+import { askingTime, isOutdated, LONGEST_WAIT, RETRY, turnOf, WALL_GRAIN } from "../patience.ts";
 import { sendReleases } from "../releases.ts";
 import type { PromiseId } from "../promise_id.ts";
 import { type Election, isQuorum, type Support } from "../state.ts";
 import { noteStood, release, voteForSelf } from "../voter.ts";
+import { adjustWindow, claimOf } from "./claims.ts";
 import { countLease, isGranted, leanAnew, leave } from "./leases.ts";
 import { enrol, reviewLead } from "./rolls.ts";
 import type { Bid, Contest, SharedLease } from "./state.ts";
@@ -37,7 +36,7 @@ export function bid(self: Election, contest: Contest, term: number, succeeds: Te
       succeeds,
       startedAt: now,
       granted: new Map(),
-      claimed: new Set(),
+      claimed: new Map(),
       answered: new Set(),
     },
     ...{ elected: false, lease: undefined, told: undefined },
@@ -70,39 +69,6 @@ export function voteForOwn(self: Election, own: Support, promise: PromiseId, isA
     leanAnew(self, made);
   }
   countAll(self);
-}
-
-/** What is claimed of the voters that have not granted it, in as many messages as it takes; part 0 is the request on a ping. */
-export function sendClaims(self: Election): void {
-  const { named: { owed, fresh }, membership: { voters } } = self;
-  fresh.clear();
-  for (const peer of voters.items) {
-    const bids = owed.get(peer.address);
-    if (peer.alive && bids !== undefined && bids.size > 0) claimFrom(self, peer, bids);
-  }
-}
-
-function claimFrom(self: Election, peer: Peer, bids: ReadonlySet<Bid>): void {
-  const { ground: { config }, asking } = self;
-  let [part, room, claims]: [number, number, Claim[]] = [1, config.rumorBytes, []];
-  const flush = (): void => {
-    const request: Request = { sequence: asking.sequence, part, lease: config.timeout, urgent: true, claims };
-    send(self.membership, peer, { kind: "claims", request });
-    [part, room, claims] = [part + 1, config.rumorBytes, []];
-  };
-  for (const made of bids) {
-    const bytes = CLAIM_BYTES + textBytes(made.election);
-    if (claims.length > 0 && (room < bytes || claims.length >= LIMITS.electionsPerMessage)) flush();
-    if (part >= LIMITS.requestParts) return;
-    made.claimed.add(peer);
-    claims.push(claimOf(made));
-    room -= bytes;
-  }
-  if (claims.length > 0) flush();
-}
-
-function claimOf({ election, term, succeeds, elected: inOffice }: Bid): Claim {
-  return { election, term, succeeds, inOffice };
 }
 
 /**
@@ -146,7 +112,8 @@ function countVote(
   if (made?.term !== term) {
     // The voter would keep a vote of no use to anybody. Where this member never stood it has given none.
     if (refusal === undefined && self.named.roll.entries.has(election)) {
-      sendReleases(self, peer, [{ election, term, successor: undefined, unanswered: false }]);
+      const released = { election, term, successor: undefined, unanswered: false };
+      self.named.surrendered.push({ released, told: new Set([peer]) });
     }
     return;
   }
@@ -206,6 +173,7 @@ function review(self: Election, lease: SharedLease): void {
   if (countLease(self, lease)) {
     for (const made of [...lease.newcomers]) {
       if (made.elected) tellLease(self, made, lease);
+      else if (isOutdated(self, made)) abandon(self, made);
       else takeOffice(self, made, lease);
     }
     lease.newcomers.clear();
@@ -233,6 +201,7 @@ function tellLease({ ground: { effects } }: Election, made: Bid, lease: SharedLe
 
 function takeOffice(self: Election, made: Bid, lease: SharedLease): void {
   const { named, ground: { config, effects } } = self;
+  adjustWindow(self, made);
   made.elected = true;
   named.candidates -= 1;
   named.isDirty = true;
@@ -272,8 +241,9 @@ export function abandon(self: Election, made: Bid): void {
   const { contest } = made;
   const answered = made.answered.size + (electorate.votes ? 1 : 0);
   const isAnswered = isQuorum(self, answered, answered);
+  if (!isAnswered) adjustWindow(self, made);
   end(self, made, undefined, false);
-  const wait = isAnswered ? RETRY * config.interval : Math.min(2 ** contest.failures, LONGEST_WAIT) * config.timeout;
+  const wait = isAnswered ? RETRY * turnOf(self) : Math.min(2 ** contest.failures, LONGEST_WAIT) * config.timeout;
   if (!isAnswered) contest.failures += 1;
   contest.notBefore = now + wait * (isAnswered ? nextRandom(random) : 0.5 + nextRandom(random) / 2);
 }
@@ -296,7 +266,7 @@ function end(self: Election, made: Bid, heir: Boot | undefined, isLeaving: boole
   named.isDirty = true;
   release(self, config.boot, election, term);
   if (isLeaving) return;
-  const heard = new Set(made.claimed);
+  const heard = new Set(made.claimed.keys());
   const next = heir === undefined ? undefined : membership.byBoot.get(heir);
   if (next !== undefined) heard.add(next);
   named.surrendered.push({ released: { election, term, successor: heir, unanswered: false }, told: heard });
@@ -331,10 +301,12 @@ export function endLapsedLeases(self: Election): void {
 
 /** Gives up the candidacies that have asked long enough, and those whose term could win after a newer one was forgotten. */
 export function endExhausted(self: Election): void {
-  const { named, ground: { now, config } } = self;
+  const { named, ground: { now } } = self;
   if (named.candidates === 0) return;
-  const patience = Math.min(ASKING_INTERVALS * config.interval, leaseLength(config.timeout, config.drift));
-  for (const made of [...named.bids]) if (!made.elected && now >= made.startedAt + patience) abandon(self, made);
+  const patience = askingTime(self);
+  for (const made of [...named.bids]) {
+    if (!made.elected && (now >= made.startedAt + patience || isOutdated(self, made))) abandon(self, made);
+  }
 }
 
 /** When the next lease ends, or the next candidacy has asked long enough. */

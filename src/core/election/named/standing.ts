@@ -4,10 +4,10 @@
  * @module
  */
 
-import { LIMITS } from "../../../limits.ts";
 import type { Peer } from "../../membership/peer.ts";
 import { isTrusted } from "../../membership/state.ts";
 import { nextRandom } from "../../random.ts";
+import { turnOf } from "../patience.ts";
 import { isReady, reachesQuorum, rivals, waitOf } from "../standing.ts";
 import { type Election, isEligible, isQuarantined } from "../state.ts";
 import { forceEnds } from "../support.ts";
@@ -81,10 +81,10 @@ function standWhereDue(self: Election, readySince: number): void {
     if (now < at) named.dueAt = Math.min(named.dueAt, at);
     else if (contest.rank.before > 0) later.push(contest);
     // One that is elected makes room, and all are looked at again.
-    else if (named.candidates < LIMITS.candidacies) stand(self, contest);
+    else if (named.candidates < named.window) stand(self, contest);
     else return;
   }
-  for (const contest of later.slice(0, LIMITS.candidacies - named.candidates)) stand(self, contest);
+  for (const contest of later.slice(0, Math.max(0, named.window - named.candidates))) stand(self, contest);
 }
 
 function stand(self: Election, contest: Contest): void {
@@ -110,8 +110,8 @@ function standingAt(self: Election, contest: Contest, others: readonly Rival[], 
   const ballot = voting.ballots.get(election);
   const freeAt = ballot?.vote?.boot === config.boot ? -Infinity : forceEnds(self, ballot?.vote);
   // Who comes first may have many to stand for, and gets through so many at a time.
-  const crowd = rank > 0 ? self.named.open.size / LIMITS.candidacies : 0;
-  const inTurn = Math.max(openSince, readySince) + (waitOf(rank, contest.lot) + crowd) * config.interval;
+  const crowd = rank > 0 ? self.named.open.size / self.named.window : 0;
+  const inTurn = Math.max(openSince, readySince) + (waitOf(rank, contest.lot) + crowd) * turnOf(self);
   return Math.max(inTurn, notBefore, contest.retiredUntil, freeAt);
 }
 

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { LIMITS } from "../../../limits.ts";
 import type { ContestTerms } from "../../input.ts";
 import type { Peer } from "../../membership/peer.ts";
 import type { Boot, ElectionName, ReleasedTerm, Roll, RollEntry, TermId } from "../../message/message.ts";
@@ -44,8 +45,8 @@ export interface Bid {
   readonly startedAt: number;
   /** The promises that the votes for it lean on, by the voter's address. */
   readonly granted: Map<string, PromiseId>;
-  /** The voters to which this term was ever claimed. */
-  readonly claimed: Set<Peer>;
+  /** The voters to which this term was ever claimed, with the sequence of the last request that did. */
+  readonly claimed: Map<Peer, number>;
   /** The voters that have answered, granted or not. */
   readonly answered: Set<string>;
   elected: boolean;
@@ -121,6 +122,8 @@ export interface Named {
   readonly bids: Set<Bid>;
   /** How many of the bids are not elected yet. */
   candidates: number;
+  /** How many candidacies may wait at once. */
+  window: number;
   /** Bids whose claims have never gone out; and when the last ones did for the first time. */
   readonly fresh: Set<Bid>;
   claimedAt: number;
@@ -163,6 +166,7 @@ export function createNamed(): Named {
     retired: new Set(),
     bids: new Set(),
     candidates: 0,
+    window: LIMITS.candidacies,
     fresh: new Set(),
     claimedAt: -Infinity,
     owed: new Map(),

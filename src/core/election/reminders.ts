@@ -1,0 +1,47 @@
+/**
+ * Frees votes that their holder no longer knows of. Such a vote lasts as long as its holder renews any other lead, and could keep
+ * an election vacant for good. The voter repeats the grant, and a candidate releases every grant that it does not want.
+ *
+ * @module
+ */
+
+import { LIMITS } from "../../limits.ts";
+import type { Peer } from "../membership/peer.ts";
+import { send } from "../membership/sending.ts";
+import { DEFAULT_ELECTION, type ElectionName, type Vote } from "../message/message.ts";
+import { CLAIM_BYTES, textBytes } from "../message/size.ts";
+import type { Election } from "./state.ts";
+import { answerWith, isInForce } from "./support.ts";
+
+/** Looks at the elections without a leader: a member does not stand there while its own vote is taken. */
+export function remindOfVacancies(self: Election): void {
+  const { leader, named: { open }, ground: { now } } = self;
+  if (leader === undefined || now >= leader.until) remindHolders(self, [DEFAULT_ELECTION]);
+  if (open.size > 0) remindHolders(self, Array.from(open, ({ election }) => election));
+}
+
+/**
+ * Repeats the grants that have blocked these elections for a timeout, one datagram's worth at most. No candidacy lasts that long,
+ * so ordinary contests cost nothing.
+ */
+export function remindHolders(self: Election, blocked: readonly ElectionName[]): void {
+  const { membership, voting: { ballots, supports }, ground: { now, config } } = self;
+  const grants = new Map<Peer, Vote[]>();
+  let [room, count] = [config.rumorBytes, 0];
+  for (const election of blocked) {
+    const ballot = ballots.get(election);
+    if (ballot?.vote === undefined || !isInForce(self, ballot)) continue;
+    const { vote } = ballot;
+    const holder = membership.byBoot.get(vote.boot);
+    if (holder === undefined || vote.epoch !== supports.get(vote.boot)?.epoch) continue;
+    vote.contestedAt ??= now;
+    if (now - vote.contestedAt < config.timeout) continue;
+    room -= CLAIM_BYTES + textBytes(election);
+    if (room < 0 || ++count > LIMITS.electionsPerMessage) break;
+    vote.contestedAt = now;
+    grants.set(holder, [...grants.get(holder) ?? [], { election, term: vote.term, refusal: undefined, limit: 0 }]);
+  }
+  for (const [holder, votes] of grants) {
+    send(membership, holder, { kind: "votes", answer: answerWith(self, supports.get(holder.boot)!, votes) });
+  }
+}

@@ -1,0 +1,135 @@
+/**
+ * Members that stand in many elections, in virtual time.
+ *
+ * @module
+ */
+
+import { NamedViews } from "../../scripts/harness/named_views.ts";
+import { keepMessage } from "../../scripts/harness/keep.ts";
+import { createMember, type MemberState, step, wakeAt } from "../../src/core/citizen.ts";
+import type { InputEvent, MemberConfig } from "../../src/core/input.ts";
+import { addressOf, bootOf, configOf, EPOCH } from "./harness.ts";
+
+/** As in a datagram of 1200 bytes. */
+const ROOM = { rumorBytes: 800 };
+
+interface Running {
+  readonly state: MemberState;
+  readonly views: NamedViews;
+  readonly inbox: { readonly at: number; readonly event: InputEvent }[];
+  busyUntil: number;
+}
+
+/** How many elections an input is about. */
+function electionsIn(event: InputEvent): number {
+  if (event.kind !== "packet") return 0;
+  const { message } = event;
+  if (message.kind === "claims") return message.request.claims.length;
+  if (message.kind === "votes") return message.answer.votes.length;
+  return message.kind === "release" ? message.terms.length : 0;
+}
+
+/** Members on a network without loss: no step is examined, which would look at each election. */
+export class Crowd {
+  now = 0;
+  /** ms that a datagram travels. */
+  delay = 1;
+  /** ms that a member needs for each claim, vote or release that it reads, and for each effect. */
+  cost = 0;
+  readonly sent = new Map<string, number>();
+  /** How often each election got another leader. */
+  readonly moves = new Map<string, number>();
+  readonly #elections: number;
+  readonly #addresses: readonly string[];
+  readonly #running: (Running | undefined)[];
+  readonly #config: Partial<MemberConfig>;
+  #starts = 0;
+
+  /** Of the members those start that are named; all unless said. */
+  constructor(elections: number, size = 3, started = size, config: Partial<MemberConfig> = {}) {
+    this.#config = { ...ROOM, ...config };
+    this.#elections = elections;
+    this.#addresses = Array.from({ length: size }, (_, index) => addressOf(index + 1));
+    this.#running = this.#addresses.map(() => undefined);
+    for (let index = 0; index < started; index++) this.start(index);
+  }
+
+  start(index: number): void {
+    const boot = bootOf(index + 1 + 0x100 * this.#starts++);
+    const at = { now: this.now, wall: EPOCH + this.now };
+    this.#running[index] = {
+      state: createMember({ ...configOf(index + 1, this.#config), boot }, at),
+      views: new NamedViews(),
+      inbox: [],
+      busyUntil: 0,
+    };
+    this.#step(index, { kind: "peers", addresses: this.#addresses, clusterSize: this.#addresses.length });
+    for (let number = 0; number < this.#elections; number++) {
+      this.#step(index, { kind: "enter", election: `shard-${number}`, byWeight: false, rebalances: true });
+    }
+  }
+
+  /** How many each member leads. */
+  get shares(): number[] {
+    return this.#running.map((running) => running?.views.ledAt(this.now, EPOCH + this.now).length ?? 0);
+  }
+
+  get led(): number {
+    return this.shares.reduce((sum, share) => sum + share, 0);
+  }
+
+  crash(index: number): void {
+    this.#running[index] = undefined;
+  }
+
+  close(index: number): void {
+    this.#step(index, { kind: "close" });
+  }
+
+  run(ms: number): void {
+    for (const end = this.now + ms; this.now < end; this.now++) {
+      for (const [index, running] of this.#running.entries()) if (running !== undefined) this.#work(index, running);
+    }
+  }
+
+  /** One ms of a member. */
+  #work(index: number, running: Running): void {
+    const { inbox, state } = running;
+    const isFree = (): boolean => running.busyUntil < this.now + 1;
+    if (!isFree()) return;
+    while (isFree() && (inbox[0]?.at ?? Infinity) <= this.now) this.#step(index, inbox.shift()!.event);
+    if (wakeAt(state) <= this.now) this.#step(index, { kind: "tick" });
+  }
+
+  /** The ms until so many are led. */
+  runUntilLed(elections: number, ms: number): number {
+    const begun = this.now;
+    while (this.led < elections) {
+      if (this.now - begun >= ms) throw new Error(`Expected ${elections} to be led within ${ms} ms, got ${this.led}`);
+      this.run(10);
+    }
+    return this.now - begun;
+  }
+
+  #step(index: number, event: InputEvent): void {
+    const running = this.#running[index];
+    if (running === undefined) return;
+    const { state: { ground: { config } } } = running;
+    running.busyUntil = Math.max(running.busyUntil, this.now) + this.cost * electionsIn(event);
+    for (const effect of step(running.state, { ...event, now: this.now, wall: EPOCH + this.now })) {
+      running.busyUntil += this.cost;
+      running.views.take(effect);
+      if (effect.kind === "elected" && effect.election !== undefined) {
+        this.moves.set(effect.election, (this.moves.get(effect.election) ?? 0) + 1);
+      }
+      if (effect.kind !== "send") continue;
+      const { address, cookie, message } = effect;
+      this.sent.set(message.kind, (this.sent.get(message.kind) ?? 0) + 1);
+      const packet = { kind: "packet", source: config.address, from: config.boot, cookie } as const;
+      this.#running[this.#addresses.indexOf(address)]?.inbox.push({
+        at: running.busyUntil + this.delay,
+        event: { ...packet, message: keepMessage(message) },
+      });
+    }
+  }
+}
