@@ -101,7 +101,7 @@ export function advanceTermIn(self: Election, election: ElectionName, term: numb
   const contest = self.named.contests.get(election);
   const made = contest?.bid;
   if (contest === undefined || made === undefined || made.term > term) return;
-  if (self.ground.config.quorum === "none") return raise(self, made, term + 1);
+  if (self.ground.config.quorum === "none") return advanceBid(self, made, term + 1);
   standAnew(self, contest, made);
 }
 
@@ -113,7 +113,7 @@ function standAnew(self: Election, contest: Contest, made: Bid): void {
 }
 
 /** Leads on under a higher term: there are no votes to lose in a plain democracy. */
-export function raise(self: Election, made: Bid, term: number): void {
+export function advanceBid(self: Election, made: Bid, term: number): void {
   const { election, lease } = made;
   made.term = term;
   self.named.seenTerm = Math.max(self.named.seenTerm, term);

@@ -10,7 +10,7 @@ import { isTrusted } from "../../membership/state.ts";
 import type { RollEntry } from "../../message/message.ts";
 import type { Election } from "../state.ts";
 import { leadIn, vacate } from "./bids.ts";
-import { raise } from "./commands.ts";
+import { advanceBid } from "./commands.ts";
 import { precedes } from "./rank.ts";
 import { ownRank } from "./standing.ts";
 
@@ -23,6 +23,6 @@ export function settleDuels(self: Election, peer: Peer, entries: readonly RollEn
     const made = term > 0 ? leadIn(self, election) : undefined;
     if (made === undefined) continue;
     if (precedes(made.contest, { boot, key, id, weight }, ownRank(self))) vacate(self, made, "outweighed", undefined);
-    else if (term >= made.term) raise(self, made, term + 1);
+    else if (term >= made.term) advanceBid(self, made, term + 1);
   }
 }
