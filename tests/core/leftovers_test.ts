@@ -143,3 +143,25 @@ Deno.test("of many that are said to be dead at once none is removed that was not
   }
   assertEquals(ofKind(log, "removed").length, rest.length, "those that do not answer are removed");
 });
+
+Deno.test("a restarted member is heard at once, though its beat starts again", () => {
+  const { solo, puppet, peer } = pair();
+  puppet.beat = 1000;
+  solo.ping(puppet);
+  restart(solo, puppet);
+  puppet.weight = 8;
+  solo.ping(puppet);
+  assertEquals(peer.weight, 8);
+});
+
+Deno.test("a restarted member is followed, whatever term its previous process led or ended", () => {
+  const { solo, puppet } = pair();
+  puppet.leading = { term: 20, remaining: TIMEOUT };
+  solo.ping(puppet);
+  solo.release(puppet, 20);
+  assertEquals(solo.leader, undefined);
+  puppet.leading = { term: 10, remaining: TIMEOUT };
+  restart(solo, puppet);
+  solo.ping(puppet);
+  assertEquals(solo.leader, puppet.id);
+});

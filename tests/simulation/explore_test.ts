@@ -4,7 +4,7 @@ import { carryOf } from "../../scripts/simulate/carry.ts";
 import { runWalk } from "../../scripts/simulate/explore/run_walk.ts";
 import { replayCommand, seedsFrom } from "../../scripts/simulate/sweep.ts";
 import type { Mutant } from "./mutants/mutant.ts";
-import { plantForSimulator } from "./mutants/plant.ts";
+import { simulateWith } from "./mutants/plant.ts";
 
 /** Faults that the core had, each with walks that found it once it was put back: they are walked first, and others where they do so no more. */
 const FAULTS: readonly (Mutant & { readonly walks: readonly number[] })[] = [
@@ -27,23 +27,21 @@ const FAULTS: readonly (Mutant & { readonly walks: readonly number[] })[] = [
 
 const FIRST = 1;
 const WALKS = 400;
-/** Walks within which a fault is found, in less than a minute. */
-const ENOUGH = 5000;
+/** About one walk in 2000 finds the rarest fault, so this many suffice when a change to the core shifts all walks. */
+const ENOUGH = 12_000;
 
 for (const { walks, ...mutant } of FAULTS) {
   Deno.test(`exploration finds: ${mutant.bug}`, async () => {
-    const folder = await Deno.makeTempDir();
-    try {
-      const { walk } = await plantForSimulator(mutant, folder);
-      const found = [...walks, ...seedsFrom(FIRST, ENOUGH)].find((seed) => {
-        return walk(seed).failure?.check === "two-leaders";
-      });
-      assert(found !== undefined, `no walk of ${ENOUGH} finds two leaders`);
-      const { failure } = runWalk(core, found, carryOf(found));
-      assertEquals(failure?.text, undefined, `${replayCommand(found, true)}: the core as it is`);
-    } finally {
-      await Deno.remove(folder, { recursive: true });
-    }
+    const found = await simulateWith(mutant.changes, {
+      first: walks,
+      count: ENOUGH,
+      only: "walks",
+      check: "two-leaders",
+    });
+    assert(found !== null, `no walk of ${ENOUGH} finds two leaders`);
+    console.log(`  found by walk ${found.seed}`);
+    const { failure } = runWalk(core, found.seed, carryOf(found.seed));
+    assertEquals(failure?.text, undefined, `${replayCommand(found.seed, true)}: the core as it is`);
   });
 }
 

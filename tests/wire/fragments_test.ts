@@ -28,14 +28,14 @@ function shuffle<T>(values: readonly T[], seed: number): T[] {
 }
 
 Deno.test("a message in any order of its pieces, some of them twice, arrives once", () => {
-  const value = fc.uint8Array({ maxLength: 5000 });
+  const value = fc.uint8Array({ maxLength: 5000, size: "max" });
   fc.assert(
     fc.property(
       fc.boolean(),
       name,
       value,
       fc.nat(),
-      fc.integer({ min: LEAST_ROOM }),
+      fc.integer({ min: LEAST_ROOM, max: 5000 }),
       (channel, event, bytes, seed, room) => {
         const sent = { channel, name: event, value: bytes };
         const pieces = fragment(sent, 9, room);
@@ -219,4 +219,11 @@ Deno.test("a name or a value out of bounds is the sender's own mistake", () => {
     RangeError,
     'Cannot send: "data" must be at most 65536 bytes when encoded, got 65537',
   );
+});
+
+Deno.test("a repeated piece neither completes a message nor delivers it again", () => {
+  const pieces = fragment({ channel: false, name: "n", value: new Uint8Array(100) }, 1, 60);
+  const reassembler = new Reassembler();
+  const outcomes = [0, 0, 1, 0, 1].map((index) => reassembler.add(ALICE, pieces[index]!, 0).kind);
+  assertEquals(outcomes, ["incomplete", "dropped", "complete", "dropped", "dropped"]);
 });

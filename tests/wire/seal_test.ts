@@ -188,3 +188,11 @@ Deno.test("strangers cost no memory, and members a bounded one", () => {
 Deno.test("sealing needs a secret", () => {
   assertThrows(() => new Sealer(CLUSTER, ALICE, []), RangeError, "secrets");
 });
+
+Deno.test("a window that moves on frees the slots of the numbers that it skips", () => {
+  for (const newest of [LIMITS.replaySpan + 2, 3 * LIMITS.replaySpan + 2]) {
+    const window = new ReplayWindow();
+    for (const sequence of [1, 5, newest]) window.mark(sequence);
+    assert(window.isFresh(newest - 1), `${newest - 1} shares its slot with 1, and was never seen`);
+  }
+});

@@ -8,8 +8,36 @@ import type { Mutant } from "./mutant.ts";
 
 export const LEASES: readonly Mutant[] = [
   {
+    bug: "the ended term of the previous process counts for the next",
+    changes: [{
+      of: "recordOf",
+      instead:
+        "(real, self, peer) => { const old = self.records.get(peer); const record = real(self, peer); if (old) record.endedTerm = old.endedTerm; return record; }",
+    }],
+    byTests: "tests/core/leftovers_test.ts",
+  },
+  {
+    bug: "the lead of the previous process counts for the next",
+    changes: [{
+      of: "recordOf",
+      instead:
+        "(real, self, peer) => { const old = self.records.get(peer); const record = real(self, peer); if (old) record.leading = old.leading; return record; }",
+    }],
+    byTests: "tests/core/leftovers_test.ts",
+  },
+  {
+    bug: "an older answer of the same epoch replaces a newer one",
+    changes: [{
+      of: "noteBacking",
+      instead:
+        "(real, self, address, word) => { const known = self.asking.backings.get(address); if (known?.epoch === word.epoch) known.sequence = 0; return real(self, address, word); }",
+    }],
+    byTests: "tests/core/candidacy_end_test.ts",
+  },
+  {
     bug: "clocks that drift are not allowed for",
     changes: [{ of: "leaseLength", instead: "(real, timeout) => timeout" }],
+    byTests: "tests/core/lease_test.ts",
   },
   {
     bug: "the lease counts from the newest promise",
@@ -30,6 +58,7 @@ export const LEASES: readonly Mutant[] = [
       instead:
         "(real, self, peer, from, answer) => real(self, peer, from, { ...answer, sequence: self.asking.sequence })",
     }],
+    byTests: "tests/core/candidacy_end_test.ts",
   },
   {
     bug: "a late word of a promise that is over brings it back",
@@ -71,6 +100,7 @@ export const LEASES: readonly Mutant[] = [
   {
     bug: "the votes of those that are not listed any more make a quorum of the others",
     changes: [{ of: "findCounting", without: ["leaving", "sentAt", "named"] }],
+    byTests: "tests/core/electorate_test.ts",
   },
   {
     bug: "the votes of members outside the voter set count",
@@ -117,19 +147,32 @@ export const LEASES: readonly Mutant[] = [
       of: "openRequest",
       instead: "(real, self) => Object.assign(real(self), { wall: self.ground.wall + 1e9 })",
     }],
+    byTests: "tests/core/leadership_test.ts",
   },
   {
     bug: "terms ignore those that were seen",
     changes: [{ of: "mint", instead: "(real, self) => Math.floor(self.ground.wall)" }],
   },
-  { bug: "terms ignore the wall clock", changes: [{ of: "mint", instead: "(real, self) => self.seenTerm + 1" }] },
-  { bug: "terms are not given back", changes: [{ of: "sendRelease", instead: "() => {}" }] },
+  {
+    bug: "terms ignore the wall clock",
+    changes: [{ of: "mint", instead: "(real, self) => self.seenTerm + 1" }],
+    byTests: "tests/core/election_test.ts",
+  },
+  {
+    bug: "terms are not given back",
+    changes: [{ of: "sendRelease", instead: "() => {}" }],
+    byTests: "tests/core/support_test.ts",
+  },
   {
     bug: "a term that was given back is told once, heard or not",
     changes: [{ of: "repeatReleases", instead: "() => {}" }],
     byTests: "tests/core/election_test.ts",
   },
-  { bug: "a member that closes keeps the lead", changes: [{ of: "withdraw", instead: "() => {}" }] },
+  {
+    bug: "a member that closes keeps the lead",
+    changes: [{ of: "withdraw", instead: "() => {}" }],
+    byTests: "tests/core/closing_test.ts",
+  },
   {
     bug: "the view of a leader that leaves is not cleared",
     changes: [{
@@ -168,13 +211,18 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "a leader asks only those voters whose turn it is to be pinged",
-    crowd: true,
     changes: [
       { of: "findTurns", instead: "(real, self, wanted) => real(self, { ...wanted, voters: false })" },
       { of: "owesVote", instead: "(real, self, candidacy, peer) => !candidacy.elected && real(self, candidacy, peer)" },
     ],
+    byTests: "tests/core/scale_election_test.ts",
   },
-  { bug: "nobody passes on who leads", crowd: true, changes: [{ of: "sayLeader", instead: "() => undefined" }] },
+  {
+    bug: "nobody passes on who leads",
+    crowd: true,
+    changes: [{ of: "sayLeader", instead: "() => undefined" }],
+    byTests: "tests/core/scale_election_test.ts",
+  },
   {
     bug: "send times are never pruned",
     changes: [{ of: "openRequest", without: ["delete"] }],

@@ -27,22 +27,30 @@ export const MEMBERSHIP: readonly Mutant[] = [
     changes: [{ of: "answerDueAt", instead: "() => -Infinity" }],
     byTests: "tests/core/leftovers_test.ts",
   },
-  { bug: "a later incarnation refutes nothing", changes: [{ of: "renew", instead: "() => {}" }] },
+  {
+    bug: "a later incarnation refutes nothing",
+    changes: [{ of: "renew", instead: "() => {}" }],
+    byTests: "tests/core/updates_test.ts",
+  },
   {
     bug: "a suspicion that neither a later incarnation nor a sign of life refutes",
     crowd: true,
     changes: [{ of: "clearSuspicion", instead: "() => {}" }],
   },
-  { bug: "a member does not contradict what is said of it", changes: [{ of: "hearOfSelf", instead: "() => {}" }] },
+  {
+    bug: "a member does not contradict what is said of it",
+    changes: [{ of: "hearOfSelf", instead: "() => {}" }],
+    byTests: "tests/core/updates_test.ts",
+  },
   {
     bug: "a member that is suspected or taken for another does not contradict",
-    crowd: true,
     changes: [{ of: "hearOfSelf", without: ["refute"] }],
+    byTests: "tests/core/updates_test.ts",
   },
   {
     bug: "old rumors that somebody is alive count again",
-    crowd: true,
     changes: [{ of: "hearAlive", without: ["isOver", "incarnation"] }],
+    byTests: "tests/core/updates_test.ts",
   },
   {
     bug: "an older word comes over a newer one",
@@ -58,6 +66,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
       of: "isDue",
       instead: "(real, self, peer, wanted) => peer.lastSign < 0 && real(self, peer, wanted)",
     }],
+    byTests: "tests/core/membership_test.ts",
   },
   { bug: "a process that is new at an address is not met", changes: [{ of: "markAlive", instead: "() => {}" }] },
   {
@@ -76,6 +85,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
   {
     bug: "the beat of the process before is kept for the next",
     changes: [{ of: "markAlive", without: ["peer", "beat"] }],
+    byTests: "tests/core/leftovers_test.ts",
   },
   {
     bug: "how often the process before was told who votes is kept for the next",
@@ -102,8 +112,13 @@ export const MEMBERSHIP: readonly Mutant[] = [
       instead:
         "(real, self, peer) => { const { alive } = peer; peer.alive = false; real(self, peer); peer.alive = alive; }",
     }],
+    byTests: "tests/core/electorate_test.ts",
   },
-  { bug: "probes are not followed by suspicion", changes: [{ of: "suspect", instead: "() => {}" }] },
+  {
+    bug: "probes are not followed by suspicion",
+    changes: [{ of: "suspect", instead: "() => {}" }],
+    byTests: "tests/core/probing_test.ts",
+  },
   {
     bug: "an ack matches twice",
     changes: [{ of: "matchAck", without: ["free"] }],

@@ -37,10 +37,12 @@ export const MESSAGES: readonly Mutant[] = [
   {
     bug: "a refusal is read as a vote",
     changes: [{ of: "readVote", instead: "(real, ...from) => ({ ...real(...from), refusal: undefined })" }],
+    byTests: "tests/wire/wire_test.ts",
   },
   {
     bug: "the epoch of an answer is not read",
     changes: [{ of: "readAnswer", instead: "(real, ...from) => Object.assign(real(...from), { epoch: 1 })" }],
+    byTests: "tests/wire/wire_test.ts",
   },
   {
     bug: "an incarnation is read one too high",
@@ -49,10 +51,12 @@ export const MESSAGES: readonly Mutant[] = [
       instead:
         "(real, ...from) => { const rumor = real(...from); return { ...rumor, incarnation: rumor.incarnation + 1 }; }",
     }],
+    byTests: "tests/wire/wire_test.ts",
   },
   {
     bug: "an election's name is not read",
     changes: [{ of: "readElection", instead: "(real, ...from) => (real(...from), '')" }],
+    byTests: "tests/wire/wire_test.ts",
   },
   { bug: "a checksum is always right", changes: [{ of: "crc32", instead: "() => 0" }], byTests: "tests/wire" },
 ];

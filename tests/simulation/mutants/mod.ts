@@ -4,12 +4,27 @@
  * @module
  */
 
+import { CANDIDACIES } from "./candidacies.ts";
+import { DATAGRAMS } from "./datagrams.ts";
 import { DURABILITY } from "./durability.ts";
+import { GUARDS } from "./guards.ts";
 import { LEASES } from "./leases.ts";
 import { MEMBERSHIP } from "./membership.ts";
 import { MESSAGES } from "./messages.ts";
 import type { Mutant } from "./mutant.ts";
 import { NAMED } from "./named.ts";
+import { ROLLS } from "./rolls.ts";
 import { VOTES } from "./votes.ts";
 
-export const MUTANTS: readonly Mutant[] = [...VOTES, ...LEASES, ...MEMBERSHIP, ...NAMED, ...MESSAGES, ...DURABILITY];
+export const MUTANTS: readonly Mutant[] = [
+  ...VOTES,
+  ...LEASES,
+  ...MEMBERSHIP,
+  ...NAMED,
+  ...MESSAGES,
+  ...DURABILITY,
+  ...GUARDS,
+  ...CANDIDACIES,
+  ...ROLLS,
+  ...DATAGRAMS,
+];

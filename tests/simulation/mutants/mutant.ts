@@ -37,10 +37,10 @@ export type Change = Replacement | Omission | Confusion;
 export interface Mutant {
   readonly bug: string;
   readonly changes: readonly Change[];
-  /** Only among more members than ping each other all: those seeds are run first. */
+  /** The bug shows only in clusters too large for a full mesh, so only those seeds run. */
   readonly crowd?: boolean;
-  /** Seeds that found it once: they are run first. */
+  /** Seeds to run first, for a bug that needs a feature that only those seeds have. */
   readonly first?: readonly number[];
-  /** The simulator cannot see it: these tests do, a file or a folder. */
+  /** The test file or folder that finds the bug. Leave it out only if the first few seeds or walks find it. */
   readonly byTests?: string;
 }

@@ -54,12 +54,16 @@ export const NAMED: readonly Mutant[] = [
     changes: [{ of: "tellSurrendered", instead: "() => {}" }],
   },
   { bug: "a candidate of a named election never gives up", changes: [{ of: "endExhausted", instead: "() => {}" }] },
-  { bug: "a member that is gone still leads named elections", changes: [{ of: "forgetGone", instead: "() => {}" }] },
+  {
+    bug: "a member that is gone still leads named elections",
+    changes: [{ of: "forgetGone", instead: "() => {}" }],
+    byTests: "tests/core/named_test.ts",
+  },
   { bug: "what is missing of a roll is never asked for", changes: [{ of: "askForMore", instead: "() => {}" }] },
   {
     bug: "of two leaders of a named election neither gives way",
     changes: [{ of: "settleDuels", instead: "() => {}" }],
-    first: [752],
+    byTests: "tests/core/roll_order_test.ts",
   },
   { bug: "claims of named elections are never sent", changes: [{ of: "sendClaims", instead: "() => {}" }] },
   {
@@ -67,5 +71,9 @@ export const NAMED: readonly Mutant[] = [
     changes: [{ of: "leansOn", instead: "() => true" }],
   },
   { bug: "named leases that have lapsed are not ended", changes: [{ of: "endLapsedLeases", instead: "() => {}" }] },
-  { bug: "rolls are not told", changes: [{ of: "tellChanges", instead: "() => {}" }] },
+  {
+    bug: "rolls are not told",
+    changes: [{ of: "tellChanges", instead: "() => {}" }],
+    byTests: "tests/core/roll_order_test.ts",
+  },
 ];

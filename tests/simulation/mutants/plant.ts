@@ -1,53 +1,39 @@
 /**
- * The library and its simulator with a bug in them.
+ * Plants a bug and runs the simulator or tests with it. An import map swaps the changed files in, so all other modules
+ * come from the repository and from Deno's cache.
  *
  * @module
  */
 
-import type { Outcome } from "../../../scripts/simulate/run_seed.ts";
+import { pathToFileURL } from "node:url";
+import { capture, type RunResult } from "../../../scripts/harness/process.ts";
 import { edit } from "./edit.ts";
-import type { Change, Mutant } from "./mutant.ts";
+import type { Change } from "./mutant.ts";
+import type { Finding, Search } from "./search.ts";
 
 const ROOT = new URL("../../../", import.meta.url);
-/** What may hold the bug. */
-const CODE = ["src/core/", "src/wire/"];
-/** What runs beside it. */
-const BESIDE = [
-  ...["scripts/simulate/", "scripts/harness/"],
-  ...["src/transport/", "src/options/", "src/base/", "src/leadership/", "src/stats/"],
-];
-const ALONE = ["src/limits.ts", "src/errors.ts", "src/logger.ts", "src/options.ts"];
-/** What looks at it, without a network. */
-const TESTS = ["tests/core/", "tests/wire/"];
+const IMPORT_MAP = new URL("tests/npm_only.import_map.json", ROOT);
+/** A bug may cause an endless loop: its process is killed after this many ms. */
+const RUN_LIMIT = 280_000;
 
-/** The simulator of a planted library. */
-export interface PlantedSimulator {
-  /** Runs a seed of the sweep. */
-  seed(seed: number): Outcome;
-  /** Walks. */
-  walk(seed: number): Outcome;
+function sourcesIn(folder: string): [path: string, text: string][] {
+  return [...Deno.readDirSync(new URL(folder, ROOT))].flatMap(({ name, isDirectory }) => {
+    const path = `${folder}/${name}`;
+    if (isDirectory) return sourcesIn(path);
+    return name.endsWith(".ts") ? [[path, Deno.readTextFileSync(new URL(path, ROOT))]] : [];
+  });
 }
 
-async function* filesIn(folder: string): AsyncGenerator<string> {
-  for await (const { name, isDirectory } of Deno.readDir(new URL(folder, ROOT))) {
-    if (isDirectory) yield* filesIn(`${folder}${name}/`);
-    else if (name.endsWith(".ts")) yield `${folder}${name}`;
-  }
-}
-
-const SOURCES = new Map<string, string>();
-for (const place of CODE) {
-  for await (const path of filesIn(place)) SOURCES.set(path, await Deno.readTextFile(new URL(path, ROOT)));
-}
+const SOURCES = ["src/core", "src/wire"].flatMap(sourcesIn);
 
 /** Returns the new text of each changed file, by path. Throws unless each change fits exactly one function. */
 export function mutate(changes: readonly Change[]): ReadonlyMap<string, string> {
   const mutated = new Map<string, string>();
   for (const change of changes) {
-    const name = change.of.split(".").at(-1)!;
+    const declaration = new RegExp(`(function|class)\\*? ${change.of.split(".")[0]}\\b`);
     let count = 0;
     for (const [path, source] of SOURCES) {
-      if (!path.endsWith(`${change.in ?? ""}.ts`) || !source.includes(name)) continue;
+      if (!path.endsWith(`${change.in ?? ""}.ts`) || !declaration.test(source)) continue;
       const text = edit(mutated.get(path) ?? source, change);
       if (text === undefined) continue;
       mutated.set(path, text);
@@ -60,43 +46,53 @@ export function mutate(changes: readonly Change[]): ReadonlyMap<string, string> 
   return mutated;
 }
 
-/** Copies all that runs into a folder, with the bug planted. */
-async function plant({ changes }: Mutant, folder: string, beside: readonly string[]): Promise<void> {
-  const mutated = mutate(changes);
-  const copy = async (path: string) => {
-    const target = `${folder}/${path}`;
-    await Deno.mkdir(target.slice(0, target.lastIndexOf("/")), { recursive: true });
-    await Deno.writeTextFile(target, mutated.get(path) ?? await Deno.readTextFile(new URL(path, ROOT)));
-  };
-  for (const place of [...CODE, ...beside]) for await (const path of filesIn(place)) await copy(path);
-  for (const path of ALONE) await copy(path);
+/** Makes the relative module paths in a text absolute, so that the text can move to another folder. */
+function anchored(text: string, base: URL): string {
+  return text.replace(/(?<=")\.\.?\/[^"]*(?=")/g, (path) => new URL(path, base).href);
 }
 
-/** Plants the bug, and loads what runs seeds and walks with it. */
-export async function plantForSimulator(mutant: Mutant, folder: string): Promise<PlantedSimulator> {
-  await plant(mutant, folder, BESIDE);
-  const load = (path: string) => import(new URL(`file://${folder}/${path}`).href);
-  const core = await load("src/core/citizen.ts");
-  const { carryOf } = await load("scripts/simulate/carry.ts");
-  const { runSeed } = await load("scripts/simulate/run_seed.ts");
-  const { runWalk } = await load("scripts/simulate/explore/run_walk.ts");
-  return {
-    seed: (seed) => runSeed(core, seed, carryOf(seed)),
-    walk: (seed) => runWalk(core, seed, carryOf(seed)),
-  };
+async function denoWith(
+  changes: readonly Change[],
+  command: "run" | "test",
+  args: readonly string[],
+): Promise<RunResult> {
+  const folder = await Deno.makeTempDir();
+  try {
+    const { imports } = JSON.parse(anchored(await Deno.readTextFile(IMPORT_MAP), IMPORT_MAP));
+    for (const [path, text] of mutate(changes)) {
+      const [real, copy] = [new URL(path, ROOT), pathToFileURL(`${folder}/mutated_${path.replaceAll("/", "_")}`)];
+      await Deno.writeTextFile(copy, anchored(text, real));
+      imports[real.href] = copy.href;
+    }
+    await Deno.writeTextFile(`${folder}/imports.json`, JSON.stringify({ imports }));
+    const flags = ["-A", "--no-check", `--import-map=${folder}/imports.json`];
+    return await capture(Deno.execPath(), [command, ...flags, ...args], { env: { NO_COLOR: "1" }, timeout: RUN_LIMIT });
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
 }
 
-/** Plants the bug, and runs tests of the core or the wire. Returns those that fail. */
-export async function plantForTests(mutant: Mutant, tests: string, folder: string): Promise<readonly string[]> {
-  await plant(mutant, folder, [...BESIDE, ...TESTS]);
-  await Deno.copyFile(new URL("deno.json", ROOT), `${folder}/deno.json`);
-  const map = new URL("tests/npm_only.import_map.json", ROOT).pathname;
-  const { stdout } = await new Deno.Command(Deno.execPath(), {
-    args: ["test", "-A", "--no-check", `--import-map=${map}`, "--reporter=dot", tests],
-    cwd: folder,
-    env: { NO_COLOR: "1" },
-    stderr: "null",
-  }).output();
-  const said = new TextDecoder().decode(stdout);
-  return [...new Set([...said.matchAll(/^.+? => \.\/tests\/\S+?(?=:\d+:\d+$)/gmu)].map(([test]) => test))];
+/** Runs the simulator with the changes planted. Returns the first failure, or null if there is none. */
+export async function simulateWith(changes: readonly Change[], search: Search): Promise<Finding | null> {
+  const { ok, stdout, stderr } = await denoWith(changes, "run", [
+    import.meta.resolve("./search.ts"),
+    JSON.stringify(search),
+  ]);
+  if (!ok) throw new Error(`the simulator did not finish: ${stderr}`);
+  return JSON.parse(stdout);
+}
+
+/**
+ * Runs a file or folder of tests with the changes planted. Returns the first test that fails. Throws if the planted code
+ * itself is broken, because that would fail any test.
+ */
+export async function failingTest(changes: readonly Change[], tests: string): Promise<string | undefined> {
+  const { ok, stdout, stderr } = await denoWith(changes, "test", ["--fail-fast", "--reporter=dot", tests]);
+  if (ok) return undefined;
+  const failed = /^.+? => \.\/tests\/\S+?(?=:\d+:\d+$)/mu.exec(stdout)?.[0];
+  const thrownAt = /^error: (?:Reference|Type)Error.*?^\s+at ([^\n]*)/msu.exec(stdout)?.[1];
+  if (failed === undefined || thrownAt?.includes("/mutated_")) {
+    throw new Error(`the planted code does not run: ${stdout}${stderr}`);
+  }
+  return failed;
 }

@@ -1,9 +1,10 @@
 import { assertEquals } from "@std/assert";
+import { EQUIVALENT } from "./equivalent.ts";
 import { MUTANTS } from "./mod.ts";
 import { mutate } from "./plant.ts";
 
 Deno.test("every mutant can still be planted", () => {
-  const stale = MUTANTS.flatMap(({ bug, changes }) => {
+  const stale = [...MUTANTS, ...EQUIVALENT].flatMap(({ bug, changes }) => {
     try {
       mutate(changes);
       return [];

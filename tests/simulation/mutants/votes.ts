@@ -13,6 +13,7 @@ export const VOTES: readonly Mutant[] = [
       of: "refusalOf",
       instead: "(real, self, peer, from, known, claim) => real(self, peer, from, known, { ...claim, inOffice: true })",
     }],
+    byTests: "tests/core/support_test.ts",
   },
   {
     bug: "a second candidate gets the vote that the first one has",
@@ -40,6 +41,7 @@ export const VOTES: readonly Mutant[] = [
       { of: "refusalOf", without: ["floorTerm", "promisedTerm"] },
       { of: "mint", instead: "(real, self) => Math.max(self.ballot.promisedTerm + 1, Math.floor(self.ground.wall))" },
     ],
+    byTests: "tests/core/support_test.ts",
   },
   {
     bug: "what was claimed before a term was given back is granted when it comes late",
@@ -60,6 +62,7 @@ export const VOTES: readonly Mutant[] = [
       of: "isReleasedTo",
       instead: "(real, self, given, { succeeds }) => given !== undefined && succeeds !== undefined",
     }],
+    byTests: "tests/core/voter_test.ts",
   },
   {
     bug: "a member gives its own term's vote to an heir before it has left office",
@@ -67,6 +70,7 @@ export const VOTES: readonly Mutant[] = [
       of: "isReleasedTo",
       instead: "(real, self, given, { succeeds }) => given?.boot === self.ground.config.boot",
     }],
+    byTests: "tests/core/vote_guards_test.ts",
   },
   {
     bug: "anybody gives a vote back",
@@ -86,12 +90,13 @@ export const VOTES: readonly Mutant[] = [
   {
     bug: "whoever votes for itself does not look who has the vote",
     changes: [{ of: "voteForSelf", without: ["isHeld", "isReleasedTo"] }],
-    first: [749],
+    byTests: "tests/core/vote_guards_test.ts",
   },
   { bug: "a voter that restarts votes at once", changes: [{ of: "isQuarantined", instead: "() => false" }] },
   {
     bug: "the quarantine is as long as the own timeout",
     changes: [{ of: "quarantineOf", instead: "(real, { timeout }) => timeout" }],
+    byTests: "tests/core/forgotten_promises_test.ts",
   },
   {
     bug: "the quarantine ends when a single voter is idle",
@@ -101,7 +106,7 @@ export const VOTES: readonly Mutant[] = [
   {
     bug: "the quarantine ends when all voters are idle, though others stand, too",
     changes: [{ of: "reviewQuarantine", without: ["isAll"] }],
-    first: [403],
+    byTests: "tests/core/vote_guards_test.ts",
   },
   {
     bug: "the quarantine ends though a voter is not there",
@@ -125,6 +130,7 @@ export const VOTES: readonly Mutant[] = [
       instead:
         "(real, self, from, request) => { const known = self.voting.supports.get(from); const epoch = known?.epoch; const now = real(self, from, request); if (now && epoch) now.epoch = epoch; return now; }",
     }],
+    byTests: "tests/core/support_test.ts",
   },
   {
     bug: "a request that comes twice makes the promise longer",
@@ -133,6 +139,7 @@ export const VOTES: readonly Mutant[] = [
       instead:
         "(real, self, from, request) => { const known = self.voting.supports.get(from); if (known?.sequence === request.sequence) known.expiresAt = self.ground.now + self.ground.config.timeout; return real(self, from, request); }",
     }],
+    byTests: "tests/core/support_test.ts",
   },
   {
     bug: "support ends before it was promised to",
@@ -169,6 +176,7 @@ export const VOTES: readonly Mutant[] = [
           "(real, self, from, request) => { const known = real(self, from, request); if (known) known.expiresAt = self.ground.now + self.ground.config.timeout / 4; return known; }",
       },
     ],
+    byTests: "tests/core/voter_test.ts",
   },
   {
     bug: "a voter answers for good what it owes only once",

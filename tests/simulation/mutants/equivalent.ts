@@ -1,0 +1,25 @@
+/**
+ * Changes that look like bugs but cannot change what a member does. `plant_test.ts` checks that each still fits the code.
+ *
+ * @module
+ */
+
+import type { Mutant } from "./mutant.ts";
+
+export const EQUIVALENT: readonly (Mutant & { readonly reason: string })[] = [
+  {
+    bug: "a process that leaves loses its support, but its vote stays on the ballot",
+    changes: [{ of: "respond", without: ["release", "DEFAULT_ELECTION"] }],
+    reason: "A vote is in force only as long as its support, and a process that left never gets support again.",
+  },
+  {
+    bug: "a message of no bytes has fragments",
+    changes: [{ of: "chunkOf", without: ["total"] }],
+    reason: "Its chunk size is 0, so the check of the fragment count refuses it.",
+  },
+  {
+    bug: "the secret that opened the last sender's datagram is not tried first",
+    changes: [{ of: "Sealer.open", without: ["#prefer"] }],
+    reason: "All secrets are still tried. The order only saves time.",
+  },
+];

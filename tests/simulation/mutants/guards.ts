@@ -1,0 +1,132 @@
+/**
+ * Bugs of voters that show only when messages are late, a process leaves, or a table is full.
+ *
+ * @module
+ */
+
+import type { Mutant } from "./mutant.ts";
+
+export const GUARDS: readonly Mutant[] = [
+  {
+    bug: "a deferred claim is answered before the vote is free",
+    changes: [{ of: "reviewDeferred", without: ["isVoteFree"] }],
+    byTests: "tests/core/vote_guards_test.ts",
+  },
+  {
+    bug: "a deferred claim still counts as in office",
+    changes: [{ of: "reviewDeferred", without: ["inOffice"] }],
+    byTests: "tests/core/vote_guards_test.ts",
+  },
+  {
+    bug: "a deferred claim is never granted",
+    changes: [{ of: "deferClaim", instead: "() => {}" }],
+    byTests: "tests/core/voter_test.ts",
+  },
+  {
+    bug: "an older vote replaces a newer one of the same process",
+    changes: [{ of: "refusalOf", without: ["given", "boot", "from", "term", "stale-term"] }],
+    byTests: "tests/core/vote_guards_test.ts",
+  },
+  {
+    bug: "a release of an older term frees a newer vote",
+    changes: [{ of: "release", without: ["vote", "term"] }],
+    byTests: "tests/core/vote_guards_test.ts",
+  },
+  {
+    bug: "a vote of an ended epoch is in force again",
+    changes: [{
+      of: "forceEnds",
+      instead:
+        "(real, self, vote) => real(self, vote && { ...vote, epoch: self.voting.supports.get(vote.boot)?.epoch })",
+    }],
+    byTests: "tests/core/support_test.ts",
+  },
+  {
+    bug: "a late part is carried out after its support has lapsed",
+    changes: [{
+      of: "support",
+      instead:
+        "(real, self, from, request) => { const known = self.voting.supports.get(from); if (known?.sequence === request.sequence && self.ground.now >= known.expiresAt) known.sequence--; return real(self, from, request); }",
+    }],
+    byTests: "tests/core/support_test.ts",
+  },
+  {
+    bug: "a release prolongs support",
+    changes: [{
+      of: "takeRelease",
+      instead:
+        "(real, self, peer, from, message) => { const known = self.voting.supports.get(from); if (known) known.expiresAt = self.ground.now + self.ground.config.timeout; real(self, peer, from, message); }",
+    }],
+    byTests: "tests/core/support_test.ts",
+  },
+  {
+    bug: "a quarantined voter acknowledges no support",
+    changes: [{
+      of: "takeRequest",
+      instead:
+        "(real, self, ...rest) => self.ground.now < self.voting.quarantineUntil ? undefined : real(self, ...rest)",
+    }],
+    byTests: "tests/core/support_test.ts",
+  },
+  {
+    bug: "an heir names its predecessor by the term alone",
+    changes: [{ of: "isReleasedTo", without: ["succeeds", "boot"] }],
+    byTests: "tests/core/forgotten_promises_test.ts",
+  },
+  {
+    bug: "a leader grants an heir the term that it still holds",
+    changes: [{
+      of: "isReleasedTo",
+      instead: "(real, self, ...rest) => real({ ...self, candidacy: undefined }, ...rest)",
+    }],
+    byTests: "tests/core/vote_guards_test.ts",
+  },
+  {
+    bug: "a process that leaves keeps its support",
+    changes: [{ of: "endSupport", without: ["expiresAt"] }],
+    byTests: "tests/core/vote_guards_test.ts",
+  },
+  {
+    bug: "a late request renews the support of a process that left",
+    changes: [{ of: "endSupport", without: ["sequence"] }],
+    byTests: "tests/core/vote_guards_test.ts",
+  },
+  {
+    bug: "a process that leaves ends the support of an earlier process too",
+    changes: [{
+      of: "endSupport",
+      instead:
+        "(real, self) => { for (const boot of self.voting.supports.keys()) if (!self.membership.byBoot.has(boot)) real(self, boot); }",
+    }],
+    byTests: "tests/core/vote_guards_test.ts",
+  },
+  {
+    bug: "a forgotten election leaves no floor",
+    changes: [{ of: "forget", in: "election/voter", without: ["forgottenTerm"] }],
+    byTests: "tests/core/vote_guards_test.ts",
+  },
+  {
+    bug: "an election is forgotten while its vote is in force",
+    changes: [{ of: "forget", in: "election/voter", without: ["isInForce"] }],
+    byTests: "tests/core/vote_guards_test.ts",
+  },
+  {
+    bug: "a leader does not regain a vote below the floor",
+    changes: [{
+      of: "refusalOf",
+      instead:
+        "(real, self, peer, from, known, claim) => claim.term <= self.voting.forgottenTerm ? 'forgotten' : real(self, peer, from, known, claim)",
+    }],
+    byTests: "tests/core/vote_guards_test.ts",
+  },
+  {
+    bug: "support is evicted while it is in force",
+    changes: [{ of: "makeRoom", in: "election/support", without: ["now", "expiresAt"] }],
+    byTests: "tests/core/vote_guards_test.ts",
+  },
+  {
+    bug: "the sequence of a live process is evicted",
+    changes: [{ of: "makeRoom", in: "election/support", without: ["byBoot"] }],
+    byTests: "tests/core/vote_guards_test.ts",
+  },
+];

@@ -1,0 +1,46 @@
+/**
+ * A program that runs seeds and walks until one fails, and prints that finding as JSON. It runs with a bug planted.
+ *
+ * @module
+ */
+
+import { carryOf } from "../../../scripts/simulate/carry.ts";
+import { runWalk } from "../../../scripts/simulate/explore/run_walk.ts";
+import { runSeed } from "../../../scripts/simulate/run_seed.ts";
+import { isCrowd } from "../../../scripts/simulate/seed_plan.ts";
+import { seedsFrom } from "../../../scripts/simulate/sweep.ts";
+import * as core from "../../../src/core/citizen.ts";
+
+/** Where to look for a failure. */
+export interface Search {
+  /** Seeds to try before the others. */
+  readonly first?: readonly number[];
+  /** How many seeds to try, from 1. */
+  readonly count: number;
+  /** By default each seed runs as a seed of the sweep and as a walk. */
+  readonly only?: "walks" | "crowds";
+  /** Ignores the failures of all other checks. */
+  readonly check?: string;
+}
+
+/** The first failure of a search. */
+export interface Finding {
+  readonly seed: number;
+  readonly check: string;
+  readonly text: string;
+}
+
+function search({ first = [], count, only, check }: Search): Finding | null {
+  const runs = { walks: [runWalk], crowds: [runSeed], all: [runWalk, runSeed] }[only ?? "all"];
+  for (const seed of [...first, ...seedsFrom(1, count)]) {
+    if (only === "crowds" && !isCrowd(seed)) continue;
+    for (const run of runs) {
+      const { failure } = run(core, seed, carryOf(seed));
+      if (failure === undefined || (check !== undefined && failure.check !== check)) continue;
+      return { seed, check: failure.check, text: failure.text };
+    }
+  }
+  return null;
+}
+
+if (import.meta.main) console.log(JSON.stringify(search(JSON.parse(Deno.args[0]!))));
