@@ -23,6 +23,7 @@ import { decodeValue } from "./wire/value.ts";
 import { atExit } from "./worker/exit.ts";
 import { Host, type News } from "./worker/host.ts";
 import { platformOf } from "./worker/platform.ts";
+import { leaveListenerOf } from "./worker/prepared_leave.ts";
 import { type EncodedMessage, transferOf } from "./worker/protocol.ts";
 import { closeOn } from "./worker/signals.ts";
 
@@ -89,6 +90,7 @@ export class LocalMember {
     this.ready.catch(() => {});
     this.host = new Host(settings, { workerUrl, fenced: fencing !== undefined, platform: platformOf(options) }, {
       onReport: (news) => this.#hear(news),
+      onLeave: leaveListenerOf(options),
       onDeath: (error) => this.#die(error),
     });
     this.#owner = {

@@ -6,6 +6,7 @@
 
 import process from "node:process";
 import { BOUNDS, DEFAULTS } from "../limits.ts";
+import type { PreparedLeave } from "../worker/prepared_leave.ts";
 import { execute } from "./exec/execute.ts";
 import { yieldToInit } from "./exec/init.ts";
 import { timingOf } from "./exec/timing.ts";
@@ -31,7 +32,8 @@ export async function exec(command: readonly string[], values: Values, environme
   yieldToInit(complain);
   // Here it is not the name of the cluster, as the leader-elector sidecar has it.
   const { election: name, ...others } = values;
-  const { democracy } = await startMember({ ...others, stallTimeout }, environment);
+  let leave: PreparedLeave = [];
+  const { democracy } = await startMember({ ...others, stallTimeout }, environment, (prepared) => leave = prepared);
   // What a platform sends, which starts another in the place of this one; nobody waits for that at a terminal.
   let graceful = false;
   const replaced = (): void => void (graceful = true);
@@ -45,6 +47,7 @@ export async function exec(command: readonly string[], values: Values, environme
       source: democracy.source,
       command,
       timing,
+      leave: () => leave,
       once: values.once === true,
       tell: complain,
     });

@@ -10,6 +10,7 @@ import { DEFAULTS } from "../limits.ts";
 import type { Logger } from "../logger.ts";
 import type { Options } from "../options.ts";
 import { secretsOfFile } from "../options/secret_text.ts";
+import { type LeaveListener, withLeaveListener } from "../worker/prepared_leave.ts";
 import { type Environment, type Indirect, MEMBER_SETTINGS, type Values } from "./settings.ts";
 import { complain, complainOf } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
@@ -54,7 +55,7 @@ function tell(message: string, ...[cause]: unknown[]): void {
  *
  * Throws a UsageError, TypeError or RangeError that says which setting is missing or wrong.
  */
-export async function startMember(values: Values, environment: Environment): Promise<Member> {
+export async function startMember(values: Values, environment: Environment, onLeave?: LeaveListener): Promise<Member> {
   const given = Object.fromEntries(
     MEMBER_SETTINGS.filter(({ name }) => values[name] !== undefined && !Object.hasOwn(READ_HERE, name))
       .map(({ name }) => [name, values[name]]),
@@ -80,7 +81,7 @@ export async function startMember(values: Values, environment: Environment): Pro
         "configuration; in Kubernetes, --service is enough",
     );
   }
-  const democracy = new Democracy(options);
+  const democracy = new Democracy(withLeaveListener(options, onLeave));
   const { interval = DEFAULTS.interval, timeout = DEFAULTS.timeout } = options;
   return { democracy, cluster: String(cluster), interval, timeout };
 }

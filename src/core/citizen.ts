@@ -24,7 +24,7 @@ import { setPeers, setStale } from "./membership/membership.ts";
 import { infoOf } from "./membership/peer.ts";
 import { forgiveSilence, nextProbeDue, reviewProbes } from "./membership/probing.ts";
 import { cookieTo, introduce } from "./membership/sending.ts";
-import { isMeshed } from "./membership/state.ts";
+import { audience, isMeshed } from "./membership/state.ts";
 import { nextRemovalDue, reviewSuspects } from "./membership/suspicion.ts";
 import type { Boot, Cookie, ElectionName } from "./message/message.ts";
 import { receive } from "./receive.ts";
@@ -162,6 +162,11 @@ export function addressees(self: MemberState): { address: string; boot: Boot; co
     boot: peer.boot,
     cookie: cookieTo(peer),
   }));
+}
+
+/** The peers that must hear this member's leave first-hand, and the cookie for each. */
+export function leaveAddressees(self: MemberState): { address: string; cookie: Cookie }[] {
+  return [...audience(self.membership)].map((peer) => ({ address: peer.address, cookie: cookieTo(peer) }));
 }
 
 /** Time has passed: a lease that has lapsed ends before anything else happens. */

@@ -20,10 +20,11 @@ import { Latch } from "./latch.ts";
 import { serve } from "./serve.ts";
 import type { Platform } from "./platform.ts";
 import { localPorts, spawn, type Thread } from "./port.ts";
+import type { LeaveListener } from "./prepared_leave.ts";
 import type { LoopCommand, LoopReport } from "./protocol.ts";
 
 /** What the loop has to tell its host, without what the host settles by itself. */
-export type News = Exclude<LoopReport, { type: "failed" | "closed" }>;
+export type News = Exclude<LoopReport, { type: "failed" | "closed" | "prepared-leave" }>;
 
 /** How a host starts its loop. */
 export interface HostStart {
@@ -40,6 +41,8 @@ export interface HostHandlers {
   onReport(report: News): void;
   /** The loop is gone, though nobody closed it. Called at most once; nothing else is called after it. */
   onDeath(error: Error): void;
+  /** The loop prepares its leave only if this is given. */
+  readonly onLeave?: LeaveListener;
 }
 
 /** The longest between two stamps; a shorter `stallTimeout` has ten of them. */
@@ -87,6 +90,7 @@ export class Host {
       sentAt: this.clock.now(),
       watched,
       fenced,
+      preparesLeave: handlers.onLeave !== undefined,
     });
   }
 
@@ -134,6 +138,7 @@ export class Host {
   #receive(report: LoopReport): void {
     if (this.#over) return;
     if (report.type === "failed") return this.#die(errorFromData(report.error));
+    if (report.type === "prepared-leave") return this.#handlers.onLeave?.(report.leave);
     if (report.type === "closed") return this.#closed?.();
     // The first reading came by way of the start of a thread, which takes long.
     if (report.type === "ready") {

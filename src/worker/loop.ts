@@ -42,6 +42,7 @@ import { Latch } from "./latch.ts";
 import type { Port } from "./port.ts";
 import { NamedLeads } from "./named_leads.ts";
 import { NoticeBoard } from "./notice_board.ts";
+import { prepareLeave } from "./prepared_leave.ts";
 import { type LoopCommand, type LoopReport, transferOf } from "./protocol.ts";
 import { openStateFile, type StateFile } from "./state_file.ts";
 import { Threshold } from "./threshold.ts";
@@ -63,6 +64,7 @@ export function failure(error: unknown): LoopReport {
 export class Loop {
   readonly #settings: Settings;
   readonly #watched: boolean;
+  readonly #preparesLeave: boolean;
   readonly #port: LoopPort;
   readonly #socket: Datagram;
   readonly #clock: Clock;
@@ -108,6 +110,7 @@ export class Loop {
     this.#settings = settings;
     this.#address = address;
     this.#watched = watched;
+    this.#preparesLeave = start.preparesLeave === true;
     this.#port = port;
     this.#socket = socket;
     this.#clock = clock;
@@ -248,6 +251,7 @@ export class Loop {
     if (this.#watched) this.#watch();
     const now = this.#clock.now();
     this.#exchange.expire(now);
+    if (this.#preparesLeave) this.#port.post({ type: "prepared-leave", leave: prepareLeave(this.#member, this.#wire) });
     if (this.#hasPeers) this.#warnings.turnout(turnoutOf(this.#member), now, this.#clock.wall());
   }
 

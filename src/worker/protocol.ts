@@ -10,6 +10,7 @@ import type { ErrorData } from "../errors.ts";
 import type { Tally } from "../leadership/quorum.ts";
 import type { Settings } from "../options.ts";
 import type { SettingsUpdate } from "../options/update.ts";
+import type { PreparedLeave } from "./prepared_leave.ts";
 
 /** A custom message whose value is encoded already: the loop does not look inside. */
 export interface EncodedMessage {
@@ -40,6 +41,8 @@ export type LoopCommand =
     readonly watched: boolean;
     /** Whether a leadership counts only once its token was minted. */
     readonly fenced: boolean;
+    /** Whether the loop reports `prepared-leave` at each tick. */
+    readonly preparesLeave?: boolean;
   }
   /** Another reading of the application thread's clock; see `ClockOffset`. */
   | { readonly type: "clock"; readonly sentAt: number }
@@ -77,6 +80,7 @@ export type LoopReport =
   /** The loop cannot start, or go on. */
   | { readonly type: "failed"; readonly error: ErrorData }
   | { readonly type: "added" | "updated" | "removed"; readonly member: MemberInfo }
+  | { readonly type: "prepared-leave"; readonly leave: PreparedLeave }
   | { readonly type: "readiness"; readonly ready: boolean }
   /** With the named election, where it is not the default one; so are the next three. */
   | { readonly type: "leader"; readonly leader: LeaderInfo | null; readonly election?: string }

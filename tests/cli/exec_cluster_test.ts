@@ -5,6 +5,7 @@ import { assert, assertEquals, assertGreater } from "@std/assert";
 import { freeAddresses } from "../../scripts/harness/addresses.ts";
 import { sleep, until } from "../../scripts/harness/waiting.ts";
 import { Command } from "../../scripts/harness/command.ts";
+import { withCluster } from "../../scripts/harness/members.ts";
 
 const WRITER = fileURLToPath(new URL("./writer.ts", import.meta.url));
 const PACE = ["--interval", "100ms", "--timeout", "1500ms", "--grace", "200ms"];
@@ -149,4 +150,32 @@ Deno.test("exec: whoever is killed or stopped, the command never runs twice at o
     cluster.clear();
     await Deno.remove(log);
   }
+});
+
+Deno.test("exec: a killed member hands over once its command is gone, long before its lease ends", async () => {
+  const [cluster, secret] = [crypto.randomUUID(), crypto.randomUUID()];
+  // Nobody may lead before all have left their quarantine, which would last as long as the lease.
+  const options = { cluster, secret, timeout: 300_000, quarantine: "until-idle", eligible: false } as const;
+  await withCluster(options, async (members) => {
+    const [replaced, heir] = [members[0]!, members[1]!];
+    await until("all members vote", () => members.every((member) => member.isReady()));
+    await replaced.close();
+    const flags = ["--timeout", "300s", "--quarantine", "until-idle", "--grace", "500ms"];
+    const leader = new Command(["exec", ...flags, "--", "sh", "-c", 'trap "" TERM; echo $$; exec sleep 60'], {
+      DEMOCRACY_SOURCE: replaced.source,
+      DEMOCRACY_PEERS: members.map(({ source }) => source).join(),
+      DEMOCRACY_CLUSTER: cluster,
+      DEMOCRACY_SECRET: secret,
+    });
+    try {
+      await until("the command runs", () => leader.stdout.endsWith("\n"), 30_000);
+      await heir.update({ eligible: true });
+      await leader.kill();
+      await until("another member leads", () => heir.isLeader(), 30_000);
+      assert(!isThere(Number(leader.stdout)), "the command is gone when another member leads");
+    } finally {
+      await leader.kill();
+      await leader.ended;
+    }
+  });
 });

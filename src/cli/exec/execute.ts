@@ -15,9 +15,10 @@ import process from "node:process";
 import { clearInterval, setInterval } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Election } from "../../election.ts";
+import type { PreparedLeave } from "../../worker/prepared_leave.ts";
 import { ENDING_SIGNALS, exitCodeOf, OTHER_SIGNALS } from "./signals.ts";
 import type { Timing } from "./timing.ts";
-import { GuardedCommand, type Outcome } from "./guarded_command.ts";
+import { GuardedCommand, type Outcome, type Renewal } from "./guarded_command.ts";
 
 /** What to run, and how. */
 export interface Execution {
@@ -27,6 +28,8 @@ export interface Execution {
   /** The program and its arguments. */
   readonly command: readonly string[];
   readonly timing: Timing;
+  /** Returns the newest leave that the member has prepared. */
+  readonly leave: () => PreparedLeave;
   /** Whether to end, with {@linkcode LOST}, when the lead is lost, instead of waiting for it again. */
   readonly once: boolean;
   /** Told what happens, for people. */
@@ -103,9 +106,9 @@ class Run {
 
   async #runLeading(token: number, lost: AbortSignal): Promise<Outcome> {
     const { command, election, timing, tell } = this.#execution;
-    const given = (): { remaining: number; token: number } => {
+    const given = (): Renewal => {
       const remaining = election.token === token ? election.remaining() : 0;
-      return { remaining, token: remaining > 0 ? token : 0 };
+      return { remaining, token: remaining > 0 ? token : 0, leave: this.#execution.leave() };
     };
     // If the lead was given away at once, the command of the leader before is being killed at this moment.
     await sleep(timing.margin, undefined, { signal: lost }).catch(() => {});

@@ -10,6 +10,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import process from "node:process";
 import { clearTimeout, setInterval, setTimeout } from "node:timers";
+import type { PreparedLeave } from "../../worker/prepared_leave.ts";
+import { COURIER, ERRAND_VARIABLE, runErrand, startCourier } from "./courier.ts";
 import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";
 import { GUARDED_SIGNALS } from "./signals.ts";
 import { type Lease, leftOf } from "./timing.ts";
@@ -19,6 +21,7 @@ class Guard {
   #child: ChildProcess | undefined;
   #lease: Lease = { until: -Infinity, wallUntil: -Infinity };
   #token = 0;
+  #leave: PreparedLeave = [];
   #armed = false;
   #orphaned = false;
   /** When the command is killed at the latest because it was told to end; the lease may say earlier. */
@@ -45,7 +48,8 @@ class Guard {
       return this.#beat();
     }
     if (command.type === "signal") return this.#pass(command);
-    const { at, wall, remaining, token } = command;
+    const { at, wall, remaining, token, leave } = command;
+    this.#leave = leave;
     if (this.#child !== undefined && token !== this.#token) return this.#kill();
     this.#lease = { until: at + remaining, wallUntil: wall + remaining };
     if (this.#child === undefined) this.#start(token);
@@ -114,6 +118,11 @@ class Guard {
   /** The member's process is gone, and with it the lease's renewals. */
   #abandon(): void {
     this.#orphaned = true;
+    const patience = this.#left();
+    // Starting a process takes time, which must not delay the kill.
+    if (this.#leave.length > 0 && patience > 2 * this.#assignment.timing.margin) {
+      startCourier(import.meta.url, { group: process.pid, patience, leave: this.#leave });
+    }
     if (this.#child === undefined || this.#child.exitCode !== null || this.#child.signalCode !== null) this.#kill();
     this.#terminate();
     this.#watch();
@@ -134,4 +143,5 @@ class Guard {
   }
 }
 
-new Guard(JSON.parse(process.argv[2] ?? "")).serve();
+if (process.argv[2] === COURIER) void runErrand(JSON.parse(process.env[ERRAND_VARIABLE] ?? ""));
+else new Guard(JSON.parse(process.argv[2] ?? "")).serve();

@@ -8,10 +8,13 @@ import { type ChildProcess, spawn } from "node:child_process";
 import process from "node:process";
 import { setTimeout } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import { type Environment, SECRET_VARIABLES } from "../settings.ts";
 import { guardEntry } from "./guard_entry.ts";
 import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";
+import { scriptArguments } from "./script_arguments.ts";
+
+/** What the member answers when the guard asks for the lease. */
+export type Renewal = Omit<Extract<GuardCommand, { type: "lease" }>, "type" | "at" | "wall">;
 
 /** How a run ended. */
 export type Outcome =
@@ -33,14 +36,14 @@ export class GuardedCommand {
   readonly outcome: Promise<Outcome>;
   readonly #child: ChildProcess;
   /** ms of the lease that are left under the token of this run, and that token. */
-  readonly #lease: () => { readonly remaining: number; readonly token: number };
+  readonly #lease: () => Renewal;
   #said: Outcome | undefined;
   /** Whether the guard has said that the command runs; it may, before that is heard. */
   #started = false;
   #buried = false;
 
   /** Starts the guard; the command waits for {@linkcode GuardedCommand.arm}. */
-  constructor(assignment: Assignment, lease: () => { readonly remaining: number; readonly token: number }) {
+  constructor(assignment: Assignment, lease: () => Renewal) {
     this.#lease = lease;
     this.#child = startGuard(assignment);
     this.#child.on("message", (report: GuardReport) => this.#hear(report));
@@ -131,10 +134,7 @@ function withoutSecrets(environment: Environment): Environment {
 }
 
 function startGuard(assignment: Assignment): ChildProcess {
-  const entry = guardEntry();
-  const isDeno = "deno" in process.versions;
-  const script = isDeno ? ["run", "--quiet", "--no-config", "--allow-all", entry] : [fileURLToPath(entry)];
-  return spawn(process.execPath, [...script, JSON.stringify(assignment)], {
+  return spawn(process.execPath, [...scriptArguments(guardEntry()), JSON.stringify(assignment)], {
     detached: true,
     stdio: ["inherit", "inherit", "inherit", "ipc"],
     env: withoutSecrets(process.env),

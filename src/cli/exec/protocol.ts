@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { PreparedLeave } from "../../worker/prepared_leave.ts";
 import type { Timing } from "./timing.ts";
 
 /** From the guard. */
@@ -38,10 +39,21 @@ export type GuardCommand =
     readonly wall: number;
     readonly remaining: number;
     readonly token: number;
+    /** What to send if the member dies. */
+    readonly leave: PreparedLeave;
   };
 
 /** What a guard is started with. */
 export interface Assignment {
   readonly command: readonly string[];
   readonly timing: Timing;
+}
+
+/** What a courier is started with. */
+export interface Errand {
+  /** The process group of the guard and the command. */
+  readonly group: number;
+  /** ms after which the lease is over anyway. */
+  readonly patience: number;
+  readonly leave: PreparedLeave;
 }

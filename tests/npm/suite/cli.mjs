@@ -121,6 +121,24 @@ test("exec passes on token, exit code and signals", async () => {
   }
 });
 
+test("exec hands over when its member is killed", async () => {
+  const peers = await freeAddresses(3);
+  const options = { peers, timeout: 300_000, quarantine: "until-idle", broadcast: false };
+  const voters = peers.slice(1).map((source) => new Democracy({ ...options, source, eligible: false }));
+  const flags = ["--source", peers[0], "--peers", peers.join(), "--timeout", "300s", "--quarantine", "until-idle"];
+  const leader = new Command(["exec", ...flags, "--election", "job", "--", "sh", "-c", "echo $$; exec sleep 60"]);
+  try {
+    const pid = await until(() => Number(leader.stdout), "the command");
+    await until(() => voters.every((voter) => voter.elections().job), "the voters to know the leader");
+    await leader.kill();
+    await until(() => voters.every((voter) => !voter.elections().job), "the voters to learn that the leader has left");
+    assert.ok(!isThere(pid), "the command is gone by then");
+  } finally {
+    await leader.kill();
+    await Promise.all(voters.map((voter) => voter.close()));
+  }
+});
+
 const NAMESPACE = ["--pid", "--fork", "--mount-proc", "--kill-child"];
 
 /** Why no program can be process 1 here; undefined where one can. */

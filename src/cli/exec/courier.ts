@@ -1,0 +1,61 @@
+/**
+ * Hands the lead over for a member that has died. The guard cannot do that itself, because it dies with the command's
+ * process group. It starts the courier outside the group, and the courier sends the member's leave once the group is
+ * empty. If anything fails here, the lease simply runs out.
+ *
+ * @module
+ */
+
+import { Buffer } from "node:buffer";
+import { spawn } from "node:child_process";
+import { createSocket } from "node:dgram";
+import process from "node:process";
+import { setTimeout as sleep } from "node:timers/promises";
+import { parseAddress } from "../../base/address.ts";
+import type { Errand } from "./protocol.ts";
+import { scriptArguments } from "./script_arguments.ts";
+
+/** The argument that makes the guard's entry run the courier. */
+export const COURIER = "courier";
+/** Carries the errand. Other users could read an argument, and send the leave too early. */
+export const ERRAND_VARIABLE = "DEMOCRACY_COURIER_ERRAND";
+/** ms between two looks at the process group. */
+const POLL_PERIOD = 5;
+
+/** Starts the courier's process from the guard's `entry`. Never throws. */
+export function startCourier(entry: string, errand: Errand): void {
+  const env = { ...process.env, NODE_CHANNEL_FD: undefined, [ERRAND_VARIABLE]: JSON.stringify(errand) };
+  try {
+    spawn(process.execPath, [...scriptArguments(entry), COURIER], { detached: true, stdio: "ignore", env })
+      .on("error", () => {});
+  } catch {
+    // The guard must go on to end the command.
+  }
+}
+
+/** Sends the leave as soon as no process of the group is left, or never. */
+export async function runErrand({ group, patience, leave }: Errand): Promise<void> {
+  const deadline = performance.now() + patience;
+  while (!isEmpty(group)) {
+    if (performance.now() >= deadline) return;
+    await sleep(POLL_PERIOD);
+  }
+  await Promise.all(leave.map(({ address, base64 }) => sendOnce(address, Buffer.from(base64, "base64"))));
+}
+
+function isEmpty(group: number): boolean {
+  try {
+    process.kill(-group, 0);
+    return false;
+  } catch (error) {
+    // EPERM means that a process is left which belongs to another user.
+    return error instanceof Error && "code" in error && error.code === "ESRCH";
+  }
+}
+
+async function sendOnce(address: string, bytes: Uint8Array): Promise<void> {
+  const { kind, host, port } = parseAddress(address, { label: "peer" });
+  const socket = createSocket(kind === "ipv6" ? "udp6" : "udp4");
+  await new Promise((resolve) => socket.on("error", resolve).send(bytes, port, host, resolve));
+  socket.close();
+}
