@@ -114,7 +114,7 @@ class Run {
     await sleep(timing.margin, undefined, { signal: lost }).catch(() => {});
     if (lost.aborted) return { kind: "lost" };
     tell(`Leading with token ${token}: running ${command.join(" ")}`);
-    const guarded = new GuardedCommand({ command, timing }, given);
+    const guarded = new GuardedCommand({ member: process.pid, command, timing }, given);
     this.#guarded = guarded;
     const kill = (): void => guarded.kill();
     lost.addEventListener("abort", kill);

@@ -62,6 +62,8 @@ class Guard {
   }
 
   #beat(): void {
+    // Deno does not always emit "disconnect" when the member is killed.
+    if (process.ppid !== this.#assignment.member) this.#abandon();
     if (this.#child !== undefined) this.#watch();
     if (this.#armed && !this.#orphaned) this.#say({ type: "ask", at: performance.now(), wall: Date.now() });
   }
@@ -117,6 +119,7 @@ class Guard {
 
   /** The member's process is gone, and with it the lease's renewals. */
   #abandon(): void {
+    if (this.#orphaned) return;
     this.#orphaned = true;
     const patience = this.#left();
     // Starting a process takes time, which must not delay the kill.

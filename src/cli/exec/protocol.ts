@@ -45,6 +45,8 @@ export type GuardCommand =
 
 /** What a guard is started with. */
 export interface Assignment {
+  /** The pid of the member, which is the guard's parent as long as it lives. */
+  readonly member: number;
   readonly command: readonly string[];
   readonly timing: Timing;
 }
