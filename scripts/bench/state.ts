@@ -5,6 +5,7 @@
  */
 
 import type { Cluster } from "../harness/cluster.ts";
+import { IN_DENO } from "../harness/member_process.ts";
 import { DEFAULT_TIMING, displace, withProcesses } from "../harness/stand.ts";
 import { bounded, type Figure, type Section } from "./figure.ts";
 
@@ -23,7 +24,8 @@ async function restartAll(cluster: Cluster): Promise<number> {
 async function* compare(stateFolder: string | undefined, times: number): AsyncGenerator<Figure> {
   const restarts: number[] = [];
   const handOvers: number[] = [];
-  await withProcesses({ ...DEFAULT_TIMING, stateFolder }, async (cluster) => {
+  const launch = () => ({ ...IN_DENO, args: IN_DENO.args.toSpliced(-1, 0, "--allow-write") });
+  await withProcesses({ ...DEFAULT_TIMING, stateFolder, launch }, async (cluster) => {
     await cluster.joinAll();
     for (let time = 0; time < times; time++) {
       await cluster.settled();
