@@ -7,6 +7,7 @@
 import process from "node:process";
 import { BOUNDS, DEFAULTS } from "../limits.ts";
 import type { PreparedLeave } from "../worker/prepared_leave.ts";
+import { CheckedDemocracy } from "./check/checked_democracy.ts";
 import { execute } from "./exec/execute.ts";
 import { yieldToInit } from "./exec/init.ts";
 import { timingOf } from "./exec/timing.ts";
@@ -49,6 +50,7 @@ export async function exec(command: readonly string[], values: Values, environme
       timing,
       leave: () => leave,
       once: values.once === true,
+      checked: democracy instanceof CheckedDemocracy ? democracy : undefined,
       tell: complain,
     });
   } finally {

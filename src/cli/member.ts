@@ -11,6 +11,8 @@ import type { Logger } from "../logger.ts";
 import type { Options } from "../options.ts";
 import { secretsOfFile } from "../options/secret_text.ts";
 import { type LeaveListener, withLeaveListener } from "../worker/prepared_leave.ts";
+import { CheckedDemocracy } from "./check/checked_democracy.ts";
+import { readCheck } from "./check/health_check.ts";
 import { type Environment, type Indirect, MEMBER_SETTINGS, type Values } from "./settings.ts";
 import { complain, complainOf } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
@@ -35,6 +37,9 @@ const READ_HERE: Readonly<Record<Indirect | "peers" | "secret", true>> = {
   port: true,
   discovery: true,
   lease: true,
+  check: true,
+  checkInterval: true,
+  checkTimeout: true,
 };
 
 /** What the library wants people to know goes to standard error. */
@@ -81,7 +86,9 @@ export async function startMember(values: Values, environment: Environment, onLe
         "configuration; in Kubernetes, --service is enough",
     );
   }
-  const democracy = new Democracy(withLeaveListener(options, onLeave));
+  const joining = withLeaveListener(options, onLeave);
+  const check = readCheck(values, environment);
+  const democracy = check === undefined ? new Democracy(joining) : new CheckedDemocracy(joining, check, complain);
   const { interval = DEFAULTS.interval, timeout = DEFAULTS.timeout } = options;
   return { democracy, cluster: String(cluster), interval, timeout };
 }

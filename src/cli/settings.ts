@@ -46,7 +46,14 @@ type Unspoken = "fencing" | "handOverOnExit" | "logger" | "signal" | "signals" |
 type Spoken = Exclude<keyof Options, Unspoken>;
 
 /** What sets an option under another name, or finds it out. */
-export type Indirect = "election" | "secretFile" | "service" | "port" | "discovery" | "lease";
+export type Indirect =
+  | "election"
+  | "secretFile"
+  | "service"
+  | "port"
+  | "discovery"
+  | "lease"
+  | `check${"" | "Interval" | "Timeout"}`;
 
 /** What makes a member. */
 export const MEMBER_SETTINGS = [
@@ -70,6 +77,9 @@ export const MEMBER_SETTINGS = [
   { name: "timeout", value: "<duration>", help: "length of a lease; default 1s", parse: parseDuration },
   { name: "quorum", value: "<quorum>", help: "majority (default), none, or a number", parse: parseQuorum },
   { name: "clusterSize", value: "<number>", help: "number of voters; default: the peers", parse: parseNumber },
+  { name: "check", value: "<command|url>", help: "lead only while this shell command or GET request succeeds" },
+  { name: "checkInterval", value: "<duration>", help: "between two checks; default 1s", parse: parseDuration },
+  { name: "checkTimeout", value: "<duration>", help: "a slower check fails; default 5s", parse: parseDuration },
   { name: "cluster", value: "<name>", help: "name of the election; default democracy" },
   { name: "election", value: "<name>", help: "the same, as the leader-elector sidecar has it" },
   {
@@ -260,6 +270,11 @@ export const SECRET_VARIABLES: readonly string[] = ALL_SETTINGS
 
 /** The variables of an environment. */
 export type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Returns the environment for a command that this program runs. */
+export function withoutSecrets(environment: Environment): Environment {
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => !SECRET_VARIABLES.includes(name)));
+}
 
 /** What was set, by name. */
 export type Values = Readonly<Record<string, unknown>>;

@@ -16,6 +16,7 @@ import { clearInterval, setInterval } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Election } from "../../election.ts";
 import type { PreparedLeave } from "../../worker/prepared_leave.ts";
+import type { CheckedDemocracy } from "../check/checked_democracy.ts";
 import { ENDING_SIGNALS, exitCodeOf, OTHER_SIGNALS } from "./signals.ts";
 import type { Timing } from "./timing.ts";
 import { GuardedCommand, type Outcome, type Renewal } from "./guarded_command.ts";
@@ -32,6 +33,8 @@ export interface Execution {
   readonly leave: () => PreparedLeave;
   /** Whether to end, with {@linkcode LOST}, when the lead is lost, instead of waiting for it again. */
   readonly once: boolean;
+  /** The member, if it has a health check. */
+  readonly checked: Pick<CheckedDemocracy, "drain"> | undefined;
   /** Told what happens, for people. */
   readonly tell: (message: string) => void;
 }
@@ -65,6 +68,8 @@ class Run {
 
   constructor(execution: Execution) {
     this.#execution = execution;
+    const { checked, timing } = execution;
+    if (checked !== undefined) checked.drain = () => this.#guarded?.terminate(timing.grace);
     for (const name of ENDING_SIGNALS) this.#handlers.set(name, () => this.#end(name));
     for (const name of OTHER_SIGNALS) this.#handlers.set(name, () => this.#guarded?.signal(name, { ends: false }));
     for (const [name, handler] of this.#handlers) process.on(name, handler);

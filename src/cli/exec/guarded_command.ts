@@ -6,9 +6,9 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import process from "node:process";
-import { setTimeout } from "node:timers";
+import { clearTimeout, setTimeout } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Environment, SECRET_VARIABLES } from "../settings.ts";
+import { withoutSecrets } from "../settings.ts";
 import { guardEntry } from "./guard_entry.ts";
 import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";
 import { scriptArguments } from "./script_arguments.ts";
@@ -77,6 +77,14 @@ export class GuardedCommand {
     if (ends) setTimeout(() => this.#started || this.kill(), OBEDIENCE_TIME).unref();
   }
 
+  /** Ends the command as the loss of the lead does: SIGTERM, then SIGKILL after `grace` ms. */
+  terminate(grace: number): Promise<Outcome> {
+    this.#said ??= { kind: "lost" };
+    this.signal("SIGTERM", { ends: true });
+    const limit = setTimeout(() => this.kill(), grace);
+    return this.outcome.finally(() => clearTimeout(limit));
+  }
+
   /** Ends the command, its children and its guard at once. */
   kill(): void {
     this.#signal("SIGKILL");
@@ -128,15 +136,11 @@ export class GuardedCommand {
   }
 }
 
-/** The command inherits the guard's environment, and anybody who may be the command may read the guard's. */
-function withoutSecrets(environment: Environment): Environment {
-  return Object.fromEntries(Object.entries(environment).filter(([name]) => !SECRET_VARIABLES.includes(name)));
-}
-
 function startGuard(assignment: Assignment): ChildProcess {
   return spawn(process.execPath, [...scriptArguments(guardEntry()), JSON.stringify(assignment)], {
     detached: true,
     stdio: ["inherit", "inherit", "inherit", "ipc"],
+    // The command inherits the guard's environment, and may read it.
     env: withoutSecrets(process.env),
   });
 }

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
 import { connect } from "node:net";
 import { fileURLToPath } from "node:url";
 import { test } from "node:test";
@@ -66,6 +67,22 @@ function isThere(pid) {
     return false;
   }
 }
+
+test("--check takes a URL or a command", async () => {
+  const server = createServer((_, response) => response.end("ok"));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const [healthy, ill] = [`http://127.0.0.1:${server.address().port}/`, "exit 3"].map((check) =>
+    new Command(["join", ...ALONE, "--quarantine=until-idle", "--check-timeout=1m", "--check", check])
+  );
+  try {
+    await until(() => healthy.stdout.includes('"elected"'), "the healthy member to lead");
+    await until(() => ill.stderr.includes("The check fails (exit code 3)"), "the other check to fail");
+    assert.doesNotMatch(ill.stdout, /"elected"/);
+  } finally {
+    await Promise.all([healthy.kill(), ill.kill()]);
+    server.close();
+  }
+});
 
 test("the program explains itself, and mistakes end with 2", async () => {
   const help = new Command(["--help"]);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFile, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { createRequire } from "node:module";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { it } from "node:test";
 import { promisify } from "node:util";
 import { memoryNetwork } from "@polis/democracy/testing";
@@ -61,10 +61,9 @@ const skip = spawnSync("redis-server", ["--version"]).status !== 0 &&
 
 it("BullMQ hands its jobs to the leader only", { skip }, async () => {
   const { Queue } = createRequire(`${EXAMPLES}/`)("bullmq");
-  const connection = { path: join(EXAMPLES, "redis.sock") };
-  const redis = spawn("redis-server", ["--port", "0", "--unixsocket", connection.path, "--save", ""], {
-    cwd: EXAMPLES,
-  });
+  // Relative, because the path of a socket has room for about 100 bytes.
+  const connection = { path: relative(".", join(EXAMPLES, "redis.sock")) };
+  const redis = spawn("redis-server", ["--port", "0", "--unixsocket", connection.path, "--save", ""]);
   const ended = once(redis, "exit");
   let log = "";
   redis.stdout.on("data", (chunk) => log += chunk);

@@ -1,0 +1,58 @@
+/**
+ * A member that leads only while its health check passes.
+ *
+ * @module
+ */
+
+import { sleep } from "../../base/sleep.ts";
+import { Democracy } from "../../democracy.ts";
+import type { Options } from "../../options.ts";
+import type { UpdateOptions } from "../../options/update.ts";
+import type { HealthCheck } from "./health_check.ts";
+
+/** It is eligible while the check passes and the operator allows it, so a check and a cordon never undo each other. */
+export class CheckedDemocracy extends Democracy {
+  /** Ends the work after a failed check, before the lead moves. */
+  drain: () => Promise<unknown> | undefined = () => undefined;
+  readonly #stop = new AbortController();
+  #isAllowed: boolean;
+  /** Undefined before the first result. */
+  #passes: boolean | undefined;
+
+  /** `tell` hears each change of the result. */
+  constructor(options: Options, check: HealthCheck, tell: (message: string) => void) {
+    super({ ...options, eligible: false });
+    this.#isAllowed = options.eligible ?? true;
+    // Only a member that has ended rejects, and its owner reports that.
+    this.#watch(check, tell).catch(() => {});
+  }
+
+  override update(options: UpdateOptions): Promise<void> {
+    const { eligible } = options;
+    if (eligible === undefined) return super.update(options);
+    const updated = super.update({ ...options, eligible: eligible && this.#passes === true });
+    this.#isAllowed = eligible;
+    return updated;
+  }
+
+  override close(options?: Parameters<Democracy["close"]>[0]): Promise<void> {
+    this.#stop.abort();
+    return super.close(options);
+  }
+
+  async #watch(check: HealthCheck, tell: (message: string) => void): Promise<void> {
+    const { signal } = this.#stop;
+    await this.ready;
+    while (!signal.aborted) {
+      const failure = await check.run(signal);
+      const passes = failure === undefined;
+      if (passes !== this.#passes && !signal.aborted) {
+        tell(passes ? "The check passes" : `The check fails (${failure}): this member will not lead until it passes`);
+        if (!passes) await this.drain();
+        this.#passes = passes;
+        await this.update({ eligible: this.#isAllowed });
+      }
+      await sleep(check.interval, signal);
+    }
+  }
+}

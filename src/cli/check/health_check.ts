@@ -1,0 +1,52 @@
+/**
+ * `--check` and its timing.
+ *
+ * @module
+ */
+
+import { onAbort } from "../../base/abort.ts";
+import { BOUNDS } from "../../limits.ts";
+import { checkNumber } from "../../options/checks.ts";
+import type { Environment, Values } from "../settings.ts";
+import { UsageError } from "../usage_error.ts";
+import { type Probe, probeOf } from "./probe.ts";
+
+/** A check that runs again and again. */
+export interface HealthCheck {
+  /** The pause between two runs, in ms. */
+  readonly interval: number;
+  /** Runs it once. Resolves with the reason if it fails, and with `undefined` if it passes. */
+  run(stop: AbortSignal): Promise<string | undefined>;
+}
+
+/** Returns the check that the settings describe, if any. Throws a UsageError or a RangeError if one is wrong. */
+export function readCheck(values: Values, environment: Environment): HealthCheck | undefined {
+  const { check, checkInterval, checkTimeout } = values;
+  if (check === undefined) {
+    if (checkInterval === undefined && checkTimeout === undefined) return undefined;
+    throw new UsageError('"checkInterval" and "checkTimeout" need a "check": set --check to a command or a URL');
+  }
+  const bounds = { min: 10, max: BOUNDS.maxTimeout, unit: "ms" } as const;
+  const interval = checkNumber("checkInterval", checkInterval ?? 1000, bounds);
+  const timeout = checkNumber("checkTimeout", checkTimeout ?? 5000, bounds);
+  const probe = probeOf(String(check), environment);
+  return { interval, run: (stop) => failureOf(probe, timeout, stop) };
+}
+
+async function failureOf(probe: Probe, timeout: number, stop: AbortSignal): Promise<string | undefined> {
+  const limit = new AbortController();
+  const timer = setTimeout(() => limit.abort(), timeout);
+  const callOff = onAbort(stop, () => limit.abort());
+  try {
+    await probe(limit.signal);
+    return undefined;
+  } catch (error) {
+    if (limit.signal.aborted) return `no result within ${timeout} ms`;
+    if (!(error instanceof Error)) return String(error);
+    // `fetch` keeps the reason in the cause.
+    return (error.cause instanceof Error && error.cause.message) || error.message;
+  } finally {
+    clearTimeout(timer);
+    callOff();
+  }
+}

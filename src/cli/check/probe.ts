@@ -1,0 +1,48 @@
+/**
+ * One run of `--check`: a GET request or a shell command.
+ *
+ * @module
+ */
+
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import process from "node:process";
+import { onAbort } from "../../base/abort.ts";
+import { describe } from "../../errors.ts";
+import { type Environment, withoutSecrets } from "../settings.ts";
+import { UsageError } from "../usage_error.ts";
+
+/** Resolves if the check passes, and rejects with the reason if not. Ends soon after `signal` aborts. */
+export type Probe = (signal: AbortSignal) => Promise<void>;
+
+/** Returns the probe for a URL or a command. Throws a UsageError if `target` is neither. */
+export function probeOf(target: string, environment: Environment): Probe {
+  if (target.trim() === "") throw new UsageError(`"check" must be a command or a URL, got ${describe(target)}`);
+  if (!/^\w+:\/\//u.test(target)) return (signal) => runCheck(target, environment, signal);
+  if (/^\w+:\/\/[^/]*@/u.test(target)) {
+    throw new UsageError('The URL of "check" must have no user or password; use a command such as curl for that');
+  }
+  if (/^https?:/iu.test(target) && URL.canParse(target)) return (signal) => requestCheck(target, signal);
+  throw new UsageError(`The URL of "check" must be a valid http: or https: URL, got ${describe(target)}`);
+}
+
+async function requestCheck(url: string, signal: AbortSignal): Promise<void> {
+  // A kept connection that the server closes at the wrong moment would fail a healthy application.
+  const response = await fetch(url, { signal, redirect: "manual", headers: { connection: "close" } });
+  await response.body?.cancel();
+  if (response.status >= 400) throw new Error(`status ${response.status}`);
+}
+
+async function runCheck(command: string, environment: Environment, signal: AbortSignal): Promise<void> {
+  const hasGroups = process.platform !== "win32";
+  const child = spawn(command, { shell: true, detached: hasGroups, stdio: "ignore", env: withoutSecrets(environment) });
+  const kill = (): void => {
+    try {
+      if (child.pid !== undefined) process.kill(hasGroups ? -child.pid : child.pid, "SIGKILL");
+    } catch {
+      // It has just ended.
+    }
+  };
+  const [code, endedBy] = await once(child, "exit").finally(onAbort(signal, kill));
+  if (code !== 0) throw new Error(code === null ? `ended by ${endedBy}` : `exit code ${code}`);
+}

@@ -1,0 +1,122 @@
+import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import { existsSync } from "node:fs";
+import { Command } from "../../scripts/harness/command.ts";
+import { until } from "../../scripts/harness/waiting.ts";
+import { CheckedDemocracy } from "../../src/cli/check/checked_democracy.ts";
+import { readCheck } from "../../src/cli/check/health_check.ts";
+import type { Values } from "../../src/cli/settings.ts";
+import { UsageError } from "../../src/cli/usage_error.ts";
+
+const PATIENCE = 60_000;
+const ALONE = ["--source=127.0.0.1:0", "--peers=", "--interval=50ms", "--timeout=2m", "--quarantine=until-idle"];
+const OFTEN = ["--check-interval=20ms", "--check-timeout=1m"];
+
+function resultOf(values: Values, stop = new AbortController().signal): Promise<string | undefined> {
+  const environment = { PATH: Deno.env.get("PATH"), DEMOCRACY_SECRET: "hidden", OTHER: "kept" };
+  return readCheck({ checkTimeout: PATIENCE, ...values }, environment)!.run(stop);
+}
+
+function serve(answer: (request: Request) => Response | Promise<Response>) {
+  return Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, answer);
+}
+
+async function inFolder(body: (folder: string) => Promise<void>): Promise<void> {
+  const folder = await Deno.makeTempDir({ prefix: "democracy_" });
+  await body(folder).finally(() => Deno.remove(folder, { recursive: true }));
+}
+
+Deno.test("a command passes by its exit code, in time, and sees no secret", async () => {
+  assertEquals(await resultOf({ check: 'test "$OTHER$DEMOCRACY_SECRET" = kept' }), undefined);
+  assertEquals(await resultOf({ check: "exit 3" }), "exit code 3");
+  assertEquals(await resultOf({ check: "sleep 60", checkTimeout: 20 }), "no result within 20 ms");
+});
+
+Deno.test("a command that is cut short ends with its children", () =>
+  inFolder(async (folder) => {
+    const stop = new AbortController();
+    const result = resultOf(
+      { check: `cd ${folder}; mkfifo pipe; (sleep 60; echo survived) > pipe & wait` },
+      stop.signal,
+    );
+    await until("the command runs", () => existsSync(`${folder}/pipe`), PATIENCE);
+    const pipe = await Deno.open(`${folder}/pipe`);
+    stop.abort();
+    await result;
+    assertEquals(await new Response(pipe.readable).text(), "");
+  }));
+
+Deno.test("a URL passes with a status below 400, in time", async () => {
+  const over = Promise.withResolvers<Response>();
+  await using server = serve(({ url }) =>
+    url.endsWith("/hang") ? over.promise : new Response("", { status: +url.slice(-3), headers: { location: "/500" } })
+  );
+  const url = `http://127.0.0.1:${server.addr.port}`;
+  const results = await Promise.all([200, 302, 503].map((status) => resultOf({ check: `${url}/${status}` })));
+  results.push(await resultOf({ check: `${url}/hang`, checkTimeout: 20 }));
+  over.resolve(new Response());
+  assertEquals(results, [undefined, undefined, "status 503", "no result within 20 ms"]);
+});
+
+Deno.test("a wrong check is refused at the start", () => {
+  for (const check of [" ", "tcp://127.0.0.1:1", "http://", "http://me:pass@127.0.0.1/"]) {
+    assertThrows(() => readCheck({ check }, {}), UsageError, '"check" must');
+  }
+  assertThrows(() => readCheck({ checkTimeout: 100 }, {}), UsageError, 'need a "check"');
+  assertThrows(() => readCheck({ check: "true", checkInterval: 0 }, {}), RangeError, "checkInterval");
+});
+
+Deno.test("a check and a cordon do not undo each other", async () => {
+  let failure: string | undefined;
+  const told: string[] = [];
+  await using member = new CheckedDemocracy(
+    { source: "127.0.0.1:0", peers: [], interval: 20, timeout: 100, isolation: "none", broadcast: false },
+    { interval: 5, run: () => Promise.resolve(failure) },
+    (message) => told.push(message),
+  );
+  const isEligible = () => member.nodes()[member.id]?.eligible;
+  assert(!isEligible(), "the member is not eligible before the first result");
+  await until("the member leads", () => member.isLeader(), PATIENCE);
+  failure = "down";
+  await until("the check fails", () => told.length === 2, PATIENCE);
+  await member.update({ eligible: true });
+  assert(!isEligible() && !member.isLeader(), "an uncordon does not override a failing check");
+  await member.update({ eligible: false });
+  failure = undefined;
+  await until("the check passes", () => told.length === 3, PATIENCE);
+  assert(!isEligible(), "a passing check does not lift a cordon");
+  await member.update({ eligible: true });
+  await until("the member leads again", () => member.isLeader(), PATIENCE);
+});
+
+Deno.test("exec starts its command when the check passes, and lets it clean up when it fails", () =>
+  inFolder(async (folder) => {
+    const script = 'trap "sleep 0.1; echo cleaned; exit" TERM; echo on; for i in $(seq 2400); do sleep 0.05; done';
+    const flags = [...ALONE, ...OFTEN, "--once", `--check=test -e ${folder}/ok`];
+    const command = new Command(["exec", ...flags, "--", "sh", "-c", script]);
+    try {
+      await until("the check fails", () => command.stderr.includes("The check fails (exit code 1)"), PATIENCE);
+      await Deno.writeTextFile(`${folder}/ok`, "");
+      await until("the command runs", () => command.stdout === "on\n", PATIENCE);
+      await Deno.remove(`${folder}/ok`);
+      assertEquals([(await command.ended).code, command.stdout], [75, "on\ncleaned\n"], command.stderr);
+    } finally {
+      await command.kill();
+    }
+  }));
+
+Deno.test("the sidecar leads while its URL passes", async () => {
+  let status = 200;
+  await using server = serve(() => new Response("", { status }));
+  const check = `--check=http://127.0.0.1:${server.addr.port}/`;
+  const command = new Command(["sidecar", ...ALONE, ...OFTEN, "--http=127.0.0.1:0", check]);
+  try {
+    await until("the sidecar leads", () => command.stdout.includes('"elected"'), PATIENCE);
+    status = 500;
+    await until("the sidecar resigns", () => command.stdout.includes('"resigned"'), PATIENCE);
+    command.signal("SIGINT");
+    assertEquals((await command.ended).code, 0, command.stderr);
+    assertStringIncludes(command.stderr, "The check fails (status 500)");
+  } finally {
+    await command.kill();
+  }
+});
