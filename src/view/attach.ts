@@ -4,7 +4,7 @@
  * @module
  */
 
-import { describe } from "../errors.ts";
+import { inspect } from "node:util";
 import { NamedView, SharedLeases } from "../leadership/named_view.ts";
 import { SharedView } from "../leadership/shared_view.ts";
 import { VIEW_FORMAT, type ViewHandle } from "../leadership/view_handle.ts";
@@ -70,8 +70,10 @@ class AttachedView implements View {
 
 function checkHandle(handle: ViewHandle): void {
   if (handle?.format !== VIEW_FORMAT) {
+    // Not `describe`: in the npm package, errors.ts loads the whole library.
+    const given = inspect(handle, { depth: 0 });
     throw new TypeError(
-      `Cannot attach: "handle" must come from share() of this version of the library, got ${describe(handle)}`,
+      `Cannot attach: "handle" must come from share() of this version of the library, got ${given}`,
     );
   }
   // `instanceof` fails across realms, which some test runners use.
