@@ -60,7 +60,7 @@ it("a thread sees no lead after the election's worker has died", () =>
 const skip = process.platform === "win32" && "Windows has no SIGSTOP";
 
 it("a thread's first look after SIGSTOP sees no lead", { skip }, async () => {
-  const flags = "Deno" in globalThis ? ["run", "-A", "--import-map=../../npm_only.import_map.json"] : [];
+  const flags = "Deno" in globalThis ? ["run", "-A", "--quiet", "--import-map=../../npm_only.import_map.json"] : [];
   const options = { cwd: import.meta.dirname, timeout: 60_000, killSignal: "SIGKILL" };
   const { stdout } = await promisify(execFile)(process.execPath, [...flags, "stopped.mjs"], options);
   assert.match(stdout, /^\[\d+,null\]\n$/);
