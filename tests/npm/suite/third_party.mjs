@@ -46,7 +46,7 @@ async function assertJobsFollowTheLead(start, addJob = () => {}) {
 }
 
 it("the vitest example passes", async () => {
-  const args = ["node_modules/vitest/vitest.mjs", "run", "--testTimeout=60000", "service.spec.mjs"];
+  const args = ["node_modules/vitest/vitest.mjs", "--run", "--testTimeout=60000", "service.spec.mjs"];
   const options = { cwd: EXAMPLES, env: { ...process.env, NO_COLOR: "1" }, timeout: 120_000 };
   const { stdout } = await promisify(execFile)(process.execPath, args, options);
   assert.match(stdout, /Tests +1 passed/);
