@@ -7,7 +7,7 @@
 import { LOSS, PARTITION } from "./bench/bad_network.ts";
 import { CALL, START } from "./bench/calls.ts";
 import { STEADY } from "./bench/cost.ts";
-import { ELECTIONS } from "./bench/elections.ts";
+import { ELECTIONS, MANY_LEADS } from "./bench/elections.ts";
 import { COLD_START, CRASH, HAND_OVER } from "./bench/failover.ts";
 import { cells, COLUMNS, type Figure, type Section } from "./bench/figure.ts";
 import { median, percentile } from "./harness/statistics.ts";
@@ -19,7 +19,7 @@ import { table } from "./harness/table.ts";
 import { readWanted } from "./wanted.ts";
 
 const SECTIONS: readonly Section[] = [
-  ...[CALL, START, COLD_START, HAND_OVER, CRASH, STATE, BLOCK, STOP, PARTITION, LOSS, STEADY, ELECTIONS],
+  ...[CALL, START, COLD_START, HAND_OVER, CRASH, STATE, BLOCK, STOP, PARTITION, LOSS, STEADY, ELECTIONS, MANY_LEADS],
 ];
 
 const NAMES = SECTIONS.map(({ name }) => name);
@@ -119,7 +119,9 @@ async function measure({ quick, only, json }: BenchArguments): Promise<boolean> 
 async function main(args: readonly string[]): Promise<number> {
   if (args.includes("--scale")) return await benchScale(args);
   if (args.includes("--peers")) return await benchPeers(args.filter((each) => each !== "--peers"));
-  const given = args.map((argument) => argument === "--elections" ? `--only=${ELECTIONS.name}` : argument);
+  const given = args.flatMap((argument) =>
+    argument === "--elections" ? [ELECTIONS, MANY_LEADS].map(({ name }) => `--only=${name}`) : argument
+  );
   const wanted = readWanted(parseArguments, given, USAGE);
   if (typeof wanted === "number") return wanted;
   return await measure(wanted) ? 0 : 1;

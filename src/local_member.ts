@@ -17,7 +17,7 @@ import { Seat, type SeatOwner } from "./leadership/seat.ts";
 import { type Journal, journalOf } from "./logger.ts";
 import { NamedSeats } from "./named_seats.ts";
 import { type Options, resolveOptions, type Settings } from "./options.ts";
-import { adviceOn } from "./options/advice.ts";
+import { adviceOn, adviceOnElections } from "./options/advice.ts";
 import { readUpdate, type UpdateOptions } from "./options/update.ts";
 import { decodeValue } from "./wire/value.ts";
 import { atExit } from "./worker/exit.ts";
@@ -78,6 +78,7 @@ export class LocalMember {
       onVoters: (found) => {
         this.roster.self.voter = found.voters?.includes(this.roster.self.source) ?? true;
         this.host.post({ type: "peers", ...found });
+        this.named.advise(adviceOnElections(Math.max(found.addresses.length, found.clusterSize), found.clusterSize));
       },
       onStale: (isStale) => this.host.post({ type: "stale", isStale }),
     });
@@ -106,7 +107,7 @@ export class LocalMember {
       info: (message, detail) => logger.info(message, detail),
     };
     this.seat = new Seat({ election: undefined, settle }, this.host.view, listener.target, this.#owner);
-    this.named = new NamedSeats(this.host, this.#owner);
+    this.named = new NamedSeats(this.host, this.#owner, (text) => logger.warn(text));
     if (handOverOnExit) this.#callOffs.push(this.#departAtExit());
     if (signals.length > 0) {
       onAbort(

@@ -39,10 +39,22 @@ export class NamedSeats {
   readonly #leaders = new Map<string, LeaderInfo>();
   readonly #host: Host;
   readonly #owner: SeatOwner;
+  readonly #warn: (text: string) => void;
+  #advice: string | undefined;
+  #hasAdvised = false;
 
-  constructor(host: Host, owner: SeatOwner) {
+  constructor(host: Host, owner: SeatOwner, warn: (text: string) => void) {
+    this.#warn = warn;
     this.#host = host;
     this.#owner = owner;
+  }
+
+  /** Logs the advice once, as soon as the member stands in a named election. */
+  advise(advice: string | undefined): void {
+    this.#advice = advice;
+    if (advice === undefined || this.#hasAdvised || this.#seats.size === 0) return;
+    this.#hasAdvised = true;
+    this.#warn(advice);
   }
 
   /** The seat in that election, if the member stands there. */
@@ -86,6 +98,7 @@ export class NamedSeats {
     const named = { seat, shard, withdraw };
     this.#seats.set(election, named);
     this.#host.post({ type: "enter", election, view: view.buffer, ...terms });
+    this.advise(this.#advice);
     return named;
   }
 

@@ -118,6 +118,17 @@ Deno.test("a shard that comes back while it stops starts again after it has stop
   });
 });
 
+Deno.test("named elections among many voters are warned of once", async () => {
+  const warnings: string[] = [];
+  const logger = { ...quiet, warn: (text: string) => text.includes("all 11 voters") && warnings.push(text) };
+  await withCluster({ isolation: "none", clusterSize: 11, logger }, async ([member]) => {
+    member!.election("a");
+    await until("the warning is logged", () => warnings.length > 0);
+    member!.election("b");
+    assertEquals(warnings.length, 1);
+  }, { count: 1 });
+});
+
 Deno.test("a withdrawn election ends its work, and cannot disturb the next one of its name", async () => {
   await alone(async (member) => {
     const old = member.election("job");

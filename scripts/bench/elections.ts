@@ -6,13 +6,16 @@
 
 import type { Cluster } from "../harness/cluster.ts";
 import type { MemberProcess } from "../harness/member_process.ts";
+import { ROOT } from "../harness/process.ts";
 import type { Usage } from "../harness/protocol.ts";
 import { DEFAULT_TIMING, withProcesses } from "../harness/stand.ts";
 import { sleep } from "../harness/waiting.ts";
+import { type ElectionCosts, electionsPage, MEASURES } from "./elections_report.ts";
 import { bounded, type Figure, type Section } from "./figure.ts";
 
 const COUNTS = [1, 10, 100, 1000];
 const MEMBERS = 3;
+const OUT = `${ROOT}/tmp/bench_elections`;
 /** ms within which all elections have a leader again, or never will. */
 const LIMIT = 30_000;
 const MEBIBYTE = 2 ** 20;
@@ -25,7 +28,8 @@ async function allLed(members: readonly MemberProcess[], elections: number, at: 
     const answers = await Promise.all(members.map((member) => member.ask({ name: "leads" })));
     const led = answers.reduce((sum, { led }) => sum + led, 0);
     if (led === elections) return Math.max(0, ...answers.map(({ electedAt = at }) => electedAt - at));
-    await sleep(5);
+    // The members record the time themselves. Asking often would only slow them down.
+    await sleep(200);
   }
   throw new Error(`Not all of ${elections} elections had a leader within ${LIMIT} ms`);
 }
@@ -42,58 +46,53 @@ async function usages(cluster: Cluster): Promise<Usage[]> {
   return await Promise.all(cluster.members.map((member) => member.ask({ name: "usage" })));
 }
 
-async function* measure(elections: number, quick: boolean): AsyncGenerator<Figure> {
-  const figures = await withProcesses({ ...DEFAULT_TIMING, count: MEMBERS, sampleEvery: 0 }, async (cluster) => {
+/** Runs `use` once all elections have leaders and have settled. `elected` is the ms until all had leaders. */
+function withElections<Result>(
+  elections: number,
+  use: (cluster: Cluster, elected: number) => Promise<Result>,
+): Promise<Result> {
+  return withProcesses({ ...DEFAULT_TIMING, count: MEMBERS, sampleEvery: 0 }, async (cluster) => {
     await cluster.joinAll();
     await cluster.agreed();
-    const started = await Promise.all(
-      cluster.members.map((member) => member.ask({ name: "stand", elections })),
-    );
-    const begun = Math.min(...started.map(({ at }) => at));
-    const elected = await allLed(cluster.members, elections, begun);
-    await sleep(quick ? 3 * SETTLING : 5 * SETTLING);
+    const started = await Promise.all(cluster.members.map((member) => member.ask({ name: "stand", elections })));
+    const elected = await allLed(cluster.members, elections, Math.min(...started.map(({ at }) => at)));
+    await sleep(SETTLING);
+    return await use(cluster, elected);
+  });
+}
+
+/** ms from `close()` of the member that leads most until the others lead all. */
+async function handOver(cluster: Cluster, elections: number): Promise<number> {
+  const [leaving, others] = await leaderOfMost(cluster);
+  const { at } = await leaving.ask({ name: "leave" });
+  return await allLed(others, elections, at);
+}
+
+async function measure(elections: number, quick: boolean): Promise<ElectionCosts> {
+  const failedOver = await withElections(elections, async (cluster) => {
+    const [crashing, others] = await leaderOfMost(cluster);
+    return [await allLed(others, elections, await cluster.crash(crashing))];
+  });
+  return await withElections(elections, async (cluster, elected) => {
+    await sleep((quick ? 2 : 4) * SETTLING);
     const shares = await Promise.all(cluster.members.map((member) => member.ask({ name: "leads" })));
     const before = await usages(cluster);
     await sleep(quick ? 5000 : 20_000);
     const after = await usages(cluster);
     const rate = (read: (usage: Usage) => number): number[] =>
       after.map((usage, index) => (read(usage) - read(before[index]!)) / (usage.at - before[index]!.at) * 1000);
-    const [leaving, others] = await leaderOfMost(cluster);
-    const left = await leaving.ask({ name: "leave" });
-    const handedOver = await allLed(others, elections, left.at);
     return {
-      elected,
-      fullest: Math.max(...shares.map(({ led }) => led)) * MEMBERS / elections,
+      elections,
+      elected: [elected],
+      fullest: [Math.max(...shares.map(({ led }) => led)) * MEMBERS / elections],
       packets: rate(({ stats }) => stats?.sent ?? 0),
       bytes: rate(({ stats }) => stats?.bytesSent ?? 0),
       cpu: rate(({ cpu }) => cpu),
       rss: after.map(({ rss }) => rss / MEBIBYTE),
-      handedOver,
+      handedOver: [await handOver(cluster, elections)],
+      failedOver,
     };
   });
-  const what = (text: string): string => `${elections} elections: ${text}`;
-  const { packets, bytes, cpu, rss, handedOver, elected, fullest } = figures;
-  yield bounded({ what: what("packets sent"), unit: "/s", values: packets }, {});
-  yield bounded({ what: what("bytes sent"), unit: "/s", values: bytes }, {});
-  yield bounded({ what: what("CPU of a process"), unit: "ms/s", values: cpu }, {});
-  yield bounded({ what: what("RSS of a process"), unit: "MiB", values: rss }, {});
-  yield bounded({ what: what("all led from the start"), unit: "ms", values: [elected] }, {});
-  yield bounded({ what: what("the fullest member against the mean"), unit: "x", values: [fullest] }, {});
-  yield bounded({ what: what("all led again after close()"), unit: "ms", values: [handedOver] }, {});
-}
-
-/** All led again after the crash of one of three. */
-async function* failover(elections: number): AsyncGenerator<Figure> {
-  const ms = await withProcesses({ ...DEFAULT_TIMING, count: MEMBERS, sampleEvery: 0 }, async (cluster) => {
-    await cluster.joinAll();
-    await cluster.agreed();
-    await Promise.all(cluster.members.map((member) => member.ask({ name: "stand", elections })));
-    await allLed(cluster.members, elections, 0);
-    await sleep(SETTLING);
-    const [crashing, others] = await leaderOfMost(cluster);
-    return await allLed(others, elections, await cluster.crash(crashing));
-  });
-  yield bounded({ what: `${elections} elections: all led again after a crash`, unit: "ms", values: [ms] }, {});
 }
 
 /** One membership, and 1 to 1000 elections. */
@@ -101,9 +100,37 @@ export const ELECTIONS: Section = {
   name: "elections",
   about: "three members, 200/1000, that stand in named elections beside the default one; per member and second",
   async *run(quick): AsyncGenerator<Figure> {
+    const measured: ElectionCosts[] = [];
     for (const count of COUNTS) {
-      yield* measure(count, quick);
-      yield* failover(count);
+      const costs = await measure(count, quick);
+      measured.push(costs);
+      for (const { name, what, unit } of MEASURES) {
+        yield bounded({ what: `${count} elections: ${what}`, unit, values: costs[name] }, {});
+      }
     }
+    for (const name of ["packets", "bytes", "cpu"] as const) {
+      const totals = measured.map((costs) => costs[name].reduce((sum, value) => sum + value));
+      const what = `${COUNTS.at(-1)} elections against one: ${name}`;
+      yield bounded({ what, unit: "x", values: [totals.at(-1)! / totals[0]!] }, { most: 1.2 });
+    }
+    await Deno.mkdir(OUT, { recursive: true });
+    await Deno.writeTextFile(`${OUT}/report.html`, electionsPage(measured, ELECTIONS.about));
+    console.log(`  ${OUT}/report.html`);
+  },
+};
+
+/** `close()` of a member with many leads. */
+export const MANY_LEADS: Section = {
+  name: "many-leads",
+  about: "of three members with 600 elections, the one that leads most closes",
+  async *run(quick): AsyncGenerator<Figure> {
+    const elections = 200 * MEMBERS;
+    const values: number[] = [];
+    while (values.length < (quick ? 5 : 9)) {
+      values.push(
+        await withElections(elections, (cluster) => sleep(SETTLING).then(() => handOver(cluster, elections))),
+      );
+    }
+    yield bounded({ what: "200 leads: all led again after close()", unit: "ms", values }, { median: 100 });
   },
 };

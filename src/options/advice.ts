@@ -4,8 +4,10 @@
  * @module
  */
 
+import { isMesh } from "../core/membership/swim.ts";
 import { BOUNDS } from "../limits.ts";
 import type { Secrets } from "../wire/wire.ts";
+import { CHOSEN } from "./chosen_voters.ts";
 
 const encoder = new TextEncoder();
 
@@ -24,4 +26,10 @@ export function adviceOn({ secrets = [] }: { readonly secrets?: Secrets }): read
     );
   }
   return advice;
+}
+
+/** A warning if named elections are costly in a cluster of this size. */
+export function adviceOnElections(members: number, voters: number): string | undefined {
+  if (isMesh(members - 1) || voters <= CHOSEN) return undefined;
+  return `Every member that leads a named election asks all ${voters} voters in each interval; name at most ${CHOSEN} "voters"`;
 }

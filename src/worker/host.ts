@@ -24,7 +24,7 @@ import type { LeaveListener } from "./prepared_leave.ts";
 import type { LoopCommand, LoopReport } from "./protocol.ts";
 
 /** What the loop has to tell its host, without what the host settles by itself. */
-export type News = Exclude<LoopReport, { type: "failed" | "closed" | "prepared-leave" }>;
+export type News = Exclude<LoopReport, { type: "batch" | "failed" | "closed" | "prepared-leave" }>;
 
 /** How a host starts its loop. */
 export interface HostStart {
@@ -137,6 +137,7 @@ export class Host {
 
   #receive(report: LoopReport): void {
     if (this.#over) return;
+    if (report.type === "batch") return report.reports.forEach((each) => this.#receive(each));
     if (report.type === "failed") return this.#die(errorFromData(report.error));
     if (report.type === "prepared-leave") return this.#handlers.onLeave?.(report.leave);
     if (report.type === "closed") return this.#closed?.();

@@ -5,8 +5,9 @@
  */
 
 import { bindUdp } from "../transport/udp.ts";
+import { batching } from "./batching.ts";
 import { serve } from "./serve.ts";
 import { parentPort } from "./port.ts";
 import type { LoopCommand, LoopReport } from "./protocol.ts";
 
-serve(parentPort<LoopReport, LoopCommand>(), bindUdp);
+serve(batching(parentPort<LoopReport, LoopCommand>()), bindUdp);

@@ -75,6 +75,8 @@ export type LoopCommand =
 
 /** From the loop to the application's thread. */
 export type LoopReport =
+  /** Several reports, in their order. */
+  | { readonly type: "batch"; readonly reports: readonly LoopReport[] }
   /** The socket is bound. `address` is what others are told. */
   | { readonly type: "ready"; readonly address: string }
   /** The loop cannot start, or go on. */

@@ -1,6 +1,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { createSocket, type Socket } from "node:dgram";
 import { parseArguments, toJson } from "../../scripts/bench.ts";
+import { electionsPage } from "../../scripts/bench/elections_report.ts";
 import { bounded, cells, digits, zero } from "../../scripts/bench/figure.ts";
 import { percentile } from "../../scripts/harness/statistics.ts";
 import { deafening, losing, parting, Relay } from "../../scripts/harness/relay.ts";
@@ -100,4 +101,14 @@ Deno.test("bench: partitions part, the deaf hear nothing, and loss is about what
   assertEquals([deaf(0, 2), deaf(2, 0), deaf(0, 1)], [false, true, true]);
   const counted = (share: number): number => Array.from({ length: 1000 }, losing(share)).filter(Boolean).length;
   assertEquals([counted(0), counted(1)], [1000, 0]);
+});
+
+Deno.test("bench: the report on elections draws each measure, and has its medians side by side", () => {
+  const same = { packets: [1], cpu: [1], rss: [1], elected: [1], fullest: [1], handedOver: [1], failedOver: [1] };
+  const page = electionsPage(
+    [{ ...same, elections: 1, bytes: [10, 20, 90] }, { ...same, elections: 10, bytes: [30] }],
+    "",
+  );
+  assertEquals([page.match(/<svg /gu)?.length, page.includes("NaN")], [8, false]);
+  assertEquals(/bytes sent, \/s<\/th>(.*)<\/tr>/u.exec(page)?.[1], "<td>20.0</td><td>30.0</td>");
 });

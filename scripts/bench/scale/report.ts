@@ -133,7 +133,8 @@ export function tellCarried(measured: readonly Measurement[], cores: number): st
   return `Carried: ${members} members in ${processes} processes, which kept ${digits(busy)} of ${cores} cores busy`;
 }
 
-const PAGE_STYLE = `
+/** The style sheet of a report. */
+export const PAGE_STYLE = `
   :root { color-scheme: light dark; font: 16px/1.5 system-ui, sans-serif; }
   body { margin: 2rem auto; max-width: 60rem; padding: 0 1rem; background: light-dark(#fff, #12161d);
     color: light-dark(#1c2330, #e9edf4); }

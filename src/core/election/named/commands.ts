@@ -70,6 +70,7 @@ export function obstacleIn(self: Election, election: ElectionName, id: string): 
 /** Gives up all leads: to those that come next. Where this member leaves in this step its farewell says it for all of them. */
 export function giveUpAll(self: Election, reason: ResignReason, isLeaving = false): void {
   giveUp(self, [...self.named.bids], reason, isLeaving);
+  if (isLeaving) self.named.roll.told = self.named.roll.version;
 }
 
 /** Gives up all candidacies, and the leads that may move without asking the application. */
