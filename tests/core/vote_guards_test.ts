@@ -114,3 +114,11 @@ Deno.test("idle voters do not end the quarantine where members stand without vot
   solo.introduce(other);
   assertEquals(solo.claim(other, claimOf(10)), "quarantined");
 });
+
+Deno.test("a quarantine longer than the timeout lasts its full length", () => {
+  const other = puppetOf(2);
+  const solo = new Solo([other], { eligible: false, quarantine: 3 * TIMEOUT });
+  solo.introduce(other);
+  solo.advance(3 * TIMEOUT - 1);
+  assertEquals(solo.claim(other, claimOf(10)), "quarantined");
+});

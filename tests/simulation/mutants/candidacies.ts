@@ -58,7 +58,7 @@ export const CANDIDACIES: readonly Mutant[] = [
       of: "end",
       in: "named/bids",
       instead:
-        "(real, self, made, ...rest) => { for (const peer of made.claimed) if (!made.granted.has(peer.address)) made.claimed.delete(peer); real(self, made, ...rest); }",
+        "(real, self, made, ...rest) => { for (const peer of made.claimed.keys()) if (!made.granted.has(peer.address)) made.claimed.delete(peer); real(self, made, ...rest); }",
     }],
     byTests: "tests/core/candidacy_end_test.ts",
   },

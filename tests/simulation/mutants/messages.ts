@@ -58,5 +58,9 @@ export const MESSAGES: readonly Mutant[] = [
     changes: [{ of: "readElection", instead: "(real, ...from) => (real(...from), '')" }],
     byTests: "tests/wire/wire_test.ts",
   },
-  { bug: "a checksum is always right", changes: [{ of: "crc32", instead: "() => 0" }], byTests: "tests/wire" },
+  {
+    bug: "a checksum is always right",
+    changes: [{ of: "crc32", instead: "() => 0" }],
+    byTests: "tests/wire/wire_test.ts",
+  },
 ];

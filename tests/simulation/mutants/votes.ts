@@ -96,7 +96,7 @@ export const VOTES: readonly Mutant[] = [
   {
     bug: "the quarantine is as long as the own timeout",
     changes: [{ of: "quarantineOf", instead: "(real, { timeout }) => timeout" }],
-    byTests: "tests/core/forgotten_promises_test.ts",
+    byTests: "tests/core/vote_guards_test.ts",
   },
   {
     bug: "the quarantine ends when a single voter is idle",
