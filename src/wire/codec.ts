@@ -11,6 +11,7 @@ import type {
   Claims,
   Leave,
   Message,
+  MetadataQuery,
   Nack,
   Page,
   Probe,
@@ -139,7 +140,7 @@ function writeOther(writer: ByteWriter, message: Exclude<Payload, { kind: "ping"
         after: writeAddressOrNone(writer, message.after, "after"),
       } satisfies Steps<Omit<Pull, "kind">>);
     case "metadata-query":
-      return writer.u8(KINDS["metadata-query"]);
+      return void ({ kind: writer.u8(KINDS["metadata-query"]) } satisfies Steps<MetadataQuery>);
     case "page":
       return void ({
         kind: writer.u8(KINDS.page),
