@@ -51,6 +51,7 @@ export {
   DiscoveryError,
   HandOverError,
   PermissionError,
+  SourceError,
   StateError,
   WorkerError,
 } from "./src/errors.ts";

@@ -22,6 +22,7 @@ const SUITE = [
   "package.mjs",
   "election.mjs",
   "lifecycle.mjs",
+  "update.mjs",
   "cli.mjs",
   "manifests.mjs",
   "readme.mjs",

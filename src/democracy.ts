@@ -49,7 +49,7 @@ import { encodeValue } from "./wire/value.ts";
  */
 export class Democracy extends TypedEvents implements Election {
   /**
-   * Resolves when the socket is bound. Rejects with an AddressInUseError, BindError, PermissionError or
+   * Resolves when the socket is bound. Rejects with an AddressInUseError, BindError, SourceError, PermissionError or
    * WorkerError when the member cannot start, and with a ClosedError when it is closed before.
    */
   readonly ready: Promise<void>;
@@ -72,7 +72,7 @@ export class Democracy extends TypedEvents implements Election {
     return this.#member.settings.id;
   }
 
-  /** The address that others know this member by, `ip:port`; where port 0 was asked for, complete once it is ready. */
+  /** The address that others know this member by, `ip:port`. With port 0, a host name or no `source`, read it after `ready`. */
   get source(): string {
     return this.#member.roster.self.source;
   }

@@ -11,6 +11,7 @@ import { escapeUnprintable } from "./base/printable.ts";
 export type DemocracyErrorCode =
   | "address-in-use"
   | "bind"
+  | "source"
   | "permission"
   | "closed"
   | "worker"
@@ -56,6 +57,15 @@ export class BindError extends DemocracyError {
   constructor(message: string, options?: ErrorOptions) {
     super("bind", message, options);
     this.name = "BindError";
+  }
+}
+
+/** The member cannot tell its own address: none of `peers` is this machine, several are, or the host name in `source` is not. */
+export class SourceError extends DemocracyError {
+  /** An error with this message. */
+  constructor(message: string, options?: ErrorOptions) {
+    super("source", message, options);
+    this.name = "SourceError";
   }
 }
 

@@ -7,6 +7,7 @@
 import { onAbort } from "./base/abort.ts";
 import type { MemberInfo } from "./core/effect.ts";
 import { metadataField, parseMetadata } from "./core/message/metadata.ts";
+import { findSource } from "./discovery/find_source.ts";
 import { Following } from "./discovery/following.ts";
 import { ClosedError, closedError } from "./errors.ts";
 import { CustomMessageEvent, emit, type LifecycleEvents } from "./leadership/events.ts";
@@ -18,6 +19,7 @@ import { type Journal, journalOf } from "./logger.ts";
 import { NamedSeats } from "./named_seats.ts";
 import { type Options, resolveOptions, type Settings } from "./options.ts";
 import { adviceOn, adviceOnElections } from "./options/advice.ts";
+import { wrongType } from "./options/checks.ts";
 import { readUpdate, type UpdateOptions } from "./options/update.ts";
 import { decodeValue } from "./wire/value.ts";
 import { atExit } from "./worker/exit.ts";
@@ -66,8 +68,12 @@ export class LocalMember {
 
   /** Joins. Throws where an option is wrong. */
   constructor(options: Options, listener: Listener) {
-    const { settings, discovery, fencing, logger: given, signal, workerUrl, handOverOnExit, signals, settle } =
+    const { settings, discovery, fencing, logger: given, signal, workerUrl, handOverOnExit, signals, settle, search } =
       resolveOptions(options);
+    const platform = platformOf(options);
+    if (platform !== undefined && search !== undefined) {
+      throw wrongType("source", "an ip:port in a test", options.source);
+    }
     const logger = journalOf(given);
     this.settings = settings;
     this.#listener = listener;
@@ -89,7 +95,8 @@ export class LocalMember {
     this.ready = new Promise((resolve, reject) => this.#settle = { resolve, reject });
     // Whoever does not wait for it hears of the same trouble by the event `error`, or reads it in the log.
     this.ready.catch(() => {});
-    this.host = new Host(settings, { workerUrl, fenced: fencing !== undefined, platform: platformOf(options) }, {
+    const start = { workerUrl, fenced: fencing !== undefined, platform };
+    this.host = new Host(settings, { ...start, findSource: search && ((signal) => findSource(search, signal)) }, {
       onReport: (news) => this.#hear(news),
       onLeave: leaveListenerOf(options),
       onDeath: (error) => this.#die(error),

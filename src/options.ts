@@ -7,6 +7,7 @@
 import { formatAddress } from "./base/address.ts";
 import type { Metadata } from "./core/message/metadata.ts";
 import type { Discovery } from "./discovery/discovery.ts";
+import type { SourceSearch } from "./discovery/find_source.ts";
 import type { Fencing } from "./leadership/fencing.ts";
 import type { Logger } from "./logger.ts";
 import { checkBoolean, checkKnown, wrongType } from "./options/checks.ts";
@@ -27,13 +28,15 @@ import {
 import { readMetadata } from "./options/metadata.ts";
 import type { Secrets } from "./wire/wire.ts";
 
-/** How a member takes part. Durations are ms, sizes are bytes. Only `source` and `peers` are required. */
+/** How a member takes part. Durations are ms, sizes are bytes. Only `peers` is required. */
 export interface Options {
   /**
    * The address to bind, and to be known by unless `advertise` says otherwise: `10.0.0.7:12345`, or
-   * `[fd00::7]:12345` for IPv6. Port 0 lets the system choose one.
+   * `[fd00::7]:12345` for IPv6. Port 0 lets the system choose one. A host name is resolved once, at the start.
+   *
+   * @default The one entry of `peers` that is this machine. If none or several are, `ready` rejects with a SourceError.
    */
-  source: string;
+  source?: string;
   /**
    * The addresses of the members, `host:port` each; the own one may be among them. A host name is
    * resolved again and again, so it need not resolve yet. Or a {@linkcode Discovery}; then `clusterSize`
@@ -189,6 +192,8 @@ export interface ResolvedOptions {
   readonly settings: Settings;
   /** Who the peers are: a static list, or what the user gave. */
   readonly discovery: Discovery;
+  /** Set if the own address has yet to be found. `source` in the settings is empty until then, as is a default `advertise`. */
+  readonly search: SourceSearch | undefined;
   readonly fencing: Fencing | undefined;
   /** ms. */
   readonly settle: number;
@@ -257,8 +262,8 @@ export function resolveOptions(options: Options): ResolvedOptions {
   const { discovery, clusterSize, quorum, fixedVoters } = readElectorate(given, own);
   const messaging = readMessaging(given);
   const settings: Settings = {
-    source: formatAddress(own.source),
-    advertise: formatAddress(own.advertise),
+    source: own.search ? "" : formatAddress(own.source),
+    advertise: own.search && given.advertise === undefined ? "" : formatAddress(own.advertise),
     quorum,
     clusterSize,
     state: readState(given.state, quorum),
@@ -272,6 +277,7 @@ export function resolveOptions(options: Options): ResolvedOptions {
   return {
     settings,
     discovery,
+    search: own.search,
     fencing: readFencing(given.fencing),
     logger: readLogger(given.logger),
     signal: readSignal(given.signal),

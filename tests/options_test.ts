@@ -193,7 +193,6 @@ Deno.test("addresses of its own that a member cannot have are refused", () => {
     `"advertise" must be set to the address that others reach this member at, because "source" (${source}) is every ` +
     "address of the machine and none that a peer could send to";
   refused([
-    [{ source: undefined }, TypeError, `"source" ${like}, got undefined`],
     [{ source: "" }, TypeError, `"source" ${like}, got an empty string`],
     [{ source: "10.0.0.7" }, TypeError, '"source" must end with a port, like 10.0.0.7:12345, got "10.0.0.7"'],
     [
@@ -201,7 +200,6 @@ Deno.test("addresses of its own that a member cannot have are refused", () => {
       RangeError,
       '"source" must have a port from 1 to 65535, or 0 to let the system choose, got "10.0.0.7:99999"',
     ],
-    [{ source: "localhost:80" }, TypeError, `"source" ${notName}, got "localhost:80"`],
     [
       { source: "224.0.0.1:80" },
       TypeError,

@@ -74,6 +74,7 @@ export const TIMED: readonly string[] = [
   "tests/spread_test.ts",
   "tests/ui/browser/",
   "tests/ui/member_page_test.ts",
+  "tests/update_test.ts",
   "tests/worker/",
 ];
 

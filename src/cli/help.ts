@@ -6,6 +6,14 @@
 
 const PEERS = "10.0.0.7:12345,10.0.0.8:12345,10.0.0.9:12345";
 
+const CORDON = `
+A cordoned member goes on voting. It stays cordoned until "uncordon", or until it restarts.
+Ends with 0, with 1 when the sidecar refuses, and with 69 when no member answers.
+
+Examples:
+  democracy cordon --config /etc/democracy.yaml
+  DEMOCRACY_RESIGN_TOKEN=... democracy uncordon 10.0.0.7:4040`;
+
 /** For the program, and for each command. */
 export const HELP = {
   program: `
@@ -21,6 +29,7 @@ is DEMOCRACY_CLUSTER_SIZE=3, or "clusterSize: 3". Flags come before variables, a
   join: `
 Examples:
   democracy join --source 10.0.0.7:12345 --peers ${PEERS}
+  democracy join --peers alpha:12345,beta:12345,gamma:12345
   democracy join --config member.yaml --format json | jq 'select(.type == "elected")'`,
   exec: `
 The command gets the fencing token as DEMOCRACY_TOKEN. When the lead is lost the command's process group gets SIGTERM and,
@@ -32,7 +41,7 @@ Examples:
   democracy exec --config member.yaml --interval 1s --timeout 10s --grace 3s -- node scheduler.js`,
   sidecar: `
 Endpoints: / (as the leader-elector sidecar), /leader, /elections, /elections/NAME/leader, /healthz, /readyz, /members, /state, /events, /sse, /metrics, and
-POST /resign with --resign-token, and a page to watch at /ui/ with --ui.
+POST /resign, /cordon and /uncordon with --resign-token, and a page to watch at /ui/ with --ui.
 
 Examples:
   democracy sidecar --source 10.0.0.7:12345 --peers ${PEERS}
@@ -43,6 +52,8 @@ Ends with 0 when a leader is known, with 3 when none is, and with 69 when no mem
 Examples:
   democracy status
   democracy status 10.0.0.7:4040 --json`,
+  cordon: CORDON,
+  uncordon: CORDON,
   manifests: `
 Prints a ServiceAccount, the least Role that will do, a headless Service, the workload, a PodDisruptionBudget and a
 NetworkPolicy, checked against Kubernetes' own schemas. From npm it needs the package kubernetes-models beside this one.

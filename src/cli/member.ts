@@ -13,6 +13,7 @@ import { secretsOfFile } from "../options/secret_text.ts";
 import { type LeaveListener, withLeaveListener } from "../worker/prepared_leave.ts";
 import { CheckedDemocracy } from "./check/checked_democracy.ts";
 import { readCheck } from "./check/health_check.ts";
+import { followSecretFile } from "./secret_file.ts";
 import { type Environment, type Indirect, MEMBER_SETTINGS, type Values } from "./settings.ts";
 import { complain, complainOf } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
@@ -79,23 +80,22 @@ export async function startMember(values: Values, environment: Environment, onLe
     logger,
   };
   if (!isComplete(options)) {
-    const name = "source" in options ? "peers" : "source";
-    const example = name === "peers" ? "10.0.0.7:12345,10.0.0.8:12345,10.0.0.9:12345" : "10.0.0.7:12345";
     throw new UsageError(
-      `Cannot join without ${name}: set --${name} ${example}, DEMOCRACY_${name.toUpperCase()}, or "${name}" in the ` +
+      'Cannot join without peers: set --peers alpha:12345,beta:12345,gamma:12345, DEMOCRACY_PEERS, or "peers" in the ' +
         "configuration; in Kubernetes, --service is enough",
     );
   }
   const joining = withLeaveListener(options, onLeave);
   const check = readCheck(values, environment);
   const democracy = check === undefined ? new Democracy(joining) : new CheckedDemocracy(joining, check, complain);
+  if (values.secretFile !== undefined) followSecretFile(String(values.secretFile), options.secret, democracy);
   const { interval = DEFAULTS.interval, timeout = DEFAULTS.timeout } = options;
   return { democracy, cluster: String(cluster), interval, timeout };
 }
 
 /** Whether the library has all that it needs to say what is wrong with the rest. */
 function isComplete(options: object): options is Options {
-  return "source" in options && "peers" in options;
+  return "peers" in options;
 }
 
 /** `ttl` is what the leader-elector sidecar calls the length of a lease. */

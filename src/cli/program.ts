@@ -13,6 +13,7 @@ import complete from "@bomb.sh/tab/commander";
 import { Argument, Command, CommanderError } from "commander";
 import { HELP } from "./help.ts";
 import {
+  CORDON_SETTINGS,
   type Environment,
   EXEC_SETTINGS,
   MANIFEST_SETTINGS,
@@ -62,6 +63,7 @@ function build(environment: Environment, start: Start): Command {
   addJoining(program, environment, start);
   addExec(program, environment, start);
   addStatus(program, environment, start);
+  addCordon(program, environment, start);
   addManifests(program, environment, start);
   complete(program);
   program.commands.find((command) => command.name() === "complete")?.description(
@@ -122,6 +124,25 @@ function addStatus(program: Command, environment: Environment, start: Start): vo
       return status(http, json === true);
     })
   );
+}
+
+function addCordon(program: Command, environment: Environment, start: Start): void {
+  const commands = [
+    ["cordon", "makes a running member hand over and stay out of all elections"],
+    ["uncordon", "lets a running member lead again"],
+  ] as const;
+  for (const [name, description] of commands) {
+    const command = add(program, name, description)
+      .addArgument(new Argument("[address]", "its --http address; default 127.0.0.1:4040"));
+    for (const option of optionsOf(CORDON_SETTINGS)) command.addOption(option);
+    command.action((address: string | undefined, flags) =>
+      start(async () => {
+        const values = await readAll(CORDON_SETTINGS, { ...flags, http: address ?? flags.http }, environment);
+        const { cordon } = await import("./cordon.ts");
+        return cordon(name, values);
+      })
+    );
+  }
 }
 
 function addManifests(program: Command, environment: Environment, start: Start): void {

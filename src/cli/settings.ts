@@ -57,7 +57,7 @@ export type Indirect =
 
 /** What makes a member. */
 export const MEMBER_SETTINGS = [
-  { name: "source", value: "<address>", help: "address to bind and to be known by, ip:port" },
+  { name: "source", value: "<address>", help: "host:port to bind; default: the peer that is this machine" },
   {
     name: "peers",
     value: "<list>",
@@ -91,7 +91,7 @@ export const MEMBER_SETTINGS = [
   {
     name: "secretFile",
     value: "<file>",
-    help: "file with the secret; several, for rotation, one a line",
+    help: "file with the secret; several, for rotation, one a line. Changes apply without a restart",
   },
   { name: "metadata", value: "<json>", help: "JSON object that all members see; at most 512 bytes", parse: parseJson },
   { name: "eligible", value: "[boolean]", help: "false: votes, but never leads", parse: parseBoolean },
@@ -161,7 +161,7 @@ export const SIDECAR_SETTINGS: readonly Setting[] = [
   {
     name: "resignToken",
     value: "<token>",
-    help: "bearer token for POST /resign, which is off without one",
+    help: "bearer token for POST /resign, /cordon and /uncordon, which are off without one",
     parse: parseSecret,
   },
   {
@@ -191,6 +191,12 @@ export const EXEC_SETTINGS: readonly Setting[] = [
 export const STATUS_SETTINGS: readonly Setting[] = [
   { name: "http", value: "<address>", help: "where the member serves; the same as the argument", parse: parseAddress },
   { name: "json", value: "[boolean]", help: "prints what the member answers", parse: parseBoolean },
+];
+
+/** How a member is cordoned. */
+export const CORDON_SETTINGS: readonly Setting[] = [
+  ...STATUS_SETTINGS.filter(({ name }) => name === "http"),
+  { name: "resignToken", value: "<token>", help: "the sidecar's bearer token; required", parse: parseSecret },
 ];
 
 /** What Kubernetes is to be told of an application. */

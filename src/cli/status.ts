@@ -4,42 +4,20 @@
  * @module
  */
 
-import { DEFAULT_HTTP, formatHttpAddress, parseHttpAddress } from "../sidecar/http_address.ts";
 import type { SidecarState } from "../sidecar/sidecar.ts";
-import { complain, say } from "./terminal.ts";
+import { askSidecar, UNAVAILABLE } from "./sidecar_client.ts";
+import { say } from "./terminal.ts";
 
-/** Nobody leads; and nobody answers, as `EX_UNAVAILABLE` of sysexits.h. */
+/** The exit code when nobody leads. */
 const LEADERLESS = 3;
-const UNAVAILABLE = 69;
-/** ms. */
-const ANSWER_TIME = 5000;
 const LISTED_ELECTIONS = 20;
 
 /** Asks the member whose sidecar serves at that address, by default the usual one; resolves with the exit code. */
 export async function status(address: unknown, asJson: boolean): Promise<number> {
-  // The sidecar itself says where it serves as a URL.
-  const http = address === undefined ? DEFAULT_HTTP : parseHttpAddress(String(address).replace(/^http:\/\/|\/$/gu, ""));
-  const url = `http://${formatHttpAddress(http)}/state`;
-  let state: SidecarState;
-  try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(ANSWER_TIME) });
-    const body: unknown = await response.json();
-    if (!isState(body)) throw new Error("it is not a democracy sidecar");
-    state = body;
-  } catch (error) {
-    complain(
-      `No member answers at ${url}: ${reasonOf(error)}; start one with "democracy sidecar", or name its --http address`,
-    );
-    return UNAVAILABLE;
-  }
+  const state = await askSidecar(address, "/state", isState);
+  if (state === undefined) return UNAVAILABLE;
   say(...(asJson ? [JSON.stringify(state)] : [...describe(state), ...named(state.elections)]));
   return state.leader === null ? LEADERLESS : 0;
-}
-
-/** Node says no more than "fetch failed", and keeps the reason apart. */
-function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  return error.cause instanceof Error && error.cause.message !== "" ? error.cause.message : error.message;
 }
 
 function isState(value: unknown): value is SidecarState {

@@ -24,6 +24,7 @@ function hostOf(source: string): Pick<Address, "host" | "port"> | undefined {
   return { host: canonical.slice(0, colon).replace(/^\[|\]$/gu, ""), port: Number(canonical.slice(colon + 1)) };
 }
 
-function isLoopback(host: string): boolean {
+/** Whether a canonical IP address is a loopback address. */
+export function isLoopback(host: string): boolean {
   return host === "::1" || /^127\./u.test(host);
 }

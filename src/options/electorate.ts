@@ -9,6 +9,7 @@ import { describe } from "../errors.ts";
 import { checkNumber, outOfRange, wrongType } from "./checks.ts";
 import { ALL_VOTE, CHOSEN, chosenQuorum, chosenVoters } from "./chosen_voters.ts";
 import type { Discovery } from "../discovery/discovery.ts";
+import type { SourceSearch } from "../discovery/find_source.ts";
 import { StaticPeers } from "../discovery/static_peers.ts";
 import { WithVoters } from "../discovery/with_voters.ts";
 import { BOUNDS } from "../limits.ts";
@@ -20,11 +21,37 @@ const LONGEST_EXAMPLE = 80;
 export interface OwnAddresses {
   readonly source: Address;
   readonly advertise: Address;
+  /** Set if `source` has yet to be found. It is then a host name, or a peer that stands in for it. */
+  readonly search?: SourceSearch;
 }
 
+type AddressOptions = { readonly [Name in "source" | "advertise" | "peers"]?: unknown };
+
 /** Reads `source` and `advertise`, and their relation. */
-export function readOwnAddresses(options: { readonly source?: unknown; readonly advertise?: unknown }): OwnAddresses {
-  const source = parseIp(options.source, "source");
+export function readOwnAddresses(options: AddressOptions): OwnAddresses {
+  if (options.source === undefined) return amongPeers(options);
+  const source = parseAddress(options.source, { label: "source", portZero: true });
+  if (source.kind !== "name") return withAdvertise(parseIp(options.source, "source"), options);
+  return { ...withAdvertise(source, options), search: { name: source, peers: distinctPeers(options.peers) } };
+}
+
+function amongPeers(options: AddressOptions): OwnAddresses {
+  if (options.advertise !== undefined) throw wrongType("source", 'set together with "advertise"', undefined);
+  const peers = distinctPeers(options.peers) ?? [];
+  // The voters count the same whichever peer this member is.
+  const source = peers.find(({ kind }) => kind !== "name") ?? peers[0];
+  if (source === undefined) {
+    throw wrongType("source", 'set unless "peers" is a list with this machine in it', undefined);
+  }
+  return { source, advertise: source, search: { name: undefined, peers } };
+}
+
+function distinctPeers(value: unknown): Address[] | undefined {
+  if (isDiscovery(value)) return undefined;
+  return [...new Map(readPeers("peers", value).map((peer) => [formatAddress(peer), peer])).values()];
+}
+
+function withAdvertise(source: Address, options: AddressOptions): OwnAddresses {
   if (options.advertise === undefined) {
     if (isWildcard(source)) {
       throw new TypeError(
@@ -63,7 +90,7 @@ function family(address: Address): string {
 
 /** Whether a socket bound to `source` can send to the address. */
 function reaches(source: Address, to: Address): boolean {
-  return to.kind === "name" || to.kind === source.kind || source.host === "::";
+  return to.kind === "name" || source.kind === "name" || to.kind === source.kind || source.host === "::";
 }
 
 /** Whom to vote with. */
@@ -112,8 +139,10 @@ export function readElectorate(options: ElectorateOptions, own: OwnAddresses): E
   const clusterSize = checkQuorum(quorum, given ?? most);
   // Who says how many vote changes that number by hand, and no rule may change who votes behind it.
   const isRuled = given === undefined && quorum === "majority";
+  // A member listed by name would count itself twice until its own name resolves, and the larger count holds for a timeout.
+  const isListed = peers.some((peer) => formatAddress(peer) === formatAddress(own.advertise));
   return {
-    discovery: new StaticPeers(peers.map(formatAddress), { clusterSize: given }),
+    discovery: new StaticPeers(peers.map(formatAddress), { clusterSize: isListed ? clusterSize : given }),
     clusterSize,
     quorum: isRuled ? chosenQuorum(most) : quorum,
     fixedVoters: isRuled && most < ALL_VOTE && peers.every(isIp),
@@ -157,6 +186,10 @@ function withChosenVoters(
     );
   }
   const all = peers.map(formatAddress);
+  if (advertise.kind === "name") {
+    const must = `an IP address, or left out, to choose the voters among more than ${ALL_VOTE} members`;
+    throw wrongType("source", must, formatAddress(advertise));
+  }
   const members = new Set(advertise.port === 0 ? all : [...all, formatAddress(advertise)]);
   const voters = chosenVoters(members);
   const clusterSize = checkQuorum(quorum, voters.length);
@@ -211,7 +244,7 @@ function listIn(text: string): string {
   return `[${addresses.map((each) => describe(each)).join(", ")}]`;
 }
 
-function readPeers(option: "peers" | "voters", value: unknown, source: Address): Address[] {
+function readPeers(option: "peers" | "voters", value: unknown, source?: Address): Address[] {
   if (!Array.isArray(value)) {
     const what = option === "voters" ? "" : " (empty for a cluster of one) or a discovery";
     const example = typeof value === "string" && value !== "" ? `, like ${listIn(value)}` : "";
@@ -224,7 +257,7 @@ function readPeers(option: "peers" | "voters", value: unknown, source: Address):
     const label = `${option}[${index}]`;
     const address = parseAddress(peer, { label });
     if (!isUnicast(address)) throw wrongType(label, "the address of one machine, not a wildcard or group", peer);
-    if (!reaches(source, address)) {
+    if (source !== undefined && !reaches(source, address)) {
       throw wrongType(label, `${family(source)} like "source" (${formatAddress(source)})`, peer);
     }
     return address;
@@ -235,6 +268,6 @@ function readPeers(option: "peers" | "voters", value: unknown, source: Address):
 function countVoters(peers: readonly Address[], self: Address): { readonly least: number; readonly most: number } {
   const distinct = new Set(peers.map(formatAddress));
   if (distinct.has(formatAddress(self))) return { least: distinct.size, most: distinct.size };
-  const named = peers.some(({ kind }) => kind === "name");
+  const named = [self, ...peers].some(({ kind }) => kind === "name");
   return { least: distinct.size + (named ? 0 : 1), most: distinct.size + 1 };
 }

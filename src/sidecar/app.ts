@@ -10,7 +10,7 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import { Hono, type HonoRequest } from "hono";
 import type { Election } from "../election.ts";
-import { HandOverError } from "../errors.ts";
+import { DemocracyError, HandOverError } from "../errors.ts";
 import { PROMETHEUS_CONTENT_TYPE } from "../metrics/prometheus.ts";
 import { isKnownHost, readHostNames } from "./host_check.ts";
 import { leaderElectorResponse } from "./leader_elector.ts";
@@ -18,7 +18,7 @@ import type { Sidecar, SidecarElection } from "./sidecar.ts";
 
 /** How a sidecar is to be served. */
 export interface AppOptions {
-  /** Who knows it may `POST /resign`; without it nobody may. */
+  /** Who knows it may `POST /resign`, `/cordon` and `/uncordon`; without it nobody may. */
   readonly resignToken?: string;
   /** Host names that requests may be for, beside IP addresses and `localhost`; see `readHostNames`. */
   readonly hosts?: readonly string[];
@@ -40,6 +40,8 @@ const ENDPOINTS = [
   "/events",
   "/sse",
   "/resign",
+  "/cordon",
+  "/uncordon",
 ];
 
 /** Who asks for `/leader/` means `/leader`: answered like any other path, every member would be the leader to a balancer. */
@@ -68,6 +70,8 @@ export function createApp(sidecar: Sidecar, options: AppOptions = {}): SidecarAp
   app.get("/events", ({ req, env }) => eventStream(sidecar.events(req.header("last-event-id"), env.client)));
   app.get("/sse", ({ env }) => eventStream(sidecar.naisEvents(env.client)));
   app.all("/resign", ({ req }) => resign(sidecar.democracy, req, options.resignToken));
+  app.all("/cordon", ({ req }) => setEligible(sidecar, false, req, options.resignToken));
+  app.all("/uncordon", ({ req }) => setEligible(sidecar, true, req, options.resignToken));
   options.extend?.(app);
   app.all("*", () => leaderElectorResponse(sidecar.leaderName()));
   return app;
@@ -88,14 +92,8 @@ function resignFrom(sidecar: Sidecar, req: HonoRequest, token: string | undefine
 }
 
 async function resign(election: Election, req: HonoRequest, token: string | undefined): Promise<Response> {
-  if (token === undefined) {
-    return json({ error: 'Resigning is off: start the sidecar with "--resign-token", or DEMOCRACY_RESIGN_TOKEN' }, 403);
-  }
-  if (req.method !== "POST") return json({ error: "Resigning takes a POST" }, 405, { allow: "POST" });
-  const given = /^Bearer +(\S+) *$/iu.exec(req.header("authorization") ?? "")?.[1];
-  if (given === undefined || !isSame(given, token)) {
-    return json({ error: "Resigning takes the right bearer token" }, 401, { "www-authenticate": "Bearer" });
-  }
+  const refusal = authorize("Resigning", req, token);
+  if (refusal !== undefined) return refusal;
   if (!election.isLeader()) return json({ error: "This member does not lead" }, 409);
   const to = req.query("to");
   try {
@@ -105,6 +103,34 @@ async function resign(election: Election, req: HonoRequest, token: string | unde
     return json({ error: error.message }, 409);
   }
   return json({ resigned: true });
+}
+
+async function setEligible(
+  { democracy }: Sidecar,
+  eligible: boolean,
+  req: HonoRequest,
+  token: string | undefined,
+): Promise<Response> {
+  const refusal = authorize("Cordoning", req, token);
+  if (refusal !== undefined) return refusal;
+  try {
+    await democracy.update({ eligible });
+  } catch (error) {
+    if (!(error instanceof DemocracyError)) throw error;
+    return json({ error: error.message }, 409);
+  }
+  return json({ id: democracy.id, eligible });
+}
+
+/** The response that refuses a request to change something; undefined if it is allowed. */
+function authorize(action: string, req: HonoRequest, token: string | undefined): Response | undefined {
+  if (token === undefined) {
+    return json({ error: `${action} is off: start the sidecar with "--resign-token", or DEMOCRACY_RESIGN_TOKEN` }, 403);
+  }
+  if (req.method !== "POST") return json({ error: `${action} takes a POST` }, 405, { allow: "POST" });
+  const given = /^Bearer +(\S+) *$/iu.exec(req.header("authorization") ?? "")?.[1];
+  if (given !== undefined && isSame(given, token)) return undefined;
+  return json({ error: `${action} takes the right bearer token` }, 401, { "www-authenticate": "Bearer" });
 }
 
 /** Compares in a time that tells nothing, whatever the lengths. */

@@ -4,14 +4,17 @@
  * @module
  */
 
-import { networkInterfaces } from "node:os";
+import { type NetworkInterfaceInfo, networkInterfaces } from "node:os";
 import { canonicalHost } from "../base/address.ts";
 
 /** The IP addresses of this machine's interfaces, canonical; none where the runtime does not tell (Deno without `--allow-sys`). */
 export function localHosts(): ReadonlySet<string> {
-  if (!mayAsk()) return new Set();
-  const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
-  return new Set(all.map(({ address }) => canonicalHost(address)?.host ?? address));
+  return new Set(localInterfaces().map(({ address }) => canonicalHost(address)?.host ?? address));
+}
+
+/** The same addresses with their subnets. */
+export function localInterfaces(): NetworkInterfaceInfo[] {
+  return mayAsk() ? Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []) : [];
 }
 
 /** Deno would ask the person at the terminal, for a thing that nobody has asked for. */

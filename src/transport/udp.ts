@@ -224,7 +224,8 @@ function explain(error: unknown, source: string): Error {
   return new BindError(`Cannot bind ${source}: ${message ?? String(error)}`, options);
 }
 
-function release(socket: Socket): void {
+/** Closes a socket, whether it was opened or not. */
+export function release(socket: Socket): void {
   try {
     socket.close();
   } catch {

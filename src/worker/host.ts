@@ -32,6 +32,8 @@ export interface HostStart {
   readonly workerUrl: string | undefined;
   /** Whether a leadership counts only once its token was minted. */
   readonly fenced: boolean;
+  /** Finds the address to bind, if the settings have none. */
+  readonly findSource?: (signal: AbortSignal) => Promise<string>;
   /** Replaces the machine in tests of applications. */
   readonly platform: Platform | undefined;
 }
@@ -63,6 +65,8 @@ export class Host {
   readonly #handlers: HostHandlers;
   readonly #thread: Thread<LoopCommand, LoopReport>;
   readonly #stamps: ReturnType<typeof setInterval> | undefined;
+  /** Aborts the search for the own address, while there is one. */
+  #search: AbortController | undefined;
   #bound = false;
   #over = false;
   #closing: Promise<void> | undefined;
@@ -70,7 +74,7 @@ export class Host {
 
   /** Starts a loop. Trouble comes as `onDeath`, and never before the constructor has returned. */
   constructor(settings: Settings, start: HostStart, handlers: HostHandlers) {
-    const { workerUrl, fenced, platform } = start;
+    const { workerUrl, fenced, platform, findSource } = start;
     this.clock = platform?.clock ?? SYSTEM_CLOCK;
     this.view = new SharedView(undefined, new LeaseClock(this.clock));
     this.#settings = settings;
@@ -79,6 +83,19 @@ export class Host {
     if (watched) this.#stamps = this.#stamp();
     this.#thread = watched ? this.#spawn(workerUrl) : platform?.start() ?? this.#local();
     this.#thread.receive((report) => this.#receive(report));
+    if (findSource === undefined) this.#start(settings, fenced);
+    else this.#startOnceFound(findSource, fenced);
+  }
+
+  #startOnceFound(findSource: (signal: AbortSignal) => Promise<string>, fenced: boolean): void {
+    this.#search = new AbortController();
+    findSource(this.#search.signal).then((source) => {
+      this.#search = undefined;
+      this.#start({ ...this.#settings, source, advertise: this.#settings.advertise || source }, fenced);
+    }, (error) => this.#die(error));
+  }
+
+  #start(settings: Settings, fenced: boolean): void {
     this.post({
       type: "start",
       settings,
@@ -88,9 +105,9 @@ export class Host {
       backlog: this.#backlog.buffer,
       latch: this.#latch.buffer,
       sentAt: this.clock.now(),
-      watched,
+      watched: settings.isolation === "worker",
       fenced,
-      preparesLeave: handlers.onLeave !== undefined,
+      preparesLeave: this.#handlers.onLeave !== undefined,
     });
   }
 
@@ -121,6 +138,7 @@ export class Host {
   async #close(graceful: boolean): Promise<void> {
     this.view.silence(true);
     if (this.#over) return;
+    if (this.#search !== undefined) return await this.#end();
     await new Promise<void>((resolve) => {
       // A worker that hangs would not answer.
       const { timeout } = this.#settings;
@@ -160,6 +178,7 @@ export class Host {
 
   #end(): Promise<void> {
     this.#over = true;
+    this.#search?.abort();
     clearInterval(this.#stamps);
     return this.#thread.terminate();
   }

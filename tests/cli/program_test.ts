@@ -24,7 +24,7 @@ Deno.test("mistakes end with 2, and say what was meant or missing", async () => 
   const cases: readonly (readonly [readonly string[], string])[] = [
     [["joim"], "(Did you mean join?)"],
     [["join", "--peer", "a:1"], "(Did you mean --peers?)"],
-    [["join"], "Cannot join without source: set --source"],
+    [["join"], "Cannot join without peers: set --peers"],
     [["join", "--source", "127.0.0.1:0"], "Cannot join without peers: set --peers"],
     [["join", ...ALONE, "--interval", "400"], '"timeout" must be at least 3 times "interval" (400)'],
     [["join", ...ALONE, "--format", "xml"], "Allowed choices are text, json."],

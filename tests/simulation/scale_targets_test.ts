@@ -2,9 +2,10 @@
 import { assert, assertEquals } from "@std/assert";
 import * as core from "../../src/core/citizen.ts";
 import { greatest, median } from "../../scripts/harness/statistics.ts";
-import { TIMEOUT } from "../../scripts/simulate/scale/cluster_plan.ts";
+import { INTERVAL, TIMEOUT } from "../../scripts/simulate/scale/cluster_plan.ts";
 import type { Findings, Setting } from "../../scripts/simulate/scale/experiment.ts";
 import { runSetting } from "../../scripts/simulate/scale/experiments.ts";
+import { Stage } from "../../scripts/simulate/scale/stage.ts";
 
 const HUNDRED: Setting = { experiment: "", members: 100, loss: 0, lifeguard: true, seed: 1, amount: 1 };
 
@@ -61,4 +62,33 @@ Deno.test("at scale: slow members make others look dead far less often than by p
   // The full run has fifty times fewer; here there are too few events to tell fifty from twenty.
   assert((careful.any ?? 0) * 10 <= (plain.any ?? 0), seen);
   assert((careful.healthy ?? 0) * 20 <= (plain.healthy ?? 0), seen);
+});
+
+Deno.test("at scale: metadata reaches all of 100 members by gossip, also in a burst, and reaches a newcomer", () => {
+  const states = new Map<string, core.MemberState>();
+  const createMember: typeof core.createMember = (config, at) => {
+    const state = core.createMember(config, at);
+    states.set(config.boot, state);
+    return state;
+  };
+  const stage = new Stage({ ...core, createMember }, HUNDRED);
+  const { machines, world } = stage;
+  const metadata = JSON.stringify({ text: "x".repeat(501) });
+  const expectKnown = (what: string, owners: typeof machines, intervals: number): void => {
+    const isKnown = (): boolean =>
+      machines.every((machine) =>
+        owners.every((owner) =>
+          owner === machine || states.get(machine.boot)?.membership.byBoot.get(owner.boot)?.metadata === metadata
+        )
+      );
+    assert(stage.runUntil(isKnown, intervals * INTERVAL), `all must know ${what} within ${intervals} intervals`);
+  };
+  world.command(machines[50]!, { kind: "update", metadata });
+  expectKnown("one member's metadata", [machines[50]!], 6);
+  const owners = machines.slice(0, -1);
+  for (const owner of owners) world.command(owner, { kind: "update", metadata });
+  expectKnown("the metadata of 99", owners, 40);
+  stage.crash(machines.at(-1)!);
+  stage.revive(machines.at(-1)!);
+  expectKnown("it after a restart", owners, 10);
 });

@@ -1,0 +1,35 @@
+/**
+ * `democracy cordon` and `democracy uncordon`: take a running member out of all elections, and let it back in.
+ *
+ * @module
+ */
+
+import type { Values } from "./settings.ts";
+import { askSidecar, UNAVAILABLE } from "./sidecar_client.ts";
+import { complain, say } from "./terminal.ts";
+import { UsageError } from "./usage_error.ts";
+
+type CordonAnswer = { readonly id: string; readonly eligible: boolean } | { readonly error: string };
+
+/** Sends the command to a sidecar; resolves with the exit code. */
+export async function cordon(command: "cordon" | "uncordon", { http, resignToken }: Values): Promise<number> {
+  // Checked here, because the error of an invalid header would quote the token.
+  if (typeof resignToken !== "string" || !/^[!-~]+$/u.test(resignToken)) {
+    throw new UsageError(
+      `Cannot ${command} without the sidecar's token, in ASCII without spaces: set DEMOCRACY_RESIGN_TOKEN or --resign-token`,
+    );
+  }
+  const request = { method: "POST", headers: { authorization: `Bearer ${resignToken}` } };
+  const answer = await askSidecar(http, `/${command}`, isCordonAnswer, request);
+  if (answer === undefined) return UNAVAILABLE;
+  if ("error" in answer) {
+    complain(`Cannot ${command}: ${answer.error}`);
+    return 1;
+  }
+  say(answer.eligible ? `${answer.id} may lead again` : `${answer.id} is cordoned: it votes, but does not lead`);
+  return 0;
+}
+
+function isCordonAnswer(body: unknown): body is CordonAnswer {
+  return typeof body === "object" && body !== null && ("eligible" in body || "error" in body);
+}

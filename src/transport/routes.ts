@@ -1,0 +1,54 @@
+/**
+ * Questions to the kernel about addresses and routes. They send nothing.
+ *
+ * @module
+ */
+
+import { createSocket, type Socket } from "node:dgram";
+import { once } from "node:events";
+import { type Address, canonicalHost } from "../base/address.ts";
+import { localInterfaces } from "./interfaces.ts";
+import { release } from "./udp.ts";
+
+/** Whether a socket can be bound to the IP address. */
+export async function canBind(address: Address): Promise<boolean> {
+  return await localEnd(
+    address,
+    "listening",
+    (socket) => socket.bind({ address: address.host, port: 0, exclusive: true }),
+  ) !== undefined;
+}
+
+/** The IP address from which this machine would send to `target`; undefined if it has no route. */
+export async function routeFrom(target: Address): Promise<string | undefined> {
+  return await localEnd(target, "connect", (socket) => socket.connect(target.port, target.host)) ?? inSubnetOf(target);
+}
+
+/** Deno does not really connect UDP sockets, so it has only the interfaces to go by. */
+async function inSubnetOf({ kind, host }: Address): Promise<string | undefined> {
+  if (kind === "name") return undefined;
+  // Loaded on demand: most processes never get here.
+  const { BlockList } = await import("node:net");
+  const found = localInterfaces().find(({ address, cidr, family }) => {
+    if (cidr === null || family.toLowerCase() !== kind) return false;
+    const subnet = new BlockList();
+    subnet.addSubnet(address, Number(cidr.split("/")[1]), kind);
+    return subnet.check(host, kind);
+  });
+  return found && canonicalHost(found.address)?.host;
+}
+
+async function localEnd({ kind }: Address, event: string, open: (socket: Socket) => void): Promise<string | undefined> {
+  const socket = createSocket(kind === "ipv6" ? "udp6" : "udp4");
+  try {
+    const opened = once(socket, event);
+    open(socket);
+    await opened;
+    const host = canonicalHost(socket.address().address)?.host;
+    return host === "0.0.0.0" || host === "::" ? undefined : host;
+  } catch {
+    return undefined;
+  } finally {
+    release(socket);
+  }
+}

@@ -1,0 +1,93 @@
+import { assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { ClosedError, Democracy, type Options, SourceError } from "../../mod.ts";
+import { freeAddresses } from "../../scripts/harness/addresses.ts";
+import { QUICK, quiet } from "../../scripts/harness/members.ts";
+import { parseAddress } from "../../src/base/address.ts";
+import { findSource } from "../../src/discovery/find_source.ts";
+import { resolveOptions } from "../../src/options.ts";
+import { canBind, routeFrom } from "../../src/transport/routes.ts";
+import { readmeBlock } from "../readme.ts";
+
+const NAMES = { alpha: ["10.0.0.1"], beta: ["10.0.0.2"], gamma: ["10.0.0.3"] };
+const peers = ["alpha:7", "beta:7", "gamma:7"];
+
+/** The source that these options lead to on an imagined machine with the addresses `own`. */
+function sourceOn(own: string[], options: Options, names: Record<string, string[]> = NAMES, canList = true) {
+  return findSource(resolveOptions(options).search!, new AbortController().signal, {
+    hosts: () => new Set(canList ? own : []),
+    resolve: (host) => host in names ? Promise.resolve(names[host]!) : Promise.reject(new Error("unknown")),
+    canBind: ({ host }) => Promise.resolve(own.includes(host)),
+    routeFrom: () => Promise.resolve(own[0]),
+  });
+}
+
+Deno.test("source: the examples for Compose, systemd and Nomad give each machine its own address", async () => {
+  const examples = [
+    await readmeBlock("yaml", "# compose"),
+    await readmeBlock("ini", "# /etc/systemd"),
+    await readmeBlock("hcl", "# scheduler"),
+  ];
+  for (const example of examples) {
+    const peers = /DEMOCRACY_PEERS\W+([\w:,]+)/u.exec(example)![1]!.split(",");
+    assertEquals(resolveOptions({ peers }).settings.clusterSize, 3, example);
+    for (const own of Object.values(NAMES)) assertEquals(await sourceOn(own, { peers }), `${own}:12345`, example);
+  }
+});
+
+Deno.test("source: it is found however names resolve", async () => {
+  const own = ["10.0.0.2", "172.17.0.1", "fd00::2"];
+  const cases: Record<string, Record<string, string[]>> = {
+    "the others do not resolve yet": { beta: NAMES.beta },
+    "the own name is loopback": { ...NAMES, beta: ["127.0.1.1"] },
+    "it has several addresses": { ...NAMES, beta: ["fd00::2", "127.0.1.1", "10.0.0.2"] },
+    "another machine has the same bridge": { ...NAMES, alpha: ["172.17.0.1", "10.0.0.1"] },
+  };
+  for (const [what, names] of Object.entries(cases)) {
+    assertEquals(await sourceOn(own, { peers }, names), "10.0.0.2:7", what);
+    assertEquals(await sourceOn(own, { peers }, names, false), "10.0.0.2:7", `${what}, interfaces unknown`);
+    assertEquals(await sourceOn(own, { peers, source: "beta:7" }, names), "10.0.0.2:7", `${what}, as source`);
+  }
+  assertEquals(await sourceOn(own, { peers: ["[fd00::1]:7", "[fd00::2]:7", "[fd00::2]:7"] }), "[fd00::2]:7");
+});
+
+Deno.test("source: none or several matches are an error that lists what was compared", async () => {
+  const cases: [() => Promise<string>, string][] = [
+    [
+      () => sourceOn(["10.9.9.9"], { peers: ["alpha:7", "delta:7"] }),
+      'none of "peers" is this machine. Compared alpha:7 (10.0.0.1), delta:7 (does not resolve) with the local addresses 10.9.9.9',
+    ],
+    [
+      () => sourceOn(NAMES.alpha, { peers: ["alpha:7", "10.0.0.1:8"] }),
+      '2 of "peers" are this machine. Compared alpha:7 (10.0.0.1, this machine), 10.0.0.1:8 (this machine)',
+    ],
+    [() => sourceOn(NAMES.alpha, { peers, source: "beta:7" }), '"source" is not this machine'],
+    [() => sourceOn(NAMES.alpha, { peers }, { alpha: ["127.0.1.1"] }), "alpha is a loopback address here"],
+  ];
+  for (const [find, text] of cases) await assertRejects(find, SourceError, text);
+});
+
+Deno.test("source: it is required where there is nothing to search", () => {
+  assertThrows(() => resolveOptions({ peers: [] }), TypeError, '"source" must be set unless "peers" is a list');
+  assertThrows(() => resolveOptions({ peers, advertise: "10.0.0.1:7" }), TypeError, 'together with "advertise"');
+});
+
+Deno.test("source: the kernel tells what can be bound, and where a route starts", async () => {
+  const at = (address: string) => parseAddress(address, { label: "address" });
+  assertEquals(await canBind(at("127.0.0.1:7")), true);
+  assertEquals(await routeFrom(at("127.0.0.1:7")), "127.0.0.1");
+});
+
+Deno.test("source: a real member finds itself, reports an ambiguous list, and closes during the search", async () => {
+  const [own, other] = await freeAddresses(2) as [string, string];
+  const name = own.replace("127.0.0.1", "localhost");
+  const common = { ...QUICK, logger: quiet, isolation: "none", quarantine: "until-idle" } as const;
+  for (const options of [{ peers: [own] }, { peers: [name] }, { source: name, peers: [own] }]) {
+    await using member = new Democracy({ ...common, ...options });
+    assertEquals(await member.lead(() => member.source), own, JSON.stringify(options));
+  }
+  await using ambiguous = new Democracy({ ...common, peers: [own, other] });
+  await assertRejects(() => ambiguous.ready, SourceError, '2 of "peers"');
+  const closed = new Democracy({ ...common, peers: [name] });
+  await closed.close();
+  await assertRejects(() => closed.ready, ClosedError);
+});
