@@ -24,13 +24,17 @@ for (const isolation of ["worker", "none"] as const) {
       await until("all agree on all leaders", () =>
         NAMES.every((name) => {
           const [leader] = leadersOf(members, name);
-          const { token } = leader!.election(name);
+          if (leader === undefined) return false;
+          const { token } = leader.election(name);
           return members.every((member) => {
             const known = member.elections()[name];
-            return known?.id === leader!.id && known.token === token && member.election(name).leader()?.token === token;
+            return known?.id === leader.id && known.token === token && member.election(name).leader()?.token === token;
           });
         }));
-      assert(members.some((member) => NAMES.some((name) => member.election(name).isLeader() && !member.isLeader())));
+      await until(
+        "a follower leads a named election",
+        () => members.some((member) => NAMES.some((name) => member.election(name).isLeader() && !member.isLeader())),
+      );
       const [first] = members;
       const led = NAMES.filter((name) => first!.election(name).isLeader());
       const closing = first!.close();

@@ -66,3 +66,14 @@ Deno.test("with handOverOnExit: false, and where nobody is there to hand over to
     assertLess(Number(lines.at(-1)), 500, options);
   }
 });
+
+Deno.test("an exit gives the shards away without waiting for them to stop", async () => {
+  const body = `
+    const started = Promise.withResolvers();
+    const shards = democracy.spread(["a"], { start: started.resolve, stop: () => new Promise(() => {}) });
+    await started.promise;
+    globalThis.addEventListener("unload", () => console.log("owns", shards.owned().length));
+    Deno.exit(0);`;
+  const { lines } = await run(body, 'isolation: "none"');
+  assertEquals(lines.at(-1), "owns 0");
+});
