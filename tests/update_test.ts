@@ -5,6 +5,8 @@ import { until } from "../scripts/harness/waiting.ts";
 
 /** A lease that no busy machine ends, and no wait for it at the start. */
 const STEADY = { timeout: 60_000, quarantine: "until-idle", isolation: "none" } as const;
+/** One candidate, so that no split vote has to wait for that lease. */
+const steady = (index: number) => ({ ...STEADY, eligible: index === 0 });
 const ALONE = { ...QUICK, ...STEADY, source: "127.0.0.1:0", peers: [], id: "self", logger: quiet };
 
 Deno.test("update: a wrong option throws, and nothing changes", async () => {
@@ -40,7 +42,7 @@ Deno.test("update: it works before the member is ready", async () => {
 Deno.test("metadata: events, nodes() and leaders show it, and follow its changes", async () => {
   const added: MemberInfo[] = [];
   const onMember = (member: Democracy): void => void member.on("added", (peer) => added.push(peer));
-  await withCluster((index) => ({ ...STEADY, metadata: { of: `m${index}` } }), async (members) => {
+  await withCluster((index) => ({ ...steady(index), metadata: { of: `m${index}` } }), async (members) => {
     const leader = await agreed(members);
     assertEquals(added.map(({ metadata }) => metadata?.of), added.map(({ id }) => id), "metadata in `added`");
     leader.election("job");
@@ -62,9 +64,10 @@ Deno.test("metadata: events, nodes() and leaders show it, and follow its changes
 });
 
 Deno.test("update: an ineligible member hands over at once, and its shards only after they have stopped", async () => {
-  await withCluster(STEADY, async (members) => {
+  await withCluster(steady, async (members) => {
     const leader = await agreed(members);
     const other = members.find((member) => member !== leader)!;
+    await other.update({ eligible: true });
     const log: string[] = [];
     const stopped = Promise.withResolvers<void>();
     try {
@@ -90,7 +93,7 @@ Deno.test("update: an ineligible member hands over at once, and its shards only 
 });
 
 Deno.test("update: a first secret, and then another, roll out under the same lead", async () => {
-  await withCluster(STEADY, async (members) => {
+  await withCluster(steady, async (members) => {
     const leader = await agreed(members);
     const { token } = leader;
     const steps = [[null, "one"], ["one", null], ["one"], ["one", "two"], ["two", "one"], ["two"]];

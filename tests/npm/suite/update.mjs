@@ -16,10 +16,13 @@ const STEADY = { interval: 50, timeout: 60_000, quarantine: "until-idle", broadc
 
 it("update() tells metadata, rotates the secret, and hands over", async () => {
   const peers = await freeAddresses(2);
-  const members = peers.map((source) => new Democracy({ ...STEADY, source, peers, secret: "old" }));
+  const members = peers.map((source, index) =>
+    new Democracy({ ...STEADY, source, peers, secret: "old", eligible: index === 0 })
+  );
   try {
     const leader = await until(() => agreedLeader(members), "a leader");
     const other = members.find((member) => member !== leader);
+    await other.update({ eligible: true });
     for (const secret of [["old", "new"], ["new", "old"], "new"]) {
       await Promise.all(members.map((member) => member.update({ secret })));
     }
