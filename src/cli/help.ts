@@ -6,13 +6,13 @@
 
 const PEERS = "10.0.0.7:12345,10.0.0.8:12345,10.0.0.9:12345";
 
-const CORDON = `
+const cordonHelp = (command: string): string => `
 A cordoned member goes on voting. It stays cordoned until "uncordon", or until it restarts.
 Ends with 0, with 1 when the sidecar refuses, and with 69 when no member answers.
 
 Examples:
-  democracy cordon --config /etc/democracy.yaml
-  DEMOCRACY_RESIGN_TOKEN=... democracy uncordon 10.0.0.7:4040`;
+  democracy ${command} --config /etc/democracy.yaml
+  DEMOCRACY_RESIGN_TOKEN=... democracy ${command} 10.0.0.7:4040`;
 
 /** For the program, and for each command. */
 export const HELP = {
@@ -52,8 +52,8 @@ Ends with 0 when a leader is known, with 3 when none is, and with 69 when no mem
 Examples:
   democracy status
   democracy status 10.0.0.7:4040 --json`,
-  cordon: CORDON,
-  uncordon: CORDON,
+  cordon: cordonHelp("cordon"),
+  uncordon: cordonHelp("uncordon"),
   manifests: `
 Prints a ServiceAccount, the least Role that will do, a headless Service, the workload, a PodDisruptionBudget and a
 NetworkPolicy, checked against Kubernetes' own schemas. From npm it needs the package kubernetes-models beside this one.
