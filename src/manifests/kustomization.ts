@@ -19,12 +19,13 @@ export function nameReferences({ workload, sidecar, lease }: ManifestOptions): o
   const kind = workload === "deployment" ? "Deployment" : "StatefulSet";
   const containers = sidecar === undefined ? "containers" : "initContainers";
   const variables = { kind, path: `spec/template/spec/${containers}/env/value` };
+  const fieldSpecs = [variables, { kind: "Role", path: "rules/resourceNames" }];
   return {
     nameReference: [
-      { kind: "Service", version: "v1", fieldSpecs: [variables] },
+      { kind: "Service", version: "v1", fieldSpecs },
       ...(lease === undefined ? [] : [{
         ...{ kind: "Lease", group: "coordination.k8s.io", version: "v1" },
-        fieldSpecs: [variables, { kind: "Role", path: "rules/resourceNames" }],
+        fieldSpecs,
       }]),
     ],
   };
