@@ -121,7 +121,7 @@ function meet(puppet: Puppet, voters: VoterList | undefined, overrides = {}): So
   const solo = new Solo([puppetOf(2), puppetOf(3)], overrides);
   const status = (): ReturnType<typeof statusOf> => statusOf(puppet);
   const [greeting] = messages(solo.ping(puppet, undefined, { to: "" }), "ack");
-  assert(greeting?.message.voters !== undefined || overrides !== undefined);
+  assert(greeting !== undefined, "m1 should greet the puppet");
   solo.packet(puppet, {
     ...{
       kind: "ack",
