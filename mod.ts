@@ -1,11 +1,11 @@
 /**
  * Leader election among processes, without a lock server.
  *
- * Each process builds one {@linkcode Democracy} from its own address and the addresses of its peers. They find
- * each other over UDP, and a majority of them elects one leader, whose lease runs out by the clock: at most one `isLeader()` is true at
- * any instant, also while processes hang, pause, restart or lose their network.
+ * Each process creates one {@linkcode Democracy} from its own address and the addresses of its peers. The members find
+ * each other over UDP, and a majority grants one of them a time-limited lease. At any instant, `isLeader()` is true on
+ * at most one member, even while processes hang, pause, restart or lose their network.
  *
- * @example One member elects itself: a cluster of one needs no network
+ * @example A single-member cluster elects itself and needs no network
  * ```ts
  * import { Democracy } from "@polis/democracy";
  *
@@ -17,7 +17,7 @@
  * await democracy.close();
  * ```
  *
- * @example Three processes on three machines; the same program runs on each
+ * @example Three machines that run the same program
  * ```ts ignore
  * import { Democracy } from "@polis/democracy";
  *

@@ -1,5 +1,5 @@
 /**
- * `deno task bench`: speed and cost on loopback, with what is to be reached. Members are processes of their own.
+ * `deno task bench`: measures speed and cost on loopback against targets. Each member runs in its own process.
  *
  * @module
  */
@@ -37,7 +37,7 @@ was reached, with 1 if not.
   --json FILE   writes the raw values there
   --help        this text`;
 
-/** What to run. */
+/** Parsed command-line arguments. */
 export interface BenchArguments {
   readonly help: boolean;
   readonly quick: boolean;
@@ -45,7 +45,7 @@ export interface BenchArguments {
   readonly json: string | undefined;
 }
 
-/** Reads the arguments. Throws a RangeError that says what is wrong. */
+/** Parses the arguments. Throws a RangeError if they are invalid. */
 export function parseArguments(args: readonly string[]): BenchArguments {
   const only: string[] = [];
   let help = false;

@@ -34,7 +34,7 @@ async function emptied(path: string): Promise<void> {
   await Deno.mkdir(path, { recursive: true });
 }
 
-/** Has npm bring what becomes a part of the code; resolves to where it is. */
+/** Installs the packages to inline and returns their directory. */
 async function fetchInlined(imported: Packages): Promise<string> {
   const packages = INLINED.map((name) => `${name}@${imported[name]}`);
   const flags = ["--prefix", BUILDER, "--no-save", "--no-fund", "--no-audit", "--no-package-lock", "--ignore-scripts"];
@@ -42,7 +42,7 @@ async function fetchInlined(imported: Packages): Promise<string> {
   return `${BUILDER}/node_modules`;
 }
 
-/** What has become a part of the code has to be named, and its license given. */
+/** Collects the required attributions and licenses of inlined packages. */
 async function licensesIn(folder: string): Promise<string> {
   const texts = await Promise.all(INLINED.map(async (name) => {
     const { version, license } = JSON.parse(await Deno.readTextFile(`${folder}/${name}/package.json`));

@@ -1,6 +1,6 @@
 /**
- * `deno task build:ui`: makes `src/ui/assets.ts` of what is in `src/ui/page/`. The page must reach its readers from
- * JSR and from npm, where a package has modules, and nothing that could be read as a file in both.
+ * `deno task build:ui`: generates `src/ui/assets.ts` from `src/ui/page/`. The page is embedded in a module, because no
+ * way of reading package files works on both JSR and npm.
  *
  * @module
  */
@@ -59,7 +59,7 @@ export async function makeAssets(): Promise<string> {
     const body = isScript ? compile(name, source) : source;
     const type = TYPES[served.replace(/^.*\./, "")];
     if (type === undefined) throw new TypeError(`Cannot build the page: "${name}" is of no known type`);
-    // A module of types only is nothing to a browser.
+    // Skip type-only modules.
     if (isScript && /^\s*(export \{\};)?\s*$/.test(body)) continue;
     text += `  ${JSON.stringify(served)}: {\n    type: ${JSON.stringify(type)},\n    body:\n      ${
       JSON.stringify(body)

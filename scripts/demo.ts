@@ -1,6 +1,6 @@
 /**
- * `deno task demo`: members as real processes elect, lose and replace a leader over UDP on this machine. Ends by
- * itself, with 0 only if everything held.
+ * `deno task demo`: real processes elect, lose and replace a leader over local UDP. Exits with 0 only if all checks
+ * pass.
  *
  * @module
  */
@@ -27,13 +27,13 @@ const NODES = { least: 3, most: 9 };
 
 const TIMING = { interval: 200, timeout: 1000, stallTimeout: 2000, sampleEvery: 1, statusEvery: 100 };
 
-/** ms after which the demo gives up. */
+/** Overall timeout in ms. */
 const LIMIT = 90_000;
 
-/** What was asked for. */
+/** Parsed command-line arguments. */
 export interface Arguments {
   readonly nodes: number;
-  /** The port of the page; absent without one. */
+  /** The UI's port, if the UI is enabled. */
   readonly page?: number;
 }
 
@@ -45,7 +45,7 @@ function wholeNumber(name: string, value: string | undefined, { least, most }: t
   return Number(value);
 }
 
-/** Reads the arguments. Throws a RangeError that says what is wrong. */
+/** Parses the arguments. Throws a RangeError if they are invalid. */
 export function parseArguments(args: readonly string[]): Arguments | "help" {
   let nodes = NODES.least;
   let port: number | undefined;
@@ -68,7 +68,7 @@ export function parseArguments(args: readonly string[]): Arguments | "help" {
   return ui ? { nodes, page: port ?? DEFAULT_PORT } : { nodes };
 }
 
-/** The last table: a row for each act. */
+/** Returns the summary table, with one row per act. */
 export function summary(outcomes: ReadonlyMap<string, Outcome>): string[] {
   const rows = [...outcomes].map(([name, { before, after, failover, since, doubled, firstAnswer, checks }]) => [
     name,
@@ -160,7 +160,7 @@ async function perform(count: number, screen: Screen): Promise<boolean> {
   }
 }
 
-/** Serves the page until somebody ends it. */
+/** Serves the page until interrupted. */
 async function serve(count: number, port: number): Promise<boolean> {
   const demo = await startPageDemo({ ...TIMING, sampleEvery: 0, count }, port);
   const ended = new Promise<void>((resolve) => {

@@ -11,7 +11,7 @@ import type { Tally } from "./tally.ts";
 import { denoTest, quickTests } from "./test.ts";
 import { testNpm } from "./test_npm.ts";
 
-/** A step that is one command of Deno, passed or failed as a whole. */
+/** Creates a step from a Deno command that passes or fails as a whole. */
 function deno(name: string, ...args: string[]): Step {
   return {
     name,
@@ -22,7 +22,7 @@ function deno(name: string, ...args: string[]): Step {
   };
 }
 
-/** The modules that are published, as paths. */
+/** Returns the paths of the published entry points. */
 async function entries(): Promise<string[]> {
   return Object.values((await readConfig()).exports);
 }
@@ -32,7 +32,7 @@ const STEPS: readonly Step[] = [
   deno("lint", "lint"),
   deno("types", "check", NPM_IMPORTS, "mod.ts", "src", "tests", "scripts"),
   deno("tidy", "task", "tidy"),
-  // Types of other packages are documented there.
+  // Other packages document their own types.
   deno("docs of what is public", "doc", "--lint", "--no-npm", NPM_IMPORTS, ...await entries()),
   { name: "docs", run: () => denoTest(["--doc", "mod.ts", "src", "README.md"]) },
   { name: "tests", run: () => quickTests({ types: false }) },

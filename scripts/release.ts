@@ -1,6 +1,6 @@
 /**
- * `deno task release`: checks what is to be released, and builds the npm package in `./npm/package`, from where the workflow publishes
- * it. With `--dry-run` it checks all that needs no network, and builds nothing. `--tag v1.2.3` is the tag that asks for the release.
+ * `deno task release`: validates a release and builds the npm package in `./npm/package` for the workflow to publish.
+ * `--dry-run` runs only the offline checks and builds nothing. `--tag v1.2.3` gives the tag that triggered the release.
  *
  * @module
  */

@@ -36,7 +36,7 @@ interface Options {
   workers: number;
   verbose: boolean;
   ui: boolean;
-  /** Whether seeds are those of walks. */
+  /** Whether to run random walks. */
   explore: boolean;
   port: number;
 }
@@ -97,7 +97,7 @@ function isNumeric(name: string | undefined): name is keyof typeof NUMERIC {
   return name !== undefined && Object.hasOwn(NUMERIC, name);
 }
 
-/** Serves one seed on a page until somebody ends it. */
+/** Serves one seed's page until interrupted. */
 async function show(seed: number, port: number): Promise<boolean> {
   const { outcome, story } = recordSeed(seed);
   const server = serveStory(story, port);

@@ -1,5 +1,5 @@
 /**
- * A task of several steps. What fails in one does not keep the others from running.
+ * Runs a multi-step task. A failed step does not stop the others.
  *
  * @module
  */
@@ -28,8 +28,8 @@ async function runStep({ name, run }: Step, place: string): Promise<Tally> {
 }
 
 /**
- * Runs all steps, says of each how long it took, and in the last line what passed and failed: each test, and each step that is no test.
- * Resolves to the exit code.
+ * Runs all steps and prints their durations. The last line totals passes and failures, counting each test and each
+ * non-test step. Resolves with the exit code.
  */
 export async function runSteps(steps: readonly Step[]): Promise<number> {
   const started = performance.now();

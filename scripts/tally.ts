@@ -1,5 +1,5 @@
 /**
- * Counts of what passed and failed, and the line that closes a run.
+ * Pass and fail counts, and a run's summary line.
  *
  * @module
  */
@@ -10,7 +10,7 @@ export interface Tally {
   readonly failed: number;
 }
 
-/** The sum of all. */
+/** Adds up tallies. */
 export function sum(tallies: readonly Tally[]): Tally {
   return {
     passed: tallies.reduce((total, each) => total + each.passed, 0),
@@ -41,7 +41,7 @@ export function tallyOfTap(report: string): Tally {
   return { passed: count("pass"), failed: count("fail") + count("cancelled") };
 }
 
-/** A run that ended badly has failed at least once, whatever its report says. */
+/** Counts at least one failure if the run exited with an error, regardless of its report. */
 export function withExit(tally: Tally, ok: boolean): Tally {
   return ok || tally.failed > 0 ? tally : { passed: tally.passed, failed: 1 };
 }

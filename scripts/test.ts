@@ -1,6 +1,6 @@
 /**
- * `deno task test`: the tests that every change is tried on, in a few minutes. Files, folders
- * and flags of `deno test` may follow; then these run alone, and whatever they are.
+ * `deno task test`: runs the tests required for every change, in a few minutes. It accepts files, folders and `deno
+ * test` flags, and then runs exactly that selection.
  *
  * @module
  */
@@ -15,7 +15,7 @@ import { PATIENCE, type TestRun } from "./test/watched.ts";
 
 const NO_RUN: TestRun = { tally: { passed: 0, failed: 0 }, failures: [] };
 
-/** Runs `deno test -A` with these arguments; its output is shown as it comes. */
+/** Runs `deno test -A` with these arguments and streams its output. */
 export async function denoTest(args: readonly string[]): Promise<Tally> {
   await fetchAll();
   const run = await runDenoTests(args, { write: print, patience: patienceFor(args) });
@@ -27,14 +27,14 @@ function tellFailures(failures: readonly string[]): void {
   if (failures.length > 0) console.log(`\nFAILED:\n${failures.map((each) => `  ${each}`).join("\n")}`);
 }
 
-/** One file of tests. Others run beside it, so what it prints is shown when it has ended. */
+/** Creates a job for one test file. Output is buffered because jobs run concurrently. */
 function jobOf(file: string, lanes: Lanes): Job<TestRun> {
   return {
     name: file,
     timed: isTimed(file),
     async run(lane): Promise<TestRun> {
       let text = "";
-      // Types are checked once, for all.
+      // Types are checked once for all files.
       const run = await runDenoTests(["--no-check", file], {
         write: (part) => text += part,
         onWait: (at) => console.log(`... still at ${at}`),
@@ -59,7 +59,7 @@ const TYPES: Job<TestRun> = {
 
 let fetched: Promise<void> | undefined;
 
-/** Programs are started in the middle of tests: what is fetched only then makes them late. */
+/** Prefetches dependencies, so that downloads do not delay subprocesses during tests. */
 function fetchAll(): Promise<void> {
   fetched ??= (async () => {
     const modules = await Array.fromAsync(modulesIn("src", "tests", "scripts"));
@@ -69,7 +69,7 @@ function fetchAll(): Promise<void> {
   return fetched;
 }
 
-/** Runs files of tests side by side, and tells in the end what failed. */
+/** Runs test files concurrently and lists the failures at the end. */
 export async function testFilesInLanes(
   files: readonly string[],
   { types }: { readonly types: boolean },
@@ -84,7 +84,7 @@ export async function testFilesInLanes(
   return sum(runs.map(({ tally }) => tally));
 }
 
-/** Runs what every change is tried on; types are checked unless somebody has done so. */
+/** Runs the tests required for every change. Set `types` to false if types are already checked. */
 export async function quickTests({ types = true }: { readonly types?: boolean } = {}): Promise<Tally> {
   const files = (await testFiles()).filter((file) => !isRest(file));
   const tally = await testFilesInLanes(files, { types });

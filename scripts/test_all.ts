@@ -1,6 +1,6 @@
 /**
- * `deno task test:all`: what `deno task test` leaves out, because it takes long or needs more than Deno and npm. What that is, and what
- * is skipped for want of it, is said before anything runs.
+ * `deno task test:all`: runs the tests that `deno task test` omits because they are slow or need more than Deno and
+ * npm. It first lists the prerequisites and any tests that it must skip.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import { isIn, isRest, REST, testFiles } from "./test/groups.ts";
 import { tellNeeds } from "./test/needs.ts";
 import { OTHERS, testNpm } from "./test_npm.ts";
 
-/** The tests that start servers of Kubernetes, one after the other. */
+/** Tests that start Kubernetes servers. They run sequentially. */
 const SERVERS = "tests/kubernetes";
 
 async function tellAll(): Promise<void> {
@@ -27,7 +27,7 @@ async function tellAll(): Promise<void> {
   console.log(`and runs\n${REST.map(({ path, why }) => `  ${path}: ${why}`).join("\n")}\n`);
 }
 
-/** Beside other tests the building would make all of them late. */
+/** Builds the binaries up front, because a concurrent build would slow other tests. */
 async function prepareControlPlane(): Promise<void> {
   try {
     await ensureBinaries((line) => console.log(`control plane: ${line}`));

@@ -1,6 +1,7 @@
 /**
- * `deno task test:npm`: packs the npm package, installs it as a stranger would, and runs the Node suite on it in the
- * Node at hand, in others that npm's `node` package brings, and in Bun. Some of these may follow: `deno task test:npm 22 bun`, or `here`.
+ * `deno task test:npm`: packs the npm package and installs it as a user would. It then runs the Node suite in the local
+ * Node, in other versions from npm's `node` package, and in Bun. Arguments select runtimes: `deno task test:npm 22
+ * bun`, or `here`.
  *
  * @module
  */
@@ -15,7 +16,7 @@ import { closingLine, sum, type Tally, tallyOfJUnit, tallyOfTap, withExit } from
 import { LiveReport } from "./test/live_report.ts";
 import { brokenRun, placeIn, type TestRun, watch } from "./test/watched.ts";
 
-/** Runtimes beside the Node at hand, by the versions that npm knows: `latest` is whatever it says. */
+/** Additional runtimes, by npm version or tag. */
 export const OTHERS: readonly string[] = ["22", "24", "latest", "bun"];
 
 const SUITE = [
@@ -31,7 +32,7 @@ const SUITE = [
   "examples.mjs",
 ];
 
-/** The types are the same in every runtime, the image has one, and both are slow: once is enough. */
+/** Slow tests that do not depend on the runtime, so they run only once. */
 const ONCE = ["types.mjs", "image.mjs"];
 
 /** What bundlers make of the package, and the examples with other packages; minutes, so not for every change. */
@@ -39,17 +40,20 @@ const LONG = ["bundlers.mjs", "third_party.mjs"];
 const THIRD_PARTY = ["vitest@^4", "croner@^11", "bullmq@^6", "ioredis@^5"];
 const BUNDLERS = ["esbuild@^0.28", "rollup@^4", "@rollup/plugin-node-resolve@^16", "vite@^7", "webpack@^5", "bun@1"];
 
-/** ms that a test may take, or a file, which is one to Node, and a suite in a runtime that does not say which test it is at. */
+/** Timeouts in ms: per test (Node treats a file as one), and per suite for runtimes that report no progress. */
 const TEST_LIMIT = 240_000;
 const SUITE_LIMIT = 900_000;
 
-/** Has npm install bundlers, and what the sources need where they are bundled; one that cannot be installed fails its tests. */
+/**
+ * Installs the bundlers and the dependencies needed to bundle the sources. A bundler that cannot be installed fails its
+ * tests.
+ */
 async function installBundlers(tarball: string, folder: string): Promise<void> {
   const { imports } = JSON.parse(await Deno.readTextFile(`${ROOT}/deno.json`));
   const inlined = INLINED.map((name) => String(imports[name]).replace("npm:", ""));
   await Deno.mkdir(folder);
   await installInto(folder, [tarball, ...BUNDLERS, ...inlined]);
-  // npm may refuse to run the script that brings the executable.
+  // npm may refuse to run the script that fetches the executable.
   await capture("node", ["install.js"], { cwd: `${folder}/node_modules/bun` });
 }
 
@@ -61,7 +65,10 @@ async function installInto(folder: string, packages: readonly string[]): Promise
   }
 }
 
-/** A folder in which the tarball is installed beside a copy of the suite, and in it some with the optional peers, too. */
+/**
+ * Creates a project with the installed tarball and a copy of the suite. Its subprojects also have the optional peer
+ * dependencies.
+ */
 async function consumer(tarball: string): Promise<string> {
   const folder = await Deno.makeTempDir({ prefix: "democracy_npm_" });
   const suite = `${ROOT}/tests/npm/suite`;
@@ -77,14 +84,14 @@ async function consumer(tarball: string): Promise<string> {
   return folder;
 }
 
-/** What the suite needs to know of the sources, with which some tests mix the package. */
+/** Source locations for tests that combine the package with the sources. */
 const ENVIRONMENT = {
   POLIS_DENO: Deno.execPath(),
   POLIS_CONFIG: `${ROOT}/deno.json`,
   POLIS_SOURCE: new URL("../mod.ts", import.meta.url).href,
 };
 
-/** Node that crashed has left a report without an end, or none. */
+/** Reads the TAP report, which is truncated or missing if Node crashed. */
 async function readReport(path: string, live: LiveReport, { success, code }: Deno.CommandStatus): Promise<TestRun> {
   const report = await Deno.readTextFile(path).catch(() => "");
   if (!/^# pass \d+$/m.test(report)) {
@@ -93,7 +100,7 @@ async function readReport(path: string, live: LiveReport, { success, code }: Den
   return { tally: withExit(tallyOfTap(report), success), failures: live.failures };
 }
 
-/** Runs the suite in Node, whose report is read as it comes. */
+/** Runs the suite in Node and parses its output live. */
 async function runInNode(node: Runtime, folder: string, files: readonly string[]): Promise<TestRun> {
   const report = `${folder}/report-${node.version}.tap`;
   const reporters = ["./reporter.mjs", "stdout", "tap", report].map((value, index) =>
@@ -106,7 +113,7 @@ async function runInNode(node: Runtime, folder: string, files: readonly string[]
   return hung === undefined ? await readReport(report, live, status) : brokenRun(live, hung);
 }
 
-/** Bun knows the tests of Node by its own runner. */
+/** Runs the Node suite with Bun's own test runner. */
 async function runInBun(bun: Runtime, folder: string, files: readonly string[]): Promise<TestRun> {
   const report = `${folder}/report-bun.xml`;
   const reporters = ["--reporter=junit", `--reporter-outfile=${report}`];
@@ -125,7 +132,7 @@ async function runSuite(runtime: Runtime, folder: string, files: readonly string
   return tally;
 }
 
-/** Packs, installs and tests; everything is shown. */
+/** Packs, installs and tests the package, showing all output. */
 export async function testNpm(wanted: WantedRuntimes): Promise<Tally> {
   const tarball = await buildNpm();
   const folder = await consumer(tarball);

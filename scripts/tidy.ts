@@ -1,5 +1,5 @@
 /**
- * `deno task tidy`: the rules of style that neither the formatter nor the linter knows. Ends with 1 when one is broken.
+ * `deno task tidy`: checks style rules that the formatter and linter do not cover. Exits with 1 on a violation.
  *
  * @module
  */

@@ -1,10 +1,10 @@
 /**
- * What the arguments of a script ask for.
+ * Shared argument handling for scripts.
  *
  * @module
  */
 
-/** What the arguments say; or the exit code of a script that has told how it is used, or what is wrong. */
+/** Returns the parsed arguments, or an exit code after printing the usage or an error. */
 export function readWanted<Wanted extends { readonly help: boolean }>(
   parse: (args: readonly string[]) => Wanted,
   args: readonly string[],

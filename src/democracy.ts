@@ -1,5 +1,5 @@
 /**
- * The object that the application holds.
+ * The main class of the public API.
  *
  * @module
  */
@@ -29,12 +29,12 @@ import type { Stats } from "./stats/counters.ts";
 import { encodeValue } from "./wire/value.ts";
 
 /**
- * One member of a cluster that elects one leader.
+ * A member of a cluster that elects one leader.
  *
- * The election runs in a worker: a main thread that is blocked does not lose the lead, unless it is blocked for
- * `stallTimeout`. The object keeps its process alive until {@linkcode Democracy.close}.
+ * The election runs in a worker, so a blocked main thread does not cost leadership unless it stays blocked for
+ * `stallTimeout`. The member keeps its process alive until {@linkcode Democracy.close} is called.
  *
- * The leases are those of PaxosLease (M. Trencseni, A. Gazso, H. Reinhardt, arXiv:1209.4187).
+ * Leases follow PaxosLease (M. Trencseni, A. Gazso, H. Reinhardt, arXiv:1209.4187).
  *
  * @example
  * ```ts
@@ -57,9 +57,10 @@ export class Democracy extends TypedEvents implements Election {
   readonly #elections = new Map<string, NamedElection>();
 
   /**
-   * Joins the cluster. The options are checked at once; what needs the network is told by `ready`.
+   * Joins the cluster. Options are validated synchronously. Network errors are reported through `ready`.
    *
-   * Throws a TypeError or a RangeError that says which option is wrong, why, and what was given.
+   * @param options The member's configuration.
+   * @throws {TypeError | RangeError} If an option is invalid. The message gives the option, the reason and the value.
    */
   constructor(options: Options) {
     super();
@@ -67,7 +68,7 @@ export class Democracy extends TypedEvents implements Election {
     this.ready = this.#member.ready;
   }
 
-  /** The name of this member. */
+  /** This member's id. */
   get id(): string {
     return this.#member.settings.id;
   }
@@ -78,24 +79,28 @@ export class Democracy extends TypedEvents implements Election {
   }
 
   /**
-   * The fencing token while this member leads, else `null`. It grows with every leadership in the cluster: a resource that
-   * remembers the greatest one can refuse a leader of old.
+   * The fencing token while this member leads, otherwise `null`. It increases with every leadership in the cluster, so
+   * a resource that remembers the highest token can reject a stale leader.
    */
   get token(): number | null {
     return this.#member.seat.token;
   }
 
   /**
-   * Whether this member leads at this instant. Synchronous, costs well under a microsecond, and is true to the
-   * clock: after a pause of any length the first call already knows that the lease has run out.
+   * Checks whether this member is the leader. The call is synchronous and takes well under a microsecond. It checks the
+   * lease against the clock, so the first call after any pause already sees an expired lease.
+   *
+   * @returns `true` if this member leads at this instant.
    */
   isLeader(): boolean {
     return this.#member.host.view.isLeader();
   }
 
   /**
-   * ms for which this member leads for certain, unless the lease is renewed in the meantime; 0 when it does not lead.
-   * For work that cannot be stopped half-way: begin it only when it ends sooner.
+   * Returns the time until the lease expires unless it is renewed. Start uninterruptible work only if it will finish
+   * within this time.
+   *
+   * @returns The remaining time in ms, or 0 if this member is not the leader.
    */
   remaining(): number {
     return this.#member.host.view.remaining();
@@ -119,19 +124,24 @@ export class Democracy extends TypedEvents implements Election {
     return this.#member.host.view.share();
   }
 
-  /** Who leads, as this member knows, or `null`. */
+  /**
+   * Returns the current leader as seen by this member.
+   *
+   * @returns The leader, or `null` if none is known.
+   */
   leader(): LeaderInfo | null {
     return this.#member.seat.leader();
   }
 
   /**
-   * Stands in a named election from now on: one membership carries any number of them, and each has a leader, tokens and events of its
-   * own. Every member votes in all; one that does not call this never leads there.
+   * Makes this member a candidate in a named election. Many elections can share one membership, each with its own
+   * leader, tokens and events. Members vote in all elections but can lead only those that they have entered.
    *
-   * @param name At most 64 bytes.
-   * @param options How this member stands there; only the first call of a name has a say.
-   * @returns The same object for the same name, until it withdraws.
-   * @throws TypeError Or RangeError where the name or an option is none; ClosedError after `close()`.
+   * @param name The election's name, at most 64 bytes.
+   * @param options Election options. Only the first call for a name applies them.
+   * @returns The election. The same name returns the same object until this member withdraws.
+   * @throws {TypeError | RangeError} If the name or an option is invalid, or a shard has the same name.
+   * @throws {ClosedError} If the member is closed.
    *
    * @example
    * ```ts
@@ -161,20 +171,25 @@ export class Democracy extends TypedEvents implements Election {
     return election;
   }
 
-  /** Who leads each named election that this member knows of, by name, or `null`. The record has no prototype. */
+  /**
+   * Lists the named elections that this member knows of.
+   *
+   * @returns A null-prototype record that maps each name to its leader or `null`.
+   */
   elections(): Record<string, LeaderInfo | null> {
     return this.#member.named.leaders();
   }
 
   /**
-   * Spreads names over all members that spread the same: each is led by one of them, `start` runs there, and `stop` has ended, or taken too
-   * long, before another member starts it.
+   * Distributes shards across all members that spread the same names. Each shard has one owner, which runs `start`.
+   * Before a shard is handed to another member, `stop` finishes or times out.
    *
-   * @param names Of the shards; each is an election of its own.
-   * @param handlers `start` is called for each shard that this member has.
-   * @param options `patience` is how long a shard that moves waits for its `stop`, in ms.
-   * @returns What tells who has which shard, and changes the names.
-   * @throws TypeError Or RangeError where a name or an option is none; ClosedError after `close()`.
+   * @param names The shard names. Each shard is a separate election.
+   * @param handlers `start` and `stop` are called for each shard that this member owns.
+   * @param options `patience` is how long a moving shard waits for `stop`, in ms.
+   * @returns A handle for looking up owners and changing the set of shards.
+   * @throws {TypeError | RangeError} If a name, handler or option is invalid.
+   * @throws {ClosedError} If the member is closed.
    */
   spread(names: Iterable<string>, handlers: SpreadHandlers, options: SpreadOptions = {}): Spread {
     const member = this.#member;
@@ -187,15 +202,19 @@ export class Democracy extends TypedEvents implements Election {
     return new Spread(names, handlers, { patience, settle: readSettle(options.settle) }, member);
   }
 
-  /** The members that are alive, self included, by id. The record has no prototype. */
+  /**
+   * Lists the live members, including this one.
+   *
+   * @returns A null-prototype record of members by id.
+   */
   nodes(): Record<string, NodeInfo> {
     return this.#member.roster.nodes(this.isLeader());
   }
 
   /**
-   * Who of the voters is there, and why nobody leads: for a page, a log or a person. It is what the loop told last, within an interval.
+   * Reports the state of the voters, for diagnostics. The data is at most one interval old.
    *
-   * @returns How many voters are needed and answer, each of them with its state, and `why` there is no leader, in words.
+   * @returns The required and reachable voter counts, each voter's state, and `why`, which explains a missing leader.
    *
    * @example
    * ```ts
@@ -211,19 +230,26 @@ export class Democracy extends TypedEvents implements Election {
     return this.#member.quorum();
   }
 
-  /** What went over the network, and what of it was ignored and why. */
+  /**
+   * Returns network statistics.
+   *
+   * @returns Traffic counters, drop counts by reason and timing histograms.
+   */
   stats(): Stats {
     return this.#member.host.counters.read();
   }
 
   /**
-   * Waits until this member leads, and then runs `work` once. The lead is kept afterwards; where `work` throws it is given away
-   * (`failed`) before the promise rejects, so that no leader is idle.
+   * Waits until this member leads, then runs `work` once. The member stays leader afterwards. If `work` throws, the
+   * member resigns with reason `failed` before the promise rejects, so that the cluster is not left with an idle
+   * leader.
    *
-   * @param work Is given the fencing token, and a signal that aborts when the lead is lost; its reason is an Error that says why.
-   * @param options `signal` ends the waiting, and aborts the signal of `work`.
-   * @returns What `work` returns.
-   * @throws ClosedError When the member is closed before it leads; the signal's reason when that aborts before; what `work` throws.
+   * @param work Receives the fencing token and a signal that aborts when leadership is lost. The abort reason is an
+   *   Error that explains the loss.
+   * @param options `signal` cancels the wait and aborts the signal passed to `work`.
+   * @returns The result of `work`.
+   * @throws {ClosedError} If the member is closed before it leads.
+   * @throws The signal's reason if it aborts during the wait, or any error from `work`.
    *
    * @example
    * ```ts
@@ -240,13 +266,17 @@ export class Democracy extends TypedEvents implements Election {
   }
 
   /**
-   * Runs `work` at every new lead, for as long as the member is not closed. After a failure, which is logged, the member gives the
-   * lead away (`failed`) and stands aside for a while, longer after each failure in a row, so that another tries.
+   * Runs `work` each time this member becomes leader, until the member is closed. If `work` fails, the member logs the
+   * error, resigns with reason `failed` and backs off so that another member can try. The backoff grows with each
+   * consecutive failure.
    *
-   * @param work As {@linkcode Democracy.lead} has it. When it returns while the member still leads, it runs again at the next lead.
-   * @param options `signal` ends it as closing does, and gives a lead away that is held then.
-   * @returns Resolves when the member is closed or `signal` aborts, once `work` has ended.
-   * @throws TypeError or RangeError Where the back-off is none; WorkerError when the election on this machine fails for good.
+   * @param work See {@linkcode Democracy.lead}. If it returns while the member still leads, it runs again only at the
+   *   next leadership.
+   * @param options `signal` stops the loop and resigns any current leadership. `backoff` sets the delay after a
+   *   failure.
+   * @returns A promise that resolves once the member is closed or `signal` aborts, and `work` has finished.
+   * @throws {TypeError | RangeError} If `work` or `backoff` is invalid.
+   * @throws {WorkerError} If the local election worker fails permanently.
    *
    * @example
    * ```ts
@@ -265,12 +295,15 @@ export class Democracy extends TypedEvents implements Election {
   }
 
   /**
-   * Gives the lead away, to the heaviest of the others or to the one that is named. `isLeader()` is false when the call returns, or,
-   * where a member is named, when the promise resolves; that happens when the others have been told. The member leaves the lead to
-   * others for two timeouts. Does nothing on a member that does not lead.
+   * Hands leadership to the heaviest peer, or to the member named by `to`. This member then leaves leadership to others
+   * for two timeouts. Does nothing if this member is not the leader.
+   *
+   * Without `to`, `isLeader()` is false as soon as the call returns. With `to`, it is false once the promise resolves.
    *
    * @param options `to` is the id of the next leader.
-   * @throws HandOverError Where that member cannot lead now; this one goes on then.
+   * @returns A promise that resolves once the peers have been notified.
+   * @throws {HandOverError} If that member cannot lead now. This member then stays leader.
+   * @throws {TypeError} If `to` is not a string.
    */
   resign({ to }: { readonly to?: string } = {}): Promise<void> {
     if (to === undefined || typeof to === "string") return this.#member.seat.giveAway({ to });
@@ -301,66 +334,95 @@ export class Democracy extends TypedEvents implements Election {
   }
 
   /**
-   * Sends a custom event to every member that is alive now; there it arrives as `on(name, (data, from) => {})`. Best
-   * effort: a message that loses a datagram is lost whole. `data` is any JSON value, and most of what structured
-   * clone takes, up to 64 KiB when encoded.
+   * Sends a custom event to every live peer. Peers receive it with `on(name, (data, from) => {})`. Delivery is best
+   * effort: losing one datagram loses the whole message.
    *
-   * Throws a TypeError when the name is reserved or the data cannot be cloned, a RangeError when one of them is too
-   * long, and a ClosedError after {@linkcode Democracy.close}.
+   * @param name The event name.
+   * @param data Any JSON value and most structured-cloneable values, up to 64 KiB when encoded.
+   * @throws {TypeError} If the name is reserved or invalid, or the data cannot be cloned.
+   * @throws {RangeError} If the name or the data is too long.
+   * @throws {ClosedError} If the member is closed.
    */
   send(name: string, data?: unknown): void {
     checkMessageName("Cannot send", name);
     this.#member.spread({ name, channel: false, body: encodeValue(data) });
   }
 
-  /** Like {@linkcode Democracy.send}, but to those members only that have subscribed to the channel. */
+  /**
+   * Like {@linkcode Democracy.send}, but only members subscribed to the channel receive the message.
+   *
+   * @param channel The channel name.
+   * @param data The payload, with the same limits as for `send`.
+   * @throws {TypeError | RangeError} If the name or the data is invalid or too long.
+   * @throws {ClosedError} If the member is closed.
+   */
   publish(channel: string, data?: unknown): void {
     checkMessageName("Cannot publish", channel);
     this.#member.spread({ name: channel, channel: true, body: encodeValue(data) });
   }
 
   /**
-   * From now on `on(channel, (data, from) => {})` hears what others publish there.
+   * Subscribes to a channel. Receive its messages with `on(channel, (data, from) => {})`.
    *
-   * Throws a TypeError when the name is reserved, a RangeError when it is too long, and a ClosedError after `close()`.
+   * @param channel The channel name.
+   * @throws {TypeError} If the name is reserved or invalid.
+   * @throws {RangeError} If the name is too long.
+   * @throws {ClosedError} If the member is closed.
    */
   subscribe(channel: string): void {
     checkMessageName("Cannot subscribe", channel);
     this.#member.listen("subscribe", channel);
   }
 
-  /** Ends {@linkcode Democracy.subscribe}. Throws a ClosedError after `close()`. */
+  /**
+   * Cancels a subscription made with {@linkcode Democracy.subscribe}.
+   *
+   * @param channel The channel name.
+   * @throws {TypeError | RangeError} If the name is invalid.
+   * @throws {ClosedError} If the member is closed.
+   */
   unsubscribe(channel: string): void {
     checkMessageName("Cannot unsubscribe", channel);
     this.#member.listen("unsubscribe", channel);
   }
 
   /**
-   * Whether this member does its part: it has joined, so that a quorum counts it in, may vote if it is a voter, and has not begun
-   * to close. What replaces members one by one should wait for it: it is what a readiness probe should ask, not who leads. A
-   * member that has joined stays ready when it loses the others.
+   * Checks whether this member participates fully. Readiness probes and rolling updates should wait for this rather
+   * than for leadership. Once joined, a member stays ready even if it loses its peers.
+   *
+   * @returns `true` if a quorum has acknowledged the member, it may vote (if it is a voter), and it is not closing.
    */
   isReady(): boolean {
     return this.#member.isReady();
   }
 
   /**
-   * Leaves the cluster: `isLeader()` is false when the call returns, the lead is handed over, the others
-   * are told, and the socket, the worker, timers and channels are gone when the promise resolves. More calls do no harm.
+   * Leaves the cluster, hands over leadership and notifies the peers. `isLeader()` is false as soon as the call
+   * returns. It is safe to call this more than once.
    *
-   * @param options `graceful` is for a process that is being replaced: as long as somebody else would lead, and the others are no
-   * quorum of voters that vote, it goes on voting, for two timeouts at most. Another call without it ends that.
+   * @param options Set `graceful` for a process that is being replaced. The member then keeps voting, for at most two
+   *   timeouts, while another member could lead but the other active voters do not form a quorum. A later call without
+   *   `graceful` ends the wait.
+   * @returns A promise that resolves once the socket, worker, timers and channels are released.
    */
   close(options: { readonly graceful?: boolean } = {}): Promise<void> {
     return this.#member.close(options);
   }
 
-  /** {@linkcode Democracy.close}, for `await using`. */
+  /**
+   * Calls {@linkcode Democracy.close}. Supports `await using`.
+   *
+   * @returns A promise that resolves once the member is closed.
+   */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
-  /** Says it to the logger. */
+  /**
+   * Logs a usage hint as a warning.
+   *
+   * @param text The hint.
+   */
   protected override advise(text: string): void {
     this.#member.advise(text);
   }

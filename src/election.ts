@@ -1,5 +1,5 @@
 /**
- * An election as the application has it: what `Democracy` and a named election have in common.
+ * The interface shared by `Democracy` and named elections.
  *
  * @module
  */
@@ -11,9 +11,10 @@ import type { ViewHandle } from "./leadership/view_handle.ts";
 import type { LeadWork, WhileLeadingOptions } from "./leadership/work.ts";
 
 /**
- * One election in which this process stands. {@linkcode Democracy} is itself the default one; `democracy.election(name)` returns others.
+ * An election in which this process is a candidate. {@linkcode Democracy} itself is the default election, and
+ * `democracy.election(name)` returns others.
  *
- * @example What needs an election, and not a whole member
+ * @example A function that needs only an election
  * ```ts
  * import type { Election } from "@polis/democracy";
  *
@@ -23,28 +24,79 @@ import type { LeadWork, WhileLeadingOptions } from "./leadership/work.ts";
  * ```
  */
 export interface Election {
-  /** The name of this member. */
+  /** This member's id. */
   readonly id: string;
-  /** The fencing token while this member leads, else `null`. It grows with every leadership of this election. */
+  /**
+   * The fencing token while this member leads, otherwise `null`. It increases with every leadership in this election.
+   */
   readonly token: number | null;
-  /** Whether this member leads at this instant. Synchronous, and true to the clock. */
+  /**
+   * Checks the lease against the clock, synchronously.
+   *
+   * @returns `true` if this member leads at this instant.
+   */
   isLeader(): boolean;
-  /** ms for which this member leads for certain, unless the lease is renewed in the meantime; 0 when it does not lead. */
+  /**
+   * Returns the time until the lease expires unless it is renewed.
+   *
+   * @returns The remaining time in ms, or 0 if this member is not the leader.
+   */
   remaining(): number;
   /** Returns a handle for the application's own threads; see {@linkcode Democracy.share}. */
   share(): ViewHandle;
-  /** Who leads, as this member knows, or `null`. */
+  /**
+   * Returns the current leader as seen by this member.
+   *
+   * @returns The leader, or `null` if none is known.
+   */
   leader(): LeaderInfo | null;
-  /** Waits until this member leads, and then runs `work` once. */
+  /**
+   * Waits until this member leads, then runs `work` once.
+   *
+   * @param work Receives the fencing token and a signal that aborts when leadership is lost.
+   * @param options `signal` cancels the wait and aborts the signal passed to `work`.
+   * @returns The result of `work`.
+   * @throws {ClosedError} If the member is closed before it leads.
+   */
   lead<Result>(work: LeadWork<Result>, options?: { readonly signal?: AbortSignal }): Promise<Result>;
-  /** Runs `work` at every new lead. */
+  /**
+   * Runs `work` each time this member becomes leader.
+   *
+   * @param work Receives the fencing token and a signal that aborts when leadership is lost.
+   * @param options `signal` stops the loop. `backoff` sets the delay after a failure.
+   * @returns A promise that resolves once the member is closed or `signal` aborts, and `work` has finished.
+   */
   whileLeading(work: LeadWork<unknown>, options?: WhileLeadingOptions): Promise<void>;
-  /** Gives the lead away: to the member that comes next, or to the one with the id `to`. */
+  /**
+   * Hands leadership to the next-ranked member, or to the member named by `to`.
+   *
+   * @param options `to` is the id of the next leader.
+   * @returns A promise that resolves once the peers have been notified.
+   * @throws {HandOverError} If that member cannot lead now.
+   */
   resign(options?: { readonly to?: string }): Promise<void>;
-  /** Calls `handler` on each such event. */
+  /**
+   * Adds an event handler.
+   *
+   * @param name The event name.
+   * @param handler Called for each event.
+   * @returns This object, for chaining.
+   */
   on<Name extends keyof ElectionEvents>(name: Name, handler: LifecycleHandler<Name>): this;
-  /** Calls `handler` on the next such event only. */
+  /**
+   * Adds a one-time event handler.
+   *
+   * @param name The event name.
+   * @param handler Called for the next event only.
+   * @returns This object, for chaining.
+   */
   once<Name extends keyof ElectionEvents>(name: Name, handler: LifecycleHandler<Name>): this;
-  /** Calls `handler` no more. */
+  /**
+   * Removes an event handler.
+   *
+   * @param name The event name.
+   * @param handler The handler passed to `on` or `once`.
+   * @returns This object, for chaining.
+   */
   off<Name extends keyof ElectionEvents>(name: Name, handler: LifecycleHandler<Name>): this;
 }

@@ -1,13 +1,13 @@
 /**
- * Errors that are neither a wrong type (`TypeError`) nor a wrong value (`RangeError`) of the user's own
- * making, but come from the machine, the permissions or the life of a member.
+ * Errors caused by the machine, permissions or a member's lifecycle. Invalid user input throws a `TypeError` or
+ * `RangeError` instead.
  *
  * @module
  */
 
 import { escapeUnprintable } from "./base/printable.ts";
 
-/** What went wrong, for programs. */
+/** A machine-readable error code. */
 export type DemocracyErrorCode =
   | "address-in-use"
   | "bind"
@@ -31,10 +31,16 @@ export type DemocracyErrorCode =
  * ```
  */
 export class DemocracyError extends Error {
-  /** What went wrong, stable between versions. */
+  /** The error code. It is stable across versions. */
   readonly code: DemocracyErrorCode;
 
-  /** An error of this `code`; `message` says what, why and the value. */
+  /**
+   * Creates the error.
+   *
+   * @param code The error code.
+   * @param message Describes the failure, its reason and the offending value.
+   * @param options Standard error options, such as `cause`.
+   */
   constructor(code: DemocracyErrorCode, message: string, options?: ErrorOptions) {
     super(message, options);
     this.code = code;
@@ -44,7 +50,12 @@ export class DemocracyError extends Error {
 
 /** Another socket is bound to the address of `source`. */
 export class AddressInUseError extends DemocracyError {
-  /** An error with this message. */
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
   constructor(message: string, options?: ErrorOptions) {
     super("address-in-use", message, options);
     this.name = "AddressInUseError";
@@ -53,7 +64,12 @@ export class AddressInUseError extends DemocracyError {
 
 /** The socket cannot be bound, for instance because no interface of this machine has the address. */
 export class BindError extends DemocracyError {
-  /** An error with this message. */
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
   constructor(message: string, options?: ErrorOptions) {
     super("bind", message, options);
     this.name = "BindError";
@@ -62,32 +78,47 @@ export class BindError extends DemocracyError {
 
 /** The member cannot tell its own address: none of `peers` is this machine, several are, or the host name in `source` is not. */
 export class SourceError extends DemocracyError {
-  /** An error with this message. */
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
   constructor(message: string, options?: ErrorOptions) {
     super("source", message, options);
     this.name = "SourceError";
   }
 }
 
-/** The operating system or the runtime does not permit what is needed. */
+/** The operating system or the runtime denied a required permission. */
 export class PermissionError extends DemocracyError {
-  /** An error with this message. */
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
   constructor(message: string, options?: ErrorOptions) {
     super("permission", message, options);
     this.name = "PermissionError";
   }
 }
 
-/** The object was closed before, or while, it was asked. */
+/** The member was closed before or during the operation. */
 export class ClosedError extends DemocracyError {
-  /** An error with this message. */
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
   constructor(message: string, options?: ErrorOptions) {
     super("closed", message, options);
     this.name = "ClosedError";
   }
 }
 
-/** What is told who asks something of a member that was closed; `signal` is the one that closed it by having aborted. */
+/** Creates the error for an operation on a closed member. Pass `signal` if its abort closed the member. */
 export function closedError(action: string, id: string, signal?: AbortSignal): ClosedError {
   const why = signal === undefined ? "" : `, because "signal" has aborted`;
   return new ClosedError(`Cannot ${action}: ${id} was closed${why}`, signal && { cause: signal.reason });
@@ -95,16 +126,26 @@ export function closedError(action: string, id: string, signal?: AbortSignal): C
 
 /** The worker that runs the election could not start, or died. */
 export class WorkerError extends DemocracyError {
-  /** An error with this message. */
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
   constructor(message: string, options?: ErrorOptions) {
     super("worker", message, options);
     this.name = "WorkerError";
   }
 }
 
-/** A discovery cannot tell who the peers are, for a reason that waiting does not heal. */
+/** Peer discovery failed for a reason that retrying will not fix. */
 export class DiscoveryError extends DemocracyError {
-  /** An error with this message. */
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
   constructor(message: string, options?: ErrorOptions) {
     super("discovery", message, options);
     this.name = "DiscoveryError";
@@ -113,7 +154,12 @@ export class DiscoveryError extends DemocracyError {
 
 /** The member that was named as the next leader cannot lead now. */
 export class HandOverError extends DemocracyError {
-  /** An error with this message. */
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
   constructor(message: string, options?: ErrorOptions) {
     super("hand-over", message, options);
     this.name = "HandOverError";
@@ -122,20 +168,25 @@ export class HandOverError extends DemocracyError {
 
 /** The file that the option `state` names is damaged, belongs to another member, or cannot be read or written. */
 export class StateError extends DemocracyError {
-  /** An error with this message. */
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
   constructor(message: string, options?: ErrorOptions) {
     super("state", message, options);
     this.name = "StateError";
   }
 }
 
-/** An error as plain data: what a message between threads keeps of it whatever the runtime. */
+/** An error as plain data, which can be posted between threads in any runtime. */
 export interface ErrorData {
   /** The class of the error. */
   readonly name: string;
-  /** What it says. */
+  /** The error message. */
   readonly message: string;
-  /** Where it was thrown. */
+  /** The stack trace. */
   readonly stack: string | undefined;
 }
 
@@ -154,20 +205,20 @@ const CLASSES: ReadonlyMap<string, ErrorConstructor> = new Map<string, ErrorCons
   ["TypeError", TypeError],
 ]);
 
-/** What another thread needs to make the same error: structured cloning loses the class and the code. */
+/** Serializes an error for another thread. Structured cloning would lose its class and code. */
 export function errorToData(error: unknown): ErrorData {
   if (error instanceof Error) return { name: error.name, message: error.message, stack: error.stack };
   return { name: "Error", message: String(error), stack: undefined };
 }
 
-/** The error that {@linkcode errorToData} took apart; a class of others becomes a plain `Error`. */
+/** Restores an error serialized by {@linkcode errorToData}. Unknown classes become a plain `Error`. */
 export function errorFromData(data: ErrorData): Error {
   const error = new (CLASSES.get(data.name) ?? Error)(data.message);
   if (data.stack !== undefined) error.stack = data.stack;
   return error;
 }
 
-/** A value as an error shows it: short, and without running code of the value. */
+/** Describes a value briefly for an error message, without running any of the value's code. */
 export function describe(value: unknown): string {
   if (typeof value === "string") {
     return escapeUnprintable(JSON.stringify(value.length > 80 ? `${value.slice(0, 80)}...` : value));

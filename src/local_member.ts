@@ -1,5 +1,5 @@
 /**
- * One member of an election as the application's thread has it: what the loop reports is kept, told and acted on here.
+ * The application thread's side of a member. It stores the loop's reports, emits events and acts on them.
  *
  * @module
  */
@@ -29,13 +29,13 @@ import { leaveListenerOf } from "./worker/prepared_leave.ts";
 import { type EncodedMessage, transferOf } from "./worker/protocol.ts";
 import { closeOn } from "./worker/signals.ts";
 
-/** What a platform sends that starts another process in the place of this one. */
+/** The signal that a platform sends when it replaces this process. */
 const REPLACED = "SIGTERM";
 
-/** Whoever hears what happens to the member. */
+/** Receives the member's events. */
 export interface Listener {
   readonly target: EventTarget;
-  /** Whether anybody listens to events of this name. */
+  /** Whether the event has any listeners. */
   hears(name: string): boolean;
 }
 
@@ -46,18 +46,18 @@ export class LocalMember {
   readonly settings: Settings;
   readonly host: Host;
   readonly roster: Roster;
-  /** In the default election. */
+  /** The seat in the default election. */
   readonly seat: Seat;
   readonly named: NamedSeats;
   readonly #owner: SeatOwner;
   readonly #listener: Listener;
   readonly #following: Following;
   readonly #logger: Journal;
-  /** Aborts when this member is over; the reason says why. */
+  /** Aborts with a reason when this member closes or fails. */
   readonly #over = new AbortController();
-  /** Answered by what keeps the member that was named from leading, if anything does. */
+  /** Pending resignations. Each resolves with the reason why the named successor cannot lead, if any. */
   readonly #resignations = new Requests<string | undefined>();
-  /** What the end of the process, and signals to it, would do otherwise. */
+  /** Functions that unregister the process exit handlers. */
   readonly #callOffs: (() => void)[] = [];
   #closing: Promise<void> | undefined;
   /** False once any call has asked to close without grace. */
@@ -66,7 +66,7 @@ export class LocalMember {
   #tally = NO_TALLY;
   #settle: { resolve(): void; reject(error: Error): void } = { resolve: () => {}, reject: () => {} };
 
-  /** Joins. Throws where an option is wrong. */
+  /** Joins the cluster. Throws if an option is invalid. */
   constructor(options: Options, listener: Listener) {
     const { settings, discovery, fencing, logger: given, signal, workerUrl, handOverOnExit, signals, settle, search } =
       resolveOptions(options);
@@ -93,7 +93,7 @@ export class LocalMember {
     const { id, advertise: source, weight, eligible } = settings;
     this.roster = new Roster({ id, source, weight, eligible, voter: true, ...metadataField(settings.metadata) });
     this.ready = new Promise((resolve, reject) => this.#settle = { resolve, reject });
-    // Whoever does not wait for it hears of the same trouble by the event `error`, or reads it in the log.
+    // Avoid an unhandled rejection. The `error` event and the log report the same failure.
     this.ready.catch(() => {});
     const start = { workerUrl, fenced: fencing !== undefined, platform };
     this.host = new Host(settings, { ...start, findSource: search && ((signal) => findSource(search, signal)) }, {
@@ -160,7 +160,7 @@ export class LocalMember {
     return this.roster.ready && this.#closing === undefined;
   }
 
-  /** Who of the voters is there, and why nobody leads. */
+  /** Reports the voters' states and explains a missing leader. */
   quorum(): QuorumInfo {
     const { needed, reachable, voters } = this.#over.signal.aborted ? NO_TALLY : this.#tally;
     return { needed, reachable, voters, why: this.seat.leader() === null ? this.#whyNobody() : null };
@@ -174,7 +174,7 @@ export class LocalMember {
     return this.seat.minting ?? reasonOf(this.#tally, this.host.clock.wall());
   }
 
-  /** Gives all leads away. */
+  /** Resigns from all elections. */
   #giveAllAway(): void {
     for (const seat of this.#seats()) void seat.giveAway({ reason: "failed" });
   }
@@ -189,13 +189,13 @@ export class LocalMember {
     this.host.post({ type: "send", ...message }, transferOf(message));
   }
 
-  /** Hears what others publish on that channel from now on, or no longer. */
+  /** Subscribes to or unsubscribes from a channel. */
   listen(type: "subscribe" | "unsubscribe", channel: string): void {
     this.#wantMember(type);
     this.host.post({ type, channel });
   }
 
-  /** Throws where there is no member any more. */
+  /** Throws if the member is closed or has failed. */
   #wantMember(action: string): void {
     const { signal } = this.#over;
     if (signal.reason instanceof ClosedError || this.#closing !== undefined) {
@@ -204,22 +204,25 @@ export class LocalMember {
     signal.throwIfAborted();
   }
 
-  /** Warns people of a failure. */
+  /** Logs a failure as a warning. */
   warn(message: string, error: unknown): void {
     this.#logger.warn(message, error);
   }
 
-  /** Says it to the logger. */
+  /** Logs a usage hint as a warning. */
   advise(text: string): void {
     this.#logger.warn(text);
   }
 
-  /** Leaves, and frees everything; where that is to be graceful, when the others can do without its vote. */
+  /**
+   * Leaves the cluster and releases all resources. A graceful close waits until peers no longer need this member's
+   * vote.
+   */
   close({ graceful = false }: { readonly graceful?: boolean } = {}): Promise<void> {
     return this.#end({ graceful });
   }
 
-  /** `signal` is the one that closes it by having aborted. */
+  /** `signal` is set if its abort caused the close. */
   #end(end: { readonly graceful: boolean; readonly signal?: AbortSignal }): Promise<void> {
     if (!end.graceful) {
       this.#isGraceful = false;
@@ -301,7 +304,7 @@ export class LocalMember {
       case "warning":
         return this.#logger.warn(news.text);
       default:
-        // It is `done`: any other report has no request with an obstacle, and does not compile.
+        // Only `done` remains. Any other unhandled report would fail to compile here.
         this.#resignations.answer(news.request, news.obstacle);
     }
   }
@@ -332,7 +335,7 @@ export class LocalMember {
   }
 
   #deliver({ name, body, from }: Extract<News, { type: "message" }>): void {
-    // What it costs to read is for its sender to choose: nothing, where nobody wants to know.
+    // The sender controls the decoding cost, so skip decoding if there is no listener.
     if (!this.#listener.hears(name)) return this.host.counters.dropped("no-listener");
     const value = decodeValue(body);
     if (value === undefined) this.host.counters.dropped("bad-value");
@@ -341,14 +344,14 @@ export class LocalMember {
 
   #emit<Name extends keyof LifecycleEvents>(name: Name, detail: LifecycleEvents[Name]): void {
     if (name !== "error") this.#logger.info(name, detail);
-    // The console is for trouble that nobody hears of otherwise.
+    // Fall back to the console only for errors that have no listener.
     else if (!this.#logger.isFallback() || !this.#listener.hears(name)) {
       this.#logger.error("The election failed on this machine", detail);
     }
     emit(this.#listener.target, name, detail);
   }
 
-  /** The loop is gone, and with it all that this member knew. */
+  /** Handles the death of the loop and clears all cluster state. */
   #die(error: Error): void {
     this.#following.stop();
     this.#settle.reject(error);

@@ -1,5 +1,5 @@
 /**
- * Where the library tells what it does.
+ * Logging.
  *
  * @module
  */
@@ -9,10 +9,10 @@ import { inspect } from "node:util";
 import { escapeUnprintable } from "./base/printable.ts";
 
 /**
- * What the library logs to: `console` fits, and so does a logger of `@std/log`.
+ * A logger. Both `console` and `@std/log` loggers satisfy this interface.
  *
- * The details are the values that the message is about, such as an Error. A logger that prints the message alone loses nothing:
- * the message has them in words already. Only a console gets a message without them, because it prints them itself.
+ * `details` are related values, such as an Error. The message already includes them as text, so a logger may ignore
+ * them. A console is the exception: it prints details itself, so its messages omit them.
  *
  * @example
  * ```ts
@@ -23,13 +23,33 @@ import { escapeUnprintable } from "./base/printable.ts";
  * ```
  */
 export interface Logger {
-  /** What only someone who looks for a fault wants to know. */
+  /**
+   * Logs details for troubleshooting.
+   *
+   * @param message The text to log.
+   * @param details Related values.
+   */
   debug(message: string, ...details: unknown[]): void;
-  /** What happens in a healthy cluster: elections, members that come and go. */
+  /**
+   * Logs normal activity, such as elections and membership changes.
+   *
+   * @param message The text to log.
+   * @param details Related values.
+   */
   info(message: string, ...details: unknown[]): void;
-  /** Trouble that the library lives with. */
+  /**
+   * Logs a problem that the library can tolerate.
+   *
+   * @param message The text to log.
+   * @param details Related values.
+   */
   warn(message: string, ...details: unknown[]): void;
-  /** Trouble that somebody has to do something about. */
+  /**
+   * Logs a problem that needs intervention.
+   *
+   * @param message The text to log.
+   * @param details Related values.
+   */
   error(message: string, ...details: unknown[]): void;
 }
 
@@ -39,13 +59,13 @@ type Level = typeof LEVELS[number];
 
 const CATEGORY = ["democracy"];
 
-/** Where the library itself logs to. */
+/** The library's internal logger. */
 export interface Journal extends Logger {
-  /** Whether warnings and errors go to the console only because nobody has said where else. */
+  /** Whether warnings and errors go to the console only because no logging is configured. */
   isFallback(): boolean;
 }
 
-/** LogTape's, or the console's as long as nobody has configured LogTape. */
+/** Logs to LogTape, or to the console while LogTape is unconfigured. */
 class DefaultLogger implements Journal {
   readonly #target = getLogger(CATEGORY);
 
@@ -82,30 +102,29 @@ class DefaultLogger implements Journal {
 }
 
 /**
- * An application may have brought another copy of LogTape, which shares its loggers with all others. Copies before 2.4 do not tell
- * these that they are configured, but always give the meta logger a sink; those before 2.0 do not even tell of sinks.
+ * Detects configuration by another copy of LogTape, since all copies share their loggers. Versions before 2.4 do not
+ * mark loggers as configured, but they always give the meta logger a sink. Versions before 2.0 do not expose sinks at
+ * all.
  */
 function mayHaveSink(logger: Partial<LogTapeLogger>): boolean {
   return logger.isEnabledFor?.("fatal") ?? true;
 }
 
 /**
- * The logger unless the user gives one: LogTape's category `democracy`. As long as the application has not configured
- * LogTape, warnings and errors go to the console, a line each, and the rest nowhere.
+ * Returns the default logger, which uses the LogTape category `democracy`. While LogTape is unconfigured, warnings and
+ * errors go to the console as single lines and other levels are discarded.
  */
 export function defaultLogger(): Logger {
   return new DefaultLogger();
 }
 
-/**
- * The logger that the user gave, or the default one, so that nothing is lost of what the library logs, and nothing that came from
- * the network acts on a terminal.
- */
+/** Wraps a logger so that no details are lost and control characters from the network are escaped. */
 export function journalOf(logger: Logger): Journal {
   if (logger instanceof DefaultLogger) return logger;
   const method = isConsole(logger)
     ? (level: Level) => (message: string, ...details: unknown[]): void => {
-      // A console takes the first of several arguments for a format: `fe80::1%d0` would make a number of an Error.
+      // A console treats the first of several arguments as a format string, so `fe80::1%d0` would format an Error as a
+      // number.
       const plain = escapeUnprintable(message);
       logger[level](details.length === 0 ? plain : plain.replaceAll("%", "%%"), ...details);
     }
@@ -121,24 +140,24 @@ export function journalOf(logger: Logger): Journal {
   };
 }
 
-/** Whether it is a console: the one of this thread, one that Node's `Console` made, or one that a test put in its place. */
+/** Whether the logger is the global console, a Node `Console` or a test double. */
 function isConsole(logger: Logger): boolean {
   return logger === console || ("table" in logger && "groupEnd" in logger);
 }
 
-/** LogTape reads braces as placeholders, and a message may quote what a user or a peer wrote. */
+/** Escapes braces, which LogTape reads as placeholders. Messages may quote user or peer input. */
 function template(message: string, names: readonly string[]): string {
   if (names.length === 0 && !message.includes("{")) return message;
   const escaped = message.replaceAll("{", "{{").replaceAll("}", "}}");
   return [escaped, ...names.map((name) => `{${name}}`)].join(" ");
 }
 
-/** One line that says all. */
+/** Formats the message and its details as one line. */
 function inWords(message: string, details: readonly unknown[]): string {
   return escapeUnprintable(details.length === 0 ? message : `${message}: ${details.map(wordsOf).join(", ")}`);
 }
 
-/** How deep the causes of an error are told. */
+/** Maximum depth of a logged cause chain. */
 const MOST_CAUSES = 4;
 
 function wordsOf(detail: unknown): string {
@@ -147,13 +166,13 @@ function wordsOf(detail: unknown): string {
   const words: string[] = [];
   for (let error: unknown = detail; words.length < MOST_CAUSES && error instanceof Error; error = error.cause) {
     const text = String(error);
-    // Who wraps an error often quotes it.
+    // A wrapping error often quotes its cause.
     if (!words.some((said) => said.includes(error.message))) words.push(text);
   }
   return words.join(", because of ");
 }
 
-/** Whether a value has what the library calls of a logger. */
+/** Whether a value implements {@linkcode Logger}. */
 export function isLogger(value: unknown): value is Logger {
   if (typeof value !== "object" || value === null) return false;
   return LEVELS.every((level) => level in value && typeof (value as Record<string, unknown>)[level] === "function");

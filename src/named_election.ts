@@ -1,5 +1,5 @@
 /**
- * A named election, as the application holds it.
+ * The public API of a named election.
  *
  * @module
  */
@@ -13,14 +13,14 @@ import type { ViewHandle } from "./leadership/view_handle.ts";
 import type { LeadWork, WhileLeadingOptions } from "./leadership/work.ts";
 import type { NamedSeat } from "./named_seats.ts";
 
-/** What a named election needs of its member. */
+/** The member operations that a named election uses. */
 export interface NamedElectionOwner {
   readonly id: string;
-  /** Stands there; the events come to `target`. */
+  /** Enters the election. Its events are dispatched on `target`. */
   enter(target: EventTarget): NamedSeat;
   /** Frees the name for a new object. */
   forget(): void;
-  /** Says it to the logger. */
+  /** Logs a usage hint as a warning. */
   advise(text: string): void;
 }
 
@@ -44,7 +44,12 @@ export class NamedElection extends TypedEvents implements Election {
   readonly #seat: Seat;
   readonly #withdraw: () => Promise<void>;
 
-  /** Use {@linkcode Democracy.election}. */
+  /**
+   * Use {@linkcode Democracy.election} instead of calling this directly.
+   *
+   * @param name The election's name.
+   * @param owner The member that enters the election.
+   */
   constructor(name: string, owner: NamedElectionOwner) {
     super();
     this.name = name;
@@ -54,22 +59,32 @@ export class NamedElection extends TypedEvents implements Election {
     this.#withdraw = withdraw;
   }
 
-  /** The name of this member. */
+  /** This member's id. */
   get id(): string {
     return this.#owner.id;
   }
 
-  /** The fencing token while this member leads, else `null`. It grows with every leadership of this election. */
+  /**
+   * The fencing token while this member leads, otherwise `null`. It increases with every leadership in this election.
+   */
   get token(): number | null {
     return this.#seat.token;
   }
 
-  /** Whether this member leads at this instant. Synchronous, costs well under a microsecond, and is true to the clock. */
+  /**
+   * Checks the lease against the clock. The call is synchronous and takes well under a microsecond.
+   *
+   * @returns `true` if this member leads at this instant.
+   */
   isLeader(): boolean {
     return this.#seat.view.isLeader();
   }
 
-  /** ms for which this member leads for certain, unless the lease is renewed in the meantime; 0 when it does not lead. */
+  /**
+   * Returns the time until the lease expires unless it is renewed.
+   *
+   * @returns The remaining time in ms, or 0 if this member is not the leader.
+   */
   remaining(): number {
     return this.#seat.view.remaining();
   }
@@ -79,7 +94,11 @@ export class NamedElection extends TypedEvents implements Election {
     return this.#seat.view.share();
   }
 
-  /** Who leads, as this member knows, or `null`. */
+  /**
+   * Returns the current leader as seen by this member.
+   *
+   * @returns The leader, or `null` if none is known.
+   */
   leader(): LeaderInfo | null {
     return this.#seat.leader();
   }
@@ -108,23 +127,35 @@ export class NamedElection extends TypedEvents implements Election {
   }
 
   /**
-   * Gives the lead away, to the member that comes next or to the one that is named, and leaves it to others for two timeouts.
+   * Hands leadership to the next-ranked member, or to the member named by `to`. This member then leaves leadership to
+   * others for two timeouts.
    *
    * @param options `to` is the id of the next leader.
-   * @throws HandOverError Where that member cannot lead now; this one goes on then.
+   * @returns A promise that resolves once the peers have been notified.
+   * @throws {HandOverError} If that member cannot lead now. This member then stays leader.
+   * @throws {TypeError} If `to` is not a string.
    */
   resign({ to }: { readonly to?: string } = {}): Promise<void> {
     if (to === undefined || typeof to === "string") return this.#seat.giveAway({ to });
     return Promise.reject(new TypeError(`Cannot resign: "to" must be the id of a member, got ${describe(to)}`));
   }
 
-  /** Hands over, and stands here no longer; this member still votes. `democracy.election(name)` then makes a new object. */
+  /**
+   * Hands over leadership and stops being a candidate. This member still votes. A later `democracy.election(name)` call
+   * creates a new object.
+   *
+   * @returns A promise that resolves once the member has withdrawn.
+   */
   withdraw(): Promise<void> {
     this.#owner.forget();
     return this.#withdraw();
   }
 
-  /** Says it to the logger. */
+  /**
+   * Logs a usage hint as a warning.
+   *
+   * @param text The hint.
+   */
   protected override advise(text: string): void {
     this.#owner.advise(text);
   }

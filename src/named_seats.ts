@@ -141,7 +141,7 @@ export class NamedSeats {
     this.#leaders.clear();
   }
 
-  /** Who leads that election, as this member knows. */
+  /** Returns an election's leader as seen by this member. */
   leaderOf(election: string): LeaderInfo | null {
     const named = this.#seats.get(election);
     if (named !== undefined) return named.seat.leader();

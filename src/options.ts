@@ -1,5 +1,5 @@
 /**
- * What the user may say, checked once and early.
+ * Member options and their up-front validation.
  *
  * @module
  */
@@ -38,38 +38,70 @@ export interface Options {
    */
   source?: string;
   /**
-   * The addresses of the members, `host:port` each; the own one may be among them. A host name is
-   * resolved again and again, so it need not resolve yet. Or a {@linkcode Discovery}; then `clusterSize`
-   * or `voters` is required unless `quorum` is `"none"`.
+   * The members' addresses as `host:port`, or a {@linkcode Discovery}. The list may include this member. Host names are
+   * resolved periodically, so they need not resolve at startup. A discovery requires `clusterSize` or `voters` unless
+   * `quorum` is `"none"`.
    */
   peers: readonly string[] | Discovery;
   /**
-   * The addresses of those that vote, like `peers`; they are members, too. By default all of up to nine members vote, and of
-   * nine six must agree; of a longer list of IP addresses the seven vote that come first in code unit order, and five must agree.
+   * The voters' addresses, in the same format as `peers`. Voters are also members.
+   *
+   * By default, all members vote in clusters of up to nine, and a cluster of nine needs six votes. In a longer list of
+   * IP addresses, the first seven in code unit order vote, and five votes are needed.
    */
   voters?: readonly string[];
-  /** The address told to others; required when `source` is a wildcard. Port 0 means the bound port. */
+  /**
+   * The address advertised to peers. Required if `source` is a wildcard. Port 0 means the bound port.
+   *
+   * @default `source`
+   */
   advertise?: string;
-  /** The name of this member, at most 128 bytes; random unless set. Must differ between members. */
+  /**
+   * This member's id, at most 128 bytes. It must be unique in the cluster.
+   *
+   * @default A random id
+   */
   id?: string;
-  /** The heaviest member is elected: any finite number; random between 0 and 1 unless set. */
+  /**
+   * This member's weight, which can be any finite number. The heaviest member is elected.
+   *
+   * @default A random number between 0 and 1
+   */
   weight?: number;
-  /** ms between heartbeats, at least 10; default 200. */
+  /**
+   * Time between heartbeats, in ms. Must be at least 10.
+   *
+   * @default 200
+   */
   interval?: number;
   /**
-   * ms without a sign of life before a peer is removed, and the length of a lease; default 1000. At least
-   * three times `interval`.
+   * The lease duration, and how long a peer may be silent before it is removed, in ms. Must be at least three times
+   * `interval`.
+   *
+   * @default 1000
    */
   timeout?: number;
   /**
-   * Who must agree to a leader. `"majority"` (default): more than half of the voters, so that there is
-   * never more than one leader. A number: as many voters, more than half. `"none"`: nobody; each side of
-   * a partition has a leader of its own.
+   * The votes that a leader needs.
+   *
+   * - `"majority"`: more than half of the voters, so there is never more than one leader.
+   * - A number: that many voters, which must be more than half.
+   * - `"none"`: no votes from peers. Each side of a partition elects its own leader.
+   *
+   * @default "majority"
    */
   quorum?: "majority" | "none" | number;
-  /** The number of voters, self included if it votes; default: the distinct `voters`, or `peers` and self. */
+  /**
+   * The number of voters, including this member if it votes.
+   *
+   * @default The number of distinct `voters`, or of `peers` including this member
+   */
   clusterSize?: number;
-  /** Members of other clusters are ignored; at most 128 bytes; default `"democracy"`. */
+  /**
+   * The cluster name, at most 128 bytes. Members of other clusters are ignored.
+   *
+   * @default "democracy"
+   */
   cluster?: string;
   /**
    * Seals every datagram: the first secret seals, all of up to 8 open, for rotation. Unsealed unless set. One of fewer than
@@ -81,17 +113,28 @@ export interface Options {
    * bytes when encoded; the smallest `maxPacketSize` grows by its size and 2 bytes.
    */
   metadata?: Metadata;
-  /** `false`: votes and observes, but never leads; default `true`. */
+  /**
+   * Whether this member may lead. If `false`, it only votes and observes.
+   *
+   * @default true
+   */
   eligible?: boolean;
   /**
-   * `true`: a leader hands over to a heavier member that has been healthy for a `timeout`; `{ after }`: for so many ms. A
-   * member that cannot hold the lead is handed it less and less often: it waits 2, 4 ... 64 timeouts. Default `false`.
+   * Whether a leader hands over to a heavier member. With `true`, that member must have been healthy for one `timeout`.
+   * With `{ after }`, it must have been healthy for `after` ms. A member that keeps losing leadership waits 2, 4 and up
+   * to 64 timeouts.
+   *
+   * @default false
    */
   preempt?: boolean | { readonly after: number };
   /**
-   * ms that a member withholds its vote after it has started, because it may have forgotten a promise; at least `timeout`, which
-   * is the default. Where a new `timeout` is shorter, give the old one here while it is rolled out. `"until-idle"`: only until
-   * all other voters have said that they are idle, a fast cold start; unsafe where lists of voters ever get shorter.
+   * How long a member withholds its vote after starting, in ms, because it may have forgotten a grant. Must be at least
+   * `timeout`. While rolling out a shorter `timeout`, set this to the old value.
+   *
+   * `"until-idle"` waits only until all other voters report that they are idle. This speeds up a cold start but is
+   * unsafe if the voter list ever shrinks.
+   *
+   * @default `timeout`
    */
   quarantine?: number | "until-idle";
   /**
@@ -103,79 +146,101 @@ export interface Options {
    */
   state?: string;
   /**
-   * ms that the main thread may be blocked before the lead is given away; default 10 000. At least `timeout`, at
-   * most a day.
+   * How long the main thread may be blocked before the member resigns, in ms. Must be between `timeout` and one day.
+   *
+   * @default 10_000, or `timeout` if that is longer
    */
   stallTimeout?: number;
-  /** Channels to subscribe to from the start; at most 256. */
+  /**
+   * Channels to subscribe to at startup, at most 256.
+   *
+   * @default []
+   */
   channels?: readonly string[];
   /**
-   * Bytes of the largest datagram, 656 to 65 507; default 1200. Above 8192 all members need the same: in Deno, one with less does
-   * not receive larger ones.
+   * The maximum datagram size in bytes, from 656 to 65,507. Above 8192, all members must use the same value, because a
+   * Deno member with a lower limit does not receive larger datagrams.
+   *
+   * @default 1200
    */
   maxPacketSize?: number;
-  /** The name of the BroadcastChannel that other threads listen to, or `false` for none; default `"democracy"`. */
+  /**
+   * The name of the BroadcastChannel that notifies other threads, or `false` to disable it.
+   *
+   * @default "democracy"
+   */
   broadcast?: string | false;
-  /** Where the election runs: `"worker"` (default) survives a blocked main thread, `"none"` is this thread. */
+  /**
+   * Where the election runs. `"worker"` survives a blocked main thread. `"none"` uses the current thread.
+   *
+   * @default "worker"
+   */
   isolation?: "worker" | "none";
   /**
-   * Where the worker's module is, when a bundler has left it behind: the absolute URL of a module that is
-   * `import "@polis/democracy/worker";`.
+   * The absolute URL of a module that contains `import "@polis/democracy/worker";`. Set this if a bundler omits the
+   * worker.
    */
   workerUrl?: URL | string;
   /**
-   * ms after an election before `lead` and `whileLeading` begin their work, for resources that cannot check tokens: what the leader before
-   * had on its way arrives first (Consul's lock delay); default 0.
+   * Delay between winning an election and starting `lead` or `whileLeading` work, in ms. It lets the previous leader's
+   * in-flight requests arrive first, for resources that cannot check tokens. Consul calls this lock delay.
+   *
+   * @default 0
    */
   settle?: number;
-  /** Mints the tokens outside the cluster, once for every change of leader; `elected` waits for it. */
+  /** Mints tokens outside the cluster, once per change of leader. The `elected` event waits for the token. */
   fencing?: Fencing;
   /** Closes the member when it aborts. */
   signal?: AbortSignal;
   /**
-   * Whether the end of the process hands over as closing does: an exception or a rejection that nobody catches, `process.exit`,
-   * `Deno.exit`, nothing left to do. That may hold the end up for 50 ms; default `true`. In Deno, an exception hands over and leaves the
-   * member to be missed.
+   * Whether to hand over on process exit, as `close()` does. This covers uncaught exceptions, unhandled rejections,
+   * `process.exit`, `Deno.exit` and an empty event loop. It may delay the exit by up to 50 ms. In Deno, an uncaught
+   * exception hands over leadership, but peers must detect the departure themselves.
+   *
+   * @default true
    */
   handOverOnExit?: boolean;
   /**
-   * Signals that close the member, like `["SIGTERM", "SIGINT"]`. The process then ends as the signal would have ended it, unless the
-   * application listens to it, too; default none.
+   * Signals that close the member, such as `["SIGTERM", "SIGINT"]`. The signal then terminates the process as usual,
+   * unless the application also listens for it.
+   *
+   * @default []
    */
   signals?: readonly string[];
   /**
-   * Where to log. Unless set, LogTape's category `democracy`; and as long as LogTape is not configured, warnings and errors go to
-   * the console.
+   * The logger to use.
+   *
+   * @default The LogTape category `democracy`. While LogTape is unconfigured, warnings and errors go to the console.
    */
   logger?: Logger;
 }
 
-/** The options that a worker needs: checked, complete, and plain data that may be sent between threads. */
+/** Validated, complete options as plain data that can be posted to the worker. */
 export interface Settings {
   /** The canonical `ip:port` to bind; port 0 lets the system choose. */
   readonly source: string;
-  /** The canonical `ip:port` told to others; port 0 means the bound one. See `advertisedAddress`. */
+  /** The canonical advertised `ip:port`. Port 0 means the bound port. See `advertisedAddress`. */
   readonly advertise: string;
   readonly id: string;
-  /** Whether nobody has chosen the id. */
+  /** Whether the id was generated. */
   readonly anonymous: boolean;
   readonly weight: number;
   readonly interval: number;
   readonly timeout: number;
   readonly quorum: "majority" | "none" | number;
-  /** The number of voters as far as the options tell; an update of the discovery that has one replaces it. */
+  /** The number of voters according to the options. A discovery update can override it. */
   readonly clusterSize: number;
   /** Whether the options name every voter by its IP address, and a bare majority of them elects. */
   readonly fixedVoters: boolean;
   readonly cluster: string;
-  /** The first seals, all open; empty when datagrams are not sealed. */
+  /** The first secret encrypts, and all can decrypt. Empty if encryption is off. */
   readonly secrets: Secrets;
   /** As JSON. */
   readonly metadata: string | undefined;
   readonly eligible: boolean;
-  /** ms that a heavier member must have been healthy before it is handed the lead; undefined when it never is. */
+  /** How long a heavier member must be healthy before it preempts the leader, in ms. Undefined disables preemption. */
   readonly preemptAfter: number | undefined;
-  /** ms, or `"until-idle"`. */
+  /** A duration in ms, or `"until-idle"`. */
   readonly quarantine: number | "until-idle";
   /** The absolute path of the state file, if there is one. */
   readonly state: string | undefined;
@@ -186,16 +251,16 @@ export interface Settings {
   readonly isolation: "worker" | "none";
 }
 
-/** Everything that the options say. */
+/** All options after validation. */
 export interface ResolvedOptions {
-  /** What may be sent to a worker. */
+  /** The part that can be posted to the worker. */
   readonly settings: Settings;
-  /** Who the peers are: a static list, or what the user gave. */
+  /** A static list or the user's discovery. */
   readonly discovery: Discovery;
   /** Set if the own address has yet to be found. `source` in the settings is empty until then, as is a default `advertise`. */
   readonly search: SourceSearch | undefined;
   readonly fencing: Fencing | undefined;
-  /** ms. */
+  /** The settle delay in ms. */
   readonly settle: number;
   readonly logger: Logger;
   readonly signal: AbortSignal | undefined;
@@ -205,7 +270,7 @@ export interface ResolvedOptions {
   readonly workerUrl: string | undefined;
 }
 
-/** Every option; the compiler wants each of them here. */
+/** All option names. The type keeps the list exhaustive. */
 const NAMES: { readonly [Name in keyof Required<Options>]: true } = {
   source: true,
   peers: true,
@@ -239,10 +304,11 @@ const NAMES: { readonly [Name in keyof Required<Options>]: true } = {
 };
 
 /**
- * Checks every option and every relation between them, and fills in what was left out.
+ * Validates the options, individually and against each other, and applies defaults. Error messages give the option, the
+ * reason and the value, but never a secret.
  *
- * Throws a TypeError for an option that is missing, unknown or of the wrong kind, and a RangeError for one that
- * is out of bounds or does not fit another. The message has the option, the reason and the value; never a secret.
+ * @throws {TypeError} If an option is missing, unknown or of the wrong type.
+ * @throws {RangeError} If an option is out of range or conflicts with another.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Shards: names that are spread over the members, each led by one of them.
+ * Distributes named shards across members, with one owner per shard.
  *
  * @module
  */
@@ -12,21 +12,25 @@ import { type ShardContext, ShardRunner, type SpreadHandlers } from "./shard.ts"
 
 export type { Shard, SpreadHandlers } from "./shard.ts";
 
-/** How shards are spread. */
+/** Options for {@linkcode Democracy.spread}. */
 export interface SpreadOptions {
   /**
-   * ms that a shard which is given up waits for `start` and `stop` to end before another member gets it.
+   * How long a handover waits for `start` and `stop` to finish, in ms.
    *
    * @default The member's `timeout`
    */
   readonly patience?: number;
-  /** ms after an election before `start`; as `Options.settle` has it. */
+  /**
+   * Delay between acquiring a shard and calling `start`, in ms. See `Options.settle`.
+   *
+   * @default 0
+   */
   readonly settle?: number;
 }
 
 /**
- * Names that are spread over all members that spread the same: each is led by one of them, and they move when members come and go.
- * `democracy.spread(names, { start, stop })` returns it.
+ * Shards distributed across all members that spread the same names. Each shard has one owner, and shards move as
+ * members join and leave. Returned by `democracy.spread(names, { start, stop })`.
  *
  * @example The partitions of a queue
  * ```ts
@@ -76,16 +80,20 @@ export class Spread {
     this.#want(checkNames(names));
   }
 
-  /** The names of the shards that this member has now. */
+  /**
+   * Lists the shards that this member currently owns.
+   *
+   * @returns The shard names.
+   */
   owned(): string[] {
     return [...this.#runners].filter(([, { isOwned }]) => isOwned).map(([name]) => name);
   }
 
   /**
-   * Who has a shard, as this member knows: where to send what is for it.
+   * Looks up a shard's owner as seen by this member, for example to route a request.
    *
-   * @param name Of the shard, whether this member stands for it or not.
-   * @returns The member, or `null` while nobody has it.
+   * @param name The shard's name. This member need not be a candidate for it.
+   * @returns The owner, or `null` if there is none.
    */
   owner(name: string): LeaderInfo | null {
     return this.#member.named.leaderOf(name);

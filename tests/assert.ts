@@ -1,7 +1,8 @@
 /**
- * The few assertions the tests use, over `node:assert`, with the signatures of `@std/assert`. The tasks put it in the place of that
- * package: one that fails quotes itself as it stands in the test, so that it says what was expected of whom, and the tests need nothing
- * from JSR.
+ * The assertions that the tests use, built on `node:assert` with the signatures of `@std/assert`.
+ *
+ * The tasks substitute this module for that package, so the tests need nothing from JSR. A failing assertion quotes its
+ * own source to show what it checked.
  *
  * @module
  */
@@ -16,7 +17,7 @@ function because(message: string | undefined): string {
   return message === undefined ? "" : `: ${message}`;
 }
 
-/** What is shown of a value or an assertion at most. */
+/** Maximum number of characters shown of a value or an assertion. */
 const LONGEST_QUOTE = 500;
 
 function cut(text: string): string {
@@ -27,7 +28,7 @@ function show(value: unknown): string {
   return cut(Deno.inspect(value, { depth: 6 }));
 }
 
-/** The assertion that runs, as it is written where it is made: `assertEquals(cluster.leaders, ["m1"])`. */
+/** Returns the source of the current assertion at its call site, such as `assertEquals(cluster.leaders, ["m1"])`. */
 function quoted(): string {
   const frames = new Error().stack?.split("\n") ?? [];
   const frame = frames.find((each) => each.includes("file://") && !each.includes(import.meta.url)) ?? "";
@@ -41,10 +42,10 @@ function quoted(): string {
   }
 }
 
-/** The call that a text begins with, in one line. */
+/** Returns the call at the start of `text`, collapsed to one line. */
 function callIn(text: string): string {
   let depth = 0;
-  // What stands in quotation marks is no parenthesis.
+  // Ignore parentheses inside string literals.
   for (
     const { 0: token, index } of text.slice(0, 4 * LONGEST_QUOTE).matchAll(
       /"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|`(?:\\.|[^`\\])*`|[()]/gs,
@@ -56,12 +57,12 @@ function callIn(text: string): string {
   return text.split("\n", 1).join();
 }
 
-/** Adds to what an assertion says of itself what it was. */
+/** Throws an `AssertionError` with the assertion's source appended to the message. */
 function refuse(message: string): never {
   throw new AssertionError({ message: `${message}\n    in ${quoted()}` });
 }
 
-/** Fails always. */
+/** Always fails. */
 export function fail(message?: string): never {
   refuse(`Failed assertion${because(message)}`);
 }
@@ -131,7 +132,7 @@ export function assertAlmostEquals(actual: number, expected: number, tolerance?:
   fail(`${actual} is not within ${within} of ${expected}${because(message)}`);
 }
 
-/** Passes when `actual` has `expected` in it. */
+/** Passes when `actual` contains `expected`. */
 export function assertStringIncludes(actual: string, expected: string, message?: string): void {
   if (!actual.includes(expected)) fail(`${show(actual)} does not include ${show(expected)}${because(message)}`);
 }
@@ -150,7 +151,7 @@ function checkThrown(error: unknown, errorClass?: Class, includes?: string, mess
 
 /** Passes when `fn` throws; returns what it threw. */
 export function assertThrows(fn: () => unknown, message?: string): unknown;
-/** Passes when `fn` throws an `errorClass` whose message has `includes` in it; returns what it threw. */
+/** Passes when `fn` throws an `errorClass` whose message contains `includes`. Returns the error. */
 export function assertThrows<E extends Error = Error>(
   fn: () => unknown,
   errorClass: abstract new (...args: never[]) => E,
@@ -177,7 +178,7 @@ export function assertThrows(
 
 /** Passes when the promise of `fn` rejects; resolves to the reason. */
 export function assertRejects(fn: () => PromiseLike<unknown>, message?: string): Promise<unknown>;
-/** Passes when the promise of `fn` rejects with an `errorClass` whose message has `includes` in it. */
+/** Passes when `fn` rejects with an `errorClass` whose message contains `includes`. */
 export function assertRejects<E extends Error = Error>(
   fn: () => PromiseLike<unknown>,
   errorClass: abstract new (...args: never[]) => E,

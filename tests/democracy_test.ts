@@ -12,7 +12,7 @@ function single(options: Partial<Options> = {}): Democracy {
   return new Democracy({ ...QUICK, source: "127.0.0.1:0", peers: [], cluster, logger: quiet, ...options });
 }
 
-/** What is open when a test ends is a failure: the socket, the worker, timers and channels must all be gone. */
+/** Registers a test that fails if it leaks a socket, worker, timer or channel. */
 function test(name: string, run: () => Promise<void> | void): void {
   Deno.test({ name, fn: run, sanitizeOps: true, sanitizeResources: true });
 }
@@ -205,7 +205,8 @@ test("lead: the result, the error, and the end of the lead", async () => {
   democracy.once("resigned", ({ reason }) => heard.push(reason));
   await assertRejects(() => democracy.lead(() => Promise.reject(new RangeError("no"))), RangeError, "no");
   assertEquals([heard, democracy.isLeader()], [["failed"], false]);
-  // `isLeader()` may be true a moment before the work begins, and one that is given away before that waits for the next.
+  // `isLeader()` can be true just before the work starts. Resigning at that point would make the work wait for the next
+  // term.
   let begun = false;
   const reason = democracy.lead(({ signal }) => {
     begun = true;

@@ -41,7 +41,7 @@ for (const isolation of ["worker", "none"] as const) {
     const told: number[] = [];
     democracy.on("elected", ({ token }) => told.push(token));
     await until(() => asked.length === 1);
-    // The core renews the lease it holds all the time; that must not be taken for a leadership.
+    // The core keeps renewing its lease. A renewal must not count as leadership.
     await new Promise((resolve) => setTimeout(resolve, 10 * options.interval));
     assertEquals([democracy.isLeader(), democracy.token, democracy.leader(), told], [false, null, null, []]);
     const term = asked[0]?.term ?? 0;

@@ -7,7 +7,7 @@ import { until } from "../scripts/harness/waiting.ts";
 
 const LEVELS = ["debug", "info", "warn", "error"] as const;
 
-/** Runs with a console that keeps what it is asked to print, each call as `level: arguments`. */
+/** Captures console output during `run`. Returns each call as `level: arguments`. */
 async function withConsole(run: () => Promise<void> | void): Promise<string[]> {
   const printed: string[] = [];
   const before = Object.fromEntries(LEVELS.map((level) => [level, console[level]]));
@@ -20,7 +20,9 @@ async function withConsole(run: () => Promise<void> | void): Promise<string[]> {
   return printed;
 }
 
-/** As @std/log has it: the level and the message are printed, the rest is left to formatters of one's own; and `this` matters. */
+/**
+ * Mimics `@std/log`: it prints only the level and message, leaves the rest to custom formatters, and depends on `this`.
+ */
 class StdLogger implements Logger {
   readonly #printed: string[] = [];
 
@@ -49,7 +51,7 @@ class StdLogger implements Logger {
   }
 }
 
-/** What an application may have said to LogTape: that it wants our records, or that it wants none. */
+/** LogTape configurations of an application, with and without the library's records. */
 const WANTED: LoggerConfig<"memory", string>[] = [
   { category: "democracy", sinks: ["memory"], lowestLevel: "debug" },
   { category: ["logtape", "meta"], sinks: [], lowestLevel: "error" },
@@ -162,7 +164,7 @@ Deno.test("a console takes no message for a format", async () => {
   assertEquals(lines.map((line) => line.trim()), [...expected, ...expected]);
 });
 
-/** Runs a program in a process of its own. */
+/** Runs a program in a separate process. */
 async function runDeno(script: string): Promise<{ readonly stdout: string; readonly stderr: string }> {
   const map = new URL("./npm_only.import_map.json", import.meta.url).pathname;
   const file = await Deno.makeTempFile({ suffix: ".ts" });
@@ -177,7 +179,7 @@ async function runDeno(script: string): Promise<{ readonly stdout: string; reado
   }
 }
 
-/** Starts a member at an address that is taken, and waits until it has failed; what the console was told of it. */
+/** Starts a member on an address in use and waits for it to fail. Returns the console output. */
 async function failToStart(prepare: (democracy: Democracy) => void, logger?: Logger): Promise<string[]> {
   const [source = ""] = await freeAddresses(1);
   const options = { source, peers: [], broadcast: false } as const;
@@ -229,7 +231,10 @@ Deno.test("a logger is told of a start that fails, also where somebody listens",
   );
 });
 
-/** Copies that an application may have beside ours, the newest that tell nothing of sinks and the newest that tell nothing else. */
+/**
+ * Other LogTape versions that an application may load: the newest that does not expose sinks, and the newest that
+ * reveals its configuration only through sinks.
+ */
 for (const version of ["1", "2.3"]) {
   Deno.test(`where another copy of LogTape is configured, ${version}, it gets the records and the console nothing`, async () => {
     const { stdout, stderr } = await runDeno(`

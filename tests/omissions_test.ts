@@ -1,13 +1,16 @@
 /**
- * What is added in one place and forgotten in another does not compile. Each addition is planted by a declaration of its own, beside the
- * library as it is, and all are checked at once.
+ * Tests that an addition made in one place but forgotten in another fails to compile. Each addition is a separate
+ * module augmentation of the unmodified library. One compiler run checks them all.
  */
 
 import { assertEquals } from "@std/assert";
 import ts from "typescript";
 import { ROOT } from "../scripts/harness/process.ts";
 
-/** What is added: to which interface of which file, and the files that the compiler must ask for it. */
+/**
+ * An addition to the interface `to` in `file`. `wanted` lists the files in which the compiler must report it as
+ * missing.
+ */
 interface Addition {
   readonly file: string;
   readonly to: string;
@@ -69,11 +72,13 @@ function plantIn(name: string): string {
 }
 
 /**
- * The files in which the compiler finds something wrong, and what it says of each. It is TypeScript itself that is asked: Deno would
- * remember what it found, and tell it of the library as it is. What it cannot resolve, as packages, has no type and is no matter.
+ * Returns the compiler's diagnostics and their files.
+ *
+ * Calls TypeScript directly, because Deno would cache the errors and report them for the unmodified library. Unresolved
+ * imports, such as packages, are untyped and do not matter here.
  */
 function complaints(): Complaint[] {
-  // TypeScript has slashes on every system.
+  // TypeScript uses forward slashes on every platform.
   const root = ROOT.replaceAll("\\", "/");
   const planted = `${root}/tests/plants.ts`;
   const plants = [...ADDITIONS, ...MESSAGE_PARTS.map((to) => ({ file: MESSAGE, to }))].map(({ file, to }) =>

@@ -15,7 +15,7 @@ const SOURCE = "10.0.0.7:12345";
 const PEERS = ["10.0.0.7:12345", "10.0.0.8:12345", "10.0.0.9:12345"];
 const DISCOVERY: Discovery = { async *watch() {} };
 
-/** Options as someone without a type checker might give them. */
+/** Resolves untyped options, as a JavaScript caller might pass them. */
 function resolve(changes: Record<string, unknown> = {}): ReturnType<typeof resolveOptions> {
   return resolveOptions({ source: SOURCE, peers: PEERS, ...changes } as Options);
 }

@@ -42,15 +42,15 @@ export async function readmeBlock(language: string, beginning: string): Promise<
   return found[0]!.text;
 }
 
-/** What the README begins with, for members at these addresses; nothing else of it is changed. */
+/** The README's first example with only its addresses replaced. */
 export interface FirstSteps {
-  /** `invoices.mjs`. */
+  /** The source of `invoices.mjs`. */
   readonly program: string;
-  /** What is typed into each of the terminals after `node invoices.mjs`. */
+  /** The argument to `node invoices.mjs` in each terminal. */
   readonly args: readonly string[];
 }
 
-/** The first program that the README shows, and how it is started. */
+/** Returns the README's first program and its arguments. */
 export async function firstSteps(addresses: readonly string[]): Promise<FirstSteps> {
   const text = await readmeBlock(
     "ts",

@@ -37,7 +37,7 @@ Deno.test("each promise names what holds it, and promises and limits take sixty 
 });
 
 Deno.test("the README has a row for every option, and none for another", () => {
-  // The compiler checks that the library's own list is complete; it names all in this error.
+  // This error lists all options, and the compiler checks that the library's list is complete.
   let known = "";
   try {
     resolveOptions(JSON.parse('{"zzzzzzzzzzzzzzzz": 1}'));

@@ -1,21 +1,21 @@
 /**
- * Programs of others that some tests need, and that not every machine has.
+ * External programs that some tests need and that may not be installed.
  *
  * @module
  */
 
 import { capture } from "../scripts/harness/process.ts";
 
-/** A program, and where it comes from. */
+/** An external program and the package that provides it. */
 export interface Tool {
   readonly program: string;
-  /** Arguments with which it does nothing, and ends with 0. */
+  /** Arguments that make the program exit with code 0 and have no side effects. */
   readonly probe: readonly string[];
-  /** Debian's package. */
+  /** The name of the Debian package. */
   readonly debian: string;
 }
 
-/** A test that needs a program; where it is missing it is skipped, and says why in its name. */
+/** Registers a test that needs a program. If the program is missing, skips the test and adds the reason to its name. */
 export async function toolTest(
   { program, probe, debian }: Tool,
   name: string,

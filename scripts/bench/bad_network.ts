@@ -69,7 +69,7 @@ async function* partitions({ what, network }: Cut, timing: Timing, times: number
   yield bounded({ what: "  cut to new leader", unit: "ms", values: failovers }, {});
 }
 
-/** The leader is cut off. */
+/** Measures partitions that isolate the leader. */
 export const PARTITION: Section = {
   name: "partition",
   about: "5 processes behind a relay that cuts the leader off for 3 x timeout",
@@ -104,7 +104,7 @@ async function* lossy(share: number, seconds: number, isTarget: boolean): AsyncG
   yield zero("  two members answering true", "ms", [record.contradiction.ms]);
 }
 
-/** Datagrams are lost at random. */
+/** Measures the effect of random packet loss. */
 export const LOSS: Section = {
   name: "loss",
   about: "5 processes, 100/500, behind a relay that loses datagrams",

@@ -1,5 +1,5 @@
 /**
- * What the application itself waits for: a question, an import, a start.
+ * Latency seen by the application: leadership checks, import and startup.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { bounded, type Figure, type Section } from "./figure.ts";
 const CALLS = 200_000;
 const WARM_UP_ROUNDS = 3;
 
-/** ns of one call, once for each round. */
+/** Returns the ns per call for each round. */
 function timeCalls(democracy: Democracy, rounds: number): number[] {
   const values: number[] = [];
   for (let round = -WARM_UP_ROUNDS; round < rounds; round++) {
@@ -26,7 +26,7 @@ function timeCalls(democracy: Democracy, rounds: number): number[] {
   return values;
 }
 
-/** `isLeader()`. */
+/** Measures `isLeader()`. */
 export const CALL: Section = {
   name: "call",
   about: `isLeader() in a loop of ${CALLS} calls, by a member that leads and by one that does not`,
@@ -43,7 +43,7 @@ export const CALL: Section = {
   },
 };
 
-/** From nothing to `ready`. */
+/** Measures the time from a fresh process to `ready`. */
 export const START: Section = {
   name: "start",
   about: "a fresh Deno process each time: import, construction, ready, and the lead of a cluster of one",

@@ -1,5 +1,5 @@
 /**
- * What a member costs when nothing happens.
+ * A member's steady-state cost.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { bounded, type Figure, type Section } from "./figure.ts";
 import { DEFAULT_TIMING, withProcesses } from "../harness/stand.ts";
 
 const COUNTS = [3, 10, 30];
-/** ms that it may take until all members of a busy machine see each other. */
+/** Time allowed for all members to see each other on a busy machine, in ms. */
 const START_LIMIT = 60_000;
 const MEBIBYTE = 2 ** 20;
 
@@ -24,7 +24,7 @@ async function* steady(count: number, warmUp: number, ms: number): AsyncGenerato
     const idle = await usages(cluster);
     await cluster.joinAll();
     await cluster.agreed(START_LIMIT);
-    // Until the compilers have run: a process that has just started takes half as much again.
+    // Wait for JIT warm-up. A fresh process uses 50% more CPU.
     await sleep(warmUp);
     const before = await usages(cluster);
     await sleep(ms);

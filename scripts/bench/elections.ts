@@ -1,5 +1,5 @@
 /**
- * What many elections over one membership cost, beside what one does.
+ * Compares the cost of many elections over one membership with the cost of one.
  *
  * @module
  */
@@ -16,13 +16,13 @@ import { bounded, type Figure, type Section } from "./figure.ts";
 const COUNTS = [1, 10, 100, 1000];
 const MEMBERS = 3;
 const OUT = `${ROOT}/tmp/bench_elections`;
-/** ms within which all elections have a leader again, or never will. */
+/** Maximum wait for all elections to have a leader, in ms. */
 const LIMIT = 30_000;
 const MEBIBYTE = 2 ** 20;
-/** ms after which leads have moved to where they belong. */
+/** Time allowed for rebalancing, in ms. */
 const SETTLING = 5000;
 
-/** ms that it takes from `at` until these members lead all of so many elections. */
+/** Returns the ms from `at` until these members lead all elections. */
 async function allLed(members: readonly MemberProcess[], elections: number, at: number): Promise<number> {
   for (const end = performance.now() + LIMIT; performance.now() < end;) {
     const answers = await Promise.all(members.map((member) => member.ask({ name: "leads" })));
@@ -34,7 +34,7 @@ async function allLed(members: readonly MemberProcess[], elections: number, at: 
   throw new Error(`Not all of ${elections} elections had a leader within ${LIMIT} ms`);
 }
 
-/** The member that leads most, and the others. */
+/** Returns the member that leads the most elections, and the others. */
 async function leaderOfMost({ members }: Cluster): Promise<[MemberProcess, MemberProcess[]]> {
   const shares = await Promise.all(members.map((member) => member.ask({ name: "leads" })));
   const most = Math.max(...shares.map(({ led }) => led));

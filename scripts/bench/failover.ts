@@ -1,5 +1,5 @@
 /**
- * How long it takes until another leads.
+ * Failover times.
  *
  * @module
  */
@@ -51,7 +51,7 @@ async function* resignations(timing: Timing, times: number): AsyncGenerator<Figu
       const { failover, record } = await displace(cluster, async (leader) => (await leader.ask({ name: "resign" })).at);
       resigned.push(failover);
       doubled.push(record.contradiction.ms);
-      // A member that resigned stands aside for two timeouts: when all have, nobody is left to hand over to.
+      // A resigned member stays out for two timeouts. Without this wait, no successor would be left.
       await sleep(2 * timing.timeout + timing.interval);
     }
     for (let time = 0; time < times / 3; time++) {
@@ -77,7 +77,7 @@ async function* resignations(timing: Timing, times: number): AsyncGenerator<Figu
   yield zero(`  two members answering true, ${named(timing)}`, "ms", doubled);
 }
 
-/** The leader goes in good order. */
+/** Measures graceful handovers. */
 export const HAND_OVER: Section = {
   name: "hand-over",
   about: "3 processes; the leader resigns, and later closes and joins again",
@@ -87,7 +87,7 @@ export const HAND_OVER: Section = {
   },
 };
 
-/** How soon, in ms, those that have just started may elect: after a quarantine, or as soon as nobody can have promised anything. */
+/** Cold start targets in ms, with the full quarantine and with "until-idle". */
 const COLD_STARTS = [
   { quarantine: undefined, within: ({ interval, timeout }: Timing) => timeout + 2 * interval },
   { quarantine: "until-idle", within: ({ interval }: Timing) => 2 * interval },
@@ -107,7 +107,7 @@ async function coldStarts(
       const leader = await cluster.agreed();
       const { members } = await cluster.record();
       const lastUp = Math.max(...joined.map(({ ready }) => ready));
-      // When each member heard for the last time who leads: a leader that was replaced at once counts against us.
+      // Use each member's last leader event, so that an immediately replaced leader adds to the time.
       const heard = [...members.values()].map(({ happenings }) =>
         happenings.findLast(({ type, id }) => type === "leader" && id === leader.id)?.at ?? NaN
       );

@@ -1,5 +1,5 @@
 /**
- * What the bench measures, and how it is told.
+ * Benchmark results and their formatting.
  *
  * @module
  */
@@ -9,23 +9,23 @@ import { greatest, median, percentile } from "../harness/statistics.ts";
 /** One line of the table. */
 export interface Figure {
   readonly what: string;
-  /** What to reach; `report` where nothing is set. */
+  /** The target, or `report` if there is none. */
   readonly target: string;
   readonly unit: string;
   /** The raw values. */
   readonly values: readonly number[];
-  /** Undefined where there is nothing to reach. */
+  /** Whether the target was met, or undefined if there is none. */
   readonly met: boolean | undefined;
-  /** Something to know beside the numbers. */
+  /** A remark shown with the numbers. */
   readonly note?: string;
 }
 
-/** What to measure. */
+/** A group of measurements. */
 export interface Section {
   readonly name: string;
-  /** What is done. */
+  /** Describes the scenario. */
   readonly about: string;
-  /** Measures; gives each figure as soon as it is known. `quick` takes fewer samples and shorter times. */
+  /** Yields each figure as it is measured. `quick` uses fewer samples and shorter runs. */
   run(quick: boolean): AsyncIterable<Figure>;
 }
 
@@ -56,7 +56,7 @@ export function zero(what: string, unit: string, values: readonly number[], note
   return { what, unit, values, note, target: "0", met: values.length > 0 && values.every((value) => value === 0) };
 }
 
-/** A number of so many digits that it can be compared. */
+/** Formats a number with enough digits for comparison. */
 export function digits(value: number): string {
   if (Number.isNaN(value)) return "-";
   const size = Math.abs(value);

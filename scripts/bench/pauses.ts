@@ -1,5 +1,5 @@
 /**
- * A leader that stands still: its main thread, or the whole process.
+ * Pauses of the leader's main thread or whole process.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * `deno task bench --peers`: this library beside what people use instead, in turns on the same scenes.
+ * `deno task bench --peers`: compares this library with alternatives in the same scenarios.
  *
  * @module
  */
@@ -12,13 +12,13 @@ import { chartOf, type Row, tableOf } from "./peers/report.ts";
 import { type Effort, type Outcome, play } from "./peers/scenes.ts";
 
 const OUT = `${ROOT}/tmp/bench_peers`;
-/** Each contender plays so many times, in turns with the others: a machine is not equally busy all the time. */
+/** Rounds per contender. Rounds are interleaved because machine load varies. */
 const ROUNDS = 2;
 
 const FULL: Effort = { starts: 3, crashes: 6, stops: 5, pauses: 3, warmUp: 10_000, steady: 15_000 };
 const BRIEF: Effort = { starts: 1, crashes: 2, stops: 2, pauses: 1, warmUp: 2_000, steady: 3_000 };
 
-/** The words that explain it. */
+/** The help text. */
 export const PEERS_USAGE = `Usage: deno task bench --peers [--quick] [--only TEXT]...
 
 Three members of each system, in processes of their own, are started, crashed, stopped in good order, paused and left alone. Takes
@@ -35,7 +35,7 @@ interface PeersArguments {
   readonly only: readonly string[];
 }
 
-/** Reads the arguments. Throws a RangeError that says what is wrong. */
+/** Parses the arguments. Throws a RangeError if they are invalid. */
 export function parsePeersArguments(args: readonly string[]): PeersArguments {
   const only: string[] = [];
   let [help, quick] = [false, false];
@@ -81,7 +81,7 @@ async function playAll(contenders: readonly Contender[], { quick }: PeersArgumen
   return contenders.flatMap((contender) => rows.get(contender) ?? []);
 }
 
-/** Compares what the arguments ask for; resolves to the exit code. */
+/** Runs the comparison and resolves with the exit code. */
 export async function benchPeers(args: readonly string[]): Promise<number> {
   const wanted = readWanted(parsePeersArguments, args, PEERS_USAGE);
   if (typeof wanted === "number") return wanted;

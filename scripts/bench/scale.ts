@@ -1,5 +1,5 @@
 /**
- * `deno task bench --scale`: what a member costs against the size of its cluster, with real sockets.
+ * `deno task bench --scale`: measures per-member cost by cluster size, with real sockets.
  *
  * @module
  */
@@ -22,12 +22,12 @@ import {
 } from "./scale/report.ts";
 import { readWanted } from "../wanted.ts";
 
-/** ms that it may take until all see all, and for each member of the cluster. */
+/** Time allowed for cluster formation, in ms: a base plus an amount per member. */
 const GATHERING_TIME = { base: 30_000, each: 100 };
-/** The functions that a profile names. */
+/** Number of functions listed from a profile. */
 const NAMED = 20;
 
-/** Measures what the arguments ask for; resolves to the exit code. */
+/** Runs the benchmark and resolves with the exit code. */
 export async function benchScale(args: readonly string[]): Promise<number> {
   const wanted = readWanted(parseScaleBench, args, SCALE_USAGE);
   if (typeof wanted === "number") return wanted;
@@ -60,7 +60,7 @@ async function measureSizes(wanted: ScaleBenchArguments): Promise<Measurement[]>
     measured.push(measurement);
     const cells = cellsOf(measurement, DEFAULT_TIMING.interval);
     console.error(COLUMNS.map((name, index) => `${name} ${cells[index]}`).join(", "));
-    // One removal may be another program's fault: the next size may still be carried.
+    // Unrelated load can cause a single failure, so the next size may still work.
     const failures = measured.slice(-2).filter((each) => !isCarried(each)).length;
     if (measurement.formation === undefined || failures === 2) break;
   }
@@ -71,7 +71,7 @@ async function report({ out }: ScaleBenchArguments, measured: readonly Measureme
   const { interval } = DEFAULT_TIMING;
   const cores = navigator.hardwareConcurrency;
   const machine = `Deno ${Deno.version.deno}, ${Deno.build.os} ${Deno.build.arch}, ${cores} cores`;
-  // What was not carried is in the table, but its figures are not those of a steady state.
+  // Failed sizes appear only in the table, because they never reached a steady state.
   const carried = measured.filter(isCarried);
   const charts = chartsOf(carried, interval);
   const told = { machine, ...DEFAULT_TIMING, at: new Date().toISOString() };

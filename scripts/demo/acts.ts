@@ -1,5 +1,5 @@
 /**
- * What the demo plays. Each act does something to the leader and looks at what everybody believed meanwhile.
+ * The demo's scenarios. Each act disrupts the leader and checks which members reported leading meanwhile.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { pause } from "../harness/stand.ts";
 import { sleep } from "../harness/waiting.ts";
 import type { MemberProcess } from "../harness/member_process.ts";
 
-/** Something that must hold. */
+/** An assertion and its result. */
 export interface Check {
   readonly what: string;
   readonly ok: boolean;
@@ -19,37 +19,37 @@ export interface Check {
 export interface Outcome {
   readonly before: string;
   readonly after: string;
-  /** ms from `since` to the first instant at which the new leader answered `isLeader()` with true; absent without a new leader. */
+  /** Time from `since` until the new leader's `isLeader()` was first true, in ms. Absent if the leader stayed. */
   readonly failover?: number;
-  /** What the failover counts from. */
+  /** The event from which failover is measured. */
   readonly since?: string;
-  /** ms during which two processes answered true. */
+  /** How long two processes both reported leading, in ms. */
   readonly doubled: number;
-  /** What `isLeader()` of the former leader said first after its pause; absent when it had none. */
+  /** The former leader's first `isLeader()` result after its pause, if it was paused. */
   readonly firstAnswer?: boolean;
-  /** How often the members asked, and the longest between two answers. */
+  /** The number of samples and the longest gap between them. */
   readonly samples: number;
   readonly longestGap: number;
   readonly checks: readonly Check[];
 }
 
-/** One part of the play. */
+/** One demo scenario. */
 export interface Act {
   readonly name: string;
-  /** What is done, and why it matters. */
+  /** Explains the scenario and why it matters. */
   readonly story: readonly string[];
   play(cluster: Cluster): Promise<Outcome>;
 }
 
-/** What should come of it. */
+/** The expected result of an act. */
 interface Expectation {
-  /** What the failover counts from; absent where the leader should stay. */
+  /** The event from which failover is measured. Absent if the leader should stay. */
   readonly since?: string;
-  /** ms that the failover may take. */
+  /** Maximum failover time in ms. */
   readonly within: number;
 }
 
-/** What is done to the leader; resolves to the machine time from which the failover counts. */
+/** Disrupts the leader. Resolves with the machine time from which failover is measured. */
 type Deed = (
   cluster: Cluster,
   leader: MemberProcess,
@@ -64,7 +64,7 @@ async function observe(
   const leader = await cluster.settled();
   await cluster.watch();
   const token = leader.status?.token ?? 0;
-  // Somewhere within an interval, as real trouble comes.
+  // Real failures occur at a random point in the interval.
   await sleep(Math.random() * cluster.settings.interval);
   const { at, firstAnswer } = await deed(cluster, leader);
   const successor = since === undefined ? await cluster.agreed() : await cluster.successor(leader);
@@ -113,7 +113,7 @@ async function block(leader: MemberProcess, ms: number): Promise<{ from: number;
   return blocked;
 }
 
-/** The whole play. */
+/** Returns all acts. */
 export function acts({ interval, timeout, stallTimeout }: Cluster["settings"]): Act[] {
   const short = Math.round(stallTimeout * 0.6);
   const long = stallTimeout + 2 * timeout;

@@ -1,5 +1,5 @@
 /**
- * What the page's buttons do to the members of the demo.
+ * The actions behind the demo page's buttons.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import type { Deed } from "../../src/ui/page/roster.ts";
 import type { Cluster } from "../harness/cluster.ts";
 import type { MemberProcess } from "../harness/member_process.ts";
 
-/** ms for which the two buttons block the main thread: less and more than `stallTimeout`. */
+/** How long the two buttons block the main thread, in ms: below and above `stallTimeout`. */
 export const BLOCKS = { block: 1500, hang: 5000 } as const;
 
 const DONE: Readonly<Record<Deed, string>> = {
@@ -23,25 +23,25 @@ const DONE: Readonly<Record<Deed, string>> = {
   resign: "is asked to resign",
 };
 
-/** Whether it is a deed. */
+/** Whether the value names an action. */
 export function isDeed(value: unknown): value is Deed {
   return typeof value === "string" && Object.hasOwn(DONE, value);
 }
 
-/** What can be done, and on which members. */
+/** Applies actions to the demo's members. */
 export class PageActs {
-  /** The places of those on the smaller side of the partition. */
+  /** Indexes of the members on the minority side of the partition. */
   readonly apart = new Set<number>();
   readonly #cluster: Cluster;
   readonly #fail: (member: MemberProcess, error: unknown) => void;
 
-  /** `fail` hears of what went wrong later. */
+  /** `fail` receives asynchronous errors. */
   constructor(cluster: Cluster, fail: (member: MemberProcess, error: unknown) => void) {
     this.#cluster = cluster;
     this.#fail = fail;
   }
 
-  /** Does it, or begins to; returns what was done, in words. Throws an Error that says why when it cannot be done. */
+  /** Starts an action and returns its description. Throws if the action is not possible. */
   do(id: string, deed: Deed): string {
     const place = this.#cluster.members.findIndex((member) => member.id === id);
     const member = this.#cluster.members[place];
@@ -92,7 +92,7 @@ export class PageActs {
   }
 
   #later(member: MemberProcess, work: Promise<unknown>): void {
-    // What is killed or stopped in the meantime does not answer; that is what the button was for.
+    // A member that was killed or paused meanwhile is not expected to reply.
     work.catch((error) => member.answers && this.#fail(member, error));
   }
 }

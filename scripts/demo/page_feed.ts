@@ -1,5 +1,5 @@
 /**
- * The demo's cluster as changes for the page.
+ * Converts the demo cluster's state to changes for the page.
  *
  * @module
  */
@@ -17,31 +17,31 @@ const PHASES: Readonly<Record<Condition, Phase>> = {
   ended: "down",
 };
 
-/** As much as is read of a member's process. */
+/** The fields that the feed reads from a member process. */
 export interface Watched {
   readonly id: string;
   readonly condition: Condition;
   readonly status: MemberStatus | undefined;
 }
 
-/** As much as is read of a cluster. */
+/** The fields that the feed reads from a cluster. */
 export interface Cast {
   readonly members: readonly Watched[];
   readonly addresses: readonly string[];
   weightOf(member: Watched): number;
 }
 
-/** What was told last of one member. */
+/** A member's last published state. */
 interface Told {
   phase: Phase | undefined;
   follows: string | null | undefined;
-  /** Its belief that it leads, and the last time that it said so. */
+  /** Its current leadership and when it last reported it. */
   belief: { readonly token: number; readonly from: number; at: number } | undefined;
   status: MemberStatus | undefined;
   heard: ReadonlySet<string>;
 }
 
-/** Finds what is new in a cluster. */
+/** Detects changes in a cluster. */
 export class PageFeed {
   readonly #cluster: Cast;
   readonly #told = new Map<string, Told>();
@@ -51,7 +51,7 @@ export class PageFeed {
     this.#cluster = cluster;
   }
 
-  /** Who is there, before anything happens. */
+  /** Returns the initial members. */
   begin(at: number): Change[] {
     return this.#cluster.members.map((member, index) => ({
       ...{ kind: "member", at, id: member.id, eligible: true },
@@ -60,7 +60,7 @@ export class PageFeed {
     }));
   }
 
-  /** What has changed since the last time; `passes` says which members can reach which, by their places. */
+  /** Returns the changes since the last call. `passes` gives reachability by member index. */
   look(at: number, passes: (from: number, to: number) => boolean): Change[] {
     const changes = this.#cluster.members.flatMap((member) => this.#member(member, at));
     return [...changes, ...this.#cuts(at, passes)].sort((one, other) => one.at - other.at);
@@ -72,7 +72,7 @@ export class PageFeed {
       { phase: undefined, follows: undefined, belief: undefined, status: undefined, heard: new Set() };
     this.#told.set(id, told);
     const changes: Change[] = [];
-    // Starting also ends with the process, before anything was said.
+    // The process may exit while starting, before it has reported any status.
     const phase = PHASES[condition];
     if (phase !== told.phase) {
       told.phase = phase;
@@ -88,8 +88,8 @@ export class PageFeed {
   }
 
   /**
-   * A member whose main thread is blocked says nothing, but its worker goes on, and those who follow it say so. Whatever they
-   * believe, it led no longer than until another did.
+   * Infers a blocked member's leadership from its followers, because its worker keeps running while its main thread
+   * cannot report. The leadership ends at the latest when another member leads.
    */
   #hearsay(id: string, told: Told): Change[] {
     const { belief } = told;
@@ -125,7 +125,7 @@ export class PageFeed {
   }
 }
 
-/** A member that is gone believed what it said last for as long as it lived. */
+/** Handles a dead member. Its last report is assumed to have held until it died. */
 function ended(id: string, told: Told, at: number): Change[] {
   const led = told.belief !== undefined;
   told.belief = undefined;
@@ -146,7 +146,7 @@ function leads(id: string, told: Told, { at, token, remaining }: MemberStatus): 
   const { belief } = told;
   const changes: Change[] = [];
   if (belief !== undefined && belief.token !== token) {
-    // It said so until then; what it believed between two answers is not known.
+    // End at the last positive report. The state between reports is unknown.
     changes.push({ kind: "yield", at: belief.at, id }, { kind: "note", at, id, text: "leads no more", tone: "bad" });
     told.belief = undefined;
   }

@@ -1,12 +1,12 @@
 /**
- * What the user sees: lines that stay and, in a terminal, a picture below them that is redrawn in place.
+ * Demo output: permanent lines and, on a terminal, a live area below them that is redrawn in place.
  *
  * @module
  */
 
 import { escapeUnprintable } from "../../src/base/printable.ts";
 
-/** Where the text goes. */
+/** An output stream. */
 export interface Output {
   write(text: string): void;
   readonly isTerminal: boolean;
@@ -31,7 +31,7 @@ export const STDOUT: Output = {
   columns: () => Deno.consoleSize().columns,
 };
 
-/** Lines that stay above a picture that changes. */
+/** Prints permanent lines above a live area. */
 export class Screen {
   readonly #output: Output;
   #picture: readonly string[] = [];
@@ -41,23 +41,23 @@ export class Screen {
     if (output.isTerminal) output.write(HIDE_CURSOR);
   }
 
-  /** Whether there is a picture at all. */
+  /** Whether the live area is shown. */
   get isLive(): boolean {
     return this.#output.isTerminal;
   }
 
-  /** The text in this style, where that can be shown. */
+  /** Applies a style if the output is a terminal. */
   style(name: keyof typeof STYLES, text: string): string {
     return this.#output.isTerminal ? `\x1b[${STYLES[name]}m${text}\x1b[0m` : text;
   }
 
-  /** Writes lines that stay. */
+  /** Prints permanent lines. */
   print(...lines: readonly string[]): void {
     const below = this.isLive ? this.#erased() : "";
     this.#output.write(`${below}${lines.map((line) => `${this.#shown(line)}\n`).join("")}${this.#drawn()}`);
   }
 
-  /** Puts another picture in the place of the last; nothing where there is no terminal. */
+  /** Redraws the live area. Does nothing without a terminal. */
   draw(picture: readonly string[]): void {
     if (!this.isLive) return;
     const erased = this.#erased();
@@ -65,14 +65,14 @@ export class Screen {
     this.#output.write(erased + this.#drawn());
   }
 
-  /** Takes the picture away, and gives the cursor back. */
+  /** Clears the live area and restores the cursor. */
   close(): void {
     if (!this.isLive) return;
     this.#output.write(this.#erased() + SHOW_CURSOR);
     this.#picture = [];
   }
 
-  /** The line with nothing that acts but, on a terminal, styles: parts of it may be what others wrote. */
+  /** Escapes control characters, because the line may contain untrusted text. Keeps styles on a terminal. */
   #shown(line: string): string {
     if (!this.isLive) return escapeUnprintable(line);
     // deno-lint-ignore no-control-regex -- styles begin with the escape character
@@ -87,13 +87,13 @@ export class Screen {
 
   #drawn(): string {
     if (this.#picture.length === 0) return "";
-    // A line that the terminal folds would take two, and the next picture would be drawn too low.
+    // Truncate lines, because a wrapped line would shift the next redraw down.
     const columns = this.#output.columns();
     return this.#picture.map((line) => `${cut(this.#shown(line), columns - 1)}\n`).join("");
   }
 }
 
-/** The first characters of a line, its styles not counted. */
+/** Truncates a line to `columns` characters, not counting style codes. */
 function cut(line: string, columns: number): string {
   let shown = 0;
   let kept = "";

@@ -1,5 +1,5 @@
 /**
- * The cluster as the demo shows it: a table that follows what the members say.
+ * The demo's live table of member states.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import type { MemberProcess } from "../harness/member_process.ts";
 import type { Screen } from "./screen.ts";
 import { table } from "../harness/table.ts";
 
-/** ms between two pictures, beside those at each change. */
+/** Periodic redraw interval in ms. Changes also trigger a redraw. */
 const REFRESH = 100;
 
 /** Shows a cluster on a screen. */
@@ -27,14 +27,14 @@ export class Stage {
     cluster.onChange = () => this.#show();
   }
 
-  /** The show is over. */
+  /** Stops rendering. */
   close(): void {
     clearInterval(this.#clock);
     this.#cluster.onChange = () => {};
     this.#screen.close();
   }
 
-  /** Draws the table anew or, where there is no terminal, writes a line if another leads. */
+  /** Redraws the table. Without a terminal, prints a line when the leader changes. */
   #show(): void {
     if (this.#screen.isLive) this.#draw();
     else this.#tell();

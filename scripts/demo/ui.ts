@@ -1,5 +1,5 @@
 /**
- * `deno task demo --ui`: the cluster on a page, with buttons to be unkind to it.
+ * `deno task demo --ui`: shows the cluster on a page with buttons that inject faults.
  *
  * @module
  */
@@ -12,15 +12,15 @@ import { Cluster, type ClusterSettings } from "../harness/cluster.ts";
 import { isDeed, PageActs } from "./page_acts.ts";
 import { PageFeed } from "./page_feed.ts";
 
-/** ms between two looks at the cluster. */
+/** Polling interval in ms. */
 const LOOK = 100;
-/** Bytes of a request: more than any button sends. */
+/** Maximum request size in bytes, which is more than any button sends. */
 const LONGEST_REQUEST = 1000;
 
-/** A demo that is on. */
+/** A running demo. */
 export interface PageDemo {
   readonly url: string;
-  /** Ends the page and all processes; resolves to whether each ended by itself and in order. */
+  /** Stops the server and all processes. Resolves with whether all exited cleanly. */
   close(): Promise<boolean>;
 }
 

@@ -11,7 +11,7 @@ import process from "node:process";
 const [LANE = 0, LANES = 1] = process.env.POLIS_LANE?.split("/").map(Number) ?? [];
 const SHARE = Math.floor(12_000 / LANES);
 
-/** Below the ports that systems give to whoever binds port 0, so that nobody is given one in between. */
+/** Below the ephemeral range, so that the system does not assign a port between the check and its use. */
 const PORTS = { first: 20_000 + LANE * SHARE, count: SHARE };
 let nextPort = Math.floor(Math.random() * PORTS.count);
 

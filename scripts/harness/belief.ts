@@ -1,45 +1,45 @@
 /**
- * For how long a process believed that it led, and for how long two of them did.
+ * Records when processes report leading and detects overlaps.
  *
  * @module
  */
 
-/** A time during which every answer of `isLeader()` was true. Machine time in ms; see `MachineClock`. */
+/** A period in which every `isLeader()` call returned true. Times are in ms on the `MachineClock`. */
 export interface Belief {
-  /** The first answer. */
+  /** The time of the first sample. */
   readonly from: number;
-  /** The last answer. */
+  /** The time of the last sample. */
   readonly to: number;
   readonly token: number | null;
 }
 
-/** Who believed it. */
+/** A leadership period and its member. */
 export interface MemberBelief extends Belief {
   readonly member: string;
 }
 
-/** The first answer after a time without any. */
+/** The first sample after a pause. */
 export interface FirstAnswer {
-  /** How long nothing was asked, in ms. */
+  /** The length of the pause in ms. */
   readonly pause: number;
   readonly leads: boolean;
 }
 
-/** What to ask: one Democracy. */
+/** The part of a Democracy that is sampled. */
 export interface Believer {
   isLeader(): boolean;
   readonly token: number | null;
 }
 
-/** ms between two answers from which on the process is said to have been paused. */
+/** A longer gap between samples, in ms, counts as a pause. */
 const PAUSE = 250;
 
-/** The answers of one process, asked as often as it can. */
+/** The leadership samples of one process, taken as often as possible. */
 export class BeliefLog {
   readonly beliefs: Belief[] = [];
   readonly firstAnswers: FirstAnswer[] = [];
   samples = 0;
-  /** The longest time between two answers, pauses aside, in ms. */
+  /** The longest gap between samples in ms, excluding pauses. */
   longestGap = 0;
   readonly #now: () => number;
   #last: number | undefined;
@@ -49,11 +49,11 @@ export class BeliefLog {
     this.#now = now;
   }
 
-  /** Asks once. */
+  /** Takes one sample. */
   sample(believer: Believer): void {
     let at = this.#now();
     let leads = believer.isLeader();
-    // A process that was stopped in between does not know which instant this answer is of.
+    // Resample if the process was paused mid-sample, because the timestamp is then unreliable.
     while (this.#now() - at > PAUSE) {
       at = this.#now();
       leads = believer.isLeader();
@@ -70,7 +70,7 @@ export class BeliefLog {
     const current = this.#believes ? this.beliefs.at(-1) : undefined;
     this.#believes = leads;
     if (!leads) return;
-    // The lease may end between the answer and the question for its token.
+    // The lease may expire between `isLeader()` and reading the token.
     if (current === undefined || (token !== null && token !== current.token)) {
       this.beliefs.push({ from: at, to: at, token });
     } else {
@@ -79,11 +79,11 @@ export class BeliefLog {
   }
 }
 
-/** How two processes contradicted each other. */
+/** The overlap between leaderships. */
 export interface Contradiction {
-  /** For how long two or more believed that they led. */
+  /** Total time with two or more leaders. */
   readonly ms: number;
-  /** How many pairs of beliefs met; an instant counts, too. */
+  /** The number of overlapping pairs, including those that share only an instant. */
   readonly pairs: number;
 }
 
@@ -98,7 +98,7 @@ export function contradiction(beliefs: readonly MemberBelief[]): Contradiction {
   return { ms: doubled(beliefs), pairs };
 }
 
-/** For how long at least two believed. */
+/** Returns the total time with two or more leaders. */
 function doubled(beliefs: readonly Belief[]): number {
   const edges = beliefs.flatMap(({ from, to }) => [{ at: from, step: 1 }, { at: to, step: -1 }]);
   edges.sort((one, other) => one.at - other.at || one.step - other.step);

@@ -1,29 +1,29 @@
 /**
- * One clock for all processes of this machine. `performance.now()` starts at zero in each process, and in Deno so does
- * `process.hrtime`; only the wall clock is common to all, and that has milliseconds.
+ * A clock shared by all processes on this machine. `performance.now()` starts at zero in each process, as does
+ * `process.hrtime` in Deno. Only the wall clock is shared, but it has millisecond resolution.
  *
  * @module
  */
 
-/** Ticks of the wall clock looked at: one that came while the process was not running is told apart by the others. */
+/** Wall clock ticks to sample. Using several filters out a tick that occurred while the process was descheduled. */
 const TICKS = 4;
 
-/** ms since 1970 with the resolution of the monotonic clock. */
+/** Unix time in ms with the resolution of the monotonic clock. */
 export class MachineClock {
   #offset = measureOffset();
 
-  /** To be called once for each measurement: the wall clock may be slewed, and all processes must agree on it. */
+  /** Call this before each measurement. The wall clock may be slewed, and all processes must agree on it. */
   calibrate(): void {
     this.#offset = measureOffset();
   }
 
-  /** The time now. Two processes that calibrated at about the same time agree to some 10 µs. */
+  /** Returns the current time. Processes calibrated at about the same time agree to within tens of µs. */
   now(): number {
     return performance.now() + this.#offset;
   }
 }
 
-/** A tick of the wall clock is noticed late or in time, never early: the greatest difference is the best. */
+/** A wall clock tick can be observed late but never early, so the largest offset is the most accurate. */
 function measureOffset(): number {
   let offset = -Infinity;
   for (let tick = 0; tick < TICKS; tick++) {

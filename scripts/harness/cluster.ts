@@ -1,5 +1,5 @@
 /**
- * Several members on this machine, each a process of its own.
+ * A local cluster with one process per member.
  *
  * @module
  */
@@ -11,10 +11,10 @@ import { IN_DENO, type Launch, MemberProcess } from "./member_process.ts";
 import type { Answers, JoinSettings, MemberRecord } from "./protocol.ts";
 import { sleep, until } from "./waiting.ts";
 
-/** ms within which members of processes of their own agree, or else never will. */
+/** Maximum wait for agreement, in ms. */
 const AGREEMENT = 15_000;
 
-/** What all members share, and what the script wants to know of them. */
+/** Shared member settings and sampling options. */
 export interface ClusterSettings extends
   Pick<
     JoinSettings,
@@ -27,11 +27,11 @@ export interface ClusterSettings extends
   readonly sources?: readonly string[];
   /** How to start the member with this index; in Deno unless given. */
   readonly launch?: (index: number) => Launch;
-  /** Takes the addresses that members bind, and gives those that others send to: a relay's. */
+  /** Maps the members' bound addresses to the relay addresses that peers send to. */
   readonly relay?: (bound: readonly string[]) => Promise<readonly string[]>;
 }
 
-/** What the members have seen since {@linkcode Cluster.watch}. */
+/** The members' observations since {@linkcode Cluster.watch}. */
 export interface ClusterRecord {
   readonly members: ReadonlyMap<string, MemberRecord>;
   readonly beliefs: readonly MemberBelief[];
@@ -41,14 +41,14 @@ export interface ClusterRecord {
 /** A cluster whose first member is the heaviest. */
 export class Cluster {
   readonly settings: ClusterSettings;
-  /** In the order of their weights. */
+  /** Heaviest first. */
   readonly members: MemberProcess[] = [];
   readonly clock = new MachineClock();
-  /** Where members bind. */
+  /** The bound addresses. */
   readonly sources: readonly string[];
-  /** Where others send to. */
+  /** The advertised addresses. */
   readonly addresses: readonly string[];
-  /** Called whenever a member tells something. */
+  /** Called on every status report. */
   onChange: () => void = () => {};
   #cluster: string = crypto.randomUUID();
   #killed: MemberBelief[] = [];
@@ -72,22 +72,22 @@ export class Cluster {
     return this.settings.count - this.members.indexOf(member);
   }
 
-  /** The member that leads, as far as it has told. */
+  /** Returns the member that reports leading, if any. */
   leader(): MemberProcess | undefined {
     return this.members.find((member) => member.answers && member.status?.leads === true);
   }
 
-  /** All that are there and can answer. */
+  /** Returns the members that can respond. */
   present(): MemberProcess[] {
     return this.members.filter((member) => member.condition === "running" || member.condition === "starting");
   }
 
-  /** All join, at about the same time. */
+  /** Joins all members concurrently. */
   async joinAll(): Promise<Answers["join"][]> {
     return await Promise.all(this.members.map((member) => this.join(member)));
   }
 
-  /** All leave, and may join again as a new cluster, with members that have never been there. */
+  /** Makes all members leave. They can then rejoin as a new cluster with no history. */
   async leaveAll(): Promise<void> {
     await Promise.all(this.members.map((member) => member.ask({ name: "leave" })));
     for (const member of this.members) member.status = undefined;
@@ -117,14 +117,14 @@ export class Cluster {
     return leader ?? former;
   }
 
-  /** From now on everything is recorded. */
+  /** Starts recording. */
   async watch(): Promise<void> {
     this.#killed = [];
     this.clock.calibrate();
     await Promise.all(this.present().map((member) => member.ask({ name: "watch" })));
   }
 
-  /** What was seen since {@linkcode Cluster.watch}; what a killed member believed is in it up to its end. */
+  /** Returns the observations since {@linkcode Cluster.watch}, including those of killed members. */
   async record(): Promise<ClusterRecord> {
     const members = new Map<string, MemberRecord>();
     await Promise.all(
@@ -137,12 +137,12 @@ export class Cluster {
     return { members, beliefs, contradiction: contradiction(beliefs) };
   }
 
-  /** Kills a member as a crash would; resolves to when. */
+  /** Kills a member and resolves with the time of the kill. */
   async crash(member: MemberProcess): Promise<number> {
     const { beliefs } = await member.ask({ name: "record" });
     member.signal("SIGKILL");
     const at = this.clock.now();
-    // Its record is gone with it: it is taken to have believed until its end.
+    // The rest of its record is lost, so assume that it led until it died.
     const last = beliefs.at(-1);
     for (const belief of beliefs) {
       this.#killed.push({ ...belief, member: member.id, to: belief === last ? at : belief.to });
@@ -177,14 +177,14 @@ export class Cluster {
     return await member.ask({ name: "join", settings });
   }
 
-  /** Waits until those that were started anew may vote again. */
+  /** Waits until restarted members may vote again. */
   async settled(): Promise<MemberProcess> {
     await this.agreed();
     await sleep(this.settings.timeout + this.settings.interval);
     return await this.agreed();
   }
 
-  /** Ends all processes; resolves to whether each ended by itself and in order. */
+  /** Stops all processes. Resolves with whether all exited cleanly. */
   async end(): Promise<boolean> {
     const ended = await Promise.all(this.members.map((member) => member.end()));
     return ended.every((well) => well);

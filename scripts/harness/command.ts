@@ -1,5 +1,5 @@
 /**
- * The command line in processes of its own.
+ * Runs the CLI in subprocesses.
  *
  * @module
  */
@@ -38,7 +38,7 @@ export class Command {
     this.ended = new Promise((resolve) => this.child.on("close", (code, signal) => resolve({ code, signal })));
   }
 
-  /** What it has said so far. */
+  /** The output so far. */
   get output(): { readonly stdout: string; readonly stderr: string } {
     return { stdout: this.stdout, stderr: this.stderr };
   }
@@ -55,21 +55,21 @@ export class Command {
   }
 
   signal(name: NodeJS.Signals): void {
-    // Not `child.kill`: Deno's sends a process one signal at most.
+    // Avoid `child.kill`, which sends at most one signal per process in Deno.
     if (!this.#gone) process.kill(this.pid, name);
   }
 
-  /** Ends it without a word; resolves when it is gone. What it started may go on. */
+  /** Kills the process and waits for its exit. Its children may keep running. */
   async kill(): Promise<void> {
     this.signal("SIGKILL");
     await this.#exit;
   }
 }
 
-/** ms that one run may take. */
+/** Timeout per run, in ms. */
 const LIMIT = 60_000;
 
-/** Runs it to its end, which must come within a bounded time. */
+/** Runs the CLI to completion, with a timeout. */
 export async function runCli(
   args: readonly string[],
   environment?: Readonly<Record<string, string>>,

@@ -1,13 +1,13 @@
 /**
- * Questions to a process by its stdin, a JSON value a line, and their answers.
+ * Sends JSON-lines requests to a process's stdin and matches the replies.
  *
  * @module
  */
 
-/** ms after which a process that does not answer is taken for broken. */
+/** Reply timeout in ms. */
 const ANSWER_TIME = 15_000;
 
-/** The answer to a question, or why there is none. */
+/** A result or an error. */
 export type Reply =
   | { readonly reply: number; readonly answer: unknown }
   | { readonly reply: number; readonly error: string };
@@ -17,7 +17,7 @@ interface Pending {
   reject(error: Error): void;
 }
 
-/** The questions that one process was asked. */
+/** Tracks the pending requests to one process. */
 export class Conversation {
   readonly #name: string;
   readonly #say: (line: string) => void;
@@ -30,7 +30,7 @@ export class Conversation {
     this.#say = say;
   }
 
-  /** Asks something. Rejects when the process fails at it, ends, or does not answer in time. */
+  /** Sends a request. Rejects if it fails or times out, or if the process exits. */
   async ask(command: { readonly name: string }, patience = ANSWER_TIME): Promise<unknown> {
     const seq = ++this.#seq;
     const answer = new Promise<unknown>((resolve, reject) => this.#pending.set(seq, { resolve, reject }));
@@ -47,14 +47,14 @@ export class Conversation {
     }
   }
 
-  /** Takes what the process has answered. */
+  /** Handles a reply. */
   hear(line: Reply): void {
     const pending = this.#pending.get(line.reply);
     if ("error" in line) pending?.reject(new Error(`${this.#name}: ${line.error}`));
     else pending?.resolve(line.answer);
   }
 
-  /** The process will answer nothing any more. */
+  /** Rejects all pending requests. */
   end(error: Error): void {
     for (const { reject } of this.#pending.values()) reject(error);
   }

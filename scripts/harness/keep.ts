@@ -1,5 +1,5 @@
 /**
- * What the core wants done, or the wire has read, kept for later: both use the objects of heartbeats again.
+ * Copies effects and decoded messages for later use, because the core and the codec reuse heartbeat objects.
  *
  * @module
  */
@@ -7,9 +7,9 @@
 import type { Effect } from "../../src/core/effect.ts";
 import type { Gossip, Message, Status } from "../../src/core/message/message.ts";
 
-// Field by field: what happens millions of times must not copy objects by their keys.
+// Copy field by field. Generic copies are too slow for a path that runs millions of times.
 
-/** An effect of a step, as it will still be after the next. */
+/** Returns an effect that stays valid after the next step. */
 export function keepEffect(effect: Effect): Effect {
   if (effect.kind === "round-trip") return { kind: "round-trip", ms: effect.ms };
   if (effect.kind !== "send") return effect;
@@ -17,7 +17,7 @@ export function keepEffect(effect: Effect): Effect {
   return { kind: "send", address, cookie, message: keepMessage(message) };
 }
 
-/** What a message says, kept for later. Rumors, claims and votes are never changed. */
+/** Returns a message that is safe to retain. Rumors, claims and votes are immutable and need no copy. */
 export function keepMessage(message: Message): Message {
   if (message.kind === "ping") {
     const { status, request, answer, gossip } = message;

@@ -1,6 +1,6 @@
 /**
- * Names of namespaces that tell which process they belong to, so that a later run can remove those of a run that was
- * killed, and leaves alone those of one that runs beside it.
+ * Names network namespaces after their owning process. A later run can then clean up after killed runs without
+ * disturbing concurrent ones.
  *
  * @module
  */
@@ -8,12 +8,12 @@
 import { capture } from "./process.ts";
 
 const PREFIX = "democracy";
-/** Where a process's start is, counted from the end of its name. */
+/** Index of the start time in `/proc/PID/stat`, counted from after the process name. */
 const START_FIELD = 19;
 
 let networks = 0;
 
-/** When a process was started, in ticks since the machine was; undefined when there is none. */
+/** Returns a process's start time in ticks since boot, or undefined if it does not exist. */
 function startOf(pid: number): string | undefined {
   try {
     const stat = Deno.readTextFileSync(`/proc/${pid}/stat`);
@@ -23,22 +23,22 @@ function startOf(pid: number): string | undefined {
   }
 }
 
-/** The beginning of names that nobody else has. */
+/** Returns a unique name prefix. */
 export function ownName(): string {
   return `${PREFIX}_${Deno.pid}_${startOf(Deno.pid)}_${networks++}`;
 }
 
-/** Where `ip netns exec` takes a namespace's files of `/etc` from. */
+/** Returns the directory from which `ip netns exec` takes a namespace's `/etc` files. */
 export function furnitureOf(namespace: string): string {
   return `/etc/netns/${namespace}`;
 }
 
-/** The text with the part of the names that is the same in no two runs cut off. */
+/** Strips the run-specific name prefixes from the text. */
 export function withoutOwnNames(text: string): string {
   return text.replaceAll(new RegExp(`${PREFIX}_\\d+_\\w+?_\\d+_`, "g"), "");
 }
 
-/** Whether the namespace is one of a process that is gone. */
+/** Whether the namespace's owner has exited. */
 export function isLeftover(namespace: string): boolean {
   const [, pid, start] = new RegExp(`^${PREFIX}_(\\d+)_(\\d+)_\\d+_`).exec(namespace) ?? [];
   return pid !== undefined && startOf(Number(pid)) !== start;
@@ -52,7 +52,7 @@ export async function killIn(namespace: string): Promise<number> {
     try {
       Deno.kill(pid, "SIGKILL");
     } catch {
-      // It went a moment ago.
+      // The process has already exited.
     }
   }
   return pids.length;

@@ -1,10 +1,10 @@
 /**
- * Text as lines.
+ * Line splitting.
  *
  * @module
  */
 
-/** Cuts a stream of bytes into its lines. */
+/** Splits a byte stream into lines. */
 export async function* readLines(stream: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
   let rest = "";

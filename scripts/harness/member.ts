@@ -1,5 +1,5 @@
 /**
- * One member as a process of its own, in Deno or Node: does what its stdin says, and ends when that ends.
+ * A member process for Deno or Node. It reads commands from stdin and exits when stdin closes.
  *
  * @module
  */
@@ -25,7 +25,7 @@ class Member {
   #elections: NamedElection[] = [];
   #electedAt: number | undefined;
 
-  /** Does one thing; the answer is for whoever asked. */
+  /** Runs a command and returns its reply. */
   async obey(command: Command): Promise<Answers[keyof Answers]> {
     switch (command.name) {
       case "join":

@@ -9,10 +9,10 @@ import { Conversation } from "./conversation.ts";
 import { readLines } from "./lines.ts";
 import type { Answers, Command, Line, MemberStatus } from "./protocol.ts";
 
-/** What is known to have been done to a process. */
+/** The known state of a process. */
 export type Condition = "starting" | "running" | "blocked" | "paused" | "killed" | "ended";
 
-/** ms that a process may take to end by itself. */
+/** Graceful exit timeout in ms. */
 const FAREWELL = 5_000;
 const KEPT_STDERR = 2_000;
 
@@ -20,11 +20,11 @@ const KEPT_STDERR = 2_000;
 export interface Launch {
   readonly program: string;
   readonly args: readonly string[];
-  /** Where the worker's module is, when a bundler has moved it. */
+  /** The worker module's URL, if a bundler has moved it. */
   readonly workerUrl?: string;
 }
 
-/** In Deno, on this machine's own network. */
+/** Runs the member in Deno on the host network. */
 export const IN_DENO: Launch = {
   program: Deno.execPath(),
   args: ["run", "--quiet", "--allow-net", "--allow-read", "scripts/harness/member.ts"],
@@ -37,9 +37,9 @@ export class MemberProcess {
   readonly id: string;
   readonly pid: number;
   condition: Condition = "starting";
-  /** What it said last. */
+  /** The last reported status. */
   status: MemberStatus | undefined;
-  /** Called at each status. */
+  /** Called on every status report. */
   onStatus: () => void = () => {};
   readonly #child: Deno.ChildProcess;
   readonly #stdin: WritableStreamDefaultWriter<Uint8Array<ArrayBuffer>>;
@@ -65,12 +65,12 @@ export class MemberProcess {
     void this.#awaitEnd();
   }
 
-  /** Whether it was heard of, and nothing was done to it that keeps it from answering. */
+  /** Whether it has reported a status and is able to respond. */
   get answers(): boolean {
     return this.condition === "running" && this.status !== undefined;
   }
 
-  /** Tells it to do something. Rejects when it fails, ends, or does not answer in time. */
+  /** Sends a command. Rejects if it fails or times out, or if the process exits. */
   async ask<Name extends keyof Answers>(
     command: Extract<Command, { name: Name }>,
     patience?: number,
@@ -90,14 +90,14 @@ export class MemberProcess {
     await this.#child.status;
   }
 
-  /** Ends it, by its own will if it has any; resolves to whether it had, and ended with 0. */
+  /** Asks the process to exit and kills it after a timeout. Resolves with whether it exited cleanly. */
   async end(): Promise<boolean> {
     if (this.condition === "killed") {
       await this.#child.status;
       return true;
     }
     if (this.condition === "paused") this.signal("SIGCONT");
-    // Its stdin ends, and so does it.
+    // Closing stdin makes it exit.
     this.#stdin.close().catch(() => {});
     let forced = false;
     const timer = setTimeout(() => {

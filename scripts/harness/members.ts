@@ -1,5 +1,5 @@
 /**
- * Clusters on loopback within this process: everything waits for a condition, and for a bounded time.
+ * In-process clusters on loopback. Every wait has a condition and a timeout.
  *
  * @module
  */
@@ -29,7 +29,7 @@ export async function agreed(members: readonly Democracy[]): Promise<Democracy> 
   return leader;
 }
 
-/** Members of one cluster, the first the heaviest, each with an id of its own. */
+/** Runs a test with a cluster. Members have distinct ids, and the first is the heaviest. */
 export async function withCluster(
   options: Partial<Options> | ((index: number) => Partial<Options>),
   test: (members: Democracy[]) => Promise<void>,

@@ -1,5 +1,5 @@
 /**
- * Which named elections a member leads by its own view: what the application's thread would see.
+ * Models the application thread's view of which named elections a member leads.
  *
  * @module
  */
@@ -23,7 +23,7 @@ export class NamedViews {
   readonly #leads = new Map<string, NamedLead>();
   readonly #leases: NamedLease[] = [];
 
-  /** Takes what a step wants done. */
+  /** Applies an effect. */
   take(effect: Effect): void {
     if (effect.kind === "lead") {
       const { election, leading, term, slot, generation } = effect;
@@ -35,7 +35,7 @@ export class NamedViews {
     this.#leases[slot] = { generation, deadline, wallDeadline };
   }
 
-  /** The term in which it leads at these times on its own clocks, in ms; undefined where it does not. */
+  /** Returns the term if the member leads at these local times (ms), otherwise undefined. */
   termAt(election: string, now: number, wall: number): number | undefined {
     const lead = this.#leads.get(election);
     const lease = lead && this.#leases[lead.slot];
@@ -44,7 +44,7 @@ export class NamedViews {
     return holds ? lead?.term : undefined;
   }
 
-  /** What it leads at these times, with the terms. */
+  /** Returns the elections that it leads at these times, with their terms. */
   ledAt(now: number, wall: number): [election: string, term: number][] {
     return [...this.#leads.keys()].flatMap((election): [string, number][] => {
       const term = this.termAt(election, now, wall);

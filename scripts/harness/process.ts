@@ -1,30 +1,29 @@
 /**
- * Programs started by the scripts. Deno itself is started by the path of the running executable: a person who
- * runs a task through `npx` has no `deno` on PATH.
+ * Subprocess helpers. Deno is started by its executable path, because a task run through `npx` has no `deno` on PATH.
  *
  * @module
  */
 
 import { fileURLToPath } from "node:url";
 
-/** The root of the repository, without a slash at its end. */
+/** The repository root, without a trailing slash. */
 export const ROOT: string = fileURLToPath(new URL("../..", import.meta.url)).replace(/[\\/]$/, "");
 
 /**
- * Has tests and their type check take from npm what `deno.json` takes from JSR: the assertions. The tasks always give it to Deno, so that
- * they do the same wherever they run; without it `deno test` works as well where JSR answers.
+ * Makes tests and their type check load the assertion library from npm instead of JSR. Tasks always pass this flag so
+ * that they behave the same everywhere. Plain `deno test` also works if JSR is reachable.
  */
 export const NPM_IMPORTS: string = `--import-map=${ROOT}/tests/npm_only.import_map.json`;
 
-/** What to start, and how. */
+/** Options for running a program. */
 export interface RunOptions {
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string>>;
-  /** ms after which the program is killed; never by default. */
+  /** Time until the program is killed, in ms. Unlimited by default. */
   readonly timeout?: number;
 }
 
-/** What a program left behind. */
+/** A program's exit status and output. */
 export interface RunResult {
   readonly ok: boolean;
   readonly code: number;
@@ -34,7 +33,7 @@ export interface RunResult {
   readonly timedOut: boolean;
 }
 
-/** Writes to standard output all that is given, as it is. */
+/** Writes the whole text to stdout unchanged. */
 export function print(text: string): void {
   const bytes = new TextEncoder().encode(text);
   for (let written = 0; written < bytes.length;) written += Deno.stdout.writeSync(bytes.subarray(written));
@@ -51,7 +50,7 @@ function commandOf(program: string, args: readonly string[], options: RunOptions
   });
 }
 
-/** Kills the child when its time is up; `stop` calls that off and says whether it came to it. */
+/** Kills the child on timeout. `stop` cancels the timer and returns whether it fired. */
 function bound(child: Deno.ChildProcess, timeout: number | undefined): { stop(): boolean } {
   let timedOut = false;
   const timer = timeout === undefined ? undefined : setTimeout(() => {
@@ -66,7 +65,7 @@ function bound(child: Deno.ChildProcess, timeout: number | undefined): { stop():
   };
 }
 
-/** Runs a program whose output the user sees; resolves to whether it ended with 0. */
+/** Runs a program with inherited output. Resolves with whether it exited with 0. */
 export async function show(program: string, args: readonly string[], options: RunOptions = {}): Promise<boolean> {
   const child = commandOf(program, args, options, "inherit").spawn();
   const limit = bound(child, options.timeout);
@@ -75,21 +74,21 @@ export async function show(program: string, args: readonly string[], options: Ru
   return success;
 }
 
-/** A program that runs, and may be ended with all that it has started. */
+/** A running program that can be killed with its descendants. */
 export interface Followed {
-  /** Resolves when it has ended and all that it wrote was handed on. */
+  /** Resolves once it has exited and all output has been forwarded. */
   readonly ended: Promise<Deno.CommandStatus>;
-  /** Ends it, and what it has started and what has not left its process group. */
+  /** Kills its process group. */
   kill(): void;
 }
 
-/** What is to be ended when somebody ends this program: a terminal tells only its own process group. */
+/** Programs to kill when this process is terminated. A terminal signals only its own process group. */
 const followed = new Set<Followed>();
 let forwarding = false;
-/** What is said before this program ends because somebody has ended it. */
+/** Messages to print on termination. */
 const lastWords = new Set<() => string>();
 
-/** Has this said when somebody ends this program, by a signal, as long as programs are followed. */
+/** Registers a message to print if a signal terminates this process while it follows programs. */
 export function sayBeforeEnding(words: () => string): void {
   lastWords.add(words);
 }
@@ -106,7 +105,7 @@ function forwardSignals(): void {
   }
 }
 
-/** ms that output is waited for after its program has ended. */
+/** How long to wait for output after a program exits, in ms. */
 const LEFTOVER = 5000;
 
 function readText(
@@ -123,7 +122,7 @@ function readText(
   return { done: read(), stop: () => void reader.cancel() };
 }
 
-/** Runs a program in a process group of its own; what it writes is handed on as it comes. */
+/** Runs a program in its own process group and streams its output. */
 export function follow(
   program: string,
   args: readonly string[],
@@ -146,7 +145,7 @@ export function follow(
   });
   const result: Followed = {
     ended: child.status.then(async (status) => {
-      // What it has left behind may hold its output open for ever.
+      // Leftover children may keep the pipes open forever.
       const limit = setTimeout(() => readings.forEach(({ stop }) => stop()), LEFTOVER);
       await Promise.all(readings.map(({ done }) => done));
       clearTimeout(limit);
@@ -158,7 +157,7 @@ export function follow(
         if (detached) Deno.kill(-child.pid, "SIGKILL");
         else child.kill("SIGKILL");
       } catch {
-        // It went a moment ago.
+        // The process has already exited.
       }
     },
   };

@@ -1,5 +1,5 @@
 /**
- * What a member's process and the script that started it say to each other: one JSON value a line, by stdin and stdout.
+ * The JSON-lines protocol between the script and a member process, over stdin and stdout.
  *
  * @module
  */
@@ -7,36 +7,36 @@
 import type { Stats } from "../../mod.ts";
 import type { Belief, FirstAnswer } from "./belief.ts";
 
-/** How to join. */
+/** A member's settings. */
 export interface JoinSettings {
   readonly id: string;
   readonly weight: number;
   readonly source: string;
-  /** Where others reach it, when that is not `source`. */
+  /** The advertised address, if it differs from `source`. */
   readonly advertise?: string;
   readonly peers: readonly string[];
   readonly cluster: string;
   readonly interval: number;
   readonly timeout: number;
-  /** ms, or "until-idle"; the `timeout` unless given. */
+  /** A duration in ms, or "until-idle". Defaults to `timeout`. */
   readonly quarantine?: number | "until-idle" | undefined;
   /** The path of a state file; none unless given. */
   readonly state?: string | undefined;
   readonly stallTimeout: number;
-  /** A majority, unless given. */
+  /** Defaults to a majority. */
   readonly quorum?: "none";
-  /** Where the worker's module is, when a bundler has moved it. */
+  /** The worker module's URL, if a bundler has moved it. */
   readonly workerUrl?: string;
-  /** ms between two questions to `isLeader()`; 0 for none. */
+  /** Time between `isLeader()` samples, in ms. 0 disables sampling. */
   readonly sampleEvery: number;
-  /** ms between two reports of the status, beside those at each change; 0 for none. */
+  /** Time between periodic status reports, in ms. With 0, only changes are reported. */
   readonly statusEvery: number;
 }
 
 /** From the script to a member. */
 export type Command =
   | { readonly name: "join"; readonly settings: JoinSettings }
-  /** Sets the clock, and starts a new record. */
+  /** Calibrates the clock and starts a new record. */
   | { readonly name: "watch" }
   | { readonly name: "record" }
   /** Blocks the main thread. */
@@ -44,22 +44,22 @@ export type Command =
   | { readonly name: "resign" }
   | { readonly name: "leave" }
   | { readonly name: "usage" }
-  /** Stands in so many named elections. */
+  /** Enters this many named elections. */
   | { readonly name: "stand"; readonly elections: number }
   | { readonly name: "leads" };
 
-/** What happened to a member, by its own events. */
+/** An event emitted by a member. */
 export interface Happening {
   readonly type: "added" | "removed" | "leader" | "elected" | "resigned" | "error";
   /** Machine time. */
   readonly at: number;
-  /** The member it is about; null when nobody leads. */
+  /** The member concerned, or null if there is no leader. */
   readonly id: string | null;
   readonly token?: number;
   readonly reason?: string;
 }
 
-/** What a member has seen since `watch`. */
+/** A member's observations since `watch`. */
 export interface MemberRecord {
   readonly beliefs: readonly Belief[];
   readonly firstAnswers: readonly FirstAnswer[];
@@ -68,45 +68,45 @@ export interface MemberRecord {
   readonly happenings: readonly Happening[];
 }
 
-/** What a member's process has used since its start. */
+/** A process's resource usage since it started. */
 export interface Usage {
   readonly at: number;
-  /** ms of a core, in user and system mode. */
+  /** User and system CPU time, in ms. */
   readonly cpu: number;
-  /** Bytes. */
+  /** Resident memory in bytes. */
   readonly rss: number;
   /** Absent before it joined. */
   readonly stats?: Stats;
 }
 
-/** What is answered to each command. */
+/** The reply to each command. */
 export interface Answers {
-  /** `started` and `ready` are machine times: the constructor's, and that of the promise. */
+  /** The machine times of the constructor call and of `ready` resolving. */
   readonly join: { readonly started: number; readonly ready: number };
   readonly watch: { readonly at: number };
   readonly record: MemberRecord;
-  /** When it began and ended, and what `isLeader()` said at the first instruction after. */
+  /** The start and end of the block, and the result of `isLeader()` immediately after it. */
   readonly block: { readonly from: number; readonly to: number; readonly leads: boolean };
   /** When it was called. */
   readonly resign: { readonly at: number };
   readonly leave: { readonly at: number };
   readonly usage: Usage;
   readonly stand: { readonly at: number };
-  /** How many named elections it leads, and when it was last elected in one; `undefined` before. */
+  /** The number of named elections that it leads, and the time of its latest win, if any. */
   readonly leads: { readonly led: number; readonly electedAt: number | undefined };
 }
 
-/** What a member tells by itself. */
+/** An unsolicited status report. */
 export interface MemberStatus {
   /** Machine time. */
   readonly at: number;
   readonly leads: boolean;
   readonly token: number | null;
-  /** ms that its lease has left. */
+  /** The remaining lease time in ms. */
   readonly remaining: number;
   /** The id of the leader. */
   readonly leader: string | null;
-  /** The ids of those alive, itself included. */
+  /** The ids of the live members, including this one. */
   readonly members: readonly string[];
 }
 

@@ -1,16 +1,16 @@
 /**
- * A network of bad manners between members. Each member is known by an address of the relay, and sees every
- * other one write from the address that it is known by.
+ * A UDP relay that injects network faults. Each member advertises a relay address, and its datagrams appear to come
+ * from that address.
  *
  * @module
  */
 
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 
-/** Whether the datagram from one member to another, by their places, gets through. */
+/** Decides whether a datagram passes between the members with these indexes. */
 export type Passes = (from: number, to: number) => boolean;
 
-/** In how many ms the copies of one datagram arrive. */
+/** Returns the delay of each copy of a datagram, in ms. */
 export type Delays = () => readonly number[];
 
 interface Endpoint {
@@ -23,22 +23,24 @@ function endpoint(address: string): Endpoint {
   return { host: address.slice(0, colon), port: Number(address.slice(colon + 1)) };
 }
 
-/** Takes datagrams from members, and passes on what it likes to, when and as often as it likes to. */
+/** Forwards datagrams with configurable loss, delay and duplication. */
 export class Relay {
   passes: Passes = () => true;
-  /** Once and at once, unless set. */
+  /** By default, each datagram is delivered once without delay. */
   delays: Delays | undefined;
   passed = 0;
   lost = 0;
   /** Copies beyond the first. */
   doubled = 0;
-  /** Datagrams that came after a later one of the same member to the same. */
+  /** Datagrams delivered out of order on their link. */
   overtaken = 0;
   readonly #sockets: Socket[] = [];
   readonly #latest = new Map<string, number>();
   #members: readonly Endpoint[] = [];
 
-  /** Takes the addresses that members bind; resolves to those that they shall be known by, free ones unless given. */
+  /**
+   * Opens a socket for each bound address and returns the addresses to advertise. Uses free ports unless `at` is given.
+   */
   async open(bound: readonly string[], at: readonly string[] = bound.map(() => "127.0.0.1:0")): Promise<string[]> {
     this.#members = bound.map(endpoint);
     for (const [place, address] of at.entries()) {
@@ -79,17 +81,17 @@ export class Relay {
   }
 }
 
-/** Loses this share of all datagrams, each by itself. */
+/** Drops each datagram independently with this probability. */
 export function losing(share: number): Passes {
   return () => Math.random() >= share;
 }
 
-/** Lets nothing pass between the members of two sides. */
+/** Partitions `side` from the other members. */
 export function parting(side: ReadonlySet<number>): Passes {
   return (from, to) => side.has(from) === side.has(to);
 }
 
-/** A member that is heard, and hears nothing. */
+/** Drops all datagrams to a member. It can still send. */
 export function deafening(member: number): Passes {
   return (_, to) => to !== member;
 }

@@ -1,12 +1,12 @@
 /**
- * The page on this machine, for the demo and the simulator.
+ * Serves the page locally for the demo and the simulator.
  *
  * @module
  */
 
 import { type PageMode, pageResponse } from "../../src/ui/respond.ts";
 
-/** The port that is served unless another is asked for. */
+/** The default port. */
 export const DEFAULT_PORT = 4041;
 
 /** A server. */
@@ -15,14 +15,14 @@ export interface PageServer {
   close(): Promise<void>;
 }
 
-/** Answers what the page asks for; undefined for anything else. */
+/** Handles a request from the page. Returns undefined for unknown names. */
 export type Answer = (name: string, request: Request) => Response | undefined | Promise<Response | undefined>;
 
 /**
- * Serves the page on 127.0.0.1 alone. Another page in the same browser is refused: it may have any name resolve to
- * 127.0.0.1, and the demo kills processes.
+ * Serves the page on 127.0.0.1 only. Rejects other origins and hosts, because any site can resolve its name to
+ * 127.0.0.1 and the demo kills processes.
  *
- * Throws an Error that says what to do where the port is taken.
+ * Throws an actionable error if the port is in use.
  */
 export function servePage(mode: PageMode, port: number, answer: Answer): PageServer {
   let host = "";

@@ -1,5 +1,5 @@
 /**
- * A cluster of processes for a while, and what came of what was done to its leader.
+ * Runs a temporary cluster of processes and measures the effect of disrupting its leader.
  *
  * @module
  */
@@ -14,17 +14,17 @@ export interface Timing {
   readonly timeout: number;
 }
 
-/** What a user gets who says nothing. */
+/** The library's default timing. */
 export const DEFAULT_TIMING: Timing = { interval: 200, timeout: 1000 };
-/** For those who want it quicker. */
+/** A faster timing. */
 export const QUICK_TIMING: Timing = { interval: 50, timeout: 250 };
 
-/** How a figure names its timing. */
+/** Formats a timing for a figure's label. */
 export function named({ interval, timeout }: Timing): string {
   return `${interval}/${timeout}`;
 }
 
-/** Starts a cluster of processes, and ends it whatever happens. */
+/** Runs `use` with a cluster of processes and always stops it afterwards. */
 export async function withProcesses<Result>(
   settings: Partial<ClusterSettings> & Timing,
   use: (cluster: Cluster) => Promise<Result>,
@@ -37,16 +37,19 @@ export async function withProcesses<Result>(
   }
 }
 
-/** What came of it. */
+/** The result of displacing a leader. */
 export interface Displacement {
   readonly leader: MemberProcess;
   readonly successor: MemberProcess;
   readonly record: ClusterRecord;
-  /** ms from the deed to the first `true` that another member answered. */
+  /** Time from the fault until another member first reported leading, in ms. */
   readonly failover: number;
 }
 
-/** Does something to the leader at a random moment of its interval, and waits for another. The deed tells when it was done. */
+/**
+ * Disrupts the leader at a random point in its interval and waits for a successor. `deed` returns the time of the
+ * fault.
+ */
 export async function displace(
   cluster: Cluster,
   deed: (leader: MemberProcess) => Promise<number>,
@@ -72,12 +75,12 @@ export async function pause(cluster: Cluster, leader: MemberProcess): Promise<{ 
   leader.signal("SIGCONT");
   await sleep(cluster.settings.interval);
   const { firstAnswers } = await leader.ask({ name: "record" });
-  // The machine itself may have stood still for a moment, too.
+  // Use the longest pause, because the machine itself may also have stalled briefly.
   const longest = [...firstAnswers].sort((one, other) => other.pause - one.pause)[0];
   return { at, firstAnswer: longest?.leads ?? true };
 }
 
-/** How often something was elected while it was recorded. */
+/** Counts the recorded events of a type. */
 export function countHappenings(record: ClusterRecord, type: "elected" | "removed"): number {
   return [...record.members.values()].reduce(
     (total, { happenings }) => total + happenings.filter((happening) => happening.type === type).length,

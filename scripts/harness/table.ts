@@ -1,10 +1,10 @@
 /**
- * Tables of plain text.
+ * Plain-text tables.
  *
  * @module
  */
 
-/** Columns as wide as their widest cell; cells that look like numbers stand on the right. */
+/** Formats a table. Columns fit their widest cell, and numbers are right-aligned. */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string[] {
   const widths = head.map((name, column) =>
     Math.max(...[head, ...rows].map((row) => (row[column] ?? "").length), name.length)

@@ -1,5 +1,5 @@
 /**
- * Waits for a time, or for a condition and a bounded time.
+ * Sleeping, and polling with a timeout.
  *
  * @module
  */
@@ -9,7 +9,7 @@ export function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-/** Waits until `condition` holds; rejects when it has not after `ms`. */
+/** Waits until `condition` holds. Rejects after `ms`. */
 export async function until(what: string, condition: () => boolean, ms = 10_000): Promise<void> {
   const end = performance.now() + ms;
   while (!condition()) {

@@ -7,23 +7,23 @@
 import type { Discovery } from "../../src/discovery/discovery.ts";
 import type { Logger } from "../../src/logger.ts";
 
-/** What was logged. */
+/** A log entry. */
 export interface Logged {
   readonly level: "debug" | "info" | "warn" | "error";
   readonly message: string;
 }
 
-/** Keeps what a discovery yields, logs and throws. */
+/** Records a discovery's updates, logs and errors. */
 export class Watcher {
   /** All updates so far. */
   readonly updates: (readonly string[])[] = [];
-  /** Who votes of each update, and how many do. */
+  /** The voters and cluster size of each update. */
   readonly voters: (readonly [voters: readonly string[] | undefined, clusterSize: number | undefined])[] = [];
   /** All messages so far. */
   readonly log: Logged[] = [];
-  /** Whether the last update may be out of date, each time that was told. */
+  /** The argument of each `onStale` call. */
   readonly stale: boolean[] = [];
-  /** What the iteration threw. */
+  /** The error thrown by the iteration, if any. */
   error: Error | undefined;
   readonly #stop = new AbortController();
   readonly #done: Promise<void>;
@@ -33,7 +33,7 @@ export class Watcher {
     this.#done = this.#follow(discovery, source);
   }
 
-  /** The update of this number, once it is there; rejects after 10 s. */
+  /** Waits for the update at `index`. Rejects after 10 s. */
   async update(index: number): Promise<readonly string[]> {
     await this.until(() => this.updates.length > index);
     return this.updates[index] ?? [];

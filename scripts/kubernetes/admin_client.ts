@@ -1,5 +1,5 @@
 /**
- * What a person would do with kubectl, for tests: JSON in and out, as an administrator with a client certificate.
+ * A kubectl substitute for tests. It exchanges JSON using an administrator's client certificate.
  *
  * @module
  */
@@ -8,10 +8,10 @@ import { readFileSync } from "node:fs";
 import { request as httpsRequest } from "node:https";
 import type { Certificates } from "./certificates.ts";
 
-/** An object of Kubernetes, or a part of one. */
+/** A Kubernetes object or part of one. */
 export type Json = { [name: string]: unknown };
 
-/** What the API server says. */
+/** An API server response. */
 export interface Answer {
   readonly status: number;
   readonly text: string;
@@ -32,7 +32,7 @@ export class AdminClient {
     this.#certificates = certificates;
   }
 
-  /** One request. Rejects where nobody answers. */
+  /** Sends a request. Rejects if the server is unreachable. */
   request(method: string, path: string, body?: Json, type = contentType(method)): Promise<Answer> {
     const { ca, adminCertificate, adminKey } = this.#certificates;
     return new Promise((resolve, reject) => {
@@ -59,7 +59,7 @@ export class AdminClient {
     });
   }
 
-  /** One request that must succeed. */
+  /** Sends a request and throws unless it succeeds. */
   async call(method: string, path: string, body?: Json, type = contentType(method)): Promise<Json> {
     const { status, text } = await this.request(method, path, body, type);
     if (status < 200 || status > 299) throw new Error(`${method} ${path}: ${status} ${text}`);
@@ -75,12 +75,12 @@ export class AdminClient {
     }
   }
 
-  /** The version that the API server tells. */
+  /** Returns the API server's version. */
   async version(): Promise<string> {
     return String((await this.call("GET", "/version")).gitVersion);
   }
 
-  /** A fresh token of a service account, by the TokenRequest API. */
+  /** Creates a service account token with the TokenRequest API. */
   async token(namespace: string, serviceAccount: string, seconds = 3600): Promise<string> {
     const path = `/api/v1/namespaces/${namespace}/serviceaccounts/${serviceAccount}/token`;
     const body = { apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest", spec: { expirationSeconds: seconds } };
@@ -88,7 +88,7 @@ export class AdminClient {
     return String((status as Json).token);
   }
 
-  /** The API server's own count of requests, summed over what matches all labels: `apiserver_request_total`. */
+  /** Sums the `apiserver_request_total` series that match all labels. */
   async requestsServed(labels: Readonly<Record<string, RegExp>>): Promise<number> {
     const { text } = await this.request("GET", "/metrics");
     let total = 0;

@@ -1,7 +1,7 @@
 /**
- * The programs of a Kubernetes control plane: etcd and kube-apiserver. They come from the folder `KUBEBUILDER_ASSETS`
- * where that is set; else etcd from the system or from Debian's package, and kube-apiserver built once from its Go module,
- * pinned, into a cache outside of the repository.
+ * Locates etcd and kube-apiserver. Uses the `KUBEBUILDER_ASSETS` directory if it is set. Otherwise etcd comes from the
+ * system or the Debian package, and kube-apiserver is built once from a pinned Go module and cached outside the
+ * repository.
  *
  * @module
  */
@@ -17,7 +17,7 @@ export interface Binaries {
   readonly apiserver: string;
 }
 
-/** The programs in the folder that the user names, if any. */
+/** Returns the programs in `KUBEBUILDER_ASSETS`, if it is set. */
 async function assetsFolder(): Promise<Binaries | undefined> {
   const assets = Deno.env.get("KUBEBUILDER_ASSETS");
   if (!assets) return undefined;
@@ -28,7 +28,7 @@ async function assetsFolder(): Promise<Binaries | undefined> {
   return found;
 }
 
-/** Where there can be no control plane at all. */
+/** Throws if this machine cannot run a control plane. */
 async function refuse(): Promise<void> {
   if (Deno.build.os !== "linux") throw new UnavailableError(`kube-apiserver runs on Linux, this is ${Deno.build.os}`);
   if (await onPath("openssl") === undefined) {
@@ -36,7 +36,7 @@ async function refuse(): Promise<void> {
   }
 }
 
-/** The path of etcd, or undefined where it has to be fetched. */
+/** Returns the path of etcd, or undefined if it must be fetched. */
 async function findEtcd(): Promise<string | undefined> {
   const cached = `${cacheFolder()}/etcd`;
   const found = await onPath("etcd") ?? (await isFile(cached) ? cached : undefined);
@@ -49,9 +49,7 @@ async function findEtcd(): Promise<string | undefined> {
 }
 
 /**
- * What {@linkcode ensureBinaries} would have to make here, in words; it makes nothing.
- *
- * Throws an UnavailableError like it.
+ * Describes what {@linkcode ensureBinaries} would fetch or build, without doing it. Throws the same UnavailableError.
  */
 export async function whatIsMissing(): Promise<string[]> {
   await refuse();
@@ -65,9 +63,9 @@ export async function whatIsMissing(): Promise<string[]> {
 }
 
 /**
- * Finds the programs, and makes those that are missing; `say` is told what takes long.
+ * Finds the programs and fetches or builds missing ones. Reports slow steps to `say`.
  *
- * Throws an UnavailableError that says what is missing where they can be neither found nor made here.
+ * @throws {UnavailableError} If a program cannot be obtained.
  */
 export async function ensureBinaries(say: (line: string) => void = () => {}): Promise<Binaries> {
   await refuse();
@@ -85,7 +83,7 @@ async function fetchEtcd(say: (line: string) => void): Promise<string> {
   say("fetching etcd from Debian's package etcd-server");
   const folder = await Deno.makeTempDir({ prefix: "democracy_etcd_" });
   try {
-    // Unpacked, not installed: nothing of the system changes, and only updating the lists may need root.
+    // Unpack instead of installing, to leave the system unchanged. Only updating the package lists may need root.
     let download = await capture("apt-get", ["download", "etcd-server"], { cwd: folder });
     if (!download.ok) {
       await capture("apt-get", ["update"], { timeout: 120_000 });

@@ -1,5 +1,5 @@
 /**
- * Programs that are built from their Go modules, pinned, each once, into a cache outside of the repository.
+ * Builds programs from pinned Go modules and caches them outside the repository.
  *
  * @module
  */
@@ -11,19 +11,19 @@ import { UnavailableError } from "./unavailable_error.ts";
 const BUILD_TIMEOUT = 60 * 60_000;
 const COREDNS = { name: "github.com/coredns/coredns", version: "v1.12.4" };
 
-/** What it takes to build a program. */
+/** Build instructions for a program. */
 interface Recipe {
-  /** For people, on two quiet processors. */
+  /** The approximate build time on two idle cores, for display. */
   readonly takes: string;
   readonly goMod: (folder: string) => Promise<string>;
-  /** A program of our own around the module, where the module's would be larger than what is needed of it. */
+  /** A custom main package, for modules whose own would include more than is needed. */
   readonly main?: string;
-  /** The package to build; without one, `main`. */
+  /** The package to build. Defaults to `main`. */
   readonly target?: string;
   readonly values?: Readonly<Record<string, string>>;
 }
 
-/** CoreDNS with the plugins that a cluster's DNS needs, and without those of the clouds. */
+/** CoreDNS with the plugins for cluster DNS and without the cloud provider plugins. */
 const COREDNS_MAIN = `package main
 
 import (
@@ -41,7 +41,7 @@ func main() {
 }
 `;
 
-/** Holds a pod's namespaces, and takes its orphans. */
+/** Holds a pod's namespaces and reaps its orphans. */
 const PAUSE_MAIN = `package main
 
 import (
@@ -85,7 +85,10 @@ const RECIPES = {
 /** A program that can be built here. */
 export type BuiltProgram = keyof typeof RECIPES;
 
-/** The path of a program that was built before, or undefined where it has to be. Throws an UnavailableError where it can't be. */
+/**
+ * Returns the path of a cached build, or undefined if a build is needed. Throws an UnavailableError if Go is missing
+ * for it.
+ */
 export async function findBuilt(program: BuiltProgram): Promise<string | undefined> {
   const cached = `${cacheFolder()}/${program}`;
   if (await isFile(cached)) return cached;
@@ -95,12 +98,12 @@ export async function findBuilt(program: BuiltProgram): Promise<string | undefin
   );
 }
 
-/** How long it takes to build a program, for people. */
+/** Returns a program's approximate build time, for display. */
 export function buildTakes(program: BuiltProgram): string {
   return RECIPES[program].takes;
 }
 
-/** Builds a program; resolves to its path. Throws an UnavailableError where that fails. */
+/** Builds a program and returns its path. Throws an UnavailableError on failure. */
 export async function buildProgram(program: BuiltProgram, say: (line: string) => void): Promise<string> {
   const recipe: Recipe = RECIPES[program];
   const target = `${cacheFolder()}/${program}`;
@@ -128,7 +131,7 @@ function ofKubernetes(program: string, takes: string): Recipe {
     takes,
     goMod: kubernetesModule,
     target: `k8s.io/kubernetes/cmd/${program}`,
-    // Without it the program calls itself v0.0.0, and others complain.
+    // Without these the program reports v0.0.0, which other components complain about.
     values: {
       [`${version}.gitVersion`]: KUBERNETES.version,
       [`${version}.gitMajor`]: major,
@@ -137,7 +140,10 @@ function ofKubernetes(program: string, takes: string): Recipe {
   };
 }
 
-/** Its own go.mod takes the libraries from folders of its repository; as a module it needs those that were published with it. */
+/**
+ * Kubernetes' go.mod points its libraries at staging directories. Building it as a dependency needs their published
+ * versions.
+ */
 async function kubernetesModule(folder: string): Promise<string> {
   const name = "k8s.io/kubernetes";
   const theirs = (await download(folder, `${name}@${KUBERNETES.version}`)).goMod;
@@ -146,7 +152,7 @@ async function kubernetesModule(folder: string): Promise<string> {
   return goMod(theirs, [`require ${name} ${KUBERNETES.version}`, "replace (", ...replaced, ")"]);
 }
 
-/** A module around others, for the version of Go that `theirs` names. */
+/** Returns a wrapper go.mod with the Go version from `theirs`. */
 function goMod(theirs: string, lines: readonly string[]): string {
   return ["module built", /^go .*$/m.exec(theirs)?.[0] ?? "", ...lines, ""].join("\n");
 }

@@ -1,5 +1,5 @@
 /**
- * A certificate authority of its own, for a control plane that lives as long as a test.
+ * A throwaway certificate authority for a test control plane.
  *
  * @module
  */
@@ -11,10 +11,10 @@ export interface Certificates {
   readonly ca: string;
   readonly serverCertificate: string;
   readonly serverKey: string;
-  /** Of the group `system:masters`, which may do everything. */
+  /** A certificate for the `system:masters` group, which has full access. */
   readonly adminCertificate: string;
   readonly adminKey: string;
-  /** What service-account tokens are signed with. */
+  /** The signing key for service account tokens. */
   readonly tokenKey: string;
 }
 
@@ -23,9 +23,9 @@ async function openssl(folder: string, ...args: readonly string[]): Promise<void
   if (!ok) throw new Error(`"openssl ${args[0]}" failed: ${stderr}`);
 }
 
-/** Who is certified. */
+/** A certificate's subject. */
 export interface Subject {
-  /** Of the files. */
+  /** The base name of the files. */
   readonly name: string;
   readonly subject: string;
   readonly extensions: readonly string[];
@@ -51,7 +51,7 @@ export async function issue(folder: string, { name, subject, extensions }: Subje
   );
 }
 
-/** Writes the certificates and keys into the folder; the server has these IP addresses, too. */
+/** Writes the certificates and keys to the folder. `addresses` are additional IPs for the server certificate. */
 export async function makeCertificates(folder: string, addresses: readonly string[] = []): Promise<Certificates> {
   const curve = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"];
   await openssl(

@@ -1,5 +1,5 @@
 /**
- * The variable that asks for scenes on real kubelets: `short`, `all`, or a part of a scene's name.
+ * The environment variable that selects scenarios on real kubelets: `short`, `all` or part of a scenario's name.
  *
  * @module
  */

@@ -1,8 +1,8 @@
 /**
- * A real Kubernetes control plane on the loopback interface: etcd and kube-apiserver, with RBAC and TLS. No kubelet, no
- * controllers: nobody starts pods, and who wants EndpointSlices writes them.
+ * A real Kubernetes control plane on loopback: etcd and kube-apiserver with RBAC and TLS. There are no kubelets or
+ * controllers, so no pods start and tests must write EndpointSlices themselves.
  *
- * Run as a program it makes the programs that are missing, starts the control plane to see that it works, and stops it.
+ * When run as a program, it obtains missing binaries, then starts and stops the control plane as a smoke test.
  *
  * @module
  */
@@ -16,9 +16,9 @@ import { apiServerFlags, etcdFlags } from "./server_flags.ts";
 
 const START_TIMEOUT = 120_000;
 
-/** A control plane that runs. */
+/** A running control plane. */
 export class ControlPlane {
-  /** May do everything. */
+  /** A client with full access. */
   readonly admin: AdminClient;
   /** The port of the API server. */
   readonly port: number;
@@ -40,7 +40,7 @@ export class ControlPlane {
     this.#etcd = new Daemon(folder, "etcd", [binaries.etcd, ...etcdFlags(folder, this.#store, peer)]);
   }
 
-  /** Starts etcd and kube-apiserver on free ports, and waits until they answer. Throws with their log where they do not. */
+  /** Starts etcd and kube-apiserver on free ports and waits until they respond. Throws with their log on failure. */
   static async start(binaries: Binaries): Promise<ControlPlane> {
     const folder = await Deno.makeTempDir({ prefix: "democracy_control_plane_" });
     const plane = new ControlPlane(folder, binaries, freePorts(3), await makeCertificates(folder));
@@ -58,7 +58,7 @@ export class ControlPlane {
     return `https://127.0.0.1:${this.port}`;
   }
 
-  /** Starts the API server, for the first time or again, and waits until it answers. */
+  /** Starts or restarts the API server and waits until it responds. */
   async startApiServer(): Promise<void> {
     await this.#etcd.until("it answers", () => answers(this.#etcdPort), START_TIMEOUT);
     this.#apiserver = new Daemon(this.#folder, "kube-apiserver", [
@@ -69,22 +69,22 @@ export class ControlPlane {
       }),
       "--bind-address=127.0.0.1",
       "--advertise-address=10.96.0.1",
-      // The API server would keep its own Endpoints by writing to the store every 10 s.
+      // Otherwise the API server writes to the store every 10 s to maintain its own Endpoints.
       "--endpoint-reconciler-type=none",
-      // So would its own Lease: here every write is somebody's who is watched.
+      // Disable its identity Lease too, so that every write comes from the code under test.
       "--feature-gates=APIServerIdentity=false",
       "--authorization-mode=RBAC",
     ]);
     await this.#apiserver.until("it is ready", () => this.admin.isReady(), START_TIMEOUT);
   }
 
-  /** Kills the API server, as a crash of its machine would. The store stays. */
+  /** Kills the API server to simulate a crash. etcd keeps running. */
   async stopApiServer(): Promise<void> {
     await this.#apiserver?.kill();
     this.#apiserver = undefined;
   }
 
-  /** Makes the store forget all versions but the newest: a watch from an older one gets 410. */
+  /** Compacts etcd, so that a watch from an older version gets a 410. */
   async compact(): Promise<void> {
     const call = async (path: string, body: object): Promise<string> => {
       const response = await fetch(`${this.#store}/v3/${path}`, {
@@ -99,7 +99,7 @@ export class ControlPlane {
     await call("kv/compaction", { revision: header.revision, physical: true });
   }
 
-  /** Ends both, and removes what they wrote. */
+  /** Stops both servers and deletes their data. */
   async stop(): Promise<void> {
     await this.#apiserver?.kill();
     await this.#etcd.kill();

@@ -1,21 +1,21 @@
 /**
- * Programs that run until they are ended, each with a log of its own.
+ * Long-running programs, each with its own log file.
  *
  * @module
  */
 
 import { sleep } from "../harness/waiting.ts";
 
-/** ms. */
+/** Maximum wait for a killed process to exit, in ms. */
 const STOP_TIMEOUT = 15_000;
 
-/** A program that runs. */
+/** A running program. */
 export class Daemon {
   readonly #child: Deno.ChildProcess;
   readonly #name: string;
   readonly #log: string;
 
-  /** Starts it. A shell sends the log to a file: nobody here has to read it to keep the program going. */
+  /** Starts the program. A shell redirects its output to a file, so there is no pipe to drain. */
   constructor(folder: string, name: string, command: readonly string[]) {
     this.#name = name;
     this.#log = `${folder}/${name}.log`;
@@ -28,12 +28,12 @@ export class Daemon {
     }).spawn();
   }
 
-  /** Of the process. */
+  /** The process id. */
   get pid(): number {
     return this.#child.pid;
   }
 
-  /** Waits until the condition holds; rejects with the end of the log when it has not after `ms`. */
+  /** Waits until the condition holds. Rejects with the log's tail after `ms`. */
   async until(what: string, condition: () => Promise<boolean>, ms = 60_000): Promise<void> {
     const end = performance.now() + ms;
     while (!await condition()) {
@@ -47,12 +47,12 @@ export class Daemon {
     }
   }
 
-  /** Kills it, and waits until it is gone, or for 15 s. */
+  /** Kills the process and waits up to 15 s for it to exit. */
   async kill(): Promise<void> {
     try {
       this.#child.kill("SIGKILL");
     } catch {
-      // It has ended already.
+      // The process has already exited.
     }
     let timer: ReturnType<typeof setTimeout> | undefined;
     const late = new Promise<void>((resolve) => timer = setTimeout(resolve, STOP_TIMEOUT));

@@ -1,5 +1,5 @@
 /**
- * Where programs are looked for, and where those that were made here are kept between runs.
+ * Finds programs and caches built ones between runs.
  *
  * @module
  */
@@ -22,7 +22,7 @@ export async function isFile(path: string): Promise<boolean> {
   }
 }
 
-/** The path of a program of the system, or undefined. */
+/** Looks up a program on PATH. */
 export async function onPath(program: string): Promise<string | undefined> {
   for (const folder of (Deno.env.get("PATH") ?? "").split(":")) {
     if (folder !== "" && await isFile(`${folder}/${program}`)) return `${folder}/${program}`;
@@ -30,7 +30,7 @@ export async function onPath(program: string): Promise<string | undefined> {
   return undefined;
 }
 
-/** Copies a file; whoever looks sees no file or the whole file. */
+/** Copies a file atomically. */
 export async function moveIntoPlace(from: string, to: string): Promise<void> {
   const partial = `${to}.${crypto.randomUUID()}`;
   await Deno.copyFile(from, partial);

@@ -1,12 +1,12 @@
 /**
- * The flags that every etcd and kube-apiserver of a test has.
+ * Common flags for etcd and kube-apiserver in tests.
  *
  * @module
  */
 
 import type { Certificates } from "./certificates.ts";
 
-/** Of an etcd that keeps its data in `folder`; its clients and peers find it at these URLs. */
+/** Returns etcd flags for the given data folder, client URL and peer URL. */
 export function etcdFlags(folder: string, client: string, peer: string): readonly string[] {
   return [
     `--data-dir=${folder}/etcd`,
@@ -18,19 +18,19 @@ export function etcdFlags(folder: string, client: string, peer: string): readonl
   ];
 }
 
-/** What one API server needs to know. */
+/** Settings of an API server. */
 export interface ApiServerOptions {
-  /** The URL of its store. */
+  /** The etcd URL. */
   readonly etcd: string;
   readonly port: number;
-  /** For what it writes. */
+  /** The directory for its files. */
   readonly folder: string;
-  /** The ranges of addresses of Services. */
+  /** The Service IP ranges. */
   readonly services: string;
   readonly certificates: Certificates;
 }
 
-/** Of an API server with TLS and tokens of service accounts. */
+/** Returns flags for an API server with TLS and service account tokens. */
 export function apiServerFlags({ etcd, port, folder, services, certificates }: ApiServerOptions): readonly string[] {
   const { ca, serverCertificate, serverKey, tokenKey } = certificates;
   return [

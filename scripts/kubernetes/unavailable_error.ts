@@ -1,10 +1,10 @@
 /**
- * Why there is no Kubernetes for a test.
+ * The error for tests that cannot run Kubernetes.
  *
  * @module
  */
 
-/** A program is missing on this machine and can't be made here; the message is for people. */
+/** A required program is missing and cannot be built here. The message is shown to the user. */
 export class UnavailableError extends Error {
   override readonly name = "UnavailableError";
 }

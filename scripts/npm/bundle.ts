@@ -1,12 +1,12 @@
 /**
- * The code of the npm package: one module for each thread, so that a process starts in half the time, and takes 10 MB less. Source
- * maps lead a stack trace to the line of the source.
+ * Bundles the npm package into one module per thread, which halves startup time and saves 10 MB. Source maps keep stack
+ * traces pointing at the source.
  *
- * - `mod.js`: the library, and what it needs of {@linkcode INLINED};
- * - `worker.mjs`: the thread that elects. It imports nothing but Node, so that a bundler may copy it to anywhere; and where a bundler
- *   has left it behind, the library has its text;
- * - `guard.mjs`: the process between a member and the command of `democracy exec`;
- * - the companions, which share with the library what the library exports, and with one another some chunks.
+ * - `mod.js`: the library and the parts of {@linkcode INLINED} that it uses.
+ * - `worker.mjs`: the election thread. It imports only Node built-ins, so a bundler can copy it anywhere. The library
+ *   also embeds its source in case a bundler omits it.
+ * - `guard.mjs`: the process between a member and the command of `democracy exec`.
+ * - The companion entry points. They import the library's exports from it and share some chunks with each other.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import { dirname, resolve } from "node:path";
 import { ROOT } from "../harness/process.ts";
 import { fileOf } from "./manifest.ts";
 
-/** Packages that become a part of the code: to load LogTape whole would cost every process 15 ms and 6 MB. */
+/** Packages inlined into the bundle. Loading all of LogTape would cost every process 15 ms and 6 MB. */
 export const INLINED: readonly string[] = ["@logtape/logtape", "devalue"];
 
 const GUARD = { file: "guard.mjs", source: "src/cli/exec/guard.ts" };
@@ -34,7 +34,10 @@ const COMMON = {
   logLevel: "warning",
 } as const satisfies BuildOptions;
 
-/** A literal URL, which bundlers find; and where that leads nowhere, because one has not, the text of the worker. */
+/**
+ * Generates the worker locator. It uses a literal URL that bundlers can detect, and falls back to the embedded source
+ * if the file is missing.
+ */
 function workerEntryText(worker: string): string {
   return `
     import { existsSync } from "node:fs";
@@ -53,7 +56,7 @@ const GUARD_ENTRY_TEXT = `
     return new URL("./${GUARD.file}", import.meta.url).href;
   }`;
 
-/** Has these modules, by their paths from the root, consist of other text. */
+/** Replaces the contents of modules, given by root-relative path. */
 function replacing(texts: Readonly<Record<string, string>>): Plugin {
   return {
     name: "replacing",
@@ -66,7 +69,7 @@ function replacing(texts: Readonly<Record<string, string>>): Plugin {
   };
 }
 
-/** The values that a module of exports exports from others, by the paths of these. */
+/** Returns the values that a module re-exports, by source path. */
 export function sharedNames(text: string): Map<string, string[]> {
   const shared = new Map<string, string[]>();
   for (const [, names = "", path = ""] of text.matchAll(/^export \{([^}]*)\} from "(\.[^"]*)"/gm)) {
@@ -76,13 +79,16 @@ export function sharedNames(text: string): Map<string, string[]> {
   return shared;
 }
 
-/** Takes from the library what it exports, so that there is one of each class: `instanceof` must not depend on who imported it. */
+/**
+ * Imports the library's exports from its bundle, so that each class exists once and `instanceof` works across entry
+ * points.
+ */
 function sharing(shared: ReadonlyMap<string, readonly string[]>): Plugin {
   const library = `./${fileOf(".")}`;
   return {
     name: "sharing",
     setup({ onLoad, onResolve }) {
-      // What nobody uses is left out: some companions never need the library.
+      // Allow tree shaking, because some companions never use the library.
       const sideEffects = false;
       onResolve({ filter: /^\.{1,2}\// }, ({ path, importer, namespace }) => {
         if (namespace === "shared") return { path, external: true, sideEffects };
@@ -91,7 +97,7 @@ function sharing(shared: ReadonlyMap<string, readonly string[]>): Plugin {
       });
       onResolve({ filter: /\?own$/ }, ({ path }) => ({ path: path.slice(0, -"?own".length), sideEffects }));
       onLoad({ filter: /./, namespace: "shared" }, ({ path }) => ({
-        // A name that is exported by itself goes before one of the star.
+        // An explicit export takes precedence over `export *`.
         contents: `export * from ${JSON.stringify(`${path}?own`)};
           export { ${shared.get(path)?.join(", ")} } from "${library}";`,
         resolveDir: ROOT,
@@ -100,7 +106,7 @@ function sharing(shared: ReadonlyMap<string, readonly string[]>): Plugin {
   };
 }
 
-/** All other packages are dependencies. */
+/** Marks all packages that are not inlined as external. */
 const INLINING: Plugin = {
   name: "inlining",
   setup({ onResolve }) {
@@ -122,7 +128,7 @@ async function textOf(source: string): Promise<string> {
   return outputFiles[0]?.text ?? "";
 }
 
-/** Sources are named as if `src` lay beside the code, wherever the package ends up. */
+/** Rewrites source map paths as if `src` were next to the code, regardless of the package's location. */
 function withNearSources({ path, text }: OutputFile, up: string): string {
   if (!path.endsWith(".map")) return text;
   const map: { sources: string[] } = JSON.parse(text);
@@ -130,9 +136,9 @@ function withNearSources({ path, text }: OutputFile, up: string): string {
 }
 
 /**
- * Writes the modules of these entries, named by their sources, into a folder below the root.
+ * Bundles the entry points into a folder under the root.
  *
- * @param packages Where {@linkcode INLINED} are installed.
+ * @param packages The directory in which {@linkcode INLINED} are installed.
  */
 export async function bundle(
   entries: Readonly<Record<string, string>>,

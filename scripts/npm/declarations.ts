@@ -1,6 +1,6 @@
 /**
- * The types of the npm package, and the packages that it imports, found out by dnt where JSR answers and by `deno pack` where it does
- * not. dnt also checks the sources against the types of Node.
+ * Generates the npm package's type declarations and dependency list. Uses dnt if JSR is reachable, otherwise `deno
+ * pack`. dnt also checks the sources against Node's types.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { dirname, posix } from "node:path";
 import { capture, mustRun, ROOT } from "../harness/process.ts";
 import { type Config, manifestOf, type Packages, TYPES } from "./manifest.ts";
 
-/** What dnt is asked to build; named so because `@deno/dnt` cannot be resolved everywhere. */
+/** dnt's build options, declared here because `@deno/dnt` cannot be resolved everywhere. */
 export interface DntOptions {
   readonly entryPoints: { name: string; path: string }[];
   readonly outDir: string;
@@ -31,16 +31,18 @@ interface Dnt {
   build(options: DntOptions): Promise<void>;
 }
 
-/** What a builder has made. */
+/** A builder's output. */
 export interface Built {
-  /** Where the declarations are, laid out like the sources. */
+  /** The declarations directory, which mirrors the source layout. */
   readonly folder: string;
   readonly imported: Packages;
 }
 
-/** How dnt builds the package. Node has all that the sources use, and a polyfill would come before the `#!` of the program. */
+/**
+ * Returns the dnt options. Polyfills are off: Node needs none, and they would be inserted before the CLI's `#!` line.
+ */
 export function dntOptions(config: Config, repository: string | undefined, outDir: string): DntOptions {
-  // dnt has a layout of its own, of which the declarations are taken.
+  // dnt uses its own layout. Only its declarations are kept.
   const { exports: _exports, main: _main, types: _types, type: _type, files: _files, bin: _bin, ...described } =
     manifestOf(config, repository);
   return {
@@ -60,10 +62,10 @@ export function dntOptions(config: Config, repository: string | undefined, outDi
   };
 }
 
-/** ms that JSR has to answer. */
+/** Timeout for reaching JSR, in ms. */
 const PROBE_TIMEOUT = 15_000;
 
-/** JSR, from which dnt comes, cannot be reached everywhere. */
+/** Whether dnt can be fetched. JSR is not reachable everywhere. */
 async function canHaveDnt(): Promise<boolean> {
   const { imports } = JSON.parse(await Deno.readTextFile(`${ROOT}/deno.json`));
   const args = ["info", "--json", imports["@deno/dnt"]];
@@ -91,7 +93,7 @@ async function buildWithDenoPack(folder: string): Promise<Built> {
   return { folder: `${folder}/package`, imported: await importedBy(`${folder}/package`) };
 }
 
-/** Has a builder make what it can in a folder below the root; says which. */
+/** Builds the declarations in a folder under the root and logs which builder was used. */
 export async function buildDeclarations(
   config: Config,
   repository: string | undefined,
@@ -114,7 +116,7 @@ export async function copyDeclarations(from: string, { exports }: Config, to: st
     const text = await Deno.readTextFile(`${from}/${path}`);
     const target = `${to}/${TYPES}/${path}`;
     await Deno.mkdir(dirname(target), { recursive: true });
-    // A thread exports nothing, and is a module all the same.
+    // The worker entry exports nothing but must still be a module.
     await Deno.writeTextFile(target, text === "" ? "export {};\n" : text);
     for (const [, specifier = ""] of text.matchAll(/\bfrom\s*"(\.{1,2}\/[^"]+)\.js"/g)) {
       await copy(posix.join(posix.dirname(path), `${specifier}.d.ts`));

@@ -1,5 +1,5 @@
 /**
- * What two tools that know how packages are resolved say of ours.
+ * Checks the package's module resolution with publint and attw.
  *
  * @module
  */
@@ -10,14 +10,15 @@ import { INSTALL, NPM } from "./runtimes.ts";
 
 const TOOLS: Readonly<Record<string, { readonly version: string; readonly args: readonly string[] }>> = {
   "publint": { version: "^0.3", args: ["publint", "run", "--strict"] },
-  // A resolution that knows no `exports` finds no companion; and `require` gets an ES module, which Node from 20.19 on can.
+  // Resolvers without `exports` support cannot find the companions. `require` gets an ES module, which Node 20.19 and
+  // later can load.
   "@arethetypeswrong/cli": {
     version: "^0.18",
     args: ["attw", "--quiet", "--profile", "node16", "--ignore-rules", "cjs-resolves-to-esm", "--"],
   },
 };
 
-/** Runs both on a tarball. One that cannot be installed is skipped, and that is told. */
+/** Runs both tools on a tarball. Skips a tool with a message if it cannot be installed. */
 export async function lintPackage(tarball: string): Promise<Tally> {
   const folder = await Deno.makeTempDir({ prefix: "democracy_lint_" });
   let [passed, failed] = [0, 0];

@@ -1,5 +1,5 @@
 /**
- * `package.json` of the npm package, of what `deno.json` says.
+ * Generates the npm `package.json` from `deno.json`.
  *
  * @module
  */
@@ -7,7 +7,7 @@
 import { capture, ROOT } from "../harness/process.ts";
 import { CHAPTER_FOLDERS } from "./documents.ts";
 
-/** What of `deno.json` the package is made of. */
+/** The fields of `deno.json` that the package uses. */
 export interface Config {
   readonly name: string;
   readonly version: string;
@@ -15,28 +15,28 @@ export interface Config {
   readonly exports: Readonly<Record<string, string>>;
 }
 
-/** Packages by name, with the versions that will do. */
+/** Version ranges by package name. */
 export type Packages = Readonly<Record<string, string>>;
 
-/** Folders of the package: one module for each thread and companion, and the types of the entries. */
+/** The package's directories for bundles and type declarations. */
 export const CODE = "dist";
 export const TYPES = "types";
 
-/** The licenses of the packages that became a part of the code. */
+/** The license file for inlined packages. */
 export const LICENSES = "THIRD_PARTY_LICENSES";
 
-/** What only some need, and get by naming it themselves, with the versions that were tried: src/manifests/mod.ts says why. */
+/** Optional peer dependencies and their tested versions. See src/manifests/mod.ts for the rationale. */
 const OPTIONAL_PEERS: Packages = { "kubernetes-models": "^4.5 || ^5" };
 
-/** The environment variable that says where the sources are, for whoever builds from a tree without a remote. */
+/** The environment variable that gives the repository URL in a checkout without a remote. */
 export const REPOSITORY_VARIABLE = "DEMOCRACY_REPOSITORY";
 
-/** Reads what of `deno.json` the package is made of. */
+/** Reads `deno.json`. */
 export async function readConfig(): Promise<Config> {
   return JSON.parse(await Deno.readTextFile(`${ROOT}/deno.json`));
 }
 
-/** The page of a repository, of how git names it: undefined where that is no place on the web. */
+/** Converts a git remote to its web URL. Returns undefined if it has none. */
 export function repositoryPage(remote: string): string | undefined {
   const found =
     /^(?:https?:\/\/|git\+https:\/\/|ssh:\/\/|git:\/\/)?(?:[^@/]+@)?([^/:@]+\.[^/:@]+)(?::\d+)?[/:]([^:]+?)(?:\.git)?\/?$/
@@ -44,7 +44,7 @@ export function repositoryPage(remote: string): string | undefined {
   return found === null || remote.startsWith(".") ? undefined : `https://${found[1]}/${found[2]}`;
 }
 
-/** Where the sources are: what the variable says, or git's remote `origin`. */
+/** Returns the repository URL from the environment variable or the `origin` remote. */
 export async function findRepository(): Promise<string | undefined> {
   const said = Deno.env.get(REPOSITORY_VARIABLE);
   if (said !== undefined && said !== "") return repositoryPage(said);
@@ -52,7 +52,9 @@ export async function findRepository(): Promise<string | undefined> {
   return ok ? repositoryPage(stdout) : undefined;
 }
 
-/** The file in {@linkcode CODE} of an entry: `.` is the library, `./worker` the thread that elects, in a form that any bundler may copy. */
+/**
+ * Returns an entry point's file name in {@linkcode CODE}. The worker is an `.mjs` file so that any bundler can copy it.
+ */
 export function fileOf(entry: string): string {
   if (entry === ".") return "mod.js";
   return entry === "./worker" ? "worker.mjs" : `${entry.slice(2)}.js`;
@@ -61,7 +63,7 @@ export function fileOf(entry: string): string {
 function targetOf([entry, source]: [string, string]) {
   const types = `./${TYPES}/${source.replace("./", "").replace(/\.ts$/, ".d.ts")}`;
   const file = `./${CODE}/${fileOf(entry)}`;
-  // Without `default`, which comes last, `require` finds nothing, though Node from 20.19 on can require ES modules.
+  // `default` must come last. Without it `require` fails, even though Node 20.19 and later can require ES modules.
   return [entry, {
     types,
     import: file,
@@ -69,7 +71,7 @@ function targetOf([entry, source]: [string, string]) {
   }];
 }
 
-/** What is published, but for the packages that the code imports. */
+/** Returns the manifest without its dependencies. */
 export function manifestOf({ name, version, license, exports }: Config, repository: string | undefined) {
   const place = repository === undefined ? {} : {
     homepage: `${repository}#readme`,
@@ -84,7 +86,7 @@ export function manifestOf({ name, version, license, exports }: Config, reposito
     license,
     ...place,
     type: "module",
-    // The programs and threads do what they do when they are loaded; the rest may be left out where nobody uses it.
+    // Programs and workers run on load. Everything else can be tree-shaken.
     sideEffects: ["./dist/cli.js", "./dist/worker.mjs", "./dist/guard.mjs"],
     main: `./${CODE}/mod.js`,
     types: `./${TYPES}/mod.d.ts`,
@@ -97,7 +99,7 @@ export function manifestOf({ name, version, license, exports }: Config, reposito
   };
 }
 
-/** The packages that the code imports, as npm is told of them; what a builder has found. */
+/** Returns the manifest's dependency fields for the imports that the builder found. */
 export function dependenciesOf(imported: Packages, inlined: readonly string[]) {
   const names = Object.keys(OPTIONAL_PEERS);
   const others = [...names, ...inlined];

@@ -1,15 +1,15 @@
 /**
- * The runtimes that the npm package is tried in: the Node at hand, and those that npm brings.
+ * Runtimes for testing the npm package: the local Node and others installed from npm.
  *
  * @module
  */
 
 import { capture } from "../harness/process.ts";
 
-/** Windows has npm as a script. */
+/** On Windows, npm is a script. */
 export const NPM: string = Deno.build.os === "windows" ? "npm.cmd" : "npm";
 
-/** How npm installs what a test needs, and no more. */
+/** Arguments for a minimal npm install. */
 export const INSTALL: readonly string[] = [
   ...["install", "--no-fund", "--no-audit", "--no-package-lock", "--loglevel=error"],
 ];
@@ -21,11 +21,11 @@ export interface Runtime {
   readonly version: string;
 }
 
-/** Which runtimes are wanted. */
+/** The runtimes to test. */
 export interface WantedRuntimes {
-  /** Whether the Node at hand is. */
+  /** Whether to include the local Node. */
   readonly here: boolean;
-  /** Versions of others, as npm knows them: `22`, `latest`, `bun`; one of the major of the Node at hand is left out. */
+  /** Other runtimes, such as `22`, `latest` or `bun`. The local Node's major version is skipped. */
   readonly others: readonly string[];
 }
 
@@ -34,7 +34,7 @@ async function runtimeAt(name: Runtime["name"], program: string): Promise<Runtim
   return answer.ok ? { name, program, version: answer.stdout.trim() } : undefined;
 }
 
-/** What npm calls these programs, and the install script that each gets its executable by, which npm may refuse to run. */
+/** Each runtime's npm package and the install script that fetches its executable. npm may refuse to run that script. */
 const PACKAGES = {
   Node: { name: "node", program: "bin/node", script: ["installArchSpecificPackage"] },
   Bun: { name: "bun", program: "bin/bun.exe", script: ["install.js"] },
@@ -65,7 +65,10 @@ function majorOf({ version }: Runtime): string {
   return version.replace(/^v/, "").split(".", 1).join();
 }
 
-/** These runtimes, each major of Node once: the one at hand, where it is wanted, and others that are fetched into a folder. */
+/**
+ * Yields the requested runtimes, once per Node major version. Runtimes other than the local Node are installed in
+ * `output`.
+ */
 export async function* runtimes(
   { here: hereToo, others }: WantedRuntimes,
   output: string,

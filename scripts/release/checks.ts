@@ -1,29 +1,29 @@
 /**
- * What must hold before a version is released.
+ * Release preconditions.
  *
  * @module
  */
 
 import { REPOSITORY_VARIABLE } from "../npm/manifest.ts";
 
-/** What is to be released, as the files and git say. */
+/** A release candidate, as read from the files and git. */
 export interface Candidate {
   readonly version: string;
-  /** What the command line calls itself. */
+  /** The version that the CLI reports. */
   readonly programVersion: string;
   readonly changelog: string;
-  /** The tag that asks for the release; undefined where nobody has made one yet. */
+  /** The release tag, if it exists yet. */
   readonly tag: string | undefined;
-  /** The page of the sources. */
+  /** The repository's web URL. */
   readonly repository: string | undefined;
-  /** What git has not committed. */
+  /** Uncommitted changes. */
   readonly changes: readonly string[];
 }
 
 /** Semantic Versioning 2, without build metadata, which no registry takes. */
 const VERSION = /^\d+\.\d+\.\d+(-[\da-z.-]+)?$/i;
 
-/** What keeps the candidate from being released; nothing where all is well. */
+/** Returns the problems that block the release. */
 export function obstaclesOf(candidate: Candidate): readonly string[] {
   const { version, programVersion, changelog, tag, repository, changes } = candidate;
   const found: string[] = [];

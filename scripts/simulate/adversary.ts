@@ -10,7 +10,7 @@ import type { Machine, Outgoing } from "./machine.ts";
 import { later, restart, type Scene, span } from "./scene.ts";
 import type { Adversary } from "./world.ts";
 
-/** Makes the adversary of a seed: it strikes about `plan.spite` times each timeout, and at many elections. */
+/** Creates a seed's adversary. It strikes about `plan.spite` times per timeout, and often after an election. */
 export function adversaryOf<MemberState>(scene: Scene<MemberState>): Adversary<MemberState> {
   const { world, plan, random } = scene;
   return (machine: Machine<MemberState>, effect: Effect): void => {
@@ -37,17 +37,17 @@ function onSend<MemberState>(
     return;
   }
   if (message.kind !== "release" && !(message.kind === "ping" && message.request !== undefined)) return;
-  // A second copy that comes late, perhaps when the member at that address is another.
+  // Deliver a late duplicate, possibly to a new process at that address.
   if (random.chance(message.kind === "release" ? 0.5 * plan.spite : 4 * rarely)) {
     const copy = { kind: "packet", source: machine.plan.address, from: machine.boot, cookie, message } as const;
     world.faults.set("late copy", (world.faults.get("late copy") ?? 0) + 1);
     world.deliver(target, copy, world.now + span(random, timeout));
   }
   if (message.kind === "ping" && !machine.view.leading && random.chance(0.02 * plan.spite)) {
-    // A candidate that wakes up when its own vote is free again.
+    // Pause a candidate until its own vote expires.
     return world.pause(machine, random.between(0.9, 1.4) * timeout);
   }
-  // A claim round of a leader with whom nobody will speak again: the most that a lease can be worth.
+  // Isolate the leader right after a claim round, when its lease is longest.
   if (random.chance(rarely / 2)) {
     const parting = (): void => cut(scene, [machine], world.machines, 1.5 * timeout, false);
     later(scene, plan.fair.delay.high * 2, parting);
@@ -65,7 +65,7 @@ function onGrant<MemberState>(
     case "forget":
       return restart(scene, voter, random.between(0, 0.2) * timeout);
     case "forget-apart":
-      // The voter forgets, and will not hear of the leader in time.
+      // The voter loses its state and does not hear from the leader in time.
       restart(scene, voter, random.between(0, 0.1) * timeout);
       return cut(scene, [leader], random.chance(0.5) ? [voter] : world.machines, span(random, timeout) * 2, false);
     case "part":
@@ -82,7 +82,7 @@ function onElected<MemberState>(scene: Scene<MemberState>, leader: Machine<Membe
     case "isolate":
       return cut(scene, [leader], world.machines, span(random, timeout) * 2, random.chance(0.3));
     case "part":
-      // It goes on with the votes of the others, while this one looks for a leader.
+      // The leader continues with the other votes while this member looks for a leader.
       return cut(scene, [leader], [random.pick(world.machines)], 6 * timeout, false);
     case "pause":
       return world.pause(leader, span(random, timeout));

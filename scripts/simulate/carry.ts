@@ -1,5 +1,5 @@
 /**
- * How a simulated datagram is carried: in most seeds as it is, in some with nobody allowed to change it, in some as bytes.
+ * Transport modes for simulated datagrams. Most seeds pass objects directly. Some freeze them, and some encode them.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { createWire, type Wire } from "../../src/wire/wire.ts";
 import { keepMessage } from "../harness/keep.ts";
 import type { Carry } from "./spectator.ts";
 
-/** Opens everything; no member has this boot. */
+/** The boot used for decoding. No member has it. */
 const OPENER: Boot = "00000000000000ff";
 
 function freeze(value: unknown): void {
@@ -25,7 +25,7 @@ const frozen: Carry = (packet) => {
   return packet;
 };
 
-/** Through the codec: what arrives is what a remote machine would read. */
+/** Round-trips each datagram through the codec, as on a real network. */
 function onWire(): Carry {
   const wires = new Map<Boot, Wire>();
   const wireOf = (boot: Boot): Wire => {
@@ -43,7 +43,7 @@ function onWire(): Carry {
   };
 }
 
-/** How the datagrams of a seed are carried. */
+/** Returns a seed's transport mode. */
 export function carryOf(seed: number): Carry {
   if (seed % 8 === 3) return onWire();
   return seed % 8 === 5 ? frozen : plain;

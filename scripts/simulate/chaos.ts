@@ -1,5 +1,5 @@
 /**
- * Faults at random times: of machines and of links, several at once, until they end.
+ * Injects overlapping machine and link faults at random times.
  *
  * @module
  */
@@ -22,17 +22,17 @@ export function unleash<MemberState>(world: World<MemberState>, plan: SeedPlan, 
   }
   repeat(scene, plan.machinePace, () => troubleMachine(scene));
   repeat(scene, plan.linkPace, () => troubleLinks(scene));
-  // By chances of its own, so that the rest of a seed stays what it is.
+  // Use a separate generator so that the rest of the seed is unaffected.
   const named = { world, plan, random: new Random(plan.seed ^ 0xe1ec7) };
   if ((plan.elections ?? []).length > 0) repeat(named, plan.machinePace, () => troubleElection(named));
 }
 
-/** Ends all faults: links mend, whoever was stopped goes on, and whoever is down comes back or stays down. */
+/** Ends all faults. Links heal and paused machines resume. Crashed machines may restart or stay down. */
 export function makePeace<MemberState>(world: World<MemberState>, plan: SeedPlan, random: Random): void {
   world.adversary = undefined;
   world.network.heal();
   world.network.setWeather(plan.fair);
-  // A datagram that comes late is a fault, too.
+  // Drop datagrams in flight, because late delivery is also a fault.
   world.era++;
   const stayDown = random.chance(0.3);
   for (const machine of world.machines) {
@@ -43,9 +43,9 @@ export function makePeace<MemberState>(world: World<MemberState>, plan: SeedPlan
   }
 }
 
-/** Whether enough voters run for a leader, and somebody who may lead. */
+/** Whether a quorum of voters and an eligible member are running. */
 export function canElect<MemberState>(world: World<MemberState>): boolean {
-  // Plain democracy needs no votes, so that even somebody whom the others were not told of may lead.
+  // Quorum "none" needs no votes, so even an unlisted member may lead.
   const plain = world.plan.quorum === "none";
   const votes = plain ? 1 : world.voters.filter((machine) => machine.alive).length;
   return votes >= world.quorum &&
@@ -114,14 +114,14 @@ function troubleMachine<MemberState>(scene: Scene<MemberState>): void {
     case "rate":
       return world.setRates(machine, rate(scene), rate(scene));
     case "raise": {
-      // A token outside has come to the newest, or a little further.
+      // Simulate an external token at or slightly above the newest term.
       const newest = Math.max(0, ...world.judge.leaderships.map(({ term }) => term));
       return world.command(machine, { kind: "advance-term", term: newest + random.whole(0, 2) });
     }
     case "roll":
       return rollOut(scene);
     case "herd":
-      // A rollout or a power cut: several at once.
+      // Restart several machines at once, as in a rollout or power cut.
       for (const one of world.machines) {
         if (random.chance(0.5)) restart(scene, one, span(random, timeout));
       }
@@ -193,7 +193,7 @@ function troubleLinks<MemberState>(scene: Scene<MemberState>): void {
   }
 }
 
-/** Cuts all links from one group to another, and back unless one way only; mends them later. */
+/** Cuts the links between two groups for `duration`, in both directions unless `oneWay` is set. */
 export function cut<MemberState>(
   scene: Scene<MemberState>,
   group: readonly Machine<MemberState>[],

@@ -1,5 +1,5 @@
 /**
- * The core as the simulator sees it: a parameter, so that a core with planted bugs can take its place.
+ * The simulator's interface to the core. The core is injected so that a mutant can replace it.
  *
  * @module
  */
@@ -7,7 +7,7 @@
 import type { Input, Instant, MemberConfig } from "../../src/core/input.ts";
 import type { Effect, LeaderInfo } from "../../src/core/effect.ts";
 
-/** The functions of `src/core/citizen.ts`; the citizen itself is nobody's business but theirs. */
+/** The functions of `src/core/citizen.ts`. The member state is opaque. */
 export interface Core<MemberState> {
   createMember(config: MemberConfig, at: Instant): MemberState;
   step(state: MemberState, input: Input): readonly Effect[];

@@ -1,5 +1,5 @@
 /**
- * Datagrams that will arrive.
+ * Datagrams in flight.
  *
  * @module
  */
@@ -7,12 +7,12 @@
 import type { Machine, Packet } from "./machine.ts";
 import type { Task } from "./timeline.ts";
 
-/** Who takes what arrives. */
+/** Receives delivered datagrams. */
 export interface Recipient<MemberState> {
   arrive(machine: Machine<MemberState>, packet: Packet, era: number): void;
 }
 
-/** One datagram on its way. There are millions of them: each is one object, and no closure. */
+/** A datagram in flight. There are millions, so each is a single object without a closure. */
 export class Delivery<MemberState> implements Task {
   constructor(
     readonly recipient: Recipient<MemberState>,

@@ -1,6 +1,5 @@
 /**
- * What each member of a simulated cluster is told when it starts: who it is, and who belongs to the cluster. That changes when a new
- * configuration is rolled out, and members get it one by one.
+ * The identity and peer list that each simulated member starts with. A rollout changes them one member at a time.
  *
  * @module
  */
@@ -16,10 +15,10 @@ type Peers = Extract<InputEvent, { kind: "peers" }>;
 
 /** The configuration that members share. */
 export class Enrolment {
-  /** Until then members may have different configurations; Infinity while one is rolled out. */
+  /** Configurations may differ until this time. Infinity during a rollout. */
   settlesAt = 0;
   readonly #plan: WorldPlan;
-  /** Whether all that are named vote: then the options name no voters. */
+  /** Whether all listed members vote, in which case no voter list is passed. */
   readonly isAll: boolean;
   #roll: Roll;
   /** The longest timeout that any member may have had. */
@@ -42,18 +41,18 @@ export class Enrolment {
     return this.#roll;
   }
 
-  /** Whoever starts from now on gets another configuration. */
+  /** Changes the configuration for members that start from now on. */
   change(next: Partial<Roll>): void {
     this.#roll = { ...this.#roll, ...next };
     this.#longest = Math.max(this.#longest, this.#roll.timeout);
   }
 
-  /** Whether a machine is no longer named, and is not to be started. */
+  /** Whether a machine has been delisted and must not start. */
   isRemoved({ address, configured }: MachinePlan): boolean {
     return configured && !this.#roll.named.includes(address);
   }
 
-  /** What a member is made of: everything random about it is drawn here. */
+  /** Creates a member's configuration and draws all of its random values. */
   configOf({ name, address, weight, eligible }: MachinePlan, random: Random, storage?: Storage): MemberConfig {
     // A member that finds its state knows its earlier timeout without being told.
     const longest = storage?.saved === undefined ? this.#longest : this.#roll.timeout;
@@ -70,9 +69,9 @@ export class Enrolment {
     };
   }
 
-  /** Whom a member is told of. */
+  /** Returns a member's peer list. */
   peersOf({ address, configured }: MachinePlan): Peers {
-    // Somebody who is not in the others' configuration counts himself a voter all the same.
+    // An unlisted member still counts itself as a voter.
     const own = configured ? [] : [address];
     const addresses = [...this.#roll.named, ...own];
     const voters = [...this.#roll.voters, ...own];
@@ -80,5 +79,5 @@ export class Enrolment {
   }
 }
 
-/** What a datagram of the usual size leaves for gossip. */
+/** Bytes available for gossip in a default-sized datagram. */
 const RUMOR_BYTES = 900;

@@ -1,36 +1,36 @@
 /**
- * How a simulation fails: a promise was broken.
+ * Violations found by the simulator.
  *
  * @module
  */
 
-/** Which promise was broken. */
+/** The violated guarantee. */
 export type Check =
   /** Two members believe that they lead. */
   | "two-leaders"
-  /** A token is not above that of the leadership before. */
+  /** A token is not greater than the previous leader's. */
   | "token"
-  /** No leader, more than one or not the same one for all, though the faults are over. */
+  /** Members do not agree on exactly one leader after the faults have ended. */
   | "convergence"
   /** Events contradict one another. */
   | "events"
-  /** Somebody healthy was removed, or lost the lead. */
+  /** A healthy member was removed or lost leadership. */
   | "stability"
-  /** Somebody knows who is gone, or does not know who is there, though the faults are over. */
+  /** A member list is wrong after the faults have ended. */
   | "membership"
   /** A leader without a quorum. */
   | "minority"
-  /** A lease that is over is still counted on. */
+  /** A member relies on an expired lease. */
   | "stale"
-  /** No leader, though somebody could be elected. */
+  /** There is no leader although one could be elected. */
   | "liveness"
-  /** What one member is, or says, is impossible: see `invariants.ts`. */
+  /** A member's state or message is invalid. See `invariants.ts`. */
   | "invariant"
   | "throws"
   | "busy"
   | "wire";
 
-/** A broken promise. */
+/** A violated guarantee. */
 export class Failure extends Error {
   override name = "Failure";
 

@@ -1,5 +1,5 @@
 /**
- * The checkers: what must hold at every instant of a simulation, whatever was done to the cluster.
+ * Checks the properties that must hold at every instant, under any faults.
  *
  * @module
  */
@@ -12,18 +12,18 @@ import type { Machine } from "./machine.ts";
 import { NamedJudge } from "./named_judge.ts";
 import type { WorldPlan } from "./world_plan.ts";
 
-/** A leader on whom all agree: `name` is that of its machine, and its token. */
+/** An agreed leader. `name` combines its machine's name and its token. */
 export interface Agreement<MemberState> {
   readonly machine: Machine<MemberState>;
   readonly name: string;
 }
 
-/** What one boot of a member has told its application. */
+/** The events that one boot of a member has emitted. */
 interface Told {
-  /** Peers that are there, by boot and by address. */
+  /** Live peers by boot and by address. */
   readonly present: Map<string, string>;
   readonly sources: Map<string, string>;
-  /** Boots that were there, and were removed. */
+  /** Boots that have been removed. */
   readonly removed: Set<string>;
   token: number | undefined;
   lastToken: number;
@@ -32,19 +32,19 @@ interface Told {
   ticks: number;
 }
 
-/** Watches all members of a world, and throws a {@linkcode Failure} when a promise is broken. */
+/** Watches all members and throws a {@linkcode Failure} when a guarantee is violated. */
 export class Judge<MemberState> {
   elections = 0;
   handovers = 0;
   removals = 0;
   /** While set, any removal and any change of leader is a failure. */
   calm = false;
-  /** While set, it is a failure to remove somebody who runs, and to bring back somebody who does not. */
+  /** While set, removing a live member or adding a dead one is a failure. */
   settled = false;
   readonly leaderships: Leadership[] = [];
-  /** By the machine's place; undefined for one that is down. */
+  /** Indexed by machine. Undefined while the machine is down. */
   readonly #told: (Told | undefined)[];
-  /** Those whose last view says that they lead: all others cannot believe it. */
+  /** Machines whose last view says that they lead. Only these can report leadership. */
   readonly #claimants = new Set<Machine<MemberState>>();
   readonly named: NamedJudge<MemberState>;
   readonly #ledger: Ledger<MemberState>;
@@ -77,24 +77,24 @@ export class Judge<MemberState> {
     this.#claimants.delete(machine);
   }
 
-  /** A machine goes on, or its clocks were changed: what it believes may have come back. */
+  /** Rechecks a machine after a resume or clock change, which may revive its lease. */
   changed(machine: Machine<MemberState>, time: number): void {
     this.#ledger.noteWall(machine, time);
     this.#atMostOne(machine, time);
     this.named.changed(machine, time);
   }
 
-  /** A member is told of a term from outside, which may be ahead of all clocks. */
+  /** Records an external term, which may be ahead of all clocks. */
   raised(term: number, time: number): void {
     this.#ledger.raised(term, time);
   }
 
-  /** A message leaves a member. */
+  /** Records a sent message. */
   sent(machine: Machine<MemberState>, address: string, message: Message, time: number): void {
     this.#ledger.sent(machine, address, message, time);
   }
 
-  /** A member does something other than send. */
+  /** Checks an effect other than a send. */
   effect(machine: Machine<MemberState>, effect: Effect, time: number): void {
     const told = this.#told[machine.index];
     if (told === undefined) throw new Failure(time, "events", `${machine.plan.name} speaks after "closed"`);
@@ -123,7 +123,7 @@ export class Judge<MemberState> {
     }
   }
 
-  /** A tick is due: there must not be too many of them. */
+  /** Counts a tick and fails if ticks are too frequent. */
   ticks(machine: Machine<MemberState>, time: number): void {
     const told = this.#told[machine.index];
     if (told === undefined) return;
@@ -138,7 +138,7 @@ export class Judge<MemberState> {
     }
   }
 
-  /** A lease had lapsed before a step: the member demotes first and asks later. */
+  /** Checks that a member with an expired lease steps down before it does anything else. */
   demotes(machine: Machine<MemberState>, effects: readonly Effect[], time: number): void {
     const [first] = effects;
     if (first?.kind !== "view" || first.leading) {
@@ -146,7 +146,7 @@ export class Judge<MemberState> {
     }
   }
 
-  /** A machine was suspended: `isLeader()` must know. */
+  /** Checks that `isLeader()` accounts for a suspension. */
   woke(machine: Machine<MemberState>, time: number, slept: number): void {
     if (this.plan.quorum !== "none" && slept >= this.plan.timeout && machine.believes(time)) {
       throw new Failure(
@@ -157,17 +157,17 @@ export class Judge<MemberState> {
     }
   }
 
-  /** Terms that did not grow because restarts made a majority forget: the documented limit. */
+  /** Terms that did not increase because a majority restarted and lost its state. This is a documented limitation. */
   get forgotten(): number {
     return this.#ledger.forgotten;
   }
 
-  /** Those who believe that they lead. */
+  /** Returns the machines that consider themselves leader. */
   believers(time: number): Machine<MemberState>[] {
     return [...this.#claimants].filter((machine) => machine.believes(time)).sort((a, b) => a.index - b.index);
   }
 
-  /** The one leader on whom everybody who runs agrees; anything else is a failure. */
+  /** Returns the leader that all running members agree on, or throws. */
   agreed(time: number): Agreement<MemberState> {
     const believers = this.believers(time);
     const [leader] = believers;
@@ -188,7 +188,7 @@ export class Judge<MemberState> {
     return { machine: leader, name };
   }
 
-  /** Everybody who runs has told its application of all others that run, and of nobody else. */
+  /** Checks that each running member reports exactly the other running members. */
   complete(time: number): void {
     const running = this.machines.filter(({ alive }) => alive);
     for (const machine of running) {
@@ -214,7 +214,10 @@ export class Judge<MemberState> {
     }
   }
 
-  /** Only a leader of plain democracy goes on under another term: above that of the leader that gave way. */
+  /**
+   * Checks a term change during a leadership. Only quorum "none" allows it, to exceed the term of a leader that stepped
+   * down.
+   */
   #continued(machine: Machine<MemberState>, told: Told, time: number): void {
     const { leading, term } = machine.view;
     if (!leading || told.token === undefined || told.token === term) return;

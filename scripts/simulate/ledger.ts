@@ -1,5 +1,5 @@
 /**
- * Who claimed which term, who granted it, and whether tokens grow: in each election by itself.
+ * Tracks claims and grants per election and checks that tokens increase.
  *
  * @module
  */
@@ -8,19 +8,19 @@ import type { ElectionName, Message } from "../../src/core/message/message.ts";
 import { Failure } from "./failure.ts";
 import { EPOCH, type Machine } from "./machine.ts";
 
-/** One time in office. */
+/** One period of leadership. */
 export interface Leadership {
   readonly member: string;
   readonly boot: string;
   readonly term: number;
-  /** When it stood, which is when its token was made; and when it was elected. */
+  /** When the candidacy began and created the token, and when it won. */
   readonly mintedAt: number;
   readonly at: number;
 }
 
-/** What was said of terms. */
+/** A record of claimed and granted terms. */
 export class Ledger<MemberState> {
-  /** Terms that did not grow because restarts made a majority forget: the documented limit. */
+  /** Terms that did not increase because a majority restarted and lost its state. This is a documented limitation. */
   forgotten = 0;
   /** The boots that granted a term to a boot, by `election term boot`. */
   readonly #granted = new Map<string, Set<string>>();
@@ -44,19 +44,19 @@ export class Ledger<MemberState> {
     if (storage !== undefined) this.#disks.set(boot, storage);
   }
 
-  /** A member is told of a term from outside, which may be ahead of all clocks. */
+  /** Records an external term, which may be ahead of all clocks. */
   raised(term: number, time: number): void {
     this.#spread.high = Math.max(this.#spread.high, term - EPOCH - time);
   }
 
-  /** How far wall clocks were ever apart. */
+  /** Tracks the maximum skew between wall clocks. */
   noteWall(machine: Machine<MemberState>, time: number): void {
     const ahead = machine.clock.wallAt(time) - EPOCH - time;
     this.#spread.low = Math.min(this.#spread.low, ahead);
     this.#spread.high = Math.max(this.#spread.high, ahead);
   }
 
-  /** A message leaves a member. */
+  /** Records a sent message. */
   sent(machine: Machine<MemberState>, address: string, message: Message, time: number): void {
     const isHeartbeat = message.kind === "ack" || message.kind === "ping";
     const answer = isHeartbeat || message.kind === "votes" ? message.answer : undefined;
@@ -77,7 +77,7 @@ export class Ledger<MemberState> {
     }
   }
 
-  /** Whether the term was claimed as the one that follows a released one. */
+  /** Whether the term was claimed as the successor of a released term. */
   succeeds(election: ElectionName, term: number, boot: string): boolean {
     return this.#succeeding.has(`${election} ${term} ${boot}`);
   }
@@ -87,7 +87,10 @@ export class Ledger<MemberState> {
     return this.#minted.get(`${election} ${term} ${boot}`);
   }
 
-  /** Tokens grow, unless nobody among the new leader's voters could remember the old term, nor the wall clocks make up for it. */
+  /**
+   * Checks that tokens increase. The only exception is when none of the new leader's voters could remember the old term
+   * and the wall clocks could not compensate.
+   */
   expectGrowth(election: ElectionName, earlier: readonly Leadership[], next: Leadership): void {
     let unknown = false;
     for (const before of earlier) {
@@ -100,10 +103,10 @@ export class Ledger<MemberState> {
       for (const voter of this.#voters(election, before)) {
         if (voters.has(voter)) throw new Failure(next.at, "token", `${detail}, and a voter knew`);
       }
-      // No clock excuses a token that was made before the other: its candidate should have given up long ago.
+      // Clock skew cannot excuse a token that was created earlier. Its candidate should have given up long ago.
       const gap = next.mintedAt - before.mintedAt;
       if (gap < 0) throw new Failure(next.at, "token", `${detail}, and is the older one`);
-      // Wall clocks also drift apart between the instants at which their differences were noted.
+      // Wall clocks also drift between samples.
       const spread = this.#spread.high - this.#spread.low + this.#drift * next.at;
       if (spread < gap) throw new Failure(next.at, "token", `${detail}, though wall clocks agree`);
     }

@@ -1,7 +1,7 @@
 /**
- * Somebody leads: the other half of what an election promises. As soon as an eligible voter exchanges datagrams with so many voters
- * that are out of quarantine that they make a quorum, any lease granted before is over, and that stays so, somebody leads within
- * five timeouts, whatever the other links do, and whoever is heavier.
+ * Checks liveness. Suppose that an eligible voter stays connected to a quorum of voters that are out of quarantine, and
+ * that all earlier leases have expired. Some member must then lead within five timeouts, regardless of other links and
+ * weights.
  *
  * @module
  */
@@ -11,24 +11,24 @@ import { Failure } from "./failure.ts";
 import type { Machine } from "./machine.ts";
 import type { World } from "./world.ts";
 
-/** Timeouts. */
+/** The liveness bound in timeouts. */
 const BOUND = 5;
-/** Timeouts until any lease granted before is over, by a clock that may be slow. */
+/** Timeouts until any earlier lease has expired, allowing for a slow clock. */
 const LEASE = 1.02;
-/** Of an interval: what a datagram may take on a link that is as it should be. */
+/** Maximum delay on a healthy link, as a fraction of the interval. */
 const PROMPT = 0.25;
 
-/** Looks every interval whether somebody leads who should. */
+/** Checks every interval that a leader exists if one could be elected. */
 export class Liveness<MemberState> {
-  /** The longest time without a leader that somebody could have ended, in timeouts: of the default election, and of any named one. */
+  /** The longest avoidable vacancy in timeouts, for the default election and for named elections. */
   worst = 0;
   worstNamed = 0;
-  /** When each election was last led. */
+  /** When each election last had a leader. */
   readonly #ledAt = new Map<ElectionName, number>();
 
   constructor(readonly world: World<MemberState>) {}
 
-  /** Looks on until then. */
+  /** Schedules checks until `end`. */
   watch(end: number): void {
     const { world } = this;
     if (world.plan.quorum === "none") return;
@@ -50,7 +50,10 @@ export class Liveness<MemberState> {
     }
   }
 
-  /** For how many timeouts an election has had no leader though one that `stands` there could have been elected; too many are a failure. */
+  /**
+   * Returns how many timeouts an election has been vacant although a candidate could have won. Throws if that exceeds
+   * the bound.
+   */
   #vacancyOf(election: ElectionName, isLed: boolean, stands: (machine: Machine<MemberState>) => boolean): number {
     const { world: { now, voters, plan: { timeout } } } = this;
     if (isLed) this.#ledAt.set(election, now);
@@ -72,7 +75,7 @@ export class Liveness<MemberState> {
     return longest;
   }
 
-  /** Since when a voter could have been elected; Infinity when it could not. */
+  /** Returns the time since which a voter has been electable, or Infinity. */
   #ableSince(machine: Machine<MemberState>): number {
     const { world: { voters, quorum, network, enrolment, plan: { interval } } } = this;
     if (!machine.plan.eligible || machine.settledSince === Infinity) return Infinity;
@@ -83,7 +86,7 @@ export class Liveness<MemberState> {
       const back = network.cleanSince(other.index, machine.index, most);
       return Math.max(other.settledSince, forth, back);
     }).sort((a, b) => a - b);
-    // Its own vote is one of them.
+    // Its own vote counts toward the quorum.
     const last = quorum === 1 ? 0 : reached[quorum - 2] ?? Infinity;
     return Math.max(machine.settledSince, last, enrolment.settlesAt);
   }

@@ -1,5 +1,5 @@
 /**
- * A simulated machine with one member on it: it runs, is stopped, is suspended, crashes and starts again.
+ * A simulated machine with one member. It can pause, suspend, crash and restart.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import { takeStep } from "../harness/examine/examine.ts";
 import { MachineClock } from "./machine_clock.ts";
 import type { Roll } from "./roll.ts";
 
-/** What stays the same over all starts of a member. */
+/** Properties that persist across restarts. */
 export interface MachinePlan {
   readonly name: string;
   readonly address: string;
@@ -21,12 +21,12 @@ export interface MachinePlan {
   readonly eligible: boolean;
   /** Whether the others count its vote. */
   readonly voter: boolean;
-  /** Whether the others are told its address. */
+  /** Whether it is in the other members' peer lists. */
   readonly configured: boolean;
-  /** How fast its monotonic clock runs, in local ms by true ms. */
+  /** The monotonic clock's rate, in local ms per true ms. */
   readonly rate: number;
   readonly wallRate: number;
-  /** ms that its wall clock is ahead of the true one. */
+  /** How far its wall clock is ahead of true time, in ms. */
   readonly skew: number;
   readonly origin: number;
 }
@@ -34,7 +34,7 @@ export interface MachinePlan {
 /** The `view` effect: what `isLeader()` reads. */
 export type View = Extract<Effect, { kind: "view" }>;
 
-/** A datagram on its way; `cookie` is what the sender shows. */
+/** A datagram in flight. `cookie` is the one that the sender presents. */
 export type Packet = Extract<InputEvent, { kind: "packet" }>;
 
 /** A datagram that waits to be sent. */
@@ -45,7 +45,7 @@ const NO_VIEW: View = { kind: "view", leading: false, term: 0, deadline: 0, wall
 /** 2026-01-01T00:00:00Z: the wall clock when a simulation starts. */
 export const EPOCH = 1_767_225_600_000;
 
-/** Stopped machines neither read nor tick, and answer nothing; the clocks of a paused one run on. */
+/** Only a running machine reads, ticks and responds. A paused machine's clocks keep running. */
 export type Phase = "down" | "running" | "paused" | "suspended";
 
 /** The state of one machine, driven by the world. */
@@ -55,21 +55,21 @@ export class Machine<MemberState> {
   boot = "";
   /** Its disk, if it has one. */
   storage: MemberConfig["storage"];
-  /** Whether `close` was asked for and is not done. */
+  /** Whether a close is in progress. */
   closing = false;
-  /** The true time of the tick that is planned; Infinity when none is. */
+  /** The true time of the next scheduled tick, or Infinity. */
   tickAt = Infinity;
-  /** Grows with each stop and go, so that a resumption planned for an earlier stop does nothing. */
+  /** Increments on each stop and resume, to invalidate resumes scheduled earlier. */
   spell = 0;
   /** When it was suspended last. */
   asleepSince = 0;
-  /** Whether it can neither send nor receive, though it runs: what it sends waits, and what comes for it. */
+  /** Whether network I/O is blocked while it runs. Datagrams queue in both directions. */
   blocked = false;
   /** The configuration that its member has. */
   roll: Roll | undefined;
   /** Whether its application's thread hangs. */
   stalled = false;
-  /** Until then it may have no vote, or leave the lead to others, because of what was done to it. */
+  /** Until this time, an earlier fault may keep it from voting or standing. */
   settlesAt = 0;
   readonly inbox: InputEvent[] = [];
   readonly outbox: Outgoing[] = [];
@@ -80,7 +80,7 @@ export class Machine<MemberState> {
   #view: View = NO_VIEW;
   #steps = 0;
 
-  /** One step of so many as `pace` says is looked at thoroughly. */
+  /** One in every `pace` steps is fully checked. */
   constructor(
     readonly index: number,
     readonly plan: MachinePlan,
@@ -121,7 +121,7 @@ export class Machine<MemberState> {
     );
   }
 
-  /** The member is gone: crashed or closed. */
+  /** Stops the member after a crash or close. */
   stop(): void {
     this.phase = "down";
     this.closing = false;
@@ -134,7 +134,7 @@ export class Machine<MemberState> {
     this.#state = undefined;
   }
 
-  /** Tells the core of an event, and returns what it wants done. */
+  /** Feeds an event to the core and returns its effects. */
   step(time: number, event: InputEvent): Effect[] {
     if (event.kind === "enter") this.#contests.add(event.election);
     if (event.kind === "withdraw") this.#contests.delete(event.election);
@@ -142,12 +142,12 @@ export class Machine<MemberState> {
     return takeStep(this.core.step, this.#member(), this.#inputOf(event, time), thoroughly);
   }
 
-  /** It does not have all of its abilities before. */
+  /** Marks the machine as impaired until `time`. */
   settle(time: number): void {
     this.settlesAt = Math.max(this.settlesAt, time);
   }
 
-  /** Since when it has all of its abilities; Infinity where it has not. */
+  /** The time since which it has been fully functional, or Infinity. */
   get settledSince(): number {
     const isWell = this.phase === "running" && !this.blocked && !this.stalled && !this.closing;
     return isWell ? this.settlesAt : Infinity;
@@ -168,13 +168,13 @@ export class Machine<MemberState> {
     else this.#named.take(effect);
   }
 
-  /** The term in which it believes that it leads a named election; a suspended machine cannot be asked. */
+  /** Returns its term if it reports leading the named election. A suspended machine reports nothing. */
   termIn(election: string, time: number): number | undefined {
     if (!this.alive || this.phase === "suspended") return undefined;
     return this.#named.termAt(election, this.clock.monotonicAt(time), this.clock.wallAt(time));
   }
 
-  /** The named elections that it believes to lead, and the terms. */
+  /** Returns the named elections that it reports leading, with their terms. */
   ledAt(time: number): [election: string, term: number][] {
     if (!this.alive || this.phase === "suspended") return [];
     return this.#named.ledAt(this.clock.monotonicAt(time), this.clock.wallAt(time));
@@ -190,21 +190,21 @@ export class Machine<MemberState> {
     return this.core.namedLeaderOf(this.#member(), election);
   }
 
-  /** What `isLeader()` answers at an instant; a suspended machine cannot be asked. */
+  /** Returns the result of `isLeader()` at an instant. Always false while suspended. */
   believes(time: number): boolean {
     const view = this.#view;
     return view.leading && this.alive && this.phase !== "suspended" &&
       this.clock.monotonicAt(time) < view.deadline && this.clock.wallAt(time) < view.wallDeadline;
   }
 
-  /** Nearly all events are of two kinds, and what happens millions of times must not copy objects by their keys. */
+  /** Builds the core's input. Ticks and packets occur millions of times, so they avoid object spread. */
   #inputOf(event: InputEvent, time: number): Input {
     const now = this.clock.monotonicAt(time);
     const wall = this.clock.wallAt(time);
     if (event.kind === "tick") return { kind: "tick", now, wall };
     if (event.kind !== "packet") return { ...event, now, wall };
     const { source, from, cookie, message } = event;
-    // Where nobody may change it, nobody gets a copy.
+    // A frozen message needs no copy.
     const own = Object.isFrozen(message) ? message : keepMessage(message);
     return { kind: "packet", source, from, cookie, message: own, now, wall };
   }

@@ -4,7 +4,10 @@
  * @module
  */
 
-/** A monotonic clock and a wall clock that run at their own rates, step, and stand still in a suspended machine. */
+/**
+ * A monotonic clock and a wall clock with independent rates. The wall clock can step, and the monotonic clock stops
+ * during suspend.
+ */
 export class MachineClock {
   #base = 0;
   #monotonic: number;
@@ -54,13 +57,13 @@ export class MachineClock {
     this.#wall += by;
   }
 
-  /** The monotonic clock stands still from here. */
+  /** Stops the monotonic clock. */
   suspend(time: number): void {
     this.#rebase(time);
     this.#suspended = true;
   }
 
-  /** The monotonic clock runs again. */
+  /** Restarts the monotonic clock. */
   resume(time: number): void {
     this.#rebase(time);
     this.#suspended = false;

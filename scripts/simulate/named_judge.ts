@@ -1,5 +1,5 @@
 /**
- * What must hold of each named election at every instant, as the {@linkcode Judge} has it of the default one.
+ * Checks named elections in the same way that {@linkcode Judge} checks the default election.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import type { Leadership, Ledger } from "./ledger.ts";
 import type { Machine } from "./machine.ts";
 import type { WorldPlan } from "./world_plan.ts";
 
-/** What one member has told its application of one election. */
+/** The events that a member has emitted for one election. */
 interface ToldOfElection {
   token: number | undefined;
   lastToken: number;
@@ -24,7 +24,7 @@ export class NamedJudge<MemberState> {
   readonly #plan: WorldPlan;
   readonly #machines: readonly Machine<MemberState>[];
   readonly #ledger: Ledger<MemberState>;
-  /** By the machine's place, and the election. */
+  /** Indexed by machine, then by election. */
   readonly #told: Map<string, ToldOfElection>[];
   readonly #leaderships = new Map<string, Leadership[]>();
 
@@ -35,17 +35,17 @@ export class NamedJudge<MemberState> {
     this.#told = machines.map(() => new Map());
   }
 
-  /** A member begins with nothing. */
+  /** Resets the record of a starting member. */
   started(machine: Machine<MemberState>): void {
     this.#told[machine.index]!.clear();
   }
 
-  /** A machine goes on, or its clocks were changed: what it believes may have come back. */
+  /** Rechecks a machine after a resume or clock change, which may revive its leases. */
   changed(machine: Machine<MemberState>, time: number): void {
     for (const [election] of machine.ledAt(time)) this.#atMostOne(machine, election, time);
   }
 
-  /** A member does something in a named election. */
+  /** Checks an effect in a named election. */
   effect(machine: Machine<MemberState>, effect: Effect, time: number): void {
     if (effect.kind === "lease") return;
     if (!("election" in effect) || effect.election === undefined) return;
@@ -84,7 +84,7 @@ export class NamedJudge<MemberState> {
     }
   }
 
-  /** In each election that somebody stands in there is one leader, on whom all that run agree; else the reason why not. */
+  /** Describes the problem if an election with candidates lacks a single leader that all running members agree on. */
   disagreement(time: number): string | undefined {
     for (const election of this.#plan.elections ?? []) {
       const running = this.#machines.filter(({ alive, plan }) =>
@@ -127,7 +127,7 @@ export class NamedJudge<MemberState> {
     }
   }
 
-  /** Only a leader of plain democracy goes on under another term. */
+  /** Checks a term change during a leadership. Only quorum "none" allows it. */
   #continued(machine: Machine<MemberState>, told: ToldOfElection, election: string, term: number, time: number): void {
     if (told.token === undefined || told.token === term) return;
     if (this.#plan.quorum !== "none" || term < told.token) {

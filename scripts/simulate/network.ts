@@ -1,12 +1,12 @@
 /**
- * A simulated network: what becomes of a datagram on its way from one machine to another.
+ * A simulated network that can drop, delay and duplicate datagrams.
  *
  * @module
  */
 
 import type { Random } from "./random.ts";
 
-/** How long datagrams take. */
+/** A latency distribution. */
 export type Delay =
   | { readonly kind: "uniform"; readonly low: number; readonly high: number }
   /** Mostly `low` to `high`, but a share of the datagrams takes anything up to `tail`. */
@@ -18,14 +18,14 @@ export type Delay =
     readonly tail: number;
   };
 
-/** What a link does to datagrams. */
+/** The conditions on a link. */
 export interface Weather {
   readonly loss: number;
   readonly duplication: number;
   readonly delay: Delay;
 }
 
-/** What a network has done. */
+/** Network counters. */
 export interface NetworkCounts {
   sent: number;
   lost: number;
@@ -36,22 +36,22 @@ export interface NetworkCounts {
 /** All links between the machines 0 .. size-1. */
 export class Network {
   readonly counts: NetworkCounts = { sent: 0, lost: 0, duplicated: 0, blocked: 0 };
-  /** Called when a direction is cut, or no longer. */
+  /** Called when a directed link is cut or restored. */
   onLink: (from: number, to: number, cut: boolean) => void = () => {};
   /** The delays, in ms, of the copies that {@linkcode Network.route} let through. */
   readonly delays = new Float64Array(2);
-  /** How many faults keep each direction cut; partitions overlap. */
+  /** Active cuts per directed link. Partitions can overlap. */
   readonly #cuts: Uint16Array;
-  /** When each direction last changed, and the weather of all. */
+  /** When each directed link last changed, and when the network-wide conditions did. */
   readonly #changed: Float64Array;
   #weatherSince = 0;
-  /** The weather of single directions. */
+  /** Per-link overrides of the conditions. */
   readonly #weathers = new Map<number, Weather>();
   #size: number;
   #random: Random;
   #weather: Weather;
 
-  /** Tells the time in ms. */
+  /** Returns the time in ms. */
   readonly #clock: () => number;
 
   constructor(size: number, weather: Weather, random: Random, clock: () => number = () => 0) {
@@ -63,7 +63,7 @@ export class Network {
     this.#cuts = new Uint16Array(size * size);
   }
 
-  /** How many copies of a datagram arrive, after {@linkcode Network.delays}: none when it is lost. */
+  /** Returns how many copies of a datagram arrive (0 if it is lost) and fills {@linkcode Network.delays}. */
   route(from: number, to: number): number {
     const link = this.#link(from, to);
     const { loss, duplication, delay } = this.#weatherOf(link);
@@ -84,7 +84,7 @@ export class Network {
     return 2;
   }
 
-  /** Cuts one direction, once more. */
+  /** Adds a cut to a directed link. */
   cut(from: number, to: number): void {
     const link = this.#link(from, to);
     const before = this.#cuts[link]!;
@@ -94,7 +94,7 @@ export class Network {
     this.onLink(from, to, true);
   }
 
-  /** Takes one cut back. */
+  /** Removes one cut. */
   mend(from: number, to: number): void {
     const link = this.#link(from, to);
     const before = this.#cuts[link]!;
@@ -105,14 +105,14 @@ export class Network {
     this.onLink(from, to, false);
   }
 
-  /** Takes all cuts of one direction back. */
+  /** Removes all cuts from a directed link. */
   restore(from: number, to: number): void {
     const link = this.#link(from, to);
     if (this.#cuts[link]! > 1) this.#cuts[link] = 1;
     this.mend(from, to);
   }
 
-  /** Since when a direction has carried all datagrams within `most` ms; Infinity when it does not. */
+  /** Returns the time since which a link has delivered every datagram within `most` ms, or Infinity. */
   cleanSince(from: number, to: number, most: number): number {
     const link = this.#link(from, to);
     const { loss, delay } = this.#weatherOf(link);
@@ -125,7 +125,7 @@ export class Network {
     return this.#cuts[this.#link(from, to)]! > 0;
   }
 
-  /** Sets the weather of one direction; undefined returns it to that of the network. */
+  /** Overrides a directed link's conditions. Undefined removes the override. */
   setLink(from: number, to: number, weather: Weather | undefined): void {
     const link = this.#link(from, to);
     this.#changed[link] = this.#clock();
@@ -133,13 +133,13 @@ export class Network {
     else this.#weathers.set(link, weather);
   }
 
-  /** Sets the weather of the network. */
+  /** Sets the network-wide conditions. */
   setWeather(weather: Weather): void {
     this.#weatherSince = this.#clock();
     this.#weather = weather;
   }
 
-  /** Ends all cuts and all weather of single links. */
+  /** Removes all cuts and per-link overrides. */
   heal(): void {
     for (const [link, cuts] of this.#cuts.entries()) {
       if (cuts > 0) this.onLink(Math.floor(link / this.#size), link % this.#size, false);

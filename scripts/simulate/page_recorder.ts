@@ -1,5 +1,5 @@
 /**
- * A simulation as changes for the page: who believed what, when, in true time.
+ * Records a simulation as changes for the page, in true time.
  *
  * @module
  */
@@ -16,7 +16,7 @@ const PHASES: Readonly<Record<MachinePhase, Phase>> = {
   suspended: "suspended",
 };
 
-/** ms between two ends of one lease that are told apart. */
+/** The smallest deadline change that counts as a renewal, in ms. */
 const RENEWED = 0.01;
 
 interface Belief {
@@ -31,7 +31,7 @@ interface Told {
   belief: Belief | undefined;
 }
 
-/** Writes down what it sees of one seed. */
+/** Records one seed. */
 export class PageRecorder implements Spectator {
   readonly changes: Change[] = [];
   readonly #told = new Map<string, Told>();
@@ -45,21 +45,21 @@ export class PageRecorder implements Spectator {
     }
   }
 
-  /** A line of the readable trace becomes a note. */
+  /** Converts a trace line to a note. */
   line(at: number, id: string, text: string): void {
-    // Each member tells of each; what comes of it is in the picture.
+    // Skip events that every member emits. The page already shows their result.
     if (/^(view|leader|added|removed)\b/.test(text)) return;
     const tone = text.startsWith("ELECTED") ? "good" : /^(\* (?!all links)|RESIGNED)/.test(text) ? "bad" : "plain";
     this.changes.push({ kind: "note", at, id, text: text.replace(/^\* /, ""), tone });
   }
 
-  /** Something may have changed in a machine, or around it. */
+  /** Records any changes in a machine's state. */
   noticed(machine: Watched, time: number): void {
     const { name: id } = machine.plan;
     const told = this.#told.get(id);
     if (told === undefined) return;
     const phase = PHASES[machine.phase];
-    // What it believed ends before it does.
+    // Record the end of its leadership before the phase change.
     this.#believe(id, told, machine, time);
     if (phase !== told.phase) this.changes.push({ kind: "phase", at: time, id, phase });
     told.phase = phase;
@@ -68,7 +68,7 @@ export class PageRecorder implements Spectator {
     told.follows = leader;
   }
 
-  /** A direction between two machines was cut, or mended. */
+  /** Records that a directed link was cut or restored. */
   linked(from: string, to: string, cut: boolean, time: number): void {
     const key = `${from} ${to}`;
     if (this.#cuts.has(key) === cut) return;
@@ -77,7 +77,7 @@ export class PageRecorder implements Spectator {
     this.changes.push({ kind: "link", at: time, id: from, to, cut });
   }
 
-  /** The beliefs that were still held when it ended. */
+  /** Finishes the recording and closes leaderships whose leases have expired. */
   end(time: number): void {
     for (const [id, told] of this.#told) {
       if (told.belief !== undefined && told.belief.until < time) this.#yield(id, told, told.belief.until);

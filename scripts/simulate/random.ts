@@ -1,5 +1,5 @@
 /**
- * The one source of chance in a simulation: everything that happens follows from its seed.
+ * The simulation's only source of randomness. The seed determines everything.
  *
  * @module
  */

@@ -1,14 +1,14 @@
 /**
- * What is rolled out to a cluster.
+ * The configuration that is rolled out to a cluster.
  *
  * @module
  */
 
-/** What is the same for all members that have the latest of it. */
+/** Settings shared by all up-to-date members. */
 export interface Roll {
-  /** Addresses of all that are named, and of those that vote. */
+  /** The addresses of all listed members, and of the voters. */
   readonly named: readonly string[];
   readonly voters: readonly string[];
-  /** ms. */
+  /** The timeout in ms. */
   readonly timeout: number;
 }

@@ -1,6 +1,8 @@
 /**
- * New configurations, rolled out as it is safe: one voter more or less at a time; another timeout, where whoever restarts withholds its
- * vote for the longest that any member had; or anything, while all are stopped.
+ * Safe configuration rollouts:
+ * - Adding or removing one voter at a time.
+ * - Changing the timeout, with a quarantine of the longest timeout that any member had.
+ * - Any change while all members are stopped.
  *
  * @module
  */
@@ -9,7 +11,7 @@ import type { Machine } from "./machine.ts";
 import type { Roll } from "./roll.ts";
 import { later, restart, type Scene } from "./scene.ts";
 
-/** Timeouts after a roll-out until voters that are gone count no longer. */
+/** Timeouts after a rollout until removed voters stop counting. */
 const AFTERWARDS = 3;
 
 /** Begins a roll-out, unless one is under way or there is no time for it. */
@@ -31,7 +33,7 @@ export function rollOut<MemberState>(scene: Scene<MemberState>): void {
   }
 }
 
-/** All members get the change one by one; those that are not named any more are gone at the end. */
+/** Applies the change to one member at a time. Delisted members are stopped by the end. */
 function spread<MemberState>(scene: Scene<MemberState>, kind: string, change: Partial<Roll>, within: number): void {
   const { world, random } = scene;
   const { enrolment } = world;
@@ -49,18 +51,18 @@ function spread<MemberState>(scene: Scene<MemberState>, kind: string, change: Pa
   });
 }
 
-/** A member is told, if it may be told while it runs, or restarts with what is said now. */
+/** Updates a running member in place if that is allowed, or restarts it with the new configuration. */
 function convey<MemberState>(scene: Scene<MemberState>, machine: Machine<MemberState>, mayBeTold: boolean): void {
   const { world, plan, random } = scene;
   if (!machine.alive || machine.roll === world.enrolment.roll) return;
   if (world.enrolment.isRemoved(machine.plan)) {
-    // It may go on for a while, with the old list.
+    // It may keep running with the old list for a while.
     if (!mayBeTold || random.chance(0.5)) world.crash(machine);
   } else if (mayBeTold && machine.phase === "running" && !machine.closing && random.chance(0.5)) world.tell(machine);
   else restart(scene, machine, random.between(0, 0.5) * plan.timeout);
 }
 
-/** Everybody stops before anybody starts with what is said now. */
+/** Stops all members, then starts them with a new configuration. */
 function beginAnew<MemberState>(scene: Scene<MemberState>, within: number): void {
   const { world, plan, random } = scene;
   const { enrolment } = world;

@@ -16,7 +16,7 @@ import { planOf, type SeedPlan } from "./seed_plan.ts";
 import type { Carry, Spectator } from "./spectator.ts";
 import { World } from "./world.ts";
 
-/** What came of a seed. */
+/** The result of a seed. */
 export interface Outcome {
   readonly seed: number;
   readonly failure: { readonly check: Check; readonly text: string } | undefined;
@@ -26,18 +26,18 @@ export interface Outcome {
   readonly elections: number;
   readonly handovers: number;
   readonly forgotten: number;
-  /** The longest time, in timeouts, that nobody led though somebody could be elected. */
+  /** The longest avoidable time without a leader, in timeouts. */
   readonly worst: number;
   readonly faults: Readonly<Record<string, number>>;
 }
 
-/** How many times the cluster is looked at while it has to be stable. */
+/** Number of checks during the stable period. */
 const LOOKS = 20;
-/** Timeouts after the faults within which members that were apart find each other, and those until all follow one leader. */
+/** Timeouts allowed after the faults for members to reconnect, and to agree on a leader. */
 const REUNION = 1;
 const AGREEMENT = 5;
 
-/** Runs a seed; a broken promise is an outcome, not an exception. */
+/** Runs a seed. A violation is returned as an outcome, not thrown. */
 export function runSeed<MemberState>(
   core: Core<MemberState>,
   seed: number,
@@ -63,7 +63,7 @@ export function runSeed<MemberState>(
   return { seed, failure, simulated: world.now, steps: world.steps, elections, handovers, forgotten, worst, faults };
 }
 
-/** Every fault at once, then none: the cluster must come to one leader and keep it. */
+/** Injects all kinds of faults and then stops. The cluster must converge on one leader and keep it. */
 function runChaos<MemberState>(world: World<MemberState>, plan: SeedPlan, liveness: Liveness<MemberState>): void {
   const random = new Random(plan.seed ^ 0xc4a05);
   liveness.watch(plan.end);
@@ -82,7 +82,7 @@ function runChaos<MemberState>(world: World<MemberState>, plan: SeedPlan, livene
   if (canElect(world)) agreesOnAll(world);
 }
 
-/** Each named election has one leader on whom all agree; leads may be moving to where they belong, and are looked at again. */
+/** Checks that every named election has an agreed leader. Retries because a rebalance may be in progress. */
 function agreesOnAll<MemberState>(world: World<MemberState>): void {
   for (let look = 1; look <= LOOKS; look++) {
     const reason = world.judge.named.disagreement(world.now);
@@ -92,13 +92,13 @@ function agreesOnAll<MemberState>(world: World<MemberState>): void {
   }
 }
 
-/** No faults, or lost datagrams only: nobody is removed, and the first leader stays. */
+/** Runs with no faults or only packet loss. No member may be removed, and the first leader must stay. */
 function runCalm<MemberState>(world: World<MemberState>, plan: SeedPlan): void {
   const random = new Random(plan.seed ^ 0xca1);
   for (const machine of world.machines) {
     world.timeline.after(random.between(0, plan.interval), () => world.start(machine));
   }
-  // With preempt the lead passes on to the heaviest member once that has been there for a while.
+  // With preemption, leadership moves to the heaviest member after a delay.
   world.timeline.runUntil((plan.preemptAfter === undefined ? 3 : 8) * plan.timeout);
   world.judge.calm = true;
   if (plan.treatment === "calm") stays(world, plan.end);
@@ -106,7 +106,7 @@ function runCalm<MemberState>(world: World<MemberState>, plan: SeedPlan): void {
   world.judge.complete(world.now);
   agreesOnAll(world);
   const { elections } = world.judge;
-  // Plain democracy may start with two leaders that have not heard of each other yet.
+  // Quorum "none" may start with two leaders that have not heard from each other yet.
   if (elections > 1 && plan.preemptAfter === undefined && plan.quorum !== "none") {
     throw new Failure(world.now, "stability", `${elections} elections, though the first leader was healthy`);
   }
@@ -126,7 +126,7 @@ function stays<MemberState>(world: World<MemberState>, end: number): void {
   }
 }
 
-/** The leader on whom all agree; with preempt, the look may fall into a hand-over, and is repeated a little later. */
+/** Returns the agreed leader. With preemption, retries once in case a handover is in progress. */
 function lookForLeader<MemberState>(world: World<MemberState>): Agreement<MemberState> {
   try {
     return world.judge.agreed(world.now);

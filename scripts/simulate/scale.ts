@@ -11,7 +11,7 @@ import { runAll } from "./scale/pool.ts";
 import { targetsOf, tell, tellSpeed, tellTarget, toJson } from "./scale/report.ts";
 import { readWanted } from "../wanted.ts";
 
-/** Runs what the arguments ask for; resolves to the exit code. */
+/** Runs the selected experiments and resolves with the exit code. */
 export async function simulateScale(args: readonly string[]): Promise<number> {
   const wanted = readWanted(parseScale, args, USAGE);
   if (typeof wanted === "number") return wanted;

@@ -1,5 +1,5 @@
 /**
- * What faults have in common: where they happen, when, and how long they last.
+ * Shared helpers for scheduling faults.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import type { Random } from "./random.ts";
 import type { SeedPlan } from "./seed_plan.ts";
 import type { World } from "./world.ts";
 
-/** What a fault needs. */
+/** The context for injecting faults. */
 export interface Scene<MemberState> {
   readonly world: World<MemberState>;
   readonly plan: SeedPlan;
@@ -21,7 +21,7 @@ export function later<MemberState>({ world, plan }: Scene<MemberState>, delay: n
   if (world.now + delay < plan.faultsEnd) world.timeline.after(delay, act);
 }
 
-/** A length of time that matters: from much shorter than a lease to several leases. */
+/** Picks a fault duration, from a small fraction of a lease to several leases. */
 export function span(random: Random, timeout: number): number {
   return timeout *
     random.pick([random.between(0, 0.1), random.between(0.1, 1), random.between(0.9, 1.1), random.between(1, 4)]);

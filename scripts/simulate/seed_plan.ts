@@ -1,5 +1,5 @@
 /**
- * What a seed stands for: a cluster, its network, its clocks, and how it will be treated.
+ * Derives a cluster, its network, its clocks and its faults from a seed.
  *
  * @module
  */
@@ -10,20 +10,20 @@ import { Random } from "./random.ts";
 import type { WorldPlan } from "./world_plan.ts";
 import { FIRST_SEED_WITH_DISKS } from "./disks.ts";
 
-/** How a cluster is treated: with every fault there is, with none, or with 20 % loss and nothing else. */
+/** The fault profile: all faults, none, or only 20% loss. */
 export type Treatment = "chaos" | "calm" | "lossy";
 
-/** Everything that follows from a seed before the first event. */
+/** The parameters derived from a seed. */
 export interface SeedPlan extends WorldPlan {
   readonly treatment: Treatment;
   /** When the faults end, in ms. */
   readonly faultsEnd: number;
   readonly end: number;
-  /** What the network is like when nothing is wrong. */
+  /** Network conditions in the absence of faults. */
   readonly fair: Weather;
-  /** Suspensions and wall clocks set back do not meet in one seed: together they hide a suspension. */
+  /** A seed never combines suspensions with backward clock steps, because a step can hide a suspension. */
   readonly sleep: "suspend" | "wall-step";
-  /** Mean ms between two faults of machines, and of links. */
+  /** Mean time between machine faults and between link faults, in ms. */
   readonly machinePace: number;
   readonly linkPace: number;
   /** Whether new configurations are rolled out. */
@@ -32,13 +32,13 @@ export interface SeedPlan extends WorldPlan {
   readonly spite: number;
 }
 
-/** The bound that the design gives as the default. */
+/** The default bound on clock drift. */
 const DRIFT = 0.01;
 
-/** ms by which terms are ahead of all clocks where they follow one another: no clock is wrong by more. */
+/** How far consecutive terms are ahead of all clocks, in ms. No clock error is larger. */
 const AHEAD = 21_600_000;
 
-/** Faults last at least this many ms in a seed, and a calm cluster is watched for as long. */
+/** How long a calm or lossy cluster is observed, in ms. */
 const CALM = 62_000;
 
 /** Makes the plan of a seed. */
@@ -48,7 +48,7 @@ export function planOf(seed: number): SeedPlan {
   const crowd = isCrowd(seed) ? crowdOf(random) : seed % 25 === 3 ? circleOf(random) : undefined;
   const size = crowd?.size ?? (treatment === "lossy" ? random.pick([3, 5, 6, 7, 8, 9]) : sizeOf(random));
   const interval = random.pick([20, 50, 100, 100, 200]);
-  // A lease that is long against the interval leaves room to act between its end here and its end there.
+  // A lease of many intervals leaves time to act between its expiry on different machines.
   const ratio = treatment === "lossy"
     ? random.pick(size < 5 ? [10, 12] : [5, 8])
     : random.pick([3, 4, 5, 5, 8, 15, 30]);
@@ -77,7 +77,7 @@ export function planOf(seed: number): SeedPlan {
     machinePace: timeout * random.pick([0.5, 1, 2, 5]),
     linkPace: timeout * random.pick([0.5, 1, 2, 5]),
     spite: random.pick([0, 0.3, 1]),
-    // Ending a quarantine early is safe only where lists stay.
+    // Ending a quarantine early is safe only if the voter lists do not change.
     rollouts: chaos && seed % 4 !== 3 && random.chance(0.5),
     base: random.chance(0.25) ? EPOCH + AHEAD : undefined,
     elections: namesOf(seed),
@@ -85,14 +85,14 @@ export function planOf(seed: number): SeedPlan {
   };
 }
 
-/** The named elections of a seed: none in most, and now and then many. */
+/** Returns a seed's named elections: often none, occasionally many. */
 function namesOf(seed: number): string[] {
   const random = new Random(seed ^ 0xe1ec);
   const count = random.pick([0, 0, 0, 1, 2, 3, 8, random.whole(10, 50)]);
   return Array.from({ length: count }, (_, index) => `shard-${index}`);
 }
 
-/** Whether the cluster of a seed has more members than ping each other all, and some that do not vote. */
+/** Whether the seed's cluster is too large for full-mesh pings and has nonvoters. */
 export function isCrowd(seed: number): boolean {
   return seed % 25 === 2;
 }
@@ -107,19 +107,19 @@ function sizeOf(random: Random): number {
   return random.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7, 8, 9]);
 }
 
-/** Members of whom a few vote. */
+/** A cluster in which only some members vote. */
 interface Crowd {
   readonly size: number;
-  /** The places of those that vote. */
+  /** The voters' indexes. */
   readonly voters: ReadonlySet<number>;
 }
 
-/** More than ping each other all. */
+/** Picks a cluster that is too large for full-mesh pings. */
 function crowdOf(random: Random): Crowd {
   return chosenOf(random, random.whole(11, 20), random.pick([5, 7]));
 }
 
-/** So few voters that one of them, or none but one, decides between candidates that do not vote. */
+/** Picks a cluster with so few voters that a single one decides between nonvoting candidates. */
 function circleOf(random: Random): Crowd {
   return chosenOf(random, random.whole(4, 6), random.pick([1, 3]));
 }
@@ -134,7 +134,7 @@ function withVoters(machines: MachinePlan[], voters: Crowd["voters"] | undefined
   return machines.map((machine, place) => ({ ...machine, voter: voters.has(place) }));
 }
 
-/** No list of voters gets shorter here, so that waiting only until all others are idle is safe. */
+/** Uses "until-idle" only for seeds whose voter lists never shrink. */
 function quarantineOf(seed: number, timeout: number): number | "until-idle" {
   return seed % 4 === 3 ? "until-idle" : timeout;
 }

@@ -1,5 +1,5 @@
 /**
- * Who looks on while a simulation runs.
+ * Observers of a simulation.
  *
  * @module
  */
@@ -7,24 +7,24 @@
 import type { Effect } from "../../src/core/effect.ts";
 import type { Machine, Packet } from "./machine.ts";
 
-/** What a datagram becomes on the wire: the same message, in another guise. */
+/** Transforms a datagram in transit without changing its message. */
 export type Carry = (packet: Packet) => Packet | undefined;
 
-/** A machine as a spectator may look at it. */
+/** The parts of a machine that a spectator may read. */
 export type Watched = Pick<
   Machine<unknown>,
   "index" | "boot" | "plan" | "phase" | "alive" | "view" | "clock" | "believes" | "leader"
 >;
 
-/** What somebody who watches the simulation is told. */
+/** Callbacks for observing a simulation. */
 export interface Spectator {
   line?: (time: number, member: string, text: string) => void;
-  /** A machine has done something, or something was done to it. */
+  /** Called when a machine's state may have changed. */
   noticed?: (machine: Watched, time: number) => void;
-  /** A direction between two members was cut, or is no longer. */
+  /** Called when a directed link is cut or restored. */
   linked?: (from: string, to: string, cut: boolean, time: number) => void;
-  /** A machine's member wants something done; called before it is. */
+  /** Called before an effect is applied. */
   told?: (machine: Watched, effect: Effect, time: number) => void;
-  /** Whether lines for single datagrams are wanted. */
+  /** Whether to trace individual datagrams. */
   readonly verbose?: boolean;
 }

@@ -1,5 +1,5 @@
 /**
- * Many seeds, and what came of them all.
+ * Runs many seeds and aggregates their outcomes.
  *
  * @module
  */
@@ -63,12 +63,12 @@ export function sweep<MemberState>(
   return totals;
 }
 
-/** The whole numbers from `from` on. */
+/** Yields `count` consecutive seeds, starting at `from`. */
 export function* seedsFrom(from: number, count: number): Generator<number> {
   for (let seed = from; seed < from + count; seed++) yield seed;
 }
 
-/** The one command that runs a seed again, and shows it. */
+/** Returns the command that replays a seed. */
 export function replayCommand(seed: number, explore = false): string {
   return `deno task simulate${explore ? " --explore" : ""} --seed ${seed}`;
 }

@@ -1,18 +1,21 @@
 /**
- * Virtual time: events in the order of their time, those of one instant in the order of their planning.
+ * Virtual time. Events run in time order, and ties run in scheduling order.
  *
  * @module
  */
 
-/** Something that will happen. */
+/** A scheduled event. */
 export interface Task {
   run(): void;
 }
 
-/** Children of a node: a flat heap moves less than a binary one, because most events are planned near the end. */
+/**
+ * Children per heap node. A shallow heap needs fewer moves than a binary one, because most events are scheduled near
+ * the end.
+ */
 const ARITY = 4;
 
-/** A heap of events, and the present instant in ms. */
+/** An event heap and the current time in ms. */
 export class Timeline {
   now = 0;
   #times = new Float64Array(1024);
@@ -20,17 +23,17 @@ export class Timeline {
   readonly #tasks: Task[] = [];
   #planned = 0;
 
-  /** Plans an event; never in the past. */
+  /** Schedules a callback. Past times are clamped to now. */
   at(time: number, run: () => void): void {
     this.plan(time, { run });
   }
 
-  /** Plans an event some ms from now. */
+  /** Schedules a callback `delay` ms from now. */
   after(delay: number, run: () => void): void {
     this.at(this.now + delay, run);
   }
 
-  /** Plans an event that is an object already; never in the past. */
+  /** Schedules a task object. Past times are clamped to now. */
   plan(time: number, task: Task): void {
     const index = this.#tasks.length;
     if (index === this.#times.length) this.#grow();
@@ -52,7 +55,7 @@ export class Timeline {
     let index = from;
     while (index > 0) {
       const above = Math.floor((index - 1) / ARITY);
-      // What was planned later never comes before what has the same time.
+      // On a tie, the earlier scheduled event stays first.
       if (times[above]! <= time) break;
       this.#move(above, index);
       index = above;
@@ -78,7 +81,7 @@ export class Timeline {
     return top;
   }
 
-  /** The child of a node that comes before the others; -1 when it has none. */
+  /** Returns a node's earliest child, or -1 if it has none. */
   #firstChild(index: number, length: number): number {
     const begin = index * ARITY + 1;
     if (begin >= length) return -1;

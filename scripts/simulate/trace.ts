@@ -1,5 +1,5 @@
 /**
- * What happens in a simulation, in words.
+ * Formats the simulation trace.
  *
  * @module
  */
@@ -80,7 +80,7 @@ function inEvent(election: string | undefined): string {
   return election === undefined ? "" : ` in ${election}`;
 }
 
-/** An effect in one line; undefined when it changes nothing that a reader wants to know. */
+/** Formats an effect as one line. Returns undefined if it is not worth showing. */
 export function describeEffect<MemberState>(
   effect: Effect,
   machine: Machine<MemberState>,

@@ -1,5 +1,5 @@
 /**
- * `deno task simulate --seed S --ui`: a seed on a page, with a slider through its time.
+ * `deno task simulate --seed S --ui`: replays a seed on a page with a time slider.
  *
  * @module
  */
@@ -12,13 +12,13 @@ import { PageRecorder } from "./page_recorder.ts";
 import { type Outcome, runSeed } from "./run_seed.ts";
 import { planOf } from "./seed_plan.ts";
 
-/** A seed that was run, for the page. */
+/** A seed's recording for the page. */
 export interface RecordedSeed {
   readonly outcome: Outcome;
   readonly story: Story;
 }
 
-/** Runs a seed, and writes down who believed what. */
+/** Runs a seed and records each member's view. */
 export function recordSeed(seed: number): RecordedSeed {
   const plan = planOf(seed);
   const recorder = new PageRecorder(plan);
@@ -39,7 +39,7 @@ export function recordSeed(seed: number): RecordedSeed {
   return { outcome, story: { heading, changes: recorder.changes, now: outcome.simulated } };
 }
 
-/** Serves the page of a story. Throws an Error that says what to do where the port is taken. */
+/** Serves a story's page. Throws an actionable error if the port is in use. */
 export function serveStory(story: Story, port: number): PageServer {
   const body = JSON.stringify(story);
   return servePage("recorded", port, (name, { method }) => {

@@ -6,23 +6,23 @@
 
 import type { Outcome } from "./run_seed.ts";
 
-/** What a worker is told: run `seed, seed + stride, ...` below `end`. */
+/** A worker's assignment: `seed, seed + stride, ...` below `end`. */
 export interface Share {
   readonly seed: number;
   readonly stride: number;
   readonly end: number;
-  /** Whether the seeds are those of walks. */
+  /** Whether to run random walks. */
   readonly explore: boolean;
 }
 
-/** What all workers run together. */
+/** The full range of seeds. */
 export interface Work {
   readonly from: number;
   readonly count: number;
   readonly explore: boolean;
 }
 
-/** Runs all seeds in some workers; `done` hears of each. Rejects when a worker breaks down. */
+/** Runs the seeds in workers and calls `done` for each. Rejects if a worker crashes. */
 export async function runWithWorkers(
   workers: number,
   { from, count, explore }: Work,

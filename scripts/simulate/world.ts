@@ -22,23 +22,23 @@ import { Timeline } from "./timeline.ts";
 import { describeEffect, describeMessage } from "./trace.ts";
 import type { WorldPlan } from "./world_plan.ts";
 
-/** Called after the effects of one step were carried out; may do harm. */
+/** Called after a step's effects have been applied. It may inject faults. */
 export type Adversary<MemberState> = (machine: Machine<MemberState>, effect: Effect) => void;
 
 /** Slack for rounding when a local time is turned into a true one, in ms. */
 const ROUNDING = 1e-6;
 
-/** Timeouts for which a member that starts withholds its vote, by a clock that may be slow; and for which one that resigned does not stand. */
+/** The quarantine after a start and the wait after a resignation, in timeouts, allowing for a slow clock. */
 const QUARANTINES = 1.02;
 const RETIREMENT = 2.04;
 
-/** Members up to which each is looked at after each step: what that costs grows with their number. */
+/** The largest cluster in which every step is checked. The cost of a check grows with the size. */
 const LOOKED_AT = 32;
 
-/** How members stand in named elections. */
+/** The options for named elections. */
 const CONTEST = { byWeight: false, rebalances: true };
 
-/** The named elections in which a member stands: in two of three, and everybody in the first. */
+/** Returns the named elections that a member enters: the first, and two thirds of the rest. */
 function contestsOf({ elections = [] }: WorldPlan, index: number): string[] {
   return elections.filter((_, place) => place === 0 || (place + index) % 3 !== 0);
 }
@@ -82,24 +82,24 @@ export class World<MemberState> {
     return this.timeline.now;
   }
 
-  /** Those whose votes count, by the latest configuration. */
+  /** The voters in the latest configuration. */
   get voters(): Machine<MemberState>[] {
     const { voters } = this.enrolment.roll;
     return this.machines.filter(({ plan }) => voters.includes(plan.address));
   }
 
-  /** How many votes make a leader. */
+  /** The number of votes that a leader needs. */
   get quorum(): number {
     return quorumOf(this.plan.quorum, this.enrolment.roll.voters.length);
   }
 
-  /** Counts a fault, and tells of it. */
+  /** Counts and traces a fault. */
   fault(kind: string, member: string, text: string): void {
     this.faults.set(kind, (this.faults.get(kind) ?? 0) + 1);
     this.spectator.line?.(this.now, member, `* ${text}`);
   }
 
-  /** Starts the member of a machine that is down, if it is still named. */
+  /** Starts a stopped machine's member if it is still listed. */
   start(machine: Machine<MemberState>): void {
     const { plan } = machine;
     if (machine.alive || this.enrolment.isRemoved(plan)) return;
@@ -116,13 +116,13 @@ export class World<MemberState> {
     }
   }
 
-  /** A member that runs is told of the latest lists. */
+  /** Sends the latest lists to a running member. */
   tell(machine: Machine<MemberState>): void {
     this.command(machine, this.enrolment.peersOf(machine.plan));
     machine.roll = this.enrolment.roll;
   }
 
-  /** The process dies without a word. */
+  /** Kills the process without notifying its peers. */
   crash(machine: Machine<MemberState>): void {
     if (!machine.alive) return;
     this.fault("crash", machine.plan.name, "crashes");
@@ -132,7 +132,7 @@ export class World<MemberState> {
     this.#notice(machine);
   }
 
-  /** The application closes the member, or tells it something else. */
+  /** Delivers an application command, such as close. */
   command(machine: Machine<MemberState>, event: InputEvent): void {
     if (!machine.alive || machine.closing) return;
     if (event.kind === "close") machine.closing = true;
@@ -154,7 +154,7 @@ export class World<MemberState> {
     this.#resumeAfter(machine, duration);
   }
 
-  /** The machine sleeps: its monotonic clock stands still, its wall clock does not. */
+  /** Suspends the machine. Its monotonic clock stops, but its wall clock keeps running. */
   suspend(machine: Machine<MemberState>, duration: number): void {
     if (machine.phase !== "running") return;
     this.fault("suspend", machine.plan.name, `is suspended for ${duration.toFixed(0)} ms`);
@@ -186,8 +186,8 @@ export class World<MemberState> {
   }
 
   /**
-   * Sending and receiving block, while timers go on: what Lifeguard calls an anomaly. Datagrams wait at both ends, as
-   * many as sockets hold.
+   * Blocks sending and receiving while timers keep running, which Lifeguard calls an anomaly. Datagrams queue in both
+   * directions, up to the socket buffer size.
    */
   block(machine: Machine<MemberState>, duration: number): void {
     if (machine.phase !== "running" || machine.blocked) return;
@@ -207,7 +207,7 @@ export class World<MemberState> {
     this.#catchUp(machine, machine.inbox.splice(0));
   }
 
-  /** Handles what has waited for a machine, unless something on the way stops it again. */
+  /** Processes queued events until none remain or the machine stops again. */
   #catchUp(machine: Machine<MemberState>, waiting: InputEvent[]): void {
     const { boot, spell } = machine;
     let next = 0;
@@ -247,7 +247,7 @@ export class World<MemberState> {
     });
   }
 
-  /** An event reaches a machine: it is handled, waits, or is lost. */
+  /** Handles, queues or drops an event. */
   #receive(machine: Machine<MemberState>, event: InputEvent): void {
     const waits = machine.blocked && event.kind === "packet";
     if (machine.phase === "running" && !waits) this.#handle(machine, event);
@@ -330,7 +330,7 @@ export class World<MemberState> {
     for (let copy = 0; copy < copies; copy++) this.deliver(receiver, packet, this.now + network.delays[copy]!);
   }
 
-  /** Plans the arrival of a datagram. */
+  /** Schedules a datagram's arrival. */
   deliver(receiver: Machine<MemberState>, packet: Packet, time: number): void {
     this.timeline.plan(time, new Delivery(this, receiver, packet, this.era));
   }
@@ -345,7 +345,7 @@ export class World<MemberState> {
     if (machine.phase === "running") this.#planTick(machine);
   }
 
-  /** A planned tick that turns out to be early is planned again when it comes, which keeps the queue short. */
+  /** Schedules the next tick. An early tick is rescheduled only when it fires, which keeps the queue short. */
   #planTick(machine: Machine<MemberState>): void {
     const due = Math.max(this.now, machine.clock.whenMonotonic(machine.wakeAt()) + ROUNDING);
     if (due >= machine.tickAt || due === Infinity) return;

@@ -1,5 +1,5 @@
 /**
- * What a simulated cluster is made of.
+ * The parameters of a simulated cluster.
  *
  * @module
  */
@@ -15,25 +15,25 @@ export interface WorldPlan {
   readonly timeout: number;
   readonly drift: number;
   readonly quorum: "majority" | "none" | number;
-  /** ms that a heavier member must have been healthy before it is handed the lead; undefined when it never is. */
+  /** How long a heavier member must be healthy before it preempts the leader, in ms. Undefined disables preemption. */
   readonly preemptAfter: number | undefined;
-  /** ms that a member which has started withholds its vote, or `"until-idle"`; `timeout` unless set. */
+  /** How long a started member withholds its vote, in ms, or `"until-idle"`. Defaults to `timeout`. */
   readonly quarantine?: number | "until-idle";
-  /** A term far ahead of all clocks, to which a token outside has come: terms follow one another from there. None unless set. */
+  /** An optional external token far ahead of all clocks. Terms are consecutive from there. */
   readonly base?: number;
   /** Whether members keep their votes on disks; they do not unless set. */
   readonly disks?: boolean;
   readonly weather: Weather;
-  /** Datagrams that a stopped machine keeps; the rest are lost. */
+  /** Datagrams buffered for a stopped machine. The rest are dropped. */
   readonly socketBuffer: number;
-  /** ms by which ticks come late at most, in everyday life. */
+  /** Maximum tick delay under normal conditions, in ms. */
   readonly lateness: number;
-  /** Whether members suspect each other with care (Lifeguard), or by plain SWIM; true unless set. */
+  /** Whether failure detection uses Lifeguard rather than plain SWIM. Defaults to true. */
   readonly lifeguard?: boolean;
-  /** Named elections, in most of which each member stands; none unless set. */
+  /** The named elections. Each member enters most of them. Defaults to none. */
   readonly elections?: readonly string[];
-  /** One step of so many is examined; all in a small cluster unless set. */
+  /** One in this many steps is checked. Small clusters check every step by default. */
   readonly pace?: number;
-  /** Bytes of gossip that fit in one datagram; those of the usual datagram unless set. */
+  /** Bytes of gossip per datagram. Defaults to the space in a default-sized datagram. */
   readonly rumorBytes?: number;
 }

@@ -9,7 +9,7 @@ import { tallyOfJUnit, withExit } from "../tally.ts";
 import { LiveReport } from "./live_report.ts";
 import { brokenRun, placeIn, type TestRun, watch, type Watching } from "./watched.ts";
 
-/** Runs `deno test -A` with these arguments, in the root of the repository; ends it when a test hangs. */
+/** Runs `deno test -A` with these arguments in the repository root. Kills it if a test hangs. */
 export async function runDenoTests(
   args: readonly string[],
   watching: Watching,
@@ -25,7 +25,7 @@ export async function runDenoTests(
     );
     if (hung !== undefined) return brokenRun(live, hung);
     const text = await Deno.readTextFile(report);
-    // Deno has written none where it crashed, or where a module could not be loaded.
+    // Deno writes no report if it crashes or a module fails to load.
     if (!text.includes("<testsuites")) {
       return brokenRun(
         live,

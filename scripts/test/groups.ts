@@ -1,5 +1,5 @@
 /**
- * Which file of tests runs when: what every change is tried on, and what takes long or needs more than Deno and npm.
+ * Splits test files into those run for every change and those that are slow or need more than Deno and npm.
  *
  * @module
  */
@@ -11,17 +11,17 @@ import { PATIENCE, type Patience } from "./watched.ts";
 /** A file or folder of tests that `deno task test` leaves to `deno task test:all`. */
 interface Rest {
   readonly path: string;
-  /** Why it is not among those that every change is tried on. */
+  /** Why it does not run for every change. */
   readonly why: string;
   readonly need?: Need;
-  /** How long it is waited for, where that is longer than usual. */
+  /** Extended timeouts, if needed. */
   readonly patience?: Patience;
 }
 
-/** Whoever runs these tests by hand may have a program built first, which takes 10 to 20 minutes on two quiet cores. */
+/** A manual run may first build a program, which takes 10 to 20 minutes on two idle cores. */
 const BUILDING: Patience = { test: 3_600_000, start: 3_600_000 };
 
-/** What `deno task test:all` runs. */
+/** The tests that `deno task test:all` runs. */
 export const REST: readonly Rest[] = [
   {
     path: "tests/simulation/mutants_test.ts",
@@ -53,8 +53,8 @@ export const REST: readonly Rest[] = [
 ];
 
 /**
- * Files whose members run by the real clock, in threads and processes of their own. All of them stand a busy machine, but each would
- * make the others wait.
+ * Files whose members run in real time, in their own threads and processes. They tolerate a busy machine but would slow
+ * each other down.
  */
 export const TIMED: readonly string[] = [
   "tests/cli/",
@@ -78,7 +78,7 @@ export const TIMED: readonly string[] = [
   "tests/worker/",
 ];
 
-/** What takes longest begins first, so that the lanes end together. */
+/** The slowest files start first, so that all lanes finish together. */
 const FIRST_FILES: readonly string[] = [
   "tests/simulation/",
   "tests/registry/",
@@ -101,7 +101,7 @@ export async function* modulesIn(...folders: readonly string[]): AsyncGenerator<
   }
 }
 
-/** All files of tests, relative to the root, in the order in which they are best begun. */
+/** Returns all test files, relative to the root, in the preferred start order. */
 export async function testFiles(): Promise<string[]> {
   const rank = (path: string): number => {
     const found = FIRST_FILES.findIndex((place) => isIn(path, place));
@@ -116,7 +116,7 @@ export function isRest(path: string): boolean {
   return REST.some((rest) => isIn(path, rest.path));
 }
 
-/** How long a run of these files and folders is waited for. */
+/** Returns the timeouts for a run of these files and folders. */
 export function patienceFor(places: readonly string[]): Patience {
   const longer = REST.find(({ path, patience }) =>
     patience !== undefined && places.some((place) => isIn(place, path) || isIn(path, place))
@@ -124,7 +124,7 @@ export function patienceFor(places: readonly string[]): Patience {
   return longer?.patience ?? PATIENCE;
 }
 
-/** Whether a file runs by the real clock. */
+/** Whether a file's tests run in real time. */
 export function isTimed(path: string): boolean {
   return TIMED.some((place) => isIn(path, place));
 }

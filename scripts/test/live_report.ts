@@ -1,5 +1,5 @@
 /**
- * What `deno test` prints, read as it comes: its own report is written at the end, and a run that hangs has none.
+ * Parses `deno test` output as it streams. Deno writes its report only at the end, so a hung run has none.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import type { Tally } from "../tally.ts";
 
 const FILE = /^running (?:\d+ )?tests? from (?:\.\/)?(.+)$/;
 const RESULT = /^( *)(.+) \.\.\. (ok|FAILED|ignored|cancelled)(?: \(.*\))?$/;
-/** Where Deno has said meanwhile that a test takes long, the name stands in a line before. */
+/** After Deno's slow-test warning, the result appears on a line without the test's name. */
 const LATE_RESULT = /^ (ok|FAILED|ignored|cancelled)(?: \(.*\))?$/;
 const START = /^( *)(.+) \.\.\.$/;
 /** A file that failed outside of its tests. */
@@ -18,29 +18,29 @@ const OUTPUT_END = /^-+ (?:\S+ )?output end -+$/;
 // deno-lint-ignore no-control-regex
 const COLORS = /\u001b\[[\d;]*m/g;
 
-/** The tests that one run has finished, and the one that it is at. */
+/** Tracks a run's finished tests and its current test. */
 export class LiveReport {
   #passed = 0;
   #failed = 0;
   #file: string | undefined;
-  /** The test that runs, and the steps within it. */
+  /** The current test and its nested steps. */
   #running: string[] = [];
   #rest = "";
   #quoting = false;
   readonly #failures: string[] = [];
 
-  /** Takes what was printed on standard output; whether a test, or a step of one, has begun or ended by it. */
+  /** Consumes stdout text. Returns whether a test or step started or finished. */
   take(text: string): boolean {
     const lines = (this.#rest + text).split("\n");
     this.#rest = lines.pop() ?? "";
     let progress = false;
     for (const line of lines) progress = this.#read(line.replaceAll(COLORS, "").trimEnd()) || progress;
-    // The name of a test is printed when it begins, and its result behind it.
+    // A test's name is printed when it starts, and its result completes the line later.
     const begun = START.exec(this.#rest.replaceAll(COLORS, "").trimEnd());
     return this.#begin(begun) || progress;
   }
 
-  /** What has passed and failed so far; a step is no test. */
+  /** The counts so far, excluding steps. */
   get tally(): Tally {
     return { passed: this.#passed, failed: this.#failed };
   }
@@ -50,12 +50,12 @@ export class LiveReport {
     return this.#failures;
   }
 
-  /** The test that runs, with its file and steps; undefined before the first and after the last. */
+  /** The current test with its file and steps, or undefined if none is running. */
   get running(): string | undefined {
     return this.#running.length === 0 ? undefined : this.#named(this.#running.join(" > "));
   }
 
-  /** The file whose tests run; undefined as long as files are only loaded. */
+  /** The current file, or undefined while files are still loading. */
   get file(): string | undefined {
     return this.#file;
   }

@@ -1,5 +1,5 @@
 /**
- * What some tests need that not every machine has, found out before anything runs.
+ * Checks machine-specific test prerequisites up front.
  *
  * @module
  */
@@ -9,15 +9,15 @@ import { whatIsMissing } from "../kubernetes/binaries.ts";
 import { CLUSTER_SCENES } from "../kubernetes/cluster_scenes.ts";
 import { UnavailableError } from "../kubernetes/unavailable_error.ts";
 
-/** Something that some tests need. */
+/** A prerequisite of some tests. */
 export interface Need {
   readonly tests: string;
   readonly what: string;
-  /** What follows for these tests on this machine: that they are skipped, and why, or what happens first. */
+  /** Reports whether the tests are skipped here, with the reason or the required setup. */
   find(): Promise<{ readonly skipped: boolean; readonly told: string }>;
 }
 
-/** Network namespaces; the tests themselves look closer. */
+/** Network namespaces. The tests perform more detailed checks. */
 export const NAMESPACES: Need = {
   tests: "real faults in network namespaces",
   what: "Linux, root, ip (iproute2) and nft (nftables)",
@@ -47,7 +47,7 @@ export const CONTROL_PLANE: Need = {
   },
 };
 
-/** Real kubelets; the tests themselves look closer. */
+/** Real kubelets. The tests perform more detailed checks. */
 export const CLUSTER: Need = {
   tests: "a cluster of kubelets",
   what:
@@ -69,7 +69,7 @@ function here(told: string): { readonly skipped: boolean; readonly told: string 
   return { skipped: false, told };
 }
 
-/** Tells of each need whether it is met; the lines are for people. */
+/** Returns a status message for each prerequisite. */
 export async function tellNeeds(needs: readonly Need[]): Promise<string[]> {
   return await Promise.all(needs.map(async ({ tests, what, find }) => {
     const { skipped, told } = await find();

@@ -4,10 +4,10 @@
  * @module
  */
 
-/** Something to do. */
+/** A unit of work. */
 export interface Job<Result> {
   readonly name: string;
-  /** Whether it is in trouble when others of its kind run beside it. */
+  /** Whether it must not overlap with other timing-sensitive jobs. */
   readonly timed: boolean;
   /** `lane` counts from 0. */
   run(lane: number): Promise<Result>;
@@ -20,7 +20,7 @@ export interface Lanes {
   readonly timed: number;
 }
 
-/** Runs all jobs in so many lanes, in their order as far as that goes; the results come in the order of the jobs. */
+/** Runs the jobs in `lanes` lanes, in order as far as possible. Returns the results in input order. */
 export async function runJobs<Result>(jobs: readonly Job<Result>[], lanes: Lanes): Promise<Result[]> {
   const results: Result[] = [];
   const waiting = jobs.map((job, index) => ({ job, index }));

@@ -1,5 +1,5 @@
 /**
- * A run of tests that is watched: it is ended when a test hangs, and then the test is named.
+ * A watchdog that kills a hung test run and names the test.
  *
  * @module
  */
@@ -8,36 +8,36 @@ import { follow, type RunOptions, sayBeforeEnding } from "../harness/process.ts"
 import { closingLine, sum, type Tally } from "../tally.ts";
 import type { LiveReport } from "./live_report.ts";
 
-/** How long a run is waited for, in ms. */
+/** A run's timeouts in ms. */
 export interface Patience {
-  /** Between two signs of life of its tests: one that begins or ends, or a step of one. */
+  /** Maximum time without a test or step starting or finishing. */
   readonly test: number;
-  /** Until its first test begins: modules are fetched, types checked, and some files build what they need. */
+  /** Maximum time until the first test. It covers downloads, type checks and builds. */
   readonly start: number;
 }
 
-/** Enough for every test on a machine that is busy with other things, too. */
+/** Long enough for every test, even on a busy machine. */
 export const PATIENCE: Patience = { test: 300_000, start: 600_000 };
 
-/** How a run of tests came out. */
+/** The result of a test run. */
 export interface TestRun {
   readonly tally: Tally;
-  /** What failed, in words: the names of tests, with their files. */
+  /** The names and files of the failed tests. */
   readonly failures: readonly string[];
 }
 
-/** How a run is watched. */
+/** Watchdog options. */
 export interface Watching {
   readonly patience?: Patience;
-  /** Gets what is printed, as it comes. */
+  /** Receives output as it arrives. */
   readonly write: (text: string) => void;
-  /** Is told every minute what a run is at. */
+  /** Called every minute with the run's current position. */
   readonly onWait?: (at: string) => void;
 }
 
 const MINUTE = 60_000;
 
-/** The runs that go on, and those that have ended, so that a limit from outside leaves more than nothing. */
+/** Active and finished runs, kept to report partial results if an external timeout kills this process. */
 const going = new Set<LiveReport>();
 const gone: Tally[] = [];
 
@@ -47,18 +47,18 @@ function soFar(): string {
   return `\nENDED from outside, at\n${places}so far ${closingLine(total)}\n`;
 }
 
-/** What a run is at, for people. */
+/** Describes a run's current position. */
 export function placeIn(live: LiveReport): string {
   return live.running ?? live.file ?? "before the first test";
 }
 
-/** A run without a report: what was counted as it went, and the one that it was at, which has failed. */
+/** Builds the result of a run without a report: the live counts, plus a failure for the current test. */
 export function brokenRun(live: LiveReport, why: string): TestRun {
   const { passed, failed } = live.tally;
   return { tally: { passed, failed: failed + 1 }, failures: [...live.failures, why] };
 }
 
-/** Runs a program whose standard output `live` can read; `hung` says which test it was ended for. */
+/** Runs a program and feeds its stdout to `live`. If it is killed for hanging, `hung` names the test. */
 export async function watch(
   [program, args, options]: readonly [string, readonly string[], Omit<RunOptions, "timeout">],
   live: LiveReport,

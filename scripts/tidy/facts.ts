@@ -1,12 +1,12 @@
 /**
- * What the rules of tidiness need to know about one file, read off its syntax tree.
+ * Extracts the facts that the tidy rules need from a file's syntax tree.
  *
  * @module
  */
 
 import ts from "typescript";
 
-/** A file by its path from the root of the repository, with forward slashes. */
+/** A source file. Its path is relative to the repository root and uses forward slashes. */
 export interface SourceText {
   readonly path: string;
   readonly text: string;
@@ -20,7 +20,7 @@ export interface Import {
   readonly kind: "static" | "type" | "dynamic";
 }
 
-/** Something found at a line. */
+/** A name and its line number. */
 export interface Mark {
   readonly name: string;
   readonly line: number;
@@ -31,19 +31,19 @@ export interface FunctionSize extends Mark {
   readonly lines: number;
 }
 
-/** All that is known about one file. */
+/** The facts about one file. */
 export interface Facts {
   readonly path: string;
   readonly lines: number;
   readonly imports: readonly Import[];
   readonly functions: readonly FunctionSize[];
-  /** Names that stand for a value or a type: not keys, and not what follows a dot. */
+  /** Identifiers that refer to values or types, excluding keys and property names. */
   readonly names: readonly Mark[];
   /** `object.member` where the object is a plain name, and `globalThis.member`. */
   readonly members: readonly Mark[];
-  /** The texts of string literals that are no import specifiers. */
+  /** String literals other than import specifiers. */
   readonly strings: readonly Mark[];
-  /** Constants of the module, which are written in capitals. */
+  /** Upper-case module constants. */
   readonly constants: readonly Mark[];
   readonly anyCasts: readonly Mark[];
   readonly comments: readonly Mark[];

@@ -1,7 +1,7 @@
 /**
- * Which module may import which. The library is a flow, and imports follow it:
- * options -> discovery -> worker -> transport -> wire -> core -> leadership -> stats. Who is given something may name its type
- * where that is defined: types vanish, and the rule against cycles holds for them all the same.
+ * Import rules. Imports follow the library's flow: options -> discovery -> worker -> transport -> wire -> core ->
+ * leadership -> stats. A module may import the type of a value that it receives from any layer, because types are
+ * erased. The rule against cycles still applies to type imports.
  *
  * @module
  */
@@ -11,15 +11,15 @@ import type { Facts, Import } from "./facts.ts";
 /** From first to last; a module imports from its own layer and those after it. */
 const LAYERS = ["entry", "options", "discovery", "worker", "transport", "wire", "core", "leadership", "stats", "base"];
 
-/** What every layer may use; these import only each other. */
+/** Modules that every layer may use. They import only each other. */
 const BASE = /^src\/(base\/|(errors|limits|logger)\.ts$)/;
 
-/** What published code may import beside itself and `node:` modules. */
+/** Packages that published code may import, in addition to `node:` modules. */
 const DEPENDENCIES = ["@logtape/logtape", "devalue"];
 
 /**
- * Entry points of their own, with what else they may import. They stand on the library, which never loads them; they
- * run a process, so they may know its environment.
+ * Separate entry points and their additional allowed packages. They depend on the library, which never loads them. They
+ * run a process, so they may read its environment.
  */
 const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
   kubernetes: [],
@@ -51,7 +51,7 @@ export function isPublished(path: string): boolean {
   return path === "mod.ts" || path.startsWith("src/");
 }
 
-/** The floors of the core, from the top: a file imports from its own floor and those below. */
+/** The core's layers, from the top. A file may import from its own layer and lower ones. */
 const CORE_FLOORS = [
   /^src\/core\/[^/]+\.ts$/,
   /^src\/core\/election\//,
@@ -59,7 +59,7 @@ const CORE_FLOORS = [
   /^src\/core\/message\//,
 ];
 
-/** Files of the core that stand on the ground, though they lie beside those at the top. */
+/** Files in the core's top directory that belong to its bottom layer. */
 const CORE_GROUND = [
   "bucket",
   "drop",
@@ -79,15 +79,15 @@ function coreProblem(path: string, target: string): string | undefined {
   const floorOf = (file: string): number =>
     CORE_GROUND.includes(file) ? CORE_FLOORS.length : CORE_FLOORS.findIndex((floor) => floor.test(file));
   const [from, to] = [floorOf(path), floorOf(target)];
-  // What a step wants done is made of messages.
+  // Effects contain messages.
   const isGround = from === CORE_FLOORS.length && target.startsWith("src/core/message/");
   return to >= from || isGround ? undefined : `imports ${target}: that lies on a floor above`;
 }
 
-/** What the scripts and the tests are made of. What two of them need is in `scripts/harness/`, or beside the tests' rooms. */
+/** Matches an area of the scripts or tests. Shared code belongs in `scripts/harness/` or directly in `tests/`. */
 const ROOM = /^(?:scripts\/(?:bench|demo|kubernetes|simulate|test|tidy)(?=\/|\.ts$)|tests\/[^/]+(?=\/))/;
 
-/** Which rooms of scripts another one, or a room of tests beside `tests/scripts/`, is about. */
+/** The script areas that each other area may import. `tests/scripts/` needs no entry. */
 const ABOUT: Readonly<Record<string, readonly string[]>> = {
   "scripts/test": ["scripts/kubernetes"],
   "tests/kubernetes": ["scripts/kubernetes"],
@@ -138,14 +138,14 @@ function packageProblem(path: string, specifier: string): string | undefined {
   return `imports "${specifier}": this code depends on ${allowed.join(", ")} and node: modules only`;
 }
 
-/** Says what is wrong with one import; undefined when it is in order. */
+/** Describes the problem with an import, or returns undefined if it is allowed. */
 export function importProblem(path: string, imported: Import): string | undefined {
   const target = targetOf(path, imported.specifier);
   if (!isPublished(path)) return target === undefined ? undefined : roomProblem(path, target);
   return target === undefined ? packageProblem(path, imported.specifier) : layerProblem(path, imported, target);
 }
 
-/** What the rules here allow, or name, that no file does or is any more. */
+/** Returns rule entries that no longer match any file or import. */
 export function staleRules(files: readonly Facts[]): string[] {
   const imports = files.flatMap(({ path, imports }) => imports.map(({ specifier }) => ({ path, specifier })));
   const imported = (name: string, inside: (path: string) => boolean): boolean =>
@@ -172,7 +172,7 @@ export function staleRules(files: readonly Facts[]): string[] {
   ];
 }
 
-/** Finds the circles among the imports, each once, as the paths along it. */
+/** Returns each import cycle once, as a list of paths. */
 export function cycles(files: readonly Facts[]): string[][] {
   const edges = new Map(files.map((file) => [
     file.path,

@@ -1,5 +1,5 @@
 /**
- * The rules of tidiness. Each gives its findings; a finding with `fatal` unset is advice.
+ * The tidy rules. Each returns findings, which are advisory unless `fatal` is set.
  *
  * @module
  */
@@ -7,7 +7,7 @@
 import type { Facts, Mark } from "./facts.ts";
 import { companionOf, cycles, importProblem, isPublished } from "./layers.ts";
 
-/** Something to mend. */
+/** A rule violation. */
 export interface Finding {
   readonly path: string;
   readonly line: number;
@@ -18,7 +18,7 @@ export interface Finding {
 
 const SIZES = { advisedLines: 300, maxLines: 400, maxFunctionLines: 70 };
 
-/** The only places that may ask which runtime they are in. */
+/** The only files that may detect the runtime. */
 const RUNTIME_AWARE = /^src\/(transport\/|worker\/(port|exit|signals)\.ts$)/;
 
 const IMPURE_NAMES = new Set([
@@ -26,7 +26,7 @@ const IMPURE_NAMES = new Set([
   ...["setTimeout", "setInterval", "setImmediate", "queueMicrotask", "clearTimeout", "clearInterval"],
 ]);
 
-/** Groups tests, and does nothing itself. */
+/** A `describe` callback only groups tests. */
 const GROUP = "function given to describe";
 
 const UNFINISHED = /\b(TODO|FIXME|XXX|HACK)\b/;
@@ -111,7 +111,7 @@ function circles(files: readonly Facts[]): Finding[] {
   }));
 }
 
-/** One name, one meaning: who reads a constant elsewhere, or searches for it, finds the one that is meant. */
+/** Reports duplicate constant names, so that a search for a name finds only one meaning. */
 function sharedNames(files: readonly Facts[]): Finding[] {
   const first = new Map<string, string>();
   return files.flatMap((file) =>

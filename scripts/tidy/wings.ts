@@ -1,6 +1,6 @@
 /**
- * The wings of the core: each writes its own state. What the other one remembers it reads, and changes by calling the other's
- * functions.
+ * Checks that each wing of the core (membership and election) writes only its own state. A wing may read the other's
+ * state but must change it through the other's functions.
  *
  * @module
  */
@@ -8,7 +8,7 @@
 import ts from "typescript";
 import type { SourceText } from "./facts.ts";
 
-/** A place where one wing writes what another owns. */
+/** A write to another wing's state. */
 export interface Trespass {
   readonly path: string;
   readonly line: number;

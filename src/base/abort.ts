@@ -1,5 +1,5 @@
 /**
- * Many that wait for one signal to abort.
+ * Shares one abort listener among many waiters.
  *
  * @module
  */
@@ -7,12 +7,12 @@
 const waiting = new WeakMap<AbortSignal, Set<() => void>>();
 
 /**
- * Calls `act` once when the signal aborts, at once where it has; returns what calls it off. However many wait, the signal has
- * one listener: Node takes more than ten for a leak, and prints a warning.
+ * Calls `act` once when the signal aborts, or immediately if it is already aborted. All waiters share one listener,
+ * because Node prints a leak warning when a signal has more than ten.
  *
- * @param signal What may abort.
- * @param act Must not throw.
- * @returns Calls it off; more calls do no harm.
+ * @param signal The signal to watch.
+ * @param act The callback. It must not throw.
+ * @returns An idempotent function that cancels the wait.
  *
  * @example
  * ```ts
@@ -30,7 +30,7 @@ export function onAbort(signal: AbortSignal, act: () => void): () => void {
     return () => {};
   }
   const acts = waiting.get(signal) ?? listen(signal);
-  // Each wait is another one, even if it is for the same function.
+  // Wrap the callback so that the same function can be registered twice.
   const once = (): void => act();
   acts.add(once);
   return () => {

@@ -1,46 +1,47 @@
 /**
- * Addresses as people write them, and the one canonical form that the library compares and sends:
- * `ip:port`, `[ip]:port` for IPv6, with IPv6 as RFC 5952 wants it.
+ * Parses addresses into the canonical form that the library compares and sends: `ip:port`, or `[ip]:port` for IPv6
+ * (formatted per RFC 5952).
  *
  * @module
  */
 
 import { describe } from "../errors.ts";
 
-/** What stands before the port. */
+/** The kind of host in an address. */
 export type HostKind = "ipv4" | "ipv6" | "name";
 
-/** An address taken apart. `host` is canonical: no brackets, lower case, IPv6 compressed. */
+/** A parsed address. `host` is canonical: no brackets, lower case, IPv6 compressed. */
 export interface Address {
   /** An IP address, or a host name. */
   readonly host: string;
   /** 0 to 65535. */
   readonly port: number;
-  /** What `host` is. */
+  /** The kind of `host`. */
   readonly kind: HostKind;
 }
 
-/** How an address may look, and how errors name it. */
+/** Validation rules and error wording for an address. */
 export interface AddressRules {
-  /** What cannot be done without the address; `Cannot join` unless said. */
+  /** The prefix of error messages. Defaults to `Cannot join`. */
   readonly action?: string;
-  /** The option, as errors name it: `source`, `peers[2]`. */
+  /** The option name used in errors, such as `source` or `peers[2]`. */
   readonly label: string;
   /** Whether port 0 is allowed. */
   readonly portZero?: boolean;
 }
 
 const SHAPE = "an address like 10.0.0.7:12345 or [fd00::7]:12345";
-/** A host name of 253 characters, and a port. */
+/** Fits a 253-character host name and a port. */
 const LONGEST_ADDRESS = 260;
-/** Groups of 16 bits in an IPv6 address. */
+/** Number of 16-bit groups in an IPv6 address. */
 export const IPV6_GROUPS = 8;
 
 /**
- * Takes an address apart: `host:port`, `ip:port` or `[ipv6]:port`. An IPv6 address that carries an IPv4
- * address (`::ffff:10.0.0.7`) is taken for that IPv4 address, so that one member has one address.
+ * Parses `host:port`, `ip:port` or `[ipv6]:port`. An IPv4-mapped address (`::ffff:10.0.0.7`) is converted to IPv4, so
+ * that each member has only one address.
  *
- * Throws a TypeError where it is not an address at all, and a RangeError where the port is out of range.
+ * @throws {TypeError} If the value is not an address.
+ * @throws {RangeError} If the port is out of range.
  *
  * @example
  * ```ts
@@ -127,8 +128,8 @@ function checkHost(host: string, bracketed: boolean, fail: Fail, got: string): O
 }
 
 /**
- * The canonical form of an `ip:port` that somebody else wrote, or `undefined` when it is none. For what
- * comes from the network: never throws.
+ * Returns the canonical form of an `ip:port`, or `undefined` if it is invalid. Never throws, so it is safe for network
+ * input.
  *
  * @example
  * ```ts
@@ -150,12 +151,12 @@ export function canonicalAddress(text: string): string | undefined {
   return groups && formatAddress({ ...ipv6Host(groups), port: Number(digits) });
 }
 
-/** The canonical text of an address. */
+/** Formats an address in canonical form. */
 export function formatAddress(address: Address): string {
   return address.kind === "ipv6" ? `[${address.host}]:${address.port}` : `${address.host}:${address.port}`;
 }
 
-/** The canonical host for an IP address as a socket or a resolver reports it, or `undefined` when it is none. */
+/** Returns the canonical host for an IP address from a socket or resolver, or `undefined` if it is invalid. */
 export function canonicalHost(ip: string): { readonly host: string; readonly kind: "ipv4" | "ipv6" } | undefined {
   if (isIpv4(ip)) return { host: ip, kind: "ipv4" };
   const zone = ip.indexOf("%");
@@ -164,7 +165,8 @@ export function canonicalHost(ip: string): { readonly host: string; readonly kin
 }
 
 /**
- * What others are told, once the socket is bound: `advertise`, with the port that `bound` has where it says 0.
+ * Returns the address to advertise once the socket is bound. Port 0 in `advertise` is replaced with the port of
+ * `bound`.
  *
  * @example
  * ```ts
@@ -178,12 +180,12 @@ export function advertisedAddress(settings: { readonly advertise: string }, boun
   return advertise.endsWith(":0") ? advertise.slice(0, -1) + bound.slice(bound.lastIndexOf(":") + 1) : advertise;
 }
 
-/** Whether the address means every interface of the machine: good to bind, useless to be known by. */
+/** Whether the address means all interfaces. A wildcard can be bound but not advertised. */
 export function isWildcard(address: Address): boolean {
   return address.host === "0.0.0.0" || address.host === "::";
 }
 
-/** Whether the address names one interface of one machine; a host name is given the benefit of the doubt. */
+/** Whether the address names a single interface. Host names are assumed to be unicast. */
 export function isUnicast(address: Address): boolean {
   if (isWildcard(address)) return false;
   if (address.kind === "ipv4") return Number(address.host.slice(0, address.host.indexOf("."))) < 224;
@@ -235,7 +237,7 @@ function ipv6Host(groups: readonly number[]): { readonly host: string; readonly 
   return { host: compress(groups), kind: "ipv6" };
 }
 
-/** RFC 5952, section 4.2: the longest run of two or more zero groups, the first of equals, becomes `::`. */
+/** Replaces the longest run of two or more zero groups with `::`. The first run wins a tie (RFC 5952, section 4.2). */
 function compress(groups: readonly number[]): string {
   let start = 0;
   let length = 1;

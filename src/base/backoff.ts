@@ -1,36 +1,39 @@
 /**
- * How long to wait before trying again.
+ * Retry delays.
  *
  * @module
  */
 
 import { type Clock, SYSTEM_CLOCK } from "./clock.ts";
 
-/** Waits that double, spread at random so that pods which failed together do not come back together. Durations are ms. */
+/** Exponential backoff with jitter, so that pods that fail together do not retry together. Durations are in ms. */
 export class Backoff {
   readonly #first: number;
   readonly #longest: number;
   readonly #clock: Clock;
   #failures = 0;
 
-  /** The first wait is about `first`, none is longer than `longest`. */
+  /** Delays start at about `first` and are capped at `longest`. */
   constructor(first: number, longest: number, clock: Clock = SYSTEM_CLOCK) {
     this.#clock = clock;
     this.#first = first;
     this.#longest = longest;
   }
 
-  /** How often in a row it failed. */
+  /** Number of consecutive failures. */
   get failures(): number {
     return this.#failures;
   }
 
-  /** It worked. */
+  /** Resets the delay after a success. */
   reset(): void {
     this.#failures = 0;
   }
 
-  /** It failed: how long to wait, between half and all of the doubled wait, but at least `atLeast`, which may be longer than the longest. */
+  /**
+   * Records a failure and returns the delay: 50 to 100% of the exponential value. `atLeast` is a lower bound and may
+   * exceed the cap.
+   */
   next(atLeast = 0): number {
     const wait = Math.min(this.#first * 2 ** Math.min(this.#failures, 20), this.#longest);
     this.#failures++;

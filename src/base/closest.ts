@@ -1,13 +1,13 @@
 /**
- * What somebody may have meant.
+ * Suggestions for misspelled names.
  *
  * @module
  */
 
-/** A word of more letters is compared with none. */
+/** Longer words are not compared. */
 const LONGEST = 64;
 
-/** The one of `known` that a misspelt name is most like, upper or lower case; undefined where it is like none. */
+/** Returns the entry of `known` that is closest to `name`, ignoring case, or undefined if none is close. */
 export function closestTo(name: string, known: readonly string[]): string | undefined {
   const [closest] = known
     .map((each) => ({ each, distance: editDistance(name.toLowerCase(), each.toLowerCase()) }))
@@ -16,7 +16,7 @@ export function closestTo(name: string, known: readonly string[]): string | unde
   return closest.distance <= Math.max(1, Math.floor(closest.each.length / 3)) ? closest.each : undefined;
 }
 
-/** How many letters must be inserted, deleted or replaced to make one word of the other (Levenshtein). */
+/** Returns the Levenshtein distance between two words. */
 function editDistance(from: string, to: string): number {
   if (from.length > LONGEST) return from.length;
   let row = Array.from({ length: to.length + 1 }, (_, index) => index);

@@ -1,23 +1,27 @@
 /**
- * Text that others wrote, for terminals and logs: what cannot be seen must not act.
+ * Makes untrusted text safe for terminals and logs.
  *
  * @module
  */
 
 /**
- * Control characters (Cc), which move a terminal's cursor or end a line of a log; format characters (Cf), which are not seen or
- * turn the order of what is; the separators of lines and paragraphs (Zl, Zp); and halves of surrogate pairs (Cs), which have
- * no UTF-8. https://www.unicode.org/reports/tr44/#General_Category_Values
+ * Matches these categories:
+ * - Control characters (Cc), which move the cursor or end a log line.
+ * - Format characters (Cf), which are invisible or reorder text.
+ * - Line and paragraph separators (Zl, Zp).
+ * - Lone surrogates (Cs), which have no UTF-8 encoding.
+ *
+ * https://www.unicode.org/reports/tr44/#General_Category_Values
  */
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/u;
 const ALL_UNPRINTABLE = new RegExp(UNPRINTABLE, "gu");
 
 /**
- * Whether a name can be shown as it is: it has no control or format character, no separator of lines, and no half of a
- * surrogate pair. Ids, names of clusters, events and channels must be so, those that come from the network too.
+ * Whether a name is free of control characters, format characters, line separators and lone surrogates. Ids and the
+ * names of clusters, events and channels must be printable, including those received from the network.
  *
- * @param text A name, whoever wrote it.
- * @returns `true` also for the empty text.
+ * @param text The name to check. It may be untrusted.
+ * @returns `true` if the text is printable or empty.
  *
  * @example
  * ```ts
@@ -31,10 +35,11 @@ export function isPrintable(text: string): boolean {
 }
 
 /**
- * The text with all that {@linkcode isPrintable} forbids escaped as JSON does: `\u001b`. In JSON the result means the same.
+ * Replaces the characters that {@linkcode isPrintable} rejects with JSON escapes such as `\u001b`. Inside a JSON
+ * string, the result has the same meaning.
  *
- * @param text Any text.
- * @returns One line.
+ * @param text The text to escape.
+ * @returns A single line.
  *
  * @example
  * ```ts

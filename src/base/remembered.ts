@@ -1,10 +1,13 @@
 /**
- * What is made again and again from the same few texts, such as the addresses and boots of a cluster's members.
+ * A bounded cache for values derived from a few recurring strings, such as member addresses and boots.
  *
  * @module
  */
 
-/** Keeps `value` under `key`, and returns it. At `most` keys all are forgotten first: a bound for texts that come and go. */
+/**
+ * Caches `value` under `key` and returns it. Clears the cache first if it holds `most` keys, which bounds its size
+ * under churn.
+ */
 export function remember<Key, Value>(cache: Map<Key, Value>, most: number, key: Key, value: Value): Value {
   if (cache.size >= most) cache.clear();
   cache.set(key, value);

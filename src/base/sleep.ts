@@ -1,5 +1,5 @@
 /**
- * A pause that ends early.
+ * An abortable sleep.
  *
  * @module
  */

@@ -1,10 +1,10 @@
 /**
- * Things that only so many may do at once.
+ * Limits concurrency.
  *
  * @module
  */
 
-/** A number of slots; who finds none free waits its turn. */
+/** A counting semaphore. Callers queue while no slot is free. */
 export class Slots {
   #free: number;
   readonly #waiting: (() => void)[] = [];
@@ -13,7 +13,10 @@ export class Slots {
     this.#free = count;
   }
 
-  /** Does the work once there is a slot. Rejects with the signal's reason where that aborts before, and as the work does. */
+  /**
+   * Runs `work` once a slot is free. Rejects with the signal's reason if it has aborted by then, or with the error from
+   * `work`.
+   */
   async run<Result>(signal: AbortSignal, work: () => Promise<Result>): Promise<Result> {
     if (this.#free === 0) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     else this.#free -= 1;

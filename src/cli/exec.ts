@@ -1,5 +1,5 @@
 /**
- * `democracy exec`: a command that runs while this member leads.
+ * `democracy exec`: runs a command while this member leads.
  *
  * @module
  */
@@ -31,17 +31,18 @@ export async function exec(command: readonly string[], values: Values, environme
   const timing = timingOf({ interval, timeout, ...(typeof grace === "number" ? { grace } : {}) });
   const stallTimeout = stallTimeoutOf(values.stallTimeout, timeout);
   yieldToInit(complain);
-  // Here it is not the name of the cluster, as the leader-elector sidecar has it.
+  // Here `election` is a named election, not the cluster name as in the leader-elector sidecar.
   const { election: name, ...others } = values;
   let leave: PreparedLeave = [];
   const { democracy } = await startMember({ ...others, stallTimeout }, environment, (prepared) => leave = prepared);
-  // What a platform sends, which starts another in the place of this one; nobody waits for that at a terminal.
+  // Close gracefully only on SIGTERM, which comes from a platform that starts a replacement. A user at a terminal
+  // should not have to wait.
   let graceful = false;
   const replaced = (): void => void (graceful = true);
   process.once("SIGTERM", replaced);
   try {
     await democracy.ready;
-    // A lead that moved by itself would cost the command its life.
+    // Rebalancing would kill the command.
     const election = name === undefined ? democracy : democracy.election(String(name), { rebalance: false });
     return await execute({
       election,
@@ -66,7 +67,10 @@ function paceOf({ interval, timeout }: Values): { readonly interval: number; rea
   };
 }
 
-/** A stalled member gives its lead away at once: its command must be gone by then, for want of renewals. */
+/**
+ * Returns the stall timeout. A stalled member hands over immediately, so the guard must already have killed the command
+ * for lack of renewals.
+ */
 function stallTimeoutOf(given: unknown, timeout: number): unknown {
   const least = Math.min(2 * timeout, BOUNDS.maxStallTimeout);
   if (given === undefined) return Math.max(DEFAULTS.stallTimeout, least);

@@ -1,5 +1,5 @@
 /**
- * What `--help` says after the options.
+ * Text that `--help` prints after the options.
  *
  * @module
  */
@@ -14,7 +14,7 @@ Examples:
   democracy ${command} --config /etc/democracy.yaml
   DEMOCRACY_RESIGN_TOKEN=... democracy ${command} 10.0.0.7:4040`;
 
-/** For the program, and for each command. */
+/** Help text for the program and each command. */
 export const HELP = {
   program: `
 Examples:

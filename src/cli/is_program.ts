@@ -1,5 +1,5 @@
 /**
- * Whether a module is what somebody has started.
+ * Detects whether a module is the entry point.
  *
  * @module
  */
@@ -9,8 +9,8 @@ import process from "node:process";
 import { fileURLToPath } from "node:url";
 
 /**
- * Whether a module is the program that this process runs, and not a part of another; `meta` is its `import.meta`. Deno and Node from
- * 24.2 on say so there. Older Nodes do not; nor do the types of Node, so that what builds the npm package does not know it.
+ * Whether the module with this `import.meta` is the process's entry point. Deno and Node 24.2 or later set `meta.main`.
+ * Older Node versions lack it, as do the Node types that the npm build uses.
  */
 export function isProgram(meta: ImportMeta & { readonly main?: boolean }): boolean {
   if (meta.main !== undefined) return meta.main;
@@ -18,12 +18,12 @@ export function isProgram(meta: ImportMeta & { readonly main?: boolean }): boole
   return script !== undefined && meta.url.startsWith("file:") && isSameFile(script, fileURLToPath(meta.url));
 }
 
-/** npm starts a program by a link to it. */
+/** Compares real paths, because npm starts programs through a symlink. */
 function isSameFile(one: string, other: string): boolean {
   try {
     return realpathSync(one) === realpathSync(other);
   } catch {
-    // What was started need not be a file: `node --eval` has arguments, too.
+    // The argument may not be a file, as with `node --eval`.
     return false;
   }
 }

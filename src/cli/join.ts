@@ -1,5 +1,5 @@
 /**
- * `democracy join` and `democracy sidecar`: a member for as long as the program runs.
+ * `democracy join` and `democracy sidecar`: run a member until the program exits.
  *
  * @module
  */
@@ -12,11 +12,11 @@ import { type Format, report } from "./report.ts";
 import type { Environment, Values } from "./settings.ts";
 import { complain, endingSignal, isTerminal, say } from "./terminal.ts";
 
-/** How to join. */
+/** Parameters of {@linkcode join}. */
 export interface Joining {
   readonly values: Values;
   readonly environment: Environment;
-  /** Whether to serve HTTP, where the settings do not say so. */
+  /** Whether to serve HTTP even if no HTTP address is configured. */
   readonly serves: boolean;
 }
 
@@ -25,7 +25,7 @@ export async function join({ values, environment, serves }: Joining): Promise<nu
   const format: Format = values.format === "text" || (values.format === undefined && isTerminal()) ? "text" : "json";
   const http = values.http ?? (serves ? formatHttpAddress(DEFAULT_HTTP) : undefined);
   const signal = endingSignal();
-  // Before the member starts: if the address is taken, nobody shall be elected for a moment, each time this is started anew.
+  // Bind before the member starts. Otherwise, if the address is in use, every restart could briefly elect this member.
   const door = http === undefined ? undefined : await openDoor(parseHttpAddress(String(http)));
   let democracy: Member["democracy"] | undefined;
   try {
@@ -39,17 +39,18 @@ export async function join({ values, environment, serves }: Joining): Promise<nu
   } finally {
     const graceful = signal.name() === "SIGTERM";
     door?.end();
-    // In this order those who read events are told who leads no longer, and the hand-over waits for nobody's connection.
+    // Close the member first, so that event subscribers see the resignation and open connections cannot delay the
+    // handover.
     await democracy?.close({ graceful });
     await door?.close();
     signal.release();
   }
 }
 
-/** An HTTP server that has its address, and nothing to say until there is a member. */
+/** An HTTP server that is bound but responds with 503 until the member exists. */
 interface Door {
   serve(member: Member, values: Values): Promise<void>;
-  /** The member was told to end, and is still asked how it is. */
+  /** Marks the member as shutting down. The server still answers requests. */
   end(): void;
   close(): Promise<void>;
 }

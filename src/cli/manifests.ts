@@ -1,5 +1,6 @@
 /**
- * `democracy manifests`: what an application with an election needs in Kubernetes, as YAML for `kubectl apply -f -`.
+ * `democracy manifests`: prints the Kubernetes objects that an application needs for an election, as YAML for `kubectl
+ * apply -f -`.
  *
  * @module
  */
@@ -14,7 +15,7 @@ import { flagOf, type Values } from "./settings.ts";
 import { complain, say } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
 
-/** A rule of Kubernetes for names. */
+/** A Kubernetes naming rule. */
 interface NameRule {
   readonly pattern: RegExp;
   readonly longest: number;
@@ -22,7 +23,10 @@ interface NameRule {
 }
 
 const LETTERS = 'lower-case letters, digits and "-"';
-/** Of a Service; a StatefulSet's pods carry its name, a hyphen and a hash in a label of 63 characters. */
+/**
+ * The rule for Service names, shortened because a StatefulSet's pods carry its name, a hyphen and a hash in a
+ * 63-character label.
+ */
 const OBJECT: NameRule = {
   pattern: /^[a-z]([a-z0-9-]*[a-z0-9])?$/u,
   longest: 52,
@@ -35,7 +39,7 @@ const SUBDOMAIN: NameRule = {
   words: `${LETTERS}, with dots between`,
 };
 
-/** As many as the library takes. */
+/** The largest cluster that the library supports. */
 const MOST_REPLICAS = 1025;
 
 /** Prints the manifests that the settings describe, or writes them into files; resolves with the exit code. */
@@ -53,20 +57,20 @@ export async function printManifests(values: Values): Promise<number> {
   return 0;
 }
 
-/** What is allowed, and yet not what somebody wants that asks for a leader which survives. */
+/** Returns warnings for settings that are valid but not fault tolerant. */
 function adviceOn({ replicas }: ManifestOptions): readonly string[] {
   if (replicas > 2) return [];
   const what = replicas === 1 ? "With 1 replica nobody takes over" : "With 2 replicas both are needed for a leader";
   return [`${what}: 3 survive the loss of one`];
 }
 
-/** The YAML of all objects. Throws a UsageError where the package that describes them is not there. */
+/** Returns all objects as YAML. Throws a UsageError if `kubernetes-models` is not installed. */
 export async function manifestYaml(options: ManifestOptions): Promise<string> {
   const { manifests } = await load();
   return manifests(options).map((object) => stringify(object.toJSON(), { lineWidth: 0 })).join("---\n");
 }
 
-/** A base for kustomize. Whoever renames the objects has the names in the pods' environment renamed, too. */
+/** Writes a kustomize base. Renaming its objects also updates their names in the pods' environment. */
 async function writeKustomization(options: ManifestOptions, folder: string): Promise<void> {
   const { kustomization, nameReferences } = await load();
   const files = {
@@ -78,7 +82,7 @@ async function writeKustomization(options: ManifestOptions, folder: string): Pro
   for (const [name, text] of Object.entries(files)) await writeFile(`${folder}/${name}`, text);
 }
 
-/** What the settings say. Throws a UsageError that names the one that will not do. */
+/** Converts settings to manifest options. Throws a UsageError that names the invalid setting. */
 export function manifestOptions(values: Values): ManifestOptions {
   const name = named("name", values.name, OBJECT);
   const { image, sidecar, namespace, lease, secretName } = values;
@@ -113,7 +117,10 @@ export function manifestOptions(values: Values): ManifestOptions {
   };
 }
 
-/** Pods of a Deployment have no ordinals, by which all read the same voters: such a one would end at once, again and again. */
+/**
+ * Validates the voter count. A subset of voters is chosen by pod ordinal. Deployment pods have no ordinals and would
+ * crash-loop.
+ */
 function votersOf(given: unknown, replicas: number, workload: string): number | undefined {
   const voters = given === undefined ? undefined : wholeNumber("voters", given, replicas);
   if (workload !== "deployment" || voters === replicas || (voters === undefined && replicas <= ALL_VOTE)) return voters;
@@ -125,7 +132,7 @@ function votersOf(given: unknown, replicas: number, workload: string): number | 
   );
 }
 
-/** Two members whose timings do not fit would not start. */
+/** Validates the interval and timeout. Members would not start with an invalid combination. */
 function paceOf({ interval, timeout }: Values): Pick<ManifestOptions, "interval" | "timeout"> {
   const pace = { interval: ms("interval", interval), timeout: ms("timeout", timeout) };
   const least = BOUNDS.minIntervalsPerTimeout * (pace.interval ?? DEFAULTS.interval);

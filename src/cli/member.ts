@@ -1,5 +1,5 @@
 /**
- * A member out of settings.
+ * Creates a member from CLI settings.
  *
  * @module
  */
@@ -18,17 +18,17 @@ import { type Environment, type Indirect, MEMBER_SETTINGS, type Values } from ".
 import { complain, complainOf } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
 
-/** A member, and what of its options its surroundings want to know. */
+/** A member and the options that its callers need. */
 export interface Member {
   readonly democracy: Democracy;
   readonly cluster: string;
-  /** ms. */
+  /** The heartbeat interval in ms. */
   readonly interval: number;
-  /** ms. */
+  /** The timeout in ms. */
   readonly timeout: number;
 }
 
-/** The settings that are no options of the library as they stand. */
+/** Settings that do not map directly to library options. */
 const READ_HERE: Readonly<Record<Indirect | "peers" | "secret", true>> = {
   peers: true,
   secret: true,
@@ -43,7 +43,7 @@ const READ_HERE: Readonly<Record<Indirect | "peers" | "secret", true>> = {
   checkTimeout: true,
 };
 
-/** What the library wants people to know goes to standard error. */
+/** Writes the library's warnings and errors to stderr. */
 const logger: Logger = {
   debug: () => {},
   info: () => {},
@@ -69,7 +69,7 @@ export async function startMember(values: Values, environment: Environment, onLe
   const pace = readPace(values);
   const found = await readPeers(values, environment);
   const cluster = values.cluster ?? values.election ?? found.cluster ?? DEFAULTS.cluster;
-  // In a pod that is how many of them vote, which was read with the rest of its environment.
+  // In a pod, `voters` is a count and has already been read with the pod's environment.
   if (isPodsVoters(values)) delete given.voters;
   const options = {
     ...found,
@@ -93,12 +93,12 @@ export async function startMember(values: Values, environment: Environment, onLe
   return { democracy, cluster: String(cluster), interval, timeout };
 }
 
-/** Whether the library has all that it needs to say what is wrong with the rest. */
+/** Whether the required options are present. The library validates the rest. */
 function isComplete(options: object): options is Options {
   return "peers" in options;
 }
 
-/** `ttl` is what the leader-elector sidecar calls the length of a lease. */
+/** Derives timings from `ttl`, the leader-elector sidecar's name for the lease duration. */
 function readPace({ interval, timeout, ttl }: Values): Values {
   if (typeof ttl !== "number") return {};
   return { timeout: timeout ?? ttl, interval: interval ?? Math.max(10, Math.floor(ttl / 5)) };
@@ -135,7 +135,7 @@ function isPodsVoters({ service, voters }: Values): boolean {
   return service !== undefined && Array.isArray(voters) && voters.length === 1 && /^\d+$/u.test(String(voters[0]));
 }
 
-/** What a pod knows of itself; what is set here comes before what its environment says. */
+/** Reads the pod's options. Explicit settings override its environment. */
 async function readPod(values: Values, environment: Environment): Promise<Values> {
   const { kubernetes, kubernetesLease } = await import("../kubernetes/mod.ts");
   const { service, port, discovery, clusterSize, quorum, lease } = values;

@@ -1,11 +1,11 @@
 #!/usr/bin/env node
 /**
- * The command line of the library: `democracy join`, `exec`, `sidecar`, `status` and `manifests`.
+ * The command-line interface: `democracy join`, `exec`, `sidecar`, `status` and `manifests`.
  *
- * `npx @polis/democracy`, `deno run -A jsr:@polis/democracy/cli` and, once the npm package is installed, `democracy` start
- * it. It does not load with the library itself.
+ * Run it with `npx @polis/democracy`, with `deno run -A jsr:@polis/democracy/cli`, or as `democracy` after installing
+ * the npm package. Importing the library does not load it.
  *
- * @example From a program
+ * @example Calling the CLI from a program
  * ```ts
  * import { main } from "@polis/democracy/cli";
  *
@@ -20,12 +20,14 @@ import { isProgram } from "./is_program.ts";
 import { run } from "./program.ts";
 
 /**
- * Runs the command line with these arguments, in this process's environment; resolves with the exit code, and never
- * rejects for what the user did wrong.
+ * Runs the CLI with this process's environment. User errors produce an exit code, never a rejection.
+ *
+ * @param args The command-line arguments, without the program name.
+ * @returns The exit code.
  */
 export function main(args: readonly string[]): Promise<number> {
   return run(args, process.env);
 }
 
-// Without a top-level await: Node can require only what has none.
+// Avoid top-level await, because Node cannot `require` a module that uses it.
 if (isProgram(import.meta)) void main(process.argv.slice(2)).then((code) => process.exit(code));

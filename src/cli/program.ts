@@ -1,10 +1,9 @@
 /**
- * The command line.
+ * Defines the commands. Each command's implementation is loaded on demand.
  *
- * Read by Commander: it has no dependencies, runs on Deno and Node, writes the help, and guesses what a misspelt flag or
- * command was meant to be. It leaves completion in shells to others: @bomb.sh/tab, small and without dependencies as well, reads
- * Commander's own description of the commands, so that nothing has to be said twice. Each command's work is loaded when it is
- * asked for.
+ * Commander parses the arguments. It has no dependencies, runs on Deno and Node, generates the help and suggests fixes
+ * for misspelled flags and commands. Shell completion comes from `@bomb.sh/tab`, which is small, has no dependencies
+ * and reuses Commander's command definitions.
  *
  * @module
  */
@@ -28,13 +27,13 @@ import { complain, complainOf } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
 import { VERSION } from "./version.ts";
 
-/** For mistakes on the command line, as shells have it. */
+/** The conventional exit code for usage errors. */
 const MISUSE = 2;
 
-/** Takes the work of a command; it resolves with the exit code. */
+/** Starts a command's work, which resolves with the exit code. */
 type Start = (work: () => Promise<number>) => void;
 
-/** Runs what the arguments say; resolves with the exit code. */
+/** Runs the command given by `args` and resolves with the exit code. */
 export async function run(args: readonly string[], environment: Environment): Promise<number> {
   let code: Promise<number> | undefined;
   const program = build(environment, (work) => code = work());
@@ -46,7 +45,7 @@ export async function run(args: readonly string[], environment: Environment): Pr
   }
 }
 
-/** Says what looks like a setting and is none, and reads the rest. */
+/** Warns about misspelled environment variables, then reads the settings. */
 function readAll(...wanted: Parameters<typeof readSettings>): ReturnType<typeof readSettings> {
   for (const text of misspeltVariables(wanted[2])) complain(text);
   return readSettings(...wanted);
@@ -158,7 +157,7 @@ function addManifests(program: Command, environment: Environment, start: Start):
 }
 
 function explain(error: unknown, command: string | undefined): number {
-  // Commander has said what is to be said; asking for help is no mistake.
+  // Commander has already printed its message. Asking for help is not an error.
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : MISUSE;
   const wrong = error instanceof UsageError || error instanceof TypeError || error instanceof RangeError;
   complainOf(error);

@@ -1,5 +1,5 @@
 /**
- * What happens to a member, as lines.
+ * Prints a member's events, one per line.
  *
  * @module
  */
@@ -8,10 +8,10 @@ import type { MemberInfo } from "../core/effect.ts";
 import type { Democracy } from "../democracy.ts";
 import { onEach } from "../leadership/events.ts";
 
-/** How lines are written: for people, or one JSON object a line for programs. */
+/** The output format: human-readable text, or one JSON object per line. */
 export type Format = "text" | "json";
 
-/** Says each thing that happens to the member, from now on. */
+/** Starts printing the member's events. */
 export function report(democracy: Democracy, format: Format, say: (line: string) => void): void {
   const tell = (type: string, detail: Readonly<Record<string, unknown>>, text: string): void => {
     const at = new Date().toISOString();

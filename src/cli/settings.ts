@@ -1,5 +1,5 @@
 /**
- * Everything that can be set: by flag, by environment variable, and in a configuration file, in this order.
+ * CLI settings. Flags override environment variables, which override the configuration file.
  *
  * @module
  */
@@ -28,24 +28,24 @@ import {
 } from "./values.ts";
 
 interface Setting<Name extends string = string> {
-  /** The key in a configuration file; the flag and the variable follow from it. */
+  /** The key in the configuration file. The flag and variable names derive from it. */
   readonly name: Name;
-  /** How its value is shown in the help; in brackets where the flag alone means `true`. */
+  /** The value placeholder in the help. Square brackets mean that the bare flag is `true`. */
   readonly value: string;
   readonly help: string;
-  /** All that it can be, where those are few words. */
+  /** The allowed values, if they are a fixed set. */
   readonly choices?: readonly string[];
-  /** Reads text, or what a file has; what it stands for is left to the library's own checks. Default: text. */
+  /** Parses a string or a value from the file. The library validates the result. Defaults to `parseText`. */
   readonly parse?: (value: unknown, label: string) => unknown;
 }
 
-/** The options that no text can say, and those about a process that is the application's own. */
+/** Options that cannot be written as text, or that apply only to an application's own process. */
 type Unspoken = "fencing" | "handOverOnExit" | "logger" | "signal" | "signals" | "workerUrl";
 
-/** An option that text can say; each has a setting of its name, or the program does not compile. */
+/** Options that can be written as text. The compiler requires a setting of the same name for each. */
 type Spoken = Exclude<keyof Options, Unspoken>;
 
-/** What sets an option under another name, or finds it out. */
+/** Settings that alias an option or are used to derive one. */
 export type Indirect =
   | "election"
   | "secretFile"
@@ -55,7 +55,7 @@ export type Indirect =
   | "lease"
   | `check${"" | "Interval" | "Timeout"}`;
 
-/** What makes a member. */
+/** Settings of a member. */
 export const MEMBER_SETTINGS = [
   { name: "source", value: "<address>", help: "host:port to bind; default: the peer that is this machine" },
   {
@@ -135,10 +135,10 @@ export const MEMBER_SETTINGS = [
   { name: "lease", value: "<name>", help: "in a pod: the Lease by which the API server mints the tokens" },
 ] as const satisfies readonly Setting<Spoken | Indirect>[];
 
-/** The options without a setting: none, which only an empty object shows. */
+/** Compile-time check that every option has a setting. */
 ({}) satisfies Record<Exclude<Spoken, (typeof MEMBER_SETTINGS)[number]["name"]>, Setting>;
 
-/** What makes a sidecar, beside its member. */
+/** Additional settings of the sidecar. */
 export const SIDECAR_SETTINGS: readonly Setting[] = [
   {
     name: "format",
@@ -181,13 +181,13 @@ export const SIDECAR_SETTINGS: readonly Setting[] = [
   },
 ];
 
-/** How a command is run. */
+/** Settings of `democracy exec`. */
 export const EXEC_SETTINGS: readonly Setting[] = [
   { name: "grace", value: "<duration>", help: "between SIGTERM and SIGKILL on loss of the lead", parse: parseDuration },
   { name: "once", value: "[boolean]", help: "end with 75 when the lead is lost", parse: parseBoolean },
 ];
 
-/** How a member is asked. */
+/** Settings of `democracy status`. */
 export const STATUS_SETTINGS: readonly Setting[] = [
   { name: "http", value: "<address>", help: "where the member serves; the same as the argument", parse: parseAddress },
   { name: "json", value: "[boolean]", help: "prints what the member answers", parse: parseBoolean },
@@ -199,7 +199,7 @@ export const CORDON_SETTINGS: readonly Setting[] = [
   { name: "resignToken", value: "<token>", help: "the sidecar's bearer token; required", parse: parseSecret },
 ];
 
-/** What Kubernetes is to be told of an application. */
+/** Settings of `democracy manifests`. */
 export const MANIFEST_SETTINGS: readonly Setting[] = [
   { name: "name", value: "<name>", help: "of every object; required" },
   { name: "image", value: "<image>", help: "of the application; required" },
@@ -266,15 +266,12 @@ const ALL_SETTINGS: readonly Setting[] = [
   ...MANIFEST_SETTINGS,
 ];
 
-/**
- * The variables that nobody but this program needs to know, and that a command which it runs must not find in its
- * environment.
- */
+/** Secret environment variables that a child command must not inherit. */
 export const SECRET_VARIABLES: readonly string[] = ALL_SETTINGS
   .filter(({ name, parse }) => parse === parseSecret || parse === parseSecrets || name === "secretFile")
   .map(({ name }) => variableOf(name));
 
-/** The variables of an environment. */
+/** Environment variables. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Returns the environment for a command that this program runs. */
@@ -282,20 +279,20 @@ export function withoutSecrets(environment: Environment): Environment {
   return Object.fromEntries(Object.entries(environment).filter(([name]) => !SECRET_VARIABLES.includes(name)));
 }
 
-/** What was set, by name. */
+/** Setting values by name. */
 export type Values = Readonly<Record<string, unknown>>;
 
-/** The variable that sets it. */
+/** Returns the environment variable for a setting. */
 export function variableOf(name: string): string {
   return `DEMOCRACY_${name.replace(/[A-Z]/gu, (letter) => `_${letter}`).toUpperCase()}`;
 }
 
-/** The flag that sets it. */
+/** Returns the flag for a setting. */
 export function flagOf(name: string): string {
   return `--${name.replace(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
-/** The flags of these settings, for the command line's parser. */
+/** Converts settings to Commander options. */
 export function optionsOf(settings: readonly Setting[]): Option[] {
   const config = new Option("--config <file>", `YAML or JSON file with any of these (env DEMOCRACY_CONFIG)`);
   return [
@@ -315,7 +312,10 @@ export function optionsOf(settings: readonly Setting[]): Option[] {
   ];
 }
 
-/** What to say of variables that look like settings and are none. Those of a Service of that name, which every pod has, do not. */
+/**
+ * Returns warnings for variables that look like misspelled settings. The variables that Kubernetes injects for a
+ * Service named "democracy" do not match.
+ */
 export function misspeltVariables(environment: Environment): readonly string[] {
   const known = ["DEMOCRACY_CONFIG", ...ALL_SETTINGS.map(({ name }) => variableOf(name))];
   const others = Object.keys(environment).filter((name) => name.startsWith("DEMOCRACY_") && !known.includes(name));
@@ -327,10 +327,10 @@ export function misspeltVariables(environment: Environment): readonly string[] {
 }
 
 /**
- * Puts together what flags, variables and the configuration file say of these settings. The file may have all others, too,
- * so that one file serves every command.
+ * Merges settings from flags, environment variables and the configuration file. The file may contain settings of other
+ * commands, so one file can serve all of them.
  *
- * Throws a UsageError that says what is wrong and where.
+ * @throws {UsageError} If a value is invalid. The message names its origin.
  */
 export async function readSettings(
   settings: readonly Setting[],

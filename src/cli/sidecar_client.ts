@@ -35,7 +35,7 @@ export async function askSidecar<Answer>(
   }
 }
 
-/** Node says no more than "fetch failed", and keeps the reason apart. */
+/** Prefers the error's cause, because Node's message is only "fetch failed". */
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   return error.cause instanceof Error && error.cause.message !== "" ? error.cause.message : error.message;

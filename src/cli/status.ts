@@ -1,5 +1,5 @@
 /**
- * `democracy status`: what a running member knows.
+ * `democracy status`: prints the state of a running member.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { say } from "./terminal.ts";
 const LEADERLESS = 3;
 const LISTED_ELECTIONS = 20;
 
-/** Asks the member whose sidecar serves at that address, by default the usual one; resolves with the exit code. */
+/** Queries the sidecar at `address`, or at the default address, and resolves with the exit code. */
 export async function status(address: unknown, asJson: boolean): Promise<number> {
   const state = await askSidecar(address, "/state", isState);
   if (state === undefined) return UNAVAILABLE;
@@ -24,7 +24,7 @@ function isState(value: unknown): value is SidecarState {
   return typeof value === "object" && value !== null && "members" in value && "leading" in value && "leader" in value;
 }
 
-/** The voters that do not vote, and why nobody leads. A sidecar of an older version does not tell. */
+/** Lists the voters that are not voting and explains a missing leader. Older sidecars do not report this. */
 function voting(quorum: SidecarState["quorum"] | undefined): string[] {
   if (!Array.isArray(quorum?.voters)) return [];
   const { needed, reachable, voters, why } = quorum;
@@ -59,7 +59,7 @@ function named(elections: SidecarState["elections"] | undefined): string[] {
   ];
 }
 
-/** In lines: a name that has more than one does not make another. */
+/** Formats the state as separate lines, so that a newline in a name cannot forge another line. */
 function describe({ id, cluster, source, leading, token, remaining, leader, members, quorum }: SidecarState): string[] {
   const own = leading ? `leads with token ${token}, ${remaining} ms of its lease are left` : "does not lead";
   const lead = leader === null

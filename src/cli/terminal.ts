@@ -1,5 +1,5 @@
 /**
- * What the program says.
+ * Terminal output.
  *
  * @module
  */
@@ -7,24 +7,24 @@
 import process from "node:process";
 import { escapeUnprintable } from "../base/printable.ts";
 
-/** Whether people read standard output. */
+/** Whether stdout is a terminal. */
 export function isTerminal(): boolean {
   return process.stdout.isTTY === true;
 }
 
-/** Lines on standard output: what was asked for. What others put into them does not act on the terminal. */
+/** Writes lines to stdout with control characters escaped. */
 export function say(...lines: readonly string[]): void {
   process.stdout.write(lines.map((line) => `${escapeUnprintable(line)}\n`).join(""));
 }
 
-/** A message on standard error: what somebody should know. Its other lines are indented, so that none looks like a message. */
+/** Writes a diagnostic to stderr. Continuation lines are indented so that they cannot pass for separate messages. */
 export function complain(message: string): void {
   process.stderr.write(`democracy: ${message.split("\n").map(escapeUnprintable).join("\n  ")}\n`);
 }
 
 const known = new WeakSet<Error>();
 
-/** An error on standard error, with what it is about; each is told once, though more than one may come upon it. */
+/** Writes an error and its context to stderr. Each Error is printed once, even if several callers report it. */
 export function complainOf(error: unknown, about?: string): void {
   if (!(error instanceof Error)) return complain([about, String(error)].filter(Boolean).join(": "));
   if (known.has(error)) return;
@@ -32,17 +32,17 @@ export function complainOf(error: unknown, about?: string): void {
   complain([about, error.message].filter(Boolean).join(": "));
 }
 
-/** The signal that asks this program to end. */
+/** A pending wait for a termination signal. */
 export interface EndingSignal {
-  /** Resolves with its name. */
+  /** Resolves with the signal's name. */
   readonly received: Promise<string>;
-  /** Its name, once it was received. */
+  /** Returns the signal's name once it has been received. */
   readonly name: () => string | undefined;
   /** Stops waiting. */
   readonly release: () => void;
 }
 
-/** Waits for the signal that asks this program to end. */
+/** Waits for a termination signal. */
 export function endingSignal(): EndingSignal {
   const names = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
   const handlers = new Map<typeof names[number], () => void>();
@@ -56,7 +56,7 @@ export function endingSignal(): EndingSignal {
     }
   });
   for (const [name, handler] of handlers) process.on(name, handler);
-  // Who reads this program's output has had enough: `democracy join | head`.
+  // The reader closed the pipe, as in `democracy join | head`.
   const closed = (): void => process.exit(0);
   process.stdout.on("error", closed);
   const release = (): void => {

@@ -1,5 +1,5 @@
 /**
- * Mistakes of the person at the keyboard.
+ * CLI usage errors.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Values as people write them: in flags and variables, which are always text, and in files, which have other types as well.
+ * Parsers for setting values. Flags and variables are always strings, but files can contain other types.
  *
  * @module
  */
@@ -13,7 +13,7 @@ function wrong(label: string, must: string, value: unknown): UsageError {
   return new UsageError(`${label} must be ${must}, got ${describe(value)}`);
 }
 
-/** ms, out of `500`, `500ms`, `10s`, `1m30s` or `1.5h`, as Go's flags have them. */
+/** Parses a Go-style duration (`500`, `500ms`, `10s`, `1m30s` or `1.5h`) into ms. */
 export function parseDuration(value: unknown, label: string): number {
   if (typeof value === "number") return value;
   const ms = typeof value === "string" ? millisecondsIn(value) : undefined;
@@ -21,7 +21,7 @@ export function parseDuration(value: unknown, label: string): number {
   return ms;
 }
 
-/** A number in decimal notation, `1e9` included. */
+/** Parses a decimal number, including exponents such as `1e9`. */
 export function parseNumber(value: unknown, label: string): number {
   if (typeof value === "number") return value;
   const isNumber = typeof value === "string" && /^-?\d+(\.\d+)?(e[+-]?\d+)?$/iu.test(value.trim());
@@ -29,7 +29,7 @@ export function parseNumber(value: unknown, label: string): number {
   throw wrong(label, "a number", value);
 }
 
-/** `true` or `false`, and what else people write for them; a flag without a value is true. */
+/** Parses `true`, `false` and their common synonyms. A bare flag is true. */
 export function parseBoolean(value: unknown, label: string): boolean {
   if (typeof value === "boolean") return value;
   const text = typeof value === "string" ? value.toLowerCase() : "";
@@ -38,30 +38,30 @@ export function parseBoolean(value: unknown, label: string): boolean {
   throw wrong(label, "true or false", value);
 }
 
-/** Text; in a file it may have to stand in quotes. */
+/** Parses a string. In a file it may need quotes. */
 export function parseText(value: unknown, label: string): string {
   if (typeof value === "string") return value;
   throw wrong(label, "text, in quotes where it looks like something else", value);
 }
 
-/** An address; in a file a port alone is a number. */
+/** Parses an address. In a file, a bare port is a number. */
 export function parseAddress(value: unknown, label: string): string {
   return typeof value === "number" ? String(value) : parseText(value, label);
 }
 
-/** What stands between commas, or in a list of a file. */
+/** Parses a comma-separated string or a list from a file. */
 export function parseList(value: unknown, label: string): string[] {
   if (Array.isArray(value)) return value.map((item) => parseText(item, label));
   return parseText(value, label).split(",").map((item) => item.trim()).filter((item) => item !== "");
 }
 
-/** Text that nobody else should see, so that no message may tell it. */
+/** Parses a secret. Error messages never include the value. */
 export function parseSecret(value: unknown, label: string): string {
   if (typeof value === "string") return value;
   throw new UsageError(`${label} must be text, in quotes where it looks like something else`);
 }
 
-/** Secrets, one a line or in a list of a file: what stands between the lines may have any other character. */
+/** Parses secrets, one per line or as a list from a file. A secret may contain any character except a newline. */
 export function parseSecrets(value: unknown, label: string): (string | null)[] {
   if (Array.isArray(value)) return value.map((item) => secretOfLine(parseSecret(item, label)));
   return secretsIn(parseSecret(value, label));
@@ -77,31 +77,31 @@ export function parseJson(value: unknown, label: string): unknown {
   }
 }
 
-/** A name of a quorum, or a number. */
+/** Parses a quorum name or number. */
 export function parseQuorum(value: unknown, label: string): string | number {
   if (typeof value === "number") return value;
   const text = parseText(value, label);
   return /^\d+$/u.test(text) ? Number(text) : text;
 }
 
-/** Whether to preempt, or after how long. */
+/** Parses a boolean or a preemption delay. */
 export function parsePreempt(value: unknown, label: string): boolean | { readonly after: number } {
   if (typeof value === "boolean") return value;
   const isDuration = typeof value === "number" || (typeof value === "string" && /^\d.*[a-z]$/u.test(value));
   return isDuration ? { after: parseDuration(value, label) } : parseBoolean(value, label);
 }
 
-/** A duration, or `until-idle`. */
+/** Parses a duration or `until-idle`. */
 export function parseQuarantine(value: unknown, label: string): number | "until-idle" {
   return value === "until-idle" ? value : parseDuration(value, label);
 }
 
-/** A name of a BroadcastChannel, or none. */
+/** Parses a BroadcastChannel name or `false`. */
 export function parseBroadcast(value: unknown, label: string): string | false {
   return value === "false" || value === false ? false : parseText(value, label);
 }
 
-/** A name of a Lease, or whether there is to be one. */
+/** Parses a Lease name or a boolean. */
 export function parseLease(value: unknown, label: string): string | boolean {
   if (value === "true" || value === "false") return value === "true";
   return typeof value === "boolean" ? value : parseText(value, label);

@@ -1,5 +1,6 @@
 /**
- * Which version this is. It stands in `deno.json`, too, which published code cannot read; a test compares them.
+ * The package version, duplicated from `deno.json` because published code cannot read that file. A test checks that
+ * they match.
  *
  * @module
  */

@@ -1,27 +1,27 @@
 /**
- * A token bucket: so many at once, and so many a second.
+ * A token bucket rate limiter with a burst size and a refill rate.
  *
  * @module
  */
 
-/** What is left in a bucket, and when that was. Times are monotonic ms. */
+/** The tokens left in a bucket as of `at`, in monotonic ms. */
 export interface Bucket {
   tokens: number;
   at: number;
 }
 
-/** How much a bucket holds, and how fast it is filled. */
+/** A bucket's capacity and refill rate. */
 export interface Rate {
   readonly atOnce: number;
   readonly perSecond: number;
 }
 
-/** A full bucket. */
+/** Creates a full bucket. */
 export function fullBucket({ atOnce }: Rate, now: number): Bucket {
   return { tokens: atOnce, at: now };
 }
 
-/** Takes one out; whether there was one. */
+/** Takes one token. Returns false if none is available. */
 export function takeToken(bucket: Bucket, { atOnce, perSecond }: Rate, now: number): boolean {
   bucket.tokens = Math.min(atOnce, bucket.tokens + (now - bucket.at) * perSecond / 1000);
   bucket.at = now;

@@ -1,6 +1,6 @@
 /**
- * One member as a state machine: `step(self, input)` returns what is to be done. It never sends, sleeps or reads
- * a clock, and never throws, whatever it is told.
+ * One member as a state machine: `step(self, input)` returns the effects to apply. It never sends, sleeps or reads a
+ * clock, and no input makes it throw.
  *
  * @module
  */
@@ -37,7 +37,7 @@ export { createMember } from "./state.ts";
 export type { Turnout, VoterTurnout } from "./election/turnout.ts";
 export type { MemberState } from "./state.ts";
 
-/** Takes one input and returns the effects to carry out, in order: before the next step, which overwrites them. */
+/** Processes one input and returns its effects. Apply them in order before the next step, which overwrites them. */
 export function step(self: MemberState, input: Input): readonly Effect[] {
   begin(self, input);
   const { membership, election, nextHeartbeat } = self;
@@ -96,27 +96,30 @@ export function step(self: MemberState, input: Input): readonly Effect[] {
   return self.ground.effects;
 }
 
-/** The monotonic ms at which a tick is due at the latest. */
+/** Returns the deadline for the next tick, in monotonic ms. */
 export function wakeAt(self: MemberState): number {
   return self.dueAt;
 }
 
-/** Who leads now, as this member knows, with the token. */
+/** Returns the leader known to this member, with its fencing token. */
 export function leaderOf(self: MemberState): LeaderInfo | undefined {
   return electedLeader(self.election);
 }
 
-/** Which of the voters answer. */
+/** Reports which voters are responding. */
 export function turnoutOf(self: MemberState): Turnout {
   return electionTurnout(self.election);
 }
 
-/** Why this member cannot hand the lead to the one with that id; undefined when it can. */
+/** Returns the reason why leadership cannot be handed to member `id`, or undefined if it can. */
 export function obstacleTo(self: MemberState, id: string, election?: ElectionName): string | undefined {
   return election === undefined ? findObstacle(self.election, id) : obstacleIn(self.election, election, id);
 }
 
-/** Who leads each named election that this member stands in or knows a leader of, by name. The record has no prototype. */
+/**
+ * Returns the leaders by election name, for every named election that this member stands in or knows a leader of. The
+ * record has no prototype.
+ */
 export function electionsOf(self: MemberState): Record<string, LeaderInfo | null> {
   const { contests, leads } = self.election.named;
   const elections: Record<string, LeaderInfo | null> = Object.create(null);
@@ -124,12 +127,12 @@ export function electionsOf(self: MemberState): Record<string, LeaderInfo | null
   return elections;
 }
 
-/** Who leads a named election, as this member knows, with the token. */
+/** Returns the known leader of a named election, with its fencing token. */
 export function namedLeaderOf(self: MemberState, election: ElectionName): LeaderInfo | undefined {
   return leaderIn(self.election, election);
 }
 
-/** Whether this member does not lead, and all that had to hear of it have said that they did, or have been told often enough. */
+/** Whether this member is not the leader and every release has been acknowledged or has run out of retries. */
 export function hasHandedOver({ election: { candidacy, releases } }: MemberState): boolean {
   return candidacy?.elected !== true && releases.length === 0;
 }
@@ -139,7 +142,7 @@ export function peersOf(self: MemberState): MemberInfo[] {
   return [...self.membership.byBoot.values()].map(infoOf);
 }
 
-/** Whether options or discovery name that address. */
+/** Whether the options or discovery list the address. */
 export function isNamed(self: MemberState, address: string): boolean {
   return self.membership.named.has(address);
 }
@@ -149,13 +152,16 @@ export function isVoter(self: MemberState, address: string): boolean {
   return self.membership.peers.get(address)?.voter === true;
 }
 
-/** The peer that is alive with that boot, if the datagram shows what that peer must. */
+/** Returns the live peer with this boot if the datagram carries its cookie. */
 export function speaker(self: MemberState, boot: Boot, cookie: Cookie): MemberInfo | undefined {
   const peer = self.membership.byBoot.get(boot);
   return peer?.expected === cookie ? infoOf(peer) : undefined;
 }
 
-/** Where to send what the application says to all, and what to show there; `NO_COOKIE` before the peer has told. */
+/**
+ * Returns each live peer's address and cookie, for application broadcasts. The cookie is `NO_COOKIE` until the peer has
+ * issued one.
+ */
 export function addressees(self: MemberState): { address: string; boot: Boot; cookie: Cookie }[] {
   return [...self.membership.byBoot.values()].map((peer) => ({
     address: peer.address,
@@ -169,7 +175,7 @@ export function leaveAddressees(self: MemberState): { address: string; cookie: C
   return [...audience(self.membership)].map((peer) => ({ address: peer.address, cookie: cookieTo(peer) }));
 }
 
-/** Time has passed: a lease that has lapsed ends before anything else happens. */
+/** Advances the clocks and ends expired leases before the input is processed. */
 function begin(self: MemberState, { now, wall }: Input): void {
   const { ground, election } = self;
   empty(ground.effects);
@@ -180,7 +186,7 @@ function begin(self: MemberState, { now, wall }: Input): void {
   endLapsedLease(election);
   endLapsedLeases(election);
   const { interval, timeout } = ground.config;
-  // What was said while this member was not run may still be waiting to be read.
+  // Packets that arrived while this member was paused may still be unread.
   if (ground.now - self.dueAt > timeout / 2) postpone(election, interval);
 }
 

@@ -1,5 +1,6 @@
 /**
- * Leaving for good: hand over, stay as long as the others want the vote, say goodbye until everybody has heard it, then be done.
+ * Shutdown. The member hands over leadership, stays while its peers need its vote, and then sends leave messages until
+ * they are acknowledged.
  *
  * @module
  */
@@ -12,17 +13,17 @@ import { audience, nextNonce } from "./membership/state.ts";
 import { sample } from "./random.ts";
 import type { Closing, Farewell, MemberState } from "./state.ts";
 
-/** Timeouts that a member stays at most because the others want its vote. */
+/** Maximum time that a closing member stays because its peers need its vote, in timeouts. */
 export const STAY = 2;
-/** Goodbyes sent within one interval, and for how many intervals. */
+/** Leave messages sent per interval, and the number of intervals to keep sending them. */
 const FAREWELLS = 4;
 const FAREWELL_INTERVALS = 2;
-/** Members told, beside those that vote, where not everybody hears everybody; they tell the others. */
+/** Number of peers notified besides the voters when the cluster is not a full mesh. They gossip to the rest. */
 const TOLD = 10;
 
 /**
- * Resigns if it leads, and tells its peers that it leaves: at once or, where that is to be graceful, when they are a quorum without
- * it. The effect `closed` follows. Said again without grace, it ends the stay.
+ * Resigns if leading and announces that this member is leaving. A graceful close delays the announcement until the
+ * peers form a quorum without this member. A later non-graceful call ends that wait. The `closed` effect follows.
  */
 export function close(self: MemberState, graceful: boolean): void {
   const { election, ground: { now, config } } = self;
@@ -33,13 +34,16 @@ export function close(self: MemberState, graceful: boolean): void {
   } else self.closing.staysUntil = Math.min(self.closing.staysUntil, staysUntil);
 }
 
-/** When the closing has to be looked at next. */
+/** Returns when the shutdown next needs a review. */
 export function nextClosingDue({ staysUntil, farewell }: Closing): number {
   if (farewell === undefined) return staysUntil;
   return farewell.done ? Infinity : farewell.nextTry;
 }
 
-/** Ends the stay when nobody wants it any longer; says goodbye to those that may have missed it, until nobody is left or the time is up. */
+/**
+ * Stops waiting once no peer needs this member's vote. Then resends the leave message until all recipients acknowledge
+ * it or time runs out.
+ */
 export function reviewClosing(self: MemberState): void {
   const { closing, ground: { now } } = self;
   if (closing === undefined) return;

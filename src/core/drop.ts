@@ -1,5 +1,5 @@
 /**
- * Ignoring what does not fit.
+ * Accounting for dropped packets.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * What the core wants done. Effects are carried out in their order; a `view` always comes before the
- * events that tell of it, so that nobody is told of a leadership that is already over.
+ * The effects that the core asks its driver to apply, in order. A `view` always precedes the events that report it, so
+ * listeners never see a leadership that has already ended.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import type { Metadata } from "./message/metadata.ts";
 /** Why a leadership ended. */
 export type ResignReason =
   | "requested"
-  /** What the application does while it leads has failed. */
+  /** The work that the application runs as leader failed. */
   | "failed"
   | "outweighed"
   | "lease-expired"
@@ -21,11 +21,11 @@ export type ResignReason =
   | "closed"
   | "worker-died";
 
-/** Why a datagram, or a part of it, was ignored by the core. */
+/** Why the core dropped a datagram or part of one. */
 export type CoreDrop =
   /** A datagram or rumor has no boot, or a datagram has this member's own. */
   | "misdirected"
-  /** What claims to come from a member does not show what that member was told to show. */
+  /** The datagram claims to come from a member but lacks the cookie issued to that member. */
   | "bad-cookie"
   /** The sender claims this member's address, or another member's boot. */
   | "impostor"
@@ -37,74 +37,80 @@ export type CoreDrop =
   | "departed"
   /** The member table has no room for another unlisted member. */
   | "too-many-members"
-  /** More than a member can greet of those that it does not know. */
+  /** Unverified senders exceeded the rate limit for handshakes or for admitting unlisted members. */
   | "flooded"
-  /** A process that is in no list, and names another address than the one it writes from. */
+  /** An unlisted process advertises an address other than the one it sends from. */
   | "elsewhere"
-  /** A process of another cluster, which has other voters. */
+  /** The sender belongs to another cluster with different voters. */
   | "foreign"
   /** A term is over a day ahead of this clock, or an incarnation is implausibly high. */
   | "absurd-term";
 
-/** One member as others are told of it. */
+/** The public description of a member. */
 export interface MemberInfo {
-  /** Its name. */
+  /** The member's id. */
   readonly id: string;
-  /** Fresh random bits for every start, as a string: tells a process from one before it that had the same name. */
+  /** A random string generated at every start. It distinguishes a process from an earlier one with the same id. */
   readonly boot: string;
-  /** `ip:port`. */
+  /** The member's address, as `ip:port`. */
   readonly source: string;
-  /** The heaviest is elected. */
+  /** The member's election weight. The heaviest eligible member is elected. */
   readonly weight: number;
-  /** Whether it would lead. */
+  /** Whether the member is willing to lead. */
   readonly eligible: boolean;
-  /** Whether its vote counts: configured by the user, or named by discovery. */
+  /** Whether the member's vote counts. Voters are configured by the user or listed by discovery. */
   readonly voter: boolean;
   /** What its application published with the option `metadata` or with `update()`; absent if nothing. */
   readonly metadata?: Metadata;
 }
 
-/** Who leads, as this member knows. */
+/** The leader as known to this member. */
 export interface LeaderInfo {
-  /** Its name. */
+  /** The leader's id. */
   readonly id: string;
-  /** `ip:port`. */
+  /** The leader's address, as `ip:port`. */
   readonly source: string;
-  /** Its fencing token. */
+  /** The leader's fencing token. */
   readonly token: number;
   /** What its application published with the option `metadata` or with `update()`; absent if nothing. */
   readonly metadata?: Metadata;
 }
 
-/** What keeps another member, or this one, from counting; with the value that a {@linkcode Mismatch} has. */
+/**
+ * A problem that keeps a peer or this member from being counted. Each kind defines the `value` of its
+ * {@linkcode Mismatch}.
+ */
 export type MismatchKind =
-  /** The other's wall clock is ahead of this member's by more than a day; ms. */
+  /** The peer's wall clock is more than a day ahead of this member's. Value: the difference in ms. */
   | "clock-ahead"
-  /** The other says the same of this member's clock; ms. */
+  /** The peer reports that this member's clock is more than a day ahead. Value: the difference in ms. */
   | "own-clock-ahead"
-  /** The other counts on a longer lease than this member promises; its `timeout` in ms. */
+  /** The peer expects a longer lease than this member promises. Value: the peer's `timeout` in ms. */
   | "longer-timeout"
-  /** The other promises a shorter lease than this member counts on; its `timeout` in ms. */
+  /** The peer promises a shorter lease than this member expects. Value: the peer's `timeout` in ms. */
   | "shorter-timeout"
-  /** The other takes itself for a voter, and this member does not; nothing. */
+  /** The peer considers itself a voter, but this member does not list it as one. Value: unused. */
   | "unlisted"
-  /** This member takes itself for a voter, and the other does not; nothing. */
+  /** This member considers itself a voter, but the peer does not list it as one. Value: unused. */
   | "own-unlisted"
   /** The lists of voters differ by more than one; by how many. */
   | "other-voters"
-  /** The other remembers votes of this member in as many elections as it may; how many. */
+  /** The peer already holds votes for this member in the maximum number of elections. Value: that maximum. */
   | "too-many-elections"
-  /** The other belongs to another cluster that has taken over the address, or has this one in its lists; how many voters both have in theirs. */
+  /**
+   * The peer belongs to another cluster, which has taken over the address or lists this member. Value: the number of
+   * voters that both lists share.
+   */
   | "foreign";
 
-/** Something about the configuration of two members that does not fit. */
+/** A configuration conflict between two members. */
 export interface Mismatch {
   readonly what: MismatchKind;
   readonly member: { readonly id: string; readonly source: string };
   readonly value: number;
 }
 
-/** Something for the driver of the core to do. */
+/** An action for the core's driver to perform. */
 export type Effect =
   /** Always the first effect of its step. No other may be carried out until the state is on the disk. */
   | { readonly kind: "save"; readonly state: SavedState }
@@ -129,7 +135,7 @@ export type Effect =
     readonly reason: ResignReason;
     readonly election?: ElectionName;
   }
-  /** Leads in `term` of a named election as long as the lease at that place, of that generation, holds. */
+  /** This member leads a named election in `term` while the lease with this slot and generation is valid. */
   | {
     readonly kind: "lead";
     readonly election: ElectionName;
@@ -138,9 +144,12 @@ export type Effect =
     readonly slot: number;
     readonly generation: number;
   }
-  /** The lead of a named election should be given to the member of that id, which comes first in rank. */
+  /** Leadership of a named election should move to member `to`, which ranks first. */
   | { readonly kind: "relocate"; readonly election: ElectionName; readonly to: string }
-  /** The lease at that place holds until `deadline` (monotonic ms) or `wallDeadline` (wall clock ms), whichever ends first. */
+  /**
+   * The lease in this slot is valid until `deadline` (monotonic ms) or `wallDeadline` (wall clock ms), whichever comes
+   * first.
+   */
   | {
     readonly kind: "lease";
     readonly slot: number;
@@ -148,15 +157,15 @@ export type Effect =
     readonly deadline: number;
     readonly wallDeadline: number;
   }
-  /** Whether this member does its part: it has joined, may vote if it is a voter, and does not close. */
+  /** Whether this member is ready: it has joined, can vote if it is a voter, and is not closing. */
   | { readonly kind: "readiness"; readonly ready: boolean }
   | { readonly kind: "dropped"; readonly reason: CoreDrop }
-  /** The process has told this member what to show: from now on it believes what it is told. */
+  /** The process has issued a cookie to this member and now accepts its messages. */
   | { readonly kind: "introduced"; readonly boot: Boot }
-  /** Others have said that this member is dead, or has left; it has contradicted. */
+  /** This member refuted a rumor that it is dead or has left. */
   | { readonly kind: "refuted"; readonly left: boolean }
   | ({ readonly kind: "mismatch" } & Mismatch)
   /** A ping was answered after `ms`. */
   | { readonly kind: "round-trip"; readonly ms: number }
-  /** Every peer knows that this member has left, or the time for telling is up. */
+  /** Every notified peer has acknowledged the leave, or the wait timed out. */
   | { readonly kind: "closed" };

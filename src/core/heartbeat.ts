@@ -1,5 +1,5 @@
 /**
- * What happens every interval, and more often towards those that owe an answer.
+ * The heartbeat that runs every interval, and the faster retries to peers that owe an answer.
  *
  * @module
  */
@@ -27,11 +27,11 @@ import { lookUpCondemned } from "./membership/suspicion.ts";
 import { findRepeats, findTurns, renewBudget } from "./membership/turns.ts";
 import type { MemberState } from "./state.ts";
 
-/** Rounds of pings to those that owe an answer, in each interval. */
+/** Ping rounds per interval for peers that owe an answer. */
 const ROUNDS = 4;
 const NOT_AWAITED: readonly Peer[] = [];
 
-/** Pings those whose turn it is, renews the lease, and looks after the silent. */
+/** Pings the peers that are due, renews the lease and checks on silent peers. */
 export function heartbeat(self: MemberState): void {
   const { membership, election, ground: { now } } = self;
   self.nextHeartbeat = now + untilNextBeat(self);
@@ -48,7 +48,7 @@ export function heartbeat(self: MemberState): void {
   remindOfVacancies(election);
   const eligible = isEligible(election);
   if (eligible !== membership.toldEligible) tellEligible(membership, eligible);
-  // Whether it reaches a quorum is found out before it stands.
+  // Check that a quorum is reachable before standing.
   const voters = stands(self) || isAboutToStand(election);
   findTurns(membership, { voters, absent: membership.electorate.votes && isQuarantined(election) });
   round(self, true);
@@ -56,8 +56,8 @@ export function heartbeat(self: MemberState): void {
 }
 
 /**
- * Pings those once more that owe an answer: the voters while a claim has no quorum, and some of those that did not answer. A
- * lost datagram then costs a quarter of an interval, not the lead.
+ * Pings peers that owe an answer again: the voters while a claim lacks a quorum, and some unresponsive peers. A lost
+ * datagram then costs a quarter of an interval instead of the leadership.
  */
 export function repeat(self: MemberState): void {
   const { membership, ground: { now } } = self;
@@ -72,17 +72,20 @@ export function isRepeatDue(self: MemberState): boolean {
   return self.ground.now >= nextRepeatDue(self);
 }
 
-/** When it will be time to {@linkcode repeat}; Infinity while nobody owes an answer. */
+/** Returns when {@linkcode repeat} is next due, or Infinity if no peer owes an answer. */
 export function nextRepeatDue(self: MemberState): number {
   const localHealth = repeatsWith(self);
   if (localHealth === undefined) return Infinity;
-  // A candidate has asked everybody when it stood.
+  // A candidate already asked all voters when it stood.
   const { candidacy, named } = self.election;
   const last = Math.max(self.lastRound, candidacy?.startedAt ?? -Infinity, named.claimedAt);
   return last + patience(self, localHealth);
 }
 
-/** The local health that the next round waits with; undefined while nobody owes an answer. Votes are asked for as if it were good. */
+/**
+ * Returns the local health that scales the next retry delay, or undefined if no peer owes an answer. Vote requests
+ * assume perfect health.
+ */
 function repeatsWith(self: MemberState): number | undefined {
   if (self.closing?.farewell !== undefined) return undefined;
   if (awaitsVotes(self) && owesVotes(self)) return 0;
@@ -90,15 +93,15 @@ function repeatsWith(self: MemberState): number | undefined {
 }
 
 /**
- * ms between two rounds: no shorter than answers take, and the longer the worse this member hears. Where the network or a
- * processor has too much to do already, shouting would give it more.
+ * Returns the delay between two rounds, in ms. It allows time for answers and grows as local health worsens. Faster
+ * retries would add load to an already overloaded network or CPU.
  */
 function patience({ ground, membership }: MemberState, localHealth: number): number {
   const { interval } = ground.config;
   return Math.max(interval / ROUNDS * (1 + localHealth), Math.min(answerTime(membership.roundTrips), interval));
 }
 
-/** Pings those whose turn it is; `all` voters are among them while this member asks for votes. */
+/** Pings the peers in `turns`. `all` means that they include every voter while this member is requesting votes. */
 function round(self: MemberState, all: boolean): void {
   const { membership, election, ground: { now } } = self;
   self.lastRound = now;
@@ -137,8 +140,9 @@ function owesVotes(self: MemberState): boolean {
 }
 
 /**
- * Members beat together, at multiples of the interval on the wall clock: one that wakes up to send finds in the same
- * moment what the others sent, and waking up is what heartbeats cost. A wrong wall clock only loses that.
+ * Returns the ms until the next heartbeat. Members align heartbeats to multiples of the interval on the wall clock, so
+ * one wakeup serves both sending and receiving. Wakeups are the main cost of heartbeats. A wrong wall clock loses only
+ * this optimization.
  */
 function untilNextBeat({ ground: { wall, config: { interval } } }: MemberState): number {
   const wait = interval - wall % interval;

@@ -1,5 +1,5 @@
 /**
- * What the core is told. Every input carries the time: the core reads no clock.
+ * The core's inputs. Every input carries the time, because the core reads no clock.
  *
  * @module
  */
@@ -17,31 +17,37 @@ export interface Instant {
 
 /** How a member stands in a named election. */
 export interface ContestTerms {
-  /** Whether the heaviest comes first; else the first by a hash that spreads elections evenly. */
+  /** Whether members rank by weight. Otherwise they rank by a hash that spreads elections evenly. */
   readonly byWeight: boolean;
   /**
-   * Whether the lead moves to the member that is first in rank, once that has been healthy for a while; `"asked"`: the application is
-   * asked to give it away.
+   * Whether leadership moves to the top-ranked member once it has been healthy for a while. With `"asked"`, the
+   * application is asked to hand it over.
    */
   readonly rebalances: boolean | "asked";
 }
 
-/** How a member resigns that was asked to. */
+/** The options of a requested resignation. */
 export interface Resignation {
-  /** Default: because it was requested. One that makes way for another (`outweighed`) does not stand aside. */
+  /**
+   * Defaults to `"requested"`. In a named election, a member that yields (`"outweighed"`) does not stand aside
+   * afterwards.
+   */
   readonly reason?: "requested" | "failed" | "outweighed";
-  /** The id of the member to hand the lead to, which can take it (see `obstacleTo`); default: the heaviest that can. */
+  /**
+   * The id of the successor, which must be able to take over (see `obstacleTo`). Defaults to the heaviest peer that
+   * can.
+   */
   readonly to?: string;
-  /** ms for which this member leaves the lead to others; two timeouts at least. */
+  /** How long this member stands aside, in ms. The minimum is two timeouts. */
   readonly aside?: number;
-  /** The named election; default: the default one. */
+  /** The named election. Omit it for the default election. */
   readonly election?: ElectionName;
 }
 
 /** The part of the configuration that can change at run time. What is left out stays. */
 export type ConfigChanges = Partial<Pick<MemberConfig, "weight" | "eligible" | "metadata" | "sealed">>;
 
-/** Something that happened. */
+/** An event for the core to process. */
 export type InputEvent =
   /** Time has passed. Due at `wakeAt(state)` at the latest; earlier or extra ticks do no harm. */
   | { readonly kind: "tick" }
@@ -50,70 +56,70 @@ export type InputEvent =
     /** Where the datagram came from, `ip:port`. */
     readonly source: string;
     readonly from: Boot;
-    /** What the sender shows. */
+    /** The cookie that the sender presented. */
     readonly cookie: Cookie;
     readonly message: Message;
   }
-  /** Who is configured by options or discovery. */
+  /** The members listed by options or discovery. */
   | {
     readonly kind: "peers";
-    /** The complete list; the own address may be among them. */
+    /** The complete list. It may include this member's address. */
     readonly addresses: readonly string[];
-    /** Those that vote, the own address among them if this member does; undefined when all vote. */
+    /** The voters, including this member if it votes. Undefined if all members vote. */
     readonly voters?: readonly string[];
-    /** How many vote. */
+    /** Number of voters. */
     readonly clusterSize: number;
   }
-  /** What discovery said last may be out of date, or is not any more. */
+  /** The last discovery result may be stale, or is current again. */
   | { readonly kind: "stale"; readonly isStale: boolean }
   /** The application changes the configuration. */
   | ({ readonly kind: "update" } & ConfigChanges)
-  /** The lead is given away. */
+  /** Gives up leadership. */
   | ({ readonly kind: "resign" } & Resignation)
-  /** The application has something for the peer of that boot, which has not told yet what to show. */
+  /** The application has a message for the peer with this boot, which has not issued a cookie yet. */
   | { readonly kind: "introduce"; readonly boot: Boot }
-  /** The application's thread hangs (true), or moves again (false). */
+  /** The application thread stalled (true) or resumed (false). */
   | { readonly kind: "stall"; readonly stalled: boolean }
-  /** A token outside has come to `term`, so that the next leadership must be above it. */
+  /** An external token has reached `term`, so the next leadership needs a higher term. */
   | { readonly kind: "advance-term"; readonly term: number; readonly election?: ElectionName }
-  /** This member stands in a named election from now on; or hands over, and stands there no longer. */
+  /** Enters a named election, or hands over and withdraws from it. */
   | ({ readonly kind: "enter"; readonly election: ElectionName } & ContestTerms)
   | { readonly kind: "withdraw"; readonly election: ElectionName }
   /** The member is about to close: it stands no more, and keeps only the leads whose work the application has to stop first. */
   | { readonly kind: "step-down" }
   | {
     readonly kind: "close";
-    /** Whether it goes on voting as long as the others are no quorum without it, for two timeouts at most. */
+    /** Whether to keep voting while the peers lack a quorum without this member, for at most two timeouts. */
     readonly graceful?: boolean;
   };
 
 /** An event and its time. */
 export type Input = Instant & InputEvent;
 
-/** Everything that makes one member; validated by `src/options.ts`. */
+/** A member's configuration, validated by `src/options.ts`. */
 export interface MemberConfig {
   readonly id: string;
-  /** What the ranks in named elections are computed from; the id when left out. The address, where no id was chosen. */
+  /** The key for ranking in named elections. Defaults to the id. Set to the address if no id was configured. */
   readonly rankKey?: string;
   readonly boot: Boot;
-  /** Own address as told to others, `ip:port`. */
+  /** This member's advertised address, as `ip:port`. */
   readonly address: string;
   readonly weight: number;
   readonly eligible: boolean;
   /** JSON: an object, or `null` once it was removed. */
   readonly metadata?: string;
-  /** ms that a heavier member must have been healthy before the lead is handed to it; undefined when it is not. */
+  /** How long a heavier member must be healthy before it is handed leadership, in ms. Undefined disables preemption. */
   readonly preemptAfter: number | undefined;
   /**
-   * ms that a member which has started, or whose memory may have been rolled back, withholds its vote; at least `timeout`.
-   * `"until-idle"`: a `timeout`, or until all other voters have said that they are idle.
+   * How long a member withholds its vote after a start or a possible memory rollback, in ms. At least `timeout`.
+   * `"until-idle"` waits one `timeout`, or until all other voters report that they are idle.
    */
   readonly quarantine: number | "until-idle";
   /** Present if the driver carries out the effect `save`. Not for quorum `"none"`. */
   readonly storage?: Storage;
-  /** ms between heartbeats. */
+  /** Time between heartbeats, in ms. */
   readonly interval: number;
-  /** ms without a sign of life before a peer is removed; the length of a lease. */
+  /** How long a peer may be silent before it is removed, in ms. Also the lease length. */
   readonly timeout: number;
   /** Bound on the relative difference in clock rate between two members, 0.01 for 1 %. */
   readonly drift: number;
@@ -124,10 +130,10 @@ export interface MemberConfig {
   readonly sealed: boolean;
   /** Bytes of rumors that fit into a datagram, see `bytesOf`. */
   readonly rumorBytes: number;
-  /** `false` leaves plain SWIM, which the simulator measures Lifeguard against. */
+  /** `false` selects plain SWIM, the simulator's baseline for measuring Lifeguard. */
   readonly lifeguard: boolean;
   /** Seeds the core's own random choices: any 32-bit unsigned integer. */
   readonly seed: number;
-  /** Twelve random 32-bit words, which nobody else may know: what peers must echo and show is made of them. */
+  /** Twelve secret random 32-bit words, from which nonces and cookies are derived. */
   readonly nonceSeed: readonly number[];
 }

@@ -1,6 +1,6 @@
 /**
- * Numbers that only who receives them can echo. They are what tells a peer from somebody who writes in its name, so
- * one of them must not be computable from others: each kind of receiver has a stream of its own.
+ * Nonces: numbers that only their recipient can echo. They distinguish a peer from a spoofer, so a nonce must not be
+ * predictable from others. Each kind of recipient therefore has its own stream.
  *
  * @module
  */
@@ -10,20 +10,23 @@ import type { SipKey } from "./siphash.ts";
 /** The state of Chris Doty-Humphrey's sfc32 (PractRand): three words and a counter. */
 type Words = [number, number, number, number];
 
-/** Outputs until every word of the seed has reached every bit. */
+/** Outputs to discard until every seed word has affected every bit. */
 const WARM_UP = 12;
 
-/** How many 32-bit words the streams start from, and the key of cookies is made of. */
+/** Number of 32-bit words that seed the streams and the cookie key. */
 export const NONCE_SEED_WORDS = 12;
 
-/** The secrets of one member: the nonces for configured members are never seen by strangers. */
+/** A member's secrets. Strangers never see the nonces for configured members. */
 export interface Nonces {
   readonly configured: Words;
   readonly strangers: Words;
   readonly cookieKey: SipKey;
 }
 
-/** Streams from {@linkcode NONCE_SEED_WORDS} random words; missing ones count as 0. */
+/**
+ * Creates the streams from {@linkcode NONCE_SEED_WORDS} random words. Missing words default to 0, or to 1 for a
+ * stream's counter.
+ */
 export function createNonces(seed: readonly number[]): Nonces {
   const words = (from: number): Words => {
     const [a = 0, b = 0, c = 0, d = 1] = seed.slice(from, from + 4);

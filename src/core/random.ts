@@ -1,5 +1,5 @@
 /**
- * Random choices of the core, from a seed that arrives as data.
+ * The core's random number generator. The seed is passed in as data.
  *
  * @module
  */
@@ -18,7 +18,7 @@ export function nextRandom(random: Random): number {
   return ((mixed ^ (mixed >>> 14)) >>> 0) / 4294967296;
 }
 
-/** Up to `count` of `items`, each set as likely as any other. Reorders `items`. */
+/** Returns a uniform random sample of up to `count` items. Reorders `items`. */
 export function sample<T>(random: Random, items: T[], count: number): T[] {
   const wanted = Math.min(count, items.length);
   for (let i = 0; i < wanted; i++) {

@@ -1,5 +1,5 @@
 /**
- * What a packet does: membership takes it first, then the election what membership made of it, and then it is answered.
+ * Packet handling. Membership processes a packet first and passes its result to the election. The reply is sent last.
  *
  * @module
  */
@@ -15,7 +15,7 @@ import type { Farewell, MemberState } from "./state.ts";
 
 type Packet = Extract<InputEvent, { kind: "packet" }>;
 
-/** Takes one packet. */
+/** Handles one packet. */
 export function receive(self: MemberState, packet: Packet): void {
   const { membership, election, ground } = self;
   const farewell = self.closing?.farewell;
@@ -34,7 +34,7 @@ export function receive(self: MemberState, packet: Packet): void {
   if (heard.wantsAck) ack(membership, heard.peer, from, message.kind === "ping" ? message.nonce : 0).answer = answer;
 }
 
-/** A farewell was heard, if that is what the ack answers. */
+/** Marks a leave message as acknowledged if the ack matches it. */
 function noteFarewell({ pending }: Farewell, from: Boot, { nonce, status: { address } }: Ack): void {
   const leave = pending.get(address);
   if (leave?.boot === from && leave.nonce === nonce) pending.delete(address);

@@ -1,6 +1,6 @@
 /**
- * SipHash-2-4 (J.-P. Aumasson, D. J. Bernstein, 2012): a keyed hash of short texts. Without the key nobody can tell what it makes
- * of a text, however many others are known.
+ * SipHash-2-4 (J.-P. Aumasson, D. J. Bernstein, 2012), a keyed hash for short inputs. Without the key, a hash cannot be
+ * predicted from any number of other hashes.
  *
  * @module
  */
@@ -62,17 +62,17 @@ function absorb(state: State, low: number, high: number): void {
   state[1] = state[1]! ^ high;
 }
 
-/** 32 bits, the first byte lowest; bytes behind the end count as zeros. */
+/** Reads a little-endian 32-bit word. Bytes past the end count as zero. */
 function wordAt(bytes: Uint8Array, at: number): number {
   return (bytes[at] ?? 0) | (bytes[at + 1] ?? 0) << 8 | (bytes[at + 2] ?? 0) << 16 | (bytes[at + 3] ?? 0) << 24;
 }
 
 /**
- * The hash of some bytes.
+ * Computes the SipHash-2-4 of `bytes`.
  *
- * @param key The secret.
- * @param bytes What is hashed.
- * @returns 16 lower-case hex digits, the highest first.
+ * @param key The secret key.
+ * @param bytes The data to hash.
+ * @returns 16 lower-case hex digits, most significant first.
  */
 export function siphash([k0, k1, k2, k3]: SipKey, bytes: Uint8Array): string {
   // "somepseudorandomlygeneratedbytes"

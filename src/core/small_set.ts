@@ -1,34 +1,34 @@
 /**
- * A set for a few items that come and go with every heartbeat, or are gone through with every datagram.
+ * A set for a few items that change with every heartbeat or are iterated for every datagram.
  *
  * @module
  */
 
-/** Items in the order in which they came. They are looked for one by one, and leave nothing behind, which a `Set` does. */
+/** An insertion-ordered set with linear search. Unlike a `Set`, it creates no garbage. */
 export class SmallSet<Item> {
   readonly #items: Item[] = [];
 
-  /** In the order in which they came. What is done for each datagram goes through them by place: an iterator may be garbage. */
+  /** The items in insertion order. Per-datagram code should loop by index, because an iterator may allocate. */
   get items(): readonly Item[] {
     return this.#items;
   }
 
-  /** How many there are. */
+  /** Number of items. */
   get size(): number {
     return this.#items.length;
   }
 
-  /** Whether the item is there. */
+  /** Whether the set contains the item. */
   has(item: Item): boolean {
     return this.#items.includes(item);
   }
 
-  /** Adds an item, if it is not there yet, at the end. */
+  /** Appends an item unless it is already present. */
   add(item: Item): void {
     if (!this.has(item)) this.#items.push(item);
   }
 
-  /** Takes an item out, if it is there. */
+  /** Removes an item if present. */
   delete(item: Item): void {
     const place = this.#items.indexOf(item);
     if (place < 0) return;
@@ -36,13 +36,13 @@ export class SmallSet<Item> {
     this.#items.pop();
   }
 
-  /** Takes all out. */
+  /** Removes all items. */
   clear(): void {
     empty(this.#items);
   }
 }
 
-/** Takes all out of a list that is to be filled anew. A length of 0 would free its memory, for the next item to need it again. */
+/** Empties an array for reuse. Setting its length to 0 would free storage that the next item must allocate again. */
 export function empty(items: unknown[]): void {
   while (items.length > 0) items.pop();
 }

@@ -1,5 +1,5 @@
 /**
- * The end of a step: the heartbeats in it say what this member is now.
+ * The end of a step, which writes this member's current status into the outgoing heartbeats.
  *
  * @module
  */
@@ -24,7 +24,7 @@ export function speak(self: MemberState): void {
   }
 }
 
-/** This member's own status, newer than any before. */
+/** Fills in this member's status with a new beat. */
 function completeStatus(self: MemberState): void {
   const { config, pool: { status } } = self.ground;
   void ({

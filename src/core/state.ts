@@ -1,5 +1,5 @@
 /**
- * Everything one member remembers: two wings over one ground, and what it takes to run them together.
+ * A member's full state: membership, election, their shared ground, and the scheduling that drives them.
  *
  * @module
  */
@@ -11,22 +11,22 @@ import type { Instant, MemberConfig } from "./input.ts";
 import { createMembership, type Membership } from "./membership/state.ts";
 import type { Boot, Cookie } from "./message/message.ts";
 
-/** What a member says to those that it leaves. */
+/** The progress of announcing that this member is leaving. */
 export interface Farewell {
   /** Nonces of leaves that were not acknowledged, by address. */
   readonly pending: Map<string, { readonly boot: Boot; readonly cookie: Cookie; readonly nonce: number }>;
   readonly until: number;
-  /** Whether nothing is in force of what this member has promised. */
+  /** Whether none of this member's promises is in force. */
   readonly idle: boolean;
   nextTry: number;
   done: boolean;
 }
 
-/** The end of a member. */
+/** The state of a member that is shutting down. */
 export interface Closing {
-  /** It stays until then at most, if the others want its vote. */
+  /** The latest time until which the member stays if its peers need its vote. */
   staysUntil: number;
-  /** Undefined while it stays. */
+  /** Undefined until the member starts announcing its leave. */
   farewell: Farewell | undefined;
 }
 
@@ -35,17 +35,17 @@ export interface MemberState {
   readonly ground: Ground;
   readonly membership: Membership;
   readonly election: Election;
-  /** Of the last status sent. */
+  /** The beat of the last status sent. */
   beat: number;
   closing: Closing | undefined;
   nextHeartbeat: number;
-  /** When pings were last sent to all, or again to those that owe an answer. */
+  /** When the last round of pings or retries was sent. */
   lastRound: number;
-  /** When a tick is due at the latest. */
+  /** The deadline for the next tick. */
   dueAt: number;
 }
 
-/** A member that has just started: it knows nobody, and it may have forgotten a grant. */
+/** Creates a newly started member. It knows no peers and may have forgotten a grant. */
 export function createMember(config: MemberConfig, at: Instant): MemberState {
   const ground = createGround(config, at);
   const membership = createMembership(ground);

@@ -1,60 +1,65 @@
 /**
- * How a member learns who its peers are.
+ * The interface for peer discovery.
  *
  * @module
  */
 
 import type { Logger } from "../logger.ts";
 
-/** Who the peers are by now. */
+/** A snapshot of the cluster's members. */
 export interface DiscoveryUpdate {
   /**
-   * The complete list of members, each as `ip:port` (`[ip]:port` for IPv6). The own address may be among
-   * them. Who is no longer listed may not lead, and loses its vote.
+   * The complete list of members as `ip:port` (`[ip]:port` for IPv6). It may include this member. A member that is no
+   * longer listed can neither lead nor vote.
    */
   readonly peers: readonly string[];
   /**
-   * Those of them that vote, the own address among them if this member does; all when left out. Name them by what does not
-   * change, never by who is there or answers: members that read this differently could find two majorities.
+   * The members that vote, including this member if it is a voter. If omitted, all members vote. Select voters by a
+   * stable property, never by liveness: members that disagree on the voters could form two majorities.
    */
   readonly voters?: readonly string[];
   /**
-   * The number of voters, self included, where the source knows it (the replicas that were asked for, the
-   * length of a fixed list). Never count who answers right now: in a partition each side would count itself
-   * and elect a leader. Leave it out to keep the `clusterSize` of the options.
+   * The number of voters including this member, if the source knows it (such as the desired replica count or the length
+   * of a fixed list). Never count the reachable members, because each side of a partition would then elect its own
+   * leader. Omit it to keep the `clusterSize` option.
    */
   readonly clusterSize?: number;
-  /** Members that are known by a host name which has no address at the moment: what `quorum()` shows of them. */
+  /** Members whose host names do not currently resolve. `quorum()` displays them. */
   readonly unresolved?: readonly string[];
 }
 
-/** What a {@linkcode Discovery} is given. */
+/** The context passed to a {@linkcode Discovery}. */
 export interface DiscoveryContext {
-  /** Aborts when nobody wants updates any more: the iteration must then end, and leave no timer behind. */
+  /** Aborts when updates are no longer needed. The iteration must then end and clear its timers. */
   readonly signal: AbortSignal;
-  /** The own address as told to others, `ip:port`. */
+  /** This member's advertised `ip:port`. */
   readonly source: string;
-  /** Where to tell of trouble. */
+  /** The logger for reporting problems. */
   readonly logger: Logger;
   /**
-   * Whether a member is alive at this `ip:port`, as the one that asks knows. For sources that find several addresses for one
-   * member, of which perhaps only one can be reached.
+   * Checks an address for liveness. Useful if a member has several addresses and only one may be reachable.
+   *
+   * @param address An `ip:port`.
+   * @returns Whether this member sees a live peer at that address.
    */
   readonly isAlive?: (address: string) => boolean;
   /**
-   * To be told that the last update may be out of date, because the source cannot be read at the moment, and that it is not any more.
-   * Meanwhile nobody is taken for a member of another cluster.
+   * Reports whether the last update may be out of date. While it is stale, no peer is treated as belonging to another
+   * cluster.
+   *
+   * @param isStale `true` when the source becomes unreadable, `false` when it recovers.
    */
   readonly onStale?: (isStale: boolean) => void;
-  /** ms that a member which is new to the list may take to be alive. */
+  /** How long a newly listed member may take to respond, in ms. */
   readonly patience?: number;
 }
 
 /**
- * A source of peers, to be given as `peers`. Each update replaces the one before. Trouble that may pass
- * is to be retried inside; an iteration that throws or ends is logged, and the last update stays.
+ * A source of peers, passed as the `peers` option. Each update replaces the previous one. Implementations should retry
+ * transient failures themselves. If the iteration throws, the error is logged and the iteration is restarted. The last
+ * update stays in effect when it throws or ends.
  *
- * @example A file with one `ip:port` a line, read again every 10 s
+ * @example A file with one `ip:port` per line, reread every 10 s
  * ```ts
  * import { readFile } from "node:fs/promises";
  * import { setTimeout as sleep } from "node:timers/promises";
@@ -80,6 +85,11 @@ export interface DiscoveryContext {
  * ```
  */
 export interface Discovery {
-  /** Yields who the peers are, first as soon as possible and then on each change, until `signal` aborts. */
+  /**
+   * Watches the peers until `context.signal` aborts.
+   *
+   * @param context The abort signal, this member's address and a logger.
+   * @returns Updates: the first as soon as possible, then one for each change.
+   */
   watch(context: DiscoveryContext): AsyncIterable<DiscoveryUpdate>;
 }

@@ -1,5 +1,5 @@
 /**
- * Peers from a name of the DNS that stands for all of them.
+ * Discovers peers from a DNS name that resolves to all of them.
  *
  * @module
  */
@@ -12,26 +12,47 @@ import { systemNames } from "../transport/names.ts";
 import { isOwnAddress } from "./own_addresses.ts";
 import { sleep } from "../base/sleep.ts";
 
-/** How names are looked up. */
+/** Resolves DNS names. */
 export interface DnsResolver {
-  /** The IP addresses of a name, A and AAAA. Nobody waits for them any more when `signal` aborts. */
+  /**
+   * Looks up A and AAAA records.
+   *
+   * @param host The name to resolve.
+   * @param signal Aborts when the result is no longer needed.
+   * @returns The IP addresses.
+   */
   addresses(host: string, signal: AbortSignal): Promise<readonly string[]>;
-  /** The targets of an SRV name. */
+  /**
+   * Looks up SRV records.
+   *
+   * @param host The SRV name.
+   * @param signal Aborts when the result is no longer needed.
+   * @returns The name and port of each target.
+   */
   services(host: string, signal: AbortSignal): Promise<readonly { readonly name: string; readonly port: number }[]>;
 }
 
-/** Which name. */
+/** Options for {@linkcode dnsPeers}. */
 export interface DnsPeersOptions {
   /**
-   * A name with the addresses of all members (A and AAAA), like a headless Service: `app.default.svc`. Or a name of SRV
-   * records, which starts with an underscore and must be complete: `_election._udp.app.default.svc.cluster.local`.
+   * A name whose A and AAAA records list all members, such as the headless Service `app.default.svc`. It can also be an
+   * SRV name, which starts with an underscore and must be fully qualified:
+   * `_election._udp.app.default.svc.cluster.local`.
    */
   readonly host: string;
-  /** The UDP port of every member. Required, but for SRV records, which have their own. */
+  /** The UDP port of every member. Required, except for SRV names, whose records carry the port. */
   readonly port?: number;
-  /** ms between two look-ups, spread at random by a fifth; default 5000. */
+  /**
+   * Time between lookups in ms, with 20% jitter.
+   *
+   * @default 5000
+   */
   readonly refresh?: number;
-  /** Default: what the system knows, see `systemNames`. */
+  /**
+   * A custom resolver.
+   *
+   * @default The system's name resolution
+   */
   readonly resolver?: DnsResolver;
 }
 
@@ -40,11 +61,15 @@ const DNS_REFRESH = 5000;
 const FIRST_RETRY = 200;
 
 /**
- * Peers from the DNS, looked up again and again: all addresses of a name, of the family that the own address has. While
- * the name does not resolve, the peers known so far stay. With Kubernetes, point it to a headless Service with
- * `publishNotReadyAddresses`: no permission is needed, and new pods are found within 5 to 30 s, which is how long DNS caches.
+ * Discovers peers by polling DNS. Uses all addresses that have the same IP family as this member. Known peers are kept
+ * while the name does not resolve.
  *
- * Throws a TypeError or RangeError for a wrong option.
+ * In Kubernetes, point it at a headless Service with `publishNotReadyAddresses`. This needs no permissions. Because of
+ * DNS caching, new pods are found within 5 to 30 s.
+ *
+ * @param options The name to resolve and how to poll it.
+ * @returns A discovery to pass as `peers`.
+ * @throws {TypeError | RangeError} If an option is invalid.
  *
  * @example
  * ```ts
@@ -122,7 +147,7 @@ class DnsPeers implements Discovery {
     }
   }
 
-  /** Rejects when nothing of the own family is found. */
+  /** Resolves the peers. Rejects if no address matches this member's IP family. */
   async #look({ source, signal }: DiscoveryContext): Promise<readonly string[]> {
     const found = this.#port === undefined
       ? await this.#lookServices(signal)
@@ -133,7 +158,7 @@ class DnsPeers implements Discovery {
     throw new Error(found.size === 0 ? "It has no address" : `It has ${found.size} addresses, but none is ${kind}`);
   }
 
-  /** One target that does not resolve would take a voter away, so it fails the whole look-up. */
+  /** Resolves SRV targets. One failure fails the whole lookup, because skipping a target would remove a voter. */
   async #lookServices(signal: AbortSignal): Promise<ReadonlySet<string>> {
     const targets = await this.#resolver.services(this.#host, signal);
     const found = await Promise.all(
@@ -148,7 +173,7 @@ function addressesOf(answers: readonly string[], port: number): ReadonlySet<stri
   return new Set(hosts.map((host) => formatAddress({ ...host, port })));
 }
 
-/** Other addresses of this machine with the own port are this member, unless it is there by the one it is known by. */
+/** Maps local addresses with this member's port to `source`, unless `source` is already listed. */
 function withSelf(peers: readonly string[], source: string): string[] {
   if (peers.includes(source)) return [...peers];
   const local = localHosts();

@@ -1,5 +1,5 @@
 /**
- * Follows a discovery, whoever wrote it.
+ * Consumes and validates updates from any discovery.
  *
  * @module
  */
@@ -13,34 +13,34 @@ import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "./discovery.t
 import type { Logger } from "../logger.ts";
 import { sleep } from "../base/sleep.ts";
 
-/** What the core is told of the members. */
+/** The member list passed to the core. */
 export interface Voters {
   /** Canonical, distinct `ip:port`. */
   readonly addresses: readonly string[];
-  /** Those that vote; all when undefined. */
+  /** The voters. If undefined, all members vote. */
   readonly voters?: readonly string[];
-  /** Their number, self included. */
+  /** The number of voters, including this member. */
   readonly clusterSize: number;
-  /** Host names that have no address. */
+  /** Host names that do not resolve. */
   readonly unresolved?: readonly string[];
 }
 
-/** What {@linkcode followDiscovery} needs beside the discovery. */
+/** Options for {@linkcode followDiscovery}. */
 export interface FollowOptions extends DiscoveryContext {
-  /** The number of voters as long as an update has none. */
+  /** The number of voters if an update does not specify it. */
   readonly clusterSize: number;
-  /** Called for each update that makes sense. */
+  /** Called for each valid update. */
   readonly onVoters: (voters: Voters) => void;
-  /** ms before an iteration that threw is started again; doubles up to 10 s, spread at random; default 1000. */
+  /** Delay before a failed iteration restarts, in ms. Doubles up to 10 s, with jitter. Defaults to 1000. */
   readonly retry?: number;
 }
 
 const LONGEST_RETRY = 10_000;
 
 /**
- * Hands on what the discovery says until it ends or `signal` aborts. Never rejects: what makes no sense is
- * logged and left out, and an iteration that throws is logged and started again. Resolves at once when
- * `signal` aborts, even if the discovery does not heed it.
+ * Forwards updates until the discovery ends or `signal` aborts. Never rejects: invalid updates are logged and skipped,
+ * and a failed iteration is logged and restarted. Resolves immediately on abort, even if the discovery ignores the
+ * signal.
  */
 export async function followDiscovery(discovery: Discovery, options: FollowOptions): Promise<void> {
   const { signal, logger } = options;
@@ -68,7 +68,7 @@ function watch(discovery: Discovery, options: DiscoveryContext): AsyncIterator<D
   return discovery.watch({ signal, source, logger, isAlive, onStale, patience })[Symbol.asyncIterator]();
 }
 
-/** What the iterator yields until the signal aborts; an iterator that is stuck is left behind. */
+/** Yields from the iterator until the signal aborts. Abandons an iterator that is stuck. */
 async function* until(
   signal: AbortSignal,
   start: () => AsyncIterator<DiscoveryUpdate>,
@@ -115,7 +115,7 @@ function readUpdate(update: DiscoveryUpdate, options: FollowOptions): Voters | u
   return { addresses, voters, clusterSize, ...names };
 }
 
-/** Canonical and distinct; what is no address is logged and left out. */
+/** Returns distinct canonical addresses. Logs and skips invalid entries. */
 function readAddresses(values: readonly unknown[], what: string, logger: Logger): readonly string[] {
   const addresses = new Set<string>();
   for (const value of values) {
@@ -128,7 +128,7 @@ function readAddresses(values: readonly unknown[], what: string, logger: Logger)
   return [...addresses];
 }
 
-/** They are shown, and nothing follows from them. */
+/** Reads the unresolved names, which are used only for display. */
 function readUnresolved(values: unknown): Pick<Voters, "unresolved"> {
   if (!Array.isArray(values)) return {};
   return { unresolved: values.filter((value) => typeof value === "string").slice(0, BOUNDS.maxConfiguredPeers) };

@@ -1,5 +1,5 @@
 /**
- * Who the peers are, as long as somebody wants to know.
+ * Manages the lifetime of a discovery.
  *
  * @module
  */
@@ -8,15 +8,15 @@ import type { Settings } from "../options.ts";
 import type { Discovery } from "./discovery.ts";
 import { followDiscovery, type FollowOptions } from "./follow.ts";
 
-/** A member that is new to a list has as many timeouts to answer before another of its addresses is tried. */
+/** Timeouts that a newly listed member has to respond before its next address is tried. */
 const PATIENCE_TIMEOUTS = 2;
 
-/** What is to be done with what is found, and what is known of it. */
+/** Callbacks and settings for following a discovery. */
 type Followers = Pick<FollowOptions, "logger" | "isAlive" | "onStale" | "onVoters"> & {
   readonly settings: Pick<Settings, "clusterSize" | "timeout">;
 };
 
-/** Follows a discovery from when the own address is known until it is told to stop. */
+/** Follows a discovery from the moment this member's address is known until it is stopped. */
 export class Following {
   readonly #discovery: Discovery;
   readonly #followers: Followers;
@@ -27,7 +27,7 @@ export class Following {
     this.#followers = followers;
   }
 
-  /** Begins, unless it was told to stop; `source` is the own address as others know it. */
+  /** Starts following, unless already stopped. `source` is this member's advertised address. */
   begin(source: string): void {
     const { signal } = this.#stop;
     if (signal.aborted) return;
@@ -36,7 +36,7 @@ export class Following {
     void followDiscovery(this.#discovery, { ...followers, clusterSize, patience, source, signal });
   }
 
-  /** Ends for good. */
+  /** Stops permanently. */
   stop(): void {
     this.#stop.abort();
   }

@@ -1,5 +1,5 @@
 /**
- * A member that is known by a host name, and the address that it is taken to have.
+ * Selects an address for a peer that is configured by host name.
  *
  * @module
  */
@@ -10,28 +10,28 @@ import { isOwnAddress } from "./own_addresses.ts";
 
 const NOWHERE: ReadonlySet<string> = new Set();
 
-/** What a {@linkcode NamedPeer} is judged by. */
+/** The context in which a {@linkcode NamedPeer} selects its address. */
 export interface Surroundings {
-  /** The own address, `ip:port`. */
+  /** This member's `ip:port`. */
   readonly source: string;
   /** The IP addresses of this machine. */
   readonly local: ReadonlySet<string>;
   readonly isAlive: (address: string) => boolean;
-  /** ms that an address may take to be alive before another is tried. */
+  /** How long an address has to respond before the next is tried, in ms. */
   readonly patience: number;
   readonly logger: Logger;
 }
 
-/** One entry of a list. A look-up that fails later takes nothing away. */
+/** A host name in the peer list. It keeps its address if a later lookup fails. */
 export class NamedPeer {
   /** The entry as the user wrote it, in canonical form. */
   readonly entry: string;
   readonly address: Address;
-  /** How many look-ups have failed since the last that did not. */
+  /** Number of consecutive failed lookups. */
   failures = 0;
-  /** The canonical `ip:port` that was taken, out of `#answers`. */
+  /** The canonical `ip:port` selected from `#answers`. */
   #found: string | undefined;
-  /** When it was taken. */
+  /** When the address was selected. */
   #since = 0;
   #answers: readonly string[] = [];
   #warnedOfMany = false;
@@ -42,24 +42,25 @@ export class NamedPeer {
     this.address = address;
   }
 
-  /** The address that was taken; undefined until there is one. */
+  /** The selected address, or undefined if there is none yet. */
   get found(): string | undefined {
     return this.#found;
   }
 
-  /** Whether there is more than one address to take. */
+  /** Whether the name resolves to several addresses. */
   get hasChoice(): boolean {
     return this.#answers.length > 1;
   }
 
-  /** Whether the name stands for the own address itself. */
+  /** Whether the name resolves to this member's advertised address. */
   isExactly(source: string): boolean {
     return this.#answers.includes(source);
   }
 
   /**
-   * Whether the name stands for this member by other addresses of this machine: a loopback address, which can be nobody else's,
-   * or nothing but the machine's own. (Addresses of bridges are the same on many machines, and stand beside a real one.)
+   * Whether the name refers to this member through other local addresses: it resolves to a loopback address, or only to
+   * addresses of this machine. One local address is not enough, because many machines have the same bridge address next
+   * to their real one.
    */
   isOwn({ source, local, logger }: Surroundings): boolean {
     const { port } = this.address;
@@ -75,7 +76,7 @@ export class NamedPeer {
     return isSelf;
   }
 
-  /** Takes what a look-up answered at `now`, in monotonic ms. Throws an Error where there is no IP address in it. */
+  /** Records a lookup result at `now` (monotonic ms). Throws if it contains no IP address. */
   answered(answers: readonly string[], now: number, surroundings: Surroundings): void {
     const { source, logger } = surroundings;
     const found = addressesOf(answers, this.address.port, source);
@@ -89,8 +90,8 @@ export class NamedPeer {
   }
 
   /**
-   * Takes one of the answers: self, or the one that is alive, or the one that was taken before, for as long as it has patience
-   * with that, and then the next.
+   * Selects an address. Prefers this member's own, then a live one. Otherwise keeps the current address for `patience`
+   * ms and then tries the next.
    */
   review(now: number, { source, isAlive, patience, logger }: Surroundings): void {
     const answers = this.#answers;
@@ -110,7 +111,7 @@ export class NamedPeer {
   }
 }
 
-/** Distinct, and of the family that the own address has, where there are any. */
+/** Returns the distinct addresses, limited to this member's IP family if any match. */
 function addressesOf(answers: readonly string[], port: number, source: string): readonly string[] {
   const hosts = answers.map(canonicalHost).filter((host) => host !== undefined);
   const family = source.startsWith("[") ? "ipv6" : "ipv4";

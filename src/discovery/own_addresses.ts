@@ -1,5 +1,5 @@
 /**
- * Which addresses are this member's, beside the one that it is known by.
+ * Detects aliases of this member's advertised address.
  *
  * @module
  */
@@ -7,9 +7,9 @@
 import { type Address, canonicalAddress } from "../base/address.ts";
 
 /**
- * Whether a name's address is the member's own under another name: Debian has a machine's own name stand for 127.0.1.1,
- * and machines with several addresses have it stand for one that the member is not known by. The port tells members of one
- * machine apart; members on several loopback addresses of one machine are told apart by these.
+ * Whether a resolved address is an alias of this member. Debian resolves a machine's own name to 127.0.1.1, and a
+ * multihomed machine may resolve it to an address that the member does not advertise. Members on one machine are
+ * distinguished by port, or by address if they bind different loopback addresses.
  */
 export function isOwnAddress(host: string, port: number, source: string, local: ReadonlySet<string>): boolean {
   const own = hostOf(source);

@@ -1,5 +1,5 @@
 /**
- * Peers from a list that does not change; the addresses behind its host names may.
+ * Discovers peers from a fixed list. The addresses behind its host names may change.
  *
  * @module
  */
@@ -12,32 +12,32 @@ import { localHosts } from "../transport/interfaces.ts";
 import { systemNames } from "../transport/names.ts";
 import { sleep } from "../base/sleep.ts";
 
-/** Finds the IP addresses of a host name; rejects when there is none, and when `signal` aborts. */
+/** Resolves a host name to IP addresses. Rejects if there are none or `signal` aborts. */
 export type Resolve = (host: string, signal: AbortSignal) => Promise<readonly string[]>;
 
-/** What may be known beside the list. Durations are ms. */
+/** Options for {@linkcode StaticPeers}. Durations are in ms. */
 export interface StaticPeersOptions {
-  /** The number of voters; default: the distinct entries, and self unless an entry is self. */
+  /** The number of voters. Defaults to the number of distinct entries, plus this member if it is not listed. */
   readonly clusterSize?: number;
-  /** Default: what the system knows, see `systemNames`. */
+  /** Defaults to the system's name resolution (see `systemNames`). */
   readonly resolve?: Resolve;
-  /** ms between two look-ups of a name that resolves, and the longest between two of one that does not; default 5000. */
+  /** Time between successful lookups, and the maximum retry delay, in ms. Defaults to 5000. */
   readonly refresh?: number;
-  /** ms after the first look-up that fails; doubles each time; default 200. */
+  /** Delay after the first failed lookup, in ms. Doubles with each failure. Defaults to 200. */
   readonly retry?: number;
 }
 
-/** ms that an address may take to be alive, where nobody says. */
+/** Default time that an address has to respond, in ms. */
 const FIRST_SIGN = 2000;
-/** How often it is looked in that time whether it is. */
+/** Number of liveness checks within that time. */
 const LOOKS = 4;
 
 /**
- * Peers from a fixed list of `host:port`. IP addresses are there in the first update, at once. Host names
- * are looked up until they resolve, and then again every 5 s, so that a peer that comes back with
- * another IP address is found. A name that does not resolve is logged, and never an error.
+ * Discovers peers from a fixed list of `host:port` entries. IP addresses appear immediately in the first update. Host
+ * names are retried until they resolve and then refreshed every 5 s, to find peers that return with a new address.
+ * Failed lookups are logged and never throw.
  *
- * Throws a TypeError or RangeError where an entry is no address.
+ * @throws {TypeError | RangeError} If an entry is not a valid address.
  *
  * @example
  * ```ts
@@ -57,7 +57,7 @@ export class StaticPeers implements Discovery {
   readonly #refresh: number;
   readonly #retry: number;
 
-  /** A discovery of these peers, each `host:port`; the own address may be among them, duplicates do no harm. */
+  /** `peers` may contain duplicates and this member's own address. */
   constructor(peers: readonly string[], options: StaticPeersOptions = {}) {
     const addresses = peers.map((peer, index) => parseAddress(peer, { label: `peers[${index}]` }));
     this.#entries = new Map(addresses.map((address) => [formatAddress(address), address]));
@@ -67,7 +67,10 @@ export class StaticPeers implements Discovery {
     this.#retry = options.retry ?? 200;
   }
 
-  /** Yields the IP addresses at once, and then each change of what the names stand for; ends when all are known for ever. */
+  /**
+   * Yields the IP addresses immediately, then an update whenever a name's address changes. Ends after the first update
+   * if there are no host names.
+   */
   async *watch(context: DiscoveryContext): AsyncGenerator<DiscoveryUpdate, void, void> {
     const names: NamedPeer[] = [];
     for (const [entry, address] of this.#entries) {
@@ -96,13 +99,14 @@ export class StaticPeers implements Discovery {
     const { source } = surroundings;
     const peers = new Set<string>();
     for (const [entry, { kind }] of this.#entries) if (kind !== "name") peers.add(entry);
-    // One that is self for sure leaves no doubt about the others: two members may share a machine, and have an address each.
+    // If one entry matches this member exactly, no other entry is an alias. Two members may use different addresses of
+    // one machine.
     const isSelfKnown = peers.has(source) || names.some((name) => name.isExactly(source));
     for (const name of names) {
       const found = !isSelfKnown && name.isOwn(surroundings) ? source : name.found;
       if (found !== undefined) peers.add(found);
     }
-    // Counted by entry, not by address: two names that share one for a while do not make the cluster smaller.
+    // Count entries rather than addresses, so that two names that briefly share an address do not shrink the cluster.
     const counted = this.#entries.size + (peers.has(source) ? 0 : 1);
     const unresolved = names.filter(({ found }) => found === undefined).map(({ entry }) => entry);
     return {
@@ -120,7 +124,7 @@ export class StaticPeers implements Discovery {
       if (signal.aborted) return;
       if (name.found !== before) onChange();
       const wait = name.failures === 0 ? this.#refresh : this.#retry * 2 ** Math.min(name.failures - 1, 16);
-      // Spread, so that members which were started together do not ask together for ever.
+      // Add jitter so that members that start together do not keep querying in lockstep.
       await sleep(Math.min(wait, this.#refresh) * (0.8 + 0.4 * Math.random()), signal);
     }
   }
@@ -139,7 +143,7 @@ export class StaticPeers implements Discovery {
     }
   }
 
-  /** Takes another address of names that have several, when the one that was taken does not answer. */
+  /** Switches a name to another of its addresses if the selected one does not respond. */
   async #review(names: readonly NamedPeer[], { signal, surroundings, onChange }: Following): Promise<void> {
     while (!signal.aborted) {
       await sleep(surroundings.patience / LOOKS, signal);
@@ -153,7 +157,7 @@ export class StaticPeers implements Discovery {
   }
 }
 
-/** How names are followed. */
+/** The context shared by the lookup loops. */
 interface Following {
   readonly signal: AbortSignal;
   readonly surroundings: Surroundings;
@@ -161,11 +165,11 @@ interface Following {
 }
 
 function surroundingsOf({ source, logger, isAlive, patience = FIRST_SIGN }: DiscoveryContext): Surroundings {
-  // Where nobody says who is alive, the address that was found first is as good as any.
+  // Without liveness information, keep the first address.
   return { source, logger, local: localHosts(), isAlive: isAlive ?? ((): boolean => true), patience };
 }
 
-/** Tells the iteration that something has changed since it looked last. */
+/** Notifies the iteration of changes since its last update. */
 class Changes {
   readonly #signal: AbortSignal;
   #pending = false;

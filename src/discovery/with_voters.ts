@@ -1,17 +1,17 @@
 /**
- * Peers from one source, and which of them vote from another.
+ * Combines one discovery for peers with another for voters.
  *
  * @module
  */
 
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "./discovery.ts";
 
-/** What `peers` says, with the peers of `voters` as the voters; nothing before both have spoken. */
+/** Reports members from `peers` and voters from `voters`. Yields nothing until both have produced an update. */
 export class WithVoters implements Discovery {
-  /** `clusterSize` is how many vote. */
+  /** `clusterSize` is the number of voters. */
   constructor(readonly peers: Discovery, readonly voters: Discovery, readonly clusterSize: number) {}
 
-  /** Yields at each change of either; ends when both have. */
+  /** Yields when either source changes. Ends when both have ended. */
   async *watch(context: DiscoveryContext): AsyncGenerator<DiscoveryUpdate, void, void> {
     let peers: readonly string[] | undefined;
     let voters: readonly string[] | undefined;
@@ -29,7 +29,7 @@ export class WithVoters implements Discovery {
   }
 }
 
-/** What is said is out of date as long as that of either is. */
+/** Returns a context for each source. The combined result is stale while either source is. */
 function eitherStale(context: DiscoveryContext): readonly [DiscoveryContext, DiscoveryContext] {
   const stale = [false, false];
   const toldBy = (place: number): DiscoveryContext => ({
@@ -42,7 +42,7 @@ function eitherStale(context: DiscoveryContext): readonly [DiscoveryContext, Dis
   return [toldBy(0), toldBy(1)];
 }
 
-/** What the iterables yield, as it comes, with the place of whose it is. */
+/** Merges the iterables and tags each item with the index of its source. */
 async function* merge<Item>(...sources: readonly AsyncIterable<Item>[]): AsyncGenerator<readonly [number, Item]> {
   const iterators = sources.map((source) => source[Symbol.asyncIterator]());
   const next = async (place: number): Promise<readonly [number, IteratorResult<Item>]> => [

@@ -1,7 +1,8 @@
 /**
- * As much of a client of the Kubernetes API as discovery and leases need: requests with JSON, and watches.
+ * A minimal Kubernetes API client for discovery and leases. It supports JSON requests and watches.
  *
- * The published client, `@kubernetes/client-node`, brings 68 packages and 71 MB for these two verbs; the README has the figures.
+ * The official `@kubernetes/client-node` would add 68 packages and 71 MB for these two operations. See the README for
+ * the figures.
  *
  * @module
  */
@@ -20,18 +21,23 @@ import { type JsonObject, parseObject } from "./json.ts";
 import { API_LIMITS } from "./limits.ts";
 import { linesOf, textOf } from "./stream.ts";
 
-/** Where the API server is. Inside a pod nothing needs to be said. */
+/** How to reach the API server. The defaults work inside a pod. */
 export interface ApiOptions {
-  /** `https://host:port`; default: `KUBERNETES_SERVICE_HOST` and `KUBERNETES_SERVICE_PORT`, which every pod has. */
+  /**
+   * The API server's URL, as `https://host:port`.
+   *
+   * @default Built from `KUBERNETES_SERVICE_HOST` and `KUBERNETES_SERVICE_PORT`, which every pod has
+   */
   readonly server?: string;
   /**
-   * The folder with `token`, `ca.crt` and `namespace`, read again for each request because tokens rotate; default
-   * `/var/run/secrets/kubernetes.io/serviceaccount`.
+   * The directory that contains `token`, `ca.crt` and `namespace`. It is reread for each request because tokens rotate.
+   *
+   * @default "/var/run/secrets/kubernetes.io/serviceaccount"
    */
   readonly serviceAccount?: string;
 }
 
-/** What to ask for. */
+/** A request to the API server. */
 export interface ApiRequest {
   readonly method?: "GET" | "POST" | "PUT";
   readonly path: string;
@@ -41,7 +47,7 @@ export interface ApiRequest {
 }
 
 const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
-/** ms between TCP probes of a silent connection: they find a dead one much earlier, where the runtime sends them. */
+/** TCP keep-alive delay in ms. If the runtime sends the probes, they detect a dead connection much sooner. */
 const KEEP_ALIVE = 30_000;
 
 /** Talks to one API server, as one service account. Keeps no connection open between requests. */
@@ -51,7 +57,7 @@ export class ApiClient {
   readonly #folder: string;
   readonly #namespace: string | undefined;
 
-  /** Throws a TypeError where it is not said, and not known from the environment, where the API server is. */
+  /** Throws a TypeError if neither the options nor the environment specify the API server. */
   constructor(options: ApiOptions = {}, variables: Environment = environment()) {
     const server = serverOf(options.server, variables);
     this.#hostname = server.hostname.replace(/^\[|\]$/gu, "");
@@ -60,14 +66,14 @@ export class ApiClient {
     this.#namespace = variables["POD_NAMESPACE"] || undefined;
   }
 
-  /** The namespace of this pod. Throws a DiscoveryError where nothing tells. */
+  /** Returns this pod's namespace. Throws a DiscoveryError if it cannot be determined. */
   async namespace(): Promise<string> {
     return this.#namespace ?? (await this.#read("namespace")).trim();
   }
 
   /**
-   * One request, within 10 s. Throws an ApiError where the server refuses, a DiscoveryError where this pod has
-   * no token, and whatever the network throws.
+   * Sends a request with a 10 s timeout. Throws an ApiError if the server rejects it and a DiscoveryError if this pod
+   * has no token. Network errors propagate.
    */
   async request(request: ApiRequest): Promise<JsonObject> {
     const limit = limited(request.signal, API_LIMITS.request);
@@ -87,8 +93,8 @@ export class ApiClient {
   }
 
   /**
-   * Follows a watch until the server ends it, after `seconds` or before. Silence is normal: bookmarks are no promise. Throws as
-   * {@linkcode ApiClient.request} does.
+   * Yields watch events until the server ends the watch, after at most `seconds`. Silence is normal, because bookmarks
+   * are not guaranteed. Throws the same errors as {@linkcode ApiClient.request}.
    */
   async *watch(request: ApiRequest, seconds: number): AsyncGenerator<JsonObject, void, void> {
     const silence = seconds * 1000 + API_LIMITS.watchGrace;
@@ -125,10 +131,11 @@ export class ApiClient {
         path: search === "" ? path : `${path}?${search}`,
         method,
         ca,
-        // The default is what NODE_TLS_REJECT_UNAUTHORIZED says, and the token is worth more than somebody's convenience.
+        // Always verify the certificate to protect the token, regardless of NODE_TLS_REJECT_UNAUTHORIZED.
         rejectUnauthorized: true,
         agent: false,
-        // The server is mostly an IP address; a name must not block a thread, nor keep the process from ending.
+        // The server is usually an IP address. If it is a name, the lookup must not block a thread or delay process
+        // exit.
         lookup: lookupBy(signal),
         headers: {
           accept: "application/json",
@@ -185,7 +192,7 @@ function serverOf(given: string | undefined, variables: Environment): URL {
   return new URL(`https://${host.includes(":") ? `[${host}]` : host}:${port}`);
 }
 
-/** Looks names up as the peers' are; see `systemNames`. */
+/** Resolves names the same way as peer names (see `systemNames`). */
 function lookupBy(signal: AbortSignal): LookupFunction {
   return (host, { all, family }, callback) => {
     systemNames.addresses(host, signal).then((found) => {
@@ -202,12 +209,12 @@ function lookupBy(signal: AbortSignal): LookupFunction {
 
 interface Limit {
   readonly signal: AbortSignal;
-  /** Starts the time anew. */
+  /** Restarts the timeout. */
   extend(ms: number): void;
   release(): void;
 }
 
-/** A signal that aborts with another one, or when the time is over. */
+/** Creates a signal that aborts with `outer` or after `ms`. */
 function limited(outer: AbortSignal, ms: number): Limit {
   const controller = new AbortController();
   const abort = (): void => controller.abort(outer.reason);
@@ -224,7 +231,7 @@ function limited(outer: AbortSignal, ms: number): Limit {
     release: () => {
       clearTimeout(timer);
       callOff();
-      // Closes the connection of an answer that was not read to its end.
+      // Close the connection if the response was not fully read.
       controller.abort(new Error("The request is over"));
     },
   };

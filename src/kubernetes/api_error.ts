@@ -1,5 +1,5 @@
 /**
- * Answers of the API server that are no success.
+ * Error responses from the API server.
  *
  * @module
  */
@@ -9,16 +9,16 @@ import { escapeUnprintable } from "../base/printable.ts";
 import { numberAt, parseObject, textAt } from "./json.ts";
 import { API_LIMITS } from "./limits.ts";
 
-/** The API server answered, and refused. */
+/** The API server rejected a request. */
 export class ApiError extends Error {
   /** The HTTP status. */
   readonly status: number;
-  /** Kubernetes' word for it: `Forbidden`, `Conflict`, `AlreadyExists`, `Expired`. */
+  /** The Kubernetes reason, such as `Forbidden`, `Conflict`, `AlreadyExists` or `Expired`. */
   readonly reason: string;
-  /** How long the server wants to be left alone, in ms. */
+  /** The retry delay that the server requested, in ms. */
   readonly retryAfter: number;
 
-  /** An answer with this status. */
+  /** Creates an error for a response with this status. */
   constructor(status: number, reason: string, message: string, retryAfter = 0) {
     super(escapeUnprintable(message));
     this.name = "ApiError";
@@ -28,14 +28,14 @@ export class ApiError extends Error {
   }
 }
 
-/** The error that a `Status` of the API server means, whether it is an answer or an event of a watch. */
+/** Converts a `Status` object from a response or watch event to an error. */
 export function errorOfStatus(status: unknown, httpStatus: number, retryAfter = 0): ApiError {
   const code = numberAt(status, "code") ?? httpStatus;
   const message = textAt(status, "message") ?? "no reason given";
   return new ApiError(code, textAt(status, "reason") ?? "", message.slice(0, API_LIMITS.messageText), retryAfter);
 }
 
-/** The error that an answer means. A proxy in between may answer with anything. */
+/** Converts a response to an error. The body can be anything, because it may come from a proxy. */
 export function errorOfAnswer(httpStatus: number, body: string, retryAfter: string | undefined): ApiError {
   const status = parseObject(body);
   const wait = /^\d{1,3}$/u.test(retryAfter ?? "") ? Number(retryAfter) * 1000 : 0;
@@ -43,7 +43,7 @@ export function errorOfAnswer(httpStatus: number, body: string, retryAfter: stri
   return errorOfStatus(status, httpStatus, wait);
 }
 
-/** Whether the error is an answer with this status. */
+/** Whether the error is an ApiError with one of these statuses. */
 export function hasStatus(error: unknown, ...statuses: readonly number[]): error is ApiError {
   return error instanceof ApiError && statuses.includes(error.status);
 }

@@ -1,5 +1,5 @@
 /**
- * The pods behind a Service, as EndpointSlices and Endpoints tell.
+ * Reads the pods behind a Service from EndpointSlices and Endpoints.
  *
  * @module
  */
@@ -8,10 +8,10 @@ import { canonicalHost, formatAddress } from "../base/address.ts";
 import { at, listAt, textAt } from "./json.ts";
 import { CLUSTER_SIZE } from "./labels.ts";
 
-/** Which pods are voters: all that run, those that serve, or those that are ready. */
+/** Which pods count as voters: running, serving or ready pods. */
 export type Including = "running" | "serving" | "ready";
 
-/** What to read out of the objects. */
+/** Rules for extracting addresses. */
 export interface EndpointRules {
   readonly port: number;
   readonly including: Including;
@@ -19,12 +19,12 @@ export interface EndpointRules {
 
 /** The pods that were found. */
 export interface Found {
-  /** Canonical `ip:port`, distinct, by family: a pod of a dual-stack Service is in both. */
+  /** Distinct canonical `ip:port` addresses by family. A pod of a dual-stack Service appears in both sets. */
   readonly ipv4: ReadonlySet<string>;
   readonly ipv6: ReadonlySet<string>;
   /** The pods' names by address. */
   readonly names: ReadonlyMap<string, string>;
-  /** How many replicas there are to be, where the Service has the label that says so. */
+  /** The desired replica count, if the Service has the cluster-size label. */
   readonly size: number | undefined;
 }
 
@@ -48,8 +48,8 @@ function collect(found: Collector, ip: unknown, name: string | undefined, port: 
 }
 
 /**
- * Whether an endpoint with these conditions counts. As the API documents them: an unknown `ready` means true, an unknown
- * `serving` means what `ready` says, and `ready` is `serving` without `terminating`.
+ * Whether an endpoint with these conditions is included. Per the API documentation, `ready` defaults to true, `serving`
+ * defaults to `ready`, and `ready` means serving and not terminating.
  *
  * @example
  * ```ts
@@ -67,7 +67,10 @@ export function includes(including: Including, conditions: unknown): boolean {
   return typeof serving === "boolean" ? serving : ready;
 }
 
-/** What an object tells of the number of replicas. While it changes not all slices say the same: the greater number is the safe one. */
+/**
+ * Reads the replica count from an object's label. Slices can disagree during a change, and the larger count is the safe
+ * one.
+ */
 function readSize(found: Collector, object: unknown): void {
   const text = textAt(object, "metadata", "labels", CLUSTER_SIZE);
   if (text === undefined || !/^[1-9]\d{0,3}$/u.test(text)) return;
@@ -90,7 +93,7 @@ export function readSlices(slices: Iterable<unknown>, rules: EndpointRules): Fou
   return found;
 }
 
-/** Reads Endpoints (v1), which say ready or not ready and no more. */
+/** Reads Endpoints (v1), which distinguish only ready from not ready. */
 export function readEndpoints(objects: Iterable<unknown>, rules: EndpointRules): Found {
   const found = collector();
   const lists = rules.including === "running" ? ["addresses", "notReadyAddresses"] : ["addresses"];

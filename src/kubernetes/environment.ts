@@ -1,5 +1,5 @@
 /**
- * What a pod knows of itself.
+ * Reads a pod's identity and settings from its environment.
  *
  * @module
  */
@@ -9,35 +9,37 @@ import { type Address, canonicalHost, formatAddress } from "../base/address.ts";
 import { describe } from "../errors.ts";
 import { DURATION, millisecondsIn } from "../options/duration_text.ts";
 
-/** Variables of the environment, by name. */
+/** Environment variables by name. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Who this pod is. */
+/** A pod's identity. */
 export interface PodIdentity {
-  /** The pod's name: unique in its namespace at any time, and the same after a restart in a StatefulSet. */
+  /** The pod's name. It is unique within the namespace and, in a StatefulSet, stable across restarts. */
   readonly name: string;
-  /** The pod's IP address, canonical. */
+  /** The pod's IP address in canonical form. */
   readonly ip: string;
   /** The namespace of the pod. */
   readonly namespace: string;
 }
 
-/** The fields of the pod that its manifest must hand on, by variable. */
+/** The downward API fields that the manifest must expose, by variable name. */
 const DOWNWARD_FIELDS = {
   POD_NAME: "metadata.name",
   POD_IP: "status.podIP",
   POD_NAMESPACE: "metadata.namespace",
 } as const;
 
-/** The variables of this process. A variable that is empty counts as missing, as it does in a manifest. */
+/** Returns this process's environment. Empty variables count as unset, as in a manifest. */
 export function environment(): Environment {
   return env;
 }
 
 /**
- * Reads who this pod is from the variables that the downward API sets.
+ * Reads this pod's identity from the variables set by the downward API.
  *
- * Throws a TypeError that names what is missing, with the YAML that adds it.
+ * @param variables The environment to read. Defaults to this process's environment.
+ * @returns The pod's name, IP address and namespace.
+ * @throws {TypeError} If a variable is invalid or missing. The message includes the YAML that adds missing ones.
  *
  * @example
  * ```ts
@@ -63,7 +65,7 @@ export function podIdentity(variables: Environment = environment()): PodIdentity
   return { name, ip: host.host, namespace };
 }
 
-/** The YAML of a container that sets these variables. */
+/** Returns the container YAML that sets these variables. */
 function downwardApi(names: readonly (keyof typeof DOWNWARD_FIELDS)[]): string {
   const entries = names.map((name) =>
     `  - name: ${name}\n    valueFrom:\n      fieldRef:\n        fieldPath: ${DOWNWARD_FIELDS[name]}`
@@ -71,7 +73,13 @@ function downwardApi(names: readonly (keyof typeof DOWNWARD_FIELDS)[]): string {
   return ["env:", ...entries].join("\n");
 }
 
-/** `ip:port` of this pod. */
+/**
+ * Formats a pod's address.
+ *
+ * @param pod The pod, as returned by {@linkcode podIdentity}.
+ * @param port The UDP port.
+ * @returns `ip:port`, or `[ip]:port` for IPv6.
+ */
 export function podAddress(pod: Pick<PodIdentity, "ip">, port: number): string {
   const host = canonicalHost(pod.ip);
   const address: Address = host === undefined ? { host: pod.ip, kind: "name", port } : { ...host, port };
@@ -79,15 +87,15 @@ export function podAddress(pod: Pick<PodIdentity, "ip">, port: number): string {
 }
 
 /**
- * The ordinal of a StatefulSet's pod, which its name ends in, or undefined. The random ends of other pods' names have five
- * characters.
+ * Returns the ordinal at the end of a StatefulSet pod's name, or undefined. Other pods have a five-character random
+ * suffix, which does not match.
  */
 export function ordinalOf(name: string): number | undefined {
   const [, ordinal] = /-(0|[1-9]\d{0,3})$/u.exec(name) ?? [];
   return ordinal === undefined ? undefined : Number(ordinal);
 }
 
-/** A name of Kubernetes, good to stand in a path. Throws a TypeError for anything else. */
+/** Validates a Kubernetes name, which is then safe to use in a URL path. Throws a TypeError if it is invalid. */
 export function checkName(label: string, value: unknown): string {
   if (typeof value !== "string" || value.length > 253 || !/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/u.test(value)) {
     throw new TypeError(
@@ -97,7 +105,7 @@ export function checkName(label: string, value: unknown): string {
   return value;
 }
 
-/** A UDP port. Throws a TypeError or RangeError for anything else. */
+/** Validates a UDP port. Throws a TypeError or RangeError if it is invalid. */
 export function checkPort(label: string, value: unknown): number {
   if (typeof value !== "number") throw new TypeError(`"${label}" must be a port number, got ${describe(value)}`);
   if (!Number.isInteger(value) || value < 1 || value > 65_535) {
@@ -106,7 +114,7 @@ export function checkPort(label: string, value: unknown): number {
   return value;
 }
 
-/** A whole number from a variable, or undefined where it is not set. Throws a RangeError for anything else. */
+/** Reads a whole number from a variable, or undefined if it is unset. Throws a RangeError if it is invalid. */
 export function numberOf(variables: Environment, name: string): number | undefined {
   const text = variables[name];
   if (!text) return undefined;
@@ -114,7 +122,7 @@ export function numberOf(variables: Environment, name: string): number | undefin
   return Number(text);
 }
 
-/** ms from a variable, or undefined where it is not set. Throws a RangeError for anything else. */
+/** Reads a duration in ms from a variable, or undefined if it is unset. Throws a RangeError if it is invalid. */
 export function durationOf(variables: Environment, name: string): number | undefined {
   const text = variables[name];
   if (!text) return undefined;

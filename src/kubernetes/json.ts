@@ -1,18 +1,18 @@
 /**
- * Reading JSON that somebody else wrote.
+ * Accessors for untrusted JSON.
  *
  * @module
  */
 
-/** What JSON.parse makes of `{...}`. */
+/** A parsed JSON object. */
 export type JsonObject = { readonly [name: string]: unknown };
 
-/** Whether a value is an object, and no array. */
+/** Whether a value is a non-array object. */
 export function isObject(value: unknown): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** The value at the end of the path, or undefined where the path ends before. */
+/** Returns the value at the path, or undefined if the path does not exist. */
 export function at(value: unknown, ...path: readonly string[]): unknown {
   let found = value;
   for (const name of path) {
@@ -34,13 +34,13 @@ export function numberAt(value: unknown, ...path: readonly string[]): number | u
   return typeof found === "number" ? found : undefined;
 }
 
-/** The elements of the array at the end of the path; none where there is no array. */
+/** Returns the array at the path, or an empty array. */
 export function listAt(value: unknown, ...path: readonly string[]): readonly unknown[] {
   const found = at(value, ...path);
   return Array.isArray(found) ? found : [];
 }
 
-/** The object that the text is, or undefined where it is none. */
+/** Parses a JSON object. Returns undefined for anything else. */
 export function parseObject(text: string): JsonObject | undefined {
   try {
     const value: unknown = JSON.parse(text);

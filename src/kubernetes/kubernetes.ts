@@ -1,5 +1,5 @@
 /**
- * A pod's options, out of its environment.
+ * Builds member options from a pod's environment.
  *
  * @module
  */
@@ -28,64 +28,95 @@ import {
 import { kubernetesLease } from "./lease.ts";
 import { endpointsPeers, kubernetesPeers } from "./service_peers.ts";
 
-/** How a pod takes part. Everything may come from the environment. */
+/** Options for {@linkcode kubernetes}. All can be omitted if the environment is set up. */
 export interface KubernetesOptions extends ApiOptions {
-  /** The headless Service that selects the members' pods; default: `DEMOCRACY_SERVICE`. */
+  /**
+   * The headless Service that selects the members' pods.
+   *
+   * @default `DEMOCRACY_SERVICE`
+   */
   readonly service?: string;
-  /** The UDP port of every member; default: `DEMOCRACY_PORT`, or 12345. */
+  /**
+   * The UDP port of every member.
+   *
+   * @default `DEMOCRACY_PORT`, or 12345
+   */
   readonly port?: number;
   /**
-   * How to find the peers: `"api"` (EndpointSlices), `"endpoints"` (for clusters before 1.21), or `"dns"`, which needs no
-   * permission; default: `DEMOCRACY_DISCOVERY`, or `"api"`.
+   * How to find peers: `"api"` (EndpointSlices), `"endpoints"` (for clusters before 1.21) or `"dns"` (needs no
+   * permissions).
+   *
+   * @default `DEMOCRACY_DISCOVERY`, or `"api"`
    */
   readonly discovery?: "api" | "endpoints" | "dns";
   /**
-   * The number of replicas; default: `CLUSTER_SIZE`, or what the Service's label `democracy.polis/cluster-size` says, which
-   * `"api"` and `"endpoints"` read, and which comes first. Nobody is elected without one unless `quorum` is `"none"`.
+   * The number of replicas. With `"api"` or `"endpoints"` discovery, the Service's `democracy.polis/cluster-size` label
+   * takes precedence. Without a size, no leader is elected unless `quorum` is `"none"`.
+   *
+   * @default `CLUSTER_SIZE`
    */
   readonly clusterSize?: number;
   /**
-   * How many of a StatefulSet's pods vote, those of the lowest ordinals; default: `DEMOCRACY_VOTERS`, or all of up to nine
-   * replicas, and seven of more, of which five must agree. A larger cluster of pods without ordinals must say how many vote:
-   * all of them.
+   * The number of StatefulSet pods that vote, starting from the lowest ordinal. If more than nine pods have no
+   * ordinals, set this to the replica count.
+   *
+   * @default `DEMOCRACY_VOTERS`. If that is unset, all pods vote in clusters of up to nine, and larger clusters have
+   *   seven voters with a quorum of five.
    */
   readonly voters?: number;
-  /** The Lease that tokens are minted on, see {@linkcode kubernetesLease}; default: `DEMOCRACY_LEASE`, or none. */
+  /**
+   * The name of the Lease used to mint tokens. See {@linkcode kubernetesLease}.
+   *
+   * @default `DEMOCRACY_LEASE`, or no Lease
+   */
   readonly lease?: string;
-  /** The name of the election; default: `DEMOCRACY_CLUSTER`, or the namespace and the Service's name, `shop/app`. */
+  /**
+   * The cluster name.
+   *
+   * @default `DEMOCRACY_CLUSTER`, or the namespace and Service name, such as `shop/app`
+   */
   readonly cluster?: string;
-  /** As in the options of Democracy. */
+  /**
+   * The same as Democracy's `quorum` option.
+   *
+   * @default "majority"
+   */
   readonly quorum?: "majority" | "none" | number;
-  /** Default: the variables of this process. */
+  /**
+   * The environment variables to read.
+   *
+   * @default This process's environment
+   */
   readonly environment?: Environment;
 }
 
-/** What {@linkcode kubernetes} knows: to be spread into the options of Democracy. */
+/** The result of {@linkcode kubernetes}. Spread it into Democracy's options. */
 export interface KubernetesMember {
   /** The pod's IP address and the port. */
   readonly source: string;
   /** The pod's name. */
   readonly id: string;
-  /** The name of the election: another application's pod that got the address of one of these is no member. */
+  /** The cluster name. It keeps out another application's pod that reuses a member's address. */
   readonly cluster: string;
   /**
-   * `DEMOCRACY_WEIGHT`, or the greater, the lower the ordinal of a StatefulSet's pod is: a rolling restart begins with the highest
-   * one, and so moves the lead twice at most. Undefined for other pods, where nobody says so: then it is random.
+   * The value of `DEMOCRACY_WEIGHT`, if set. Otherwise StatefulSet pods with lower ordinals weigh more. A rolling
+   * restart begins with the highest ordinal, so leadership moves at most twice. Undefined for other pods, which get a
+   * random weight.
    */
   readonly weight?: number;
-  /** `DEMOCRACY_INTERVAL`. */
+  /** The value of `DEMOCRACY_INTERVAL`, in ms. */
   readonly interval?: number;
-  /** `DEMOCRACY_TIMEOUT`. */
+  /** The value of `DEMOCRACY_TIMEOUT`, in ms. */
   readonly timeout?: number;
-  /** Who stands behind the Service. */
+  /** Discovers the pods behind the Service. */
   readonly peers: Discovery;
   /** The number of voters; undefined only with quorum `"none"`. */
   readonly clusterSize?: number;
-  /** The voters' names in the DNS, where it is the discovery and not all vote. */
+  /** The voters' DNS names. Set only if DNS discovery is used and not all pods vote. */
   readonly voters?: readonly string[];
-  /** As it was given; five where seven of more than nine replicas vote because nobody said how many. */
+  /** The given quorum, or five if a cluster of more than nine replicas defaults to seven voters. */
   readonly quorum?: "majority" | "none" | number;
-  /** Seals the datagrams: the first seals, all open. */
+  /** The secrets for datagrams. The first encrypts, and all can decrypt. */
   readonly secret?: string | readonly (string | null)[];
   /** Mints the tokens. */
   readonly fencing?: Fencing;
@@ -105,20 +136,25 @@ const KUBERNETES_OPTIONS = [
   "serviceAccount",
 ];
 const PORT = 12345;
-/** Until the Service has told how many replicas there are to be, no number of votes is enough. */
+/** Makes the quorum unreachable until the Service reports the replica count. */
 const UNTOLD = BOUNDS.maxClusterSize;
-/** In plain democracy the number does not matter. */
+/** With quorum "none" the size is irrelevant. */
 const ANY = 1;
 
 /**
- * The options of a member in a pod that has nothing but its environment: `POD_NAME`, `POD_IP` and `POD_NAMESPACE` by
- * the downward API, `CLUSTER_SIZE`, `DEMOCRACY_SERVICE`, `DEMOCRACY_CLUSTER`, `DEMOCRACY_VOTERS`, `DEMOCRACY_PORT`, `DEMOCRACY_DISCOVERY`,
- * `DEMOCRACY_LEASE`, `DEMOCRACY_WEIGHT`, `DEMOCRACY_INTERVAL` and `DEMOCRACY_TIMEOUT` (a number of ms, or `500ms`, `10s`, `1m30s`), and
- * `DEMOCRACY_SECRET` or `DEMOCRACY_SECRET_FILE` (one a line; the first seals, all open). The pod's name is the id.
+ * Builds a member's options from the pod's environment. The pod's name becomes the id. Reads these variables:
  *
- * Throws a TypeError or RangeError that says what is missing or wrong, and how to set it.
+ * - `POD_NAME`, `POD_IP` and `POD_NAMESPACE`, from the downward API.
+ * - `CLUSTER_SIZE`, `DEMOCRACY_SERVICE`, `DEMOCRACY_CLUSTER`, `DEMOCRACY_VOTERS`, `DEMOCRACY_PORT`,
+ *   `DEMOCRACY_DISCOVERY`, `DEMOCRACY_LEASE` and `DEMOCRACY_WEIGHT`.
+ * - `DEMOCRACY_INTERVAL` and `DEMOCRACY_TIMEOUT`, in ms or as `500ms`, `10s` or `1m30s`.
+ * - `DEMOCRACY_SECRET` or `DEMOCRACY_SECRET_FILE`, with one secret per line. The first encrypts, and all can decrypt.
  *
- * @example Variables as the manifests set them
+ * @param options Values that override the environment.
+ * @returns Options for the Democracy constructor.
+ * @throws {TypeError | RangeError} If a setting is missing or invalid. The message explains how to set it.
+ *
+ * @example Variables set by the generated manifests
  * ```ts
  * import { kubernetes } from "./mod.ts";
  *
@@ -169,7 +205,7 @@ function readService(options: KubernetesOptions, variables: Environment): string
   );
 }
 
-/** One a line, in a variable or in a file. */
+/** Reads secrets from a variable or a file, one per line. */
 function readSecret(variables: Environment): string | readonly (string | null)[] | undefined {
   const { DEMOCRACY_SECRET: text, DEMOCRACY_SECRET_FILE: path } = variables;
   if (text && path) {
@@ -182,7 +218,7 @@ function readSecret(variables: Environment): string | readonly (string | null)[]
   return others.length === 0 && first !== null ? first : secrets;
 }
 
-/** Names of both kinds have 63 characters at most, so that the two fit. */
+/** Each name has at most 63 characters, so the result fits the cluster name limit. */
 function clusterOf(namespace: string, service: string): string {
   return `${namespace}/${service}`;
 }
@@ -203,13 +239,13 @@ function weightOf(variables: Environment, pod: PodIdentity): Pick<KubernetesMemb
   return ordinal === undefined ? {} : { weight: 1 / (1 + ordinal) };
 }
 
-/** Where this pod is, and how many of its like vote; all when undefined. */
+/** This pod's place in the cluster. If `voters` is undefined, all pods vote. */
 interface Place {
   readonly pod: PodIdentity;
   readonly service: string;
   readonly port: number;
   readonly voters: number | undefined;
-  /** How many vote; undefined where only the Service tells, or nobody needs to know. */
+  /** The number of voters, or undefined if it must come from the Service. */
   readonly size: number | undefined;
 }
 
@@ -228,7 +264,7 @@ function electorateOf(
     case "endpoints":
       return { peers: sized(endpointsPeers(api)) };
     case "dns": {
-      // The search list of a pod ends with the cluster's domain, whatever that is.
+      // The pod's DNS search list supplies the cluster domain.
       const host = `${service}.${pod.namespace}.svc`;
       const peers = dnsPeers({ host, port });
       if (voters === undefined) return { peers };
@@ -254,7 +290,7 @@ function readClusterSize(options: KubernetesOptions, variables: Environment): nu
   );
 }
 
-/** How many vote, where not all do. */
+/** Returns the number of voters, or undefined if all pods vote. */
 function readVoters(
   options: KubernetesOptions,
   given: number | undefined,
@@ -264,7 +300,7 @@ function readVoters(
   if (given !== undefined && !(Number.isInteger(given) && given >= 1)) {
     throw new RangeError(`"voters" must be a whole number of at least 1, got ${describe(given)}`);
   }
-  // In plain democracy each member needs no vote but its own.
+  // With quorum "none" a member needs only its own vote.
   const few = replicas === undefined || replicas <= ALL_VOTE || options.quorum === "none";
   if (given === undefined && few) return undefined;
   if (given !== undefined && replicas !== undefined && given > replicas) {

@@ -15,39 +15,53 @@ import { checkName } from "./environment.ts";
 import { ELECTION, TERM, TOKEN } from "./labels.ts";
 import { at, isObject, type JsonObject, numberAt, textAt } from "./json.ts";
 
-/** Which Lease. */
+/** Options for {@linkcode kubernetesLease}. */
 export interface KubernetesLeaseOptions extends ApiOptions {
-  /** The name of the Lease of the default election: one for each cluster of members. Named elections add theirs, as `leaseNameOf` has it. */
+  /**
+   * The name of the default election's Lease. Use one per cluster of members. Named elections append a dot and their
+   * name, or a hash if the name is not a DNS label.
+   */
   readonly name: string;
-  /** Default: the namespace of this pod. */
+  /**
+   * The Lease's namespace.
+   *
+   * @default This pod's namespace
+   */
   readonly namespace?: string;
   /**
-   * ms that a new leader tries before it gives up, so that a member which reaches the API server may lead instead; default
-   * 10 000.
+   * How long a new leader tries to mint a token, in ms. It then gives up so that a member that can reach the API server
+   * may lead.
+   *
+   * @default 10_000
    */
   readonly patience?: number;
 }
 
 const LEASE_OPTIONS = ["name", "namespace", "patience", "server", "serviceAccount"];
 const MINTING_TIME = 10_000;
-/** ms that an API server which has just started may forbid everything, because it has not read its roles yet. */
+/** How long a starting API server may reject all requests while it loads its roles, in ms. */
 const START_UP = 2000;
 /** leaseTransitions is a 32-bit integer. */
 const MOST_TRANSITIONS = 2 ** 31 - 1;
 
 /**
- * Tokens from a Lease (coordination.k8s.io/v1): one compare-and-swap for each leadership, by resource version, and nothing in
- * between. `kubectl get lease` shows who leads, `leaseTransitions` how often that changed. The pods' service
- * account needs `get` and `update` of the Lease; and `create` of leases, where nobody else makes it.
+ * Mints fencing tokens on a Lease (coordination.k8s.io/v1). Each leadership costs one compare-and-swap on the resource
+ * version, with no calls in between. `kubectl get lease` shows the leader, and `leaseTransitions` counts the changes.
+ * The pods' service account needs `get` and `update` on the Lease. It also needs `create` on leases unless the Lease
+ * already exists.
  *
- * The token is one more than the one before, or the term where that is greater: terms follow the wall clock, so
- * that the tokens grow even when somebody deletes the Lease.
+ * A token is the previous token plus one, or the term if that is greater. Terms follow the wall clock, so tokens keep
+ * increasing even if the Lease is deleted.
  *
- * A leader in office needs no API server. A new one waits for it up to `patience`. Throws a TypeError or RangeError for a
- * wrong option, and outside of a pod where `server` is not given; `mint` rejects with a PermissionError when the
- * API server forbids it, and with an Error when a later leader has the Lease already, or nobody answers.
+ * An established leader does not need the API server. A new leader waits up to `patience` for it. `mint` rejects with a
+ * PermissionError if access is forbidden, and with an Error if a later leader holds the Lease or the server does not
+ * respond.
  *
- * @example Inside a pod `server` and `namespace` may be left out
+ * @param options The Lease and how to reach the API server.
+ * @returns A value for the `fencing` option.
+ * @throws {TypeError | RangeError} If an option is invalid, or `server` is omitted outside a pod.
+ *
+ * @example Inside a pod, `server` and `namespace` are optional
  * ```ts
  * import type { Options } from "../options.ts";
  * import { kubernetesLease } from "./mod.ts";
@@ -60,7 +74,7 @@ export function kubernetesLease(options: KubernetesLeaseOptions): Fencing {
   return new LeaseFencing(options);
 }
 
-/** What the Lease says of the leadership before. */
+/** The previous leadership as recorded in the Lease. */
 interface Record {
   readonly holder: string | undefined;
   readonly token: number;
@@ -73,7 +87,7 @@ class LeaseFencing implements Fencing {
   readonly #namespace: string | undefined;
   readonly #patience: number;
   readonly #client: ApiClient;
-  /** The greatest tokens this member knows of, by the names of Leases: they outlive these. */
+  /** The highest known token by Lease name. It survives deletion of the Lease. */
   readonly #highest = new Map<string, number>();
 
   constructor(options: KubernetesLeaseOptions) {
@@ -96,7 +110,8 @@ class LeaseFencing implements Fencing {
     const { signal } = request;
     const started = performance.now();
     const backoff = new Backoff(100, 2000);
-    // Of a leadership that met a conflict only the latest may go on: the one before may be a paused process that wakes up.
+    // After a conflict, only the latest term may proceed. An earlier one may belong to a process that resumed from a
+    // pause.
     let contested = false;
     while (true) {
       signal.throwIfAborted();
@@ -126,7 +141,7 @@ class LeaseFencing implements Fencing {
     const path = `${folder}/${name}`;
     const lease = await this.#read(path, limit);
     const before = lease === undefined ? undefined : recordOf(lease);
-    // A write whose answer was lost has succeeded all the same.
+    // An earlier write succeeded, but its response was lost.
     if (before !== undefined && before.term === term && before.holder === id) return this.#keep(name, before.token);
     if (contested && before !== undefined && before.term > term) {
       throw new SupersededError(
@@ -166,15 +181,15 @@ class LeaseFencing implements Fencing {
   }
 }
 
-/** A label as DNS has it (RFC 1123). */
+/** A DNS label (RFC 1123). */
 const LABEL = /^[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?$/u;
 
 /**
- * The name of the Lease of an election: that of the default one, with the election's behind a dot where it is a DNS label; else with
- * the first 128 bits of its SHA-256, as 32 hex digits.
+ * Returns the Lease name for an election. A named election appends a dot and its name. If that is not a DNS label, it
+ * appends the first 128 bits of the name's SHA-256 as 32 hex digits instead.
  *
- * @param name Of the Lease of the default election.
- * @param election The name of the election; undefined for the default one.
+ * @param name The name of the default election's Lease.
+ * @param election The election's name, or undefined for the default election.
  * @returns The name of the Lease.
  */
 export function leaseNameOf(name: string, election: string | undefined): string {
@@ -183,10 +198,10 @@ export function leaseNameOf(name: string, election: string | undefined): string 
   return `${name}.${createHash("sha256").update(election).digest("hex").slice(0, 32)}`;
 }
 
-/** Waiting does not help: somebody else leads. */
+/** Another member leads, so retrying will not help. */
 class SupersededError extends Error {}
 
-/** Whether another attempt may succeed: conflicts, a Lease that vanished (404), overload, trouble of the network or of a token. */
+/** Whether the error is retryable: a conflict, a deleted Lease (404), overload, or a network or credential failure. */
 function mayPass(error: unknown, elapsed: number): boolean {
   if (error instanceof DiscoveryError || error instanceof SupersededError) return false;
   if (hasStatus(error, 403)) return elapsed < START_UP;
@@ -212,7 +227,7 @@ function recordOf(lease: JsonObject): Record {
   };
 }
 
-/** 0 where somebody has written something else. */
+/** Parses a whole number. Returns 0 if the text is invalid. */
 function wholeNumber(text: string | undefined): number {
   return text !== undefined && /^\d{1,15}$/u.test(text) ? Number(text) : 0;
 }
@@ -227,7 +242,10 @@ interface NextLease {
   readonly before: Record | undefined;
 }
 
-/** The Lease as it is to be. What others have written into it stays; the resource version makes it a compare-and-swap. */
+/**
+ * Builds the updated Lease and preserves fields written by others. The resource version makes the write a
+ * compare-and-swap.
+ */
 function leaseOf({ lease, name, election, id, term, token, before }: NextLease): JsonObject {
   const now = microTime();
   const metadata = at(lease, "metadata");

@@ -1,27 +1,27 @@
 /**
- * What an API server may cost. Durations are ms, sizes are bytes.
+ * Resource limits for the API client. Durations are in ms and sizes in bytes.
  *
  * @module
  */
 
 /** The bounds of the client. */
 export const API_LIMITS = {
-  /** A whole request, and the head of a watch's answer. */
+  /** Timeout for a whole request, or for the response headers of a watch. */
   request: 10_000,
-  /** One answer: a thousand endpoints take about 0.5 MB. */
+  /** Maximum response size. A thousand endpoints take about 0.5 MB. */
   bodyBytes: 16_777_216,
-  /** One event: the API server refuses objects over 1.5 MB. */
+  /** Maximum event size. The API server rejects objects over 1.5 MB. */
   lineBytes: 4_194_304,
-  /** How long a watch may be silent beyond the time that the server was told to keep it open: then the connection is dead. */
+  /** How long a watch may stay silent past its server-side timeout before the connection is considered dead. */
   watchGrace: 30_000,
   /**
-   * Between two attempts to follow the API server. Pods that come and go meanwhile are unknown here: a rolling update that begins as
-   * soon as the API server is back must not be over before they are known.
+   * Delay between reconnection attempts. Pod changes are missed meanwhile, so the client must reconnect before a
+   * rolling update that starts right after an outage can finish.
    */
   retry: 500,
   longestRetry: 5000,
-  /** What an API server that has too much to do may ask for. */
+  /** Cap on the Retry-After delay from an overloaded server. */
   longestRetryAfter: 30_000,
-  /** Characters of what the server says went wrong. */
+  /** Maximum length of a server error message, in characters. */
   messageText: 500,
 } as const;

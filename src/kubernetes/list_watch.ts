@@ -1,5 +1,5 @@
 /**
- * Objects of the API server, listed once and then watched.
+ * Lists API objects once and then watches them.
  *
  * @module
  */
@@ -13,40 +13,40 @@ import { Backoff } from "../base/backoff.ts";
 import { API_LIMITS } from "./limits.ts";
 import { at, isObject, type JsonObject, listAt, textAt } from "./json.ts";
 
-/** What to follow, and how. Durations are ms. */
+/** Options for {@linkcode listWatch}. Durations are in ms. */
 export interface ListWatchOptions {
   readonly client: ApiClient;
   /** The path of the collection. */
   readonly path: string;
-  /** Which of its objects: `labelSelector`, `fieldSelector`. */
+  /** Selects objects with `labelSelector` or `fieldSelector`. */
   readonly query: Readonly<Record<string, string>>;
   readonly signal: AbortSignal;
   readonly logger: Logger;
-  /** What is followed, as messages name it. */
+  /** Describes the objects in messages. */
   readonly what: string;
-  /** What to do when the API server forbids it. */
+  /** Advice to show if access is forbidden. */
   readonly remedy: string;
-  /** Before the second attempt; doubles up to 5 s, spread at random, and is longer where the API server says so; default 500. */
+  /** The first retry delay. Doubles up to 5 s with jitter, or is longer if the server requests it. Defaults to 500. */
   readonly retry?: number;
-  /** Told that the objects yielded last may be out of date, and that they are not any more. */
+  /** Called when the last yielded objects may have become stale, and again on recovery. */
   readonly onStale?: (isStale: boolean) => void;
 }
 
 /** The objects by name. */
 export type Objects = ReadonlyMap<string, JsonObject>;
 
-/** s that the server keeps a watch open. */
+/** How long the server keeps a watch open, in seconds. */
 const WATCH_SECONDS = 300;
-/** ms that a watch must last to count as one that works. */
+/** How long a watch must last to count as healthy, in ms. */
 const HEALTHY = 1000;
 
 /**
- * Yields all objects after the list and after each event. Follows the concepts of the API (kubernetes.io/docs/reference/using-api/api-concepts,
- * "Efficient detection of changes"): a watch goes on from the last resource version, which bookmarks keep young; one that the server
- * has forgotten, 410, is answered by another list.
+ * Yields all objects after the list and after each change. A watch resumes from the last resource version, which
+ * bookmarks keep fresh. If that version has expired (410), the objects are listed again. See "Efficient detection of
+ * changes" at kubernetes.io/docs/reference/using-api/api-concepts.
  *
- * Whatever passes is waited for. Throws a DiscoveryError before the first list for what does not pass: it is forbidden, or
- * unknown to this API server. Later that is waited for as well.
+ * Transient errors are retried. Before the first successful list, a forbidden or unknown resource throws a
+ * DiscoveryError. After it, those errors are retried too.
  */
 export async function* listWatch(options: ListWatchOptions): AsyncGenerator<Objects, void, void> {
   const { signal } = options;
@@ -74,7 +74,7 @@ export async function* listWatch(options: ListWatchOptions): AsyncGenerator<Obje
 interface State {
   /** Undefined before the first list. */
   objects: Map<string, JsonObject> | undefined;
-  /** Where a watch goes on; undefined when only a list helps. */
+  /** The version to resume from, or undefined if a new list is needed. */
   version: string | undefined;
 }
 
@@ -86,11 +86,11 @@ function recovered({ logger, what, onStale }: ListWatchOptions, backoff: Backoff
   backoff.reset();
 }
 
-/** Tells of the trouble once in a row, and says how long to wait. Throws what waiting does not heal. */
+/** Logs the first of consecutive failures and returns the retry delay. Throws permanent errors. */
 function waitAfter(error: unknown, options: ListWatchOptions, state: State, backoff: Backoff): number {
   const { logger, what } = options;
   const problem = hasStatus(error, 403, 404) ? refusal(error, options) : error;
-  // An API server that has just started forbids everything until it has read its roles: who was let in once waits.
+  // A starting API server forbids everything until it has loaded its roles, so retry if access worked before.
   if (problem instanceof DiscoveryError && state.objects === undefined) throw problem;
   options.onStale?.(true);
   if (hasStatus(error, 410)) {
@@ -130,7 +130,7 @@ function put(objects: Map<string, JsonObject>, item: unknown): void {
 async function* watch(options: ListWatchOptions, state: State): AsyncGenerator<boolean, void, void> {
   const { client, path, query, signal } = options;
   const objects = state.objects ?? new Map<string, JsonObject>();
-  // Spread, so that pods which started together do not come back together.
+  // Add jitter so that pods that start together do not reconnect together.
   const seconds = Math.round(WATCH_SECONDS * (1 + 0.2 * Math.random()));
   const request = { path, query: { ...query, resourceVersion: state.version ?? "" }, signal };
   for await (const event of client.watch(request, seconds)) {

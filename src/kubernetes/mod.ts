@@ -1,13 +1,13 @@
 /**
- * Members in pods of Kubernetes: who they are, who their peers are, and tokens that the API server mints. Nothing of
- * it loads with the main entry point.
+ * Kubernetes integration: pod identity, peer discovery and tokens minted by the API server. The main entry point does
+ * not load this module.
  *
- * @example A pod that has nothing but its environment
+ * @example Configuring a pod from its environment
  * ```ts
  * import { Democracy } from "../../mod.ts";
  * import { kubernetes } from "./mod.ts";
  *
- * // With the variables of the manifests in place there is nothing to say.
+ * // The generated manifests set all required variables.
  * function join(): Democracy {
  *   const democracy = new Democracy(kubernetes());
  *   democracy.on("elected", ({ id, token }) => console.log(`${id} leads with token ${token}`));

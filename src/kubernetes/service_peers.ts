@@ -1,5 +1,5 @@
 /**
- * Peers from the API server: what stands behind a Service.
+ * Discovers the pods behind a Service through the API server.
  *
  * @module
  */
@@ -11,42 +11,61 @@ import { type EndpointRules, type Found, type Including, readEndpoints, readSlic
 import { checkName, checkPort, ordinalOf } from "./environment.ts";
 import { listWatch, type ListWatchOptions } from "./list_watch.ts";
 
-/** Which Service, and how to read it. */
+/** Options for {@linkcode kubernetesPeers} and {@linkcode endpointsPeers}. */
 export interface ServicePeersOptions extends ApiOptions {
   /** The name of the Service that selects the members' pods. */
   readonly service: string;
-  /** Default: the namespace of this pod. */
+  /**
+   * The Service's namespace.
+   *
+   * @default This pod's namespace
+   */
   readonly namespace?: string;
   /** The UDP port that every member listens on. */
   readonly port: number;
   /**
-   * Which pods are voters. `"running"` (default): all that the Service selects, ready or not, terminating ones included,
-   * because each of them may vote, and even lead, as long as it runs. `"serving"`: whose readiness probe succeeds, terminating ones
-   * included. `"ready"`: serving and not terminating. Leave the default with quorum `"majority"`: a voter that is
-   * struck off while it runs may still have promised its vote.
+   * Which pods count as voters.
+   *
+   * - `"running"`: all selected pods, including unready and terminating ones, because any running pod may vote or lead.
+   * - `"serving"`: pods whose readiness probe succeeds, including terminating ones.
+   * - `"ready"`: pods that are serving and not terminating.
+   *
+   * Keep the default with quorum `"majority"`. A voter that is removed while it runs may still have an outstanding
+   * grant.
+   *
+   * @default "running"
    */
   readonly including?: Including;
   /**
-   * How many pods of a StatefulSet vote: those of the lowest ordinals, `app-0` and on. Default: all pods. A StatefulSet never
-   * runs two pods of one name at a time, so that all members read the same voters; pods without an ordinal are refused.
+   * The number of StatefulSet pods that vote, starting from the lowest ordinal (`app-0`). A StatefulSet never runs two
+   * pods with the same name, so all members agree on the voters. Pods without an ordinal cause an error.
+   *
+   * @default All pods
    */
   readonly voters?: number;
-  /** ms before the second attempt to reach the API server; doubles up to 5 s, and is spread at random; default 500. */
+  /**
+   * The first retry delay for the API server, in ms. Doubles up to 5 s, with jitter.
+   *
+   * @default 500
+   */
   readonly retry?: number;
 }
 
 const SERVICE_OPTIONS = ["service", "namespace", "port", "including", "voters", "retry", "server", "serviceAccount"];
 
 /**
- * Peers from the EndpointSlices (discovery.k8s.io/v1) of a Service: one list, then a watch. The pods' service account needs `list`
- * and `watch` of `endpointslices`. Where the Service has the label `democracy.polis/cluster-size`, as that of the manifests does, its
- * number is the `clusterSize` of each update, unless `voters` is given. While the API server is away the peers known so far stay, and so they do when the
- * Service suddenly selects nobody: this pod runs, so that cannot be.
+ * Discovers peers by listing and then watching a Service's EndpointSlices (discovery.k8s.io/v1). The pods' service
+ * account needs `list` and `watch` on `endpointslices`.
  *
- * Throws a TypeError or RangeError for a wrong option, and outside of a pod where `server` is not given. The iteration
- * throws a DiscoveryError when the API server forbids it.
+ * Unless `voters` is set, the Service's `democracy.polis/cluster-size` label, if present, supplies each update's
+ * `clusterSize`. The generated manifests set this label. Known peers are kept while the API server is unavailable. They
+ * are also kept if the Service suddenly selects no pods, which cannot be correct while this pod runs.
  *
- * @example Inside a pod `server` and `namespace` may be left out
+ * @param options The Service and how to reach the API server.
+ * @returns A discovery to pass as `peers`. Its iteration throws a DiscoveryError if access is forbidden.
+ * @throws {TypeError | RangeError} If an option is invalid, or `server` is omitted outside a pod.
+ *
+ * @example Inside a pod, `server` and `namespace` are optional
  * ```ts
  * import type { Options } from "../options.ts";
  * import { kubernetesPeers, podAddress, podIdentity } from "./mod.ts";
@@ -72,12 +91,15 @@ export function kubernetesPeers(options: ServicePeersOptions): Discovery {
 }
 
 /**
- * Peers from the Endpoints object (v1) of a Service, for clusters before 1.21: Kubernetes 1.33 deprecates it. It has at
- * most 1000 addresses, of one family. The pods' service account needs `list` and `watch` of `endpoints`.
+ * Discovers peers from a Service's Endpoints object (v1), for clusters before 1.21. Kubernetes 1.33 deprecates this
+ * object. It holds at most 1000 addresses of one IP family. The pods' service account needs `list` and `watch` on
+ * `endpoints`.
  *
- * Throws as {@linkcode kubernetesPeers} does.
+ * @param options The Service and how to reach the API server.
+ * @returns A discovery to pass as `peers`. Its iteration throws a DiscoveryError if access is forbidden.
+ * @throws {TypeError | RangeError} If an option is invalid, or `server` is omitted outside a pod.
  *
- * @example Inside a pod `server` may be left out
+ * @example Inside a pod, `server` is optional
  * ```ts
  * import { endpointsPeers } from "./mod.ts";
  *
@@ -94,10 +116,10 @@ export function endpointsPeers(options: ServicePeersOptions): Discovery {
   });
 }
 
-/** The kind of object that tells who stands behind a Service. */
+/** A kind of API object that lists a Service's pods. */
 interface Kind {
   readonly what: string;
-  /** The rule of a Role that allows to follow them. */
+  /** The Role rule needed to watch these objects. */
   readonly rule: string;
   readonly path: (namespace: string) => string;
   readonly query: (service: string) => Readonly<Record<string, string>>;
@@ -173,7 +195,7 @@ class ServicePeers implements Discovery {
   }
 }
 
-/** The pods of the lowest ordinals. */
+/** Returns the pods with the lowest ordinals. */
 function votersOf(peers: readonly string[], { names }: Found, count: number): readonly string[] {
   return peers.filter((peer) => {
     const name = names.get(peer);
@@ -189,7 +211,7 @@ function votersOf(peers: readonly string[], { names }: Found, count: number): re
   });
 }
 
-/** The addresses of the family of the own one: a socket has one family. */
+/** Returns the addresses in this member's IP family, because a socket has only one family. */
 function choose(found: Found, { source, logger }: DiscoveryContext, what: string): readonly string[] {
   const [own, other] = source.startsWith("[") ? ["ipv6", "ipv4"] as const : ["ipv4", "ipv6"] as const;
   if (found[own].size === 0 && found[other].size > 0) {

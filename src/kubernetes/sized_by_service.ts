@@ -1,5 +1,5 @@
 /**
- * Peers of a cluster whose size only its Service tells.
+ * Discovery for a cluster whose size comes only from its Service.
  *
  * @module
  */
@@ -7,7 +7,7 @@
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "../discovery/discovery.ts";
 import { CLUSTER_SIZE } from "./labels.ts";
 
-/** Complains where the Service says nothing: then nobody is elected. */
+/** Logs an error if the Service has no size label, because no leader can be elected without it. */
 export class SizedByService implements Discovery {
   readonly #peers: Discovery;
   readonly #service: string;

@@ -1,5 +1,5 @@
 /**
- * Bodies of answers, bounded.
+ * Reads response bodies with size limits.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import type { IncomingMessage } from "node:http";
 
 const LINE_FEED = 10;
 
-/** The whole body. Rejects where it is longer than `limit` bytes, or ends before its time. */
+/** Reads the whole body. Rejects if it exceeds `limit` bytes or is truncated. */
 export async function textOf(response: IncomingMessage, limit: number): Promise<string> {
   const chunks: Buffer[] = [];
   let length = 0;
@@ -21,7 +21,7 @@ export async function textOf(response: IncomingMessage, limit: number): Promise<
   return Buffer.concat(chunks).toString("utf8");
 }
 
-/** The lines of the body as they come. Rejects where a line is longer than `limit` bytes. */
+/** Yields the body's lines as they arrive. Rejects if a line exceeds `limit` bytes. */
 export async function* linesOf(
   response: AsyncIterable<Uint8Array>,
   limit: number,

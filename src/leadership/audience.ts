@@ -1,15 +1,15 @@
 /**
- * Who listens to which event: an EventTarget does not tell.
+ * Tracks which events have listeners, because EventTarget does not expose that.
  *
  * @module
  */
 
-// Taken from the methods, because a consumer without the types of a browser has no other names for them.
-/** What `addEventListener` calls. */
+// Derived from the methods, because consumers without DOM types have no names for these types.
+/** The callback of `addEventListener`. */
 export type Callback = Parameters<EventTarget["addEventListener"]>[1];
-/** How it listens. */
+/** The options of `addEventListener`. */
 export type ListenOptions = Parameters<EventTarget["addEventListener"]>[2];
-/** What `removeEventListener` tells listeners apart by. */
+/** The options of `removeEventListener`. */
 export type UnlistenOptions = Parameters<EventTarget["removeEventListener"]>[2];
 
 interface Listener {
@@ -18,16 +18,16 @@ interface Listener {
   readonly once: boolean;
 }
 
-/** The listeners of one EventTarget, kept as the DOM standard keeps them. */
+/** Mirrors an EventTarget's listener list, following the DOM standard. */
 export class Audience {
   readonly #listeners = new Map<string, Set<Listener>>();
 
-  /** Whether anybody listens to events of this name. */
+  /** Whether the event has any listeners. */
   hears(name: string): boolean {
     return this.#listeners.has(name);
   }
 
-  /** `addEventListener` was called with this. */
+  /** Records an `addEventListener` call. */
   add(name: string, callback: Callback, options: ListenOptions): void {
     const { capture = false, once = false, signal } = typeof options === "object" ? options : { capture: options };
     if (callback === null || signal?.aborted === true) return;
@@ -39,21 +39,21 @@ export class Audience {
     signal?.addEventListener("abort", () => this.#forget(name, listener), { once: true });
   }
 
-  /** `removeEventListener` was called with this. */
+  /** Records a `removeEventListener` call. */
   remove(name: string, callback: Callback, options: UnlistenOptions): void {
     const { capture = false } = typeof options === "object" ? options : { capture: options };
     const listener = this.#find(name, callback, capture);
     if (listener !== undefined) this.#forget(name, listener);
   }
 
-  /** Runs `dispatch`, after which those who listen once to this name listen no longer. */
+  /** Runs `dispatch`, then forgets the event's one-time listeners. */
   dispatching(event: globalThis.Event, dispatch: () => boolean): boolean {
     const { type } = event;
     const leaving = [...this.#listeners.get(type) ?? []].filter(({ once }) => once);
     try {
       return dispatch();
     } finally {
-      // One that stopped the event may have stopped it before them.
+      // If propagation was stopped, the one-time listeners may not have run.
       if (!event.cancelBubble) { for (const listener of leaving) this.#forget(type, listener); }
     }
   }

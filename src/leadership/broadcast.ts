@@ -1,13 +1,13 @@
 /**
- * Each change of state on a BroadcastChannel, posted by the loop's own thread: other threads of the
- * application hear it while the main thread is blocked.
+ * Posts state changes to a BroadcastChannel from the loop's thread, so other threads receive them even while the main
+ * thread is blocked.
  *
  * @module
  */
 
 import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
 
-/** What has happened to the member of the post. */
+/** A state change of the posting member. */
 export type BroadcastChange =
   | { readonly type: "elected"; readonly id: string; readonly term: number }
   | { readonly type: "resigned"; readonly id: string; readonly term: number; readonly reason: ResignReason }
@@ -28,17 +28,17 @@ export type BroadcastChange =
 
 /** Which election a change is about. */
 export interface BroadcastScope {
-  /** The name of the election; `null` for the default one, and where a member came or went. */
+  /** The election's name, or `null` for the default election and for membership changes. */
   readonly election: string | null;
 }
 
-/** What the member is at the time of a query. */
+/** The member's current state, posted in reply to a query. */
 export interface BroadcastState {
-  /** Tells an answer from a change. */
+  /** Distinguishes a reply from a change. */
   readonly type: "state";
   /** The id of the member itself. */
   readonly id: string;
-  /** Who leads, as the member knows. */
+  /** The leader as seen by the member. */
   readonly leader: LeaderInfo | null;
   /** The leader's term, or `null` when nobody leads. */
   readonly term: number | null;
@@ -46,22 +46,22 @@ export interface BroadcastState {
   readonly isLeader: boolean;
   /** The peers that are alive. */
   readonly members: readonly MemberInfo[];
-  /** Who leads each named election that the member knows of. */
+  /** The leader of each named election that the member knows of. */
   readonly elections: Readonly<Record<string, LeaderInfo | null>>;
 }
 
-/** What every post says beside its {@linkcode BroadcastChange} or {@linkcode BroadcastState}. */
+/** Fields that accompany every {@linkcode BroadcastChange} and {@linkcode BroadcastState}. */
 export interface BroadcastSender {
   /** The cluster of the member that posts. */
   readonly cluster: string;
-  /** The id of the member that posts: several may live in one process. */
+  /** The id of the posting member. A process can contain several members. */
   readonly self: string;
-  /** When, in ms since 1970. */
+  /** The time of the post, in ms since the Unix epoch. */
   readonly at: number;
 }
 
 /**
- * What a listener of the BroadcastChannel receives.
+ * A message on the BroadcastChannel.
  *
  * @example In any thread of the process
  * ```ts
@@ -82,7 +82,7 @@ export class Broadcast {
   readonly #channel: BroadcastChannel;
   readonly #sender: Omit<BroadcastSender, "at">;
 
-  /** Opens the channel `name`; `state` answers those who come late. */
+  /** Opens the channel. `state` answers queries from threads that join late. */
   constructor(name: string, sender: Omit<BroadcastSender, "at">, state: () => BroadcastState) {
     this.#channel = new BroadcastChannel(name);
     this.#sender = sender;
@@ -92,7 +92,7 @@ export class Broadcast {
     unref(this.#channel);
   }
 
-  /** Tells every other thread. */
+  /** Posts a change to all other threads. */
   tell(change: BroadcastChange & BroadcastScope): void {
     this.#post(change);
   }
@@ -106,7 +106,7 @@ export class Broadcast {
     try {
       this.#channel.postMessage({ ...content, ...this.#sender, at: Date.now() });
     } catch {
-      // Deno's channels of a thread fail when its last one was closed a moment ago: that must not end an election.
+      // In Deno, posting can fail just after a thread's last channel was closed. That must not stop the election.
     }
   }
 }
@@ -115,7 +115,7 @@ function isQuery(data: unknown): data is { readonly type: "query"; readonly clus
   return typeof data === "object" && data !== null && "type" in data && data.type === "query";
 }
 
-/** Node's channel, unlike Deno's, would keep its process alive. */
+/** Unrefs the channel. In Node, unlike Deno, it would keep the process alive. */
 function unref(channel: object): void {
   if ("unref" in channel && typeof channel.unref === "function") channel.unref();
 }

@@ -1,11 +1,11 @@
 /**
- * What one thread knows of another thread's monotonic clock.
+ * Estimates the offset to another thread's monotonic clock.
  *
- * `performance.now()` counts from a different instant in each thread, and the threads' `timeOrigin`s are
- * too coarse to translate with. So the other thread says what its clock shows, by message and by stamp in shared
- * memory. When such a reading arrives the other clock shows that much *or more*: `reading - now` is a lower bound
- * of the offset, the greatest one seen is the closest, and a deadline translated with it comes early or in time,
- * never late. The clocks of two threads of one machine tick at one rate, so that a bound stays a bound.
+ * `performance.now()` has a different origin in each thread, and `timeOrigin` is too coarse to convert between them.
+ * The other thread therefore reports clock readings through messages and shared memory. By the time a reading arrives,
+ * that clock can only have advanced, so `reading - now` is a lower bound on the offset. The largest bound seen is the
+ * tightest. A deadline translated with it may be early but is never late. Threads on one machine share a clock rate, so
+ * the bound stays valid.
  *
  * @module
  */
@@ -14,7 +14,7 @@
 export class ClockOffset {
   #offset: number;
 
-  /** Starts with a first reading: the other clock had shown `reading` when this one showed `now`, both in ms. */
+  /** Starts from a first `reading` of the other clock, received at local time `now`. Both are in ms. */
   constructor(reading: number, now: number) {
     this.#offset = reading - now;
   }
@@ -24,7 +24,7 @@ export class ClockOffset {
     this.#offset = Math.max(this.#offset, reading - now);
   }
 
-  /** At most what the other clock shows when this one shows `time`. */
+  /** Returns a lower bound on the other clock's value at local `time`. */
   translate(time: number): number {
     return time + this.#offset;
   }

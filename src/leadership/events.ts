@@ -1,6 +1,5 @@
 /**
- * Events with types, over the web's EventTarget: `on`, `off` and `once` for hands that know Node, and
- * `addEventListener` for those that know the web.
+ * Typed events on top of EventTarget, with both Node-style `on`, `off` and `once` and the standard `addEventListener`.
  *
  * @module
  */
@@ -12,41 +11,46 @@ import { BOUNDS } from "../limits.ts";
 import { isPrintable } from "../base/printable.ts";
 import { Audience, type Callback, type ListenOptions, type UnlistenOptions } from "./audience.ts";
 
-/** What the library tells the application, by the event's name. */
+/** The payload of each lifecycle event, by event name. */
 export interface LifecycleEvents {
-  /** A peer is there, for the first time or again. */
+  /** A peer joined or rejoined. */
   added: MemberInfo;
   /** The weight, eligibility or metadata of a member has changed, this member included; or a peer has become a voter. */
   updated: MemberInfo;
-  /** A peer is gone: it said so, or nobody has heard of it for `timeout` ms. */
+  /** A peer left, or no member has heard from it for `timeout` ms. */
   removed: MemberInfo;
-  /** Who leads now, as this member knows, or `null` when nobody does. */
+  /** The leader seen by this member changed. `null` means that there is none. */
   leader: LeaderInfo | null;
-  /** This member leads from now on, under this fencing token. */
+  /** This member became leader with this fencing token. */
   elected: { readonly id: string; readonly token: number };
-  /** This member leads no longer. */
+  /** This member stopped leading. */
   resigned: { readonly id: string; readonly token: number; readonly reason: ResignReason };
-  /** Something on this machine failed; nothing that comes from the network raises it. */
+  /** A local failure occurred. Network input never triggers this event. */
   error: Error;
 }
 
 /** Handles a lifecycle event. */
 export type LifecycleHandler<Name extends keyof LifecycleEvents> = (detail: LifecycleEvents[Name]) => void;
 
-/** Handles an event as the web's `addEventListener` has it. */
+/** A listener for `addEventListener`. */
 export type EventHandler<Handled> = ((event: Handled) => void) | { handleEvent(event: Handled): void };
 
-/** The events that the loop tells of; an `error` is raised by the application's own thread. */
+/** Events that the loop reports. The application thread raises `error` itself. */
 export type LoopEvent = Exclude<keyof LifecycleEvents, "error">;
 
-/** What is done about each event; undefined where nothing is, on purpose. */
+/** A handler for each event. Use undefined to ignore an event explicitly. */
 export type LifecycleHandlers = { readonly [Name in keyof LifecycleEvents]: LifecycleHandler<Name> | undefined };
 
-/** Handles a custom event or a channel: what was sent, and by whom. */
+/**
+ * Handles a custom event or channel message.
+ *
+ * @param data The payload.
+ * @param from The sender.
+ */
 export type MessageHandler = (data: unknown, from: MemberInfo) => void;
 
 /**
- * A custom event or a message of a channel, as `addEventListener` gets it.
+ * The event that `addEventListener` listeners receive for a custom event or channel message.
  *
  * @example
  * ```ts
@@ -63,20 +67,28 @@ export class CustomMessageEvent extends CustomEvent<unknown> {
   readonly from: MemberInfo;
   readonly #data: unknown;
 
-  /** An event that says that `from` sent `data` under this name. */
+  /**
+   * Creates the event.
+   *
+   * @param name The event or channel name.
+   * @param data The payload.
+   * @param from The sender.
+   */
   constructor(name: string, data: unknown, from: MemberInfo) {
     super(name, { detail: data });
     this.#data = data;
     this.from = from;
   }
 
-  /** What was sent. A plain CustomEvent makes `null` of `undefined`. */
+  /** The payload. Unlike a plain CustomEvent, this does not turn `undefined` into `null`. */
   override get detail(): unknown {
     return this.#data;
   }
 }
 
-/** The names that no custom event may have, so that no peer can forge an event; the compiler wants each of them here. */
+/**
+ * Names that custom events cannot use, so that peers cannot forge lifecycle events. The type keeps the list exhaustive.
+ */
 const RESERVED: Readonly<Record<keyof LifecycleEvents, true>> = {
   added: true,
   updated: true,
@@ -93,15 +105,16 @@ function isReserved(name: string): boolean {
   return Object.hasOwn(RESERVED, name);
 }
 
-/** Whether a custom event or channel may have this name; for what comes from the network. */
+/** Whether a name is valid for a custom event or channel. Used for network input. */
 export function isMessageName(name: string): boolean {
   return name !== "" && isPrintable(name) && !isReserved(name) && encoder.encode(name).length <= BOUNDS.maxNameBytes;
 }
 
 /**
- * Refuses a name that a custom event or channel must not have.
+ * Validates the name of a custom event or channel.
  *
- * Throws a TypeError where it is no string, empty, reserved or not printable, and a RangeError where it is too long.
+ * @throws {TypeError} If the name is not a string, or is empty, reserved or unprintable.
+ * @throws {RangeError} If the name is too long.
  */
 export function checkMessageName(action: string, name: unknown): asserts name is string {
   if (typeof name !== "string") throw new TypeError(`${action}: the name must be a string, got ${typeof name}`);
@@ -116,11 +129,11 @@ export function checkMessageName(action: string, name: unknown): asserts name is
   );
 }
 
-/** A handler of any event: what it takes is settled by the overloads below. */
+/** Any event handler. The overloads below determine its parameter types. */
 type Handler = (detail: never, from: never) => void;
 
 /**
- * An EventTarget with the `on`, `off` and `once` of Node.
+ * An EventTarget with Node-style `on`, `off` and `once` methods.
  *
  * @example
  * ```ts
@@ -135,13 +148,25 @@ export class TypedEvents extends EventTarget {
   readonly #listeners = new Map<string, Map<Handler, EventListener>>();
   readonly #audience = new Audience();
 
-  /** As an EventTarget has it; what `on` gives to a handler is the `detail` of the event. */
+  /**
+   * Adds a listener for a lifecycle event.
+   *
+   * @param name The event name.
+   * @param callback Receives an event whose `detail` is the payload.
+   * @param options Standard EventTarget options.
+   */
   override addEventListener<Name extends keyof LifecycleEvents>(
     name: Name,
     callback: EventHandler<CustomEvent<LifecycleEvents[Name]>> | null,
     options?: Parameters<EventTarget["addEventListener"]>[2],
   ): void;
-  /** The same for a custom event or a channel. */
+  /**
+   * Adds a listener for a custom event or channel.
+   *
+   * @param name The event or channel name.
+   * @param callback Receives a {@linkcode CustomMessageEvent}.
+   * @param options Standard EventTarget options.
+   */
   override addEventListener(
     name: string,
     callback: EventHandler<CustomMessageEvent> | null,
@@ -152,13 +177,25 @@ export class TypedEvents extends EventTarget {
     this.#audience.add(name, callback, options);
   }
 
-  /** As an EventTarget has it. */
+  /**
+   * Removes a listener for a lifecycle event.
+   *
+   * @param name The event name.
+   * @param callback The listener to remove.
+   * @param options Standard EventTarget options.
+   */
   override removeEventListener<Name extends keyof LifecycleEvents>(
     name: Name,
     callback: EventHandler<CustomEvent<LifecycleEvents[Name]>> | null,
     options?: Parameters<EventTarget["removeEventListener"]>[2],
   ): void;
-  /** The same for a custom event or a channel. */
+  /**
+   * Removes a listener for a custom event or channel.
+   *
+   * @param name The event or channel name.
+   * @param callback The listener to remove.
+   * @param options Standard EventTarget options.
+   */
   override removeEventListener(
     name: string,
     callback: EventHandler<CustomMessageEvent> | null,
@@ -169,35 +206,85 @@ export class TypedEvents extends EventTarget {
     this.#audience.remove(name, callback, options);
   }
 
-  /** As an EventTarget has it. */
+  /**
+   * Dispatches an event to local listeners.
+   *
+   * @param event The event to dispatch.
+   * @returns `false` if a listener canceled the event.
+   */
   override dispatchEvent(event: globalThis.Event): boolean {
     return this.#audience.dispatching(event, () => super.dispatchEvent(event));
   }
 
-  /** Whether anybody listens to events of this name. */
+  /**
+   * Checks for listeners.
+   *
+   * @param name The event name.
+   * @returns Whether the event has any listeners.
+   */
   protected hears(name: string): boolean {
     return this.#audience.hears(name);
   }
 
-  /** Calls `handler` on each such event; a second call with the same handler changes nothing. */
+  /**
+   * Adds a handler for a lifecycle event. Adding the same handler again has no effect.
+   *
+   * @param name The event name.
+   * @param handler Receives the payload of each event.
+   * @returns This object, for chaining.
+   * @throws {TypeError} If `handler` is not a function.
+   */
   on<Name extends keyof LifecycleEvents>(name: Name, handler: LifecycleHandler<Name>): this;
-  /** The same for a custom event or a channel. */
+  /**
+   * Adds a handler for a custom event or channel.
+   *
+   * @param name The event or channel name.
+   * @param handler Receives the payload and sender of each message.
+   * @returns This object, for chaining.
+   * @throws {TypeError} If `handler` is not a function.
+   */
   on(name: string, handler: MessageHandler): this;
   on(name: string, handler: Handler): this {
     return this.#listen(name, handler, false);
   }
 
-  /** Calls `handler` on the next such event only. */
+  /**
+   * Adds a one-time handler for a lifecycle event.
+   *
+   * @param name The event name.
+   * @param handler Receives the payload of the next event.
+   * @returns This object, for chaining.
+   * @throws {TypeError} If `handler` is not a function.
+   */
   once<Name extends keyof LifecycleEvents>(name: Name, handler: LifecycleHandler<Name>): this;
-  /** The same for a custom event or a channel. */
+  /**
+   * Adds a one-time handler for a custom event or channel.
+   *
+   * @param name The event or channel name.
+   * @param handler Receives the payload and sender of the next message.
+   * @returns This object, for chaining.
+   * @throws {TypeError} If `handler` is not a function.
+   */
   once(name: string, handler: MessageHandler): this;
   once(name: string, handler: Handler): this {
     return this.#listen(name, handler, true);
   }
 
-  /** Calls `handler` no more. */
+  /**
+   * Removes a handler for a lifecycle event.
+   *
+   * @param name The event name.
+   * @param handler The handler passed to `on` or `once`.
+   * @returns This object, for chaining.
+   */
   off<Name extends keyof LifecycleEvents>(name: Name, handler: LifecycleHandler<Name>): this;
-  /** The same for a custom event or a channel. */
+  /**
+   * Removes a handler for a custom event or channel.
+   *
+   * @param name The event or channel name.
+   * @param handler The handler passed to `on` or `once`.
+   * @returns This object, for chaining.
+   */
   off(name: string, handler: MessageHandler): this;
   off(name: string, handler: Handler): this {
     this.#forget(name, handler);
@@ -213,13 +300,17 @@ export class TypedEvents extends EventTarget {
     this.removeEventListener(name, listener);
   }
 
-  /** Is told what somebody should know who uses this; a member says it to its logger. */
+  /**
+   * Receives usage hints. Members override this to log them.
+   *
+   * @param _text The hint.
+   */
   protected advise(_text: string): void {}
 
-  /** A custom event may have any name, one that nobody sends included. */
+  /** Warns about a likely misspelled lifecycle event. It cannot throw, because custom events may have any name. */
   #advise(name: string): void {
     const meant = isReserved(name) ? undefined : closestTo(name, Object.keys(RESERVED));
-    // "update" and "leaders" are good names of one's own.
+    // Names such as "update" and "leaders" are plausible custom events.
     if (meant === undefined || meant.startsWith(name) || name.startsWith(meant)) return;
     this.advise(`on("${name}") waits for messages of that name; did you mean the event "${meant}"?`);
   }
@@ -243,7 +334,7 @@ export class TypedEvents extends EventTarget {
   }
 }
 
-/** Tells the listeners of a lifecycle event. */
+/** Emits a lifecycle event. */
 export function emit<Name extends keyof LifecycleEvents>(
   target: EventTarget,
   name: Name,
@@ -252,7 +343,7 @@ export function emit<Name extends keyof LifecycleEvents>(
   target.dispatchEvent(new CustomEvent(name, { detail }));
 }
 
-/** Calls the handler of each event from now on; returns what calls them no more. */
+/** Registers the handlers and returns a function that removes them. */
 export function onEach(target: TypedEvents, handlers: LifecycleHandlers): () => void {
   const names = Object.keys(RESERVED) as (keyof LifecycleEvents)[];
   const stops = names.map((name) => listen(target, name, handlers[name]));

@@ -1,24 +1,24 @@
 /**
- * Tokens that somebody outside of the cluster mints.
+ * Fencing tokens minted outside the cluster.
  *
  * @module
  */
 
-/** What a new leader asks for. */
+/** A new leader's request for a token. */
 export interface MintRequest {
-  /** The name of the member that was elected. */
+  /** The id of the elected member. */
   readonly id: string;
-  /** The name of the election; absent for the default one. Each election has tokens of its own. */
+  /** The election's name, absent for the default election. Each election has its own token sequence. */
   readonly election?: string;
-  /** The term of its leadership, which grows with every leadership: the token unless something else mints it. */
+  /** The leader's term, which increases with every leadership. Without external fencing it serves as the token. */
   readonly term: number;
-  /** Aborts when the leadership is over: nobody needs the token any more. */
+  /** Aborts when the leadership ends and the token is no longer needed. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Mints fencing tokens outside of the cluster, for where the members' own memory is not enough: each token is
- * greater than all before it.
+ * Mints fencing tokens outside the cluster, for cases in which the members' in-memory state is not enough. Each token
+ * must be greater than all earlier ones.
  *
  * @example A counter that outlives the members
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Work that only a leader may do, and that has to stop when the lead is lost.
+ * Leader-only tasks that must stop when leadership is lost.
  *
  * @module
  */
@@ -8,15 +8,15 @@ import { onAbort } from "../base/abort.ts";
 import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 import type { ResignReason } from "../core/effect.ts";
 
-/** What the work of `lead` is given. */
+/** The context passed to a leader's work. */
 export interface LeadContext {
   /** The fencing token of this leadership: send it along with every write. */
   readonly token: number;
-  /** Aborts when the lead is lost; its reason is an Error that says why. */
+  /** Aborts when leadership is lost. The reason is an Error that explains the loss. */
   readonly signal: AbortSignal;
 }
 
-/** The works that run while this member leads. */
+/** The tasks that run while this member leads. */
 export class LeadTasks {
   readonly #running = new Set<{ readonly token: number; readonly controller: AbortController }>();
   readonly #clock: Clock;
@@ -26,8 +26,8 @@ export class LeadTasks {
   }
 
   /**
-   * Runs `work`, and returns what it returns. Its signal aborts on {@linkcode LeadTasks.end}, when `signal` does, and when
-   * `holds`, asked every `period` ms, says no: a worker that hangs would not tell.
+   * Runs `work` and returns its result. The work's signal aborts on {@linkcode LeadTasks.end}, when `signal` aborts, or
+   * when `holds` returns false. `holds` is polled every `period` ms, because a hung worker would not report the loss.
    */
   async run<Result>(
     work: (lead: LeadContext) => Result | Promise<Result>,

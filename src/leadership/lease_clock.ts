@@ -1,19 +1,19 @@
 /**
- * The two clocks that a lease is looked at with, on the application's thread. Both count: the monotonic one stands still while a machine
- * is suspended, and the wall clock may be set back.
+ * Checks lease deadlines on the application thread. Uses two clocks, because the monotonic clock stops during suspend
+ * and the wall clock can be set back.
  *
  * @module
  */
 
 import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 
-/** How old the monotonic time of a check may be, in microseconds; see {@linkcode LeaseClock.isBefore}. */
+/** Maximum age of the cached monotonic time, in microseconds. See {@linkcode LeaseClock.isBefore}. */
 const CHECK_AGE = 1_001;
 
-/** Tells whether deadlines have passed, many times a millisecond. */
+/** Checks deadlines cheaply enough to be called many times per millisecond. */
 export class LeaseClock {
   protected readonly clock: Clock;
-  // When the clocks were read last.
+  // The last clock readings.
   #wall = -1;
   #monotonic = 0;
 
@@ -22,8 +22,9 @@ export class LeaseClock {
   }
 
   /**
-   * Whether neither deadline has passed: microseconds of the monotonic clock, and ms since 1970. The monotonic clock is read only when
-   * the wall clock has moved by a millisecond, which halves the cost of a check in a busy loop; the comparison allows for that one.
+   * Whether neither deadline has passed. `deadline` is in monotonic microseconds and `wallDeadline` in Unix ms. The
+   * monotonic clock is reread only when the wall clock changes, which halves the cost in a busy loop. The comparison
+   * allows for that millisecond.
    */
   isBefore(deadline: number, wallDeadline: number): boolean {
     const wall = this.clock.wall();
@@ -34,7 +35,7 @@ export class LeaseClock {
     return this.#monotonic < deadline && wall < wallDeadline;
   }
 
-  /** ms until the earlier of two such deadlines; 0 once it has passed. */
+  /** Returns the ms until the earlier deadline, or 0 if it has passed. */
   until(deadline: number, wallDeadline: number): number {
     return Math.max(0, Math.min(deadline / 1000 - this.clock.now(), wallDeadline - this.clock.wall()));
   }

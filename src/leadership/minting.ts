@@ -1,5 +1,5 @@
 /**
- * Asks for one token at a time.
+ * Requests one token at a time.
  *
  * @module
  */
@@ -8,16 +8,16 @@ import { Slots } from "../base/slots.ts";
 import { LIMITS } from "../limits.ts";
 import type { Fencing, MintRequest } from "./fencing.ts";
 
-/** A member that takes over many elections must not fall upon a server with all of them at once. */
+/** Limits concurrent requests, so that a member that takes over many elections does not flood the server. */
 const mintSlots = new Slots(LIMITS.mints);
 
-/** What comes of it. Neither is called for a leadership that is over. */
+/** Result callbacks. Neither is called after the leadership has ended. */
 export interface MintingHandlers {
   onToken(term: number, token: number): void;
   onFailure(term: number, error: unknown): void;
 }
 
-/** The token that is being minted for this member. */
+/** Tracks this member's pending token request. */
 export class Minting {
   readonly #fencing: Fencing;
   readonly #for: Pick<MintRequest, "id" | "election">;
@@ -31,12 +31,12 @@ export class Minting {
     this.#handlers = handlers;
   }
 
-  /** The term whose token is awaited. */
+  /** The term of the pending request. */
   get term(): number | undefined {
     return this.#term;
   }
 
-  /** Asks for the token of `term` in place of any that is still awaited; `null` awaits none. */
+  /** Requests a token for `term` and cancels any pending request. `null` only cancels. */
   async request(term: number | null): Promise<void> {
     this.#current?.abort();
     this.#term = term ?? undefined;

@@ -1,6 +1,6 @@
 /**
- * The answer to "do I lead this election?" for many elections, in memory that two threads share. Each election has a cell, which names a
- * lease; each lease has one deadline, which many elections share: what a heartbeat prolongs is written once.
+ * Leadership state of named elections in shared memory. Each election has a cell that points to a lease. Many elections
+ * share one lease, so a renewal writes the deadline only once.
  *
  * @module
  */
@@ -11,12 +11,15 @@ import { Seqlock } from "./seqlock.ts";
 import { Silence } from "./silence.ts";
 import { VIEW_FORMAT, type ViewHandle } from "./view_handle.ts";
 
-/** Of a lease: how often its place was taken before, and the deadline by two clocks, as `SharedView` has them. */
+/** Fields of a lease: the slot's generation and the deadline on both clocks, as in `SharedView`. */
 const LEASE_NUMBERS = 3;
-/** Of a cell: whether it leads, the term, the place of the lease, and how often that was taken before. */
+/** Fields of a cell: the leading flag, the term, the lease's slot and that slot's generation. */
 const CELL_NUMBERS = 4;
 
-/** A lease as the loop has it. Deadlines are ms, on the monotonic clock of the application's thread, and since 1970. */
+/**
+ * A lease published by the loop. `deadline` is in ms on the application thread's monotonic clock, and `wallDeadline` is
+ * in Unix ms.
+ */
 export interface PublishedLease {
   readonly slot: number;
   readonly generation: number;
@@ -24,7 +27,7 @@ export interface PublishedLease {
   readonly wallDeadline: number;
 }
 
-/** What the loop says of one election. */
+/** The state that the loop publishes for one election. */
 export interface PublishedLead {
   readonly leading: boolean;
   readonly term: number;
@@ -32,9 +35,9 @@ export interface PublishedLead {
   readonly generation: number;
 }
 
-/** The leases of one member, as both of its threads see them. */
+/** A member's leases, shared between its two threads. */
 export class SharedLeases {
-  /** What the other thread needs to construct its side. */
+  /** The shared memory to pass to the other thread. */
   readonly buffer: SharedArrayBuffer;
   readonly #locks: readonly Seqlock[];
 
@@ -47,26 +50,26 @@ export class SharedLeases {
     );
   }
 
-  /** The loop's side. Fractions are cut off, which only makes a deadline earlier. */
+  /** Called by the loop. Values are rounded down, which can only make a deadline earlier. */
   publish({ slot, generation, deadline, wallDeadline }: PublishedLease): void {
     this.#locks[slot]?.write(generation, deadline * 1000, wallDeadline);
   }
 
-  /** The lease at that place. */
+  /** Returns the lease in a slot. */
   at(slot: number): Seqlock | undefined {
     return this.#locks[slot];
   }
 }
 
-/** Whether one election is led, as both threads of a member see it. */
+/** The leadership state of one election, shared between a member's two threads. */
 export class NamedView {
-  /** What the other thread needs to construct its side. */
+  /** The shared memory to pass to the other thread. */
   readonly buffer: SharedArrayBuffer;
   readonly #leases: SharedLeases;
   readonly #cell: Seqlock;
   readonly #clock: LeaseClock;
   readonly #silence: Silence;
-  // What was read of the cell, and of the lease that it names, at these versions.
+  // Cached copies of the cell and its lease, with their versions.
   readonly #lead = [0, 0, 0, 0];
   #leadVersion = -1;
   #place: Seqlock | undefined;
@@ -85,7 +88,7 @@ export class NamedView {
     this.#cell = new Seqlock(buffer, 0, CELL_NUMBERS);
   }
 
-  /** The loop's side: what holds from now on. */
+  /** Called by the loop to publish a new state. */
   publish({ leading, term, slot, generation }: PublishedLead): void {
     this.#cell.write(leading ? 1 : 0, term, slot, generation);
   }
@@ -101,7 +104,7 @@ export class NamedView {
     const [leading, , , generation] = this.#lead;
     const [taken, deadline, wallDeadline] = this.#lease;
     if (leading !== 1 || taken !== generation || !this.#clock.isBefore(deadline!, wallDeadline!)) return false;
-    // The lease was prolonged for others, perhaps, after this lead had ended.
+    // Recheck the cell. The lease may have been renewed for other elections after this leadership ended.
     return this.#cell.version === this.#leadVersion;
   }
 
@@ -110,12 +113,12 @@ export class NamedView {
     return { format: VIEW_FORMAT, view: this.buffer, leases: this.#leases.buffer };
   }
 
-  /** The term of the lease that holds at this instant, or `undefined`. */
+  /** Returns the term of the current lease, or `undefined`. */
   term(): number | undefined {
     return this.isLeader() ? this.#lead[1] : undefined;
   }
 
-  /** ms that the lease which holds at this instant has left unless it is renewed; 0 when there is none. */
+  /** Returns the remaining lease time in ms, or 0 if there is no lease. */
   remaining(): number {
     return this.isLeader() ? this.#clock.until(this.#lease[1]!, this.#lease[2]!) : 0;
   }

@@ -1,68 +1,74 @@
 /**
- * Why nobody leads, as far as one member knows, in facts and in words.
+ * Quorum diagnostics that explain why there is no leader.
  *
  * @module
  */
 
-/** One voter, as the member that was asked knows it. */
+/** A voter as seen by this member. */
 export interface VoterInfo {
-  /** `ip:port`; the entry of `peers` where no address is known for its host name yet. */
+  /** The voter's `ip:port`, or its `peers` entry if the host name has not resolved yet. */
   readonly source: string;
-  /** Its name, or `null` where it was never heard. */
+  /** The voter's id, or `null` if it has never been heard from. */
   readonly id: string | null;
-  /** Whether it is the member that was asked. */
+  /** Whether the voter is this member. */
   readonly self: boolean;
   /**
-   * - `"votes"`: it is there.
-   * - `"quarantined"`: it is there, and withholds its vote until it cannot have forgotten a promise any more.
-   * - `"one-way"`: it is heard, but has not shown for a `timeout` without a leader that it hears this member.
-   * - `"ignored"`: its datagrams come, and do not count here, or those of this member do not count there; `reason` says why.
-   * - `"silent"`: nothing of it comes.
-   * - `"unresolved"`: its host name has no address yet.
+   * The voter's state.
+   *
+   * - `"votes"`: it is reachable and voting.
+   * - `"quarantined"`: it is reachable but withholds its vote until any grant that it may have forgotten has expired.
+   * - `"one-way"`: its datagrams arrive, but during a leaderless `timeout` it has not shown that it receives this
+   *   member's.
+   * - `"ignored"`: datagrams arrive, but one side drops them. See `reason`.
+   * - `"silent"`: no datagrams arrive from it.
+   * - `"unresolved"`: its host name has not resolved yet.
    */
   readonly state: "votes" | "quarantined" | "one-way" | "ignored" | "silent" | "unresolved";
-  /** Since when it is there, ignored, silent or unresolved, in ms since 1970; `null` where it was never heard. */
+  /**
+   * When the voter became reachable, ignored, silent or unresolved, in ms since the Unix epoch. `null` if it has never
+   * been heard from.
+   */
   readonly since: number | null;
   /**
-   * When its quarantine ends, in ms since 1970; of another member the latest that it does, if it has the same `quarantine`. `null` where
-   * it is in none.
+   * When the quarantine ends, in ms since the Unix epoch, or `null` if there is none. For a peer, this is an upper
+   * bound that assumes the same `quarantine` setting.
    */
   readonly until: number | null;
-  /** Why it is ignored, in words; else `null`. */
+  /** Explains why the voter is ignored, otherwise `null`. */
   readonly reason: string | null;
 }
 
 /** Whether a leader can be elected, and if not, why. */
 export interface QuorumInfo {
-  /** How many voters must agree; `null` as long as nobody has said who votes. */
+  /** The number of votes required, or `null` until the voters are known. */
   readonly needed: number | null;
-  /** How many voters answer, the member that was asked included if it votes. */
+  /** The number of reachable voters, including this member if it votes. */
   readonly reachable: number;
-  /** The voters, the member that was asked first if it votes. Those whose address nobody has told are not among them. */
+  /** The voters, starting with this member if it votes. Voters that have not been discovered are omitted. */
   readonly voters: readonly VoterInfo[];
-  /** Why nobody leads, in words; `null` while a leader is known. */
+  /** Explains why there is no leader, or `null` while a leader is known. */
   readonly why: string | null;
 }
 
-/** What the loop tells of the voters. */
+/** The loop's report on the voters. */
 export interface Tally extends Omit<QuorumInfo, "why"> {
-  /** Whether those that answer are enough. */
+  /** Whether the reachable voters form a quorum. */
   readonly isQuorum: boolean;
-  /** How many voters there are; `null` as long as nobody has said so. */
+  /** The number of voters, or `null` until it is known. */
   readonly size: number | null;
-  /** How many members are there that would lead. */
+  /** The number of live, eligible members. */
   readonly candidates: number;
 }
 
-/** The tally before the loop has told one. */
+/** The tally before the loop's first report. */
 export const NO_TALLY: Tally = {
   ...{ needed: null, reachable: 0, voters: [], isQuorum: false, size: null, candidates: 0 },
 };
 
-/** How many voters of each kind are named. */
+/** Maximum number of voters listed per state. */
 const NAMED = 10;
 
-/** Why nobody is elected. `now` is the time in ms since 1970. */
+/** Explains why no leader is elected. `now` is in Unix ms. */
 export function reasonOf(tally: Tally, now: number): string {
   const { needed, size, voters, isQuorum, candidates } = tally;
   if (needed === null || size === null) return "Nobody can be elected: the discovery has not told yet who votes";

@@ -1,5 +1,5 @@
 /**
- * What the loop was asked and has not answered yet.
+ * Tracks pending requests to the loop.
  *
  * @module
  */
@@ -9,7 +9,7 @@ export class Requests<Answer> {
   readonly #pending = new Map<number, (answer: Answer) => void>();
   #last = 0;
 
-  /** How many are open. */
+  /** The number of pending requests. */
   get size(): number {
     return this.#pending.size;
   }
@@ -23,13 +23,13 @@ export class Requests<Answer> {
     });
   }
 
-  /** The answer to a request. */
+  /** Resolves a request. */
   answer(request: number, answer: Answer): void {
     this.#pending.get(request)?.(answer);
     this.#pending.delete(request);
   }
 
-  /** Nobody is there any more: the same answer to all that are open. */
+  /** Resolves all pending requests with the same answer once the loop is gone. */
   end(answer: Answer): void {
     for (const resolve of this.#pending.values()) resolve(answer);
     this.#pending.clear();

@@ -1,5 +1,5 @@
 /**
- * Who is there and who leads, as the application's thread was told last.
+ * The application thread's cache of the members and the leader.
  *
  * @module
  */
@@ -9,29 +9,29 @@ import type { Boot } from "../core/message/message.ts";
 import type { Metadata } from "../core/message/metadata.ts";
 import type { Mutable } from "../core/message/blank.ts";
 
-/** A member as `nodes()` shows it. */
+/** A member as returned by `nodes()`. */
 export interface NodeInfo {
-  /** Its name. */
+  /** The member's id. */
   readonly id: string;
-  /** `ip:port`. */
+  /** The member's `ip:port`. */
   readonly source: string;
-  /** The heaviest is elected. */
+  /** The member's weight. The heaviest member is elected. */
   readonly weight: number;
-  /** `"leader"` as far as the member that was asked knows. */
+  /** The member's role as seen by the local member. */
   readonly state: "leader" | "citizen";
-  /** Whether the member would lead. */
+  /** Whether the member is willing to lead. */
   readonly eligible: boolean;
   /** Whether its vote counts. */
   readonly voter: boolean;
-  /** Whether it leads, as far as the member that was asked knows. */
+  /** Whether the local member sees it as the leader. */
   readonly leader: boolean;
-  /** Whether it is the member that was asked. */
+  /** Whether it is the local member. */
   readonly self: boolean;
   /** What its application published with the option `metadata` or with `update()`; absent if nothing. */
   readonly metadata?: Metadata;
 }
 
-/** What a member knows of itself. */
+/** The local member's own attributes. */
 export type Self = Mutable<Pick<NodeInfo, "id" | "source" | "weight" | "eligible" | "voter" | "metadata">>;
 
 /** The leader with the present metadata of `member`, if they are the same. */
@@ -43,7 +43,7 @@ export function refreshed(leader: LeaderInfo, { id, metadata }: Pick<MemberInfo,
 export class Roster {
   readonly self: Self;
   leader: LeaderInfo | null = null;
-  /** Whether the member itself does its part. */
+  /** Whether the local member is ready. */
   ready = false;
   readonly #peers = new Map<Boot, MemberInfo>();
 
@@ -86,8 +86,8 @@ export class Roster {
   }
 
   /**
-   * All members by id, in the order of their ids (JavaScript puts ids that look like integers first). `leads`
-   * says whether the member itself leads at this instant. The record has no prototype: every id is harmless.
+   * Returns all members keyed and sorted by id (JavaScript puts integer-like keys first). `leads` is whether the local
+   * member leads now. The record has no prototype, so any id is safe.
    */
   nodes(leads: boolean): Record<string, NodeInfo> {
     const own: NodeInfo = { ...this.self, state: leads ? "leader" : "citizen", leader: leads, self: true };

@@ -1,5 +1,5 @@
 /**
- * One election as the application's thread has it: whether its member leads there, the work that depends on that, and what is told of it.
+ * The application thread's side of one election: its leadership state, dependent work and events.
  *
  * @module
  */
@@ -16,22 +16,22 @@ import type { Self } from "./roster.ts";
 import type { ViewHandle } from "./view_handle.ts";
 import { Work } from "./work.ts";
 
-/** What tells whether the member leads. */
+/** Reports whether the member leads. */
 export interface LeadView {
   isLeader(): boolean;
-  /** The token, while it leads. */
+  /** Returns the token while the member leads. */
   term(): number | undefined;
-  /** ms that the lease has left. */
+  /** Returns the remaining lease time in ms. */
   remaining(): number;
   share(): ViewHandle;
-  /** From now on it believes in no leadership, until told otherwise. */
+  /** While silenced, the view reports no leadership. */
   silence(silenced: boolean): void;
 }
 
 /** The events of an election. */
 export type ElectionEvents = Pick<LifecycleEvents, "leader" | "elected" | "resigned">;
 
-/** What a seat asks its loop for. */
+/** A command from a seat to the loop. */
 export type SeatCommand =
   | ({ readonly type: "resign"; readonly request: number } & Resignation)
   | { readonly type: "minted"; readonly term: number; readonly token: number; readonly election?: string };
@@ -39,25 +39,25 @@ export type SeatCommand =
 /** The member that has the seat. */
 export interface SeatOwner {
   readonly self: Self;
-  /** Aborts when the member is over; the reason says why. */
+  /** Aborts with a reason when the member closes or fails. */
   readonly over: AbortSignal;
   readonly requests: Requests<string | undefined>;
   readonly fencing: Fencing | undefined;
   readonly clock: Clock;
-  /** ms between two looks at a lease. */
+  /** Time between lease checks, in ms. */
   readonly period: number;
-  /** Whether it is over, or about to be. */
+  /** Whether the member is closing, closed or failed. */
   isLeaving(): boolean;
   post(command: SeatCommand): void;
   warn(message: string, error: unknown): void;
   info(message: string, detail: unknown): void;
 }
 
-/** Which election, and how its work begins. */
+/** Options for a {@linkcode Seat}. */
 export interface SeatOptions {
   /** The name; undefined for the default election. */
   readonly election: string | undefined;
-  /** ms after an election before work begins. */
+  /** Delay between winning an election and starting work, in ms. */
   readonly settle: number;
 }
 
@@ -65,18 +65,18 @@ export interface SeatOptions {
 export class Seat {
   readonly view: LeadView;
   readonly work: Work;
-  /** Who leads, as was told last. */
+  /** The last reported leader. */
   known: LeaderInfo | null = null;
   readonly #owner: SeatOwner;
   readonly #target: EventTarget;
   readonly #election: string | undefined;
   readonly #minting: Minting | undefined;
-  /** The leadership that the application was told of, and not yet told the end of. */
+  /** The leadership for which `elected` has been emitted but `resigned` has not. */
   #office: LifecycleEvents["elected"] | undefined;
-  /** Resignations that were not answered yet. */
+  /** Number of pending resignations. */
   #resigning = 0;
 
-  /** `target` hears the events. */
+  /** Events are dispatched on `target`. */
   constructor({ election, settle }: SeatOptions, view: LeadView, target: EventTarget, owner: SeatOwner) {
     this.view = view;
     this.#owner = owner;
@@ -105,7 +105,7 @@ export class Seat {
     return this.view.term() ?? null;
   }
 
-  /** Who leads, as the member knows, or `null`. */
+  /** Returns the leader as seen by the member, or `null`. */
   leader(): LeaderInfo | null {
     const { token, known } = this;
     const { id, source, metadata } = this.#owner.self;
@@ -113,17 +113,17 @@ export class Seat {
     return known?.id === id ? null : known;
   }
 
-  /** This member is elected and waits for this before it leads; undefined where it waits for nothing. */
+  /** A status message while the member is elected but waiting for its token, otherwise undefined. */
   get minting(): string | undefined {
     const term = this.#minting?.term;
     return term === undefined ? undefined : `This member is elected, and waits for the token of its term ${term}`;
   }
 
-  /** Gives the lead away, if it is held. */
+  /** Resigns if the member leads. */
   async giveAway(resignation: Resignation): Promise<void> {
     if (this.#owner.isLeaving()) return;
     const { reason = "requested", to } = resignation;
-    // Whether the one that is named can lead is found out first: until then nothing changes.
+    // With a named successor, change nothing until the loop confirms that it can lead.
     if (to === undefined) {
       this.view.silence(true);
       this.work.end(reason);
@@ -145,14 +145,14 @@ export class Seat {
     this.mint(null);
   }
 
-  /** The member leads. */
+  /** Handles this member's election. */
   take(office: LifecycleEvents["elected"]): void {
     this.#office = office;
     this.#tell("elected", office);
     this.work.begin(office.token);
   }
 
-  /** Somebody else leads, or nobody. */
+  /** Records a change of leader. */
   follow(leader: LeaderInfo | null): void {
     this.known = leader;
     this.#tell("leader", leader);
@@ -162,7 +162,7 @@ export class Seat {
     }
   }
 
-  /** The member leads no longer. */
+  /** Handles the end of this member's leadership. */
   lose(reason: ResignReason): void {
     const office = this.#office;
     if (office === undefined) return;
@@ -172,7 +172,7 @@ export class Seat {
     this.#tell("resigned", { ...office, reason });
   }
 
-  /** A token is wanted for that term, or none any more. */
+  /** Requests a token for the term. `null` cancels the request. */
   mint(term: number | null): void {
     void this.#minting?.request(this.#owner.isLeaving() ? null : term);
   }

@@ -1,19 +1,20 @@
 /**
- * Numbers in memory that two threads share: one writes them together, and the other never reads a mix of two writes.
+ * A seqlock for integers in shared memory. One thread writes them together, and the other never sees a torn write
+ * (H.-J. Boehm, "Can seqlocks get along with programming language memory models?", MSPC 2012).
  *
- * A seqlock (H.-J. Boehm, "Can seqlocks get along with programming language memory models?", MSPC 2012) of two slots. The writer fills
- * the one that the version does not name and then names it: a writer that loses its processor halfway keeps nobody from reading. Every
- * cell is read and written by `Atomics`: plain accesses may be reordered around the version on a weakly ordered processor.
+ * There are two slots. The writer fills the inactive one and then increments the version, so a preempted writer never
+ * blocks readers. Every access uses `Atomics`, because weakly ordered processors may reorder plain accesses around the
+ * version.
  *
  * @module
  */
 
-/** Its lowest bit names the slot that holds. */
+/** The version's lowest bit selects the active slot. */
 const VERSION_WORD = 0;
-/** Where the slots begin; the version has a pair of words for itself. */
+/** Word offset of the slots. The version occupies the first two words. */
 const SLOTS = 2;
 const HIGH = 2 ** 32;
-/** A reader fails only when two writes happen while it reads. */
+/** Maximum read attempts. An attempt fails only if a write completes during it. */
 const ATTEMPTS = 64;
 
 /** Integers that change together. */
@@ -21,13 +22,13 @@ export class Seqlock {
   readonly #words: Int32Array;
   readonly #count: number;
 
-  /** `count` integers in `buffer`, from `byte` on, which is a multiple of 4. */
+  /** Stores `count` integers in `buffer` at offset `byte`, which must be a multiple of 4. */
   constructor(buffer: SharedArrayBuffer, byte: number, count: number) {
     this.#words = new Int32Array(buffer, byte, Seqlock.bytes(count) / 4);
     this.#count = count;
   }
 
-  /** The bytes that so many integers take. */
+  /** Returns the bytes needed for `count` integers. */
   static bytes(count: number): number {
     return 4 * (SLOTS + 4 * count);
   }
@@ -37,14 +38,14 @@ export class Seqlock {
     return Atomics.load(this.#words, VERSION_WORD);
   }
 
-  /** Writes all of them. Fractions are cut off. */
+  /** Writes all values, rounded down. */
   write(...values: readonly number[]): void {
     const slot = this.#slotOf(this.version + 1);
     for (let place = 0; place < this.#count; place++) this.#put(slot + 2 * place, values[place] ?? 0);
     Atomics.add(this.#words, VERSION_WORD, 1);
   }
 
-  /** Reads all of them into `values`; returns the version that they have, or undefined where they changed all the time. */
+  /** Reads into `values` and returns their version, or undefined if every attempt raced with a write. */
   read(values: number[]): number | undefined {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       const { version } = this;

@@ -1,6 +1,6 @@
 /**
- * The answer to "do I lead?", in memory that the loop's thread and the application's thread share: no
- * message has to arrive before the application learns that its lead is over.
+ * Leadership state in memory shared by the loop and the application thread. The application sees the end of its
+ * leadership without waiting for a message.
  *
  * @module
  */
@@ -10,34 +10,34 @@ import { Seqlock } from "./seqlock.ts";
 import { Silence } from "./silence.ts";
 import { VIEW_FORMAT, type ViewHandle } from "./view_handle.ts";
 
-/** Whether it leads, the term, and the deadline by two clocks: microseconds of the monotonic one, ms of the wall clock. */
+/** Fields: the leading flag, the term, the monotonic deadline in microseconds and the wall-clock deadline in ms. */
 const VIEW_NUMBERS = 4;
-/** The heartbeat of the application's thread, in microseconds of its monotonic clock; a 64-bit cell behind the numbers. */
+/** Offset of the application thread's heartbeat, a 64-bit cell that holds monotonic microseconds. */
 const STAMP_BYTE = Seqlock.bytes(VIEW_NUMBERS);
 const VIEW_BYTES = STAMP_BYTE + 8 + Silence.BYTES;
 
-/** What the loop says of its own leadership. */
+/** The leadership state that the loop publishes. */
 export interface Leadership {
   readonly leading: boolean;
   readonly term: number;
-  /** ms on the monotonic clock of the application's thread. */
+  /** The deadline in ms on the application thread's monotonic clock. */
   readonly deadline: number;
-  /** ms since 1970. */
+  /** The deadline in Unix ms. */
   readonly wallDeadline: number;
 }
 
-/** Leads nothing. */
+/** The state of a member that does not lead. */
 export const NOT_LEADING: Leadership = { leading: false, term: 0, deadline: 0, wallDeadline: 0 };
 
 /** One member's leadership, as both of its threads see it. */
 export class SharedView {
-  /** What the other thread needs to construct its side. */
+  /** The shared memory to pass to the other thread. */
   readonly buffer: SharedArrayBuffer;
   readonly #lock: Seqlock;
   readonly #stamp: BigInt64Array;
   readonly #clock: LeaseClock;
   readonly #silence: Silence;
-  // What was read of the buffer at `#version`: the same version means the same lease.
+  // A cached copy of the buffer, valid while the version equals `#version`.
   readonly #read = [0, 0, 0, 0];
   #version = -1;
 
@@ -49,17 +49,17 @@ export class SharedView {
     this.#stamp = new BigInt64Array(buffer, STAMP_BYTE, 1);
   }
 
-  /** The loop's side: what holds from now on. Fractions are cut off, which only makes a deadline earlier. */
+  /** Called by the loop to publish a new state. Values are rounded down, which can only make a deadline earlier. */
   publish({ leading, term, deadline, wallDeadline }: Leadership): void {
     this.#lock.write(leading ? 1 : 0, term, deadline * 1000, wallDeadline);
   }
 
-  /** The application's side: its thread is running, at `now` ms on its monotonic clock. */
+  /** Called by the application thread to show that it is running. `now` is its monotonic time in ms. */
   stamp(now: number): void {
     Atomics.store(this.#stamp, 0, BigInt(Math.floor(now * 1000)));
   }
 
-  /** The loop's side: the latest stamp, in ms. */
+  /** Called by the loop. Returns the latest stamp in ms. */
   stamped(): number {
     return Number(Atomics.load(this.#stamp, 0)) / 1000;
   }
@@ -81,12 +81,12 @@ export class SharedView {
     return { format: VIEW_FORMAT, view: this.buffer };
   }
 
-  /** The term of the lease that holds at this instant, or `undefined`. */
+  /** Returns the term of the current lease, or `undefined`. */
   term(): number | undefined {
     return this.isLeader() ? this.#read[1] : undefined;
   }
 
-  /** ms that the lease which holds at this instant has left unless it is renewed; 0 when there is none. */
+  /** Returns the remaining lease time in ms, or 0 if there is no lease. */
   remaining(): number {
     return this.isLeader() ? this.#clock.until(this.#read[2]!, this.#read[3]!) : 0;
   }

@@ -1,5 +1,5 @@
 /**
- * What the application does while its member leads: once, or again at every new lead.
+ * Runs application work while the member leads, either once or for every leadership.
  *
  * @module
  */
@@ -12,57 +12,63 @@ import { ClosedError, describe } from "../errors.ts";
 import { BOUNDS, DEFAULTS } from "../limits.ts";
 import { type LeadContext, LeadTasks } from "./lead_tasks.ts";
 
-/** What runs under a lead. */
+/**
+ * A function that runs while this member leads.
+ *
+ * @param lead The fencing token and a signal that aborts when leadership is lost.
+ * @returns The value that `lead()` resolves with.
+ */
 export type LeadWork<Result> = (lead: LeadContext) => Result | Promise<Result>;
 
-/** How {@linkcode Work.whileLeading} goes on. */
+/** Options for `whileLeading`. */
 export interface WhileLeadingOptions {
-  /** Ends it: the work's signal aborts, and a lead that is held is given away once the work has ended. */
+  /** Stops the loop. The work's signal aborts, and the member resigns once the work has finished. */
   readonly signal?: AbortSignal;
   /**
-   * How long the member stands aside after a failure, in ms: about `first`, twice as long after each more in a row, `longest` at most;
-   * and for two timeouts at least, so that another member can take over.
+   * How long the member stays out of the election after a failure, in ms. The delay starts at about `first` and doubles
+   * with each consecutive failure, up to `longest`. It is always at least two timeouts, so that another member can take
+   * over.
    *
    * @default `{ first: 1000, longest: 60_000 }`
    */
   readonly backoff?: { readonly first?: number; readonly longest?: number };
 }
 
-/** The member that leads or does not. */
+/** Access to the member's leadership. */
 export interface Office {
   /** The token while it leads, else `null`. */
   token(): number | null;
-  /** Gives the lead away; with `aside` the member does not lead again for so many ms. */
+  /** Resigns. If `aside` is set, the member does not lead again for that many ms. */
   giveAway(reason: "requested" | "failed", aside?: number): Promise<void>;
 }
 
-/** The surroundings of the works of one member. */
+/** The context shared by a member's tasks. */
 export interface WorkContext {
-  /** Aborts when the member is over; the reason says why. */
+  /** Aborts with a reason when the member closes or fails. */
   readonly over: AbortSignal;
   readonly clock: Clock;
-  /** ms between two looks at the lease. */
+  /** Time between lease checks, in ms. */
   readonly period: number;
-  /** ms after an election before work begins. */
+  /** Delay between winning an election and starting work, in ms. */
   readonly settle?: number;
-  /** Tells people of a failure that goes on. */
+  /** Logs a failure that will be retried. */
   warn(message: string, error: unknown): void;
 }
 
-/** How long a member stands aside whose work fails, in ms. */
+/** The backoff after failed work, in ms. */
 interface StandAside {
   readonly waits: Backoff;
   readonly longest: number;
 }
 
-/** All the works of one member. */
+/** Runs a member's leader-only work. */
 export class Work {
   readonly #office: Office;
   readonly #context: WorkContext;
   readonly #tasks: LeadTasks;
-  /** Those who wait for the lead, or for its end. */
+  /** Callbacks that wait for leadership to begin or end. */
   readonly #waiting = new Set<() => void>();
-  /** When work may begin under that token, where it has to wait. */
+  /** When the settle delay ends for this token. */
   #settles = { token: 0, at: Infinity };
 
   constructor(office: Office, context: WorkContext) {
@@ -71,7 +77,7 @@ export class Work {
     this.#tasks = new LeadTasks(context.clock);
   }
 
-  /** Waits for the lead, and runs `work` once; if that throws, the lead is given away before this rejects. */
+  /** Waits for leadership and runs `work` once. If it throws, resigns before rejecting. */
   async lead<Result>(work: LeadWork<Result>, { signal }: { readonly signal?: AbortSignal } = {}): Promise<Result> {
     checkWork("Cannot lead", work);
     const token = await this.#elected(signal);
@@ -83,7 +89,7 @@ export class Work {
     }
   }
 
-  /** Runs `work` at every new lead until the member is closed, or `signal` aborts. */
+  /** Runs `work` for every leadership until the member is closed or `signal` aborts. */
   async whileLeading(work: LeadWork<unknown>, options: WhileLeadingOptions = {}): Promise<void> {
     checkWork("Cannot lead", work);
     const { signal } = options;
@@ -101,7 +107,7 @@ export class Work {
     }
   }
 
-  /** The member leads now. */
+  /** Called when the member becomes leader. */
   begin(token: number): void {
     const { settle = 0 } = this.#context;
     if (settle > 0) this.#settles = { token, at: this.#context.clock.now() + settle };
@@ -114,7 +120,7 @@ export class Work {
     this.#wake();
   }
 
-  /** ms until work may begin under this token; Infinity while the application was not told of it. */
+  /** Returns the ms until work may begin under this token, or Infinity if `elected` has not been emitted yet. */
   #settlesIn(token: number): number {
     const { settle = 0 } = this.#context;
     if (settle === 0) return 0;
@@ -125,7 +131,7 @@ export class Work {
     for (const wake of [...this.#waiting]) wake();
   }
 
-  /** One lead of a work that goes on: until it is over, or the work has failed. */
+  /** Runs `work` for one leadership. Returns when the leadership ends or the work fails. */
   async #serve(
     work: LeadWork<unknown>,
     token: number,
@@ -137,9 +143,9 @@ export class Work {
       await this.#run(work, token, signal);
       waits.reset();
     } catch (error) {
-      // A work that was told to stop may say so by throwing.
+      // Aborted work may throw, which is not a failure.
       if (this.#office.token() === token && signal?.aborted !== true) {
-        // It had worked before.
+        // Reset the backoff after a long successful run.
         if (this.#context.clock.now() - startedAt >= longest) waits.reset();
         const ms = Math.ceil(waits.next());
         this.#context.warn(
@@ -178,7 +184,7 @@ export class Work {
     }
   }
 
-  /** Resolves when the lead begins or ends, the member is over, or `signal` aborts. */
+  /** Resolves when leadership begins or ends, the member stops, or `signal` aborts. */
   #change(signal: AbortSignal | undefined): Promise<void> {
     return new Promise((resolve) => {
       const callOffs: (() => void)[] = [];

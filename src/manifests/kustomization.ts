@@ -6,14 +6,14 @@
 
 import type { ManifestOptions } from "./manifest_options.ts";
 
-/** The kustomization of these files: objects, and what kustomize is to know of them. */
+/** Returns a kustomization for the given resource and configuration files. */
 export function kustomization(resources: readonly string[], configurations: readonly string[]): object {
   return { apiVersion: "kustomize.config.k8s.io/v1beta1", kind: "Kustomization", resources, configurations };
 }
 
 /**
- * Where the names of the Service and the Lease stand, beside where kustomize looks for them: in the environment of the pods, and
- * in the Role. Otherwise a prefix of names would leave the pods with the name of a Service that is not there.
+ * Tells kustomize that the Service and Lease names also appear in the pods' environment and in the Role. Otherwise a
+ * name prefix would leave the pods pointing at a nonexistent Service.
  */
 export function nameReferences({ workload, sidecar, lease }: ManifestOptions): object {
   const kind = workload === "deployment" ? "Deployment" : "StatefulSet";

@@ -1,25 +1,25 @@
 /**
- * What the manifests are made of.
+ * Options for generating manifests.
  *
  * @module
  */
 
-/** What differs between applications. */
+/** Application-specific manifest settings. */
 export interface ManifestOptions {
   /** The name of every object, at most 52 characters. */
   readonly name: string;
-  /** Undefined where that is left to whoever applies them. */
+  /** If undefined, the namespace is chosen when the manifests are applied. */
   readonly namespace: string | undefined;
-  /** Of the application. */
+  /** The application's image. */
   readonly image: string;
-  /** Of the sidecar, where the election is not in the application itself. */
+  /** The sidecar's image, if the application does not run the election itself. */
   readonly sidecar: string | undefined;
   readonly replicas: number;
-  /** How many of them vote, those of the lowest ordinals; undefined leaves it to the library. */
+  /** The number of voting pods, starting from the lowest ordinal. Undefined uses the library default. */
   readonly voters: number | undefined;
-  /** ms between heartbeats; undefined leaves it to the library, as it does below. */
+  /** The heartbeat interval in ms. Undefined uses the library default. */
   readonly interval: number | undefined;
-  /** ms of a lease. */
+  /** The lease duration in ms. Undefined uses the library default. */
   readonly timeout: number | undefined;
   /** The UDP port of the election. */
   readonly port: number;
@@ -28,12 +28,15 @@ export interface ManifestOptions {
   readonly workload: "statefulset" | "deployment";
   /** The name of the Lease on which the API server mints the tokens. */
   readonly lease: string | undefined;
-  /** The name of a Secret that exists already, whose key `secret` seals the datagrams; for rotation it may have several, one a line. */
+  /**
+   * The name of an existing Secret whose `secret` key encrypts datagrams. For rotation, it may hold one secret per
+   * line.
+   */
   readonly secretName: string | undefined;
-  /** The TCP port that answers the probes, whoever leads. */
+  /** The TCP port for probes, which succeed regardless of leadership. */
   readonly probePort: number;
-  /** Answers with 200 while the process is well. */
+  /** The path that returns 200 while the process is healthy. */
   readonly probePath: string;
-  /** Answers with 200 while the member does its part. */
+  /** The path that returns 200 while the member is ready. */
   readonly readyPath: string;
 }

@@ -18,15 +18,15 @@ import { CLUSTER_SIZE } from "../kubernetes/labels.ts";
 import type { ManifestOptions } from "./manifest_options.ts";
 import { isToldByService, podTemplate } from "./pod_template.ts";
 
-/** An object that checks itself. */
+/** A Kubernetes object that can validate itself. */
 export interface Manifest {
   readonly kind: string;
-  /** Throws where the object does not fit its schema. */
+  /** Throws if the object does not match its schema. */
   validate(): void;
   toJSON(): unknown;
 }
 
-/** What a rule of a Role says. */
+/** A Role rule. */
 interface Rule {
   readonly apiGroups: string[];
   readonly resources: string[];
@@ -34,7 +34,7 @@ interface Rule {
   readonly verbs: string[];
 }
 
-/** All objects, in the order in which to apply them. Throws where one does not fit its schema. */
+/** Returns all objects in apply order. Throws if one does not match its schema. */
 export function manifests(options: ManifestOptions): readonly Manifest[] {
   const rules = rulesFor(options);
   const objects: readonly Manifest[] = [
@@ -45,8 +45,8 @@ export function manifests(options: ManifestOptions): readonly Manifest[] {
     workload(options),
     new PodDisruptionBudget({
       metadata: metadataOf(options),
-      // A voluntary disruption takes one voter at a time: the majority stays.
-      // One that is not ready does not vote: it shall not keep its machine from being emptied.
+      // Evict one voter at a time to preserve the majority. An unready pod does not vote, so it should not block a node
+      // drain.
       spec: { maxUnavailable: 1, unhealthyPodEvictionPolicy: "AlwaysAllow", selector: selectorOf(options) },
     }),
     networkPolicy(options),
@@ -63,7 +63,7 @@ function selectorOf(options: ManifestOptions): { matchLabels: Record<string, str
   return { matchLabels: labelsOf(options) };
 }
 
-/** What every object has; `name` unless it is the application's. */
+/** Metadata common to all objects. `name` defaults to the application's name. */
 interface Metadata {
   readonly name: string;
   readonly namespace?: string;
@@ -75,7 +75,7 @@ function metadataOf(options: ManifestOptions, name = options.name): Metadata {
   return { name, ...(namespace === undefined ? {} : { namespace }), labels: labelsOf(options) };
 }
 
-/** The least that will do. */
+/** Returns the least-privilege rules. */
 function rulesFor({ discovery, lease, name }: ManifestOptions): readonly Rule[] {
   const follow = ["list", "watch"];
   const rules: Rule[] = [];
@@ -94,7 +94,7 @@ function rulesFor({ discovery, lease, name }: ManifestOptions): readonly Rule[] 
 
 function roleAndBinding(options: ManifestOptions, rules: readonly Rule[]): readonly Manifest[] {
   const { name, namespace } = options;
-  // Without a namespace the one of the RoleBinding is meant.
+  // The namespace defaults to that of the RoleBinding.
   const account = { kind: "ServiceAccount", name, ...(namespace === undefined ? {} : { namespace }) };
   return [
     new Role({ metadata: metadataOf(options), rules: [...rules] }),
@@ -106,7 +106,9 @@ function roleAndBinding(options: ManifestOptions, rules: readonly Rule[]): reado
   ];
 }
 
-/** Empty: the first leader fills it in. Made here, no pod needs the right to make any. */
+/**
+ * Returns an empty Lease for the first leader to fill in. Creating it here means that pods need no `create` permission.
+ */
 function lease(options: ManifestOptions, name: string): Manifest {
   return new Lease({ metadata: metadataOf(options, name) });
 }
@@ -118,7 +120,7 @@ function headlessService(options: ManifestOptions): Manifest {
     metadata: { ...metadata, labels: { ...metadata.labels, ...size } },
     spec: {
       clusterIP: "None",
-      // A pod that is not ready yet, or no more, votes all the same.
+      // Unready pods still vote.
       publishNotReadyAddresses: true,
       selector: labelsOf(options),
       ports: [{ name: "election", port: options.port, protocol: "UDP", targetPort: "election" }],
@@ -127,8 +129,8 @@ function headlessService(options: ManifestOptions): Manifest {
 }
 
 /**
- * s that a pod is ready before the next one is taken away. It is ready once the leader and a quorum count it in; others may hear of it
- * a little later, and by DNS later than by the API.
+ * Returns how many seconds a pod must be ready before the next is replaced. A pod is ready once the leader and a quorum
+ * acknowledge it. Other members may learn of it later, especially through DNS.
  */
 function settlingOf({ discovery }: ManifestOptions): number {
   return discovery === "dns" ? 10 : 2;
@@ -156,7 +158,7 @@ function workload(options: ManifestOptions): Manifest {
       minReadySeconds: settlingOf(options),
       serviceName: name,
       selector: selectorOf(options),
-      // In order, one pod that does not start would keep all that follow from starting.
+      // With ordered startup, one failing pod would block all later ones.
       podManagementPolicy: "Parallel",
       updateStrategy: { type: "RollingUpdate" },
       template,
@@ -164,7 +166,7 @@ function workload(options: ManifestOptions): Manifest {
   });
 }
 
-/** The election is between the pods alone; what else they serve, by TCP, stays open to all. */
+/** Restricts election traffic to the application's pods. TCP stays open to all. */
 function networkPolicy(options: ManifestOptions): Manifest {
   return new NetworkPolicy({
     metadata: metadataOf(options),

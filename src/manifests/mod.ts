@@ -1,10 +1,9 @@
 /**
  * Kubernetes manifests for an application with an election.
  *
- * Built from the classes of `kubernetes-models`, which are made from Kubernetes' own OpenAPI description, one for each kind,
- * and check every object against its schema. Nothing but `democracy manifests` loads this: the npm package only names
- * `kubernetes-models` as an optional peer, because it and what it needs are 31 packages and 32 MB, where all that the library and
- * its other programs need are 8 packages and 9 MB.
+ * They are built with `kubernetes-models`, whose classes are generated from the Kubernetes OpenAPI schema and validate
+ * each object. Only `democracy manifests` loads this module. `kubernetes-models` is an optional peer dependency on npm
+ * because it adds 31 packages and 32 MB, while everything else needs 8 packages and 9 MB.
  *
  * @module
  */

@@ -11,10 +11,10 @@ import type { IIoK8sApiCoreV1PodTemplateSpec as PodTemplate } from "kubernetes-m
 import { ALL_VOTE } from "../options/chosen_voters.ts";
 import type { ManifestOptions } from "./manifest_options.ts";
 
-/** s that a pod has to hand the lead over and end; a member that ends may stay for two timeouts because the others want its vote. */
+/** Minimum termination grace period in seconds. A closing member may stay for two timeouts if peers need its vote. */
 const LEAST_GRACE = 30;
 const GRACE_TIMEOUTS = 4;
-/** Nobody on a machine has this number by chance. */
+/** A UID that is unlikely to exist on the host. */
 const USER = 10_001;
 
 const SECRET_FOLDER = "/etc/democracy";
@@ -24,13 +24,13 @@ const SECURITY: Container["securityContext"] = {
   readOnlyRootFilesystem: true,
   capabilities: { drop: ["ALL"] },
 };
-/** An election takes little. A quota of the namespace may refuse pods that do not say how much. */
+/** An election needs few resources, but a namespace quota may reject pods that declare none. */
 const RESOURCES: Container["resources"] = {
   requests: { cpu: "50m", memory: "128Mi" },
   limits: { cpu: "1", memory: "256Mi" },
 };
 
-/** Whether members learn from their Service how many they are to be, so that another number restarts none of them. */
+/** Whether members read the cluster size from their Service, so that scaling restarts no pods. */
 export function isToldByService({ discovery, replicas, voters }: ManifestOptions): boolean {
   return discovery !== "dns" && voters === undefined && replicas <= ALL_VOTE;
 }
@@ -41,7 +41,7 @@ export function podTemplate(options: ManifestOptions, labels: Record<string, str
     metadata: { labels },
     spec: {
       serviceAccountName: options.name,
-      // Said here as well: what reads pods alone does not know of the account.
+      // Repeated here for tools that inspect pods without their service account.
       ...(options.discovery === "dns" && options.lease === undefined ? { automountServiceAccountToken: false } : {}),
       terminationGracePeriodSeconds: graceOf(options),
       securityContext: {
@@ -51,7 +51,7 @@ export function podTemplate(options: ManifestOptions, labels: Record<string, str
         fsGroup: USER,
         seccompProfile: { type: "RuntimeDefault" },
       },
-      // A machine that fails must not take the majority with it.
+      // One node failure must not take down the majority.
       topologySpreadConstraints: [{
         maxSkew: 1,
         topologyKey: "kubernetes.io/hostname",
@@ -68,7 +68,7 @@ function graceOf({ timeout = 0 }: ManifestOptions): number {
   return Math.max(LEAST_GRACE, Math.ceil(GRACE_TIMEOUTS * timeout / 1000));
 }
 
-/** A file, not a variable, which more people and programs get to see. */
+/** Mounts the secret as a file, because environment variables are more widely exposed. */
 function secretVolume(secretName: string): NonNullable<PodSpec["volumes"]>[number] {
   return { name: "secret", secret: { secretName, defaultMode: 0o440, items: [{ key: "secret", path: "secret" }] } };
 }
@@ -78,7 +78,8 @@ function containersOf(options: ManifestOptions): Pick<PodSpec, "containers" | "i
   if (sidecar === undefined) return { containers: [{ name, image, ...memberOf(options) }] };
   const url = `127.0.0.1:${probePort}`;
   return {
-    // Of this kind Kubernetes starts it before the application, and ends it after: the lead is handed over when the work is done.
+    // A native sidecar starts before the application and stops after it, so the handover happens after the work has
+    // ended.
     initContainers: [{
       name: "democracy",
       image: sidecar,
@@ -100,7 +101,7 @@ function containersOf(options: ManifestOptions): Pick<PodSpec, "containers" | "i
   };
 }
 
-/** What makes a container a member. */
+/** Returns the container fields that a member needs. */
 function memberOf(options: ManifestOptions): Omit<Container, "name"> {
   const { port, probePort, probePath, readyPath, secretName } = options;
   const isWell = { httpGet: { path: probePath, port: "http" } };
@@ -111,7 +112,7 @@ function memberOf(options: ManifestOptions): Omit<Container, "name"> {
       { name: "http", containerPort: probePort, protocol: "TCP" },
     ],
     resources: RESOURCES,
-    // No probe asks who leads: a rollout that waits for the lead would wait for ever.
+    // Probes must not depend on leadership, or a rollout would never finish.
     startupProbe: { ...isWell, periodSeconds: 1, failureThreshold: 60 },
     readinessProbe: { httpGet: { path: readyPath, port: "http" }, periodSeconds: 1 },
     livenessProbe: { ...isWell, periodSeconds: 10, failureThreshold: 3 },

@@ -1,6 +1,6 @@
 /**
- * Every metric of the library, once: OpenTelemetry's instruments and the text for Prometheus are both made from this
- * table. Names and units follow OpenTelemetry's semantic conventions; Prometheus' names follow from them.
+ * The single definition of all metrics, used for both OpenTelemetry and Prometheus. Names and units follow
+ * OpenTelemetry's semantic conventions. Prometheus names are derived from them.
  *
  * @module
  */
@@ -8,44 +8,44 @@
 import type { Democracy } from "../democracy.ts";
 import type { DurationStats } from "../stats/durations.ts";
 
-/** What a point is about, by the names of OpenTelemetry. */
+/** The attributes of a data point, using OpenTelemetry names. */
 export type Attributes = Readonly<Record<string, string>>;
 
-/** A number, and what it is about. */
+/** A numeric data point. */
 export interface NumberPoint {
   readonly attributes: Attributes;
   readonly value: number;
 }
 
-/** Durations, and what they are about. */
+/** A histogram data point. */
 export interface DurationsPoint {
   readonly attributes: Attributes;
   readonly durations: DurationStats;
 }
 
-/** What the metrics are read from. */
+/** The source of metric values. */
 export interface Source {
   /** The member. */
   readonly democracy: Democracy;
-  /** How often the lead changed, by reason; see `LeaderChanges`. */
+  /** Leader changes by reason. See `LeaderChanges`. */
   readonly changes: ReadonlyMap<string, number>;
 }
 
 interface Description {
-  /** Dotted, as OpenTelemetry has it. */
+  /** The dotted OpenTelemetry name. */
   readonly name: string;
-  /** `s`, `By`, or what is counted in braces. */
+  /** `s`, `By`, or the counted thing in braces. */
   readonly unit: string;
   readonly description: string;
 }
 
-/** A metric that is a number at any time. `sum` may fall, `counter` never does. */
+/** A numeric metric. A `sum` can decrease, but a `counter` cannot. */
 export interface NumberMetric extends Description {
   readonly kind: "counter" | "sum" | "gauge";
   readonly read: (source: Source) => readonly NumberPoint[];
 }
 
-/** A metric that says how durations are spread. */
+/** A duration histogram. */
 export interface DurationsMetric extends Description {
   readonly kind: "histogram";
   readonly read: (source: Source) => readonly DurationsPoint[];
@@ -55,7 +55,7 @@ const REASON = "democracy.reason";
 const STATE = "democracy.state";
 const ELECTION_NAME = "democracy.election";
 const LEADER = "democracy.leader";
-/** Elections that metrics tell apart: each is a series of its own wherever they are collected. */
+/** Caps cardinality, because each election is a separate time series. */
 const MOST_ELECTIONS = 100;
 const THREAD = "democracy.thread";
 const DIRECTION = "network.io.direction";
@@ -75,7 +75,7 @@ function byDirection(sent: number, received: number): NumberPoint[] {
   ];
 }
 
-/** The metrics that are numbers. */
+/** The numeric metrics. */
 export const NUMBERS: readonly NumberMetric[] = [
   {
     name: "democracy.leader.changes",
@@ -178,7 +178,7 @@ export const NUMBERS: readonly NumberMetric[] = [
   },
 ];
 
-/** The metrics that are durations. */
+/** The duration histograms. */
 export const DURATIONS: readonly DurationsMetric[] = [
   {
     name: "democracy.heartbeat.round_trip",

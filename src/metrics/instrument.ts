@@ -1,6 +1,5 @@
 /**
- * The library's metrics as instruments of OpenTelemetry. Only its API is needed, which does nothing, and costs nothing,
- * until the application sets up an SDK.
+ * OpenTelemetry instrumentation. It depends only on the API, which is a no-op until the application sets up an SDK.
  *
  * @module
  */
@@ -17,17 +16,29 @@ import {
 } from "./catalogue.ts";
 import { LeaderChanges } from "./leader_changes.ts";
 
-/** How a member is measured. */
+/** Options for {@linkcode instrument}. */
 export interface InstrumentOptions {
-  /** Whose meters to use; default: the global provider, which must have been set before. */
+  /**
+   * The meter provider to use.
+   *
+   * @default The global provider, which must already be registered
+   */
   readonly meterProvider?: MeterProvider;
-  /** What every point says beside its own attributes, for instance `{ "democracy.cluster": "jobs" }`. */
+  /**
+   * Attributes added to every data point, such as `{ "democracy.cluster": "jobs" }`.
+   *
+   * @default {}
+   */
   readonly attributes?: Attributes;
 }
 
 /**
- * Measures a member with OpenTelemetry: leader changes by reason, whether it leads, token, lease, members, round trips
- * of heartbeats, lateness of timers, and datagrams. To be called after the SDK was set up. Returns what ends it.
+ * Reports a member's metrics to OpenTelemetry: leader changes by reason, leadership, token, lease, members, heartbeat
+ * round trips, timer lateness and datagrams. Call it after setting up the SDK.
+ *
+ * @param democracy The member to observe.
+ * @param options The meter provider and common attributes.
+ * @returns A function that stops reporting.
  *
  * @example
  * ```ts
@@ -78,9 +89,9 @@ function createObservable(meter: Meter, { name, kind, unit, description }: Numbe
 }
 
 /**
- * OpenTelemetry has no histogram that is read when asked. So this is asked at each collection, with the observables and
- * before the histograms, and records what was counted since the last one: as often as it happened, each time with the
- * mean of its class. Classes, counts and sums come out exact.
+ * Emulates an observable histogram, which OpenTelemetry lacks. The returned callback runs with the observables at each
+ * collection, before histograms are read. It records each new sample as the mean of its bucket, which keeps buckets,
+ * counts and sums exact.
  */
 function replayer(meter: Meter, metric: DurationsMetric, source: Source, common: Attributes): () => void {
   const { name, unit, description } = metric;

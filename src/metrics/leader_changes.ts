@@ -1,5 +1,5 @@
 /**
- * Why the lead changed, as one member saw it.
+ * Counts leader changes by reason.
  *
  * @module
  */
@@ -10,21 +10,21 @@ import type { LifecycleEvents } from "../leadership/events.ts";
 /** Counts the changes of leader that a member sees, until it is stopped. */
 export class LeaderChanges {
   /**
-   * How often, by reason: `elected` (this member leads), the reason of a `resigned` event (this member led), `followed`
-   * (another leads) and `lost` (another led, and nobody is known to have followed it).
+   * Counts by reason: `elected` (this member became leader), the reason of a `resigned` event, `followed` (a peer
+   * became leader) and `lost` (a peer stopped leading with no known successor).
    */
   readonly counts: Map<string, number> = new Map([["elected", 0], ["followed", 0], ["lost", 0]]);
   readonly #democracy: Democracy;
   #leader: string | undefined;
 
-  /** Counts from now on. */
+  /** Starts counting. */
   constructor(democracy: Democracy) {
     this.#democracy = democracy;
     this.#leader = democracy.leader()?.id;
     democracy.on("elected", this.#elected).on("resigned", this.#resigned).on("leader", this.#changed);
   }
 
-  /** Counts no more. */
+  /** Stops counting. */
   stop(): void {
     this.#democracy.off("elected", this.#elected).off("resigned", this.#resigned).off("leader", this.#changed);
   }

@@ -1,5 +1,5 @@
 /**
- * What a member measures, for OpenTelemetry and for Prometheus. It does not load with the library itself.
+ * Metrics for OpenTelemetry and Prometheus. The main entry point does not load this module.
  *
  * @example
  * ```ts

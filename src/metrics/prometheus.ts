@@ -1,9 +1,9 @@
 /**
- * The library's metrics as Prometheus reads them.
+ * Renders metrics in the Prometheus text format.
  *
- * Written by hand, in a few lines, because everything is counted already: OpenTelemetry's SDK with its Prometheus
- * exporter is 20 MB and wants a newer Node than this library does, and prom-client would keep a copy of each number.
- * Names are translated as OpenTelemetry's specification of Prometheus compatibility says, so that dashboards fit both.
+ * This is handwritten because the values are already counted. The OpenTelemetry SDK with its Prometheus exporter takes
+ * 20 MB and needs a newer Node than this library, and prom-client would duplicate every value. Names follow
+ * OpenTelemetry's Prometheus compatibility specification, so dashboards work with both.
  *
  * @module
  */
@@ -31,14 +31,23 @@ export class PrometheusText {
   readonly #changes: LeaderChanges;
   readonly #common: Attributes;
 
-  /** Counts changes of leader from now on; every line has the attributes `common` as labels. */
+  /**
+   * Starts counting leader changes.
+   *
+   * @param democracy The member to observe.
+   * @param common Attributes added as labels to every sample. Defaults to none.
+   */
   constructor(democracy: Democracy, common: Attributes = {}) {
     this.#changes = new LeaderChanges(democracy);
     this.#source = { democracy, changes: this.#changes.counts };
     this.#common = common;
   }
 
-  /** All metrics as they are now, in the text format 0.0.4. */
+  /**
+   * Renders the current metrics.
+   *
+   * @returns Text in Prometheus exposition format 0.0.4.
+   */
   render(): string {
     const parts = [
       ...NUMBERS.map((metric) => numbers(metric, this.#source, this.#common)),
@@ -47,13 +56,13 @@ export class PrometheusText {
     return parts.join("");
   }
 
-  /** Counts no more. */
+  /** Stops counting leader changes. */
   stop(): void {
     this.#changes.stop();
   }
 }
 
-/** The name that Prometheus knows a metric by. */
+/** Returns a metric's Prometheus name. */
 export function prometheusName({ name, unit, kind }: NumberMetric | DurationsMetric): string {
   return `${underscored(name)}${UNIT_SUFFIXES[unit] ?? ""}${kind === "counter" ? "_total" : ""}`;
 }

@@ -1,5 +1,5 @@
 /**
- * What is allowed, and yet not wise.
+ * Warnings for valid but risky options.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { CHOSEN } from "./chosen_voters.ts";
 
 const encoder = new TextEncoder();
 
-/** What somebody should know of these options; a message each, without a secret in it. */
+/** Returns warnings about the options. They never include a secret. */
 export function adviceOn({ secrets = [] }: { readonly secrets?: Secrets }): readonly string[] {
   const advice: string[] = [];
   if (secrets.some((secret) => secret !== null && encoder.encode(secret).length < BOUNDS.wiseSecretBytes)) {

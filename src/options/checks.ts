@@ -1,5 +1,5 @@
 /**
- * Checks of single options. Each returns the value with its type, or throws what says why it will not do.
+ * Validators for single options. Each returns the typed value or throws a descriptive error.
  *
  * @module
  */
@@ -10,27 +10,27 @@ import { isPrintable } from "../base/printable.ts";
 
 const encoder = new TextEncoder();
 
-/** A TypeError about an option of the user. */
+/** Creates a TypeError for an option. */
 export function wrongType(name: string, must: string, value: unknown): TypeError {
   return new TypeError(`Cannot join: "${name}" must be ${must}, got ${describe(value)}`);
 }
 
-/** A RangeError about an option of the user. */
+/** Creates a RangeError for an option. */
 export function outOfRange(name: string, must: string, value: unknown): RangeError {
   return new RangeError(`Cannot join: "${name}" must be ${must}, got ${describe(value)}`);
 }
 
-/** What a number must be. */
+/** Constraints on a number. */
 export interface NumberRules {
   readonly min: number;
   readonly max: number;
-  /** `ms`, `bytes`: for the message. */
+  /** The unit shown in errors, such as `ms` or `bytes`. */
   readonly unit?: string;
-  /** Whether fractions are refused. */
+  /** Whether the number must be an integer. */
   readonly whole?: boolean;
 }
 
-/** A number within its bounds. Throws a TypeError where it is no number, a RangeError where it is out of bounds. */
+/** Validates a number. Throws a TypeError for other types and a RangeError if it is out of range. */
 export function checkNumber(name: string, value: unknown, rules: NumberRules): number {
   const unit = rules.unit === undefined ? "" : ` ${rules.unit}`;
   const kind = rules.whole === true ? "a whole number" : "a number";
@@ -48,7 +48,7 @@ export function checkBoolean(name: string, value: unknown): boolean {
   return value;
 }
 
-/** A string that is not empty, printable and not too long. Throws a TypeError or, where it is too long, a RangeError. */
+/** Validates a nonempty, printable string. Throws a RangeError if it is too long and a TypeError otherwise. */
 export function checkText(name: string, value: unknown, maxBytes: number): string {
   if (typeof value !== "string") throw wrongType(name, "a string", value);
   if (value === "") throw new TypeError(`Cannot join: "${name}" must not be empty`);
@@ -69,9 +69,8 @@ export function checkChoice<Choice extends string>(name: string, value: unknown,
 }
 
 /**
- * Refuses a property that is none of `known`, because a misspelt option would silently do nothing.
- *
- * Throws a TypeError that names the closest one, where there is one.
+ * Rejects unknown properties, because a misspelled option would silently do nothing. The TypeError suggests the closest
+ * known name, if any.
  */
 export function checkKnown(options: object, known: readonly string[]): void {
   for (const name of Object.keys(options)) {

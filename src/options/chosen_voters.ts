@@ -1,35 +1,35 @@
 /**
- * Who votes where a list of members is too long for all of them to.
+ * Selects voters in clusters that are too large for every member to vote.
  *
  * @module
  */
 
-/** Members up to which all vote. */
+/** The largest cluster in which all members vote. */
 export const ALL_VOTE = 9;
 /**
- * How many of so many must agree: one more than a majority, because a tenth member may be in some lists already. Six of nine
- * and {@linkcode CHOSEN_QUORUM} of the chosen of ten always share a voter.
+ * The quorum for nine members. It is a majority plus one, because some lists may already contain a tenth member. Six of
+ * nine always overlaps with {@linkcode CHOSEN_QUORUM} of the voters chosen from ten.
  */
 export const ALL_VOTE_QUORUM = 6;
-/** Voters of a larger cluster. */
+/** The number of voters in a larger cluster. */
 export const CHOSEN = 7;
 /**
- * How many of them must agree: one more than a majority. So two lists whose chosen voters differ in up to two still share
- * a voter in any two quorums: 5 + 5 is more than 7 + 2. In a StatefulSet the chosen are the first of any list, so that it may
- * grow from four or more pods to any number: of five chosen ones a majority of the pods before holds at least one.
+ * The quorum of the chosen voters: a majority plus one. Quorums still overlap if two lists differ in up to two voters,
+ * because 5 + 5 > 7 + 2. In a StatefulSet the voters are always the first pods, so it can grow from four or more pods
+ * to any size: any five voters include a member of every earlier majority.
  */
 export const CHOSEN_QUORUM = 5;
 
-/** How many voters must agree where so many members are listed and nobody says how many. */
+/** Returns the default quorum for this number of members. */
 export function chosenQuorum(members: number): "majority" | number {
   if (members > ALL_VOTE) return CHOSEN_QUORUM;
   return members === ALL_VOTE ? ALL_VOTE_QUORUM : "majority";
 }
 
 /**
- * The voters among the canonical addresses of all members: all of up to nine; of more, the seven whose addresses come first in
- * code unit order. It depends on nothing but the set of addresses: not on their order, on who was written twice, on weights, or
- * on who is there; so nobody can read the same list another way.
+ * Selects voters from the members' canonical addresses: all of them if there are up to nine, otherwise the first seven
+ * in code unit order. Order, duplicates, weights and liveness have no effect, so every member derives the same voters
+ * from the same list.
  *
  * @example
  * ```ts

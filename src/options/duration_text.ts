@@ -1,16 +1,16 @@
 /**
- * Durations as people write them in flags and variables.
+ * Parses durations from flags and environment variables.
  *
  * @module
  */
 
 const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
-/** What such a text must be, for messages. */
+/** Describes the accepted format in error messages. */
 export const DURATION = "a duration like 500ms, 10s or 1m30s, or a number of ms";
 
 /**
- * ms, out of `500`, `500ms`, `10s`, `1m30s` or `1.5h`, as Go's flags have them; undefined where the text is none of these.
+ * Parses a Go-style duration (`500`, `500ms`, `10s`, `1m30s` or `1.5h`) into ms. Returns undefined if it is invalid.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * What the user says of a named election.
+ * Options of named elections.
  *
  * @module
  */
@@ -10,33 +10,35 @@ import { describe } from "../errors.ts";
 import { BOUNDS } from "../limits.ts";
 import { checkBoolean, checkChoice, checkKnown, checkNumber, wrongType } from "./checks.ts";
 
-/** How a member stands in a named election. Members should say the same. */
+/** Options for a named election. All members should use the same values. */
 export interface ElectionOptions {
   /**
-   * Who comes first: `"spread"` for a member that is another for each election, so that many elections fall evenly on the members, or
-   * `"weight"` for the heaviest.
+   * How candidates are ranked. `"spread"` ranks them differently in each election, which distributes many elections
+   * evenly. `"weight"` prefers the heaviest member.
    *
    * @default "spread"
    */
   readonly rank?: "spread" | "weight";
   /**
-   * Whether the lead moves to the member that comes first, once that has been healthy for two timeouts; `false`: a leader stays.
+   * Whether leadership moves to the top-ranked member once it has been healthy for two timeouts. If `false`, the
+   * current leader stays.
    *
    * @default true
    */
   readonly rebalance?: boolean;
   /**
-   * ms after an election before `lead` and `whileLeading` begin their work, for resources that cannot check tokens.
+   * Delay between winning an election and starting `lead` or `whileLeading` work, in ms. Use it for resources that
+   * cannot check tokens.
    *
    * @default 0
    */
   readonly settle?: number;
 }
 
-/** The same, checked; `settle` is ms. */
+/** Validated election options. `settle` is in ms. */
 export type ElectionTerms = ContestTerms & { readonly settle: number };
 
-/** Every option; the compiler wants each of them here. */
+/** All option names. The type keeps the list exhaustive. */
 const OPTION_NAMES: { readonly [Name in keyof Required<ElectionOptions>]: true } = {
   rank: true,
   rebalance: true,
@@ -46,11 +48,12 @@ const OPTION_NAMES: { readonly [Name in keyof Required<ElectionOptions>]: true }
 const encoder = new TextEncoder();
 
 /**
- * Checks the name of an election.
+ * Validates an election name.
  *
- * @param name As the user gave it.
- * @returns The same.
- * @throws TypeError Where it is no text, empty or not printable; RangeError where it is longer than 64 bytes of UTF-8.
+ * @param name The user's input.
+ * @returns The name, unchanged.
+ * @throws {TypeError} If it is not a nonempty, printable string.
+ * @throws {RangeError} If it exceeds 64 bytes of UTF-8.
  */
 export function checkElectionName(name: unknown): string {
   if (typeof name !== "string") throw new TypeError(`The name of an election must be a string, got ${describe(name)}`);
@@ -66,7 +69,7 @@ export function checkElectionName(name: unknown): string {
   );
 }
 
-/** Reads what the user says of an election. Throws a TypeError or a RangeError that names the option. */
+/** Validates election options. Throws a TypeError or RangeError that names the invalid option. */
 export function readElectionOptions(options: ElectionOptions): ElectionTerms {
   if (typeof options !== "object" || options === null) throw wrongType("options", "an object", options);
   checkKnown(options, Object.keys(OPTION_NAMES));

@@ -1,5 +1,5 @@
 /**
- * Who votes, as far as the options tell: addresses, peers, how many voters there are and how many must agree.
+ * Validates the options that define the voters: addresses, peers, cluster size and quorum.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import { StaticPeers } from "../discovery/static_peers.ts";
 import { WithVoters } from "../discovery/with_voters.ts";
 import { BOUNDS } from "../limits.ts";
 
-/** Characters of a wrong value that come back as an example of a right one. */
+/** Maximum characters of an invalid value that are reused in the suggested fix. */
 const LONGEST_EXAMPLE = 80;
 
 /** The addresses of this member. */
@@ -27,7 +27,7 @@ export interface OwnAddresses {
 
 type AddressOptions = { readonly [Name in "source" | "advertise" | "peers"]?: unknown };
 
-/** Reads `source` and `advertise`, and their relation. */
+/** Reads `source` and `advertise` and checks that they are consistent. */
 export function readOwnAddresses(options: AddressOptions): OwnAddresses {
   if (options.source === undefined) return amongPeers(options);
   const source = parseAddress(options.source, { label: "source", portZero: true });
@@ -93,7 +93,7 @@ function reaches(source: Address, to: Address): boolean {
   return to.kind === "name" || source.kind === "name" || to.kind === source.kind || source.host === "::";
 }
 
-/** Whom to vote with. */
+/** The voting configuration. */
 export interface Electorate {
   readonly discovery: Discovery;
   readonly clusterSize: number;
@@ -110,7 +110,7 @@ export interface ElectorateOptions {
   readonly quorum?: unknown;
 }
 
-/** Reads `peers`, `voters`, `clusterSize` and `quorum`, and their relations. */
+/** Reads `peers`, `voters`, `clusterSize` and `quorum` and checks that they are consistent. */
 export function readElectorate(options: ElectorateOptions, own: OwnAddresses): Electorate {
   const quorum = readQuorum(options.quorum);
   const given = options.clusterSize === undefined ? undefined : checkNumber("clusterSize", options.clusterSize, {
@@ -131,13 +131,13 @@ export function readElectorate(options: ElectorateOptions, own: OwnAddresses): E
     return { discovery: peers, clusterSize: checkQuorum(quorum, given ?? 1), quorum, fixedVoters: false };
   }
   const { least, most } = countVoters(peers, own.advertise);
-  // In plain democracy each member needs no vote but its own.
+  // With quorum "none" a member needs only its own vote.
   if (given === undefined && most > ALL_VOTE && quorum !== "none") return withChosenVoters(peers, quorum, own);
   if (given !== undefined && given < least) {
     throw outOfRange("clusterSize", `at least ${least}, as many as "peers" and self are`, given);
   }
   const clusterSize = checkQuorum(quorum, given ?? most);
-  // Who says how many vote changes that number by hand, and no rule may change who votes behind it.
+  // A user who sets `clusterSize` manages it manually, so the automatic voter rules must not apply.
   const isRuled = given === undefined && quorum === "majority";
   // A member listed by name would count itself twice until its own name resolves, and the larger count holds for a timeout.
   const isListed = peers.some((peer) => formatAddress(peer) === formatAddress(own.advertise));
@@ -149,14 +149,14 @@ export function readElectorate(options: ElectorateOptions, own: OwnAddresses): E
   };
 }
 
-/** What {@linkcode withVoters} needs beside the lists. */
+/** Additional inputs of {@linkcode withVoters}. */
 interface Count {
   readonly given: number | undefined;
   readonly quorum: "majority" | "none" | number;
   readonly own: OwnAddresses;
 }
 
-/** The user says who votes. */
+/** Builds the electorate from an explicit voter list. */
 function withVoters(peers: Discovery | readonly Address[], value: unknown, { given, quorum, own }: Count): Electorate {
   const addresses = readPeers("voters", value, own.source);
   const voters = [...new Set(addresses.map(formatAddress))];
@@ -170,7 +170,7 @@ function withVoters(peers: Discovery | readonly Address[], value: unknown, { giv
   return { discovery: new WithVoters(found, new StaticPeers(voters), clusterSize), clusterSize, quorum, fixedVoters };
 }
 
-/** The list is too long for all to vote. */
+/** Builds the electorate for a list that is too long for every member to vote. */
 function withChosenVoters(
   peers: readonly Address[],
   quorum: "majority" | number,
@@ -238,7 +238,7 @@ function checkQuorum(quorum: "majority" | "none" | number, clusterSize: number):
   return clusterSize;
 }
 
-/** What somebody has written in one string, as the array that it should be. */
+/** Formats a delimited string as the array that the user should have passed. */
 function listIn(text: string): string {
   const addresses = text.slice(0, LONGEST_EXAMPLE).split(/[\s,;]+/u).filter((each) => each !== "");
   return `[${addresses.map((each) => describe(each)).join(", ")}]`;
@@ -264,7 +264,7 @@ function readPeers(option: "peers" | "voters", value: unknown, source?: Address)
   });
 }
 
-/** How many voters there are at least, if a host name turns out to be self, and at most. */
+/** Returns bounds on the voter count. The lower bound applies if a host name turns out to be this member. */
 function countVoters(peers: readonly Address[], self: Address): { readonly least: number; readonly most: number } {
   const distinct = new Set(peers.map(formatAddress));
   if (distinct.has(formatAddress(self))) return { least: distinct.size, most: distinct.size };

@@ -1,5 +1,5 @@
 /**
- * The options that do not concern who votes, each with its default and its relations.
+ * Validation and defaults for the options that do not affect voting.
  *
  * @module
  */
@@ -14,10 +14,10 @@ import { defaultLogger, isLogger, type Logger } from "../logger.ts";
 import type { Secrets } from "../wire/wire.ts";
 import { checkBoolean, checkChoice, checkNumber, checkText, outOfRange, wrongType } from "./checks.ts";
 
-/** What a member is. */
+/** A member's identity. */
 export interface Identity {
   readonly id: string;
-  /** Whether nobody has chosen the id. */
+  /** Whether the id was generated. */
   readonly anonymous: boolean;
   readonly weight: number;
   readonly cluster: string;
@@ -40,7 +40,7 @@ export function readIdentity(given: { readonly [Name in Exclude<keyof Identity, 
 export function readWeight(weight: unknown): number {
   if (typeof weight !== "number") throw wrongType("weight", "a number", weight);
   if (!Number.isFinite(weight)) throw outOfRange("weight", "a finite number", weight);
-  // Of 0 and -0 neither is heavier, so one of them must be enough.
+  // Normalize -0 to 0, because they rank equally.
   return weight + 0;
 }
 
@@ -49,13 +49,13 @@ function randomId(): string {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-/** 32 random bits, put in the middle of their step so that neither 0 nor 1 comes out. */
+/** Returns a weight from 32 random bits, offset by half a step to exclude 0 and 1. */
 function randomWeight(): number {
   const [bits = 0] = crypto.getRandomValues(new Uint32Array(1));
   return (bits + 0.5) / 2 ** 32;
 }
 
-/** How fast a member is. All in ms. */
+/** A member's timings in ms. */
 export interface Durations {
   readonly interval: number;
   readonly timeout: number;
@@ -67,7 +67,7 @@ export interface Durations {
 /** The options that {@linkcode readDurations} reads. */
 type DurationOption = "interval" | "timeout" | "stallTimeout" | "quarantine" | "preempt";
 
-/** Reads `interval`, `timeout`, `stallTimeout`, `quarantine` and `preempt`, and their relations. */
+/** Reads `interval`, `timeout`, `stallTimeout`, `quarantine` and `preempt` and checks that they are consistent. */
 export function readDurations(given: { readonly [Name in DurationOption]?: unknown }): Durations {
   const { minInterval, maxTimeout, minIntervalsPerTimeout, maxStallTimeout } = BOUNDS;
   const maxInterval = maxTimeout / minIntervalsPerTimeout;
@@ -113,7 +113,7 @@ function readPreempt(value: unknown, timeout: number): number | undefined {
   return checkNumber("preempt.after", value.after, { min: 0, max: BOUNDS.maxPreemptAfter, unit: "ms" });
 }
 
-/** Reads `secret`. No error shows one. */
+/** Reads `secret`. Errors never include its value. */
 export function readSeal({ secret }: { readonly secret?: unknown }): { readonly secrets: Secrets } {
   if (secret === undefined) return { secrets: [] };
   if (typeof secret === "string") return { secrets: [checkSecret("secret", secret)] };
@@ -138,7 +138,7 @@ function checkSecret(name: string, value: unknown): string {
   return value;
 }
 
-/** How a member speaks. */
+/** A member's messaging settings. */
 export interface Messaging {
   readonly channels: readonly string[];
   readonly maxPacketSize: number;

@@ -1,5 +1,5 @@
 /**
- * Secrets as they stand in variables and files.
+ * Parses secrets from environment variables and files.
  *
  * @module
  */
@@ -10,7 +10,8 @@ import { readFileSync } from "node:fs";
 const UNSEALED = "(unsealed)";
 
 /**
- * The secrets in a text, one a line; spaces at a line's end and empty lines are none. The first seals, all open.
+ * Parses one secret per line, ignoring trailing whitespace and empty lines. The first secret encrypts, and all can
+ * decrypt.
  *
  * @example
  * ```ts
@@ -29,9 +30,9 @@ export function secretOfLine(line: string): string | null {
 }
 
 /**
- * The secrets in a file, as {@linkcode secretsIn} finds them.
+ * Reads secrets from a file. See {@linkcode secretsIn}.
  *
- * @throws TypeError Where the file cannot be read, or has none; it names the file, and nothing of what stands in it.
+ * @throws {TypeError} If the file is unreadable or has no secrets. The message never includes its contents.
  */
 export function secretsOfFile(path: string): (string | null)[] {
   let text: string;

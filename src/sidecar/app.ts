@@ -1,8 +1,8 @@
 /**
  * The sidecar's endpoints.
  *
- * Routed by Hono: it is built on the web's Request and Response, has no dependencies, and is tested by its authors
- * on Deno and on Node.
+ * Routing uses Hono, which is built on the standard Request and Response, has no dependencies, and is tested upstream
+ * on Deno and Node.
  *
  * @module
  */
@@ -16,17 +16,17 @@ import { isKnownHost, readHostNames } from "./host_check.ts";
 import { leaderElectorResponse } from "./leader_elector.ts";
 import type { Sidecar, SidecarElection } from "./sidecar.ts";
 
-/** How a sidecar is to be served. */
+/** Options for {@linkcode createApp}. */
 export interface AppOptions {
   /** Who knows it may `POST /resign`, `/cordon` and `/uncordon`; without it nobody may. */
   readonly resignToken?: string;
-  /** Host names that requests may be for, beside IP addresses and `localhost`; see `readHostNames`. */
+  /** Allowed host names in addition to IP addresses and `localhost`. See `readHostNames`. */
   readonly hosts?: readonly string[];
-  /** Adds routes of its own; they come before the answer to every other path. */
+  /** Adds routes ahead of the catch-all route. */
   readonly extend?: (app: SidecarApp) => void;
 }
 
-/** The endpoints; each request comes with who asks. */
+/** The Hono app. Each request carries its client's identity. */
 export type SidecarApp = Hono<{ Bindings: { readonly client: string } }>;
 
 const ENDPOINTS = [
@@ -44,16 +44,16 @@ const ENDPOINTS = [
   "/uncordon",
 ];
 
-/** Who asks for `/leader/` means `/leader`: answered like any other path, every member would be the leader to a balancer. */
+/**
+ * Strips a trailing slash from known endpoints. Otherwise `/leader/` would hit the catch-all route, and a load balancer
+ * would see every member as the leader.
+ */
 function pathOf(request: Request): string {
   const path = new URL(request.url).pathname;
   return path.endsWith("/") && ENDPOINTS.includes(path.slice(0, -1)) ? path.slice(0, -1) : path;
 }
 
-/**
- * The endpoints of a sidecar, as an app of Hono. A path that is none of them is answered as the leader-elector sidecar
- * answers every path.
- */
+/** Creates the sidecar's Hono app. Unknown paths get the leader-elector sidecar's response. */
 export function createApp(sidecar: Sidecar, options: AppOptions = {}): SidecarApp {
   const app: SidecarApp = new Hono({ getPath: pathOf });
   const hosts = readHostNames(options.hosts ?? []);
@@ -133,7 +133,7 @@ function authorize(action: string, req: HonoRequest, token: string | undefined):
   return json({ error: `${action} takes the right bearer token` }, 401, { "www-authenticate": "Bearer" });
 }
 
-/** Compares in a time that tells nothing, whatever the lengths. */
+/** Compares in constant time, even if the lengths differ. */
 function isSame(one: string, other: string): boolean {
   const digest = (value: string): Uint8Array => createHash("sha256").update(value).digest();
   return timingSafeEqual(digest(one), digest(other));

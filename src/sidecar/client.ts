@@ -1,5 +1,5 @@
 /**
- * Who asks, for caps on what one of them may take.
+ * Identifies clients for per-client limits.
  *
  * @module
  */
@@ -7,9 +7,9 @@
 import { canonicalHost } from "../base/address.ts";
 
 /**
- * What stands for a client: its IPv4 address, or the first 64 bits of its IPv6 address, of which one machine has all the rest.
+ * Returns a client's key: its IPv4 address, or its IPv6 /64 prefix, because one machine can own a whole /64.
  *
- * @param address An IP address as a socket reports it; undefined where the connection is gone.
+ * @param address The socket's remote IP address, or undefined if the connection is closed.
  *
  * @example
  * ```ts
@@ -27,17 +27,17 @@ export function clientOf(address: string | undefined): string {
   return [...head, ...zeros, ...tail ?? []].slice(0, 4).join(":");
 }
 
-/** How many of something each client has. */
+/** Counts a resource per client. */
 export class PerClient {
   readonly #most: number;
   readonly #counts = new Map<string, number>();
 
-  /** `most` is how many one may have. */
+  /** `most` is the limit per client. */
   constructor(most: number) {
     this.#most = most;
   }
 
-  /** One more for this client; false where it has all that it may. */
+  /** Increments the client's count. Returns false if it is at the limit. */
   add(client: string): boolean {
     const count = this.#counts.get(client) ?? 0;
     if (count >= this.#most) return false;
@@ -45,7 +45,7 @@ export class PerClient {
     return true;
   }
 
-  /** One less. */
+  /** Decrements the client's count. */
   remove(client: string): void {
     const count = this.#counts.get(client) ?? 0;
     if (count > 1) this.#counts.set(client, count - 1);

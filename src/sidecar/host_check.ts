@@ -1,9 +1,9 @@
 /**
- * Whether a request was meant for this server.
+ * Protects against DNS rebinding.
  *
- * A page that somebody opens in a browser may have its own name resolve to this server's address (DNS rebinding), and then
- * reads what is served here as if it were its own. The name is still in the header `Host`, so that only names that are
- * known to be this server's are answered. An IP address is no name: nobody can have it resolve to another.
+ * A web page can make its own host name resolve to this server and then read responses as same-origin. The `Host`
+ * header still carries that name, so the server accepts only known names. IP addresses are always accepted, because
+ * they cannot be rebound.
  *
  * @module
  */
@@ -11,15 +11,15 @@
 import { canonicalHost } from "../base/address.ts";
 import { describe } from "../errors.ts";
 
-/** `example.org`, `.example.org` for all names that end so, or `*`. */
+/** Matches `example.org`, `.example.org` (any subdomain) or `*`. */
 const NAME = /^(?:\*|\.?[a-z0-9_](?:[a-z0-9_-]*[a-z0-9_])?(?:\.[a-z0-9_](?:[a-z0-9_-]*[a-z0-9_])?)*)$/u;
 
 /**
- * Reads the names that a server is known by.
+ * Validates the allowed host names.
  *
- * @param names Each `example.org`, `.example.org` for every name below it, or `*` for any name at all.
- * @returns The same in lower case.
- * @throws TypeError Where one of them is none of these.
+ * @param names Patterns: `example.org`, `.example.org` (any subdomain) or `*` (any name).
+ * @returns The patterns in lower case.
+ * @throws {TypeError} If a pattern is invalid.
  */
 export function readHostNames(names: readonly string[]): readonly string[] {
   return names.map((name) => {
@@ -32,11 +32,11 @@ export function readHostNames(names: readonly string[]): readonly string[] {
 }
 
 /**
- * Whether the header names this server: an IP address, `localhost`, or one of `names`, whatever the port. HTTP/1.0 has no such
- * header, and no browser speaks that.
+ * Whether the header is an IP address, `localhost` or one of `names`, ignoring the port. A missing header is accepted:
+ * it implies HTTP/1.0, which browsers do not use.
  *
- * @param header The header `Host` of a request.
- * @param names As {@linkcode readHostNames} returns them.
+ * @param header The request's `Host` header.
+ * @param names The result of {@linkcode readHostNames}.
  *
  * @example
  * ```ts

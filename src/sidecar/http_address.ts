@@ -1,5 +1,5 @@
 /**
- * Where HTTP is served.
+ * The HTTP listen address.
  *
  * @module
  */
@@ -12,13 +12,12 @@ export interface HttpAddress {
   readonly port: number;
 }
 
-/** This machine only, at the port that programs for the leader-elector sidecar ask. */
+/** Loopback, on the port that leader-elector clients expect. */
 export const DEFAULT_HTTP: HttpAddress = { host: "127.0.0.1", port: 4040 };
 
 /**
- * Reads `127.0.0.1:4040`, `[::1]:4040`, `4040` (this machine only) and, as Go's flags have it, `:4040` (all interfaces).
- *
- * Throws a TypeError or a RangeError for anything else.
+ * Parses `127.0.0.1:4040`, `[::1]:4040`, `4040` (loopback) or the Go-style `:4040` (all interfaces). Throws a TypeError
+ * or RangeError for anything else.
  */
 export function parseHttpAddress(text: string): HttpAddress {
   const [, ipv6, name, digits] = /^(?:(?:\[([0-9a-f:.]+)\]|([^:[\]\s/]*)):)?([0-9]{1,5})$/iu.exec(text) ?? [];
@@ -31,7 +30,7 @@ export function parseHttpAddress(text: string): HttpAddress {
   return { host: ipv6 ?? (name || "0.0.0.0"), port };
 }
 
-/** The address as text, for people and for URLs. */
+/** Formats the address for display and URLs. */
 export function formatHttpAddress({ host, port }: HttpAddress): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }

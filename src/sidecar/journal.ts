@@ -1,23 +1,23 @@
 /**
- * The last things that happened, numbered, so that a reader of server-sent events can go on where it stopped.
+ * A numbered log of recent events that lets server-sent event clients resume.
  *
  * @module
  */
 
-/** Something that happened. */
+/** A logged event. */
 export interface Entry {
   /** Grows by one with each entry. */
   readonly sequence: number;
   /** The name of the event. */
   readonly event: string;
-  /** JSON in one line. */
+  /** Single-line JSON. */
   readonly data: string;
 }
 
-/** The newest entries, as many as its capacity allows. */
+/** A bounded log of the newest entries. */
 export class Journal {
   readonly #capacity: number;
-  /** Numbers of another start of this program mean nothing here. */
+  /** Distinguishes this run's ids from those of earlier runs. */
   readonly #epoch = crypto.randomUUID().slice(0, 8);
   readonly #entries: Entry[] = [];
   #last = 0;
@@ -31,29 +31,29 @@ export class Journal {
     return this.#last;
   }
 
-  /** Takes an entry, and forgets the oldest where there are too many. */
+  /** Appends an entry and evicts the oldest if the log is full. */
   append(event: string, data: unknown): void {
     this.#last++;
     this.#entries.push({ sequence: this.#last, event, data: JSON.stringify(data) });
     if (this.#entries.length > this.#capacity) this.#entries.shift();
   }
 
-  /** Whether everything after that number is still known. */
+  /** Whether all entries after `sequence` are still available. */
   reaches(sequence: number): boolean {
     return sequence <= this.#last && sequence >= this.#last - this.#entries.length;
   }
 
-  /** The entry after that number, where there is one. */
+  /** Returns the entry after `sequence`, if any. */
   after(sequence: number): Entry | undefined {
     return this.#entries[sequence - this.#last + this.#entries.length];
   }
 
-  /** What a reader is told of a number, and gives back as `Last-Event-ID`. */
+  /** Returns the event id for a sequence number. Clients send it back as `Last-Event-ID`. */
   idOf(sequence: number): string {
     return `${this.#epoch}-${sequence}`;
   }
 
-  /** The number behind such an id; undefined for one of another start, or of somebody's invention. */
+  /** Parses an event id. Returns undefined if it is invalid or from another run. */
   sequenceOf(id: string): number | undefined {
     const [, epoch, digits] = /^([0-9a-f]{8})-([0-9]{1,15})$/u.exec(id) ?? [];
     return epoch === this.#epoch ? Number(digits) : undefined;

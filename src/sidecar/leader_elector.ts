@@ -1,26 +1,30 @@
 /**
- * What Kubernetes' leader-elector sidecar 0.5 answers, byte for byte, so that programs written for it run unchanged.
+ * Reproduces the responses of the Kubernetes leader-elector sidecar 0.5 byte for byte, so that its clients work
+ * unchanged.
  *
  * @module
  */
 
 const encoder = new TextEncoder();
 
-/** JSON as Go writes it: its characters that HTML or JavaScript would stumble over are escaped. */
+/** Encodes a JSON string like Go, which escapes characters that are unsafe in HTML or JavaScript. */
 function goString(text: string): string {
-  // Escapes are matched as wholes: the second half of an escaped backslash begins none.
+  // Match whole escapes, so that the second half of an escaped backslash does not start a new one.
   return JSON.stringify(text).replace(/\\.|[<>&\u2028\u2029]/gu, (match) => {
     if (match.length === 1) return `\\u${match.charCodeAt(0).toString(16).padStart(4, "0")}`;
     return match === "\\b" ? "\\u0008" : match === "\\f" ? "\\u000c" : match;
   });
 }
 
-/** `{"name":"<id>"}` without a line break, and an empty name when nobody is known to lead. */
+/** Returns `{"name":"<id>"}` without a newline. The name is empty if no leader is known. */
 export function leaderElectorBody(leader: string): string {
   return `{"name":${goString(leader)}}`;
 }
 
-/** The same for every path, method and member. Go's server guesses the type from the first bytes: it says text. */
+/**
+ * Returns the response, which is the same for every path, method and member. Go's server sniffs its content type as
+ * plain text.
+ */
 export function leaderElectorResponse(leader: string): Response {
   const body = encoder.encode(leaderElectorBody(leader));
   return new Response(body, {
@@ -28,7 +32,7 @@ export function leaderElectorResponse(leader: string): Response {
   });
 }
 
-/** What the nais elector sends on `/sse`; it leaves out what is empty. */
+/** Returns the nais elector's `/sse` payload, which omits empty fields. */
 export function naisBody(leader: string, since: Date | undefined): string {
   const name = leader === "" ? [] : [`"name":${goString(leader)}`];
   const lastUpdate = since === undefined ? [] : [`"last_update":"${since.toISOString().replace(/\.\d+Z$/u, "Z")}"`];

@@ -1,12 +1,12 @@
 /**
- * What the clients of the sidecar may cost. Durations are ms.
+ * Resource limits for sidecar clients. Durations are in ms.
  *
  * @module
  */
 
 /**
- * Nothing here takes a body, so a request that is not there whole in a few seconds is none. Connections that say nothing are
- * soon let go, before probes of a machine's own find no place among them and have it restarted.
+ * No endpoint takes a body, so a valid request arrives within seconds. Silent connections are closed early. Otherwise
+ * they could crowd out health probes and cause a restart.
  */
 export const CONNECTION_LIMITS = {
   connections: 512,
@@ -16,7 +16,7 @@ export const CONNECTION_LIMITS = {
   connectionsCheckingInterval: 1000,
 } as const;
 
-/** Events that are kept, and those who read them as they come. */
+/** Limits on retained events and their subscribers. */
 export const EVENT_LIMITS = {
   entries: 256,
   readers: 256,

@@ -1,8 +1,8 @@
 /**
- * HTTP on one address.
+ * The HTTP server.
  *
- * The server is that of `node:http` in Deno and Node alike, behind Hono's own adapter: it stops reading from a response
- * while its reader is slow, in both runtimes.
+ * Both Deno and Node use `node:http` behind Hono's adapter, which applies backpressure for slow clients in both
+ * runtimes.
  *
  * @module
  */
@@ -16,27 +16,27 @@ import type { HttpAddress } from "./http_address.ts";
 import { formatHttpAddress } from "./http_address.ts";
 import { CONNECTION_LIMITS } from "./limits.ts";
 
-/** A server that listens. */
+/** A listening server. */
 export interface Listening {
-  /** `host:port`; where port 0 was asked for, the one that was chosen. */
+  /** The bound `host:port`, with the actual port if 0 was requested. */
   readonly address: string;
-  /** Ends all connections, and resolves when nothing of the server is left. */
+  /** Closes all connections and resolves once the server has stopped. */
   close(): Promise<void>;
 }
 
-/** ms that answers have left to arrive when the server closes, and ms between two looks. */
+/** The drain timeout on close and its polling interval, in ms. */
 const FAREWELL = { patience: 500, step: 20 } as const;
 
-/** Answers a request of a client, which is told by {@linkcode clientOf}. */
+/** Handles a request. `client` comes from {@linkcode clientOf}. */
 export type Answer = (request: Request, client: string) => Response | Promise<Response>;
 
-/** Serves answers. Rejects with an Error that says what to do when the address cannot be had. */
+/** Starts the server. Rejects with an actionable error if the address cannot be bound. */
 export async function listen(answer: Answer, address: HttpAddress): Promise<Listening> {
-  // The host name stands in for the header of requests that have none, as HTTP/1.0 allows.
+  // `hostname` below is the fallback for HTTP/1.0 requests without a Host header.
   const { connections, connectionsPerClient, ...serverOptions } = CONNECTION_LIMITS;
   const fetch = async (request: Request, { incoming }: HttpBindings | Http2Bindings): Promise<Response> => {
     const response = await answer(request, clientOf(incoming.socket.remoteAddress));
-    // No answer is to be taken for anything but what it says it is.
+    // Prevent MIME sniffing.
     response.headers.set("x-content-type-options", "nosniff");
     return response;
   };
@@ -60,7 +60,7 @@ export async function listen(answer: Answer, address: HttpAddress): Promise<List
   };
 }
 
-/** Answers that are on their way still arrive, if they do soon. */
+/** Closes the server after briefly draining in-flight responses. */
 async function close(server: ReturnType<typeof createAdaptorServer>): Promise<void> {
   const closed = new Promise<true>((resolve) => server.close(() => resolve(true)));
   for (let waited = 0; waited < FAREWELL.patience; waited += FAREWELL.step) {

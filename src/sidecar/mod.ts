@@ -1,5 +1,5 @@
 /**
- * A member of an election for programs in other languages: HTTP on this machine.
+ * Exposes a member over local HTTP for programs in other languages.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Whether the loop of the election is alive.
+ * Liveness check for the election loop.
  *
  * @module
  */
@@ -7,14 +7,14 @@
 import { clearInterval, setInterval } from "node:timers";
 import type { Democracy } from "../democracy.ts";
 
-/** Looks in vain this often before it says that the loop is dead. */
+/** Checks without progress before the loop is considered dead. */
 const LOOKS_IN_VAIN = 3;
-/** The shortest time between two looks, in ms. */
+/** Minimum time between checks, in ms. */
 const SHORTEST = 1000;
 
 /**
- * Watches the ticks of a member's loop, of which there is at least one each `timeout`. Looks are counted, not time: after
- * a pause of the whole process nothing is known yet, and nobody shall be killed for it.
+ * Watches a member's loop, which ticks at least once per `timeout`. It counts checks rather than elapsed time, so that
+ * a pause of the whole process does not get the member killed.
  */
 export class Pulse {
   readonly #democracy: Democracy;
@@ -23,7 +23,7 @@ export class Pulse {
   #inVain = 0;
   #failed = false;
 
-  /** Watches from now on; `timeout` is the member's own. */
+  /** Starts watching. `timeout` is the member's timeout. */
   constructor(democracy: Democracy, timeout: number) {
     this.#democracy = democracy;
     this.#timer = setInterval(() => this.#look(), Math.max(SHORTEST, timeout));
@@ -31,13 +31,13 @@ export class Pulse {
     democracy.on("error", this.#fail);
   }
 
-  /** Whether the loop has moved lately, and has not failed. */
+  /** Whether the loop has ticked recently and has not failed. */
   alive(): boolean {
     if (this.#inVain > 0 && this.#count() !== this.#ticks) this.#inVain = 0;
     return !this.#failed && this.#inVain < LOOKS_IN_VAIN;
   }
 
-  /** Watches no more. */
+  /** Stops watching. */
   stop(): void {
     clearInterval(this.#timer);
     this.#democracy.off("error", this.#fail);

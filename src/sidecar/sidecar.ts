@@ -1,5 +1,5 @@
 /**
- * A member as others on its machine see it over HTTP.
+ * The member state that the sidecar serves over HTTP.
  *
  * @module
  */
@@ -18,15 +18,15 @@ import { EVENT_LIMITS } from "./limits.ts";
 import { Pulse } from "./pulse.ts";
 import { type Feed, formatEvent, Streams } from "./streams.ts";
 
-/** What a sidecar is about. */
+/** Options for a {@linkcode Sidecar}. */
 export interface SidecarOptions {
-  /** The member that is asked. */
+  /** The member to expose. */
   readonly democracy: Democracy;
-  /** The name of the election, for the answers. */
+  /** The cluster name shown in responses. */
   readonly cluster: string;
   /** The member's own `timeout`, in ms. */
   readonly timeout: number;
-  /** The named elections in which the member is to stand; none unless set. */
+  /** The named elections to enter. Defaults to none. */
   readonly elections?: readonly string[];
 }
 
@@ -35,19 +35,19 @@ export interface SidecarElection {
   readonly name: string;
   /** Whether the member leads it at this instant. */
   readonly leading: boolean;
-  /** Its fencing token there while it leads. */
+  /** The member's fencing token while it leads this election. */
   readonly token: number | null;
-  /** Who leads it, as the member knows. */
+  /** The leader as seen by the member. */
   readonly leader: LeaderInfo | null;
 }
 
-/** A voter as `GET /state` has it: with times in ISO 8601. */
+/** A voter in `GET /state`, with ISO 8601 times. */
 export type SidecarVoter = Omit<VoterInfo, "since" | "until"> & {
   readonly since: string | null;
   readonly until: string | null;
 };
 
-/** What `GET /state` answers. */
+/** The response of `GET /state`. */
 export interface SidecarState {
   /** The name of the member. */
   readonly id: string;
@@ -56,29 +56,29 @@ export interface SidecarState {
   readonly source: string;
   /** Whether its socket is bound. */
   readonly joined: boolean;
-  /** Whether it does its part: it has joined, may vote if it is a voter, and does not end. */
+  /** Whether it has joined, may vote (if it is a voter) and is not closing. */
   readonly ready: boolean;
   /** Whether it leads at this instant. */
   readonly leading: boolean;
   /** Its fencing token while it leads. */
   readonly token: number | null;
-  /** ms that its lease has left. */
+  /** The remaining lease time in ms. */
   readonly remaining: number;
-  /** Who leads as it knows, and since when it knows. */
+  /** The known leader and when the member learned of it. */
   readonly leader: (LeaderInfo & { readonly since: string }) | null;
-  /** Who of the voters answers, and why nobody leads; `null` while somebody does. */
+  /** The voters' states. `why` explains a missing leader and is otherwise `null`. */
   readonly quorum: Omit<QuorumInfo, "voters"> & { readonly voters: readonly SidecarVoter[] };
   /** The named elections that it knows of. */
   readonly elections: readonly SidecarElection[];
   /** The members that are alive, self included. */
   readonly members: readonly NodeInfo[];
-  /** What was ignored and why, how often since the start, and the address that the last of it came from, where it came from one. */
+  /** Drop counts by reason since startup, each with the last sender's address if known. */
   readonly dropped: readonly { readonly reason: string; readonly times: number; readonly from: string | null }[];
-  /** When this was said. */
+  /** The time of this snapshot. */
   readonly at: string;
 }
 
-/** What the HTTP server shows of one member, kept up to date. */
+/** Tracks a member's state for the HTTP server. */
 export class Sidecar {
   readonly cluster: string;
   readonly democracy: Democracy;
@@ -87,15 +87,15 @@ export class Sidecar {
   readonly #journal = new Journal(EVENT_LIMITS.entries);
   readonly #streams = new Streams(EVENT_LIMITS);
   readonly #stopListening: (() => void)[];
-  /** Those in which the member stands. */
+  /** The elections that the member has entered. */
   readonly #elections = new Map<string, NamedElection>();
   #joined = false;
   #ending = false;
-  /** When the leader changed last, and how often it did. */
+  /** The time of the last leader change, and the number of changes. */
   #since: Date | undefined;
   #changes = 0;
 
-  /** Watches the member from now on. */
+  /** Starts watching the member. */
   constructor({ democracy, cluster, timeout, elections = [] }: SidecarOptions) {
     this.democracy = democracy;
     this.cluster = cluster;
@@ -108,62 +108,62 @@ export class Sidecar {
       leader: (leader) => this.#change(leader),
       elected: (detail) => this.#note("elected", detail),
       resigned: (detail) => this.#note("resigned", detail),
-      // Of a member that failed `/healthz` tells.
+      // `/healthz` reports failures.
       error: undefined,
     });
     this.#stopListening = [stopListening, ...elections.map((name) => this.#stand(name))];
     democracy.ready.then(() => this.#joined = true, () => {});
   }
 
-  /** Whether the socket is bound; whether it leads does not matter. */
+  /** Whether the socket is bound, regardless of leadership. */
   get joined(): boolean {
     return this.#joined;
   }
 
-  /** Whether the member does its part, see `isReady` of Democracy. */
+  /** Whether the member is ready. See `Democracy.isReady`. */
   get ready(): boolean {
     return this.democracy.isReady();
   }
 
-  /** Why it does not. */
+  /** Explains why the member is not ready. */
   get unready(): string {
     if (this.#ending) return "the member ends, and votes as long as the others need its vote";
     return this.#joined ? "the member does not vote yet, or no quorum counts it in" : "the member has not joined";
   }
 
-  /** The member was told to end. */
+  /** Marks the member as shutting down. */
   end(): void {
     this.#ending = true;
   }
 
-  /** How many readers of server-sent events there are. */
+  /** The number of server-sent event readers. */
   get readers(): number {
     return this.#streams.size;
   }
 
-  /** Whether the loop of the election moves. */
+  /** Whether the election loop is making progress. */
   get alive(): boolean {
     return this.#pulse.alive();
   }
 
-  /** The leader's name, or nothing. */
+  /** Returns the leader's id, or an empty string. */
   leaderName(): string {
     return this.democracy.leader()?.id ?? "";
   }
 
-  /** The named elections that the member knows of, in the order of their names. */
+  /** Returns the known named elections, sorted by name. */
   elections(): SidecarElection[] {
     const { democracy } = this;
     return Object.entries(democracy.elections()).sort(([left], [right]) => left < right ? -1 : 1)
       .map(([name, leader]) => this.#describe(name, leader));
   }
 
-  /** One named election, whether it is known or not. */
+  /** Describes a named election, even an unknown one. */
   election(name: string): SidecarElection {
     return this.#describe(name, this.democracy.elections()[name] ?? null);
   }
 
-  /** What stands in that election; undefined where the member does not. */
+  /** Returns the election if the member has entered it. */
   standing(name: string): NamedElection | undefined {
     return this.#elections.get(name);
   }
@@ -173,7 +173,7 @@ export class Sidecar {
     return { name, leading: own?.isLeader() ?? false, token: own?.token ?? null, leader };
   }
 
-  /** Stands in a named election, and tells what happens there; returns what tells no more. */
+  /** Enters a named election and records its events. Returns a function that stops recording. */
   #stand(name: string): () => void {
     const election = this.democracy.election(name);
     this.#elections.set(name, election);
@@ -188,7 +188,7 @@ export class Sidecar {
     });
   }
 
-  /** All that is known. */
+  /** Returns a snapshot of the full state. */
   state(): SidecarState {
     const { democracy } = this;
     const leader = democracy.leader();
@@ -216,20 +216,23 @@ export class Sidecar {
   }
 
   /**
-   * What happens, from now on or from after `lastEventId`: a reader that starts, or whose place is forgotten, is
-   * told the state first. Undefined when too many read already, or too many of this client.
+   * Opens an event stream that resumes after `lastEventId`. A new reader, or one whose position has been evicted,
+   * receives the state first. Returns undefined if the total or per-client reader limit is reached.
    */
   events(lastEventId: string | undefined, client: string): ReadableStream<Uint8Array> | undefined {
     const known = lastEventId === undefined ? undefined : this.#journal.sequenceOf(lastEventId);
     return this.#streams.open(this.#follow, known, client);
   }
 
-  /** The leader in the form of the nais elector, at once and on each change. Undefined where {@linkcode Sidecar.events} is. */
+  /**
+   * Streams the leader in the nais elector's format, immediately and on each change. Has the same limits as
+   * {@linkcode Sidecar.events}.
+   */
   naisEvents(client: string): ReadableStream<Uint8Array> | undefined {
     return this.#streams.open(this.#followLeader, undefined, client);
   }
 
-  /** Watches no more, and lets all readers go. */
+  /** Stops watching and disconnects all readers. */
   stop(): void {
     for (const stop of this.#stopListening) stop();
     this.#pulse.stop();

@@ -1,6 +1,6 @@
 /**
- * Server-sent events to many readers, at a bounded cost: a reader is a cursor, and what it has not taken yet is not
- * made yet. Who reads slowly skips what was forgotten in the meantime; who does not read at all is let go.
+ * Streams server-sent events to many readers at bounded cost. Each reader is a cursor, and its output is generated on
+ * demand. Slow readers skip evicted events. Stalled readers are disconnected.
  *
  * https://html.spec.whatwg.org/multipage/server-sent-events.html
  *
@@ -10,24 +10,24 @@
 import { clearInterval, setInterval } from "node:timers";
 import { PerClient } from "./client.ts";
 
-/** What a reader at `cursor` is told next, and where it is then; undefined while there is nothing new. */
+/** Returns the next output and cursor for a reader at `cursor`, or undefined if nothing is new. */
 export type Feed = (cursor: number | undefined) => { readonly text: string; readonly cursor: number } | undefined;
 
-/** What readers may cost. */
+/** Resource limits for readers. */
 export interface StreamLimits {
-  /** Readers at a time. */
+  /** Maximum concurrent readers. */
   readonly readers: number;
-  /** Of one client. */
+  /** Maximum concurrent readers per client. */
   readonly readersPerClient: number;
-  /** ms between two signs of life to a reader; they keep proxies from closing, and find readers that are gone. */
+  /** Time between keep-alives, in ms. They stop proxies from closing the connection and detect dead readers. */
   readonly keepAlive: number;
-  /** ms that a reader may leave lying what it was sent. */
+  /** How long a reader may leave data unread, in ms. */
   readonly patience: number;
 }
 
 const encoder = new TextEncoder();
 
-/** An event as it goes over the line; `data` has no line breaks. */
+/** Formats a server-sent event. `data` must not contain line breaks. */
 export function formatEvent(
   data: string,
   { event, id }: { readonly event?: string; readonly id?: string } = {},
@@ -50,12 +50,12 @@ export class Streams {
     this.#timer.unref();
   }
 
-  /** How many read now. */
+  /** The current number of readers. */
   get size(): number {
     return this.#readers.size;
   }
 
-  /** A new reader, of this client; undefined where there are too many, or too many of that one. */
+  /** Opens a stream. Returns undefined if the total or per-client limit is reached. */
   open(feed: Feed, cursor: number | undefined, client: string): ReadableStream<Uint8Array> | undefined {
     if (this.#readers.size >= this.#limits.readers || !this.#perClient.add(client)) return undefined;
     const reader = new Reader(feed, cursor, () => {
@@ -65,12 +65,12 @@ export class Streams {
     return reader.stream;
   }
 
-  /** Something is new. */
+  /** Delivers new events to waiting readers. */
   wake(): void {
     for (const reader of this.#readers) reader.deliver();
   }
 
-  /** Lets all readers go. */
+  /** Disconnects all readers. */
   close(): void {
     clearInterval(this.#timer);
     for (const reader of this.#readers) reader.close();
@@ -89,7 +89,7 @@ class Reader {
   readonly #gone: () => void;
   #cursor: number | undefined;
   #controller: ReadableStreamDefaultController<Uint8Array> | undefined;
-  /** Set while the reader has taken everything, and wants more. */
+  /** Set while the reader is waiting for more data. */
   #taken: (() => void) | undefined;
   #sentAt = performance.now();
 
@@ -107,11 +107,11 @@ class Reader {
           this.deliver();
         }),
       cancel: gone,
-      // Nothing is made before somebody wants it.
+      // Generate output only on demand.
     }, { highWaterMark: 0 });
   }
 
-  /** Sends what is next, if the reader wants more and there is more. */
+  /** Sends the next event if there is one and the reader is waiting. */
   deliver(): void {
     if (this.#taken === undefined) return;
     const next = this.#feed(this.#cursor);
@@ -120,14 +120,14 @@ class Reader {
     this.#send(next.text);
   }
 
-  /** Sends a sign of life; false when the reader has not even taken what came before. */
+  /** Sends a keep-alive. Returns false if the reader has not consumed earlier data. */
   greet(): boolean {
     if (this.#taken === undefined) return false;
     this.#send(": \n\n");
     return true;
   }
 
-  /** ms since something was sent. */
+  /** Returns the ms since the last send. */
   idle(): number {
     return performance.now() - this.#sentAt;
   }
@@ -138,11 +138,11 @@ class Reader {
     this.#settle();
   }
 
-  /** Closing would wait until everything is taken, which may be never; an error ends the connection. */
+  /** Ends the connection with an error. A normal close would wait for the reader, possibly forever. */
   drop(): void {
     this.#gone();
     const error = new Error(`A reader of events took nothing for ${Math.round(this.idle() / 1000)} s`);
-    // The server prints what ends a stream: one line for each such reader is enough.
+    // The server logs stream errors. Drop the stack to keep that to one line.
     error.stack = String(error);
     this.#controller?.error(error);
     this.#settle();

@@ -1,5 +1,5 @@
 /**
- * What went over the network, counted in memory that both threads share: asking needs no message.
+ * Network counters in shared memory, which either thread can read without messaging.
  *
  * @module
  */
@@ -10,47 +10,47 @@ import type { FragmentDrop } from "../wire/reassembler.ts";
 import { DURATION_CELLS, DurationRecord, type DurationStats } from "./durations.ts";
 import { LastSources } from "./last_sources.ts";
 
-/** Why something that came from the network was ignored. */
+/** The reason why a received datagram or message was dropped. */
 export type DropReason =
   | CoreDrop
   | WireDrop
   | FragmentDrop
-  /** A custom message that lost a fragment, when its time was up. */
+  /** A custom message expired before all of its fragments arrived. */
   | "incomplete-message"
-  /** A custom message with the name of one of the library's own events. */
+  /** A custom message used the name of a lifecycle event. */
   | "reserved-name"
-  /** A custom message whose value makes no sense; counted when the application's thread reads it. */
+  /** The application thread could not decode a custom message's payload. */
   | "bad-value"
-  /** A custom message that nobody in the application listens to; it is not read at all. */
+  /** A custom message had no listener, so it was not decoded. */
   | "no-listener"
-  /** A custom message for an application whose thread does not keep up. */
+  /** The application thread was too far behind to accept another custom message. */
   | "backlog";
 
-/** What went over the network, and how long things took, since the start. */
+/** Network and timing statistics since the member started. */
 export interface Stats {
   /** Datagrams sent. */
   readonly sent: number;
-  /** Datagrams received, also those that were ignored. */
+  /** Datagrams received, including dropped ones. */
   readonly received: number;
-  /** Bytes of these datagrams. */
+  /** Bytes sent. */
   readonly bytesSent: number;
-  /** Bytes of these datagrams. */
+  /** Bytes received. */
   readonly bytesReceived: number;
-  /** How often something received was ignored, by reason. */
+  /** Drop counts by reason. */
   readonly dropped: Readonly<Record<DropReason, number>>;
-  /** Where what was ignored came from last, as `ip:port`, by reason; a reason that never occurred is not there. */
+  /** The last sender's `ip:port` for each drop reason. Reasons that never occurred are omitted. */
   readonly droppedFrom: Readonly<Partial<Record<DropReason, string>>>;
-  /** How long heartbeats took to be answered. */
+  /** Heartbeat round-trip times. */
   readonly roundTrips: DurationStats;
-  /** How late the timers of the loop fired, in its own thread where it has one; it has one at least every `timeout`. */
+  /** How late the election loop's timers fired. The loop runs a timer at least once per `timeout`. */
   readonly workerLateness: DurationStats;
-  /** How late timers of the application's thread fired; nothing where the loop shares that thread. */
+  /** How late the application thread's timers fired. Empty if the loop runs on that thread. */
   readonly mainLateness: DurationStats;
 }
 
 /**
- * What a reason tells: `usual` ones come about in a healthy cluster, too, when members restart, are upgraded, or lose
- * datagrams; `suspicious` ones are an attack or a mistake. A record, because the compiler then knows that no reason is missing.
+ * Classifies drop reasons. `usual` drops also occur in healthy clusters, through restarts, upgrades and packet loss.
+ * `suspicious` drops indicate an attack or misconfiguration. The record type keeps the list exhaustive.
  */
 const DROP_REASONS: Readonly<Record<DropReason, "usual" | "suspicious">> = {
   "misdirected": "usual",
@@ -87,7 +87,7 @@ const DROP_REASONS: Readonly<Record<DropReason, "usual" | "suspicious">> = {
   "backlog": "usual",
 };
 
-/** The reasons that are an attack or a mistake; the alert of the README is about these. */
+/** Reasons that indicate an attack or misconfiguration. The alert in the README uses them. */
 export const SUSPICIOUS: readonly string[] = Object.entries(DROP_REASONS)
   .filter(([, kind]) => kind === "suspicious").map(([reason]) => reason);
 
@@ -100,7 +100,7 @@ const RECEIVED = 1;
 const BYTES_SENT = 2;
 const BYTES_RECEIVED = 3;
 const FIRST_REASON = 4;
-/** The records of durations are behind the reasons. */
+/** Number of duration records, which are stored after the drop counters. */
 const RECORDS = 3;
 
 const INDEX: ReadonlyMap<string, number> = new Map(
@@ -111,11 +111,11 @@ const FIRST_RECORD = FIRST_REASON + INDEX.size;
 const CELL_BYTES = (FIRST_RECORD + RECORDS * DURATION_CELLS) * Float64Array.BYTES_PER_ELEMENT;
 
 /**
- * One member's counters. No cell has two writers: `bad-value`, `no-listener` and `mainLateness` are the application's, all others are
- * the loop's.
+ * A member's counters. Each cell has a single writer. The application thread writes `bad-value`, `no-listener` and
+ * `mainLateness`, and the loop writes the rest.
  */
 export class Counters {
-  /** What the other thread needs to construct its side. */
+  /** The shared memory to pass to the other thread. */
   readonly buffer: SharedArrayBuffer;
   readonly roundTrips: DurationRecord;
   readonly workerLateness: DurationRecord;
@@ -142,7 +142,7 @@ export class Counters {
     this.#add(BYTES_RECEIVED, bytes);
   }
 
-  /** Something was ignored, and came from `source` where that is known. */
+  /** Counts a drop and records its `source`, if known. */
   dropped(reason: DropReason, times = 1, source?: string): void {
     const index = INDEX.get(reason) ?? FIRST_REASON;
     this.#add(index, times);

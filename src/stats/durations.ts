@@ -1,27 +1,26 @@
 /**
- * How long things took, counted by classes in memory that two threads share: it costs as much after a year as after a
- * second, and whoever asks needs no message.
+ * Duration histograms in shared memory. They have constant size and can be read without messaging.
  *
  * @module
  */
 
-/** The greatest durations of all classes but the last, which has none, in ms. */
+/** Upper bounds of the buckets, in ms. A final bucket is unbounded. */
 export const DURATION_CLASSES: readonly number[] = [0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500];
 
-/** Cells that one record takes: a count and a sum for each class. */
+/** Cells per record: a count and a sum for each bucket. */
 export const DURATION_CELLS: number = 2 * (DURATION_CLASSES.length + 1);
 
-/** How long something took, each time it happened. */
+/** A histogram of durations. */
 export interface DurationStats {
-  /** The greatest durations of all classes but the last, which has none, in ms. */
+  /** Inclusive upper bounds of the buckets, in ms. A final bucket is unbounded. */
   readonly upTo: readonly number[];
-  /** How often it took that long, by class. */
+  /** The number of samples in each bucket. */
   readonly counts: readonly number[];
-  /** The time that it took altogether, by class, in ms. */
+  /** The sum of the samples in each bucket, in ms. */
   readonly sums: readonly number[];
 }
 
-/** One record of durations, with one writer. */
+/** A duration histogram with a single writer. */
 export class DurationRecord {
   readonly #cells: Float64Array;
 
@@ -30,7 +29,7 @@ export class DurationRecord {
     this.#cells = cells;
   }
 
-  /** It took `ms` this time. */
+  /** Records a sample. */
   add(ms: number): void {
     const at = DURATION_CLASSES.findIndex((most) => ms <= most);
     const count = at === -1 ? DURATION_CLASSES.length : at;
@@ -39,7 +38,7 @@ export class DurationRecord {
     this.#cells[sum] = (this.#cells[sum] ?? 0) + ms;
   }
 
-  /** What was recorded until now. */
+  /** Returns a snapshot. */
   read(): DurationStats {
     const classes = DURATION_CLASSES.length + 1;
     return {

@@ -1,37 +1,37 @@
 /**
- * Where things came from last, in memory that two threads share.
+ * Stores the most recent sender addresses in shared memory.
  *
  * @module
  */
 
 /** The longest is `[ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff]:65535`. */
 const LONGEST_SOURCE = 47;
-/** How often it was written, counted up before and after; the length of the text; the text. */
+/** Slot layout: a version that is incremented before and after each write, the text's length, and the text. */
 const VERSION_BYTES = Int32Array.BYTES_PER_ELEMENT;
 const SLOT_BYTES = VERSION_BYTES + 1 + LONGEST_SOURCE;
-/** A reader that meets a writer looks again, so often. */
+/** Maximum attempts when a read races with a write. */
 const READ_TRIES = 8;
 
-/** One address for each of a few things. One thread writes, any may read. */
+/** A fixed array of addresses. One thread writes, and any thread may read. */
 export class LastSources {
-  /** What {@linkcode LastSources.bytesFor} so many things take. */
+  /** Returns the bytes needed for `count` addresses. */
   static bytesFor(count: number): number {
     return count * SLOT_BYTES;
   }
 
   readonly #versions: Int32Array;
   readonly #bytes: Uint8Array;
-  /** What this thread wrote last: an attacker writes a lot from one address. */
+  /** The last written values. They avoid redundant writes during a flood from one address. */
   readonly #written: (string | undefined)[] = [];
 
-  /** Sources in `buffer` from `offset` on, which must be a multiple of four. */
+  /** Uses `buffer` at `offset`, which must be a multiple of four. */
   constructor(buffer: SharedArrayBuffer, offset: number, count: number) {
     const length = LastSources.bytesFor(count);
     this.#versions = new Int32Array(buffer, offset, length / VERSION_BYTES);
     this.#bytes = new Uint8Array(buffer, offset, length);
   }
 
-  /** It came from `source`, an `ip:port`. */
+  /** Stores an `ip:port`. */
   set(index: number, source: string): void {
     if (this.#written[index] === source || source.length > LONGEST_SOURCE) return;
     this.#written[index] = source;
@@ -44,7 +44,7 @@ export class LastSources {
     Atomics.add(this.#versions, version, 1);
   }
 
-  /** Where it came from last; undefined where it never came, or comes faster than can be read. */
+  /** Returns the stored address, or undefined if there is none or every read raced with a write. */
   get(index: number): string | undefined {
     const start = index * SLOT_BYTES;
     const version = start / VERSION_BYTES;

@@ -1,36 +1,36 @@
 /**
- * What the rest of the library needs of a network: datagrams, between canonical addresses.
+ * The library's network interface: datagrams between canonical addresses.
  *
  * @module
  */
 
-/** What a bound socket reports. The functions must not throw. */
+/** The callbacks of a bound socket. They must not throw. */
 export interface DatagramHandlers {
   /**
-   * A datagram came in. `from` is a canonical `ip:port`. What is kept of `bytes` must be copied: they may be a small part of a
-   * large buffer.
+   * Called for each incoming datagram. `from` is a canonical `ip:port`. Copy `bytes` to keep them, because they may be
+   * a small view of a large buffer.
    */
   onDatagram(bytes: Uint8Array, from: string): void;
-  /** The socket failed after it was bound; what it still receives is not known. */
+  /** Called if the socket fails after binding. It may or may not keep receiving. */
   onError(error: Error): void;
 }
 
 /** A bound socket. */
 export interface Datagram {
-  /** The canonical `ip:port` that is bound: the port is the real one where 0 was asked for. */
+  /** The bound address as a canonical `ip:port`. If port 0 was requested, this has the assigned port. */
   readonly address: string;
-  /** Datagrams that were not handed to the network: no route, no buffer, closed, a bad address. */
+  /** Number of datagrams not sent because of a missing route, a full buffer, a closed socket or a bad address. */
   readonly unsent: number;
   /** Sends one datagram, or counts it in {@linkcode unsent}: never throws. `bytes` may be changed afterwards. */
   send(bytes: Uint8Array, to: string): void;
-  /** Frees the socket. After it has resolved no handler is called. More calls do no harm. */
+  /** Closes the socket. No handler is called after the promise resolves. Safe to call more than once. */
   close(): Promise<void>;
 }
 
 /**
- * Binds a socket to `source`, a canonical `ip:port` (`[ip]:port` for IPv6; port 0 lets the system choose). Datagrams of more
- * than `longest` bytes may come in cut off. What fails for a reason that passes by itself is tried again for some seconds, or
- * until `signal` aborts.
+ * Binds a socket to `source`, a canonical `ip:port` (`[ip]:port` for IPv6; port 0 lets the system choose). Incoming
+ * datagrams over `longest` bytes may be truncated. Transient failures are retried for a few seconds, or until `signal`
+ * aborts.
  *
  * Rejects with AddressInUseError, BindError or PermissionError.
  */

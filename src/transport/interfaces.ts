@@ -7,7 +7,10 @@
 import { type NetworkInterfaceInfo, networkInterfaces } from "node:os";
 import { canonicalHost } from "../base/address.ts";
 
-/** The IP addresses of this machine's interfaces, canonical; none where the runtime does not tell (Deno without `--allow-sys`). */
+/**
+ * Returns the canonical IP addresses of this machine's interfaces. The set is empty if the runtime withholds them (Deno
+ * without `--allow-sys`).
+ */
 export function localHosts(): ReadonlySet<string> {
   return new Set(localInterfaces().map(({ address }) => canonicalHost(address)?.host ?? address));
 }
@@ -17,7 +20,7 @@ export function localInterfaces(): NetworkInterfaceInfo[] {
   return mayAsk() ? Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []) : [];
 }
 
-/** Deno would ask the person at the terminal, for a thing that nobody has asked for. */
+/** Checks the permission first, so Deno does not prompt the user for something they never requested. */
 function mayAsk(): boolean {
   const deno: unknown = Reflect.get(globalThis, "Deno");
   if (!isDeno(deno)) return true;

@@ -1,25 +1,25 @@
 /**
- * What a system's own files say of names: `hosts`, and which names are tried for a short one.
+ * Parses the system's name resolution files: `hosts` and the search rules for short names.
  *
  * @module
  */
 
 import { canonicalHost } from "../base/address.ts";
 
-/** As resolv.conf(5) has them. */
+/** Search rules as defined in resolv.conf(5). */
 export interface SearchRules {
-  /** Domains that are put behind a name. */
+  /** Domains to append to a name. */
   readonly search: readonly string[];
-  /** A name with as many dots is tried as it is before these. */
+  /** A name with at least this many dots is tried as is before the search domains. */
   readonly ndots: number;
 }
 
-/** More than anybody has; each is a question to the name server. */
+/** A generous cap. Each search domain costs a DNS query. */
 const MOST_DOMAINS = 16;
 const MOST_DOTS = 15;
 
 /**
- * The addresses of a name in the text of a file like `/etc/hosts`, in their order.
+ * Returns the addresses of a name, in file order, from text in `/etc/hosts` format.
  *
  * @example
  * ```ts
@@ -40,7 +40,7 @@ export function addressesIn(hosts: string, name: string): string[] {
   return [...found];
 }
 
-/** Reads `search`, `domain` and `ndots` of a file like `/etc/resolv.conf`; the last word counts. */
+/** Parses `search`, `domain` and `ndots` from text in `/etc/resolv.conf` format. The last setting wins. */
 export function searchRulesIn(text: string): SearchRules {
   let search: readonly string[] = [];
   let ndots = 1;
@@ -55,7 +55,7 @@ export function searchRulesIn(text: string): SearchRules {
   return { search: search.filter((domain) => domain !== "."), ndots };
 }
 
-/** The names to ask for, in their order. One that ends with a dot is complete. */
+/** Returns the names to query, in order. A name with a trailing dot is fully qualified. */
 export function candidatesOf(name: string, { search, ndots }: SearchRules): string[] {
   if (name.endsWith(".")) return [name.slice(0, -1)];
   const longer = search.map((domain) => `${name}.${bare(domain)}`);
@@ -63,7 +63,7 @@ export function candidatesOf(name: string, { search, ndots }: SearchRules): stri
   return dots >= ndots ? [name, ...longer] : [...longer, name];
 }
 
-/** Whether the name is this machine's by RFC 6761, whatever a name server says. */
+/** Whether the name refers to this machine under RFC 6761, regardless of DNS. */
 export function isLocalhost(name: string): boolean {
   return /^(?:.*\.)?localhost$/u.test(bare(name));
 }

@@ -1,11 +1,12 @@
 /**
- * Names looked up so that nobody else has to wait for it.
+ * Name resolution that does not block the application.
  *
- * The usual way, getaddrinfo, blocks a thread of a small pool that the application's own look-ups and files need as well, for
- * tens of seconds where no name server answers, and nothing can call it off: a process does not end before. So the name
- * servers are asked directly, by questions that can be cancelled, after the system's `hosts` file. Only where they
- * answer promptly, and do not know the name, getaddrinfo is asked, for the sources that it alone has: mDNS, NSS modules,
- * per-domain servers of macOS and Windows. One look-up is in flight in a process, whoever wants it.
+ * getaddrinfo occupies a thread in a small pool that the application's own lookups and file I/O also need. It blocks
+ * for tens of seconds if no name server answers. It cannot be cancelled, and the process cannot exit until it returns.
+ *
+ * This module reads the system's `hosts` file and then sends cancellable queries directly to the name servers. It falls
+ * back to getaddrinfo only after a prompt negative answer, to cover mDNS, NSS modules and the per-domain servers of
+ * macOS and Windows. At most one lookup is in flight per process.
  *
  * @module
  */
@@ -18,15 +19,15 @@ import { LIMITS } from "../limits.ts";
 import { addressesIn, candidatesOf, isLocalhost, searchRulesIn } from "./name_files.ts";
 import { Turns } from "./turns.ts";
 
-/** Where names are looked up. */
+/** A name resolver. */
 export interface Names {
-  /** The IP addresses of a host, A and AAAA. Rejects where there is none, and when `signal` aborts. */
+  /** Resolves a host's A and AAAA records. Rejects if there are none or `signal` aborts. */
   addresses(host: string, signal: AbortSignal): Promise<readonly string[]>;
   /** The targets of an SRV name. Rejects as `addresses` does. */
   services(host: string, signal: AbortSignal): Promise<readonly { readonly name: string; readonly port: number }[]>;
 }
 
-/** What to use in the place of the system's own. */
+/** Overrides for the system's resolver settings. */
 export interface NamesOptions {
   /** `ip:port` of name servers. */
   readonly servers?: readonly string[];
@@ -41,28 +42,33 @@ export interface NamesOptions {
 const HOSTS = process.platform === "win32" ? "C:\\Windows\\System32\\drivers\\etc\\hosts" : "/etc/hosts";
 const CONFIG = "/etc/resolv.conf";
 const { timeout, tries, altogether } = LIMITS.lookUps;
-/** ms within which a no is prompt. */
+/** A negative answer within this many ms counts as prompt. */
 const PROMPT = 1000;
 
-/** No name server has answered. All other errors are answers, or come of there being no name server at all. */
+/**
+ * Error codes meaning that no name server answered. Any other error is an answer, or means that there is no name
+ * server.
+ */
 const SILENT: ReadonlySet<string> = new Set(["ETIMEOUT", "ECANCELLED"]);
 
 const turns = new Turns();
 
-/** The names that this system knows. */
+/** The system's resolver. */
 export const systemNames: Names = {
   addresses: (host, signal) => turns.run(() => addressesOf(host, signal), signal),
   services: (host, signal) => turns.run(() => askServices(host, signal), signal),
 };
 
-/** Asks Deno where it may ask any name server, because it needs no permission to read the system's files; else the rest. */
+/**
+ * Picks a resolver. Deno's needs no permission to read system files, so it is used if it may contact any name server.
+ */
 async function addressesOf(host: string, signal: AbortSignal): Promise<readonly string[]> {
   const deno = denoOf();
   if (deno === undefined) return await askAddresses(host, signal);
   return deno.mayAskAnybody() ? await askDeno(deno, host, signal) : await askSystem(host);
 }
 
-/** Looks a host up in files, at name servers, and at last by getaddrinfo. */
+/** Resolves a host through the `hosts` file, then DNS, and finally getaddrinfo. */
 export async function askAddresses(
   host: string,
   signal: AbortSignal,
@@ -89,7 +95,7 @@ async function askServices(host: string, signal: AbortSignal): ReturnType<Names[
   return await ask(host, signal, {}, (resolver) => resolver.resolveSrv(host));
 }
 
-/** Asks name servers; the questions are cancelled when `signal` aborts, or when they have taken too long. */
+/** Queries the name servers. Cancels the queries when `signal` aborts or they time out. */
 async function ask<Answer>(
   host: string,
   signal: AbortSignal,
@@ -123,7 +129,10 @@ function bounded(host: string, outer: AbortSignal): { readonly signal: AbortSign
   return { signal: stop.signal, release };
 }
 
-/** What both families answer; undefined where they say that there is nothing. Throws where one says nothing at all. */
+/**
+ * Merges the answers for both address families. If neither has an address, throws if a query went unanswered and
+ * returns undefined otherwise.
+ */
 async function both(...questions: readonly Promise<string[]>[]): Promise<string[] | undefined> {
   const answers = await Promise.allSettled(questions);
   const found = answers.flatMap((answer) => answer.status === "fulfilled" ? answer.value : []);
@@ -134,7 +143,7 @@ async function both(...questions: readonly Promise<string[]>[]): Promise<string[
   return undefined;
 }
 
-/** No name server knows the name; those that say so at once will not keep getaddrinfo waiting either. */
+/** Falls back to getaddrinfo after a prompt negative answer. Servers that answer promptly will not stall it either. */
 async function afterNo(host: string, started: number, fallback: (host: string) => Promise<readonly string[]>) {
   if (performance.now() - started < PROMPT) return await fallback(host);
   throw new Error(`No name server knows "${host}"`);
@@ -144,7 +153,7 @@ async function askSystem(host: string): Promise<readonly string[]> {
   return (await lookup(host, { all: true })).map(({ address }) => address);
 }
 
-/** A file that is not there, or may not be read, has nothing to say. */
+/** Reads a file. A missing or unreadable file counts as empty. */
 async function textOf(path: string): Promise<string> {
   return await readFile(path, "utf8").catch(() => "");
 }
@@ -153,7 +162,7 @@ function codeOf(error: unknown): string {
   return error instanceof Error && "code" in error ? String(error.code) : "";
 }
 
-/** As much of Deno as is needed: it reads `hosts`, and knows which domains to search. */
+/** The part of Deno's API used here. Its resolver reads `hosts` and applies the search domains. */
 interface Deno {
   mayAskAnybody(): boolean;
   resolve(host: string, type: "A" | "AAAA", signal: AbortSignal): Promise<string[]>;

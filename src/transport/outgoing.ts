@@ -1,23 +1,23 @@
 /**
- * Datagrams on their way out. The system may read one later than it was handed over, so that each has bytes of its own; those
- * are used again once it is gone.
+ * Buffers for outgoing datagrams. The system may read a datagram after the send call returns, so each needs its own
+ * copy. A buffer is reused once its send completes.
  *
  * @module
  */
 
-/** A datagram, and what is to be called once it is gone. */
+/** A datagram and its send completion callback. */
 export interface Outgoing {
   readonly bytes: Uint8Array;
   readonly sent: (error: Error | null) => void;
 }
 
-/** What is kept for datagrams to come, which have the same few lengths all day. */
+/** Limits on pooled buffers. Datagrams keep using the same few lengths. */
 const KEPT_LENGTHS = 64;
 const KEPT_BYTES = 2048;
 
-/** Copies of datagrams. */
+/** A pool of datagram buffers. */
 export class OutgoingPool {
-  /** By their length. */
+  /** Free buffers, keyed by length. */
   readonly #free = new Map<number, Outgoing[]>();
   readonly #failed: () => void;
   #size = 0;
@@ -27,7 +27,7 @@ export class OutgoingPool {
     this.#failed = failed;
   }
 
-  /** How many wait to be used again. */
+  /** Number of free buffers. */
   get size(): number {
     return this.#size;
   }
@@ -59,7 +59,7 @@ export class OutgoingPool {
   #keep(outgoing: Outgoing): void {
     const { length } = outgoing.bytes;
     if (length > KEPT_BYTES) return;
-    // Lengths that are not used any more would be in the way for ever.
+    // Clear a full pool, or lengths that are no longer used would occupy it forever.
     if (this.#size >= KEPT_LENGTHS) this.#clear();
     const free = this.#free.get(length);
     if (free === undefined) this.#free.set(length, [outgoing]);

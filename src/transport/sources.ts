@@ -1,5 +1,5 @@
 /**
- * Where datagrams come from.
+ * The source addresses of datagrams.
  *
  * @module
  */
@@ -7,17 +7,17 @@
 import { canonicalHost, formatAddress } from "../base/address.ts";
 import { LIMITS } from "../limits.ts";
 
-/** Canonical addresses of sources, each made once: members speak to the same ones for ever. */
+/** A cache of canonical source addresses. Members keep talking to the same peers. */
 export class Sources {
   readonly #byHost = new Map<string, Map<number, string>>();
   #size = 0;
 
-  /** How many are remembered. */
+  /** Number of cached addresses. */
   get size(): number {
     return this.#size;
   }
 
-  /** The canonical `ip:port` of what a socket calls the sender. */
+  /** Returns the canonical `ip:port` of a sender reported by the socket. */
   of(host: string, port: number): string {
     return this.#byHost.get(host)?.get(port) ?? this.#learn(host, port);
   }

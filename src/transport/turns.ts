@@ -1,18 +1,18 @@
 /**
- * One at a time.
+ * A serial task queue.
  *
  * @module
  */
 
 import { onAbort } from "../base/abort.ts";
 
-/** Tasks that are run one after the other, in the order in which they came. */
+/** Runs tasks one at a time, in FIFO order. */
 export class Turns {
   #last: Promise<unknown> = Promise.resolve();
 
   /**
-   * Runs `task` when all that came before have ended, and resolves or rejects as it does. Rejects at once when `signal` aborts: a
-   * task that was not begun never is, and one that cannot be stopped keeps its turn.
+   * Runs `task` after all earlier tasks have ended, and settles with its result. Rejects immediately when `signal`
+   * aborts. A queued task is then skipped, while a running task holds the queue until it ends.
    */
   run<Result>(task: () => Promise<Result>, signal: AbortSignal): Promise<Result> {
     const before = this.#last;

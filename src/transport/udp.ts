@@ -17,31 +17,32 @@ import { canonicalSource, Sources } from "./sources.ts";
 import { remember } from "../base/remembered.ts";
 
 const SYSTEM_BUFFER_BYTES = 1_048_576;
-/** Twice as many on Linux. */
+/** Linux doubles this size. */
 const DATAGRAM_BUFFER_BYTES = 8192;
-/** Deno says that a socket is closed before its port is free; a service that starts anew must not fail for it. */
+/** Deno reports a socket as closed before its port is free. Retry, so that a restarting service does not fail. */
 const IN_USE = { tries: 10, pause: 20 } as const;
 /**
- * A new IPv6 address cannot be bound before its network has been asked whether somebody has it (RFC 4862, duplicate address
- * detection): a second or two, in which services of a machine that has just started would fail.
+ * A new IPv6 address cannot be bound until duplicate address detection (RFC 4862) completes, which takes a second or
+ * two. Retry, so that services on a freshly booted machine do not fail.
  */
 const TENTATIVE = { tries: 50, pause: 100 } as const;
 const NEVER: AbortSignal = new AbortController().signal;
 
-/** Where a datagram goes, as the socket wants it. */
+/** A destination in the form that the socket expects. */
 interface Target {
   readonly host: string;
   readonly port: number;
 }
 
 /**
- * Binds a UDP socket to `source`, a canonical `ip:port` (`[ip]:port` for IPv6; port 0 lets the system choose).
- * A socket on `[::]` also speaks IPv4. Datagrams of more than `longest` bytes may come in cut off. A port that was given up a
- * moment ago, and an IPv6 address that is still tentative, are tried again, for up to 5 s or until `signal` aborts.
+ * Binds a UDP socket to `source`, a canonical `ip:port` (`[ip]:port` for IPv6; port 0 lets the system choose). A socket
+ * on `[::]` also handles IPv4. Incoming datagrams over `longest` bytes may be truncated. A recently released port or a
+ * tentative IPv6 address is retried for up to 5 s, or until `signal` aborts.
  *
- * Rejects with a TypeError or RangeError where `source` is no such address, with an AddressInUseError where
- * another socket has it, with a BindError where this machine does not have it, and with a PermissionError
- * where the runtime or the system forbids it.
+ * @throws {TypeError | RangeError} If `source` is not such an address.
+ * @throws {AddressInUseError} If another socket is bound to the address.
+ * @throws {BindError} If this machine does not have the address.
+ * @throws {PermissionError} If the runtime or the system forbids the bind.
  *
  * @example
  * ```ts
@@ -80,8 +81,8 @@ export async function bindUdp(
 }
 
 /**
- * What the system may say of a datagram that did not get through, when the socket is used next. Bun hands it on; it is no fault of the
- * socket, and anybody can bring it about.
+ * Delivery errors that the system may report on the next use of the socket. Bun surfaces them. They do not mean that
+ * the socket is broken, and any remote host can trigger them.
  */
 const UNDELIVERED: ReadonlySet<string> = new Set([
   ...["ECONNREFUSED", "ECONNRESET", "EHOSTDOWN", "EHOSTUNREACH", "ENETDOWN", "ENETUNREACH", "EMSGSIZE", "EPERM"],
@@ -100,7 +101,9 @@ class UdpDatagram implements Datagram {
   unsent = 0;
   readonly #socket: Socket;
   readonly #ipv6: boolean;
-  /** Parsing an address costs more than sending to it, and members speak to the same ones for ever. */
+  /**
+   * Parsed destinations. Parsing an address costs more than sending to it, and members keep talking to the same peers.
+   */
   readonly #targets = new Map<string, Target>();
   readonly #sources = new Sources();
   readonly #outgoing = new OutgoingPool(() => this.unsent++);
@@ -165,7 +168,7 @@ class UdpDatagram implements Datagram {
 function bound(socket: Socket, address: string, port: number): Promise<void> {
   return new Promise((resolve, reject) => {
     socket.once("error", reject);
-    // Exclusive, and never with reuseAddr: of two sockets that share a port silently, one is deaf.
+    // Bind exclusively and never with reuseAddr. If two sockets silently share a port, one receives nothing.
     socket.bind({ address, port, exclusive: true }, () => {
       socket.off("error", reject);
       resolve();
@@ -173,7 +176,9 @@ function bound(socket: Socket, address: string, port: number): Promise<void> {
   });
 }
 
-/** Every host is an IP address by now: asking a resolver would cost a turn of the event loop, or a thread. */
+/**
+ * Skips the lookup, because every host is an IP address by now. A resolver would cost an event loop turn or a thread.
+ */
 function answerLiteral(
   host: string,
   _options: unknown,
@@ -182,13 +187,13 @@ function answerLiteral(
   callback(null, host, host.includes(":") ? 6 : 4);
 }
 
-/** How often, and in which distance, to try again what failed for a reason that may pass; undefined for others. */
+/** Returns the retry count and delay for a transient bind error, or undefined for other errors. */
 function passingOf(error: unknown, host: string, ipv6: boolean): typeof IN_USE | typeof TENTATIVE | undefined {
   const { code } = error as { code?: string };
   if (code === "EADDRINUSE") return IN_USE;
   if (code !== "EADDRNOTAVAIL" || !ipv6) return undefined;
   const local = localHosts();
-  // Where it can be known, an address that no interface has is a mistake, and told at once.
+  // Fail immediately if the interfaces are known and none has the address.
   return local.size === 0 || local.has(host) ? TENTATIVE : undefined;
 }
 
@@ -229,22 +234,23 @@ export function release(socket: Socket): void {
   try {
     socket.close();
   } catch {
-    // A socket that never opened refuses to close.
+    // Closing a socket that never opened throws.
   }
 }
 
 /**
- * In Node the size is that of the system's buffer. In Deno the system's stays what it is: the size, or on Linux twice as much, is
- * what Deno allocates anew for every datagram, 64 KiB if nobody says less, and collecting that takes half of its time.
+ * Sets the receive buffer size. In Node this sizes the system's buffer. In Deno it instead sizes the buffer that Deno
+ * allocates for every datagram (doubled on Linux). At the default of 64 KiB, Deno spends half its time collecting those
+ * buffers.
  */
 function setReceiveBuffer(socket: Socket, longest: number): void {
   const isDeno = "deno" in process.versions;
-  // Windows does not cut off what is longer: it reports an error, which anybody could bring about.
+  // Windows reports an error instead of truncating an oversized datagram, and any sender could trigger that.
   if (isDeno && process.platform === "win32") return;
   try {
     socket.setRecvBufferSize(isDeno ? Math.max(longest, DATAGRAM_BUFFER_BYTES) : SYSTEM_BUFFER_BYTES);
   } catch {
-    // The default holds some hundred heartbeats.
+    // The default buffer holds a few hundred heartbeats.
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Changes kept for those who open the page later, and sent to those who have it open.
+ * Streams changes to open pages and retains them for pages opened later.
  *
  * @module
  */
@@ -13,14 +13,14 @@ interface Numbered {
   readonly change: Change;
 }
 
-/** What a later change of the same key makes void, as far as the present is concerned. */
+/** Returns the key under which a newer change supersedes this one in the current state. */
 function keyOf(change: Change): string | undefined {
   const { kind, id } = change;
   if (kind === "note") return undefined;
   return JSON.stringify(kind === "link" ? [kind, id, change.to] : [kind, id]);
 }
 
-/** Whether only the newest of its kind is worth keeping. */
+/** Whether `change` makes `former` unnecessary to keep. */
 function replaces(change: Change, former: Change): boolean {
   if (change.kind === "lead") {
     return former.kind === "lead" && former.token === change.token && former.from === change.from;
@@ -28,43 +28,43 @@ function replaces(change: Change, former: Change): boolean {
   return ["beat", "member", "apart", "election", "why"].includes(change.kind);
 }
 
-/** An account of bounded length. What it forgets leaves behind what was true at its end. */
+/** A bounded history. Evicted changes are folded into a base snapshot. */
 export class Chronicle {
   readonly heading: Heading;
   readonly #now: () => number;
   readonly #capacity: number;
   readonly #streams = new Streams(CHRONICLE_LIMITS);
-  /** In the order of their numbers. */
+  /** Ordered by sequence number. */
   readonly #changes = new Map<number, Numbered>();
-  /** The number of the newest of each key. */
+  /** The newest change for each key. */
   readonly #newest = new Map<string, Numbered>();
-  /** What is still true of the things forgotten: by member, then by key. */
+  /** The snapshot of evicted changes, by member and then by key. */
   readonly #base = new Map<string, Map<string, Change>>();
-  /** The same of named elections, by name. */
+  /** The snapshot of evicted election changes, by name. */
   readonly #elections = new Map<string, Change>();
   #sequence = 0;
-  /** The newest number that was forgotten. */
+  /** The highest evicted sequence number. */
   #forgotten = 0;
 
-  /** `now` is the clock that the changes are told by, in ms. */
+  /** `now` is the clock that timestamps the changes, in ms. */
   constructor(heading: Heading, now: () => number = Date.now, capacity: number = CHRONICLE_LIMITS.kept) {
     this.heading = heading;
     this.#now = now;
     this.#capacity = capacity;
   }
 
-  /** How many read. */
+  /** The number of readers. */
   get readers(): number {
     return this.#streams.size;
   }
 
-  /** Takes what has changed, in the order of time, and tells it. */
+  /** Records changes, which must be in chronological order, and notifies readers. */
   tell(changes: readonly Change[]): void {
     for (const change of changes) this.#keep({ sequence: ++this.#sequence, change });
     this.#streams.wake();
   }
 
-  /** Everything that is known. */
+  /** Returns the full history. */
   story(): Story {
     const members = [...this.#base.values()].flatMap((changes) => [...changes.values()]);
     const base = [...members, ...this.#elections.values()];
@@ -72,7 +72,7 @@ export class Chronicle {
     return { heading: this.heading, changes, now: this.#now() };
   }
 
-  /** What is known, and then what is new, as server-sent events, for this client. */
+  /** Streams the history and then live updates as server-sent events. */
   respond(client: string): Response {
     const stream = this.#streams.open((cursor) => this.#next(cursor), undefined, client);
     if (stream === undefined) return new Response("Too many readers\n", { status: 503 });
@@ -80,7 +80,7 @@ export class Chronicle {
     return new Response(stream, { headers });
   }
 
-  /** Lets all readers go. */
+  /** Disconnects all readers. */
   close(): void {
     this.#streams.close();
   }
@@ -106,7 +106,7 @@ export class Chronicle {
     if (this.#newest.get(key) === oldest) this.#newest.delete(key);
     if (change.kind === "election") return this.#forgetElection(change);
     const known = this.#base.get(change.id) ?? new Map<string, Change>();
-    // What is put in anew comes last: the order of time.
+    // Reinsert to keep the maps in chronological order.
     this.#base.delete(change.id);
     known.delete(key);
     this.#base.set(change.id, known.set(key, change));
@@ -115,7 +115,7 @@ export class Chronicle {
   }
 
   #forgetElection(change: Change): void {
-    // What is put in anew comes last: the order of time.
+    // Reinsert to keep the map in chronological order.
     this.#elections.delete(change.id);
     this.#elections.set(change.id, change);
     const [stalest] = this.#elections.keys();

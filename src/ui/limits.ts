@@ -1,5 +1,5 @@
 /**
- * What the pages that follow a story may cost whoever tells it, and what members may add to it. Durations are ms.
+ * Limits on the UI's readers and retained history. Durations are in ms.
  *
  * @module
  */

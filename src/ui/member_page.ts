@@ -13,10 +13,10 @@ import { Chronicle } from "./chronicle.ts";
 import type { Change } from "./page/change.ts";
 import { pageResponse } from "./respond.ts";
 
-/** What the page is about. */
+/** Options for a {@linkcode MemberPage}. */
 export interface MemberPageOptions {
   readonly democracy: Democracy;
-  /** The name of the election. */
+  /** The cluster name. */
   readonly cluster: string;
   /** The member's own `timeout`, in ms. */
   readonly timeout: number;
@@ -28,8 +28,8 @@ const LOOK = 250;
 type Note = Extract<Change, { kind: "note" }>;
 
 /**
- * Follows a member, and answers for its page. What happens is kept for those who open the page later; as long as nobody has it
- * open, that costs nothing but a little memory.
+ * Watches a member and serves its page. History is retained for later visitors. While no page is open, this costs only
+ * a little memory.
  *
  * @example
  * ```ts
@@ -54,7 +54,7 @@ export class MemberPage {
   #leader: (LeaderInfo & { readonly from: number }) | null = null;
   #packets = { sent: 0, received: 0 };
 
-  /** Follows the member from now on. */
+  /** Starts watching the member. */
   constructor({ democracy, cluster, timeout }: MemberPageOptions) {
     this.#democracy = democracy;
     const detail = `as ${democracy.id} sees it`;
@@ -66,7 +66,7 @@ export class MemberPage {
       leader: (leader) => this.#change(leader),
       elected: ({ id, token }) => this.#note(id, `was elected, token ${token}`, "good"),
       resigned: ({ id, reason }) => this.#note(id, `resigned: ${reason}`, "bad"),
-      // Nobody is asked for the page of a member that failed.
+      // A failed member's page is no longer requested.
       error: undefined,
     });
     this.#timer = setInterval(() => this.#chronicle.readers > 0 && this.#look(), LOOK);
@@ -75,8 +75,8 @@ export class MemberPage {
   }
 
   /**
-   * A file of the page, or its stream of changes, by the name below the page's path, for a client; undefined when it has no such
-   * thing.
+   * Serves a page asset or the change stream. `name` is relative to the page's path. Returns undefined for unknown
+   * names.
    */
   respond(name: string, client: string): Response | undefined {
     if (name !== "changes") return pageResponse(name, "member");
@@ -84,7 +84,7 @@ export class MemberPage {
     return this.#chronicle.respond(client);
   }
 
-  /** Follows no more, and lets all readers go. */
+  /** Stops watching and disconnects all readers. */
   stop(): void {
     this.#stopListening();
     clearInterval(this.#timer);
@@ -101,7 +101,7 @@ export class MemberPage {
     this.#look([{ kind: "note", at: Date.now(), id, text, tone }]);
   }
 
-  /** Tells what differs from what was told. */
+  /** Publishes the changes since the last poll. */
   #look(notes: readonly Note[] = []): void {
     const at = Date.now();
     const changes = [...this.#members(at), ...this.#lead(at), ...this.#reasons(at), ...this.#named(at), ...notes];
@@ -127,7 +127,7 @@ export class MemberPage {
     return [...changes, ...this.#beats(at, Object.values(nodes))];
   }
 
-  /** The counters do not tell members apart, but whoever is a member was heard of within `timeout`. */
+  /** Approximates heartbeats. The counters are not per peer, but every member was heard from within `timeout`. */
   #beats(at: number, nodes: readonly NodeInfo[]): Change[] {
     const { sent, received } = this.#democracy.stats();
     const before = this.#packets;
@@ -136,7 +136,7 @@ export class MemberPage {
       .map(({ id }) => ({ kind: "beat", at, id }));
   }
 
-  /** Named elections whose leaders are others than was told. */
+  /** Returns changes for named elections whose leader has changed. */
   #named(at: number): Change[] {
     const changes: Change[] = [];
     const elections = this.#democracy.elections();
@@ -151,7 +151,7 @@ export class MemberPage {
     return changes;
   }
 
-  /** Why nobody leads; the words have times in them, so that this is told again as they pass. */
+  /** Reports why there is no leader. The text contains durations, so it is republished as time passes. */
   #reasons(at: number): Change[] {
     const { id } = this.#democracy;
     const { why: text } = this.#democracy.quorum();
@@ -174,7 +174,7 @@ export class MemberPage {
     const now = this.#leader;
     if (now === null) return changes;
     const own = now.id === democracy.id;
-    // The lease of another is known to that one alone.
+    // Only the leader knows its lease deadline.
     if (!same || own) {
       changes.push({
         kind: "lead",

@@ -1,6 +1,6 @@
 /**
- * A page to watch an election: who leads, who is there, and what happened. It needs nothing but itself: no assets from
- * elsewhere, and no files to read.
+ * A web page that shows an election's leader, members and history. It is self-contained: it loads no external assets
+ * and reads no files.
  *
  * @module
  */

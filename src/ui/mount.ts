@@ -1,18 +1,18 @@
 /**
- * The page of a member below `/ui/` of a server.
+ * Mounts a member's page at `/ui/`.
  *
  * @module
  */
 
 import type { MemberPage } from "./member_page.ts";
 
-/** What a request is about, and who asks. */
+/** A request's path and client. */
 interface Context {
   readonly req: { readonly path: string };
   readonly env: { readonly client: string };
 }
 
-/** As much of a router as is needed; Hono's is one. */
+/** The minimal router interface. Hono satisfies it. */
 export interface Router {
   get(path: string, handler: (context: Context) => Response): unknown;
 }
@@ -21,7 +21,7 @@ const PATH = "/ui/";
 
 /** Adds the page to a server. */
 export function mountPage(router: Router, page: MemberPage): void {
-  // Relative, so that it holds behind a proxy that serves all of this under a path of its own.
+  // A relative redirect also works behind a proxy that adds a path prefix.
   router.get("/ui", () => new Response(null, { status: 308, headers: { location: "ui/" } }));
   router.get(
     `${PATH}*`,

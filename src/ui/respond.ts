@@ -1,15 +1,15 @@
 /**
- * The page over HTTP, whatever the server.
+ * Serves the page's files with any HTTP server.
  *
  * @module
  */
 
 import { ASSETS } from "./assets.ts";
 
-/** What the page is to show: what one member sees, the demo with its buttons, or a trace that is over. */
+/** The page's mode: one member's view, the interactive demo or a recorded trace. */
 export type PageMode = "member" | "demo" | "recorded";
 
-/** Nothing from elsewhere, nothing inline, no frames: names of members come from the network. */
+/** Forbids external resources, inline code and framing, because member names come from the network. */
 const HEADERS = {
   "content-security-policy":
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
@@ -19,8 +19,8 @@ const HEADERS = {
 } as const;
 
 /**
- * One file of the page, by its name below the page's own path; the page itself has the empty name. Undefined when it
- * has no such file.
+ * Serves a file by its name relative to the page's path. The empty name is the page itself. Returns undefined for
+ * unknown files.
  */
 export function pageResponse(name: string, mode: PageMode): Response | undefined {
   const file = name === "" ? "page.html" : name;

@@ -1,6 +1,6 @@
 /**
- * Addresses on the wire: the family (4 or 6), the bytes of the IP address, the port. What is read from
- * bytes is canonical by construction, so that one member never goes by two addresses.
+ * The wire format of an address: the family (4 or 6), the IP address bytes and the port. Decoded addresses are
+ * canonical by construction, so a member never appears under two addresses.
  *
  * @module
  */
@@ -13,10 +13,10 @@ import { Interned } from "./interned.ts";
 
 const remembered = new Map<string, Uint8Array>();
 const known = new Interned();
-/** By family, which is one of them. */
+/** Encoded size by family, including the family byte. */
 const IP_ADDRESS_BYTES = { 4: 1 + 4 + 2, 6: 1 + 16 + 2 } as const;
 
-/** Writes a canonical `ip:port` of one interface. Anything else is a mistake of the caller: a RangeError. */
+/** Writes a canonical unicast `ip:port`. Throws a RangeError for anything else, which is a caller bug. */
 export function writeAddress(writer: ByteWriter, address: string, name: string): void {
   writer.raw(
     remembered.get(address) ?? remember(remembered, LIMITS.encodedAddresses, address, addressBytes(address, name)),
@@ -52,8 +52,8 @@ function expand(host: string): number[] {
 }
 
 /**
- * Reads an address as its canonical `ip:port`. Port 0, wildcards and groups are refused: nobody can be
- * reached there, or too many can.
+ * Reads an address as a canonical `ip:port`. Rejects port 0, wildcards and group addresses, because they do not
+ * identify a single endpoint.
  */
 export function readAddress(reader: ByteReader): string {
   return readFamily(reader, reader.peek());
@@ -83,7 +83,7 @@ function addressOf(bytes: Uint8Array): string | undefined {
     const groups: string[] = [];
     for (let index = 0; index < IPV6_GROUPS; index++) groups.push(reader.u16().toString(16));
     const canonical = canonicalHost(groups.join(":"));
-    // An IPv4 address in IPv6 clothes would be a second form of the same address.
+    // An IPv4-mapped address would be a second encoding of the same address.
     if (canonical?.kind !== "ipv6") return undefined;
     host = canonical.host;
   }

@@ -1,5 +1,6 @@
 /**
- * Requests and answers, which ride on pings and acks, and terms that are given back: what is said of elections, by their names.
+ * The wire format of election data: requests and answers, which are piggybacked on pings and acks, and released terms.
+ * Elections are identified by name.
  *
  * @module
  */
@@ -22,7 +23,7 @@ import { type ByteReader, type ByteWriter, DURATION_BYTES, MICROSECONDS } from "
 import type { Steps } from "./fields.ts";
 import { readFlags } from "./flags.ts";
 
-/** By their numbers on the wire; 0 is a grant. */
+/** Refusals indexed by wire code. 0 is a grant. */
 const REFUSALS: readonly (Refusal | undefined)[] = [
   undefined,
   "quarantined",
@@ -34,7 +35,7 @@ const REFUSALS: readonly (Refusal | undefined)[] = [
   "forgotten",
   "too-many",
 ];
-/** Those that say what the claim went beyond. */
+/** Refusals that carry the limit that the claim exceeded. */
 const LIMITED: ReadonlySet<Refusal | undefined> = new Set<Refusal>([
   "stale-term",
   "longer-lease",
@@ -42,29 +43,29 @@ const LIMITED: ReadonlySet<Refusal | undefined> = new Set<Refusal>([
   "forgotten",
 ]);
 
-/** Of a request. */
+/** Request flag. */
 const URGENT = 1;
-/** Of a claim. */
+/** Claim flags. */
 const IN_OFFICE = 1;
 const SUCCEEDS = 2;
-/** Of a term that is given back. */
+/** Released term flag. */
 const UNANSWERED = 1;
 
-/** They are read into the same objects, instead of into garbage. */
+/** Decoding reuses these objects to avoid garbage. */
 const request = newRequest();
 const answer = newAnswer();
 
-/** Of one vote, in the default election. */
+/** Maximum size of a vote in the default election. */
 const VOTE_BYTES = total(
   { election: 1, term: INTEGER_BYTES, refusal: 1, limit: INTEGER_BYTES } satisfies Sizes<Vote>,
 );
-/** At most what a request takes with one claim in the default election. */
+/** Maximum size of a request with one claim in the default election. */
 export const REQUEST_BYTES: number = total(
   {
     ...{ sequence: INTEGER_BYTES, part: 1, lease: DURATION_BYTES, urgent: 1, claims: 1 + CLAIM_BYTES },
   } satisfies Sizes<Request>,
 );
-/** At most what an answer takes with one vote in the default election. */
+/** Maximum size of an answer with one vote in the default election. */
 export const ANSWER_BYTES: number = total(
   { sequence: INTEGER_BYTES, epoch: INTEGER_BYTES, votes: 1 + VOTE_BYTES } satisfies Sizes<Answer>,
 );
@@ -73,7 +74,7 @@ export function writeRequest(writer: ByteWriter, { sequence, part, lease, urgent
   void ({
     sequence: writer.integer(sequence, "request.sequence"),
     part: writer.u8(part),
-    // Rounded up: a voter must not take a lease for shorter than it is.
+    // Round up, so the voter never underestimates the lease.
     lease: writer.microseconds(Math.ceil(lease * MICROSECONDS), "request.lease"),
     urgent: writer.u8(urgent ? URGENT : 0),
     claims: writeCount(writer, claims, "request.claims"),
@@ -81,7 +82,7 @@ export function writeRequest(writer: ByteWriter, { sequence, part, lease, urgent
   for (const claim of claims) writeClaim(writer, claim);
 }
 
-/** How many things of as many elections follow. */
+/** Writes the length of a list with one item per election. */
 export function writeCount(writer: ByteWriter, { length }: readonly unknown[], name: string): void {
   const most = LIMITS.electionsPerMessage;
   if (length > most) throw new RangeError(`Cannot encode "${name}": must be ${most} at most, got ${length}`);
@@ -117,7 +118,7 @@ export function writeAnswer(writer: ByteWriter, { sequence, epoch, votes }: Answ
   for (const vote of votes) writeVote(writer, vote);
 }
 
-/** An election by its name; the default one by none. */
+/** Writes an election's name, which is empty for the default election. */
 export function writeElection(writer: ByteWriter, election: ElectionName): void {
   if (election === DEFAULT_ELECTION) writer.u8(0);
   else writer.text(election, BOUNDS.maxElectionBytes, "election");
@@ -132,7 +133,7 @@ function writeVote(writer: ByteWriter, { election, term, refusal, limit }: Vote)
   } satisfies Steps<Vote>);
 }
 
-/** Writes the terms that a release gives back. */
+/** Writes the terms of a release. */
 export function writeTerms(writer: ByteWriter, terms: readonly ReleasedTerm[]): void {
   writeCount(writer, terms, "terms");
   for (const { election, term, successor, unanswered } of terms) {
@@ -145,7 +146,7 @@ export function writeTerms(writer: ByteWriter, terms: readonly ReleasedTerm[]): 
   }
 }
 
-/** Reads the terms that a release gives back. */
+/** Reads the terms of a release. */
 export function readTerms(reader: ByteReader, exact: boolean): readonly ReleasedTerm[] {
   return readList<ReleasedTerm>(reader, [], () => readTerm(reader, exact));
 }
@@ -169,7 +170,7 @@ export function readRequest(reader: ByteReader, exact: boolean): Request {
   return request;
 }
 
-/** What is said of some elections: rare, and kept by the receiver, so not the same objects each time. */
+/** Reads a list of per-election items. They are newly allocated, because they are rare and the receiver keeps them. */
 export function readList<Item>(reader: ByteReader, none: readonly Item[], read: () => Item): readonly Item[] {
   const count = reader.u8();
   if (count === 0) return none;
@@ -197,7 +198,7 @@ export function readAnswer(reader: ByteReader): Answer {
   return answer;
 }
 
-/** An election by its name; the default one by none. */
+/** Reads an election's name, which is empty for the default election. */
 export function readElection(reader: ByteReader): ElectionName {
   if (reader.peek() !== 0) return reader.text(BOUNDS.maxElectionBytes);
   reader.u8();

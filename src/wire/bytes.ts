@@ -1,5 +1,5 @@
 /**
- * Writing and reading of the fields that datagrams are made of. Numbers are big-endian.
+ * Encodes and decodes the primitive fields of datagrams. Numbers are big-endian.
  *
  * @module
  */
@@ -35,21 +35,21 @@ const double = new DataView(new ArrayBuffer(DOUBLE_BYTES));
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 
 /**
- * Fills a buffer from its start, again and again. Its user owns the values: one that does not fit its field is a mistake of
- * the caller, and thrown as a RangeError.
+ * A reusable writer that fills a buffer from the start. A value that does not fit its field is a caller bug and throws
+ * a RangeError.
  */
 export class ByteWriter {
   readonly #buffer: Uint8Array;
   readonly #view: DataView;
   #length = 0;
 
-  /** Writes over `buffer`, which must be large enough for all that is written. */
+  /** Overwrites `buffer`, which must be large enough for everything written. */
   constructor(buffer: Uint8Array) {
     this.#buffer = buffer;
     this.#view = new DataView(buffer.buffer, buffer.byteOffset, buffer.byteLength);
   }
 
-  /** Starts at the beginning again. */
+  /** Rewinds to the start of the buffer. */
   reset(): void {
     this.#length = 0;
   }
@@ -59,55 +59,55 @@ export class ByteWriter {
     return this.#length;
   }
 
-  /** An integer of one byte. */
+  /** Writes an unsigned 8-bit integer. */
   u8(value: number): void {
     this.#buffer[this.#length++] = value;
   }
 
-  /** An integer of two bytes. */
+  /** Writes an unsigned 16-bit integer. */
   u16(value: number): void {
     this.#view.setUint16(this.#length, value);
     this.#length += 2;
   }
 
-  /** An integer of four bytes. */
+  /** Writes an unsigned 32-bit integer. */
   u32(value: number): void {
     this.#view.setUint32(this.#length, value);
     this.#length += 4;
   }
 
-  /** A safe integer that is not negative. */
+  /** Writes a non-negative safe integer. */
   integer(value: number, name: string): void {
     if (!Number.isSafeInteger(value) || value < 0) throw noInteger(value, name);
     const high = Math.floor(value / TWO_32);
-    // The fourth byte is written over.
+    // The second write overwrites the fourth byte.
     this.#view.setUint32(this.#length, high << 8);
     this.#view.setUint32(this.#length + 3, value);
     this.#length += INTEGER_BYTES;
   }
 
-  /** A double, which must be finite. */
+  /** Writes a double, which must be finite. */
   finite(value: number, name: string): void {
     if (!Number.isFinite(value)) throw notFinite(value, name);
     this.#view.setFloat64(this.#length, value);
     this.#length += DOUBLE_BYTES;
   }
 
-  /** Whole microseconds, held within what four bytes can say: an hour and eleven minutes. */
+  /** Writes whole microseconds, clamped to four bytes (about 71 minutes). */
   microseconds(value: number, name: string): void {
     if (Number.isNaN(value)) throw new RangeError(`Cannot encode "${name}": must be a number, got NaN`);
     this.u32(Math.min(Math.max(value, 0), MAX_U32));
   }
 
-  /** Bytes as they are. */
+  /** Writes raw bytes. */
   raw(bytes: Uint8Array): void {
-    // For a few `set` has too much to do before it begins.
+    // For a few bytes, a loop is cheaper than the overhead of `set`.
     if (bytes.length > FEW) this.#buffer.set(bytes, this.#length);
     else for (let at = 0; at < bytes.length; at++) this.#buffer[this.#length + at] = bytes[at] ?? 0;
     this.#length += bytes.length;
   }
 
-  /** A text of 1 to `max` bytes of UTF-8, behind its length. */
+  /** Writes a length-prefixed UTF-8 string of 1 to `max` bytes. */
   text(text: string, max: number, name: string): void {
     const bytes = texts.get(text) ?? remember(texts, LIMITS.encodedTexts, text, textBytes(text, max, name));
     if (bytes.length > max) throw tooLong(text, max, name);
@@ -115,7 +115,7 @@ export class ByteWriter {
     this.raw(bytes);
   }
 
-  /** A boot, or zeros for the empty one. */
+  /** Writes a boot, or zeros for the empty boot. */
   boot(boot: Boot, name: string): void {
     this.raw(boots.get(boot) ?? remember(boots, LIMITS.encodedTexts, boot, bootBytes(boot, name)));
   }
@@ -140,7 +140,7 @@ function bootBytes(boot: Boot, name: string): Uint8Array {
 }
 
 function textBytes(text: string, max: number, name: string): Uint8Array {
-  // No character takes less than a byte, and what cannot be sent is not remembered.
+  // Every character takes at least one byte. Throwing here keeps unsendable strings out of the cache.
   const bytes = text.length > max ? undefined : encoder.encode(text);
   if (bytes === undefined || bytes.length === 0 || bytes.length > max) throw tooLong(text, max, name);
   return bytes;
@@ -150,14 +150,14 @@ function tooLong(text: string, max: number, name: string): RangeError {
   return new RangeError(`Cannot encode "${name}": must be 1 to ${max} bytes of UTF-8, got ${text.length} characters`);
 }
 
-/** Whether the text is a boot: 16 lower-case hex digits, not all zero, for zeros stand for an unknown boot. */
+/** Whether the text is a valid boot: 16 lower-case hex digits, not all zero. All zeros denote an unknown boot. */
 export function isBoot(text: string): boolean {
   return /^(?!0{16})[0-9a-f]{16}$/u.test(text);
 }
 
 /**
- * Takes fields from bytes that anybody may have sent. It never throws: what is not there, or not allowed,
- * reads as zero or empty and sets `failed`, so that a caller checks once, at the end.
+ * Reads fields from untrusted bytes and never throws. A missing or invalid field sets `failed` and yields a meaningless
+ * value, usually zero or empty. The caller checks `failed` once at the end.
  */
 export class ByteReader {
   #bytes: Uint8Array;
@@ -172,7 +172,7 @@ export class ByteReader {
     this.#end = end;
   }
 
-  /** Reads other bytes from now on, as if it were new. */
+  /** Resets the reader to read from other bytes. */
   reset(bytes: Uint8Array, start = 0, end: number = bytes.length): this {
     this.#bytes = bytes;
     this.#at = start;
@@ -186,28 +186,28 @@ export class ByteReader {
     return this.#failed;
   }
 
-  /** Where the next field starts. */
+  /** The offset of the next field. */
   get position(): number {
     return this.#at;
   }
 
-  /** Bytes that were not read yet. */
+  /** Number of unread bytes. */
   get left(): number {
     return this.#end - this.#at;
   }
 
-  /** Says that what was read makes no sense. */
+  /** Marks the input as malformed. */
   fail(): void {
     this.#failed = true;
   }
 
-  /** The next byte, to be read still; 0, as a failure, where there is none. */
+  /** Returns the next byte without consuming it. At the end of the input, fails and returns 0. */
   peek(): number {
     if (this.#at >= this.#end) this.#failed = true;
     return this.#at < this.#end ? this.#bytes[this.#at] ?? 0 : 0;
   }
 
-  /** An integer of one byte. */
+  /** Reads an unsigned 8-bit integer. */
   u8(): number {
     if (this.#at >= this.#end) {
       this.#failed = true;
@@ -216,13 +216,13 @@ export class ByteReader {
     return this.#bytes[this.#at++] ?? 0;
   }
 
-  /** An integer of two bytes. */
+  /** Reads an unsigned 16-bit integer. */
   u16(): number {
     const at = this.#take(2);
     return at < 0 ? 0 : this.#bytes[at]! << 8 | this.#bytes[at + 1]!;
   }
 
-  /** An integer of four bytes. */
+  /** Reads an unsigned 32-bit integer. */
   u32(): number {
     const at = this.#take(4);
     if (at < 0) return 0;
@@ -230,7 +230,7 @@ export class ByteReader {
     return bytes[at]! * TWO_24 + (bytes[at + 1]! << 16 | bytes[at + 2]! << 8 | bytes[at + 3]!);
   }
 
-  /** A safe integer that is not negative. */
+  /** Reads a non-negative safe integer. */
   integer(): number {
     const at = this.#take(INTEGER_BYTES);
     if (at < 0) return 0;
@@ -240,7 +240,7 @@ export class ByteReader {
     return high * TWO_32 + (bytes[at + 3]! * TWO_24 + (bytes[at + 4]! << 16 | bytes[at + 5]! << 8 | bytes[at + 6]!));
   }
 
-  /** Where the next `length` bytes begin, which count as read; -1, as a failure, where there are fewer. */
+  /** Consumes `length` bytes and returns their offset. If fewer remain, fails and returns -1. */
   #take(length: number): number {
     const at = this.#at;
     if (at + length > this.#end) {
@@ -251,7 +251,7 @@ export class ByteReader {
     return at;
   }
 
-  /** A finite double. */
+  /** Reads a finite double. */
   finite(): number {
     const at = this.#take(DOUBLE_BYTES);
     if (at < 0) return 0;
@@ -261,18 +261,18 @@ export class ByteReader {
     return value;
   }
 
-  /** The next bytes, not copied. */
+  /** Reads the next `length` bytes without copying them. */
   raw(length: number): Uint8Array {
     if (length > this.left) {
       this.#failed = true;
       length = 0;
     }
     this.#at += length;
-    // Not `subarray`: of a Buffer that is another Buffer, whose `slice` would not copy.
+    // Avoid `subarray`. On a Buffer it returns another Buffer, whose `slice` does not copy.
     return new Uint8Array(this.#bytes.buffer, this.#bytes.byteOffset + this.#at - length, length);
   }
 
-  /** A text of 1 to `max` bytes of UTF-8 that can be shown as it is. */
+  /** Reads a printable UTF-8 string of 1 to `max` bytes. */
   text(max: number): string {
     const length = this.u8();
     if (length === 0 || length > max) this.#failed = true;
@@ -280,8 +280,8 @@ export class ByteReader {
   }
 
   /**
-   * The text that the next `length` bytes are: the one that they were before, or what `read` makes of them, or undefined where
-   * there are fewer bytes or `read` says so. It is kept for the next time unless told otherwise.
+   * Reads the next `length` bytes as a string, from the cache or by calling `read`. Returns undefined if too few bytes
+   * remain or `read` rejects them. Caches the result unless `keeps` is false.
    */
   interned(
     known: Interned,
@@ -304,12 +304,12 @@ export class ByteReader {
     return text === undefined || !keeps ? text : known.keep(this.#bytes, start, length, text);
   }
 
-  /** A boot; the empty one for zeros. What is not known to be authentic must not be kept. */
+  /** Reads a boot, or the empty boot for zeros. `keeps` must be false for unauthenticated input. */
   bootOrNone(keeps = true): Boot {
     return this.interned(knownBoots, BOOT_BYTES, bootOf, keeps) ?? "";
   }
 
-  /** A boot that must be known. */
+  /** Reads a boot that must not be empty. */
   boot(): Boot {
     const boot = this.bootOrNone();
     if (boot === "") this.#failed = true;
@@ -328,7 +328,7 @@ function decodePrintable(bytes: Uint8Array): string | undefined {
   return text !== undefined && isPrintable(text) ? text : undefined;
 }
 
-/** The text that the bytes are in UTF-8, or `undefined`. */
+/** Decodes UTF-8. Returns `undefined` if the bytes are invalid. */
 export function decodeText(bytes: Uint8Array): string | undefined {
   try {
     return decoder.decode(bytes);

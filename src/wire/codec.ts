@@ -1,8 +1,8 @@
 /**
- * The body of a datagram: its kind in one byte, then the fields of that kind.
+ * The body of a datagram: a one-byte kind followed by that kind's fields.
  *
- * Rules for a later minor version, so that this one goes on understanding it: new fields come after all
- * others, new kinds take new numbers, and the meaning of fields and their values stays.
+ * To stay compatible, a later minor version must append new fields at the end, give new kinds new numbers, and keep the
+ * meaning of existing fields and values.
  *
  * @module
  */
@@ -32,7 +32,7 @@ import { readFlags } from "./flags.ts";
 import { readAck, readPing, writeAck, writePing } from "./heartbeat.ts";
 import { readRoll, writeRoll } from "./roll.ts";
 
-/** What a datagram carries: a message for the core, or a piece of one for the application. */
+/** A datagram's payload: a message for the core, or a fragment of an application message. */
 export type Payload = Message | DataFragment;
 
 const KINDS = {
@@ -53,12 +53,12 @@ const KINDS = {
   "pull-with-metadata": 15,
   "metadata-query": 16,
 } as const;
-/** Of a piece of a custom message. */
+/** Fragment flag. */
 const CHANNEL = 1;
-/** Of a farewell. */
+/** Leave flag. */
 const FREE_OF_PROMISES = 1;
 
-/** Writes a body. A value that no valid member would say is a mistake of the caller: a RangeError. */
+/** Writes a body. An invalid value is a caller bug and throws a RangeError. */
 export function writeBody(writer: ByteWriter, payload: Payload): void {
   switch (payload.kind) {
     case "ping":
@@ -164,9 +164,9 @@ function writeFragment(writer: ByteWriter, fragment: DataFragment): void {
 }
 
 /**
- * Reads a body, which ends where the reader does. `exact` refuses what is left over, and flags without a
- * meaning; without it they are taken for the additions of a later minor version. Never throws. A ping or an ack is valid until
- * the next body is read; its rumors stay.
+ * Reads a body up to the reader's end. Never throws. With `exact`, trailing bytes and unknown flags are malformed.
+ * Otherwise they are ignored as additions from a later minor version. A ping or ack is valid only until the next body
+ * is read, but its rumors stay valid.
  */
 export function readBody(reader: ByteReader, exact: boolean): Payload | "unknown-kind" | "malformed" {
   const payload = readKind(reader, exact);

@@ -1,12 +1,12 @@
 /**
- * Fields of messages, none of which may be forgotten.
+ * Types that make the compiler check that every message field is handled.
  *
  * @module
  */
 
 /**
- * A step for each field, in their order on the wire: `void ({ ... } satisfies Steps<Part>)`. A field that has no step, because
- * it is new, does not compile. The record itself is nobody's: compiled code does without it, so that nothing is left behind for
- * each datagram, as a table of functions for each field would.
+ * One step per field, in wire order: `void ({ ... } satisfies Steps<Part>)`. A new field without a step fails to
+ * compile. The literal is unused and optimized away. Unlike a table of per-field functions, it creates no garbage per
+ * datagram.
  */
 export type Steps<Part> = { readonly [Name in keyof Part]: unknown };

@@ -1,16 +1,16 @@
 /**
- * What a value that came over the network would cost, told before anything of it is built.
+ * Checks the cost of a value from the network before any of it is built.
  *
- * devalue writes a value as a list of flat entries that refer to one another by their place, so that a few bytes can stand
- * for a gigabyte, for a billion holes, or for a tree that nobody ever walks to its end. Here the list is walked as any
- * program would walk the value: shared parts wherever they stand, cycles up to where they close.
+ * devalue encodes a value as a flat list of entries that refer to each other by index. A few bytes can therefore expand
+ * to a gigabyte, a billion holes, or a tree too large to traverse. This module walks the list as a program would walk
+ * the value: it counts shared parts at every occurrence and follows cycles until they close.
  *
  * @module
  */
 
 import { LIMITS } from "../limits.ts";
 
-/** Places that are no places: `undefined`, `NaN`, the infinities and `-0`. */
+/** Special indexes for `undefined`, `NaN`, the infinities and `-0`. */
 const CONSTANTS: ReadonlySet<unknown> = new Set([-1, -3, -4, -5, -6]);
 const HOLE = -2;
 const SPARSE = -7;
@@ -37,10 +37,10 @@ const VIEWS: ReadonlySet<string> = new Set([
 type Entry = readonly unknown[];
 
 /**
- * Says what is wrong with a value in devalue's flattened form, as JSON.parse reads it; undefined when it may be built.
+ * Validates a value in devalue's flattened form.
  *
- * @param flat What JSON.parse made of the text.
- * @returns The end of a sentence that begins with what the value is called.
+ * @param flat The result of `JSON.parse`.
+ * @returns The problem, phrased to follow the value's name, or undefined if the value is safe to build.
  *
  * @example
  * ```ts
@@ -66,11 +66,11 @@ const TOO_LONG =
 const TOO_MANY_KEYS = `must not hold more than ${LIMITS.messageKeys} entries of Maps and Sets`;
 const TOO_MANY_DIGITS = `must not hold a BigInt of more than ${LIMITS.messageDigits} digits`;
 
-/** Each method says whether all is well; if not, `fault` says why. */
+/** A validating walk. Each method returns false on failure, and `fault` holds the reason. */
 class Walk {
   fault: string = MALFORMED;
   readonly #entries: Entry;
-  /** The entries between the first one and where the walk is. */
+  /** Marks the entries on the path from the root to the current entry. */
   readonly #open: Uint8Array;
   #nodes: number = LIMITS.messageNodes;
   #text: number = LIMITS.messageText;
@@ -81,7 +81,7 @@ class Walk {
     this.#open = new Uint8Array(entries.length);
   }
 
-  /** Walks through the entry at `place`, and all that it refers to. */
+  /** Visits the entry at index `place` and everything it refers to. */
   visit(place: unknown, depth: number): boolean {
     if (!this.#spendNodes(1)) return false;
     if (!this.#isPlace(place)) return CONSTANTS.has(place);
@@ -104,7 +104,7 @@ class Walk {
     const [first] = entry;
     if (typeof first === "string") return this.#tagged(first, entry, depth);
     if (first === SPARSE) return this.#sparse(entry, depth);
-    // Not `every`, nor an iterator: this is where the time goes.
+    // This is the hot loop, so it avoids `every` and iterators.
     for (let at = 0; at < entry.length; at++) {
       const place = entry[at];
       if (!(place === HOLE ? this.#spendNodes(1) : this.visit(place, depth))) return false;
@@ -123,7 +123,7 @@ class Walk {
     return typeof key === "string" && key !== "__proto__" && this.#spendText(key.length);
   }
 
-  /** The length is whatever its sender wrote, and its holes are a trap for whoever walks through them. */
+  /** Checks a sparse array. The sender controls its length, and iterating over the holes could stall the receiver. */
   #sparse(entry: Entry, depth: number): boolean {
     const [, length] = entry;
     if (typeof length !== "number" || !Number.isInteger(length) || length < 0 || entry.length % 2 !== 0) return false;
@@ -160,7 +160,7 @@ class Walk {
     }
   }
 
-  /** Paid for before anybody reads it. */
+  /** Checks for a string and charges it to the budget before it is parsed. */
   #isText(entry: Entry): boolean {
     const [, text] = entry;
     return entry.length === 2 && typeof text === "string" && this.#spendText(text.length);
@@ -184,14 +184,14 @@ class Walk {
     return true;
   }
 
-  /** `new Number(5)` and its like. */
+  /** Whether the entry is a primitive that can be boxed, as in `new Number(5)`. */
   #isBoxable(place: unknown): boolean {
     if (CONSTANTS.has(place)) return true;
     const content = this.#isPlace(place) ? this.#entries[place] : null;
     return Array.isArray(content) ? content[0] === "BigInt" : typeof content !== "object";
   }
 
-  /** Two texts: the name and what it says. */
+  /** Whether the entry is a pair of strings: an error's name and message. */
   #isError(place: unknown): boolean {
     const parts = this.#isPlace(place) ? this.#entries[place] : undefined;
     return Array.isArray(parts) && parts.length === 2 &&
@@ -218,7 +218,10 @@ class Walk {
     return this.#text >= 0 || this.#fail(TOO_LONG);
   }
 
-  /** Whoever knows the hash function sends keys that all collide, and each is then compared with all before it. */
+  /**
+   * Limits Map and Set keys. An attacker who knows the hash function can send colliding keys, which take quadratic time
+   * to insert.
+   */
   #spendKeys(count: number): boolean {
     this.#keys -= count;
     return this.#keys >= 0 || this.#fail(TOO_MANY_KEYS);

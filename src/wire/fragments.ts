@@ -1,9 +1,9 @@
 /**
- * Custom messages as pieces that fit into datagrams.
+ * Splits custom messages into fragments that fit in datagrams.
  *
- * A message is the length of its name in one byte, the name in UTF-8, and the value. It is cut into equal
- * chunks, of which the last may be shorter: the index, the count and the total say where each one belongs
- * and how long it must be, so that no two chunks can overlap or leave a gap.
+ * A message consists of a one-byte name length, the UTF-8 name and the value. It is split into equal chunks, and only
+ * the last may be shorter. The index, count and total determine each chunk's offset and length, so chunks cannot
+ * overlap or leave gaps.
  *
  * @module
  */
@@ -13,24 +13,24 @@ import { BOUNDS, LIMITS } from "../limits.ts";
 import { ByteReader } from "./bytes.ts";
 import { envelopeBytes } from "./header.ts";
 
-/** One piece of a custom message. */
+/** One fragment of a custom message. */
 export interface DataFragment {
   readonly kind: "data";
-  /** Whether the name is that of a channel (`publish`), not of an event (`send`). */
+  /** Whether the name refers to a channel (`publish`) rather than an event (`send`). */
   readonly channel: boolean;
-  /** Counts the messages of a sender. */
+  /** The sender's sequence number for the message. */
   readonly message: number;
-  /** Which piece this is, from 0. */
+  /** The zero-based index of this fragment. */
   readonly index: number;
-  /** How many pieces there are. */
+  /** Number of fragments in the message. */
   readonly count: number;
   /** Bytes of the whole message, its name included. */
   readonly total: number;
-  /** When read from a datagram: a part of its bytes, not a copy. */
+  /** In a decoded fragment, this is a view of the datagram rather than a copy. */
   readonly payload: Uint8Array;
 }
 
-/** A custom message, whole. */
+/** A complete custom message. */
 export interface CustomMessage {
   readonly channel: boolean;
   readonly name: string;
@@ -41,21 +41,21 @@ export interface CustomMessage {
 /** Kind, flags, message, index, count, total. */
 const FRAGMENT_BYTES = 1 + 1 + INTEGER_BYTES + 2 + 2 + 4;
 const MAX_TOTAL = 1 + BOUNDS.maxNameBytes + LIMITS.messageBytes;
-/** What a message needs where datagrams are smallest and envelopes largest; more pieces than that are hostile. */
+/** The fragments needed with the smallest datagrams and the largest envelope. A higher count is malicious. */
 const MAX_COUNT = Math.ceil(
   MAX_TOTAL / (BOUNDS.minPacketSize - FRAGMENT_BYTES - envelopeBytes(BOUNDS.maxNameBytes, true)),
 );
 
 const encoder = new TextEncoder();
 
-/** The most payload bytes of a fragment whose datagram must not be larger than `maxPacketSize`. */
+/** Returns the maximum fragment payload, in bytes, for datagrams of at most `maxPacketSize`. */
 export function payloadRoom(maxPacketSize: number, clusterBytes: number, sealed: boolean): number {
   return maxPacketSize - envelopeBytes(clusterBytes, sealed) - FRAGMENT_BYTES;
 }
 
 /**
- * Cuts a message into fragments of at most `room` payload bytes. `number` tells it from the sender's other
- * messages. Throws a RangeError when the name is empty or over `BOUNDS.maxNameBytes`, or the value is over
+ * Splits a message into fragments of at most `room` payload bytes. `number` distinguishes it from the sender's other
+ * messages. Throws a RangeError if the name is empty or exceeds `BOUNDS.maxNameBytes`, or the value exceeds
  * `LIMITS.messageBytes`.
  */
 export function fragment(message: CustomMessage, number: number, room: number): DataFragment[] {
@@ -91,16 +91,14 @@ function join(message: CustomMessage): Uint8Array {
   return bytes;
 }
 
-/** The name and the value in the bytes of a whole message, copied; or `undefined` when there is no name. */
+/** Copies the name and value out of a complete message. Returns `undefined` if it has no valid name. */
 export function split(channel: boolean, bytes: Uint8Array): CustomMessage | undefined {
   const reader = new ByteReader(bytes);
   const name = reader.text(BOUNDS.maxNameBytes);
   return reader.failed ? undefined : { channel, name, value: bytes.slice(reader.position) };
 }
 
-/**
- * Where a chunk starts and how long it is. `undefined` when no message is cut that way, or is that large.
- */
+/** Returns a chunk's offset and length, or `undefined` if the layout is invalid or the message is too large. */
 export function chunkOf(
   index: number,
   count: number,

@@ -1,5 +1,5 @@
 /**
- * Gossip on the wire: who leads, and rumors of members. A rumor takes at most what `bytesOf` of the core says.
+ * The wire format of gossip: the leader hint and rumors about members. The core's `bytesOf` bounds the size of a rumor.
  *
  * @module
  */
@@ -22,25 +22,25 @@ const RUMOR_ELIGIBLE = 16;
 const WITH_METADATA = 32;
 const METADATA_LEFT_OUT = 64;
 
-/** Read into again and again, as the ping or the ack is that it rides on. */
+/** Reused for every read, like the ping or ack that carries them. */
 const leaderHint = newLeaderHint();
 const gossip = newGossip();
 
-/** What gossip takes at most beside its rumors, which are for the core to measure. */
+/** Maximum size of gossip excluding rumors, which the core measures. */
 export const GOSSIP_BYTES: number = total(
   {
-    // Whether there is one, and which.
+    // A presence byte, then the hint.
     leaderHint: 1 + total(
       {
         ...{ boot: BOOT_BYTES, term: INTEGER_BYTES, beat: INTEGER_BYTES, remaining: DURATION_BYTES },
       } satisfies Sizes<LeaderHint>,
     ),
-    // Their number.
+    // The rumor count.
     rumors: 2,
   } satisfies Sizes<Gossip>,
 );
 
-/** Writes what rides on a ping or an ack. */
+/** Writes the gossip of a ping or an ack. */
 export function writeGossip(writer: ByteWriter, { leaderHint, rumors }: Gossip): void {
   void ({
     leaderHint: writeLeaderHint(writer, leaderHint),
@@ -61,7 +61,7 @@ function writeLeaderHint(writer: ByteWriter, hint: LeaderHint | undefined): void
   } satisfies Steps<LeaderHint>);
 }
 
-/** Reads what rides on a ping or an ack. It is valid until the next is read, but for the rumors. */
+/** Reads the gossip of a ping or an ack. Except for its rumors, the result is valid only until the next read. */
 export function readGossip(reader: ByteReader): Gossip {
   const flag = reader.u8();
   if (flag > 1) reader.fail();
@@ -82,13 +82,13 @@ function readLeaderHint(reader: ByteReader): LeaderHint {
   return leaderHint;
 }
 
-/** Writes rumors behind their number. */
+/** Writes a count-prefixed list of rumors. */
 export function writeRumors(writer: ByteWriter, rumors: readonly Rumor[]): void {
   writer.u16(rumors.length);
   for (const rumor of rumors) writeRumor(writer, rumor);
 }
 
-/** Reads rumors, as many as are said to be there; what is not there fails the reader. */
+/** Reads a count-prefixed list of rumors. A truncated list fails the reader. */
 export function readRumors(reader: ByteReader): readonly Rumor[] {
   const count = reader.u16();
   if (count === 0) return NO_RUMORS;

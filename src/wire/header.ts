@@ -1,24 +1,24 @@
 /**
- * What stands at the start of every datagram, in the clear:
+ * The plaintext header that starts every datagram:
  *
  * | bytes | field |
  * | --- | --- |
  * | 2 | magic |
- * | 1 | major version: another one is not understood |
- * | 1 | minor version: a higher one only adds kinds, and fields at the end, that may be ignored |
- * | 1 | form: 0 checksummed, 1 sealed, 2 a notice, see `notice.ts` |
- * | 1 + n | cluster, UTF-8 behind its length |
- * | 8 | boot of the sender |
- * | 8 | cookie: what the receiver has told the sender to show, zeros before it has |
+ * | 1 | major version: must match |
+ * | 1 | minor version: a higher one only adds kinds and trailing fields, which may be ignored |
+ * | 1 | form: 0 checksummed, 1 sealed, 2 notice (see `notice.ts`) |
+ * | 1 + n | cluster name, length-prefixed UTF-8 |
+ * | 8 | sender's boot |
+ * | 8 | cookie that the receiver issued to the sender, or zeros if there is none yet |
  * | 6 | sequence number, if sealed |
  *
- * **Versions.** Members of one major version understand each other, whatever their minor versions. A later minor version may add a
- * kind of message, a flag that is clear in datagrams of earlier ones, and fields behind all others; it gives nothing another meaning,
- * and must do without an answer to what it added. An earlier one ignores these: a kind that it does not know is counted
- * (`unknown-kind`), a flag and the bytes at the end are not looked at. Of another major version nothing is read (`bad-version`).
+ * The body follows: a one-byte kind and its fields, encrypted if sealed. The datagram ends with the CRC-32 of all
+ * preceding bytes, or with the authentication tag.
  *
- * The body follows: the kind in one byte and its fields, encrypted if sealed. At the end stands the CRC-32
- * of all before it, or the authentication tag.
+ * **Versions.** Members with the same major version interoperate, whatever their minor versions. A later minor version
+ * may add message kinds, flags that earlier versions leave clear, and trailing fields. It must not change existing
+ * meanings or depend on an answer to its additions. An earlier version counts unknown kinds as `unknown-kind` and
+ * ignores unknown flags and trailing bytes. A datagram with another major version is dropped as `bad-version`.
  *
  * @module
  */
@@ -28,9 +28,9 @@ import { BOOT_BYTES } from "../core/message/size.ts";
 import { BOUNDS } from "../limits.ts";
 import { type ByteReader, ByteWriter } from "./bytes.ts";
 
-/** Tells datagrams of this protocol from any other. */
+/** Identifies datagrams of this protocol. */
 export const MAGIC = 0xd3c4;
-/** The version that this code speaks. */
+/** The protocol version that this code implements. */
 export const MAJOR = 2;
 /** See {@linkcode MAJOR}. */
 export const MINOR = 0;
@@ -47,7 +47,7 @@ export const TAG_BYTES = 16;
 /** The size of the sequence number of a sealed datagram. */
 export const SEQUENCE_BYTES = 6;
 
-/** What stands before the cluster. */
+/** Size of the fields before the cluster name. */
 export const FIXED_BYTES = 5;
 
 /** Why a datagram was ignored before the core saw it. */
@@ -62,42 +62,42 @@ export type WireDrop =
   | "other-cluster"
   /** The datagram was corrupted or truncated. */
   | "bad-checksum"
-  /** Not sealed, where a secret is set. */
+  /** The datagram is not sealed, but this member has a secret. */
   | "unsealed"
-  /** Sealed, where no secret is set. */
+  /** The datagram is sealed, but this member has no secret. */
   | "sealed"
-  /** Sealed with another secret, or changed on its way. */
+  /** The datagram was sealed with another secret or modified in transit. */
   | "bad-seal"
   /** A sealed datagram was seen before, or is too old for the replay window. */
   | "replayed"
-  /** One's own datagram, come back. */
+  /** This member's own datagram was sent back to it. */
   | "reflected"
-  /** A notice: another process ignores this one's datagrams. */
+  /** The datagram is a notice that another process ignores this member's datagrams. */
   | "refused"
-  /** More than this member can look into of senders that it does not know. */
+  /** Unknown senders exceeded the rate limit for key derivation. */
   | "flooded"
   /** The message kind is unknown, probably from a newer minor version. */
   | "unknown-kind"
   /** The header or body cannot be decoded. */
   | "malformed";
 
-/** What a header says, once the magic, the major version and the cluster are known to be ours. */
+/** A parsed header whose magic, major version and cluster match this member's. */
 export interface Header {
   minor: number;
   form: number;
   from: Boot;
   cookie: Cookie;
-  /** Where the header ends, without the sequence number. */
+  /** The header length, excluding the sequence number. */
   length: number;
 }
 
-/** All that a datagram holds beside its body, in bytes. */
+/** Returns the size of a datagram excluding its body, in bytes. */
 export function envelopeBytes(clusterBytes: number, sealed: boolean): number {
   const header = FIXED_BYTES + 1 + clusterBytes + 2 * BOOT_BYTES;
   return header + (sealed ? SEQUENCE_BYTES + TAG_BYTES : CHECKSUM_BYTES);
 }
 
-/** The start of every header of one sender, up to and including its boot. */
+/** Returns the constant prefix of a sender's headers, up to and including its boot. */
 export function headerPrefix(cluster: string, boot: Boot, form: number): Uint8Array {
   const bytes = new Uint8Array(FIXED_BYTES + 1 + BOUNDS.maxNameBytes + BOOT_BYTES);
   const writer = new ByteWriter(bytes);
@@ -111,8 +111,8 @@ export function headerPrefix(cluster: string, boot: Boot, form: number): Uint8Ar
 }
 
 /**
- * Reads a header into `header`, or says what is wrong. `prefix` is the receiver's own, whose magic, version and cluster must
- * be met.
+ * Parses a header into `header`, or returns a drop reason. The magic, major version and cluster must match the
+ * receiver's own `prefix`.
  */
 export function readHeader(
   reader: ByteReader,
@@ -139,7 +139,7 @@ export function readHeader(
   return undefined;
 }
 
-/** The datagram is authentic: its boots are remembered, so that they need not be made anew for the next. */
+/** Interns the boot and cookie of an authenticated datagram, so later datagrams reuse the strings. */
 export function rememberBoots(reader: ByteReader, bytes: Uint8Array, { length }: Header): void {
   reader.reset(bytes, length - 2 * BOOT_BYTES);
   reader.bootOrNone();

@@ -1,5 +1,5 @@
 /**
- * Pings and acks on the wire: first what tells them from each other, then their flags, then what those say is there.
+ * The wire format of pings and acks: their identifying fields, then the flags, then the fields that the flags announce.
  *
  * @module
  */
@@ -19,16 +19,16 @@ import { readMetadata, writeMetadata } from "./metadata.ts";
 const STATUS_ELIGIBLE = 1;
 const IDLE = 2;
 const LEADING = 4;
-/** A voter's answer. */
+/** A voter's answer is present. */
 const ANSWER = 8;
 const GOSSIP = 16;
 const VOTING = 32;
-/** Of a ping. */
+/** Pings only. */
 const HEARS = 64;
 const VOTERS = 128;
-/** Of a ping. */
+/** Pings only. */
 const REQUEST = 256;
-/** A roll that is not empty. */
+/** A nonzero roll version is present. */
 const ROLL = 512;
 const HAS_METADATA = 4096;
 /** Of an ack. */
@@ -36,15 +36,15 @@ const METADATA = 8192;
 const COMMON_FLAGS = STATUS_ELIGIBLE | IDLE | LEADING | ANSWER | GOSSIP | VOTING | VOTERS | ROLL | HAS_METADATA;
 const ACK_FLAGS = COMMON_FLAGS | METADATA;
 const PING_FLAGS = COMMON_FLAGS | HEARS | REQUEST;
-/** Of a list of voters. */
+/** Voter list flags. */
 const LISTS_RECEIVER = 1;
 const IS_MANY = 2;
 
 const FLAGS_BYTES = 2;
-/** With IPv6. */
+/** Size of the longest address (IPv6). */
 const ADDRESS_BYTES = 19;
 
-/** Heartbeats are read into the same objects, instead of into garbage. */
+/** Decoding reuses these objects to avoid garbage. */
 const lead = newLead();
 const status = newStatus();
 const ping = newPing(status);
@@ -55,13 +55,13 @@ const STATUS_BYTES = total(
   {
     ...{ beat: INTEGER_BYTES, incarnation: INTEGER_BYTES, highestTerm: INTEGER_BYTES },
     ...{ address: ADDRESS_BYTES, weight: DOUBLE_BYTES, leading: LEAD_BYTES, roll: INTEGER_BYTES },
-    // Its length: what it says itself is measured by `statusBytes`.
+    // The length prefix only. `statusBytes` adds the id itself.
     id: 1,
-    // They are flags.
+    // These are encoded as flags.
     ...{ eligible: 0, idle: 0, voting: 0, hasMetadata: 0 },
   } satisfies Sizes<Status>,
 );
-/** Where a list of voters is due, rumors make room for it: `VOTERS_BYTES` of the core. */
+/** A voter list counts as 0 here, because the core takes its `VOTERS_BYTES` from the room for rumors. */
 const COMMON_BYTES = {
   ...{ kind: 1, nonce: INTEGER_BYTES, status: STATUS_BYTES, answer: ANSWER_BYTES, gossip: GOSSIP_BYTES, voters: 0 },
 };
@@ -69,12 +69,12 @@ const PING_BYTES = total({ ...COMMON_BYTES, hears: 0, request: REQUEST_BYTES } s
 /** An ack with metadata has no rumors, and takes their room. */
 const ACK_BYTES = total({ ...COMMON_BYTES, metadata: 0, cookie: BOOT_BYTES } satisfies Sizes<Ack>);
 
-/** At most what a ping or an ack of that member takes without its rumors. */
+/** Returns the maximum size of a ping or ack from the member `id`, excluding rumors. */
 export function statusBytes(id: string): number {
   return FLAGS_BYTES + Math.max(PING_BYTES, ACK_BYTES) + new TextEncoder().encode(id).length;
 }
 
-/** Writes what follows the kind of a ping. */
+/** Writes the fields of a ping after the kind byte. */
 export function writePing(writer: ByteWriter, ping: Ping): void {
   const { nonce, hears, status, request, answer, gossip, voters } = ping;
   const asks = request === undefined ? 0 : REQUEST;
@@ -89,7 +89,7 @@ export function writePing(writer: ByteWriter, ping: Ping): void {
   } satisfies Steps<Omit<Ping, "kind" | "hears">>);
 }
 
-/** Writes what follows the kind of an ack. */
+/** Writes the fields of an ack after the kind byte. */
 export function writeAck(writer: ByteWriter, { nonce, cookie, status, answer, gossip, voters, metadata }: Ack): void {
   const flags = answerFlag(answer) | gossipFlag(gossip) | votersFlag(voters) | (metadata === undefined ? 0 : METADATA);
   void ({
@@ -115,7 +115,7 @@ function votersFlag(voters: VoterList | undefined): number {
   return voters === undefined ? 0 : VOTERS;
 }
 
-/** What a status says by its flags alone. */
+/** The status fields that are encoded as flags. */
 type Flag = "eligible" | "idle" | "voting" | "hasMetadata";
 
 function writeStatus(writer: ByteWriter, status: Status, others: number): void {
@@ -166,7 +166,7 @@ function writeHashes(writer: ByteWriter, flags: number, hashes: readonly number[
   for (const hash of hashes) writer.u32(hash);
 }
 
-/** Reads what follows the kind of a ping, into the same object each time. */
+/** Reads the fields of a ping after the kind byte, into a reused object. */
 export function readPing(reader: ByteReader, exact: boolean): Ping {
   ping.nonce = reader.integer();
   const flags = known(reader, reader.u16(), PING_FLAGS, exact);
@@ -181,7 +181,7 @@ export function readPing(reader: ByteReader, exact: boolean): Ping {
   return ping;
 }
 
-/** Reads what follows the kind of an ack, into the same object each time. */
+/** Reads the fields of an ack after the kind byte, into a reused object. */
 export function readAck(reader: ByteReader, exact: boolean): Ack {
   ack.nonce = reader.integer();
   ack.cookie = reader.bootOrNone();
@@ -222,7 +222,7 @@ function readLead(reader: ByteReader): Lead {
   return lead;
 }
 
-/** Kept by the receiver: not the same object each time. */
+/** Reads a voter list into a new object, because the receiver keeps it. */
 function readVoters(reader: ByteReader, exact: boolean): VoterList {
   const flags = readFlags(reader, LISTS_RECEIVER | IS_MANY, exact);
   const count = reader.u8();

@@ -1,6 +1,6 @@
 /**
- * Texts that are read again and again, such as the addresses and boots of a cluster's members: the same bytes give the
- * same string, which is made once.
+ * Interns frequently decoded strings, such as members' addresses and boots. The same bytes yield the same string, which
+ * is built only once.
  *
  * @module
  */
@@ -16,27 +16,27 @@ interface Known {
 const FNV_OFFSET = 0x811c_9dc5;
 const FNV_PRIME = 0x0100_0193;
 
-/** Texts of one kind by their bytes. */
+/** A cache of strings of one kind, keyed by their bytes. */
 export class Interned {
-  /** By a hash of 30 bits. Of two texts with one hash the later is kept. */
+  /** Keyed by a 30-bit hash. On a collision, the newer string wins. */
   readonly #known = new Map<number, Known>();
 
-  /** The text that those bytes were, if it is known. */
+  /** Returns the cached string for these bytes, if any. */
   find(bytes: Uint8Array, start: number, length: number): string | undefined {
     const known = this.#known.get(hash(bytes, start, length));
     return known !== undefined && isSame(known.bytes, bytes, start, length) ? known.text : undefined;
   }
 
-  /** Keeps the text that those bytes are, and returns it. */
+  /** Caches the string for these bytes and returns it. */
   keep(bytes: Uint8Array, start: number, length: number, text: string): string {
-    // Not `slice`: that of a Buffer does not copy.
+    // Avoid `slice`, which does not copy on a Buffer.
     const copy = new Uint8Array(length);
     for (let at = 0; at < length; at++) copy[at] = bytes[start + at] ?? 0;
     return remember(this.#known, LIMITS.internedTexts, hash(bytes, start, length), { bytes: copy, text }).text;
   }
 }
 
-/** FNV-1a, down to what V8 keeps without an object. */
+/** FNV-1a, folded to 30 bits so that V8 stores it unboxed. */
 function hash(bytes: Uint8Array, start: number, length: number): number {
   let value = FNV_OFFSET;
   for (let at = start; at < start + length; at++) value = Math.imul(value ^ (bytes[at] ?? 0), FNV_PRIME);

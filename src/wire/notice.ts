@@ -1,7 +1,7 @@
 /**
- * Notices: a process that cannot read a datagram, or must not, says so to where it came from, in the clear and with nothing in it but the
- * reason. The other one would otherwise never learn why it is not heard: a member of another cluster, or with another secret. Nothing
- * follows from a notice but a warning; nobody answers one.
+ * Notices. A process that cannot or must not read a datagram replies in plaintext with only the reason. Otherwise a
+ * sender with another cluster name or secret would never learn why it is ignored. A notice only causes a warning and is
+ * never answered.
  *
  * @module
  */
@@ -14,13 +14,13 @@ import { ByteReader, ByteWriter, decodeText } from "./bytes.ts";
 import { crc32 } from "./checksum.ts";
 import { CHECKSUM_BYTES, FIXED_BYTES, headerPrefix, MAGIC, MAJOR, NOTICE } from "./header.ts";
 
-/** Why the datagram was refused, by its number on the wire. */
+/** Refusal reasons, indexed by wire code. */
 const NOTICE_REASONS = ["other-cluster", "unsealed", "sealed", "bad-seal"] as const;
 
-/** Why a datagram is refused in a way that its sender should know. */
+/** A drop reason that is reported to the sender. */
 export type NoticeReason = typeof NOTICE_REASONS[number];
 
-/** What a notice says. */
+/** The contents of a notice. */
 export interface Notice {
   /** The cluster of the process that refuses. */
   readonly cluster: string;
@@ -30,23 +30,23 @@ export interface Notice {
   readonly reason: NoticeReason;
 }
 
-/** Whose datagram this claims to be, whatever is in it. */
+/** The claimed sender of a datagram, regardless of its contents. */
 export interface Origin {
   readonly cluster: string;
   readonly from: Boot;
 }
 
-/** Whether the sender of a datagram that was dropped for this reason is to be told. */
+/** Whether a drop for this reason triggers a notice. */
 export function isNoticeable(reason: string): reason is NoticeReason {
   return (NOTICE_REASONS as readonly string[]).includes(reason);
 }
 
-/** Whether the datagram is a notice, if it is anything. */
+/** Whether the datagram is marked as a notice. Does not validate it. */
 export function isNotice(bytes: Uint8Array): boolean {
   return bytes[4] === NOTICE;
 }
 
-/** The datagram for a notice. */
+/** Encodes a notice as a datagram. */
 export function writeNotice({ cluster, from, to, reason }: Notice): Uint8Array {
   const prefix = headerPrefix(cluster, from, NOTICE);
   const bytes = new Uint8Array(prefix.length + BOOT_BYTES + 1 + CHECKSUM_BYTES);
@@ -58,7 +58,7 @@ export function writeNotice({ cluster, from, to, reason }: Notice): Uint8Array {
   return bytes;
 }
 
-/** What a notice says; undefined where the datagram is none. */
+/** Decodes a notice. Returns undefined if the datagram is not a valid notice. */
 export function readNotice(bytes: Uint8Array): Notice | undefined {
   const end = bytes.length - CHECKSUM_BYTES;
   const reader = new ByteReader(bytes);
@@ -72,13 +72,13 @@ export function readNotice(bytes: Uint8Array): Notice | undefined {
   return { cluster: origin.cluster, from: origin.from, to, reason };
 }
 
-/** Whose datagram of this protocol this claims to be, and where its header goes on. */
+/** Reads the claimed sender of a datagram of this protocol, and the offset at which its header continues. */
 export function readOrigin(bytes: Uint8Array): Origin & { readonly length: number } | undefined {
   const reader = new ByteReader(bytes).reset(bytes);
   if (reader.u16() !== MAGIC || reader.u8() !== MAJOR) return undefined;
   reader.reset(bytes, FIXED_BYTES);
   const size = reader.u8();
-  // Anybody may have sent it: nothing of it is kept for the next.
+  // The input is untrusted, so none of it is interned.
   const cluster = size > BOUNDS.maxNameBytes ? undefined : decodeText(reader.raw(size));
   const from = reader.bootOrNone(false);
   const isSound = !reader.failed && from !== "" && cluster !== undefined && cluster !== "" && isPrintable(cluster);

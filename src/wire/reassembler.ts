@@ -1,5 +1,5 @@
 /**
- * Messages put together again from their fragments.
+ * Reassembles messages from their fragments.
  *
  * @module
  */
@@ -10,20 +10,20 @@ import { chunkOf, type CustomMessage, type DataFragment, split } from "./fragmen
 
 /** Why a fragment was ignored. */
 export type FragmentDrop =
-  /** Its piece, or its whole message, is already here. */
+  /** The fragment, or its whole message, was already received. */
   | "duplicate-fragment"
-  /** It contradicts an earlier fragment of its message. */
+  /** The fragment conflicts with an earlier fragment of its message, or has the wrong length. */
   | "inconsistent-fragment"
-  /** The message is whole, and has no valid name. */
+  /** The reassembled message has no valid name. */
   | "malformed-message";
 
-/** What came of a fragment: the message that it completed, nothing yet, or a reason to ignore it. */
+/** The result of adding a fragment: a complete message, nothing yet, or a drop reason. */
 export type Reassembled =
   | { readonly kind: "complete"; readonly message: CustomMessage }
   | { readonly kind: "incomplete" }
   | { readonly kind: "dropped"; readonly reason: FragmentDrop };
 
-/** As many as there can be members. */
+/** The maximum number of members. */
 const MAX_SENDERS = BOUNDS.maxConfiguredPeers + LIMITS.strangers;
 
 interface Assembly {
@@ -46,17 +46,17 @@ interface Sender {
 const INCOMPLETE: Reassembled = { kind: "incomplete" };
 
 /**
- * Collects fragments by sender. A message that lost a fragment is lost whole, after `LIMITS.reassemblyAge`
- * at the latest. Where a bound is met the oldest goes: the sender's oldest message, or all that waits from the
- * sender that was silent for longest. Give it only fragments from members: a stranger could push others out.
+ * Collects fragments by sender. A message with a missing fragment is discarded after `LIMITS.reassemblyAge` at the
+ * latest. At a limit, the oldest data is evicted: the sender's oldest message, or everything from the least recently
+ * heard sender. Pass only fragments from members, because a stranger could evict their messages.
  */
 export class Reassembler {
-  /** The sender that was silent for longest comes first. */
+  /** Ordered from least to most recently heard. */
   readonly #senders = new Map<Boot, Sender>();
   #bytes = 0;
   #expired = Number.NEGATIVE_INFINITY;
 
-  /** Senders of which anything is remembered. */
+  /** Number of tracked senders. */
   get senders(): number {
     return this.#senders.size;
   }
@@ -86,7 +86,7 @@ export class Reassembler {
     return message === undefined ? dropped("malformed-message") : { kind: "complete", message };
   }
 
-  /** Drops all that is remembered of a sender. */
+  /** Discards all state for a sender. */
   forget(boot: Boot): void {
     const sender = this.#senders.get(boot);
     if (sender === undefined) return;
@@ -94,7 +94,7 @@ export class Reassembler {
     this.#senders.delete(boot);
   }
 
-  /** Drops what is too old at `now`, in monotonic ms; returns how many messages were lost by that. */
+  /** Discards state that has expired at `now`, in monotonic ms. Returns the number of messages lost. */
   expire(now: number): number {
     this.#expired = now;
     let lost = 0;

@@ -1,5 +1,5 @@
 /**
- * Which sequence numbers were seen.
+ * Replay detection by sequence number.
  *
  * @module
  */
@@ -9,14 +9,14 @@ import { LIMITS } from "../limits.ts";
 const SPAN = LIMITS.replaySpan;
 
 /**
- * Remembers the newest numbers one by one and takes all older ones for seen, as RFC 6479 does for IPsec:
- * datagrams may overtake each other, and none counts twice.
+ * A sliding window, as in RFC 6479 for IPsec. It tracks recent sequence numbers individually and treats older ones as
+ * seen. Datagrams may arrive out of order, but none is accepted twice.
  */
 export class ReplayWindow {
   readonly #bits = new Uint32Array(SPAN / 32);
   #newest = -1;
 
-  /** Whether the number may be the first of its kind. */
+  /** Whether the number is unseen and not older than the window. */
   isFresh(sequence: number): boolean {
     if (sequence > this.#newest) return true;
     if (sequence <= this.#newest - SPAN) return false;

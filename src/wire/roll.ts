@@ -1,5 +1,5 @@
 /**
- * Which named elections a member stands in and leads.
+ * The wire format of a roll: the named elections that a member stands in and leads.
  *
  * @module
  */
@@ -11,10 +11,10 @@ import type { ByteReader, ByteWriter } from "./bytes.ts";
 import type { Steps } from "./fields.ts";
 import { readFlags } from "./flags.ts";
 
-/** Of an entry. */
+/** Entry flag. */
 const STANDS = 1;
 
-/** Writes what follows the kind of a roll. */
+/** Writes the fields of a roll after the kind byte. */
 export function writeRoll(writer: ByteWriter, { since, through, key, entries }: Roll): void {
   void ({
     since: writer.integer(since, "roll.since"),
@@ -31,7 +31,7 @@ export function writeRoll(writer: ByteWriter, { since, through, key, entries }: 
   }
 }
 
-/** Reads what follows the kind of a roll. */
+/** Reads the fields of a roll after the kind byte. */
 export function readRoll(reader: ByteReader, exact: boolean): Roll {
   return {
     kind: "roll",

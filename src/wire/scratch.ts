@@ -1,5 +1,5 @@
 /**
- * Memory that is written over and over again.
+ * Reusable scratch memory.
  *
  * @module
  */
@@ -7,13 +7,13 @@
 import { remember } from "../base/remembered.ts";
 import { LIMITS } from "../limits.ts";
 
-/** Datagrams have the same few lengths all day. Views of longer ones are made anew each time. */
+/** Limits on cached views. Datagrams keep using the same few lengths. Longer views are not cached. */
 const { end: END, count: COUNT } = LIMITS.cachedViews;
 
-/** A buffer with views of its parts, which are made once: a new one for each datagram would be garbage. */
+/** A buffer that caches its views, to avoid allocating one per datagram. */
 export class Scratch {
   readonly bytes: Uint8Array;
-  /** By where they begin and end, in one number. */
+  /** Keyed by start and end, packed into one number. */
   readonly #views = new Map<number, Uint8Array>();
 
   constructor(size: number) {

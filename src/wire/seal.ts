@@ -12,43 +12,43 @@ import { TAG_BYTES } from "./header.ts";
 import { ReplayWindow } from "./replay_window.ts";
 import { Scratch } from "./scratch.ts";
 
-/** Bound to the derived keys, so that a secret used elsewhere too yields other keys there. */
+/** Domain separation: a secret that is also used elsewhere yields different keys there. */
 const KEY_LABEL = "democracy wire 1 ";
 const CIPHER = "aes-256-gcm";
 const KEY_BYTES = 32;
 const NONCE_BYTES = 12;
 const OPTIONS = { authTagLength: TAG_BYTES };
-/** What six bytes can count: at a million datagrams a second, nine years. */
+/** The largest six-byte sequence number. It lasts nine years at a million datagrams per second. */
 const MAX_SEQUENCE = 2 ** 48 - 1;
 const MAX_UDP_BYTES = 65_535;
 /** The secrets of a rotation. So many are always tried for a known sender, so that no flood can lock it out. */
 const ALWAYS_TRIED = 2;
 
-/** A sender that has proved to know a secret. */
+/** A sender that has proved that it knows a secret. */
 interface Sender {
   /** The secret that opened its last datagram. */
   secret: string;
   /** Its keys by secret, derived on first use. */
   readonly keys: Map<string, KeyObject>;
   readonly window: ReplayWindow;
-  /** How many datagrams had been opened when its last one was. */
+  /** The count of opened datagrams when this sender was last heard. */
   heard: number;
 }
 
-/** Datagrams are sealed and opened here, one at a time on each thread. No UDP datagram is longer. */
+/** Per-thread buffers for sealing and opening one datagram at a time. `received` fits any UDP datagram. */
 const sealed = new Scratch(BOUNDS.maxPacketSize);
 const received = new Scratch(MAX_UDP_BYTES);
 
 /**
- * Seals datagrams of one boot, and opens those of others.
+ * Seals the datagrams of one boot and opens those of others.
  *
- * The key comes by HKDF-SHA256 (RFC 5869) from the secret, with the sender's boot as the salt. A boot is
- * fresh for every start, so a key lives as long as its counter, and no nonce is used twice with one key.
- * That holds only while no two sealers are ever made for one boot.
+ * The key is derived from the secret with HKDF-SHA256 (RFC 5869), salted with the sender's boot. Every start has a new
+ * boot, so a key lives only as long as its counter and no nonce repeats under one key. Never create two sealers for one
+ * boot, because that breaks this guarantee.
  *
- * A window of sequence numbers for each sender stops replays. Windows and keys are kept for the last
- * `LIMITS.replayWindows` senders that proved to know a secret; strangers cost time, but no memory. A member
- * that has just started has no windows yet: for it the receiver's boot in the header tells old from new.
+ * A sequence number window per sender stops replays. Windows and keys are kept for the last `LIMITS.replayWindows`
+ * authenticated senders. Unauthenticated senders cost time but no memory. A newly started member has no windows yet,
+ * and relies on the cookie in the header to distinguish old datagrams from new ones.
  */
 export class Sealer {
   readonly #cluster: string;
@@ -61,7 +61,7 @@ export class Sealer {
   #sequence = 0;
   #opened = 0;
 
-  /** The first secret seals, all open. */
+  /** The first secret seals. Any of them can open. */
   constructor(cluster: string, boot: Boot, secrets: readonly string[]) {
     this.#cluster = cluster;
     this.#boot = boot;
@@ -84,18 +84,21 @@ export class Sealer {
     return this.#deriveKey(first, this.#boot);
   }
 
-  /** Senders whose windows are kept. */
+  /** Number of senders with a replay window. */
   get senders(): number {
     return this.#senders.size;
   }
 
-  /** The number of the next datagram. Throws a RangeError when there are no more, after 2^48. */
+  /** Returns the next sequence number. Throws a RangeError after 2^48 datagrams. */
   nextSequence(): number {
     if (this.#sequence > MAX_SEQUENCE) throw new RangeError("Cannot seal: a boot may seal 2^48 datagrams, and did");
     return this.#sequence++;
   }
 
-  /** The datagram: the header as it is, the body encrypted, the tag over both. Valid until the next is sealed on this thread. */
+  /**
+   * Returns the datagram: the plaintext header, the encrypted body and a tag over both. It is valid until the next seal
+   * on this thread.
+   */
   seal(sequence: number, header: Uint8Array, body: Uint8Array): Uint8Array {
     const cipher = createCipheriv(CIPHER, this.#own, this.#nonceOf(sequence), OPTIONS);
     cipher.setAAD(header);
@@ -109,8 +112,8 @@ export class Sealer {
   }
 
   /**
-   * The body of a datagram, behind a header of `header` bytes, or why there is none. `mayDerive` is asked before a key is derived for a
-   * boot that has not proved to know a secret: that is what forged datagrams cost.
+   * Decrypts the body that follows `header` bytes, or returns a drop reason. Calls `mayDerive` before deriving a key
+   * for an unauthenticated boot, because derivation is what makes forged datagrams expensive.
    */
   open(
     from: Boot,
@@ -164,7 +167,7 @@ export class Sealer {
     return key;
   }
 
-  /** The secret that a member uses now is tried first for the next one. */
+  /** Moves a secret that just worked to the front, to be tried first for the next sender. */
   #prefer(secret: string): void {
     const place = this.#secrets.indexOf(secret);
     if (place <= 0) return;
@@ -179,7 +182,7 @@ export class Sealer {
     this.#senders.set(from, { secret, keys: new Map([[secret, key]]), window, heard: ++this.#opened });
   }
 
-  /** Forgets the sender that has been silent for the longest. */
+  /** Evicts the least recently heard sender. */
   #forgetSilent(): void {
     let silent: Boot | undefined;
     let least = Infinity;
@@ -189,7 +192,7 @@ export class Sealer {
     if (silent !== undefined) this.#senders.delete(silent);
   }
 
-  /** Of the datagram that was received, `length` bytes long. */
+  /** Decrypts the datagram of `length` bytes in `received`. */
   #decrypt(key: KeyObject, sequence: number, header: number, length: number): Uint8Array | undefined {
     const end = length - TAG_BYTES;
     try {

@@ -1,5 +1,5 @@
 /**
- * Values of custom messages as bytes.
+ * Serializes the values of custom messages.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { faultOf } from "./flat_value.ts";
 
 const encoder = new TextEncoder();
 
-/** Errors are cloneable by the HTML standard, but unknown to devalue. Stacks stay at home. */
+/** The HTML standard makes errors cloneable, but devalue does not support them. Stack traces are not sent. */
 const REDUCERS = {
   Error: (value: unknown): unknown => value instanceof Error && [String(value.name), String(value.message)],
 };
@@ -21,13 +21,13 @@ const REVIVERS = {
     if (typeof name !== "string" || typeof message !== "string") throw new TypeError("not an error");
     const error = new Error(message);
     Object.defineProperty(error, "name", { value: name, writable: true, configurable: true });
-    // Where it was decoded says nothing of where it was thrown.
+    // The local stack would show where the error was decoded, not where it was thrown.
     error.stack = `${name}: ${message}`;
     return error;
   },
 };
 
-/** Only what the view shows: the rest of its buffer may be a pool with somebody else's bytes. */
+/** Exposes only the bytes in the view. The rest of its buffer may be a pool that holds unrelated data. */
 function viewInfo(view: ArrayBufferView): ViewInfo {
   const { buffer, byteOffset, byteLength } = view;
   return {
@@ -40,12 +40,12 @@ function viewInfo(view: ArrayBufferView): ViewInfo {
 }
 
 /**
- * What devalue would send, but nobody should have to read: a regular expression is a program that may run for ever, and the
- * others are texts that a parser of the receiver's runtime understands or not.
+ * Types that devalue supports but that are unsafe to receive. A regular expression may run forever. The others depend
+ * on a parser in the receiver's runtime, which may not understand them.
  */
 const UNSENT = /^(?:RegExp|URL|URLSearchParams|Temporal\..+)$/u;
 
-/** No kind that devalue knows, so that it refuses the value and says where it stands. */
+/** Gives refused types a tag unknown to devalue, so it rejects the value and reports its path. */
 function tagOf(value: object): string {
   const tag = defaultStringifyOperations.tagOf(value);
   return UNSENT.test(tag) ? `unsent ${tag}` : tag;
@@ -60,12 +60,13 @@ interface ViewInfo {
 }
 
 /**
- * The bytes for a value: JSON values, and of what structured clone takes `undefined`, `Map`, `Set`, `Date`, `BigInt`,
- * typed arrays and their buffers, errors (name and message), and all of these in cycles.
+ * Encodes a value. Supports JSON values and these structured clone types: `undefined`, `Map`, `Set`, `Date`, `BigInt`,
+ * typed arrays and their buffers, and errors (name and message). Cycles are allowed.
  *
- * Throws a TypeError that says where, when there is a function, a symbol, a promise, a regular expression, a URL or an instance
- * of another class in it; and a RangeError when it takes more than `LIMITS.messageBytes` bytes, is nested too deeply, or
- * is larger than the receivers would build (`LIMITS.messageNodes` and those after it).
+ * @throws {TypeError} If the value contains a function, symbol, promise, regular expression, URL or instance of another
+ *   class. The message gives the path.
+ * @throws {RangeError} If the value exceeds `LIMITS.messageBytes` bytes, is nested too deeply, or is larger than
+ *   receivers accept (`LIMITS.messageNodes` and the limits after it).
  *
  * @example
  * ```ts
@@ -78,13 +79,13 @@ interface ViewInfo {
 export function encodeValue(value: unknown): Uint8Array {
   const text = toText(value);
   const limit = LIMITS.messageBytes;
-  // No character takes less than a byte, so a text that is too long need not be encoded to know.
+  // Every character takes at least one byte, so an overlong string can be rejected without encoding it.
   const bytes = text.length > limit ? undefined : encoder.encode(text);
   if (bytes === undefined || bytes.length > limit) {
     const size = bytes?.length ?? text.length;
     throw new RangeError(`Cannot send: "data" must be at most ${limit} bytes when encoded, got ${size}`);
   }
-  // What the receivers would refuse is refused here, where somebody can do something about it.
+  // Apply the receivers' checks here, where the caller can handle the error.
   const fault = faultOf(JSON.parse(text));
   if (fault !== undefined) throw new RangeError(`Cannot send: "data" ${fault}`);
   return bytes;
@@ -94,7 +95,7 @@ function toText(value: unknown): string {
   const spend = lengthBudget();
   const operations = { viewInfo, tagOf, lengthOf: (array: { readonly length: number }) => spend(array.length) };
   try {
-    // Half a surrogate pair has no UTF-8: outside of its string it would come back as another character.
+    // Escape lone surrogates. They have no UTF-8 encoding and would decode as a different character.
     return stringify(value, REDUCERS, { operations }).replace(/\p{Surrogate}/gu, escape);
   } catch (error) {
     if (error instanceof RangeError) {
@@ -120,8 +121,8 @@ function escape(half: string): string {
 }
 
 /**
- * The value in bytes that anybody may have sent, or `undefined`. Never throws, runs no code of the sender, sets no prototype,
- * and builds nothing before it knows that the value is well formed and within the bounds of `LIMITS`.
+ * Decodes a value from untrusted bytes, or returns `undefined`. It never throws, runs the sender's code or sets a
+ * prototype. It builds nothing until the value is known to be well formed and within `LIMITS`.
  */
 export function decodeValue(bytes: Uint8Array): { readonly ok: true; readonly value: unknown } | undefined {
   if (bytes.length > LIMITS.messageBytes) return undefined;
@@ -142,7 +143,7 @@ function isFlat(value: unknown): value is number | unknown[] {
 
 class TooLong extends RangeError {}
 
-/** Counts the lengths of all arrays in a value, so that it need not be walked through to know that it is too large. */
+/** Sums the lengths of all arrays in a value, so an oversized value is rejected without a full traversal. */
 function lengthBudget(): (length: number) => number {
   let left: number = LIMITS.messageBytes;
   return (length) => {

@@ -1,5 +1,5 @@
 /**
- * Datagrams: from what a member says to bytes, and back from bytes that anybody may have sent.
+ * Encodes messages as datagrams and decodes untrusted datagrams.
  *
  * @module
  */
@@ -37,48 +37,51 @@ export function isSealedOnly(secrets: Secrets): boolean {
   return secrets.length > 0 && !secrets.includes(null);
 }
 
-/** Whose datagrams these are. */
+/** The identity and secrets of the member that owns a wire. */
 export interface WireConfig {
   /** 1 to `BOUNDS.maxNameBytes` bytes of UTF-8; datagrams of other clusters are dropped. */
   readonly cluster: string;
-  /** Fresh for every wire that is made: with a secret, a boot used twice would give its messages away. */
+  /** Must be new for every wire. With a secret, reusing a boot would expose its messages. */
   readonly boot: Boot;
   readonly secrets: Secrets;
 }
 
-/** What a valid datagram says; valid until the next one is opened on this thread, but for the rumors in it. */
+/** A decoded datagram. Except for its rumors, it is valid only until the next datagram is opened on this thread. */
 export interface Packet {
   readonly from: Boot;
-  /** What the sender shows, or `NO_COOKIE`. */
+  /** The cookie that the sender presented, or `NO_COOKIE`. */
   readonly cookie: Cookie;
   readonly payload: Payload;
 }
 
-/** A packet, or why there is none. */
+/** A packet or a drop reason. */
 export type Opened =
   | { readonly ok: true; readonly packet: Packet }
-  /** With the notice that the datagram is, if it is one. */
+  /** `notice` is set if the datagram is a notice. */
   | { readonly ok: false; readonly reason: WireDrop; readonly notice?: Notice };
 
-/** Makes and opens the datagrams of one member. */
+/** Seals and opens the datagrams of one member. */
 export interface Wire {
   /**
-   * The datagram for a payload, which shows `cookie`; valid until the next one is sealed on this thread. Throws a RangeError when the payload
-   * holds what no valid member would say, such as an infinite weight or an address that is not canonical; nothing that was
-   * opened is refused here.
+   * Encodes a payload as a datagram that presents `cookie`. The result is valid until the next seal on this thread.
+   * Throws a RangeError for an invalid payload, such as an infinite weight or a non-canonical address. Any payload that
+   * `open` returned is accepted.
    */
   seal(cookie: Cookie, payload: Payload): Uint8Array;
   /**
-   * What a datagram says, until the next one is opened on this thread: a ping or an ack is read into the same objects each time.
-   * Never throws, and remembers nothing of a datagram that is not authentic. `mayDerive` is asked before keys are derived for a sender
-   * that is not known; without it, it always may.
+   * Decodes a datagram. The result is valid until the next open on this thread, because pings and acks reuse their
+   * objects. Never throws, and keeps no state for a datagram that fails authentication. Calls `mayDerive` before
+   * deriving keys for an unknown sender. By default, derivation is always allowed.
    */
   open(bytes: Uint8Array, mayDerive?: () => boolean): Opened;
-  /** The datagram that tells the sender of another one why it was dropped; undefined where it is of no process. */
+  /**
+   * Builds a notice that explains a drop to the datagram's sender. Returns undefined if the datagram identifies no
+   * other process.
+   */
   notice(bytes: Uint8Array, reason: NoticeReason): Uint8Array | undefined;
   /** Replaces the secrets with a list that has at least one. Both rooms below allow for a seal, so they do not change. */
   rekey(secrets: Secrets): void;
-  /** The most payload bytes of a fragment whose datagram must not be larger than `maxPacketSize` bytes. */
+  /** Returns the maximum fragment payload, in bytes, for datagrams of at most `maxPacketSize` bytes. */
   payloadRoom(maxPacketSize: number): number;
   /** The bytes left for rumors in every ping, ack and page of the member with that id. */
   rumorRoom(maxPacketSize: number, id: string): number;
@@ -104,7 +107,7 @@ export function createWire(config: WireConfig): Wire {
 
 const always = (): boolean => true;
 
-/** Datagrams are written here, one at a time on each thread. */
+/** The per-thread buffer for writing one datagram at a time. */
 const scratch = new Scratch(BOUNDS.maxPacketSize);
 const writer = new ByteWriter(scratch.bytes);
 
@@ -119,7 +122,7 @@ class MemberWire implements Wire {
   readonly #reader = new ByteReader(scratch.bytes);
   readonly #boots = new ByteReader(scratch.bytes);
   readonly #header: Header = { minor: 0, form: 0, from: "", cookie: "", length: 0 };
-  /** What is opened is told with the same objects again and again. */
+  /** Reused for every opened datagram. */
   readonly #packet: { from: Boot; cookie: Cookie; payload: Payload } = {
     from: "",
     cookie: "",
@@ -188,7 +191,7 @@ class MemberWire implements Wire {
     const header = this.#header;
     const reason = readHeader(this.#reader, bytes, this.#prefix, header);
     if (reason !== undefined) return reason;
-    // Whoever sends a datagram back to where it came from needs no secret for it to be authentic.
+    // A reflected datagram would pass authentication even if the reflector has no secret.
     if (header.from === this.#boot) return "reflected";
     const sealer = this.#acceptsUnsealed && header.form === CHECKSUMMED ? undefined : this.#sealer;
     const refused = sealer === undefined ? this.#verify(bytes) : this.#unseal(sealer, bytes, mayDerive);
@@ -202,7 +205,7 @@ class MemberWire implements Wire {
     return undefined;
   }
 
-  /** Leaves the reader at the body. */
+  /** Verifies the checksum and positions the reader at the body. */
   #verify(bytes: Uint8Array): WireDrop | undefined {
     const { form, length } = this.#header;
     if (form === SEALED) return "sealed";
@@ -214,7 +217,7 @@ class MemberWire implements Wire {
     return undefined;
   }
 
-  /** Leaves the reader at the body. */
+  /** Decrypts the datagram and positions the reader at the body. */
   #unseal(sealer: Sealer, bytes: Uint8Array, mayDerive: () => boolean): WireDrop | undefined {
     const { form, from, length } = this.#header;
     if (form === CHECKSUMMED) return "unsealed";
@@ -230,7 +233,7 @@ class MemberWire implements Wire {
   }
 }
 
-/** Goes on with a datagram whose header has been written but for its number. */
+/** Completes and seals a datagram whose header is written up to the sequence number. */
 function seal(sealer: Sealer, payload: Payload): Uint8Array {
   const sequence = sealer.nextSequence();
   writer.u16(Math.floor(sequence / 0x1_0000_0000));

@@ -1,5 +1,5 @@
 /**
- * Tells the application, and all who listen to the BroadcastChannel, what happens to the members and their leader.
+ * Reports membership and leadership events to the application and on the BroadcastChannel.
  *
  * @module
  */
@@ -14,10 +14,10 @@ import type { Settings } from "../options.ts";
 import type { MintGate } from "./mint_gate.ts";
 import type { LoopReport } from "./protocol.ts";
 
-/** What is told. */
+/** The effects that are reported as events. */
 export type Told = Extract<Effect, { kind: LoopEvent }>;
 
-/** What the channel and the application are told of one event. */
+/** One event, as a channel post and as a report to the application. */
 interface Telling<Name extends LoopEvent> {
   readonly change: BroadcastChange & { readonly type: Name };
   readonly report: LoopReport & { readonly type: Name };
@@ -29,8 +29,8 @@ type Tellings = {
 };
 
 /**
- * The compiler wants every event here: one that the core does not bring about, or that has no place in the channel's posts or
- * in the reports, cannot be told. `term` is that of the leader, where there is one.
+ * Maps each event to its post and report. The compiler requires an entry for every event, so an event without a core
+ * effect, a channel post or a report fails to compile. `term` is the leader's term, if there is a leader.
  */
 const EVENT_TELLINGS: Tellings = {
   added: ({ member }, term) => ({
@@ -63,7 +63,7 @@ function tellingOf<Name extends LoopEvent>(name: Name, effect: Effects[Name], te
   return EVENT_TELLINGS[name](effect, term);
 }
 
-/** The voice of one member. */
+/** Emits the events of one member. */
 export class Announcer {
   readonly #id: string;
   readonly #member: MemberState;
@@ -71,10 +71,10 @@ export class Announcer {
   readonly #clock: Clock;
   readonly #post: (report: LoopReport) => void;
   readonly #broadcast: Broadcast | undefined;
-  /** As the application's thread sees it. */
+  /** The leadership as the application thread sees it. */
   #leadership: Leadership = NOT_LEADING;
 
-  /** `post` tells the application; `gate` knows the tokens that were minted outside. */
+  /** `post` reports to the application. `gate` holds the externally minted tokens. */
   constructor(
     { id, cluster, broadcast }: Settings,
     member: MemberState,
@@ -91,7 +91,7 @@ export class Announcer {
     this.#broadcast = new Broadcast(broadcast, { cluster, self: id }, () => this.#state());
   }
 
-  /** The leadership of this member from now on. */
+  /** Records this member's current leadership. */
   note(leadership: Leadership): void {
     this.#leadership = leadership;
   }
@@ -103,7 +103,7 @@ export class Announcer {
     this.#post(report);
   }
 
-  /** The application is asked to give a lead away. */
+  /** Asks the application to hand over a leadership. */
   relocate({ election, to }: Extract<Effect, { kind: "relocate" }>): void {
     this.#post({ type: "relocate", election, to });
   }

@@ -1,6 +1,6 @@
 /**
- * Messages on their way from the loop to the application's thread. A thread that is blocked takes none, and what waits for it
- * would grow with whatever others send.
+ * Limits the messages queued from the loop to the application thread. A blocked thread consumes none, so peers could
+ * otherwise grow the queue without bound.
  *
  * @module
  */
@@ -8,12 +8,12 @@
 import { LIMITS } from "../limits.ts";
 import type { EncodedMessage } from "./protocol.ts";
 
-/** What a message takes beside its value: its name, its sender, and the runtime's own. */
+/** Per-message overhead in bytes, for the name, the sender and the runtime's bookkeeping. */
 const ENVELOPE = 1024;
 
-/** The bytes that wait, in memory that both threads share. */
+/** Counts the queued bytes in memory shared by both threads. */
 export class Backlog {
-  /** What the other thread needs to construct its side. */
+  /** The buffer from which the other thread constructs its side. */
   readonly buffer: SharedArrayBuffer;
   readonly #waiting: Int32Array;
 
@@ -22,12 +22,15 @@ export class Backlog {
     this.#waiting = new Int32Array(buffer);
   }
 
-  /** Bytes that wait now. */
+  /** Number of bytes currently queued. */
   get bytes(): number {
     return Atomics.load(this.#waiting, 0);
   }
 
-  /** For the loop: counts a message that is about to be posted; false, and nothing is counted, where too much waits. */
+  /**
+   * Reserves room for a message that the loop is about to post. Returns false and reserves nothing if the backlog is
+   * full.
+   */
   admits(message: EncodedMessage): boolean {
     const size = sizeOf(message);
     if (this.bytes + size > LIMITS.backlogBytes) return false;
@@ -35,7 +38,7 @@ export class Backlog {
     return true;
   }
 
-  /** For the application's thread: it has the message now. */
+  /** Frees the room of a message that the application thread has received. */
   taken(message: EncodedMessage): void {
     Atomics.sub(this.#waiting, 0, sizeOf(message));
   }

@@ -1,14 +1,15 @@
 /**
- * Where the module is that runs in the worker. The npm package has another module in place of this one: there the
- * library is one file for each thread, see scripts/npm/bundle.ts.
+ * Locates the worker's entry module. The npm package replaces this module, because it bundles the library into one file
+ * per thread. See scripts/npm/bundle.ts.
  *
  * @module
  */
 
 /**
- * The URL of the worker's entry, beside this file; source and a registry's copy differ in its extension.
+ * Returns the URL of the worker entry next to this file. The extension differs between the source and a registry's
+ * copy.
  *
- * @throws {Error} Where a bundler has made CommonJS of this module, which then does not know where it is.
+ * @throws {Error} If a bundler converted this module to CommonJS, which has no `import.meta.url`.
  */
 export function workerEntry(): string {
   const { url }: { readonly url?: string } = import.meta;
@@ -17,7 +18,7 @@ export function workerEntry(): string {
 }
 
 /**
- * Nobody calls this. It puts the worker's entry, which is otherwise named by a URL only, into the module graph, so
- * that whoever caches, vendors or compiles this library does not miss it.
+ * Never called. The worker entry is otherwise referenced only by URL. This import adds it to the module graph, so tools
+ * that cache, vendor or compile the library include it.
  */
 export const workerModule = (): Promise<unknown> => import("./main.ts");

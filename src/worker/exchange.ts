@@ -1,5 +1,5 @@
 /**
- * Custom messages between this member and the others: out to all that show themselves, in from those that show a right cookie.
+ * Exchanges custom messages with peers. Sends to all live peers and accepts only messages with a valid cookie.
  *
  * @module
  */
@@ -14,17 +14,17 @@ import type { Messenger } from "./messenger.ts";
 import type { EncodedMessage } from "./protocol.ts";
 import { WaitingMessages } from "./waiting_messages.ts";
 
-/** What the loop does for the exchange. */
+/** The operations that the loop provides to the exchange. */
 export interface Carrier {
   send(address: string, cookie: Cookie, piece: DataFragment): void;
-  /** Makes sure that the process tells soon what to show it. */
+  /** Requests a cookie from the process. */
   introduce(boot: Boot): void;
   /** Hands a message to the application. */
   deliver(from: MemberInfo, message: EncodedMessage): void;
   drop(reason: DropReason, count?: number): void;
 }
 
-/** Stands between the messenger and the other members. */
+/** Connects the messenger to the peers. */
 export class Exchange {
   readonly #member: MemberState;
   readonly #messenger: Messenger;
@@ -33,7 +33,7 @@ export class Exchange {
   readonly #carrier: Carrier;
   readonly #waiting = new WaitingMessages();
 
-  /** A message waits for `patience` ms for a process that is not introduced. */
+  /** A message waits up to `patience` ms for its recipient to issue a cookie. */
   constructor(member: MemberState, messenger: Messenger, backlog: Backlog, patience: number, carrier: Carrier) {
     this.#member = member;
     this.#messenger = messenger;
@@ -42,7 +42,7 @@ export class Exchange {
     this.#carrier = carrier;
   }
 
-  /** Sends a message to all others, at `now` in monotonic ms. */
+  /** Sends a message to all peers. `now` is in monotonic ms. */
   spread(message: EncodedMessage, now: number): void {
     const pieces = this.#messenger.cut(message);
     for (const { address, boot, cookie } of addressees(this.#member)) {
@@ -54,7 +54,7 @@ export class Exchange {
     }
   }
 
-  /** The process has told what to show it: what waited for that is sent. */
+  /** Sends the messages that were waiting for this process's cookie. */
   introduced(boot: Boot): void {
     const pieces = this.#waiting.take(boot);
     if (pieces.length === 0) return;
@@ -63,7 +63,7 @@ export class Exchange {
     for (const piece of pieces) this.#carrier.send(addressee.address, addressee.cookie, piece);
   }
 
-  /** Takes a piece of a message, at `now` in monotonic ms. */
+  /** Handles an incoming fragment. `now` is in monotonic ms. */
   take(from: Boot, cookie: Cookie, piece: DataFragment, now: number): void {
     const member = speaker(this.#member, from, cookie);
     if (member === undefined) return this.#carrier.drop("bad-cookie");
@@ -76,7 +76,7 @@ export class Exchange {
     this.#carrier.deliver(member, message);
   }
 
-  /** Gives up what has waited for too long, at `now` in monotonic ms. */
+  /** Discards messages that have waited too long. `now` is in monotonic ms. */
   expire(now: number): void {
     this.#waiting.expire(now);
     const lost = this.#messenger.expire(now);

@@ -1,9 +1,9 @@
 /**
- * The end of the process, as far as its runtime tells of it: whoever leads hands over before it is gone.
+ * Hands over leadership before the process exits, as far as the runtime reports the exit.
  *
- * In Node and Bun `exit` is emitted for whatever ends a process from within: an exception, a rejection, `process.exit`, nothing left to
- * do. Deno tells of `Deno.exit` and of an ordinary end by `unload`, and of what nobody catches by an event that others may still
- * take care of: then the process goes on, and so does the member.
+ * Node and Bun emit `exit` for every internal cause: an exception, a rejection, `process.exit` or an empty event loop.
+ * Deno emits `unload` for `Deno.exit` and a normal exit. It reports uncaught errors through an event that another
+ * listener may still handle. In that case the process and the member keep running.
  *
  * @module
  */
@@ -12,25 +12,25 @@ import process from "node:process";
 import { clearInterval, setInterval } from "node:timers";
 import { LIMITS } from "../limits.ts";
 
-/** One member in a process that ends. */
+/** A member in an exiting process. */
 export interface Departing {
-  /** The process ends: leave for good. Returns at once. */
+  /** Leaves the cluster because the process is exiting. Returns immediately. */
   leave(): void;
-  /** The process ends in all likelihood: give the lead away. Returns at once. */
+  /** Hands over leadership because the process will probably exit. Returns immediately. */
   handOver(): void;
-  /** Blocks until that is done, for `ms` at most. */
+  /** Blocks until the leave or handover completes, for at most `ms`. */
   settle(ms: number): void;
 }
 
 const isDeno = "Deno" in globalThis;
 const TROUBLE = ["error", "unhandledrejection"] as const;
-/** ms in which handlers that the application adds later come before the one here. */
+/** How often the listeners are re-registered to run after any that the application has added since, in ms. */
 const RENEWAL = 1000;
 
 const departing = new Set<Departing>();
 let renewal: ReturnType<typeof setInterval> | undefined;
 
-/** From now on the member takes part in the end of its process; returns what calls that off. */
+/** Registers a member for process exit. Returns a function that unregisters it. */
 export function atExit(member: Departing): () => void {
   if (departing.size === 0) listen();
   departing.add(member);
@@ -54,7 +54,10 @@ function unlisten(): void {
   for (const name of TROUBLE) globalThis.removeEventListener(name, handOverAll);
 }
 
-/** Listeners are called in the order in which they came: what others take care of is known only to the last. */
+/**
+ * Moves the listeners to the end. Listeners run in registration order, so only the last knows whether another handled
+ * the error.
+ */
 function comeLast(): void {
   for (const name of TROUBLE) {
     globalThis.removeEventListener(name, handOverAll);

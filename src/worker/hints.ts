@@ -1,5 +1,5 @@
 /**
- * What a member that ignores its peers probably suffers from.
+ * Hints at why a member is dropping its peers' datagrams.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import type { MemberInfo } from "../core/effect.ts";
 import type { Message } from "../core/message/message.ts";
 import type { DropReason } from "../stats/counters.ts";
 
-/** Drops that are seldom an attack and mostly a mistake, with what to look at. */
+/** Drop reasons that usually indicate a misconfiguration rather than an attack, each with what to check. */
 export const HINTS = {
   "duplicate-id": 'another member has the same "id", which must be unique',
   "other-cluster": 'it belongs to another "cluster"',
@@ -30,28 +30,28 @@ export function isSuspicious(reason: DropReason): reason is Suspicious {
   return Object.hasOwn(HINTS, reason);
 }
 
-/** What is known of a datagram that was dropped. */
+/** The context of a dropped datagram. */
 export interface Clues {
   /** The `ip:port` that it came from. */
   readonly source: string | undefined;
-  /** What it says, if it could be read. */
+  /** Its message, if it could be decoded. */
   readonly message: Message | undefined;
   /** This member. */
   readonly self: Named;
-  /** The others that are alive. */
+  /** The live peers. */
   readonly members: readonly MemberInfo[];
   /** The cluster that it comes from, if that could be read. */
   readonly cluster: string | undefined;
 }
 
-/** A member, as far as a name and an address tell. */
+/** A member's id and address. */
 export interface Named {
   readonly id: string;
   /** `ip:port`. */
   readonly source: string;
 }
 
-/** What to look at, and where. */
+/** Returns a hint on what to check and on which member. */
 export function hintOf(reason: Suspicious, clues: Clues): string {
   const hint = HINTS[reason];
   const [one, other] = reason === "duplicate-id" ? namesakes(clues) : [];
@@ -66,7 +66,7 @@ export function hintOf(reason: Suspicious, clues: Clues): string {
   return clues.source === undefined ? hint : `${hint}; the last datagram of that kind came from ${clues.source}`;
 }
 
-/** A member that the message is from, or tells of, and another one of the same name. */
+/** Finds two members with the same id, one of which sent the message or is mentioned in it. */
 function namesakes({ source, message, self, members }: Clues): [] | [Named, Named] {
   for (const named of namesIn(message, source)) {
     const other = [self, ...members].find(({ id, source }) => id === named.id && source !== named.source);
@@ -78,7 +78,7 @@ function namesakes({ source, message, self, members }: Clues): [] | [Named, Name
 function namesIn(message: Message | undefined, source: string | undefined): Named[] {
   const names: Named[] = [];
   if (message === undefined) return names;
-  // Where it writes from is sure; what it says of itself is not.
+  // Prefer the observed source address to the one that the sender claims.
   if ("status" in message) names.push({ id: message.status.id, source: source ?? message.status.address });
   const rumors = "rumors" in message ? message.rumors : "gossip" in message ? message.gossip?.rumors ?? [] : [];
   for (const rumor of rumors) if (rumor.kind === "alive") names.push({ id: rumor.id, source: rumor.address });

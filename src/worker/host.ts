@@ -1,5 +1,5 @@
 /**
- * The application's end of the loop: starts it, in a worker or on this thread, and notices when it is gone.
+ * The application's side of the loop. Starts the loop in a worker or on this thread, and detects when it dies.
  *
  * @module
  */
@@ -23,14 +23,14 @@ import { localPorts, spawn, type Thread } from "./port.ts";
 import type { LeaveListener } from "./prepared_leave.ts";
 import type { LoopCommand, LoopReport } from "./protocol.ts";
 
-/** What the loop has to tell its host, without what the host settles by itself. */
+/** The loop's reports, excluding those that the host handles itself. */
 export type News = Exclude<LoopReport, { type: "batch" | "failed" | "closed" | "prepared-leave" }>;
 
-/** How a host starts its loop. */
+/** Options for starting the loop. */
 export interface HostStart {
-  /** Where the worker's entry is, when not beside this file. */
+  /** The URL of the worker entry, if it is not next to this file. */
   readonly workerUrl: string | undefined;
-  /** Whether a leadership counts only once its token was minted. */
+  /** Whether leadership takes effect only after its token is minted. */
   readonly fenced: boolean;
   /** Finds the address to bind, if the settings have none. */
   readonly findSource?: (signal: AbortSignal) => Promise<string>;
@@ -38,22 +38,22 @@ export interface HostStart {
   readonly platform: Platform | undefined;
 }
 
-/** What a host reports. */
+/** The host's callbacks. */
 export interface HostHandlers {
   onReport(report: News): void;
-  /** The loop is gone, though nobody closed it. Called at most once; nothing else is called after it. */
+  /** Called at most once, if the loop ends without being closed. No other handler is called afterwards. */
   onDeath(error: Error): void;
   /** The loop prepares its leave only if this is given. */
   readonly onLeave?: LeaveListener;
 }
 
-/** The longest between two stamps; a shorter `stallTimeout` has ten of them. */
+/** Maximum time between two stamps, in ms. A short `stallTimeout` lowers it to a tenth of that timeout. */
 const STAMP_PERIOD = 250;
-/** How long a loop may say goodbye, in ms, and how long it is waited for beyond that. */
+/** Maximum time for the loop to announce its leave, and the grace period after that, in ms. */
 const LONGEST_FAREWELL = 10_000;
 const CLOSE_GRACE = 1000;
 
-/** One loop, and what it shares with this thread. */
+/** A loop and the memory that it shares with this thread. */
 export class Host {
   readonly clock: Clock;
   readonly view: SharedView;
@@ -72,7 +72,7 @@ export class Host {
   #closing: Promise<void> | undefined;
   #closed: (() => void) | undefined;
 
-  /** Starts a loop. Trouble comes as `onDeath`, and never before the constructor has returned. */
+  /** Starts a loop. Failures are reported through `onDeath`, never before the constructor returns. */
   constructor(settings: Settings, start: HostStart, handlers: HostHandlers) {
     const { workerUrl, fenced, platform, findSource } = start;
     this.clock = platform?.clock ?? SYSTEM_CLOCK;
@@ -111,7 +111,7 @@ export class Host {
     });
   }
 
-  /** Tells the loop to do something; a loop that is gone does nothing. */
+  /** Sends a command to the loop. Does nothing if the loop has ended. */
   post(command: LoopCommand, transfer?: readonly ArrayBuffer[]): void {
     if (this.#over) return;
     if (command.type === "resign" || command.type === "close") this.#latch.shut();
@@ -121,13 +121,13 @@ export class Host {
   /** Blocks this thread until the loop has handed over, or left, for `ms` at most. */
   settle(ms: number): void {
     this.#thread.flush();
-    // A loop that has not begun has nothing to hand over, and on this thread it does nothing meanwhile.
+    // A loop that has not started has nothing to hand over. A loop on this thread cannot run while it blocks.
     if (this.#bound && !this.#over && this.#settings.isolation === "worker") this.#latch.wait(ms);
   }
 
   /**
-   * Lets the loop say goodbye, and frees all that it had; where that is to be graceful, it may stay for two timeouts. More calls do
-   * no harm, and one without grace ends the stay.
+   * Lets the loop leave the cluster, then frees its resources. A graceful close may keep the member for up to two
+   * timeouts. Safe to call more than once. A later non-graceful call ends the wait.
    */
   close(graceful: boolean): Promise<void> {
     if (this.#closing !== undefined && !graceful) this.post({ type: "close", graceful });
@@ -140,7 +140,7 @@ export class Host {
     if (this.#over) return;
     if (this.#search !== undefined) return await this.#end();
     await new Promise<void>((resolve) => {
-      // A worker that hangs would not answer.
+      // Set a time limit, because a hung worker never answers.
       const { timeout } = this.#settings;
       const stay = graceful ? STAY * timeout : 0;
       const cancel = this.clock.after(stay + Math.min(2 * timeout, LONGEST_FAREWELL) + CLOSE_GRACE, resolve);
@@ -159,7 +159,7 @@ export class Host {
     if (report.type === "failed") return this.#die(errorFromData(report.error));
     if (report.type === "prepared-leave") return this.#handlers.onLeave?.(report.leave);
     if (report.type === "closed") return this.#closed?.();
-    // The first reading came by way of the start of a thread, which takes long.
+    // Send a second clock reading, because thread startup delayed the first.
     if (report.type === "ready") {
       this.#bound = true;
       this.post({ type: "clock", sentAt: this.clock.now() });
@@ -216,10 +216,10 @@ export class Host {
   }
 }
 
-/** What a bundler has to be told where it does not find the worker by itself. */
+/** Advice for when a bundler does not find the worker by itself. */
 const REMEDY = `build 'import "@polis/democracy/worker";' as a module of its own, and give its URL as "workerUrl"`;
 
-/** A longer URL is cut when it is shown: it may be the whole worker. */
+/** Longer URLs are truncated in messages, because a URL may contain the whole worker. */
 const LONGEST_URL = 200;
 
 function explain(error: Error, url: string | undefined, given: boolean): Error {

@@ -1,12 +1,12 @@
 /**
- * Why what comes from a voter does not count: for whoever asks why it does not answer.
+ * Records why a voter's datagrams are dropped, to explain why it appears silent.
  *
  * @module
  */
 
 import type { DropReason } from "../stats/counters.ts";
 
-/** Drops that make a voter one of no use. Each text ends the sentence "it is ignored: ...". */
+/** Drop reasons that make a voter unusable. Each text completes the sentence "it is ignored: ...". */
 const REASONS: Readonly<Partial<Record<DropReason, string>>> = {
   "bad-version": "it speaks another version of the protocol",
   "other-cluster": 'it has another "cluster"',
@@ -18,7 +18,7 @@ const REASONS: Readonly<Partial<Record<DropReason, string>>> = {
   "impostor": "it names the address of another member, or goes by its boot",
 };
 
-/** A trouble with one voter. */
+/** A problem with one voter. */
 export interface Ignorance {
   readonly reason: string;
   /** Monotonic ms. */
@@ -29,39 +29,39 @@ interface Sign extends Ignorance {
   readonly seenAt: number;
 }
 
-/** Timeouts without another such datagram after which the voter is no more than silent. */
+/** Timeouts without another such drop after which the voter is reported as merely silent. */
 const FRESH_TIMEOUTS = 5;
 
-/** The troubles of one member with its voters. Times are monotonic ms. */
+/** Tracks a member's problems with its voters. Times are monotonic ms. */
 export class Ignored {
   readonly #freshness: number;
-  /** By the voter's address: strangers are not kept. */
+  /** Keyed by voter address. Other senders are not tracked. */
   readonly #signs = new Map<string, Sign>();
   #voters: ReadonlySet<string> = new Set();
 
-  /** `timeout` is the member's, in ms. */
+  /** `timeout` is the member's timeout, in ms. */
   constructor(timeout: number) {
     this.#freshness = FRESH_TIMEOUTS * timeout;
   }
 
-  /** These are the voters' addresses from now on. */
+  /** Sets the voter addresses to track. */
   follow(voters: ReadonlySet<string>): void {
     this.#voters = voters;
     for (const address of this.#signs.keys()) if (!voters.has(address)) this.#signs.delete(address);
   }
 
-  /** A datagram from that address was dropped. */
+  /** Records a dropped datagram from `source`. */
   dropped(reason: DropReason, source: string | undefined, now: number): void {
     const text = REASONS[reason];
     if (text !== undefined && source !== undefined) this.#note(source, text, now);
   }
 
-  /** The process at that address says that it ignores this member. */
+  /** Records that the process at `source` reports ignoring this member. */
   refused(reason: string, source: string, now: number): void {
     this.#note(source, `it ignores this member: ${reason}`, now);
   }
 
-  /** Why that voter does not count; undefined where nothing is known. */
+  /** Returns why the voter is ignored, or undefined if no reason is known. */
   reasonOf(address: string, now: number): Ignorance | undefined {
     const sign = this.#signs.get(address);
     return sign !== undefined && now - sign.seenAt < this.#freshness ? sign : undefined;

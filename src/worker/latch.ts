@@ -1,12 +1,12 @@
 /**
- * A gate in shared memory, which one thread opens and another can wait at while it does nothing else.
+ * A latch in shared memory. One thread opens it, and another can block on it.
  *
  * @module
  */
 
 /** Both threads hold one of these over the same buffer. */
 export class Latch {
-  /** What the other thread needs to construct its side. */
+  /** The buffer from which the other thread constructs its side. */
   readonly buffer: SharedArrayBuffer;
   readonly #cell: Int32Array;
 
@@ -15,18 +15,18 @@ export class Latch {
     this.#cell = new Int32Array(buffer);
   }
 
-  /** Shuts it again. */
+  /** Closes the latch. */
   shut(): void {
     Atomics.store(this.#cell, 0, 0);
   }
 
-  /** Lets all pass that wait. */
+  /** Opens the latch and wakes all waiters. */
   open(): void {
     Atomics.store(this.#cell, 0, 1);
     Atomics.notify(this.#cell, 0);
   }
 
-  /** Blocks this thread until it is open, for `ms` at most. Returns whether it is. */
+  /** Blocks this thread until the latch opens, for at most `ms`. Returns whether it is open. */
   wait(ms: number): boolean {
     return ms > 0 && Atomics.wait(this.#cell, 0, 0, ms) !== "timed-out" || Atomics.load(this.#cell, 0) === 1;
   }

@@ -1,6 +1,6 @@
 /**
- * What drives the core: it brings in datagrams, commands and time, and carries out what the core wants done.
- * It runs in a worker or, where isolation is not wanted, on the application's own thread.
+ * The loop that drives the core. It feeds in datagrams, commands and time, and applies the core's effects. It runs in a
+ * worker, or on the application thread if isolation is off.
  *
  * @module
  */
@@ -84,21 +84,21 @@ export class Loop {
   readonly #threshold: Threshold;
   readonly #notices: NoticeBoard;
   readonly #warnings: Warnings;
-  /** Packets come all day: each is told to the core with the same object. */
+  /** The input object, reused for every packet to avoid garbage. */
   readonly #packet: PacketInput = {
     ...{ kind: "packet", source: "", from: UNKNOWN_BOOT, cookie: NO_COOKIE, now: 0, wall: 0 },
     message: { kind: "leave", nonce: 0, idle: false },
   };
   readonly #address: string;
   readonly #latch: Latch;
-  /** Whether the lead has been given away, and not all voters have said that they know. */
+  /** Whether a handover is still waiting for the voters' acknowledgements. */
   #handingOver = false;
-  /** Where the datagram that is being read came from. */
+  /** The source of the datagram being processed. */
   #source: string | undefined;
-  /** What it says, as soon as that is known. */
+  /** Its message, once decoded. */
   #message: Message | undefined;
   readonly #mayDerive = (): boolean => this.#threshold.admits(this.#source ?? "", this.#clock.now());
-  /** The core wants to know its peers before anything else. */
+  /** The core must receive its peers before any other input. */
   #hasPeers = false;
   #stalled = false;
   #over = false;
@@ -141,7 +141,7 @@ export class Loop {
     port.post({ type: "ready", address });
   }
 
-  /** Does what the application's thread says. */
+  /** Executes a command from the application thread. */
   obey(command: Command): void {
     if (this.#over) return;
     switch (command.type) {
@@ -195,7 +195,7 @@ export class Loop {
     this.#port.post({ type: "done", request, obstacle });
   }
 
-  /** Takes a datagram that anybody may have sent. */
+  /** Handles an untrusted datagram. */
   receive(bytes: Uint8Array, source: string): void {
     if (this.#over) return;
     this.#counters.received(bytes.length);
@@ -205,7 +205,7 @@ export class Loop {
     this.#message = undefined;
   }
 
-  /** Ends for a reason that nobody wished for. */
+  /** Ends the loop with an error. */
   fail(error: unknown): void {
     this.#end(failure(error));
   }
@@ -273,7 +273,7 @@ export class Loop {
     if (this.#over) return;
     try {
       for (const effect of step(this.#member, input)) {
-        // What is sent needs no token, and each pass makes a list.
+        // Sends need no token, so they bypass the gate, which allocates an array per pass.
         const isFree = this.#gate === undefined || effect.kind === "send" || effect.kind === "lease";
         const gate = isFree ? undefined : this.#gateOf("election" in effect ? effect.election : undefined);
         if (gate === undefined) this.#perform(effect);
@@ -334,7 +334,7 @@ export class Loop {
     }
   }
 
-  /** Something was ignored; `bytes` are the datagram where that was not even opened. */
+  /** Records a drop. `bytes` is the datagram if it could not be opened. */
   #drop(reason: DropReason, count = 1, bytes?: Uint8Array): void {
     this.#counters.dropped(reason, count, this.#source);
     const self = { id: this.#settings.id, source: this.#address };

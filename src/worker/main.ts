@@ -1,5 +1,5 @@
 /**
- * The entry of the worker.
+ * The worker's entry point.
  *
  * @module
  */

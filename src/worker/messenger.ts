@@ -1,5 +1,5 @@
 /**
- * Custom messages: cut on their way out, put together on their way in, and given to those who asked.
+ * Fragments outgoing custom messages, reassembles incoming ones and filters them by subscription.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { type CustomMessage, type DataFragment, fragment } from "../wire/fragmen
 import { Reassembler } from "../wire/reassembler.ts";
 import type { EncodedMessage } from "./protocol.ts";
 
-/** What came of a fragment: the message that it completed, a reason to ignore it, or nothing yet. */
+/** The result of handling a fragment: a complete message, a drop reason, or nothing to deliver. */
 export type Taken =
   | { readonly message: CustomMessage; readonly reason?: undefined }
   | { readonly reason: DropReason; readonly message?: undefined }
@@ -24,7 +24,7 @@ export class Messenger {
   readonly #reassembler = new Reassembler();
   #sent = 0;
 
-  /** `room` is the most payload bytes of a fragment. */
+  /** `room` is the maximum fragment payload, in bytes. */
   constructor(room: number, channels: readonly string[]) {
     this.#room = room;
     this.#channels = new Set(channels);
@@ -38,12 +38,12 @@ export class Messenger {
     this.#channels.delete(channel);
   }
 
-  /** The fragments of a message, the same for every receiver. */
+  /** Splits a message into fragments, which all recipients share. */
   cut({ name, channel, body }: EncodedMessage): DataFragment[] {
     return fragment({ name, channel, value: body }, this.#sent++, this.#room);
   }
 
-  /** Takes a fragment of a member that is alive, at `now` in monotonic ms. */
+  /** Handles a fragment from a live peer. `now` is in monotonic ms. */
   take(from: Boot, piece: DataFragment, now: number): Taken {
     const result = this.#reassembler.add(from, piece, now);
     if (result.kind === "incomplete") return undefined;
@@ -53,12 +53,12 @@ export class Messenger {
     return message.channel && !this.#channels.has(message.name) ? undefined : { message };
   }
 
-  /** Gives up the messages that lost a fragment long ago; returns how many. */
+  /** Discards incomplete messages that have timed out, and returns their number. */
   expire(now: number): number {
     return this.#reassembler.expire(now);
   }
 
-  /** Drops all that waits of a member that is gone. */
+  /** Discards the pending fragments of a removed peer. */
   forget(boot: Boot): void {
     this.#reassembler.forget(boot);
   }

@@ -1,5 +1,5 @@
 /**
- * Holds a leadership back until its token was minted outside the cluster, and tells it with that token.
+ * Withholds a leadership until its fencing token is minted outside the cluster, then reports it with that token.
  *
  * @module
  */
@@ -7,31 +7,31 @@
 import type { Effect, LeaderInfo } from "../core/effect.ts";
 import { LIMITS } from "../limits.ts";
 
-/** What says whether this member leads: in the default election, or in a named one. */
+/** An effect that reports whether this member leads the default election or a named one. */
 type View = Extract<Effect, { kind: "view" | "lead" }>;
 
-/** Stands between the core and those who are told what it does. */
+/** Filters the core's effects before they are reported. */
 export class MintGate {
   readonly #id: string;
   readonly #ask: (term: number | null) => void;
-  /** The leadership as the core has it. */
+  /** The leadership according to the core. */
   #view: View | undefined;
   #asked = 0;
   /** The term whose token was minted last, and that token. */
   #minted = 0;
   #token = 0;
-  /** What is told once the token is there. */
+  /** Effects held until the token arrives. */
   #held: Effect[] = [];
   /** Whether the term was raised since a token was last accepted. */
   #caughtUp = false;
 
-  /** `id` is this member's. `ask` wants a token for a term, or with `null` none any more. */
+  /** `id` is this member's id. `ask` requests a token for a term, or cancels the request with `null`. */
   constructor(id: string, ask: (term: number | null) => void) {
     this.#id = id;
     this.#ask = ask;
   }
 
-  /** The effects to carry out now in place of this one. */
+  /** Returns the effects to apply now in place of `effect`. */
   pass(effect: Effect): Effect[] {
     switch (effect.kind) {
       case "view":
@@ -66,7 +66,7 @@ export class MintGate {
     return true;
   }
 
-  /** The effects to carry out now that the `token` of `term` was minted. */
+  /** Records the `token` minted for `term` and returns the effects that it unblocks. */
   minted(term: number, token: number): Effect[] {
     if (this.#view?.term !== term) return [];
     this.#minted = term;
@@ -80,7 +80,7 @@ export class MintGate {
     return told;
   }
 
-  /** Who leads, with the token that others are told. */
+  /** Returns the leader with the token to report. */
   named(leader: LeaderInfo): LeaderInfo {
     return leader.id === this.#id && leader.token === this.#minted ? { ...leader, token: this.#token } : leader;
   }
@@ -100,7 +100,7 @@ export class MintGate {
     return [];
   }
 
-  /** What is told of this member's leadership names the token that was minted for it. */
+  /** Replaces the term with the minted token in an effect about this member's leadership. */
   #withToken(effect: Effect): Effect {
     const [term, token] = [this.#minted, this.#token];
     switch (effect.kind) {

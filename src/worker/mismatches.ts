@@ -1,5 +1,5 @@
 /**
- * What does not fit between two members, in words that say what to do.
+ * Actionable warning messages for mismatches between two members.
  *
  * @module
  */
@@ -7,7 +7,7 @@
 import type { Mismatch } from "../core/effect.ts";
 import type { Notice, NoticeReason } from "../wire/notice.ts";
 
-/** What the words need to know of this member. Durations are ms. */
+/** The local settings that the messages refer to. Durations are in ms. */
 export interface Own {
   readonly cluster: string;
   readonly timeout: number;
@@ -53,7 +53,7 @@ export function mismatchText({ what, member, value }: Mismatch, { cluster, timeo
   }
 }
 
-/** Why the other process ignores this member, by its reason; `cluster` is this member's. */
+/** Explanations of why another process ignores this member, by reason. `cluster` is this member's cluster. */
 const NOTICES: Readonly<Record<NoticeReason, (notice: Notice, cluster: string) => string>> = {
   "other-cluster": (notice, cluster) =>
     `its "cluster" is ${JSON.stringify(notice.cluster)}, and that of this member ${JSON.stringify(cluster)}`,
@@ -62,12 +62,12 @@ const NOTICES: Readonly<Record<NoticeReason, (notice: Notice, cluster: string) =
   "bad-seal": () => 'it has another "secret", or a smaller "maxPacketSize", than this member',
 };
 
-/** A warning that another process ignores this member. `source` is where it says so from, `ip:port`. */
+/** Formats a warning that another process ignores this member. `source` is the `ip:port` that sent the notice. */
 export function noticeText(notice: Notice, source: string, own: Own): string {
   return `The process at ${source} ignores this member: ${refusalText(notice, own)}`;
 }
 
-/** Why the process that says so ignores this member. */
+/** Explains why the sender of a notice ignores this member. */
 export function refusalText(notice: Notice, { cluster }: Own): string {
   return NOTICES[notice.reason](notice, cluster);
 }

@@ -1,6 +1,6 @@
 /**
- * The named elections in which a member stands, at the loop's end: what tells the application whether it leads, and what holds a lead
- * back until its token was minted.
+ * The loop's side of named elections: the views that show the application whether it leads, and the gates that withhold
+ * a leadership until its token is minted.
  *
  * @module
  */
@@ -21,17 +21,17 @@ interface Entry {
   readonly gate: MintGate | undefined;
 }
 
-/** All of them. */
+/** The named elections that this member stands in. */
 export class NamedLeads {
   readonly #leases: SharedLeases;
   readonly #entries = new Map<string, Entry>();
   readonly #makeGate: ((election: string) => MintGate) | undefined;
 
   readonly #run: (event: InputEvent) => void;
-  /** What came before the core knew its peers, which it wants to know before anything else. */
+  /** Commands queued until the core has its peers, which must be its first input. */
   #early: Enter[] | undefined = [];
 
-  /** `run` tells the core; `makeGate` is undefined where tokens are not minted outside. */
+  /** `run` passes an event to the core. `makeGate` is undefined unless tokens are minted externally. */
   constructor(
     leases: SharedArrayBuffer,
     run: (event: InputEvent) => void,
@@ -42,14 +42,14 @@ export class NamedLeads {
     this.#makeGate = makeGate;
   }
 
-  /** The core knows its peers. */
+  /** Runs the queued commands. Call it once the core has its peers. */
   begin(): void {
     const early = this.#early ?? [];
     this.#early = undefined;
     for (const command of early) this.enter(command);
   }
 
-  /** The member stands there from now on. */
+  /** Enters an election. */
   enter(command: Enter): void {
     if (this.#early !== undefined) return void this.#early.push(command);
     const { election, view, byWeight, rebalances } = command;
@@ -57,29 +57,29 @@ export class NamedLeads {
     this.#run({ kind: "enter", election, byWeight, rebalances });
   }
 
-  /** The member stands there no longer. */
+  /** Withdraws from an election. */
   withdraw(election: string): void {
     if (this.#early === undefined) this.#run({ kind: "withdraw", election });
     else this.#early = this.#early.filter((command) => command.election !== election);
     this.#entries.delete(election);
   }
 
-  /** What holds the leads of an election back, if anything does. */
+  /** Returns an election's mint gate, if it has one. */
   gateOf(election: string): MintGate | undefined {
     return this.#entries.get(election)?.gate;
   }
 
-  /** Shows whether it leads. */
+  /** Publishes whether this member leads an election. */
   show({ election, leading, term, slot, generation }: Lead): void {
     this.#entries.get(election)?.view.publish({ leading, term, slot, generation });
   }
 
-  /** Shows until when a lease holds; `deadline` is of the application's thread. */
+  /** Publishes a lease's deadline. `deadline` is on the application thread's clock. */
   prolong({ slot, generation, wallDeadline }: Lease, deadline: number): void {
     this.#leases.publish({ slot, generation, deadline, wallDeadline });
   }
 
-  /** The loop ends: nothing is led any more. */
+  /** Clears all leaderships when the loop ends. */
   clear(): void {
     for (const { view } of this.#entries.values()) view.publish({ leading: false, term: 0, slot: 0, generation: 0 });
     this.#entries.clear();

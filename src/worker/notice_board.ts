@@ -1,5 +1,5 @@
 /**
- * Tells processes why their datagrams are not read, but no more than a few, for anybody may write in anybody's name.
+ * Notifies senders why their datagrams are dropped. Notices are rate limited, because source addresses can be spoofed.
  *
  * @module
  */
@@ -16,14 +16,14 @@ export class NoticeBoard {
   readonly #send: (bytes: Uint8Array, to: string) => void;
   readonly #bucket: Bucket;
 
-  /** `send` is called with each datagram and the `ip:port` that it is for. */
+  /** `send` is called with each datagram and its destination `ip:port`. */
   constructor(wire: Wire, now: number, send: (bytes: Uint8Array, to: string) => void) {
     this.#wire = wire;
     this.#send = send;
     this.#bucket = fullBucket(LIMITS.notices, now);
   }
 
-  /** A datagram from `source` was dropped for `reason`. */
+  /** Sends `source` a notice for a dropped datagram, if `reason` calls for one and the rate limit allows. */
   refuse(bytes: Uint8Array, source: string, reason: WireDrop, now: number): void {
     if (!isNoticeable(reason) || !takeToken(this.#bucket, LIMITS.notices, now)) return;
     const notice = this.#wire.notice(bytes, reason);

@@ -1,5 +1,5 @@
 /**
- * Warnings once for each outage: what goes on is not said again and again, and what strangers make happen does not fill a log.
+ * Limits warnings to one per outage, so neither an ongoing problem nor a stranger can flood the log.
  *
  * @module
  */
@@ -7,9 +7,9 @@
 import { type Bucket, fullBucket, takeToken } from "../core/bucket.ts";
 import { LIMITS } from "../limits.ts";
 
-/** ms without a sign of a trouble after which the next one is another outage. */
+/** Quiet time after which a recurring problem counts as a new outage, in ms. */
 const OVER = 60_000;
-/** ms after which a trouble that goes on is said again. */
+/** Time after which an ongoing problem is reported again, in ms. */
 export const AGAIN = 600_000;
 
 interface Outage {
@@ -17,7 +17,7 @@ interface Outage {
   readonly saidAt: number;
 }
 
-/** What goes on now. Times are monotonic ms. */
+/** Tracks ongoing outages. Times are monotonic ms. */
 export class Outages {
   readonly #outages = new Map<string, Outage>();
   readonly #bucket: Bucket;
@@ -27,11 +27,10 @@ export class Outages {
   }
 
   /**
-   * Notes a sign of a trouble.
+   * Records an occurrence of a problem.
    *
-   * @param trouble What it is, and with whom.
-   * @returns Whether to say so now: it has just begun, or has lasted for ten minutes since it was said last, and not too much was said
-   * of late.
+   * @param trouble Identifies the problem and the peer involved.
+   * @returns Whether to report it now: it is new or was last reported ten minutes ago, and the rate limit allows it.
    */
   isNews(trouble: string, now: number): boolean {
     const known = this.#outages.get(trouble);

@@ -1,6 +1,6 @@
 /**
- * Threads, whatever the runtime: the Web's Worker in Deno, `node:worker_threads` elsewhere. Deno has
- * `node:worker_threads` too, but refuses to start them from the https URL that a registry serves.
+ * Runtime-independent threads: a Web Worker in Deno and `node:worker_threads` elsewhere. Deno also has
+ * `node:worker_threads`, but it refuses to start one from a registry's https URL.
  *
  * @module
  */
@@ -9,25 +9,25 @@ import process from "node:process";
 import * as threads from "node:worker_threads";
 import type { Transferable as NodeTransferable } from "node:worker_threads";
 
-/** One end of a line between two threads of this library, so that what arrives is what was typed. */
+/** One end of a channel between two threads. This library owns both ends, so messages match their types. */
 export interface Port<Sent, Received> {
-  /** Sends a message; what is in `transfer` changes hands instead of being copied. */
+  /** Sends a message. Buffers in `transfer` are moved instead of copied. */
   post(message: Sent, transfer?: readonly ArrayBuffer[]): void;
-  /** Sets who gets the messages of the other end. */
+  /** Sets the handler for messages from the other end. */
   receive(handler: (message: Received) => void): void;
 }
 
-/** A thread that was started here. */
+/** A child thread. */
 export interface Thread<Sent, Received> extends Port<Sent, Received> {
-  /** Ends the thread, whatever it is doing. After it has resolved no handler is called. */
+  /** Terminates the thread, even if it is busy. No handler is called after the promise resolves. */
   terminate(): Promise<void>;
-  /** Has what was posted arrive at once, where this thread does nothing else any more. */
+  /** Delivers posted messages immediately, for when this thread will run no more tasks. */
   flush(): void;
 }
 
 const isDeno = "Deno" in globalThis;
 
-/** Starts the module at `url` as a thread; `onFailure` is called at most once, when it dies by itself. */
+/** Starts the module at `url` as a thread. `onFailure` is called at most once, if the thread dies unexpectedly. */
 export function spawn<Sent, Received>(
   url: string,
   name: string,
@@ -50,7 +50,7 @@ function spawnWebWorker<Sent, Received>(
     onFailure(error);
   };
   worker.onerror = (event: ErrorEvent): void => {
-    // Otherwise Deno takes it for an error of the host, which ends the process.
+    // Otherwise Deno treats it as an error in the host and ends the process.
     event.preventDefault();
     fail(new Error(event.message, { cause: event.error }));
   };
@@ -76,7 +76,7 @@ function spawnNodeThread<Sent, Received>(
   name: string,
   onFailure: (error: Error) => void,
 ): Thread<Sent, Received> {
-  // A flag of the application may be none for a module in a thread, `--input-type` for instance.
+  // Some of the application's flags, such as `--input-type`, are invalid in a worker.
   const execArgv = process.execArgv.filter((flag) => flag === "--enable-source-maps");
   const worker = new threads.Worker(new URL(url), { name, execArgv });
   let over = false;
@@ -104,7 +104,7 @@ function spawnNodeThread<Sent, Received>(
   };
 }
 
-/** The line to the thread that started this one; throws where nobody did. */
+/** Returns the port to the parent thread. Throws if this is not a worker. */
 export function parentPort<Sent, Received>(): Port<Sent, Received> {
   if (isDeno) return webParent();
   const parent = threads.parentPort;
@@ -128,7 +128,7 @@ function webParent<Sent, Received>(): Port<Sent, Received> {
   };
 }
 
-// The library's types know the page's global scope, and not the worker's.
+// The type definitions in use describe a window's global scope, not a worker's.
 interface WorkerScope<Received> {
   postMessage(message: unknown, transfer: ArrayBuffer[]): void;
   onmessage: ((event: MessageEvent<Received>) => void) | null;
@@ -139,8 +139,8 @@ function isWorkerScope<Received>(scope: unknown): scope is WorkerScope<Received>
 }
 
 /**
- * Two ends of a line within this thread. Messages arrive in order, and never while `post` runs; `flush` has those arrive that the
- * first end has posted.
+ * Creates both ends of a channel within this thread. Messages arrive in order, and never during `post`. `flush`
+ * delivers the messages that the first end has posted.
  */
 export function localPorts<Near, Far>(): [Port<Near, Far> & { flush(): void }, Port<Far, Near>] {
   const near = new Mailbox<Far>();

@@ -1,5 +1,5 @@
 /**
- * What the application's thread and the loop say to each other.
+ * The messages between the application thread and the loop.
  *
  * @module
  */
@@ -12,10 +12,10 @@ import type { Settings } from "../options.ts";
 import type { SettingsUpdate } from "../options/update.ts";
 import type { PreparedLeave } from "./prepared_leave.ts";
 
-/** A custom message whose value is encoded already: the loop does not look inside. */
+/** A custom message with an encoded value, which is opaque to the loop. */
 export interface EncodedMessage {
   readonly name: string;
-  /** Whether the name is a channel's: then only its subscribers are told. */
+  /** Whether the name refers to a channel. Only subscribers receive channel messages. */
   readonly channel: boolean;
   readonly body: Uint8Array;
 }
@@ -37,9 +37,9 @@ export type LoopCommand =
     readonly latch: SharedArrayBuffer;
     /** When this was sent, in ms on the monotonic clock of the application's thread. */
     readonly sentAt: number;
-    /** Whether the application's thread is another than the loop's, so that it may hang unnoticed. */
+    /** Whether the application runs on a different thread from the loop, and so could stall unnoticed. */
     readonly watched: boolean;
-    /** Whether a leadership counts only once its token was minted. */
+    /** Whether leadership takes effect only after its token is minted. */
     readonly fenced: boolean;
     /** Whether the loop reports `prepared-leave` at each tick. */
     readonly preparesLeave?: boolean;
@@ -51,20 +51,20 @@ export type LoopCommand =
     readonly addresses: readonly string[];
     readonly voters?: readonly string[];
     readonly clusterSize: number;
-    /** Entries of the list whose host names have no address. */
+    /** Peer entries whose host names did not resolve. */
     readonly unresolved?: readonly string[];
   }
-  /** What `peers` said last may be out of date, or is not any more. */
+  /** The last `peers` list may be stale, or is current again. */
   | { readonly type: "stale"; readonly isStale: boolean }
-  /** Answered by `done` of the same number, once the loop has given the lead away, or says what keeps it from that. */
+  /** Answered by a `done` with the same `request`, once the loop has resigned or found an obstacle. */
   | ({ readonly type: "resign"; readonly request: number } & Resignation)
   /** Answered by `done` of the same number, once the changes are in force. */
   | ({ readonly type: "update"; readonly request: number } & SettingsUpdate)
-  /** Stands in a named election; `view` is what tells whether it leads, see `NamedView`. */
+  /** Enters a named election. `view` shows whether this member leads it. See `NamedView`. */
   | ({ readonly type: "enter"; readonly election: string; readonly view: SharedArrayBuffer } & ContestTerms)
-  /** Hands over, and stands there no longer; answered by `done` of the same number. */
+  /** Hands over and withdraws from a named election. Answered by a `done` with the same `request`. */
   | { readonly type: "withdraw"; readonly election: string; readonly request: number }
-  /** The answer to `mint`: the token that was minted, of at least the term. */
+  /** Answers `mint` with the minted token, which is at least the term. */
   | { readonly type: "minted"; readonly term: number; readonly token: number; readonly election?: string }
   | ({ readonly type: "send" } & EncodedMessage)
   | { readonly type: "subscribe" | "unsubscribe"; readonly channel: string }
@@ -77,14 +77,14 @@ export type LoopCommand =
 export type LoopReport =
   /** Several reports, in their order. */
   | { readonly type: "batch"; readonly reports: readonly LoopReport[] }
-  /** The socket is bound. `address` is what others are told. */
+  /** The socket is bound. `address` is the advertised address. */
   | { readonly type: "ready"; readonly address: string }
-  /** The loop cannot start, or go on. */
+  /** The loop cannot start or continue. */
   | { readonly type: "failed"; readonly error: ErrorData }
   | { readonly type: "added" | "updated" | "removed"; readonly member: MemberInfo }
   | { readonly type: "prepared-leave"; readonly leave: PreparedLeave }
   | { readonly type: "readiness"; readonly ready: boolean }
-  /** With the named election, where it is not the default one; so are the next three. */
+  /** `election` is set only for a named election, here and in the next three reports. */
   | { readonly type: "leader"; readonly leader: LeaderInfo | null; readonly election?: string }
   | { readonly type: "elected"; readonly id: string; readonly token: number; readonly election?: string }
   | {
@@ -94,21 +94,21 @@ export type LoopReport =
     readonly reason: ResignReason;
     readonly election?: string;
   }
-  /** This member is elected for `term`, and leads as soon as it is `minted`; with `null` it no longer is. */
+  /** This member won `term` and leads once its token is `minted`. `null` means that it has since lost the term. */
   | { readonly type: "mint"; readonly term: number | null; readonly election?: string }
-  /** The lead of the election should be given to the member of that id. */
+  /** Leadership of the election should move to member `to`. */
   | { readonly type: "relocate"; readonly election: string; readonly to: string }
   | ({ readonly type: "message"; readonly from: MemberInfo } & EncodedMessage)
-  /** What has become of the voters. */
+  /** The current state of the voters. */
   | { readonly type: "tally"; readonly tally: Tally }
-  /** Something that others do, or say, should be looked at. */
+  /** A peer's behavior or report needs attention. */
   | { readonly type: "warning"; readonly text: string }
-  /** With the obstacle where nothing was done. */
+  /** Completes a request. `obstacle` is set if it was not carried out. */
   | { readonly type: "done"; readonly request: number; readonly obstacle?: string }
-  /** Nothing of the loop is left. */
+  /** The loop has ended and freed its resources. */
   | { readonly type: "closed" };
 
-/** What a message needs to change hands instead of being copied. */
+/** Returns the transfer list that moves a message instead of copying it. */
 export function transferOf({ body }: EncodedMessage): ArrayBuffer[] {
   return body.buffer instanceof ArrayBuffer ? [body.buffer] : [];
 }

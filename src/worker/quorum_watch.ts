@@ -1,5 +1,6 @@
 /**
- * Says that a cluster can elect nobody, and why: once in each outage, and again where it lasts.
+ * Warns that a cluster cannot elect a leader, and why. The warning appears once per outage and repeats if the outage
+ * persists.
  *
  * @module
  */
@@ -7,22 +8,22 @@
 import { reasonOf, type Tally } from "../leadership/quorum.ts";
 import { AGAIN } from "./outages.ts";
 
-/** Timeouts without a quorum after which that is said: some members start later than others. */
+/** Timeouts without a quorum before the first warning, since members start at different times. */
 const QUIET_TIMEOUTS = 2;
 
-/** What one member has said of its quorum. Times are monotonic ms. */
+/** Tracks a member's quorum warnings. Times are monotonic ms. */
 export class QuorumWatch {
   readonly #patience: number;
-  /** Since when there is no quorum. */
+  /** When the current period without a quorum began. */
   #since: number | undefined;
   #saidAt: number | undefined;
 
-  /** `timeout` is the member's, in ms. */
+  /** `timeout` is the member's timeout, in ms. */
   constructor(timeout: number) {
     this.#patience = QUIET_TIMEOUTS * timeout;
   }
 
-  /** Looks at who answers now, at `wall` ms since 1970; returns what is to be said. To be called whenever time has passed. */
+  /** Checks the tally and returns a warning if one is due. `wall` is in ms since 1970. Call it on every tick. */
   look(tally: Tally, now: number, wall: number): string | undefined {
     if (tally.isQuorum) {
       this.#since = this.#saidAt = undefined;

@@ -1,5 +1,5 @@
 /**
- * What tells one start of a member from the next.
+ * Generates the boot that identifies one start of a member.
  *
  * @module
  */

@@ -8,14 +8,14 @@ import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 import type { Bind, DatagramHandlers } from "../transport/datagram.ts";
 import { type Command, failure, Loop, type LoopPort, type Start } from "./loop.ts";
 
-/** Runs one member at the end of `port`, from its `start` to its `close`. */
+/** Runs one member, controlled through `port`, from `start` to `close`. */
 export function serve(port: LoopPort, bind: Bind, clock: Clock = SYSTEM_CLOCK): void {
   const waiting: Command[] = [];
   const stop = new AbortController();
   let loop: Loop | undefined;
   port.receive((command) => {
     if (command.type !== "start") {
-      // Nobody waits any more for an address that may become one.
+      // Stop retrying a pending bind.
       if (command.type === "close") stop.abort();
       if (loop === undefined) waiting.push(command);
       else loop.obey(command);

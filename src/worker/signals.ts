@@ -1,5 +1,5 @@
 /**
- * Signals that close members, and then end the process as they would have.
+ * Closes members on a signal, then ends the process as the signal would have.
  *
  * @module
  */
@@ -10,15 +10,15 @@ import { setTimeout } from "node:timers";
 
 type Close = (name: NodeJS.Signals) => Promise<void>;
 
-/** ms in which a signal must have ended the process, or it never does. */
+/** How long to wait for a re-raised signal to end the process before exiting explicitly, in ms. */
 const PATIENCE = 100;
-/** Process 1 of a container is not ended by signals that it does not handle. */
+/** PID 1 in a container is not terminated by unhandled signals. */
 const PROCESS_ONE = 1;
 
 const closings = new Map<NodeJS.Signals, Set<Close>>();
 const handlers = new Map<NodeJS.Signals, () => void>();
 
-/** From now on these signals call `close`; returns what calls that off. */
+/** Calls `close` on any of these signals. Returns a function that unregisters it. */
 export function closeOn(signals: readonly NodeJS.Signals[], close: Close): () => void {
   for (const name of signals) {
     const known = closings.get(name);
@@ -48,7 +48,7 @@ function forget(name: NodeJS.Signals, close: Close): void {
 
 async function end(name: NodeJS.Signals, closes: readonly Close[]): Promise<void> {
   await Promise.all(closes.map((close) => close(name)));
-  // What the application wants of the signal is for its own handlers to do.
+  // If the application has its own handlers for the signal, leave the rest to them.
   if (process.listenerCount(name) > 0) return;
   const exit = (): never => process.exit(128 + (constants.signals[name] ?? 0));
   if (process.pid === PROCESS_ONE) return exit();

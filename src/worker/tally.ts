@@ -1,5 +1,5 @@
 /**
- * Tells the application what has become of the voters, whenever that has changed.
+ * Reports the state of the voters to the application whenever it changes.
  *
  * @module
  */
@@ -8,27 +8,27 @@ import type { Turnout, VoterTurnout } from "../core/citizen.ts";
 import type { Tally, VoterInfo } from "../leadership/quorum.ts";
 import type { Ignored } from "./ignored.ts";
 
-/** The account of one member. Times are monotonic ms; what is told has ms since 1970. */
+/** Keeps a member's tally. Internal times are monotonic ms, and reported times are ms since 1970. */
 export class TallyKeeper {
   readonly #ignored: Ignored;
   readonly #tell: (tally: Tally) => void;
-  /** Host names without an address, and since when. */
+  /** Unresolved host names, each with the time of its first failure. */
   readonly #unresolved = new Map<string, number>();
   #told = "";
 
-  /** `tell` is called with each tally that says something new. */
+  /** `tell` is called whenever the tally changes. */
   constructor(ignored: Ignored, tell: (tally: Tally) => void) {
     this.#ignored = ignored;
     this.#tell = tell;
   }
 
-  /** These entries of the list have no address now. */
+  /** Sets the peer entries that are currently unresolved. */
   noteUnresolved(entries: readonly string[], now: number): void {
     for (const known of this.#unresolved.keys()) if (!entries.includes(known)) this.#unresolved.delete(known);
     for (const entry of entries) if (!this.#unresolved.has(entry)) this.#unresolved.set(entry, now);
   }
 
-  /** Looks at who answers; returns the tally, which was told if it is another. `wall` is the time in ms since 1970. */
+  /** Returns the current tally, and reports it if it changed. `wall` is in ms since 1970. */
   look(turnout: Turnout, now: number, wall: number): Tally {
     this.#ignored.follow(new Set(turnout.voters.map(({ address }) => address)));
     const tally = this.#tallyOf(turnout, now, (at) => Math.round(wall - now + at));
@@ -72,7 +72,7 @@ export class TallyKeeper {
     };
   }
 
-  /** What makes a tally another: by the clock that never jumps. */
+  /** Returns a key for change detection. It uses monotonic times, because the wall clock can jump. */
   #factsOf({ voters, isQuorum, needed, size, candidates }: Turnout, tally: Tally): string {
     const times = voters.map(({ since, until }) => [since, until]);
     const states = tally.voters.map(({ source, id, state, reason }) => [source, id, state, reason]);

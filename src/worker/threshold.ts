@@ -1,6 +1,6 @@
 /**
- * How much of this member's time strangers may take: what a datagram of an unknown process costs before it is known whether it is
- * authentic. Configured members have a share of their own, so that they are served however many others knock.
+ * Limits the time spent authenticating datagrams from unknown processes. Configured addresses have their own budget, so
+ * a flood from other addresses cannot starve them.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import { type Bucket, fullBucket, takeToken } from "../core/bucket.ts";
 import { isNamed, isVoter, type MemberState } from "../core/citizen.ts";
 import { LIMITS } from "../limits.ts";
 
-/** Stands before the expensive part. Times are monotonic ms. */
+/** A rate limit on expensive key derivation. Times are monotonic ms. */
 export class Threshold {
   readonly #member: MemberState;
   readonly #named: Bucket;
@@ -24,7 +24,7 @@ export class Threshold {
     this.#others = fullBucket(LIMITS.derivations, now);
   }
 
-  /** Whether a datagram of an unknown process, from `source`, may be looked into. */
+  /** Whether to try authenticating a datagram from an unknown process at `source`. */
   admits(source: string, now: number): boolean {
     const bucket = isNamed(this.#member, source) ? this.#named : this.#others;
     return takeToken(bucket, LIMITS.derivations, now) || this.#takeReserve(source, now);

@@ -1,5 +1,6 @@
 /**
- * Messages for members that have not told yet what to show them: they are known from others only, and believe nothing before.
+ * Queues messages for peers that have not issued a cookie yet. Such peers are known only from gossip, and reject
+ * messages without a cookie.
  *
  * @module
  */
@@ -13,22 +14,25 @@ interface Waiting {
   readonly until: number;
 }
 
-/** What waits, by the boot of its receiver. Best effort, as messages are: what does not fit, or waits for too long, is lost. */
+/**
+ * Queued messages, by recipient boot. Like all custom messages they are best effort, and are lost if the queue is full
+ * or they wait too long.
+ */
 export class WaitingMessages {
   readonly #byBoot = new Map<Boot, Waiting>();
   #bytes = 0;
 
-  /** Bytes that wait. */
+  /** Number of queued bytes. */
   get bytes(): number {
     return this.#bytes;
   }
 
   /**
-   * Keeps the pieces of a message.
+   * Queues the fragments of a message.
    *
-   * @param boot The process that they are for.
-   * @param pieces All of a message.
-   * @param until When to give up, monotonic ms.
+   * @param boot The recipient.
+   * @param pieces All fragments of the message.
+   * @param until When to give up, in monotonic ms.
    * @returns Whether there was room.
    */
   hold(boot: Boot, pieces: readonly DataFragment[], until: number): boolean {
@@ -41,7 +45,7 @@ export class WaitingMessages {
     return true;
   }
 
-  /** What waits for the process, in order; it waits no longer. */
+  /** Removes and returns the fragments queued for a process, in order. */
   take(boot: Boot): readonly DataFragment[] {
     const waiting = this.#byBoot.get(boot);
     if (waiting === undefined) return [];
@@ -50,7 +54,7 @@ export class WaitingMessages {
     return waiting.pieces;
   }
 
-  /** Gives up what has waited until `now`, in monotonic ms. */
+  /** Discards the messages that have expired at `now`, in monotonic ms. */
   expire(now: number): void {
     for (const [boot, { until }] of this.#byBoot) if (now >= until) this.take(boot);
   }

@@ -1,5 +1,5 @@
 /**
- * What somebody should know who looks after this member: which datagrams are ignored, and what does not fit between members.
+ * Warnings for operators about dropped datagrams and mismatches between members.
  *
  * @module
  */
@@ -16,12 +16,12 @@ import { QuorumWatch } from "./quorum_watch.ts";
 import { Outages } from "./outages.ts";
 import { TallyKeeper } from "./tally.ts";
 
-/** A warning, or what has become of the voters. */
+/** A warning or a voter tally. */
 export type WarningReport =
   | { readonly type: "warning"; readonly text: string }
   | { readonly type: "tally"; readonly tally: Tally };
 
-/** The warnings of one member: each once for each outage. Times are monotonic ms. */
+/** Emits a member's warnings, each once per outage. Times are monotonic ms. */
 export class Warnings {
   readonly #own: Own;
   readonly #outages: Outages;
@@ -39,20 +39,20 @@ export class Warnings {
     this.#say = (text) => report({ type: "warning", text });
   }
 
-  /** A datagram was ignored. `clues` are asked for only if that is to be said. */
+  /** Records a dropped datagram. `clues` is called only if a warning is emitted. */
   dropped(reason: DropReason, source: string | undefined, clues: () => Clues, now: number): void {
     this.#ignored.dropped(reason, source, now);
     if (!isSuspicious(reason) || !this.#outages.isNews(`${reason} ${source ?? ""}`, now)) return;
     this.#say(`Datagrams of others are ignored (${reason}): ${hintOf(reason, clues())}`);
   }
 
-  /** Two members do not fit. */
+  /** Warns of a mismatch between two members. */
   mismatch(mismatch: Mismatch, now: number): void {
     if (!this.#outages.isNews(`${mismatch.what} ${mismatch.member.source}`, now)) return;
     this.#say(mismatchText(mismatch, this.#own));
   }
 
-  /** Another process says that it ignores this one. */
+  /** Warns that another process reports ignoring this member. */
   refused(notice: Notice, source: string, now: number): void {
     this.#ignored.refused(refusalText(notice, this.#own), source, now);
     if (this.#outages.isNews(`refused ${notice.reason} ${source}`, now)) {
@@ -60,18 +60,18 @@ export class Warnings {
     }
   }
 
-  /** These entries of the list of peers have no address now. */
+  /** Sets the peer entries that are currently unresolved. */
   unresolved(entries: readonly string[], now: number): void {
     this.#keeper.noteUnresolved(entries, now);
   }
 
-  /** Looked at whenever time has passed: whether enough voters answer. */
+  /** Checks whether enough voters respond. Call it on every tick. */
   turnout(turnout: Turnout, now: number, wall: number): void {
     const text = this.#quorum.look(this.#keeper.look(turnout, now, wall), now, wall);
     if (text !== undefined) this.#say(text);
   }
 
-  /** Others have said that this member is gone. */
+  /** Warns that peers reported this member as dead or departed. */
   refuted(left: boolean, now: number): void {
     if (!this.#outages.isNews("refuted", now)) return;
     this.#say(`Others said that this member ${left ? "has left" : "is dead"}; it has contradicted`);

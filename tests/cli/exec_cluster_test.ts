@@ -10,14 +10,14 @@ import { withCluster } from "../../scripts/harness/members.ts";
 const WRITER = fileURLToPath(new URL("./writer.ts", import.meta.url));
 const PACE = ["--interval", "100ms", "--timeout", "1500ms", "--grace", "200ms"];
 
-/** What a run of the command has written: all with one token, by one process. */
+/** The output of one run of the command: consecutive lines with the same token and pid. */
 interface Run {
   readonly token: number;
   readonly pid: number;
   lines: number;
 }
 
-/** The runs in the order of the log. Two at once would write in turns, and come back as runs that alternate. */
+/** Returns the runs in log order. Concurrent runs would interleave their lines and appear as alternating runs. */
 async function runsOf(log: string): Promise<Run[]> {
   const runs: Run[] = [];
   for (const line of (await Deno.readTextFile(log)).split("\n").slice(0, -1)) {
@@ -29,7 +29,7 @@ async function runsOf(log: string): Promise<Run[]> {
   return runs;
 }
 
-/** The number that `ps` gives of a process. */
+/** Reads a numeric field of a process from `ps`. */
 function ask(field: "pgid" | "ppid", pid: number): number {
   return Number(execFileSync("ps", ["-o", `${field}=`, "-p", String(pid)], { encoding: "utf8" }));
 }
@@ -58,7 +58,7 @@ class Cluster {
 
   start(index: number): void {
     const writer = [process.execPath, "run", "-A", "--quiet", "--no-config", WRITER, this.log];
-    // A child of the command, so that the whole process group counts.
+    // Run the writer as a child of the command, so the test covers the whole process group.
     const shell = ["sh", "-c", '"$@" & wait', "sh"];
     this.members[index] = new Command(["exec", ...PACE, "--", ...shell, ...writer], {
       DEMOCRACY_SOURCE: this.#peers[index] ?? "",
@@ -68,7 +68,7 @@ class Cluster {
     });
   }
 
-  /** The run that goes on: waits for one with a greater token. */
+  /** Waits for a live run with a token greater than `token`. */
   async after(token: number): Promise<{ readonly run: Run; readonly guard: number; readonly index: number }> {
     const deadline = performance.now() + 30_000;
     for (;;) {
@@ -92,7 +92,7 @@ class Cluster {
     await Promise.all(this.members.map((member) => member.kill()));
   }
 
-  /** Ends what a guard that failed has left behind. */
+  /** Kills any processes that a failed guard left behind. */
   clear(): void {
     for (const guard of this.#guards) if (isThere(-guard)) process.kill(-guard, "SIGKILL");
   }
@@ -103,7 +103,7 @@ type Blow = (
   at: { readonly run: Run; readonly guard: number; readonly index: number },
 ) => Promise<void>;
 
-/** What happens to the leader, by name. Each must make another run begin. */
+/** Faults to inject into the leader, by name. Each must cause a new run to start. */
 const BLOWS: Readonly<Record<string, Blow>> = {
   async "the member is killed"(cluster, { index }) {
     await cluster.members[index]?.kill();
@@ -136,7 +136,7 @@ Deno.test("exec: whoever is killed or stopped, the command never runs twice at o
       at = await cluster.after(at.run.token);
       await sleep(300);
     }
-    // All guards must notice that their members are gone, and leave nothing behind.
+    // Every guard must detect that its member is gone and leave no process behind.
     const { guard, run } = await cluster.after(0);
     await cluster.stop();
     await until("the command of the last leader is gone", () => !isThere(run.pid) && !isThere(guard));

@@ -3,7 +3,7 @@ import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { sleep, until } from "../../scripts/harness/waiting.ts";
 import { Command, runCli } from "../../scripts/harness/command.ts";
 
-/** The lease is long: these tests are about commands, and a busy machine must not lose it meanwhile. */
+/** Uses a long lease. These tests cover commands, and a busy machine must not lose the lease during a test. */
 const ALONE = [
   "exec",
   "--source",
@@ -18,7 +18,7 @@ const ALONE = [
   "--",
 ];
 
-/** The exit code must be this one, or what the program has said tells why not. */
+/** Asserts the exit code. The failure message includes the program's output. */
 function assertEnded(
   run: { readonly code: number | null; readonly stdout: string; readonly stderr: string },
   code: number,
@@ -79,7 +79,7 @@ Deno.test("signals pass through to the command, which decides", async () => {
 });
 
 Deno.test("a signal that comes as soon as the command has begun is the command's, too", async () => {
-  // The parent of the command is its guard, whose parent is the member that gets the signal.
+  // The command's parent is the guard. The guard's parent is the member, which receives the signal.
   const script = 'trap "exit 5" TERM; kill -TERM "$(ps -o ppid= -p "$PPID" | tr -d " ")"; while :; do sleep 0.05; done';
   for (let time = 0; time < 4; time++) assertEnded(await runCli([...ALONE, "sh", "-c", script]), 5);
 });
@@ -118,7 +118,7 @@ Deno.test("the member is killed: the command is asked to end, and killed when it
     await until("it runs", () => command.stdout.includes("pid "), 20_000);
     await command.kill();
     await until("it was asked to end", () => command.stdout.includes("got TERM\n"));
-    // Standard output closes when the last of the group is gone.
+    // Standard output closes when the last process in the group exits.
     assertEquals((await command.ended).signal, "SIGKILL", `how the member ended; it said:\n${command.stderr}`);
   } finally {
     await command.kill();

@@ -129,7 +129,7 @@ Deno.test("a sidecar that ends tells those who read its events that it leads no 
     const { body } = await fetch(`http://${address}/events`);
     command.signal("SIGTERM");
     let text = "";
-    // A connection that is cut in the middle would reject here.
+    // This rejects if the connection is cut mid-stream.
     for await (const chunk of body?.pipeThrough(new TextDecoderStream()) ?? []) text += chunk;
     assertMatch(text, /"type":"resigned",.*"reason":"closed"/u);
     assertEquals((await command.ended).code, 0);
@@ -223,7 +223,8 @@ Deno.test("a program that imports the command line is not the command line, nor 
       worker.onmessage = ({ data }) => { console.log(typeof main, data); worker.terminate(); };`,
     );
     assertEquals(await run(`${folder}/imports.ts`), { code: 0, stdout: "function function\n" });
-    // A folder by another name, as a workspace has it: a link to the file alone would look for its imports beside itself.
+    // Link the whole directory, as a workspace does. A link to the file alone would resolve imports relative to the
+    // link.
     await Deno.symlink(dirname(dirname(entry)), `${folder}/src`);
     const { version } = JSON.parse(await Deno.readTextFile(new URL("../../deno.json", import.meta.url)));
     assertEquals(await run(`${folder}/src/cli/mod.ts`), { code: 0, stdout: `${version}\n` });

@@ -3,7 +3,7 @@ import { listen } from "../../src/sidecar/mod.ts";
 import { isPrintable } from "../../src/base/printable.ts";
 import { runCli } from "../../scripts/harness/command.ts";
 
-/** What something that is no sidecar may say in the place of one. */
+/** A response from a hostile server posing as a sidecar. */
 const HOSTILE = {
   id: "m0\x1b[2J",
   cluster: "jobs\u202e",

@@ -1,6 +1,6 @@
 /**
- * A command that writes its token to a log as often as it can, and does not listen to SIGTERM: the worst that
- * `democracy exec` can be given. The log's path is its argument.
+ * The worst-case command for `democracy exec`: it writes its token to a log as fast as it can and ignores SIGTERM. Its
+ * argument is the path of the log.
  *
  * @module
  */

@@ -6,7 +6,7 @@ import { Cluster } from "./cluster.ts";
 import { INTERVAL, messages, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 import { alive, dead } from "./rumors.ts";
 
-/** Timeouts in which all pages are read once. */
+/** Duration of one pass over all pages, in timeouts. */
 const PASS = 10;
 
 function pull(solo: Solo, asker: Puppet, after: string): Page {
@@ -19,7 +19,7 @@ function pulls(effects: readonly Effect[]): Pull[] {
   return messages(effects, "pull").map(({ message }) => message);
 }
 
-/** m1 with a secret, and m2, which answers what it is asked only where the test says so. */
+/** Creates m1 with a secret, and m2, which sends pages only when the test makes it. */
 function pair(overrides = {}): { solo: Solo; teller: Puppet; page: (page: Partial<Page>) => Effect[] } {
   const teller = puppetOf(2);
   const solo = new Solo([teller], { eligible: false, sealed: true, ...overrides });

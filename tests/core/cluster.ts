@@ -1,5 +1,5 @@
 /**
- * A stage for the core in virtual time: a few citizens on a network that loses nothing but what is cut.
+ * Runs the core in virtual time: a few members on a network that drops messages only on cut links.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import type { Message } from "../../src/core/message/message.ts";
 import type { SavedState } from "../../src/core/saved_state.ts";
 import { bootOf, configOf, EPOCH, keepEvent, leadsAt, type Send } from "./harness.ts";
 
-/** What is remembered of what a member has done. */
+/** The kinds of effect recorded for each member. */
 const KEPT: readonly Effect["kind"][] = ["view", "readiness", "closed"];
 
 interface Running {
@@ -23,14 +23,14 @@ interface Running {
   readonly named: NamedViews;
 }
 
-/** What happened to a member of a cluster, in words: `added m2`, `elected`, `resigned closed`, `leader m2`. */
+/** A member's event as text, such as `added m2`, `elected`, `resigned closed` or `leader m2`. */
 export interface Happening {
   readonly at: number;
   readonly member: string;
   readonly what: string;
 }
 
-/** Citizens m1 to mN on a network with 1 ms of delay. */
+/** Members m1 to mN on a network with a 1 ms delay. */
 export class Cluster {
   readonly happenings: Happening[] = [];
   /** What members have saved, oldest first, by number. A member with `storage` starts from its last entry. */
@@ -38,26 +38,26 @@ export class Cluster {
   readonly tokens: number[] = [];
   now = 0;
   delay = 1;
-  /** What all wall clocks are ahead of EPOCH + now. */
+  /** Offset of all wall clocks from `EPOCH + now`, in ms. */
   skew = 0;
-  /** What single members' wall clocks are ahead of the others', in ms, by number. */
+  /** Additional wall clock offsets in ms, by member number. */
   readonly skews = new Map<number, number>();
   readonly mismatches: ({ readonly at: number; readonly by: string } & Mismatch)[] = [];
-  /** Of the members, in the order of their numbers. */
+  /** Member configurations, ordered by member number. */
   readonly configs: MemberConfig[];
   readonly #voters: readonly string[] | undefined;
-  /** As many voters as there are to be; default: as many as are listed. */
+  /** The expected number of voters. Defaults to the number listed. */
   readonly #clusterSize: number | undefined;
-  /** The members that a member is told of, by number, where it is not told of all. */
+  /** Peer lists by member number. A member without an entry gets the full list. */
   readonly #lists = new Map<number, readonly number[]>();
   readonly #running = new Map<number, Running>();
   readonly #cut = new Set<string>();
-  /** Members that do not run until then; what was sent to them waits. */
+  /** The time at which each paused member resumes. Its messages are queued until then. */
   readonly #paused = new Map<number, number>();
   #mail: { at: number; to: number; event: InputEvent }[] = [];
   #starts = 0;
 
-  /** Of all members the `voters` vote, by number; all do when they are left out. */
+  /** Creates the cluster. `voters` lists the numbers of the voting members and defaults to all members. */
   constructor(
     configs: readonly Partial<MemberConfig>[],
     { voters, clusterSize, ...common }: Partial<MemberConfig> & {
@@ -70,7 +70,7 @@ export class Cluster {
     this.#clusterSize = clusterSize;
   }
 
-  /** Starts members, all when none is named; each start is a new boot. */
+  /** Starts the given members, or all members by default. Each start gets a new boot. */
   start(...names: readonly number[]): void {
     for (const n of names.length > 0 ? names : this.configs.map((_, index) => index + 1)) {
       const config = { ...this.configs[n - 1]!, boot: bootOf(n + 0x100 * ++this.#starts) };
@@ -81,7 +81,7 @@ export class Cluster {
     }
   }
 
-  /** Tells a member that runs who is in its list. */
+  /** Sends a running member its peer list. */
   tell(n: number): void {
     const listed = this.#lists.get(n)?.map((other) => this.configs[other - 1]!) ?? this.configs;
     const addresses = listed.map(({ address }) => address);
@@ -94,16 +94,16 @@ export class Cluster {
     });
   }
 
-  /** From its next start on a member has another configuration, and is told of those members only that are listed. */
+  /** Sets the configuration, and optionally the peer list, that a member uses from its next start. */
   reconfigure(n: number, config: Partial<MemberConfig>, list?: readonly number[]): void {
     this.configs[n - 1] = { ...this.configs[n - 1]!, ...config };
     if (list !== undefined) this.#lists.set(n, list);
   }
 
-  /** Whether a message that is sent now arrives; by the numbers of its sender and its receiver. */
+  /** Decides whether a message sent now is delivered. Takes the numbers of the sender and the receiver. */
   passes: (from: number, to: number) => boolean = () => true;
 
-  /** Called for each message that is sent, with the numbers of who sends it and who is to receive it. */
+  /** Called for each sent message with the numbers of the sender and the receiver. */
   onSend: (from: number, to: number, message: Message) => void = () => {};
 
   crash(n: number): void {
@@ -111,7 +111,7 @@ export class Cluster {
     this.#mail = this.#mail.filter(({ to }) => to !== n);
   }
 
-  /** Both ways between any two of the pairs' members. */
+  /** Cuts the link between two members in both directions. */
   cut(a: number, b: number): void {
     this.block(a, b);
     this.block(b, a);
@@ -137,12 +137,12 @@ export class Cluster {
     return this.#running.get(n)!.state;
   }
 
-  /** What a member that runs has said of itself since its start. */
+  /** Returns the effects recorded for a running member since it started. */
   effectsOf(n: number): readonly Effect[] {
     return this.#running.get(n)!.effects;
   }
 
-  /** Members whose view says that they lead now. */
+  /** The members that currently lead, according to their own views. */
   get leaders(): string[] {
     return [...this.#running.values()].filter(({ n, effects }) => leadsAt(effects, this.now, this.#wallOf(n)))
       .map(({ n }) => `m${n}`).sort();
@@ -164,7 +164,7 @@ export class Cluster {
     throw new Error(`steps without end at ${this.now}`);
   }
 
-  /** Runs until `condition` holds, for `ms` at most; the ms it took. */
+  /** Runs until `condition` holds, for at most `ms`. Returns the elapsed time in ms. */
   runUntil(condition: () => boolean, ms: number, most = 1): number {
     const from = this.now;
     while (!condition()) {
@@ -174,21 +174,21 @@ export class Cluster {
     return this.now - from;
   }
 
-  /** The members that lead a named election now, by their own views. */
+  /** Returns the members that currently lead a named election, according to their own views. */
   leadersOf(election: string): number[] {
     return [...this.#running.values()].filter(({ n, named }) =>
       named.termAt(election, this.now, this.#wallOf(n)) !== undefined
     ).map(({ n }) => n);
   }
 
-  /** How many named elections each member leads now, by its number. */
+  /** The number of named elections that each member currently leads, by member number. */
   get shares(): Map<number, number> {
     return new Map(
       [...this.#running.values()].map(({ n, named }) => [n, named.ledAt(this.now, this.#wallOf(n)).length]),
     );
   }
 
-  /** One that begins to lead is the only one. */
+  /** Asserts that a newly elected member is the only leader of the election. */
   #expectAlone({ n }: Running, election: string): void {
     const leaders = this.leadersOf(election);
     if (leaders.some((other) => other !== n)) {
@@ -227,7 +227,7 @@ export class Cluster {
       const at = Math.max(mail.at, this.#paused.get(mail.to) ?? 0);
       if (first === undefined || at < first.at) first = { at, run: () => this.#deliver(mail) };
     }
-    // What waits in a socket is read before a timer fires.
+    // Deliver pending datagrams before firing a timer.
     if (first !== undefined && (next === undefined || first.at <= next.at)) return first;
     return next;
   }

@@ -45,7 +45,7 @@ export class Crowd {
   readonly #config: Partial<MemberConfig>;
   #starts = 0;
 
-  /** Of the members those start that are named; all unless said. */
+  /** Starts the first `started` members, or all members by default. */
   constructor(elections: number, size = 3, started = size, config: Partial<MemberConfig> = {}) {
     this.#config = { ...ROOM, ...config };
     this.#elections = elections;

@@ -15,7 +15,7 @@ import {
   voteFor,
 } from "./harness.ts";
 
-/** The claims that the citizen has sent, oldest first. */
+/** Returns the claims that the member has sent, oldest first. */
 function claims(solo: Solo): { address: string; term: number; succeeds: TermId | undefined }[] {
   return messages(solo.log, "ping").flatMap(({ address, message: { request } }) =>
     request === undefined ? [] : request.claims.map(({ term, succeeds }) => ({ address, term, succeeds }))
@@ -24,7 +24,7 @@ function claims(solo: Solo): { address: string; term: number; succeeds: TermId |
 
 const WEIGHTS = [3, 1, 4, 1.5, 9, 2, 6];
 
-/** A citizen of weight 5 that has met its peers. */
+/** Creates a member of weight 5 that has met its peers. */
 function metBy(...puppets: Puppet[]): Solo {
   const solo = new Solo(puppets, { weight: 5 });
   puppets.forEach((puppet) => solo.introduce(puppet));

@@ -1,4 +1,4 @@
-/** Members tell one another whom they take for voters: those that do not mean the same cluster find out. */
+/** Tests that members detect peers of a different cluster by exchanging voter lists. */
 
 import { assert, assertEquals } from "@std/assert";
 import { hashOf } from "../../src/core/membership/electorate.ts";
@@ -10,7 +10,7 @@ import { addressOf, INTERVAL, messages, ofKind, type Puppet, puppetOf, Solo, sta
 
 const NAMED = [1, 2, 3];
 
-/** m3's machine was given to another cluster, of m4 and m5: m1 and m2 do not know that. */
+/** m3's machine now belongs to another cluster, with m4 and m5. m1 and m2 are unaware of this. */
 function twoClusters(): Cluster {
   const cluster = new Cluster([{ weight: 3 }, { weight: 2 }, { weight: 9 }, { weight: 1 }, { weight: 1 }]);
   for (const n of NAMED.slice(0, 2)) cluster.reconfigure(n, {}, NAMED);
@@ -64,7 +64,7 @@ Deno.test("a member that comes back to its address, or lists that come to fit, e
   }
 });
 
-/** m1 to m3 elect m1; m4 and m5 take the places of m2 and m3, at other addresses, without m1's learning of it. */
+/** m1 to m3 elect m1. Then m4 and m5 replace m2 and m3 at new addresses, but m1 keeps its old list. */
 function replaced(isStale: boolean): Cluster {
   const cluster = new Cluster([5, 4, 3, 2, 1].map((weight) => ({ weight, quarantine: TIMEOUT })), { clusterSize: 3 });
   for (const n of [1, 2, 3]) cluster.reconfigure(n, {}, NAMED);
@@ -116,7 +116,7 @@ function listOf(members: readonly number[], listsReceiver: boolean): VoterList {
   return { listsReceiver, isMany: false, hashes: members.map((n) => hashOf(addressOf(n))) };
 }
 
-/** m1, with m2 and m3 in its list, meets a puppet that tells such a list. */
+/** Creates m1 with peers m2 and m3, and introduces a puppet that sends the given voter list. */
 function meet(puppet: Puppet, voters: VoterList | undefined, overrides = {}): Solo {
   const solo = new Solo([puppetOf(2), puppetOf(3)], overrides);
   const status = (): ReturnType<typeof statusOf> => statusOf(puppet);

@@ -1,4 +1,4 @@
-/** What looks at each step finds what is wrong with it. */
+/** Tests that the checks run on each step detect invalid steps. */
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { BrokenInvariant } from "../../scripts/harness/examine/broken_invariant.ts";
@@ -29,7 +29,7 @@ function pingsIn(effects: readonly Effect[]): Mutable<Ping>[] {
   return effects.flatMap((effect) => effect.kind === "send" && effect.message.kind === "ping" ? [effect.message] : []);
 }
 
-/** The step of a core that does this to the pings that it sends. */
+/** Returns a step function that applies `change` to the pings it sends. */
 function steps(change: (pings: Mutable<Ping>[], effects: readonly Effect[]) => void): typeof step {
   return (state, input) => {
     const effects = step(state, input);
@@ -104,7 +104,7 @@ Deno.test("what a member was told is nonsense after the step, and so is what it 
   for (const { nonce, status } of pingsIn(kept)) assert(nonce > 0 && status.beat > 0, "what is kept stays as it was");
 });
 
-/** What is done to a sound state, so that it is none. */
+/** Ways to corrupt a valid state, keyed by the invariant they break. */
 const TAMPERED: Readonly<Record<string, (state: MemberState) => void>> = {
   "who is alive is found by its boot": ({ membership }) => membership.byBoot.delete([...membership.byBoot.keys()][0]!),
   "voters are those that count": ({ membership: { voters } }) => voters.delete(voters.items[0]!),

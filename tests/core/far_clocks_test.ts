@@ -1,4 +1,4 @@
-/** A wall clock that is wrong by years neither carries the tokens away nor stops elections. */
+/** Tests that a wall clock that is off by years neither inflates tokens nor stops elections. */
 
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { LIMITS } from "../../src/limits.ts";
@@ -31,7 +31,7 @@ Deno.test("a member whose clock is years ahead does not lead, is told so, and th
 Deno.test("a member whose clock is years ahead votes, and both sides learn why it does not lead", () => {
   const cluster = clusterOf(1, 2, 9);
   cluster.skews.set(3, YEARS);
-  // Without its vote nobody could lead.
+  // The quorum needs m3's vote.
   cluster.start(1, 3);
   cluster.runUntil(() => cluster.leaders.length === 1, 8 * TIMEOUT);
   assertEquals(cluster.leaders, ["m1"]);

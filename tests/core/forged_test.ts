@@ -1,6 +1,8 @@
 /**
- * Without a secret anybody may write a datagram. Who cannot read the members' traffic, nor write from their addresses, must
- * not move the lead: it knows addresses, ids and, from the answers to its own hello, boots and terms.
+ * Tests forged datagrams, which anyone can send to a cluster without a secret.
+ *
+ * The attacker can neither read the members' traffic nor send from their addresses. It knows addresses and ids, and
+ * learns boots and terms from the replies to its own hello. It must not be able to change the leader.
  */
 
 import { assert, assertEquals } from "@std/assert";
@@ -19,7 +21,7 @@ import {
 
 const ELSEWHERE = { source: "6.6.6.6:666" };
 
-/** A voter with two peers, of which the first was granted term 10. */
+/** Creates a voter with two peers. It has granted term 10 to the first. */
 function granted(): { solo: Solo; leader: ReturnType<typeof puppetOf>; other: ReturnType<typeof puppetOf> } {
   const leader = puppetOf(2);
   const other = puppetOf(3);

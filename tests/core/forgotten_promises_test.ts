@@ -1,4 +1,4 @@
-/** Members that restart have forgotten what they promised: whatever they are told then, two never lead at once. */
+/** Tests restarted members, which have forgotten their promises. No later input may produce two leaders at once. */
 
 import { assert, assertEquals, assertGreater } from "@std/assert";
 import { Cluster } from "./cluster.ts";
@@ -6,7 +6,7 @@ import { EPOCH } from "./harness.ts";
 
 const [INTERVAL, TIMEOUT] = [200, 1000];
 
-/** ms of the next `ms` in which more than one member leads. */
+/** Runs for `ms` and returns the time with more than one leader, in ms. */
 function overlap(cluster: Cluster, ms: number): number {
   let two = 0;
   for (let at = 0; at < ms; at++) {
@@ -16,7 +16,7 @@ function overlap(cluster: Cluster, ms: number): number {
   return two;
 }
 
-/** Five voters whose terms follow one another, because a token outside is ahead of their clocks. */
+/** Creates five voters whose terms are consecutive, because an external token is ahead of their clocks. */
 function consecutive(): Cluster {
   const weights = [10, 9, 1, 8, 0];
   const options = { interval: INTERVAL, timeout: TIMEOUT, quarantine: TIMEOUT };
@@ -28,7 +28,9 @@ function consecutive(): Cluster {
   return cluster;
 }
 
-/** Lets two candidates hold one number: a voter of the first forgets it, and promises it to the second. */
+/**
+ * Gives two candidates the same term number: a voter grants it to the first, forgets it, and grants it to the second.
+ */
 function collide(cutFor: number, resignAfter: number, healAfter: number): { overlap: number; led: boolean } {
   const cluster = consecutive();
   const block = (from: readonly number[], to: readonly number[]): void => {
@@ -129,7 +131,7 @@ Deno.test("voters that a live list no longer names do not help a leader beside o
       }
       cluster.run(5 * TIMEOUT);
     };
-    // One voter is added or removed each time, and everybody knows before the next.
+    // Each step adds or removes one voter, and all members learn of it before the next step.
     for (const list of [[1, 2, 3], [1, 2], [1, 2, 4], [1, 4], [1, 4, 5]]) give(list);
     assertEquals(cluster.leaders, ["m1"], "the heaviest of all leads all the while");
     for (const a of [1, 2, 3]) for (const b of [4, 5]) cluster.cut(a, b);

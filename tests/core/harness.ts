@@ -1,5 +1,5 @@
 /**
- * A stage for the core in virtual time: `Solo` is one citizen among puppets whose every word the test writes.
+ * Runs the core in virtual time. `Solo` is one real member among puppets, which are peers scripted by the test.
  *
  * @module
  */
@@ -55,18 +55,18 @@ export function configOf(n: number, overrides: Partial<MemberConfig> = {}): Memb
     lifeguard: true,
     rumorBytes: 700,
     seed: n,
-    // What starts fast; tests of the quarantine, and of whoever restarts, say otherwise.
+    // Start fast by default. Tests of quarantine and restarts override this.
     quarantine: "until-idle",
     nonceSeed: Array.from({ length: 12 }, (_, word) => Math.imul(n * 12 + word + 1, 0x9e3779b1) >>> 0),
     ...overrides,
   };
 }
 
-/** A peer that says what the test makes it say. */
+/** A peer scripted by the test. */
 export interface Puppet {
-  /** Of the last status it gave. */
+  /** The beat of its last status. */
   beat: number;
-  /** Of its last request, or release. */
+  /** The sequence number of its last request or release. */
   sequence: number;
   incarnation: number;
   id: string;
@@ -79,11 +79,11 @@ export interface Puppet {
   highestTerm: number;
   roll: number;
   leading: Status["leading"];
-  /** Acks every ping at once. */
+  /** Whether it acks every ping immediately. */
   answers: boolean;
-  /** Supports whoever asks, and grants every claim that it acks. */
+  /** Whether it supports every candidate and grants every claim that it acks. */
   grants: boolean;
-  /** Of its promises. */
+  /** The epoch of its promises. */
   epoch: number;
 }
 
@@ -109,7 +109,7 @@ export function puppetOf(n: number, overrides: Partial<Puppet> = {}): Puppet {
   };
 }
 
-/** What the puppet says of itself now. */
+/** Returns the puppet's current status and advances its beat. */
 export function statusOf(puppet: Puppet): Status {
   const { incarnation, id, address, weight, eligible, idle, voting, highestTerm, leading, roll } = puppet;
   return {
@@ -128,7 +128,10 @@ export function statusOf(puppet: Puppet): Status {
   };
 }
 
-/** A claim in the default election, and how many ms its candidate counts on; `sequence` tells those apart that a member has sent. */
+/**
+ * A claim in the default election. `lease` is the duration the candidate relies on, in ms. `sequence` distinguishes
+ * claims from the same member.
+ */
 export interface Claimed {
   readonly term: number;
   readonly sequence: number;
@@ -140,14 +143,17 @@ export function claimOf(term: number, sequence = 1, succeeds?: TermId): Claimed 
   return { term, sequence, succeeds, lease: TIMEOUT };
 }
 
-/** The puppet's next request, with a claim; in office if it says that it leads in that term. */
+/** Builds the puppet's next request with one claim. The claim is marked `inOffice` if the puppet leads in that term. */
 export function requestOf(puppet: Puppet, { term, succeeds, lease }: Claimed): Request {
   const inOffice = puppet.leading?.term === term;
   const claims = [{ election: DEFAULT_ELECTION, term, succeeds, inOffice }];
   return { sequence: ++puppet.sequence, part: 0, lease, urgent: true, claims };
 }
 
-/** The term that a ping claims, or 0 where all is granted, and the number of its request; undefined where it asks for nothing. */
+/**
+ * Returns a ping's claimed term and request sequence number, or undefined if it has no request. The term is 0 if all
+ * claims are already granted.
+ */
 export function claimIn(
   { request }: Ping,
 ): { term: number; sequence: number; succeeds: TermId | undefined } | undefined {
@@ -173,22 +179,22 @@ export function messages<K extends Message["kind"]>(
   });
 }
 
-/** An event of its own: what was told is spoilt after the step. */
+/** Copies an event, because the input message is overwritten after the step. */
 export function keepEvent(event: InputEvent): InputEvent {
   return event.kind === "packet" ? { ...event, message: keepMessage(event.message) } : event;
 }
 
-/** One citizen, `m1` at 10.0.0.1:7000, and puppets. */
+/** One real member, `m1` at 10.0.0.1:7000, among puppets. */
 export class Solo {
   readonly state: MemberState;
   readonly config: MemberConfig;
   readonly puppets: Puppet[];
   readonly log: Effect[] = [];
   now = 0;
-  /** What the wall clock is ahead of EPOCH + now. */
+  /** Offset of the wall clock from `EPOCH + now`, in ms. */
   skew = 0;
   #nonce = 1_000_000;
-  /** What this member has told puppets to show, by their boots and addresses. */
+  /** The cookies that this member has issued to puppets, by boot and address. */
   readonly #shown = new Map<string, string>();
 
   constructor(
@@ -209,7 +215,7 @@ export class Solo {
     return EPOCH + this.now + this.skew;
   }
 
-  /** One input now; puppets that answer do so at once. */
+  /** Applies one input at the current time. Puppets with `answers` set reply immediately. */
   input(event: InputEvent): Effect[] {
     const effects = takeStep(step, this.state, { ...keepEvent(event), now: this.now, wall: this.wall });
     this.log.push(...effects);
@@ -217,7 +223,7 @@ export class Solo {
     return [...effects, ...answers];
   }
 
-  /** Time passes, with a tick whenever one is due. */
+  /** Advances time and runs every tick that falls due. */
   advance(ms: number): Effect[] {
     const until = this.now + ms;
     const effects: Effect[] = [];
@@ -230,12 +236,15 @@ export class Solo {
     return effects;
   }
 
-  /** Time passes for all but this citizen, which is not run. */
+  /** Advances time without running the member. */
   pause(ms: number): void {
     this.now += ms;
   }
 
-  /** A puppet shows what it was told to show, or nothing when its datagram comes from elsewhere; or else what is given as `to`. */
+  /**
+   * Delivers a puppet's message with the cookie it was issued, or with no cookie if it comes from another address. `to`
+   * overrides the cookie.
+   */
   packet(puppet: Puppet, message: Message, where: { to?: string; source?: string } = {}): Effect[] {
     const { source = puppet.address, to = source === puppet.address ? this.config.boot : "" } = where;
     const cookie = to === this.config.boot ? this.#shown.get(puppet.boot + puppet.address) ?? "" : to;
@@ -246,12 +255,12 @@ export class Solo {
     return effects;
   }
 
-  /** Two pings in a row: whoever asks so fast misses an answer, and gets one. */
+  /** Sends two pings in a row. The member takes the quick repeat as a sign of a lost reply and answers it. */
   ask(puppet: Puppet, where: { to?: string; source?: string } = {}): Effect[] {
     return [...this.ping(puppet, undefined, where), ...this.ping(puppet, undefined, where)];
   }
 
-  /** A ping; `hears` says whether the puppet hears this member. */
+  /** Sends a ping. `hears` is whether the puppet hears this member. */
   ping(puppet: Puppet, claim?: Claimed, where: { to?: string; source?: string } = {}, hears = true): Effect[] {
     const [nonce, status] = [++this.#nonce, statusOf(puppet)];
     const request = claim && requestOf(puppet, claim);
@@ -260,7 +269,7 @@ export class Solo {
     return this.packet(puppet, message, where);
   }
 
-  /** An ack. A puppet wants to be shown its boot, and says so where it is not. */
+  /** Sends an ack. A puppet uses its boot as its cookie, and includes it if the member has not presented it. */
   ack(
     puppet: Puppet,
     nonce: number,
@@ -280,24 +289,24 @@ export class Solo {
     return this.packet(puppet, message, where);
   }
 
-  /** Says hello and shows what it is told, so that the member takes the puppet as alive. */
+  /** Completes the hello and cookie handshake, so the member considers the puppet alive. */
   introduce(puppet: Puppet): Effect[] {
     const hello = this.ping(puppet, undefined, { to: "" });
     const isTold = messages(hello, "ack").some(({ message: { cookie } }) => cookie !== "");
     return isTold ? [...hello, ...this.ack(puppet, 0, undefined, { cookie: puppet.boot })] : hello;
   }
 
-  /** What the citizen answers to the puppet's claim: "granted", the refusal, or undefined when it says nothing. */
+  /** Sends a claim and returns the member's reply: "granted", the refusal, or undefined if there is none. */
   claim(puppet: Puppet, claim: Claimed): string | undefined {
     return voteIn(this.ping(puppet, claim), claim);
   }
 
-  /** The puppet says that it does not hear the other either. */
+  /** Makes the puppet report that it also suspects the other puppet. */
   accuse(puppet: Puppet, { address, boot, incarnation }: Puppet): Effect[] {
     return this.tell(puppet, { kind: "suspect", address, boot, incarnation, by: puppet.boot });
   }
 
-  /** A ping that carries rumors. */
+  /** Sends a ping that carries rumors. */
   tell(puppet: Puppet, ...rumors: readonly Rumor[]): Effect[] {
     const gossip = { leaderHint: undefined, rumors };
     return this.packet(puppet, {
@@ -338,7 +347,7 @@ export class Solo {
     return leaderOf(this.state)?.id;
   }
 
-  /** Whether the last view the citizen gave says that it leads now. */
+  /** Whether the member currently leads, according to its latest view. */
   get leads(): boolean {
     return leadsAt(this.log, this.now, this.wall);
   }
@@ -355,13 +364,13 @@ export class Solo {
   }
 }
 
-/** Supports who asks, and grants all that is claimed. */
+/** Builds an answer that supports the candidate and grants all its claims. */
 function grantOf({ epoch }: Puppet, { sequence, claims }: Request): Answer {
   const votes = claims.map(({ election, term }) => ({ election, term, refusal: undefined, limit: 0 }));
   return { sequence, epoch, votes };
 }
 
-/** The answer of a voter that grants the claim with that number, or refuses it. */
+/** Builds a voter's answer that grants or refuses the given claim. */
 export function voteFor({ term, sequence }: { term: number; sequence: number }, refusal?: Refusal, limit = 0): Answer {
   return { sequence, epoch: 1, votes: [{ election: DEFAULT_ELECTION, term, refusal, limit }] };
 }
@@ -373,7 +382,7 @@ export function voteIn(effects: readonly Effect[], claim: Claimed): string | und
   return vote === undefined ? undefined : vote.refusal ?? "granted";
 }
 
-/** Whether the last view among the effects says that its member leads at that time. */
+/** Returns whether the member leads at the given time, according to the last view in `effects`. */
 export function leadsAt(effects: readonly Effect[], now: number, wall: number): boolean {
   const view = ofKind(effects, "view").at(-1);
   return view !== undefined && view.leading && now < view.deadline && wall < view.wallDeadline;

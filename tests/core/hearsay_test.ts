@@ -1,4 +1,4 @@
-/** What others say of a member, without having been asked: it makes suspect, and the member itself is asked. */
+/** Tests unsolicited rumors about a member. They only raise a suspicion, and the member is then probed directly. */
 
 import { assert, assertEquals } from "@std/assert";
 import { LIMITS } from "../../src/limits.ts";

@@ -1,4 +1,6 @@
-/** Whatever arrives, a citizen neither throws nor spins, nor keeps much of it, nor changes who leads for a stranger's word. */
+/**
+ * Tests that no input makes a member throw, spin or retain much memory, and that a stranger cannot change the leader.
+ */
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -11,12 +13,12 @@ import { addressOf, bootOf, claimOf, INTERVAL, ofKind, type Puppet, puppetOf, So
 
 const RUNS = 150;
 
-/** Boots of members in rumors: the wire lets none through that is empty. */
+/** Boots used in rumors. The wire layer rejects empty ones. */
 const knownBoot = fc.oneof(
   fc.constantFrom(bootOf(1), bootOf(2), bootOf(3)),
   fc.integer({ min: 0, max: 0xffff }).map(bootOf),
 );
-/** Boots of the citizen, of its peers, of nobody. */
+/** The boot of the member or of a peer, an unknown boot, or an empty one. */
 const anyBoot = fc.oneof(
   fc.constantFrom("", bootOf(1), bootOf(2), bootOf(3)),
   fc.integer({ min: 0, max: 0xffff }).map(bootOf),
@@ -25,7 +27,7 @@ const anyAddress = fc.oneof(
   fc.constantFrom(addressOf(1), addressOf(2), addressOf(3), "__proto__", "", "[::1]:1", "a".repeat(300)),
   fc.integer({ min: 4, max: 250 }).map(addressOf),
 );
-/** What the wire lets through: whole numbers up to 2^53 - 1. */
+/** The terms that the wire layer accepts: integers up to 2^53 - 1. */
 const anyTerm = fc.oneof(
   fc.integer({ min: 0, max: 12 }),
   fc.maxSafeNat(),
@@ -163,10 +165,10 @@ const anyMessage: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ kind: fc.constant("page"), after: anyAddress, upTo: anyAddress, rumors: anyRumors }),
 ) as fc.Arbitrary<Message>;
 
-/** Stands for what the sender was told to show, or would be. */
+/** Placeholder for the cookie that the sender was issued, or would be issued. */
 const RIGHT = "right";
 
-/** A packet with what its sender must show, if it shows what is right. */
+/** Replaces the `RIGHT` placeholder in a packet with the sender's valid cookie. */
 function shown(solo: Solo, event: InputEvent): InputEvent {
   if (event.kind !== "packet" || event.cookie !== RIGHT) return event;
   const { membership } = solo.state;
@@ -210,7 +212,7 @@ const anyEvent: fc.Arbitrary<InputEvent> = fc.oneof(
 
 const anyStep = fc.record({ after: fc.constantFrom(0, 0, 0, 1, 10, INTERVAL, TIMEOUT, 10 * TIMEOUT), event: anyEvent });
 
-/** Everything a citizen keeps that others could make it keep. */
+/** Counts the entries of the member's state that remote input can create. */
 function kept(state: MemberState): number {
   let count = state.membership.peers.size + state.membership.byBoot.size + state.membership.indirectProbes.size +
     state.election.releases.length +
@@ -310,7 +312,10 @@ Deno.test("memory stays bounded under a flood", () => {
   assert(kept(solo.state) < 100, `${kept(solo.state)} after a while`);
 });
 
-/** Packets of one that knows all addresses, ids and boots, writes in anybody's name, and cannot read what others are sent. */
+/**
+ * Packets from an attacker that knows all addresses, ids and boots and impersonates any member, but cannot read their
+ * traffic.
+ */
 const strangersPacket = fc.record({
   kind: fc.constant("packet" as const),
   source: fc.oneof(fc.integer({ min: 1, max: 4 }), fc.integer({ min: 100, max: 120 })).map(addressOf),

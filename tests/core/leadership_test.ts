@@ -19,7 +19,7 @@ import {
   voteFor,
 } from "./harness.ts";
 
-/** A leader among voters that grant whatever they are asked. */
+/** Creates a leader whose voters grant every claim. */
 function leaderOf(count: number, clusterSize = count + 1): Solo {
   const puppets = Array.from({ length: count }, (_, index) => puppetOf(index + 2, { grants: true }));
   const solo = new Solo(puppets, { weight: 5, clusterSize });
@@ -320,7 +320,7 @@ Deno.test("the leader is told again when it goes by another id, and not when onl
   solo.ping(ruler);
   solo.ping(ruler);
   assertEquals(ofKind(solo.log, "leader"), []);
-  // Of one boot no honest member says that.
+  // An honest member never changes its id within one boot.
   const { peers, byId } = solo.state.membership;
   const peer = peers.get(ruler.address)!;
   byId.delete(peer.id);

@@ -1,4 +1,4 @@
-/** Nothing of a use that is over is left in the next one: of a probe, a ping, a process at an address, an older word. */
+/** Tests that no stale state carries over from an earlier probe, ping, message or process at the same address. */
 
 import { assert, assertEquals } from "@std/assert";
 import { isBacked } from "../../src/core/election/asking.ts";
@@ -30,7 +30,7 @@ function pair(): { solo: Solo; puppet: Puppet; peer: Peer } {
   return { solo, puppet, peer: solo.state.membership.peers.get(puppet.address)! };
 }
 
-/** Another process starts where the puppet was. */
+/** Starts a new process at the puppet's address. */
 function restart(solo: Solo, puppet: Puppet): void {
   Object.assign(puppet, { boot: bootOf(0x200), incarnation: puppet.incarnation + 1, beat: 0 });
   solo.introduce(puppet);

@@ -1,6 +1,6 @@
 /**
- * As soon as an eligible voter exchanges pings with so many voters that make a quorum, and that stays so, somebody leads within
- * five timeouts, whatever the other links do and whoever is heavier.
+ * Tests liveness. Once an eligible voter steadily exchanges pings with a quorum, a leader is elected within five
+ * timeouts, regardless of other links and weights.
  */
 
 import { assert, assertEquals, assertLess } from "@std/assert";
@@ -8,12 +8,12 @@ import { nextRandom } from "../../src/core/random.ts";
 import { Cluster } from "./cluster.ts";
 
 const INTERVAL = 200;
-/** Timeouts. */
+/** Maximum time without a leader, in timeouts. */
 const BOUND = 5;
 
 type Link = readonly [from: number, to: number];
 
-/** Members by weight, the heaviest is m1. */
+/** Starts members in descending order of weight, so m1 is the heaviest. */
 function clusterOf(size: number, timeout: number, seed: number): Cluster {
   const members = Array.from({ length: size }, (_, index) => ({ weight: size - index, seed: seed * 100 + index }));
   const cluster = new Cluster(members, { interval: INTERVAL, timeout, quarantine: timeout });
@@ -122,7 +122,7 @@ Deno.test("heavy candidates whose votes are lost do not keep a light one from le
   for (const [size, heavy, timeout] of [[5, 2, 600], [7, 3, 600], [7, 3, 1000], [9, 4, 1000]] as const) {
     const members = Array.from({ length: size }, (_, index) => ({ weight: size - index, seed: index }));
     const cluster = new Cluster(members, { interval: INTERVAL, timeout, quarantine: timeout });
-    // What goes to the heavy ones passes only when it is sent at a beat: their votes come back in between, and are lost.
+    // Messages to the heavy members pass only on a heartbeat. Votes for them are sent between heartbeats and are lost.
     cluster.passes = (_from, to) => to > heavy || cluster.now % INTERVAL < 2;
     cluster.start();
     cluster.run(timeout);

@@ -1,10 +1,10 @@
-/** Ten thousand elections over one membership of three. */
+/** Tests ten thousand elections over one membership of three. */
 
 import { assert, assertEquals } from "@std/assert";
 import { Crowd } from "./crowd.ts";
 import { INTERVAL, TIMEOUT } from "./harness.ts";
 
-/** Candidacies of one member that wait for votes at once. */
+/** The number of candidacies per member that can wait for votes concurrently. */
 const AT_ONCE = 200;
 
 Deno.test("in steady state a thousand elections cost as many messages as one", () => {

@@ -10,7 +10,7 @@ function namesOf(count: number): string[] {
   return Array.from({ length: count }, (_, index) => `shard-${index}`);
 }
 
-/** All members stand in all of them. */
+/** Enters each of the members in each of the elections. */
 function enterAll(cluster: Cluster, names: readonly string[], members: readonly number[], terms = SPREAD): void {
   for (const n of members) for (const election of names) cluster.command(n, { kind: "enter", election, ...terms });
 }

@@ -22,7 +22,7 @@ Deno.test("without a quorum a cluster that starts has its heaviest for a leader 
   assertEquals(cluster.tokens.length, 1);
 });
 
-/** Four members cut into two halves that have a leader each. */
+/** Partitions four members into two halves, each with its own leader. */
 function halves(): Cluster {
   const cluster = new Cluster([{ weight: 4 }, { weight: 3 }, { weight: 2 }, { weight: 1 }], { quorum: "none" });
   cluster.start();

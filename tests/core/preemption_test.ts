@@ -10,7 +10,7 @@ function clusterOf(preemptAfter: number): Cluster {
   return new Cluster([{ weight: 1 }, { weight: 2 }, { weight: 3 }], { ...COMMON, preemptAfter });
 }
 
-/** When the lead changed, in ms since `from`. */
+/** Returns the times of leader changes, in ms since `from`. */
 function elections(cluster: Cluster, from: number): number[] {
   return cluster.happenings.filter(({ at, what }) => at >= from && what === "elected").map(({ at }) => at - from);
 }

@@ -102,7 +102,7 @@ Deno.test("who goes in mid-round takes no other's turn along", () => {
   }
 });
 
-/** A round as a set: who still has a turn in it. */
+/** Models a round as the set of items still waiting for their turn. */
 class Model {
   readonly all = new Set<number>();
   readonly waiting = new Set<number>();

@@ -4,7 +4,7 @@ import type { Effect } from "../../src/core/effect.ts";
 import type { Peer } from "../../src/core/membership/peer.ts";
 import { addressOf, bootOf, INTERVAL, messages, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 
-/** When the probe of who was heard last at 0 begins. */
+/** The start time of the probe of a peer last heard at time 0. */
 const BEGINS = INTERVAL;
 const ROUND = INTERVAL / 4;
 
@@ -76,7 +76,7 @@ Deno.test("who is suspected itself is not asked about others", () => {
   const asked = messages(solo.advance(BEGINS + INTERVAL / 2), "probe").filter(({ message }) =>
     message.target === first.address
   );
-  // The accused answered in the meantime, and is heard again: the accusation is over.
+  // The suspect has replied in the meantime, which clears the suspicion.
   assertEquals(asked.length, 2);
   solo.accuse(rest[0]!, rest[1]!);
   rest[1]!.answers = false;
@@ -112,7 +112,7 @@ Deno.test("health gets worse when nobody who was asked says even that it heard n
     first.answers = false;
     solo.advance(BEGINS + INTERVAL / 2);
     for (const helper of rest.slice(0, nacks)) nack(solo, helper, first);
-    // Who was just heard is not probed with the next heartbeat, so that no other success makes up for it.
+    // The next heartbeat skips peers that were just heard, so no successful probe offsets the failure.
     solo.advance(INTERVAL / 2 - 1);
     for (const helper of rest) solo.ping(helper);
     solo.advance(1);

@@ -3,7 +3,7 @@ import type { MemberConfig } from "../../src/core/input.ts";
 import { Cluster } from "./cluster.ts";
 import { INTERVAL, ofKind, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 
-/** Whether the member said last that it does its part. */
+/** Returns the readiness that the member last reported. */
 function isReady(cluster: Cluster, n: number): boolean {
   return ofKind(cluster.effectsOf(n), "readiness").at(-1)?.ready ?? false;
 }
@@ -14,7 +14,7 @@ function isClosed(cluster: Cluster, n: number): boolean {
 
 const SLOW: Partial<MemberConfig> = { quarantine: TIMEOUT };
 
-/** Three members, of which the first is the heaviest, that have elected it. */
+/** Starts three members and runs until they elect m1, the heaviest. */
 function elected(): Cluster {
   const cluster = new Cluster([{ weight: 3 }, { weight: 2 }, { weight: 1 }], SLOW);
   cluster.start();

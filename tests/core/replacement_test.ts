@@ -1,11 +1,11 @@
-/** Members that end one after another, each replaced by one at another address, as a rolling update of pods does it. */
+/** Tests replacing members one by one with members at new addresses, as in a rolling update of pods. */
 
 import { assertEquals } from "@std/assert";
 import { electorateSize } from "../../src/core/membership/state.ts";
 import { Cluster } from "./cluster.ts";
 import { claimOf, INTERVAL, messages, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 
-/** Six members of which three run at a time: 4, 5 and 6 take the places of 3, 2 and 1. The lower the number, the heavier. */
+/** Creates six members, three of which run at a time: 4, 5 and 6 replace 3, 2 and 1. Lower numbers are heavier. */
 function makeCluster(): Cluster {
   const config = { quarantine: TIMEOUT, clusterSize: 3 };
   const cluster = new Cluster([6, 5, 4, 3, 2, 1].map((weight) => ({ weight })), config);

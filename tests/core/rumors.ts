@@ -1,5 +1,5 @@
 /**
- * What puppets may tell of one another.
+ * Builders for the rumors that puppets spread about each other.
  *
  * @module
  */

@@ -1,4 +1,4 @@
-/** Elections among more members than ping each other all, of whom a few vote. */
+/** Tests elections in a cluster too large for a full mesh, in which only some members vote. */
 
 import { assert, assertEquals } from "@std/assert";
 import { leaderOf } from "../../src/core/citizen.ts";
@@ -10,10 +10,12 @@ import { addressOf, claimOf, INTERVAL, ofKind, type Puppet, puppetOf, Solo, stat
 const MEMBERS = 14;
 const VOTERS = [1, 2, 3, 4, 5, 6, 7];
 const OTHERS = [8, 9, 10, 11, 12, 13, 14];
-/** Time for news to reach everybody, and to be told to the first and by the last. */
+/** Time for gossip to reach all members, plus one interval each for the first and last hop, in ms. */
 const HEARSAY = (gossipIntervals(MEMBERS - 1) + 2) * INTERVAL;
 
-/** Fourteen members of whom the first seven vote; `heaviest` come first in rank, in their order. */
+/**
+ * Creates fourteen members by default. The first seven vote. The members in `heaviest` rank first, in the given order.
+ */
 function clusterOf(heaviest: readonly number[], common: Partial<MemberConfig> = {}, members = MEMBERS): Cluster {
   const weights = Array.from({ length: members }, (_, index) => {
     const place = heaviest.indexOf(index + 1);
@@ -22,7 +24,7 @@ function clusterOf(heaviest: readonly number[], common: Partial<MemberConfig> = 
   return new Cluster(weights, { voters: VOTERS, ...common });
 }
 
-/** Whether all of them follow the leader. */
+/** Returns whether all the given members follow `leader`. */
 function follow(cluster: Cluster, leader: string, members: readonly number[]): boolean {
   return members.every((n) => leaderOf(cluster.state(n))?.id === leader);
 }
@@ -88,7 +90,7 @@ Deno.test("a member that does not vote grants nothing", () => {
   assertEquals(solo.claim(candidate, claimOf(solo.wall, 2)), "granted", "now it votes");
 });
 
-/** A candidate among twelve, of whom m2 to m6 vote, and itself if it does. */
+/** Creates a candidate in a cluster of twelve. The voters are m2 to m6, plus the candidate if `votes` is set. */
 function candidate(granting: readonly number[], votes: boolean): Solo {
   const puppets: Puppet[] = Array.from(
     { length: 11 },
@@ -105,7 +107,7 @@ function candidate(granting: readonly number[], votes: boolean): Solo {
 Deno.test("the votes of members that do not vote count for nothing, the own one among them", () => {
   assertEquals(candidate([2, 3, 7, 8, 9, 10, 11, 12], false).leads, false);
   assertEquals(candidate([2, 3, 4], false).leads, true);
-  // Of six voters four must agree.
+  // The quorum is four of six voters.
   assertEquals(candidate([2, 3, 7, 8, 9], true).leads, false);
   assertEquals(candidate([2, 3, 4], true).leads, true);
 });
@@ -284,7 +286,7 @@ Deno.test("a voter that restarts does not take idle voters' word that nobody sta
   let stands = false;
   cluster.onSend = (from, _to, message) => {
     if (message.kind !== "ping" || message.request === undefined) return;
-    // Of the first claim only the one to the voter that restarts arrives; the rival's does not reach another.
+    // The first claim reaches only the voter that will restart. The rival's claim does not reach m2.
     if (from === standing && !stands) { for (const n of [2, 3]) cluster.block(standing, n); }
     if (from === standing) stands = true;
     if (from === rival) cluster.cut(rival, 2);
@@ -296,7 +298,7 @@ Deno.test("a voter that restarts does not take idle voters' word that nobody sta
   cluster.crash(voter);
   cluster.start(voter, rival);
   cluster.run(15);
-  // Now the others hear of the claim, too.
+  // Now let the claim reach the other members.
   cluster.heal();
   for (const [a, b] of [[standing, rival], [standing, voter], [standing, 3], [rival, 2]] as const) cluster.cut(a, b);
   cluster.run(5 * TIMEOUT);

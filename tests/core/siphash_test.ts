@@ -1,10 +1,13 @@
 import { assertEquals, assertNotEquals } from "@std/assert";
 import { siphash, type SipKey } from "../../src/core/siphash.ts";
 
-/** The key 00 01 02 ... 0f of the paper, whose halves are read from the low byte. */
+/** The key 00 01 02 ... 0f from the paper. Each half is little-endian. */
 const KEY: SipKey = [0x03020100, 0x07060504, 0x0b0a0908, 0x0f0e0d0c];
 
-/** The hashes of the first n of the bytes 00 01 02 ..., from the reference implementation's vectors_sip64, as integers. */
+/**
+ * The hashes of the first n bytes of 00 01 02 ..., as integers. Taken from `vectors_sip64` in the reference
+ * implementation.
+ */
 const VECTORS: readonly string[] = [
   ...["726fdb47dd0e0e31", "74f839c593dc67fd", "0d6c8009d9a94f5a", "85676696d7fb7e2d", "cf2794e0277187b7"],
   ...["18765564cd99a68d", "cbc9466e58fee3ce", "ab0200f58b01d137", "93f5f5799a932462", "9e0082df0ba9e4b0"],

@@ -1,4 +1,4 @@
-/** How evenly elections fall on members, and how few move. */
+/** Tests that elections spread evenly across members and that few of them move. */
 
 import { assert, assertEquals } from "@std/assert";
 import { affinity } from "../../src/core/election/named/rank.ts";
@@ -6,7 +6,7 @@ import { affinity } from "../../src/core/election/named/rank.ts";
 const SETS = 1000;
 const ELECTIONS = Array.from({ length: 1000 }, (_, index) => `shard-${index}`);
 
-/** Ids as people have them: pods, addresses, hosts, random ones. */
+/** Returns realistic ids: pod names, addresses, host names or random strings. */
 function idsOf(set: number, size: number): string[] {
   const styles = [
     (index: number) => `app-${set}-${index}`,

@@ -28,7 +28,7 @@ Deno.test("a member that is heard by nobody does not stand, though it hears all"
       for (const puppet of solo.puppets) solo.ping(puppet, undefined, {}, false);
     }
   };
-  // Until then it may believe what it has just been shown.
+  // The member may rely on the initial handshake until this time has passed.
   pass(2 * TIMEOUT / INTERVAL);
   const from = claims(solo);
   pass(20);

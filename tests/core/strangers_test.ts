@@ -1,4 +1,4 @@
-/** What processes that are in no list may cost a member. */
+/** Tests the bounds on what unlisted processes can cost a member. */
 
 import { assert, assertEquals } from "@std/assert";
 import { LIMITS } from "../../src/limits.ts";

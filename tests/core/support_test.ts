@@ -1,4 +1,7 @@
-/** Support and votes, rule by rule: what a voter promises to a process, which votes lean on it, and what a candidate makes of it. */
+/**
+ * Tests support and votes rule by rule: a voter's promise to a process, the votes that depend on it, and how a
+ * candidate counts them.
+ */
 
 import { assert, assertEquals } from "@std/assert";
 import type { Effect } from "../../src/core/effect.ts";
@@ -17,14 +20,14 @@ import {
   voteIn,
 } from "./harness.ts";
 
-/** An observer that only votes, with two voters it knows, and no quarantine left. */
+/** Creates an ineligible voter that knows the given peers and is out of quarantine. */
 function voterOf(...puppets: Puppet[]): Solo {
   const solo = new Solo(puppets, { eligible: false });
   for (const puppet of puppets) solo.introduce(puppet);
   return solo;
 }
 
-/** A leader with two voters that grant whatever they are asked, one of which is enough. */
+/** Creates a leader with two voters that grant every claim. Either one completes the quorum. */
 function leading(): { readonly solo: Solo; readonly first: Puppet; readonly second: Puppet } {
   const [first, second] = [puppetOf(2, { grants: true }), puppetOf(3, { grants: true })];
   const solo = new Solo([first, second], { weight: 5 });
@@ -35,7 +38,7 @@ function leading(): { readonly solo: Solo; readonly first: Puppet; readonly seco
 
 let nonce = 5_000_000;
 
-/** A ping with this request, or else with the puppet's next one, which claims nothing. */
+/** Sends a ping with the given request. Defaults to the puppet's next request, with no claims. */
 function ask(solo: Solo, puppet: Puppet, request: Partial<Request> = {}): Effect[] {
   const sequence = request.sequence ?? ++puppet.sequence;
   const message: Ping = {
@@ -50,7 +53,7 @@ function claiming(term: number, more: Partial<Claim> = {}): Claim {
   return { election: "", term, succeeds: undefined, inOffice: false, ...more };
 }
 
-/** What was answered, by an ack. */
+/** Returns the first answer carried by an ack. */
 function answerIn(effects: readonly Effect[]): Answer | undefined {
   return messages(effects, "ack").flatMap(({ message: { answer } }) => answer ?? [])[0];
 }
@@ -92,7 +95,7 @@ Deno.test("rule 1: no epoch is used for two candidates, nor again after the mach
   const solo = voterOf(first, second);
   const epochs = [answerIn(ask(solo, first))!.epoch, answerIn(ask(solo, second))!.epoch];
   solo.advance(3 * TIMEOUT);
-  // A snapshot is restored: what the member counted is what it was, and the wall clock goes on.
+  // Simulate restoring a snapshot: the member's counters roll back while the wall clock moves on.
   solo.state.election.voting.epoch = epochs[0]! - 1;
   solo.state.election.voting.supports.clear();
   solo.skew += 10 * TIMEOUT;
@@ -262,7 +265,8 @@ Deno.test("rule 12: a release goes to all voters to which the term was claimed, 
     messages(effects, "release").filter(({ address }) => address === second.address).flatMap(({ message }) =>
       message.terms.map((released) => [message.nonce, released.term] as const)
     );
-  // It is there, and hears nothing: a vote of it that was not heard of would be in force as long as it supports this member.
+  // The voter is alive but receives nothing. A vote whose reply was lost would stay valid as long as the voter supports
+  // this member.
   for (let time = 0; time < 2 * TIMEOUT / INTERVAL; time++) solo.ping(second), solo.advance(INTERVAL);
   const repeated = toSecond(solo.advance(INTERVAL));
   assertEquals(repeated.at(-1)?.[1], term, "longer than a timeout");

@@ -5,11 +5,11 @@ import type { Peer } from "../../src/core/membership/peer.ts";
 import { bootOf, INTERVAL, messages, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 import { alive, dead } from "./rumors.ts";
 
-/** When who was heard last at 0 and does not answer is suspected. */
+/** The time at which a silent peer, last heard at time 0, becomes a suspect. */
 const NOTICED = 2 * INTERVAL;
 const SHORTEST = TIMEOUT - 2 * INTERVAL;
 
-/** m2 falls silent at 0; as many others as wanted answer, and do not stand. */
+/** m2 goes silent at time 0. The `others` witnesses keep replying and do not run for election. */
 function silence(others = 3, overrides = {}): { solo: Solo; silent: Puppet; witnesses: Puppet[] } {
   const silent = puppetOf(2, { answers: false });
   const witnesses = Array.from({ length: others }, (_, index) => puppetOf(3 + index));
@@ -22,7 +22,7 @@ function known(solo: Solo, { address }: Puppet): Peer {
   return solo.state.membership.peers.get(address)!;
 }
 
-/** Advances until the puppet is removed; when that was. */
+/** Advances until the puppet is removed and returns the time of removal. */
 function removedAt(solo: Solo, { id }: Puppet): number {
   for (; solo.now < 20 * TIMEOUT; solo.advance(1)) if (!solo.ids.includes(id)) return solo.now;
   throw new Error(`${id} is not removed`);
@@ -146,7 +146,7 @@ Deno.test("a vouch acquits who was heard since it is suspected, and not who was 
 
 Deno.test("that others have removed a member counts as all confirmations, and leaves it the shortest time", () => {
   const { solo, silent, witnesses } = silence();
-  // As after a long cut: the probes of this member would take nine intervals.
+  // Simulate the state after a long partition: this member's probes would take nine intervals.
   solo.state.membership.localHealth = 8;
   solo.advance(INTERVAL + 50);
   solo.tell(witnesses[0]!, dead(silent));
@@ -196,7 +196,7 @@ Deno.test("plain SWIM believes a verdict at once", () => {
 
 Deno.test("who is suspected is told first, by the ping that asks for its sign of life", () => {
   const { solo, silent, witnesses } = silence();
-  // Other news must not come before it.
+  // Other rumors must not take priority over the suspicion.
   solo.tell(witnesses[1]!, ...witnesses.map((witness) => alive(witness, { incarnation: 9 })));
   const pings = messages(solo.advance(NOTICED + INTERVAL), "ping").filter(({ address }) => address === silent.address);
   const { address, boot, incarnation } = silent;

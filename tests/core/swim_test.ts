@@ -33,7 +33,7 @@ Deno.test("a probe waits an interval, and one more for each point of bad health"
 Deno.test("a suspicion is as short as it may be once as many confirm it as are wanted and could", () => {
   const short = 300;
   const table = [
-    // Nobody else could see it.
+    // No other member can confirm the suspicion.
     { witnesses: 0, confirmations: 0, shortest: 1 },
     { witnesses: 1, confirmations: 0, shortest: 6 },
     { witnesses: 1, confirmations: 1, shortest: 1 },
@@ -44,7 +44,7 @@ Deno.test("a suspicion is as short as it may be once as many confirm it as are w
     { witnesses: 3, confirmations: 1, shortest: 3.5 },
     { witnesses: 3, confirmations: 2, shortest: 6 - 5 * Math.log(3) / Math.log(4) },
     { witnesses: 3, confirmations: 3, shortest: 1 },
-    // More witnesses make nobody wait for a fourth.
+    // Three confirmations are enough, regardless of the number of witnesses.
     { witnesses: 1000, confirmations: 0, shortest: 6 },
     { witnesses: 1000, confirmations: 3, shortest: 1 },
     { witnesses: 0, confirmations: 3, shortest: 1 },

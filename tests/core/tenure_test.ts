@@ -1,10 +1,10 @@
-/** A leader in office stays in office as long as it reaches a quorum, whoever came, went or slept meanwhile. */
+/** Tests that a leader stays in office while it reaches a quorum, even as other members join, leave or pause. */
 
 import { assert, assertEquals } from "@std/assert";
 import { Cluster } from "./cluster.ts";
 import { INTERVAL, messages, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 
-/** Three members of which m1 leads. */
+/** Starts three members with m1 as the leader. */
 function ruledByFirst(): Cluster {
   const cluster = new Cluster([{ weight: 3 }, { weight: 2 }, { weight: 1 }]);
   cluster.start();
@@ -13,7 +13,7 @@ function ruledByFirst(): Cluster {
   return cluster;
 }
 
-/** m1 must have led without a break since `from`. */
+/** Asserts that m1 has led without interruption since `from`. */
 function assertUnbroken(cluster: Cluster, from: number): void {
   assertEquals(cluster.leaders, ["m1"], cluster.story());
   const breaks = cluster.since(from, "m1").filter((what) => /elected|resigned/.test(what));

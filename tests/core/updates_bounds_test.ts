@@ -1,4 +1,4 @@
-/** Whatever members tell of one another, what is remembered of it stays bounded and fits together. */
+/** Tests that a member's state stays bounded and consistent under arbitrary gossip. */
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -7,7 +7,7 @@ import { LIMITS } from "../../src/limits.ts";
 import { addressOf, bootOf, EPOCH, INTERVAL, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 import { alive, dead, suspect } from "./rumors.ts";
 
-/** m1, which has the secret, with m2 and m3, who tells the rumors. */
+/** Creates m1 with a secret and with peers m2 and m3. m3 sends the rumors. */
 function village(overrides = {}): { solo: Solo; teller: Puppet } {
   const teller = puppetOf(3);
   const solo = new Solo([puppetOf(2, { incarnation: 5 }), teller], { eligible: false, sealed: true, ...overrides });

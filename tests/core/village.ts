@@ -1,4 +1,4 @@
-/** A member that has a member to be told of, and one that tells. */
+/** A fixture for gossip tests: a member with two peers, one of which sends rumors about the other. */
 
 import type { Effect } from "../../src/core/effect.ts";
 import { ofKind, type Puppet, puppetOf, Solo } from "./harness.ts";
@@ -14,7 +14,7 @@ export function reasons(effects: readonly Effect[]): string[] {
   return ofKind(effects, "dropped").map(({ reason }) => reason);
 }
 
-/** m1 with the configured m2, of whom the rumors are, and m3, who tells them. */
+/** Creates m1 with the configured peers m2 and m3. m3 sends rumors about m2. */
 export function village(overrides = {}): { solo: Solo; about: Puppet; teller: Puppet } {
   const [about, teller] = [puppetOf(2, { incarnation: 5 }), puppetOf(3)];
   const solo = new Solo([about, teller], { eligible: false, ...overrides });

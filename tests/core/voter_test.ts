@@ -16,7 +16,7 @@ import {
   voteIn,
 } from "./harness.ts";
 
-/** An observer that only votes, with two voters it knows, and no quarantine left. */
+/** Creates an ineligible voter that knows the given peers and is out of quarantine. */
 function voterOf(...puppets: Puppet[]): Solo {
   const solo = new Solo(puppets, { eligible: false });
   for (const puppet of puppets) solo.introduce(puppet);
@@ -376,7 +376,7 @@ Deno.test("a voter follows the leader for as long as its own vote is promised to
   const solo = new Solo([leader, other], { eligible: false });
   solo.introduce(leader);
   solo.introduce(other);
-  // What a ping says of the lease is older than the votes that its claim asks for.
+  // The lease time in a ping predates the votes that its claim requests.
   leader.leading = { term: 10, remaining: TIMEOUT / 2 };
   assertEquals(solo.claim(leader, claimOf(10)), "granted");
   leader.answers = false;

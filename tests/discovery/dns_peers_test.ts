@@ -2,7 +2,7 @@ import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { dnsPeers, type DnsResolver } from "../../src/discovery/dns_peers.ts";
 import { Watcher } from "../../scripts/harness/watcher.ts";
 
-/** Answers with what the test has put there. */
+/** A resolver that serves the records set by the test. */
 class Zone implements DnsResolver {
   readonly hosts = new Map<string, readonly string[]>();
   readonly targets: { readonly name: string; readonly port: number }[] = [];
@@ -30,7 +30,7 @@ Deno.test("dnsPeers follows the addresses of a name, of its own family", async (
   assertEquals(await six.update(0), ["[fd00::1]:7"]);
   zone.hosts.set(APP.host, ["10.0.0.2", "10.0.0.3", "fd00::1"]);
   assertEquals(await four.update(1), ["10.0.0.2:7", "10.0.0.3:7"]);
-  // The order of answers is no change.
+  // Reordered answers do not count as a change.
   zone.hosts.set(APP.host, ["fd00::1", "10.0.0.3", "10.0.0.2"]);
   const { lookups } = zone;
   await four.until(() => zone.lookups > lookups + 5);

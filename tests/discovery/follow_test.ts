@@ -6,11 +6,11 @@ import { StaticPeers } from "../../src/discovery/static_peers.ts";
 interface Outcome {
   readonly voters: Voters[];
   readonly errors: string[];
-  /** Whether what was said last may be out of date, each time that was told. */
+  /** Every reported value of the stale flag, which marks the last update as possibly out of date. */
   readonly stale: boolean[];
 }
 
-/** Follows until the discovery ends, or `until` says that it is enough. */
+/** Follows the discovery until it ends or `until` returns true. */
 async function follow(discovery: Discovery, until: (voters: Voters) => boolean = () => false): Promise<Outcome> {
   const controller = new AbortController();
   const outcome: Outcome = { voters: [], errors: [], stale: [] };

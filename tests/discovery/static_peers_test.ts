@@ -5,7 +5,7 @@ import { type Resolve, StaticPeers } from "../../src/discovery/static_peers.ts";
 
 const SOURCE = "10.0.0.7:1";
 
-/** Remembers what was logged. */
+/** Records log lines. */
 class Log {
   readonly lines: string[] = [];
   readonly #add = (level: string) => (message: string): void => void this.lines.push(`${level} ${message}`);
@@ -25,7 +25,7 @@ class Log {
 class Names {
   readonly records = new Map<string, readonly string[]>();
   readonly asked: string[] = [];
-  /** Resolves when a name has been asked for so often in all. */
+  /** Resolves when the total number of lookups reaches `count`. */
   #awaited: { readonly count: number; readonly resolve: () => void } | undefined;
 
   readonly resolve: Resolve = (host) => {
@@ -245,7 +245,7 @@ Deno.test("names are looked up ever less often while they do not resolve", async
   await watched.next();
   const next = watched.next();
   await enough.promise;
-  // 5 + 10 + 20 + 40 + 80 ms, each spread by a fifth: a timer may be late, but not early.
+  // 5 + 10 + 20 + 40 + 80 ms, each with 20% jitter. A timer can fire late but never early.
   assert((times[5] ?? 0) - (times[0] ?? 0) > 0.75 * 155);
   watched.abort();
   assertEquals(await next, undefined);
@@ -258,7 +258,7 @@ Deno.test("the system's resolver knows localhost", async () => {
   assertStringIncludes("127.0.0.1:1 [::1]:1", update?.peers[0] ?? "nothing");
 });
 
-/** Waits for an update that fits. */
+/** Waits for a matching update. */
 async function updated(watched: Watched, what: string, fits: (peers: readonly string[]) => boolean): Promise<void> {
   for (let count = 0; count < 20; count++) {
     const update = await watched.next();
@@ -276,13 +276,13 @@ Deno.test("of several addresses the one is taken that answers, and kept as long 
   await using watched = watch(new StaticPeers(["web-1:1"], { resolve: names.resolve, ...QUICK }), SOURCE, context);
   await watched.next();
   const isAt = (address: string) => (peers: readonly string[]): boolean => peers.includes(address);
-  // As long as nobody answers they take turns.
+  // The addresses rotate until one responds.
   const turns: string[] = [];
   while (turns.length < 4) turns.push((await watched.next())?.peers[0] ?? "");
   assertEquals(turns, ["10.1.0.8:1", "10.2.0.8:1", "10.3.0.8:1", "10.1.0.8:1"]);
   alive.add("10.3.0.8:1");
   await updated(watched, "the one is taken that answers", isAt("10.3.0.8:1"));
-  // The order of answers is the name server's; and another that answers, too, is no better.
+  // Neither reordered DNS answers nor a second responsive address should change the choice.
   names.records.set("web-1", ["10.2.0.8", "10.3.0.8", "10.1.0.8"]);
   alive.add("10.2.0.8:1");
   const asked = names.asked.length;
@@ -346,7 +346,7 @@ Deno.test("the own name is found behind another address of this machine, if noth
   const [local] = [...localHosts()].filter((host) => host.includes(".") && !host.startsWith("127."));
   if (local === undefined) return console.log("skipped: this machine has no address but loopback ones");
   const names = new Names();
-  // Bridges of containers have the same address on many machines.
+  // Container bridges have the same address on many machines.
   names.records.set("alpha", [local]).set("beta", [local, "10.255.0.9"]);
   const source = "10.255.0.7:1";
   await using own = watch(new StaticPeers(["alpha:1"], { resolve: names.resolve, ...QUICK }), source);

@@ -3,7 +3,7 @@ import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "../../src/dis
 import { StaticPeers } from "../../src/discovery/static_peers.ts";
 import { WithVoters } from "../../src/discovery/with_voters.ts";
 
-/** Says what the test tells it to say. */
+/** A discovery scripted by the test. */
 class Script implements Discovery {
   stopped = false;
   #waiting: (() => void) | undefined;

@@ -1,6 +1,6 @@
 /**
- * Somebody on the network who speaks the protocol in due form, from a socket of its own: it can write in anybody's name, and reads
- * only what is sent to it.
+ * A network attacker that sends well-formed datagrams from its own socket. It can impersonate any member, but reads
+ * only datagrams addressed to it.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import type { Payload } from "../../src/wire/codec.ts";
 import { createWire, type Packet, type Wire } from "../../src/wire/wire.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 
-/** What an attacker goes by. */
+/** The identity that an attacker uses. */
 export interface Persona {
   readonly boot: Boot;
   readonly id: string;
@@ -25,11 +25,11 @@ const UNSET = { request: undefined, answer: undefined, gossip: undefined, voters
 export class Attacker {
   readonly persona: Persona;
   readonly heard: Packet[] = [];
-  /** The process that answered last at each address. */
+  /** The boot of the process that last replied from each address. */
   readonly #bootAt = new Map<string, Boot>();
   readonly #wire: Wire;
   readonly #socket: Socket = createSocket("udp4");
-  /** What each process wants to be shown, by its boot. */
+  /** The cookie that each process expects, by boot. */
   readonly #cookies = new Map<Boot, string>();
   #address = "";
   #beat = 1e6;
@@ -39,7 +39,7 @@ export class Attacker {
     this.#wire = createWire({ secrets: [], ...persona });
   }
 
-  /** Binds to any port of loopback that is free. */
+  /** Binds to a free loopback port. */
   async bind(): Promise<this> {
     const reader = createWire({ secrets: [], ...this.persona, boot: "f".repeat(16) });
     this.#socket.on("message", (bytes, { address, port }) => {
@@ -57,7 +57,7 @@ export class Attacker {
     return this;
   }
 
-  /** The boot of the process at an address: it is in the clear in whatever that answers. */
+  /** Returns the boot of the process at `address`. Every reply carries it in cleartext. */
   async bootOf(address: string): Promise<Boot> {
     this.#bootAt.delete(address);
     this.ping(address);
@@ -65,7 +65,7 @@ export class Attacker {
     return this.#bootAt.get(address)!;
   }
 
-  /** What it says of itself, or of whom it speaks for. */
+  /** Builds a status for the attacker, or for the member it impersonates. */
   status(changes: Partial<Status> = {}): Status {
     return {
       ...{ beat: ++this.#beat, incarnation: Date.now(), id: this.persona.id, address: this.#address, weight: 1 },
@@ -79,7 +79,7 @@ export class Attacker {
     this.send(address, ping as Message, cookie);
   }
 
-  /** Becomes a member of the process at that address, if that takes strangers. */
+  /** Joins the process at `address` as a peer, if that process accepts strangers. */
   async join(address: string): Promise<{ readonly boot: Boot; readonly cookie: string }> {
     const boot = await this.bootOf(address);
     await until(`${address} tells what to show`, () => this.#cookies.has(boot));

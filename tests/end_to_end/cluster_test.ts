@@ -9,7 +9,7 @@ function others(members: readonly Democracy[], member: Democracy): Democracy[] {
 
 for (const isolation of ["worker", "none"] as const) {
   Deno.test(`isolation ${isolation}: three elect the heaviest, and know each other`, async () => {
-    // Where the heaviest starts late, another may lead until it hands over.
+    // If the heaviest member starts late, another may lead first and then hand over.
     await withCluster({ isolation, preempt: true, timeout: 2000 }, async (members) => {
       await until("all follow the heaviest", () => members.every((member) => member.leader()?.id === "m0"), 30_000);
       const leader = await agreed(members);

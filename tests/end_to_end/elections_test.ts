@@ -1,4 +1,4 @@
-/** Named elections and shards, in real members on loopback. */
+/** Tests named elections and shards with real members on loopback. */
 
 import { assert, assertEquals, assertRejects, assertStrictEquals, assertThrows } from "@std/assert";
 import { ClosedError, type Democracy, type Fencing, type Shard, type Spread } from "../../mod.ts";
@@ -7,7 +7,7 @@ import { sleep, until } from "../../scripts/harness/waiting.ts";
 
 const NAMES = Array.from({ length: 12 }, (_, index) => `shard-${index}`);
 
-/** Who leads an election, by the members' own views. */
+/** Returns the leaders of an election, according to the members' own views. */
 function leadersOf(members: readonly Democracy[], name: string): Democracy[] {
   return members.filter((member) => member.election(name).isLeader());
 }
@@ -102,7 +102,7 @@ Deno.test("a lead is handed over by name, and to nobody who does not stand there
 
 Deno.test("tokens of named elections are minted outside, each by itself", async () => {
   const minted: string[] = [];
-  // Counters that are ahead of the clock: terms have to follow them.
+  // These counters are ahead of the clock, so terms must catch up with them.
   const last = new Map<string, number>();
   const fencing: Fencing = {
     mint({ id, election = "", term }): Promise<number> {
@@ -133,7 +133,7 @@ Deno.test("work settles before it begins", async () => {
   });
 });
 
-/** What runs where, with a failure for each shard that two members have at once. */
+/** Tracks which member runs each shard, and records any shard that runs on two members at once. */
 class Plant {
   readonly running = new Map<string, string>();
   readonly doubled: string[] = [];
@@ -156,7 +156,7 @@ class Plant {
 }
 
 Deno.test("shards are spread, move when members come and go, and are never started before they were stopped", async () => {
-  // A lease that is lost on a busy machine would end a shard without asking.
+  // Use a long lease. Losing it on a busy machine would stop a shard abruptly.
   await withCluster({ interval: 100, timeout: 1500 }, async (members) => {
     const plant = new Plant();
     const all = (): boolean => plant.running.size === NAMES.length;

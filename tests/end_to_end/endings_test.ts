@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 const IMPORT_MAP = fileURLToPath(new URL("../npm_only.import_map.json", import.meta.url));
 const MODULE = new URL("../../mod.ts", import.meta.url).href;
 
-/** Runs a program whose member leads; returns how it ended, and the lines that it printed. */
+/** Runs a program whose member leads. Returns its exit code and output. */
 async function run(body: string, options = ""): Promise<{ code: number; lines: string[]; stderr: string }> {
   const text = `
     import { Democracy } from ${JSON.stringify(MODULE)};
@@ -62,7 +62,7 @@ Deno.test("with handOverOnExit: false, and where nobody is there to hand over to
       options,
     );
     assertEquals(code, 7);
-    // 50 ms at most are spent, and a busy machine's on top.
+    // The exit takes at most 50 ms. The rest is slack for a busy machine.
     assertLess(Number(lines.at(-1)), 500, options);
   }
 });

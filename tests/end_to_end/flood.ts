@@ -1,6 +1,8 @@
 /**
- * Floods a member with forged datagrams: a process of its own, because the members must not share its time. The plan comes as
- * JSON in the first argument; the last line tells how many datagrams it sent, in how many ms.
+ * Floods a member with forged datagrams. Runs as a separate process so it does not block the members.
+ *
+ * The first argument is the plan as JSON. The last output line reports the number of datagrams sent and the duration in
+ * ms.
  *
  * @module
  */
@@ -12,16 +14,16 @@ import { BOOT_BYTES } from "../../src/core/message/size.ts";
 import { CHECKSUM_BYTES, FIXED_BYTES } from "../../src/wire/header.ts";
 import { createWire } from "../../src/wire/wire.ts";
 
-/** What to send. */
+/** The parameters of a flood. */
 export interface Flood {
   readonly cluster: string;
   /** `ip:port`. */
   readonly target: string;
-  /** Whether the datagrams are sealed, with a secret that nobody has. */
+  /** Whether to seal the datagrams, using a secret that no member has. */
   readonly sealed: boolean;
-  /** Sockets that send in turn. */
+  /** The number of sockets, used round-robin. */
   readonly ports: number;
-  /** Datagrams a second. */
+  /** Datagrams per second. */
   readonly rate: number;
   readonly ms: number;
 }
@@ -50,7 +52,7 @@ const view = new DataView(ping.buffer);
 const boot = FIXED_BYTES + 1 + new TextEncoder().encode(flood.cluster).length;
 const end = ping.length - CHECKSUM_BYTES;
 
-/** Another process each time. */
+/** Forges a datagram with a different boot each time. */
 function forge(number: number): Uint8Array {
   view.setUint32(boot + BOOT_BYTES - 4, number + 1);
   if (!flood.sealed) view.setUint32(end, crc32(ping, end));

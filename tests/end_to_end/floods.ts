@@ -1,6 +1,6 @@
 /**
- * A cluster of three processes under a flood of forged datagrams, and another one beside it that is left in peace: what happens
- * to that, too, was the machine's fault.
+ * Floods a cluster of three processes with forged datagrams while a control cluster runs undisturbed. A failure that
+ * also affects the control cluster is attributed to the machine.
  *
  * @module
  */
@@ -36,7 +36,7 @@ function changes(members: readonly MemberProcess[]): string[] {
   );
 }
 
-/** Floods each of the targets for `ms`; asserts that no leader changes and nobody is removed. */
+/** Floods each target for `ms`. Asserts that the leader does not change and no member is removed. */
 export async function withstand({ secrets, ports, ms, targets }: Case): Promise<void> {
   const cluster = `flood ${crypto.randomUUID()}`;
   const secret = Array.from({ length: secrets }, (_, index) => `secret number ${index} of all`);

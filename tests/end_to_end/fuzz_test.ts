@@ -10,11 +10,11 @@ import { sleep, until } from "../../scripts/harness/waiting.ts";
 import { hostileDatagram, randomBy, Tap } from "./hostile.ts";
 
 const DATAGRAMS = 200_000;
-/** Datagrams on their way at a time: more would be lost in the receive buffer. */
+/** Maximum number of datagrams in flight. More would overflow the receive buffer. */
 const IN_FLIGHT = 64;
 const LIMIT = 90_000;
 
-/** What a stranger with a boot of its own may say in due form. */
+/** Returns well-formed datagrams from a stranger with its own boot. */
 function wellFormed(cluster: string, secret: string | undefined, to: string, target: string): Uint8Array[] {
   const wire = createWire({ cluster, boot: "00000000000000e1", secrets: secret === undefined ? [] : [secret] });
   const status = {
@@ -88,7 +88,7 @@ async function attack(tap: Tap, target: Democracy, next: () => Uint8Array, count
     const arrived = target.stats().received - start;
     if (sent - lost - arrived >= IN_FLIGHT) {
       await sleep(1);
-      // What has not come by now has been lost, or others' datagrams were counted in its place.
+      // Datagrams still missing were lost, or other senders' datagrams were counted in their place.
       if (target.stats().received - start === arrived) lost = sent - arrived;
       continue;
     }
@@ -99,11 +99,11 @@ async function attack(tap: Tap, target: Democracy, next: () => Uint8Array, count
 
 async function fuzz(secret: string | undefined, expected: readonly DropReason[]): Promise<void> {
   const seed = crypto.getRandomValues(new Uint32Array(1))[0] ?? 0;
-  // Short, so that most changes hit what comes after it.
+  // Keep the name short, so most mutations hit the bytes after it.
   const cluster = "f";
   const tap = new Tap();
   const attacker = new Tap();
-  // The tap is a peer that never answers, and hears what members say to one.
+  // The tap is a peer that never replies. It captures the datagrams that members send to it.
   const addresses = [...await freeAddresses(3), await tap.bind()];
   await attacker.bind();
   const members = addresses.slice(0, 3).map((source, index) =>

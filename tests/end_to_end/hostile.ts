@@ -1,5 +1,5 @@
 /**
- * Somebody on the network who has seen real datagrams, and sends others.
+ * A network attacker that captures real datagrams and sends mutated ones.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { createSocket, type Socket } from "node:dgram";
 import { crc32 } from "../../src/wire/checksum.ts";
 import { CHECKSUM_BYTES } from "../../src/wire/header.ts";
 
-/** A source of chance that a seed replays (mulberry32). */
+/** Returns a seeded random number generator (mulberry32). */
 export function randomBy(seed: number): (below: number) => number {
   let state = seed >>> 0;
   return (below) => {
@@ -19,7 +19,7 @@ export function randomBy(seed: number): (below: number) => number {
   };
 }
 
-/** Bytes that were hardly meant: noise, or a real datagram that was changed, cut, stretched or spliced. */
+/** Returns random noise, or a real datagram that is mutated, truncated, extended or spliced. */
 export function hostileDatagram(real: readonly Uint8Array[], random: (below: number) => number): Uint8Array {
   const original = real[random(real.length)] ?? new Uint8Array();
   const other = real[random(real.length)] ?? new Uint8Array();
@@ -37,7 +37,7 @@ export function hostileDatagram(real: readonly Uint8Array[], random: (below: num
     case 5:
       return change(original, 1 + random(4), random);
     default:
-      // The checksum keeps out accidents, not malice: with a valid one the bytes get further.
+      // The checksum only catches accidental corruption. A valid one lets the bytes reach more of the decoder.
       return checksummed(change(original, 1 + random(8), random));
   }
 }
@@ -69,12 +69,12 @@ function checksummed(bytes: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** A socket on loopback that keeps the first datagrams it gets. */
+/** A loopback socket that records the first datagrams it receives. */
 export class Tap {
   readonly heard: Uint8Array[] = [];
   readonly #socket: Socket = createSocket("udp4");
 
-  /** Binds to any port that is free, and returns its address. */
+  /** Binds to a free port and returns the address. */
   async bind(): Promise<string> {
     this.#socket.on("message", (bytes) => {
       if (this.heard.length < 200) this.heard.push(new Uint8Array(bytes));

@@ -1,6 +1,6 @@
 /**
- * One member as a process of its own. The options come as JSON in the first argument, orders as lines on standard
- * input; each thing that happens goes out as a line of JSON. It watches, millisecond by millisecond, when `isLeader()` is true.
+ * Runs one member as a separate process. It takes JSON options as the first argument, reads commands from standard
+ * input, and prints each event as a JSON line. It samples `isLeader()` every millisecond.
  *
  * @module
  */
@@ -12,15 +12,15 @@ import type { Options } from "../../mod.ts";
 import { block } from "../../scripts/harness/waiting.ts";
 import { quiet } from "../../scripts/harness/members.ts";
 
-/** What a member tells. Times are ms since 1970. */
+/** A line of a member's output. Times are in ms since the Unix epoch. */
 export type Line =
   | { readonly type: "ready" | "added" | "removed" | "closed" }
   | { readonly type: "leader"; readonly id: string | null }
   | { readonly type: "elected"; readonly token: number }
   | { readonly type: "resigned"; readonly reason: string }
-  /** `isLeader()` was true when it was asked from the first to the last of these times. */
+  /** `isLeader()` returned true for every sample from `first` to `last`. */
   | { readonly type: "led"; readonly first: number; readonly last: number }
-  /** What `isLeader()` said when the blocking began, and by the first instruction after it. */
+  /** The result of `isLeader()` when the thread blocked, and at the first instruction afterwards. */
   | { readonly type: "unblocked"; readonly before: boolean; readonly after: boolean };
 
 function say(line: Line): void {
@@ -30,7 +30,7 @@ function say(line: Line): void {
 function watch(democracy: Democracy): () => void {
   let led: { first: number; last: number } | undefined;
   const ask = (): void => {
-    // The time is read first: if the process is stopped between the two, the answer is the later one.
+    // Read the time first. If the process is paused between the two calls, the answer is newer than the timestamp.
     const at = Date.now();
     if (democracy.isLeader()) led = { first: led?.first ?? at, last: at };
     else if (led !== undefined) {

@@ -45,7 +45,7 @@ for (const isolation of ["worker", "none"] as const) {
         const big = "0123456789abcdef".repeat(4090);
         const heard: unknown[] = [];
         for (const member of members.slice(1)) member.on("big", (data) => heard.push(data));
-        // Best effort: a system's receive buffer may be full once.
+        // Delivery is best effort, so retry in case the OS receive buffer is full.
         for (let attempt = 0; attempt < 20 && heard.length < 2; attempt++) {
           members[0]?.send("big", big);
           await sleep(200);
@@ -128,7 +128,7 @@ Deno.test("messages for a thread that is blocked are kept up to a bound in bytes
     const data = "x".repeat(bytes - 4);
     let heard = 0;
     receiver.on("big", () => heard++);
-    // The two other threads go on while this one has no time for them.
+    // The two worker threads keep running while this thread is blocked.
     for (let count = 0; count < 110; count++) {
       sender.send("big", data);
       block(30);

@@ -1,5 +1,5 @@
 /**
- * A worker that dies when it is told to on the BroadcastChannel "mortal worker".
+ * A worker that crashes on any message on the BroadcastChannel "mortal worker".
  *
  * @module
  */

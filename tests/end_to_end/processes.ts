@@ -1,5 +1,5 @@
 /**
- * Members that are processes of their own, so that they can be killed, stopped and blocked one by one.
+ * Runs members as separate processes, so tests can kill, stop and block them individually.
  *
  * @module
  */
@@ -17,7 +17,7 @@ import type { Line } from "./member.ts";
 const MEMBER = fileURLToPath(new URL("./member.ts", import.meta.url));
 const IMPORT_MAP = fileURLToPath(new URL("../npm_only.import_map.json", import.meta.url));
 
-/** One member process, and all that it has said. */
+/** A member process and its output. */
 export class MemberProcess {
   readonly id: string;
   /** `ip:port`. */
@@ -42,17 +42,17 @@ export class MemberProcess {
     if (stdout !== null) createInterface({ input: stdout }).on("line", (line) => this.lines.push(JSON.parse(line)));
   }
 
-  /** What it has said of one kind. */
+  /** Returns the output lines of the given type. */
   said<Type extends Line["type"]>(type: Type): Extract<Line, { type: Type }>[] {
     return this.lines.filter((line): line is Extract<Line, { type: Type }> => line.type === type);
   }
 
-  /** Who leads, as it was told last. */
+  /** Returns the leader that the process last reported. */
   leader(): string | null {
     return this.said("leader").at(-1)?.id ?? null;
   }
 
-  /** Waits until it has said `count` things of one kind. */
+  /** Waits until the process has printed `count` lines of the given type. */
   async hears(type: Line["type"], count = 1): Promise<void> {
     await until(`${this.id} says ${type}`, () => this.said(type).length >= count, 20_000);
   }
@@ -62,18 +62,18 @@ export class MemberProcess {
   }
 
   signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
-    // Not `child.kill`: Deno's sends a process one signal at most.
+    // Avoid `child.kill`: in Deno it sends at most one signal per process.
     if (this.#child.pid === undefined || this.#gone) return;
     try {
       process.kill(this.#child.pid, name);
     } catch {
-      // It went a moment ago.
+      // The process has just exited.
     }
   }
 
-  /** Lets it close; resolves with its exit code. */
+  /** Closes the member and resolves to the exit code. */
   async close(): Promise<number | null> {
-    // An open standard input alone would keep it alive.
+    // An open standard input would keep the process alive.
     this.#child.stdin?.end("close\n");
     const limit = setTimeout(() => this.signal("SIGKILL"), 10_000);
     const code = await this.#exit;
@@ -81,14 +81,14 @@ export class MemberProcess {
     return code;
   }
 
-  /** Resolves when it is gone, whatever it was doing. */
+  /** Kills the process and waits for it to exit. */
   async kill(): Promise<void> {
     this.signal("SIGKILL");
     await this.#exit;
   }
 }
 
-/** A cluster of processes, the first the heaviest and elected. */
+/** Runs `test` with three member processes once they agree on a leader. The first member is the heaviest. */
 export async function withProcesses(
   options: Partial<Options>,
   test: (members: [MemberProcess, MemberProcess, MemberProcess]) => Promise<void>,
@@ -117,7 +117,10 @@ export async function withProcesses(
   }
 }
 
-/** The times at which two members both believed that they led; each must have closed, so that it has told all. */
+/**
+ * Returns the periods in which two members both believed they led. Close all members first, so their output is
+ * complete.
+ */
 export function overlaps(members: readonly MemberProcess[]): string[] {
   const tenures = members.flatMap((member) => member.said("led").map((led) => ({ id: member.id, ...led })));
   tenures.sort((one, other) => one.first - other.first);

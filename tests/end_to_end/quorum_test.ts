@@ -5,7 +5,7 @@ import { freeAddresses } from "../../scripts/harness/addresses.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 import { Sidecar } from "../../src/sidecar/mod.ts";
 
-/** What each voter is to the member, the member itself first. */
+/** Returns the state of each voter as the member sees it, starting with its own. */
 function statesOf(member: Democracy): string[] {
   return member.quorum().voters.map(({ state }) => state);
 }

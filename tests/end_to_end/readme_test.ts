@@ -6,7 +6,9 @@ import { until } from "../../scripts/harness/waiting.ts";
 
 const IMPORT_MAP = fileURLToPath(new URL("../npm_only.import_map.json", import.meta.url));
 
-/** The README's first program in a process of its own, with the permissions that the README names for source on disk. */
+/**
+ * Runs the README's first program in a separate process, with the permissions that the README lists for local sources.
+ */
 class Program {
   stdout = "";
   stderr = "";
@@ -37,7 +39,7 @@ class Program {
     for await (const text of stream.pipeThrough(new TextDecoderStream())) take(text);
   }
 
-  /** The tokens under which it has worked, one for each piece of work. */
+  /** The fencing token of each unit of work done so far. */
   get tokens(): number[] {
     return Array.from(
       this.stdout.matchAll(/^I lead, and send an invoice under token (\d+)$/gm),
@@ -76,7 +78,7 @@ Deno.test("the README's first program works as it stands there: one of three wor
     assert(first !== undefined);
     const rest = programs.filter((program) => program !== first);
     const told = programs.map(({ stdout, stderr }, index) => `${index}: ${stdout}${stderr}`).join("\n");
-    // One that starts late may find the lead passed on: what counts is that nobody works under the same token.
+    // Leadership may have moved if a member started late. Only check that no two members work under the same token.
     const [token = 0] = first.tokens.slice(-1);
     for (const program of rest) {
       assertEquals(program.tokens.includes(token), false, `two worked under ${token}:\n${told}`);

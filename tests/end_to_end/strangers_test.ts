@@ -1,4 +1,4 @@
-/** What somebody can do to a cluster whose traffic it cannot read, and what one can do that knows its secret. */
+/** Tests attackers that cannot read the cluster's traffic, and attackers that know its secret. */
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { Democracy } from "../../mod.ts";
@@ -15,7 +15,7 @@ const CLUSTER = `strangers ${crypto.randomUUID()}`;
 const SLOW = { interval: 100, timeout: 1000, cluster: CLUSTER, broadcast: false } as const;
 
 const boots = new Set<string>();
-/** A boot that nobody has. */
+/** Returns an unused boot. */
 function freshBoot(): string {
   const boot = (0xe1_0000 + boots.size).toString(16).padStart(16, "0");
   boots.add(boot);
@@ -28,7 +28,7 @@ function dropped(members: readonly Democracy[], reason: DropReason): number {
   return members.reduce((sum, member) => sum + member.stats().dropped[reason], 0);
 }
 
-/** Somebody that knows the boots of all members, and one that speaks in the name of the leader. */
+/** Runs `test` with an attacker that impersonates the leader, using the boot that a second attacker discovered. */
 async function withImpostor(
   test: (members: Democracy[], impostor: Attacker, victim: Democracy) => Promise<void>,
   secret?: string,
@@ -154,7 +154,7 @@ Deno.test("one that knows the secret can say that the leader has left: it is ask
           }
         }
       };
-      // What is heard from the leader at that very moment answers the hearsay before anybody asks it.
+      // Retry, because a message from the leader at the same moment clears the rumor before any member probes it.
       for (let round = 0; round < 20 && !isContradicted(); round++) {
         for (const member of members) if (member !== leader) await tell(member);
         await sleep(SLOW.interval);
@@ -190,7 +190,8 @@ Deno.test("members with another cluster, secret or timeout say so on both sides,
     const members = addresses.map((source, index) =>
       new Democracy({
         ...SLOW,
-        // Only the first knows the other, which is told all the same; for votes both have to.
+        // Only the first member lists the other, but both must warn. The timeout case needs votes, so there they list
+        // each other.
         ...{ source, peers: what === "timeout" ? addresses : [addresses[1]!], id: `m${index}`, weight: 2 - index },
         ...{ clusterSize: 2, logger: { ...quiet, warn: (text: string) => void warnings[index]!.push(text) } },
         ...options[index],

@@ -4,7 +4,7 @@ import { includes, readEndpoints, readSlices } from "../../src/kubernetes/endpoi
 const RULES = { port: 7, including: "running" } as const;
 
 Deno.test("includes reads conditions as the API documents them", () => {
-  // ready, serving: what counts as running, serving, ready.
+  // Columns: the conditions, then whether the endpoint counts as running, serving and ready.
   const table: readonly [unknown, boolean, boolean, boolean][] = [
     [{ ready: true, serving: true, terminating: false }, true, true, true],
     [{ ready: false, serving: true, terminating: true }, true, true, false],

@@ -16,7 +16,7 @@ function mint(fencing: Fencing, id: string, term: number, signal = new AbortCont
   return fencing.mint({ id, term, signal });
 }
 
-/** A Lease as another member has left it. */
+/** Builds a Lease as written by another member. */
 function leaseOf(holder: string, token: number | string, term = Number(token)): Json {
   return {
     metadata: {

@@ -30,7 +30,7 @@ interface Variable {
   };
 }
 
-/** As much as the tests read of a container. */
+/** The container fields that the tests read. */
 interface Container {
   readonly name: string;
   readonly image: string;
@@ -48,7 +48,7 @@ interface Probe {
   readonly httpGet: { readonly path: string };
 }
 
-/** As much as the tests read of a pod. */
+/** The pod fields that the tests read. */
 interface Pod {
   readonly automountServiceAccountToken?: boolean;
   readonly containers: readonly [Container];
@@ -60,7 +60,7 @@ interface Pod {
   }[];
 }
 
-/** As much as the tests read of a workload. */
+/** The workload fields that the tests read. */
 interface Workload {
   readonly spec: {
     readonly minReadySeconds: number;
@@ -72,7 +72,7 @@ interface Workload {
   };
 }
 
-/** As much as the tests read of the objects. */
+/** The object fields that the tests read. */
 interface Objects {
   readonly Lease?: { readonly metadata: Metadata };
   readonly ServiceAccount: { readonly automountServiceAccountToken: boolean };
@@ -243,7 +243,7 @@ Deno.test("a pod may be started where a quota wants to know what it takes", asyn
   }
 });
 
-/** The command that builds a folder, by whichever program brings it. */
+/** Returns the command that builds a kustomization, using kustomize or kubectl if either is installed. */
 async function kustomizeBuild(): Promise<readonly [string, ...string[]] | undefined> {
   if ((await capture("kustomize", ["version"])).ok) return ["kustomize", "build"];
   return (await capture("kubectl", ["kustomize", "--help"])).ok ? ["kubectl", "kustomize"] : undefined;
@@ -326,7 +326,7 @@ Deno.test("settings that will not do are told", () => {
 Deno.test("democracy manifests prints them, by flag, variable and file", async () => {
   const config = await Deno.makeTempFile({ prefix: "democracy_", suffix: ".yaml" });
   try {
-    // The file of a member serves, too: its secret is not mistaken for the name of one.
+    // A member's config file works too. Its `secret` must not be mistaken for the name of a Secret.
     await Deno.writeTextFile(config, 'name: app\nsecret: "a-secret"\nreplicas: 5\nlease: jobs\n');
     const { code, stdout, stderr } = await runCli(["manifests", "--config", config, "--workload", "deployment"], {
       DEMOCRACY_IMAGE: "registry.example/app:2",

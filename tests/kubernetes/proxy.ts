@@ -1,12 +1,12 @@
 /**
- * A TCP proxy that can be cut: the network between a pod and the API server.
+ * A TCP proxy that simulates network outages between a pod and the API server.
  *
  * @module
  */
 
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 
-/** Passes bytes on, unless it is cut. */
+/** Forwards bytes unless it is cut. */
 export class Proxy {
   readonly #server: Server;
   readonly #target: number;
@@ -19,7 +19,7 @@ export class Proxy {
     this.#server = createServer((socket) => this.#accept(socket));
   }
 
-  /** Listens on a free port of the loopback interface, for connections to another. */
+  /** Listens on a free loopback port and forwards connections to the port `target`. */
   static async listen(target: number): Promise<Proxy> {
     const proxy = new Proxy(target);
     await new Promise<void>((resolve) => proxy.#server.listen(0, "127.0.0.1", resolve));
@@ -31,12 +31,12 @@ export class Proxy {
     return (this.#server.address() as AddressInfo).port;
   }
 
-  /** How many connections were asked for, cut or not. */
+  /** The number of connection attempts, including those made while cut. */
   get accepted(): number {
     return this.#accepted;
   }
 
-  /** Breaks all connections, and all that come. */
+  /** Drops all current and future connections. */
   cut(): void {
     this.#cut = true;
     for (const socket of this.#sockets) socket.destroy();
@@ -47,7 +47,7 @@ export class Proxy {
     this.#cut = false;
   }
 
-  /** Ends. */
+  /** Stops the proxy. */
   async close(): Promise<void> {
     this.cut();
     await new Promise((resolve) => this.#server.close(resolve));

@@ -69,7 +69,7 @@ for (const how of ["an event", "an answer"]) {
       api.fault = ({ query }) =>
         query.has("watch") && once && !(once = false) ? { status: 410, body: gone } : undefined;
     }
-    // Lost together with the watch: only a list can tell.
+    // The delete event is lost with the watch, so only a new list request reveals it.
     api.endWatches();
     api.delete(`${SLICES}/app-y`);
     assertEquals(await seen.update(1), ["10.0.0.1:7"]);

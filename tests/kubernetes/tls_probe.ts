@@ -1,5 +1,6 @@
 /**
- * Asks an API server once, in a process of its own: `tls_probe.ts <server> <folder>`. Says what came of it.
+ * Sends one request to an API server from a separate process and prints the outcome. Usage: `tls_probe.ts <server>
+ * <folder>`.
  *
  * @module
  */

@@ -5,7 +5,7 @@ import { FakeApiServer } from "./fake/api_server.ts";
 import { makeCertificate } from "./fake/certificate.ts";
 
 const PROBE = new URL("./tls_probe.ts", import.meta.url).pathname;
-/** What people set to have it work at last. */
+/** Environment variables that users set to work around TLS errors. */
 const CARELESS: readonly Readonly<Record<string, string>>[] = [
   {},
   { NODE_TLS_REJECT_UNAUTHORIZED: "0" },

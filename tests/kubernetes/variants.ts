@@ -1,5 +1,5 @@
 /**
- * Every combination of what the manifests can be.
+ * Every combination of manifest options.
  *
  * @module
  */

@@ -70,7 +70,7 @@ Deno.test("a StatefulSet of four or more pods may grow to any number: any two qu
   for (let before = 4; before <= 30; before++) {
     for (let after = Math.max(10, before); after <= 60; after++) {
       const [[few, some], [many, most]] = [sideOf(before), sideOf(after)];
-      // Both are the lowest ordinals, so that the fewer are among the others.
+      // Both voter sets are the lowest ordinals, so the smaller is a subset of the larger.
       const both = Math.min(few, many);
       const shared = Math.max(0, some - (few - both)) + Math.max(0, most - (many - both)) - both;
       assert(shared > 0, `${before} to ${after}: ${some} of ${few}, and ${most} of ${many}`);

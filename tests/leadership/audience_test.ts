@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { CustomMessageEvent, TypedEvents } from "../../src/leadership/events.ts";
 
-/** Shows what only the library's own object asks. */
+/** Exposes `hears`, which only the library itself normally calls. */
 class Listening extends TypedEvents {
   hearsOf(name: string): boolean {
     return this.hears(name);

@@ -35,7 +35,7 @@ async function listen(
   } finally {
     channel.close();
     broadcast.close();
-    // Deno's new channels fail while its last one is still closing.
+    // In Deno, new channels fail while the last one is still closing.
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
   return posts;

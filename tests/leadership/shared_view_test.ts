@@ -82,7 +82,7 @@ Deno.test("a writer that is stopped halfway keeps nobody from reading what held 
   const before = words.slice();
   new SharedView(view.buffer).publish({ ...lease(-1), leading: false });
   const [version] = before;
-  // All of the second lease but the last word that names it.
+  // The second lease is fully written, except for the final version word that publishes it.
   Atomics.store(words, 0, version!);
   assertEquals(view.isLeader(), true);
   assertEquals(view.term(), term);
@@ -98,7 +98,7 @@ Deno.test("stamps keep microseconds", () => {
 });
 
 Deno.test("a term is never seen with another term's deadline", async () => {
-  // The writer alternates between a lease that holds with an even term and one that is over with an odd term.
+  // The writer alternates between a valid lease with an even term and an expired lease with an odd term.
   const view = new SharedView();
   const module = new URL("../../src/leadership/shared_view.ts", import.meta.url).href;
   const source = `

@@ -4,7 +4,7 @@ import { ClosedError, WorkerError } from "../../src/errors.ts";
 import type { LeadWork, WhileLeadingOptions } from "../../src/leadership/work.ts";
 import { Work } from "../../src/leadership/work.ts";
 
-/** A member whose lead comes and goes as the test says. */
+/** A member whose leadership the test controls. */
 class Stage {
   token: number | null = null;
   readonly over = new AbortController();

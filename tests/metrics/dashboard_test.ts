@@ -1,4 +1,4 @@
-/** The Grafana dashboard asks for nothing but what members tell, and for all of that. */
+/** Tests that the Grafana dashboard queries exactly the metrics that members export. */
 
 import { assert, assertEquals } from "@std/assert";
 import { stringify } from "yaml";
@@ -36,9 +36,9 @@ function expressionsOf({ panels, annotations, templating }: Dashboard): readonly
   ];
 }
 
-/** Names of series that an expression asks for. */
+/** Returns the names of the series that an expression queries. */
 function namesIn(expression: string): readonly string[] {
-  // What stands in braces, or is summed by, are labels.
+  // Strip labels, which appear in braces and in aggregation clauses.
   const bare = expression.replace(/\{[^}]*\}/gu, "").replace(/\b(?:by|without) \([^)]*\)/gu, "")
     .replace(/label_values\(([^,]*),[^)]*\)/gu, "$1");
   return bare.match(/\bdemocracy_\w+/gu) ?? [];
@@ -61,7 +61,7 @@ Deno.test("the dashboard asks by labels that members' series have", async () => 
     await until("it has been elected", () => text.render().includes('democracy_reason="elected"'));
     const rendered = text.render();
     text.stop();
-    // Of a series: the one that scrapes it adds this.
+    // The scraper adds the `instance` label to each series.
     const known = new Set(["instance", ...Array.from(rendered.matchAll(/[{,](\w+)="/gu), ([, label]) => label!)]);
     const legends = dashboard.panels.flatMap(({ targets }) => targets.map(({ legendFormat }) => legendFormat));
     const asked = [

@@ -5,7 +5,7 @@ import { instrument } from "../../src/metrics/instrument.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 import { withLoner } from "./loner.ts";
 
-/** Collects when it is told to. */
+/** Collects metrics on demand. */
 class Collector extends MetricReader {
   async read(): Promise<Map<string, MetricData>> {
     const { resourceMetrics, errors } = await this.collect();
@@ -27,7 +27,7 @@ Deno.test("OpenTelemetry's SDK collects every metric, histograms with exact coun
   await withLoner(async (member) => {
     const reader = new Collector();
     const provider = new MeterProvider({ readers: [reader] });
-    // The loop ticks while it is read: what is counted began between these two.
+    // The loop keeps ticking, so counting starts somewhere between these two snapshots.
     const first = member.stats().workerLateness;
     const stop = instrument(member, { meterProvider: provider, attributes: { "democracy.cluster": "jobs" } });
     const last = member.stats().workerLateness;
@@ -49,13 +49,13 @@ Deno.test("OpenTelemetry's SDK collects every metric, histograms with exact coun
     assert(point !== undefined);
     const { count, sum = 0, buckets } = point.value;
     assertEquals(buckets.boundaries, before.upTo.map((ms) => ms / 1000));
-    // The loop ticked on while it was read.
+    // The loop kept ticking during collection.
     assertGreater(count + 1, total(before.counts) - total(last.counts));
     assertLess(count - 1, total(after.counts) - total(first.counts));
     assertGreater(sum * 1000 + 0.001, total(before.sums) - total(last.sums));
     assertLess(sum * 1000 - 0.001, total(after.sums) - total(first.sums));
     assertEquals(DURATIONS.filter(({ name }) => !metrics.has(name)).map(({ name }) => name), [
-      // Alone, a member has no heartbeats to be answered.
+      // A member without peers has no heartbeat round trips.
       "democracy.heartbeat.round_trip",
     ]);
     stop();

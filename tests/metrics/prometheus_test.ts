@@ -5,7 +5,7 @@ import { agreed, withCluster } from "../../scripts/harness/members.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 import { withLoner } from "./loner.ts";
 
-/** The samples of a text, by name and labels. */
+/** Parses Prometheus text into samples, keyed by name and labels. */
 function samples(text: string): Map<string, number> {
   const lines = text.split("\n").filter((line) => line !== "" && !line.startsWith("#"));
   return new Map(lines.map((line) => {

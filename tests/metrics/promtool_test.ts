@@ -11,7 +11,7 @@ const PROMTOOL: Tool = { program: "promtool", probe: ["--version"], debian: "pro
 
 const STORIES = `${ROOT}/tests/metrics/alert_stories.yaml`;
 
-/** A folder with the files of the README under the names that it gives them, and the stories. */
+/** Runs `test` in a directory with the README's files, under their documented names, and the alert test cases. */
 async function withFiles(test: (folder: string) => Promise<void>): Promise<void> {
   const folder = await Deno.makeTempDir({ prefix: "democracy_promtool_" });
   try {

@@ -1,5 +1,5 @@
 /**
- * Whether this machine lets a test make networks.
+ * Checks whether tests can create network namespaces on this machine.
  *
  * @module
  */
@@ -22,7 +22,7 @@ async function tryOut(): Promise<void> {
   }
 }
 
-/** Why no network can be made; undefined when one could. */
+/** Returns the reason why a network cannot be created, or undefined if it can. */
 export async function reasonAgainst(): Promise<string | undefined> {
   if (Deno.build.os !== "linux") return "network namespaces are Linux's";
   if (Deno.uid() !== 0) return "only root may make network namespaces";
@@ -34,7 +34,7 @@ export async function reasonAgainst(): Promise<string | undefined> {
     return undefined;
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
-    // The same on every run, because it is part of the names of tests.
+    // The reason appears in test names, so it must be the same on every run.
     return `this machine does not let them be made: ${withoutOwnNames(message).split("\n")[0]}`;
   }
 }

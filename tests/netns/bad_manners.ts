@@ -1,5 +1,5 @@
 /**
- * Datagrams that come late, in another order, and twice.
+ * Scenes with delayed, reordered and duplicated datagrams.
  *
  * @module
  */
@@ -13,11 +13,11 @@ import type { RelayProcess } from "./relay_process.ts";
 import type { Outcome, Scene } from "./scene.ts";
 import type { Stage } from "./stage.ts";
 
-/** ms that a datagram may take. */
+/** Maximum delay of a datagram, in ms. */
 export const JITTER = 200;
-/** The share of datagrams that arrive twice. */
+/** The fraction of datagrams that are duplicated. */
 export const TWICE = 0.2;
-/** How long it is looked at, in timeouts. */
+/** The observation period, in timeouts. */
 const LENGTH = 8;
 
 async function endure(stage: Stage, relay: RelayProcess): Promise<Outcome> {
@@ -43,7 +43,7 @@ async function endure(stage: Stage, relay: RelayProcess): Promise<Outcome> {
   };
 }
 
-/** The names of the scenes with this relay, and the scenes. */
+/** Returns the scenes that use the relay. Without a relay, only their names are usable. */
 export function badManners(relay?: RelayProcess): Scene[] {
   const name = `${JITTER} ms jitter, reordered, ${100 * TWICE} % twice`;
   return [

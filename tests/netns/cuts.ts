@@ -1,5 +1,5 @@
 /**
- * Cables that are cut, in both directions or in one.
+ * Scenes with links cut in one or both directions.
  *
  * @module
  */
@@ -18,7 +18,7 @@ function places(members: readonly MemberProcess[]): string[] {
   return members.map(({ id }) => id);
 }
 
-/** A leader that nobody hears, and that hears nobody. */
+/** Isolates the leader in both directions. */
 export const ISOLATED: Scene = displacing({
   name: "leader alone",
   strike: (stage, leader) => stage.impose(...isolated(leader.id)),
@@ -47,7 +47,7 @@ async function splitInThree(stage: Stage): Promise<Outcome> {
   };
 }
 
-/** Nobody but the lightest reaches a majority: whoever is heavier must not keep it from leading. */
+/** Only the lightest member reaches a majority. Heavier members must not keep it from leading. */
 async function starAroundLightest(stage: Stage): Promise<Outcome> {
   const leader = await stage.begin();
   const center = stage.others(leader).at(-1);
@@ -68,7 +68,7 @@ async function starAroundLightest(stage: Stage): Promise<Outcome> {
   };
 }
 
-/** All that cables can do. */
+/** All scenes with cut links. */
 export const CUTS: readonly Scene[] = [
   displacing({
     name: "2 | 3, leader among 2",

@@ -1,5 +1,5 @@
 /**
- * Faults that cost the leader its lead: the others elect one of them, and keep it when all is well again.
+ * Faults that depose the leader. The other members elect a successor and keep it after the fault heals.
  *
  * @module
  */
@@ -12,20 +12,23 @@ import { assertNoRemovals, assertPowerless, assertWokenAsFollower } from "./reco
 import type { Outcome, Scene } from "./scene.ts";
 import type { Stage } from "./stage.ts";
 
-/** What is done to a leader. */
+/** A fault that targets the leader. */
 export interface Blow {
   readonly name: string;
-  /** Who shares the leader's lot; nobody unless given. */
+  /** Returns the members affected along with the leader. Defaults to none. */
   company?(stage: Stage, leader: MemberProcess): MemberProcess[];
-  /** Resolves to when it was done, or a little earlier; machine time. */
+  /** Injects the fault. Resolves to the machine time at or just before the injection. */
   strike(stage: Stage, leader: MemberProcess, company: readonly MemberProcess[]): Promise<number>;
-  /** Whether the leader is left without a way to a majority and back, but runs on. */
+  /** Whether the leader keeps running but loses two-way contact with a majority. */
   readonly cutsOff: boolean;
-  /** Whether the others lose datagrams, too: then they may take several attempts, and miss each other. */
+  /**
+   * Whether the other members also lose datagrams. If so, they may need several attempts and lose contact with each
+   * other.
+   */
   readonly lossy?: boolean;
 }
 
-/** The scene of a blow. */
+/** Creates the scene for a fault. */
 export function displacing(blow: Blow): Scene {
   return { name: blow.name, play: (stage) => displace(stage, blow) };
 }

@@ -12,7 +12,7 @@ const host = (index: number): string => `10.77.0.${index + 1}`;
 
 type Body = (runtimes: readonly Runtime[]) => Promise<void>;
 
-/** Runs `body` with three places called like the members, each with a hosts file of its own. */
+/** Runs `body` with three places named after the members, each with its own hosts file. */
 async function withPlaces(
   hosts: (index: number) => string,
   prepare: (network: Network) => Promise<void>,
@@ -31,7 +31,10 @@ async function withPlaces(
   }
 }
 
-/** One of each place, Deno and Node by turns; they elect, the leader is killed, and the others elect again. */
+/**
+ * Starts one member per place, alternating Deno and Node. Waits for an election, kills the leader, and waits for
+ * another election.
+ */
 async function electTwice(
   network: Network,
   runtimes: readonly Runtime[],
@@ -55,7 +58,10 @@ async function electTwice(
 const lines = (address: (index: number) => string): string =>
   NAMES.map((name, index) => `${address(index)} ${name}\n`).join("");
 
-/** Debian's own name stands for 127.0.1.1. Were that another member, one crash of three would leave two of four. */
+/**
+ * Debian maps the host's own name to 127.0.1.1. If that counted as another member, one crash in a cluster of three
+ * would leave only two of four voters.
+ */
 const debianHosts: Body = async (runtimes) => {
   const hosts = (own: number): string => lines((index) => index === own ? "127.0.1.1" : host(index));
   await withPlaces(hosts, async () => {}, async (network) => {
@@ -64,7 +70,7 @@ const debianHosts: Body = async (runtimes) => {
   });
 };
 
-/** Each has an address in a second network as well, which comes first, and through which nobody is reached. */
+/** Each host also has an unreachable address in a second network, and that address is listed first. */
 const twoAddresses: Body = async (runtimes) => {
   const second = (index: number): string => `10.78.0.${index + 1}`;
   const hosts = (): string => lines(second) + lines(host);
@@ -77,7 +83,7 @@ const twoAddresses: Body = async (runtimes) => {
   await withPlaces(hosts, prepare, (network) => electTwice(network, runtimes));
 };
 
-/** A name server that says nothing harms neither the application, which looks up names of its own, nor its end. */
+/** An unresponsive name server must not delay the application's own lookups or its exit. */
 const silentNames: Body = async (runtimes) => {
   const hosts = (): string => "127.0.0.1 db.internal\n";
   const prepare = async (network: Network): Promise<void> => {
@@ -117,7 +123,8 @@ const silentNames: Body = async (runtimes) => {
 const tentativeAddress: Body = async (runtimes) => {
   await withPlaces(() => "", async () => {}, async (network) => {
     const eth0 = (...args: readonly string[]) => network.run("alpha", "ip", "addr", ...args, "dev", "eth0");
-    // Neighbours are asked a few times, with a second between, so that nobody is quicker than that.
+    // Send several duplicate address detection probes, one second apart, so the member starts while the address is
+    // still tentative.
     await network.run("alpha", "sysctl", "-q", "-w", "net.ipv6.conf.eth0.dad_transmits=2");
     for (const [index, runtime] of runtimes.entries()) {
       for (const isolation of ["worker", "none"] as const) {
@@ -138,7 +145,7 @@ const tentativeAddress: Body = async (runtimes) => {
   });
 };
 
-/** Who gives up while an address is being waited for does not wait. */
+/** Closing a member that is waiting for its address must not block. */
 const impatience: Body = async (runtimes) => {
   await withPlaces(() => "", async () => {}, async (network) => {
     await network.run("alpha", "sysctl", "-q", "-w", "net.ipv6.conf.eth0.dad_transmits=60");

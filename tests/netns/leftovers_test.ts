@@ -22,7 +22,7 @@ async function removesWhatIsLeft(): Promise<void> {
   await capture("ip", ["netns", "add", leftover]);
   const stranded = new Deno.Command("ip", { args: ["netns", "exec", leftover, "sleep", "60"] }).spawn();
   try {
-    // Until it has entered, it would not be found there.
+    // Wait until the process has entered the namespace, or the cleanup would miss it.
     for (let tries = 0; tries < 500; tries++) {
       if ((await capture("ip", ["netns", "pids", leftover])).stdout.includes(`${stranded.pid}`)) break;
       await new Promise((resolve) => setTimeout(resolve, 10));

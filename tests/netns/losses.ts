@@ -1,5 +1,5 @@
 /**
- * Datagrams that are lost at random, alone and with what comes on top.
+ * Scenes with random packet loss, alone and combined with other faults.
  *
  * @module
  */
@@ -13,9 +13,9 @@ import type { Outcome, Scene } from "./scene.ts";
 import { SCENE_TIME, type Stage, TIMING } from "./stage.ts";
 
 const PERCENT = 30;
-/** How long datagrams are lost, in timeouts. */
+/** Duration of the packet loss, in timeouts. */
 const LENGTH = 12;
-/** A leader that loses a lease to bad luck is a rare thing; more than this is no luck. */
+/** Random loss rarely costs a leader its lease. More leader changes than this are not due to chance. */
 const MOST_CHANGES = 3;
 
 function timeWithLeader(record: ClusterRecord): number {
@@ -43,7 +43,7 @@ async function loseAtRandom(stage: Stage): Promise<Outcome> {
   };
 }
 
-/** All with losses. */
+/** All scenes with packet loss. */
 export const LOSSES: readonly Scene[] = [
   { name: `${PERCENT} % loss`, play: loseAtRandom },
   displacing({

@@ -1,6 +1,6 @@
 /**
- * A network of its own: a namespace for each place, and one for the bridge between them. Nothing of it is in the
- * namespace of the machine, whatever addresses that uses.
+ * An isolated network: one namespace for each place and one for the bridge between them. It creates nothing in the
+ * host's namespace, so the host's addresses cannot conflict.
  *
  * @module
  */
@@ -10,23 +10,23 @@ import { furnitureOf, ownName, removeLeftovers } from "../../scripts/harness/lef
 
 const PORT = 7400;
 const CHAIN = "bridge faults forward";
-/** ms that a program may take. */
+/** Timeout for a program, in ms. */
 const LIMIT = 30_000;
 
-/** Datagrams that reached a rule, and those of them that it dropped. */
+/** The number of datagrams that a rule saw and dropped. */
 export interface Counted {
   readonly seen: number;
   readonly dropped: number;
 }
 
-/** Runs a program to its end; rejects when it fails. */
+/** Runs a program to completion. Rejects if it fails. */
 async function run(...[program = "", ...args]: readonly string[]): Promise<string> {
   const { ok, stdout, stderr } = await capture(program, args, { timeout: LIMIT });
   if (!ok) throw new Error(`"${[program, ...args].join(" ")}" failed: ${stderr.trim()}`);
   return stdout;
 }
 
-/** Places that reach each other over one bridge. */
+/** Network namespaces, called places, connected by one bridge. */
 export class Network {
   readonly #name = ownName();
   readonly #bridge = `${this.#name}_bridge`;
@@ -34,7 +34,7 @@ export class Network {
 
   private constructor() {}
 
-  /** Makes it, without what an earlier run may have left when it was killed. */
+  /** Cleans up after any killed earlier run, then creates the network. */
   static async make(places: Readonly<Record<string, readonly number[]>>): Promise<Network> {
     await removeLeftovers();
     const network = new Network();
@@ -53,37 +53,37 @@ export class Network {
     return `${Network.#ip(host)}:${PORT}`;
   }
 
-  /** What to put before a program and its arguments, so that it runs in this place. */
+  /** Returns the command prefix that runs a program in the given place. */
   enter(place: string): string[] {
     return ["ip", "netns", "exec", this.#namespace(place)];
   }
 
-  /** Has programs in this place find this text in a file of `/etc`: `hosts`, or `resolv.conf`. */
+  /** Sets the contents of `/etc/hosts` or `/etc/resolv.conf` for programs in the given place. */
   async furnish(place: string, file: "hosts" | "resolv.conf", text: string): Promise<void> {
     const folder = furnitureOf(this.#namespace(place));
     await Deno.mkdir(folder, { recursive: true });
     await Deno.writeTextFile(`${folder}/${file}`, text);
   }
 
-  /** Runs a program in this place to its end; rejects when it fails. */
+  /** Runs a program to completion in the given place. Rejects if it fails. */
   async run(place: string, ...command: readonly string[]): Promise<string> {
     return await run(...this.enter(place), ...command);
   }
 
-  /** From now on the bridge obeys these rules and no others; all at the same instant. */
+  /** Atomically replaces the bridge's active rules. */
   async impose(...rules: readonly string[]): Promise<void> {
-    // Above all that came before, which nothing reaches any more: who deletes rules waits until no processor can be
-    // looking at them, and on a busy machine that takes seconds.
+    // Shadow the old rules instead of deleting them. Deletion waits until no CPU can be reading them, which takes
+    // seconds on a busy machine.
     const block = [...rules, "accept"].reverse();
     await this.#nft(block.map((rule) => `insert rule ${CHAIN} ${rule}`).join("; "));
   }
 
-  /** The bridge lets everything through. */
+  /** Lets all traffic through the bridge. */
   async heal(): Promise<void> {
     await this.impose();
   }
 
-  /** What the first rule that counts has counted. */
+  /** Returns the counters of the first counting rule. */
   async counted(): Promise<Counted> {
     const text = await this.#nft("-j", `list chain ${CHAIN}`);
     const [seen, dropped] = [...text.matchAll(/"counter": \{"packets": (\d+)/g)].map(([, packets]) => Number(packets));
@@ -91,7 +91,7 @@ export class Network {
     return { seen, dropped };
   }
 
-  /** Removes it all; what is gone already is no error. */
+  /** Removes the network. Ignores parts that are already gone. */
   async remove(): Promise<void> {
     for (const namespace of this.#made.splice(0).reverse()) {
       await capture("ip", ["netns", "delete", namespace]);
@@ -120,7 +120,7 @@ export class Network {
     await this.#nft(`add table bridge faults; add chain ${CHAIN} { type filter hook forward priority 0; }`);
   }
 
-  /** The bridge's end of the cable is called like the place, the other end `eth0`. */
+  /** Connects a place with a veth pair. The bridge's end is named after the place, and the other end is `eth0`. */
   async #plugIn(place: string, hosts: readonly number[]): Promise<void> {
     const namespace = this.#namespace(place);
     await this.#addNamespace(namespace);

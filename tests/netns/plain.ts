@@ -1,5 +1,6 @@
 /**
- * Plain democracy, where each side of a partition has a leader. It shows that the other scenes would see two.
+ * Plain democracy, in which each side of a partition has a leader. This proves that the other scenes could detect two
+ * leaders.
  *
  * @module
  */
@@ -31,5 +32,5 @@ async function splitInTwo(stage: Stage): Promise<Outcome> {
   };
 }
 
-/** The scene. */
+/** A 2 | 3 partition in plain democracy. */
 export const PLAIN: Scene = { name: "plain democracy, 2 | 3", plain: true, play: splitInTwo };

@@ -1,5 +1,5 @@
 /**
- * What the records of members say about a fault.
+ * Checks the records that members kept during a fault.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import type { ClusterRecord } from "../../scripts/harness/cluster.ts";
 import type { MemberProcess } from "../../scripts/harness/member_process.ts";
 import { TIMING } from "./stage.ts";
 
-/** When a fault began, no earlier, and ended, no later. */
+/** A period within a fault. `from` is no earlier than the fault's start, and `to` is no later than its end. */
 export interface Span {
   readonly from: number;
   readonly to: number;
@@ -19,15 +19,15 @@ export interface Span {
 /** All beliefs of one member under one token. */
 export interface Leadership extends MemberBelief {
   readonly token: number;
-  /** How often it was interrupted by the answer that it does not lead. */
+  /** The number of times `isLeader()` temporarily returned false. */
   readonly doubts: number;
 }
 
-/** Who led, in order. */
+/** Returns the leaderships in chronological order. */
 export function leadershipsOf({ beliefs }: ClusterRecord): Leadership[] {
   const found: Leadership[] = [];
   for (const { token, ...belief } of [...beliefs].sort((one, other) => one.from - other.from)) {
-    // The lease ended between the answer and the question for its token.
+    // The lease expired between calling `isLeader()` and reading the token.
     if (token === null) continue;
     const last = found.at(-1);
     if (last?.member !== belief.member || last.token !== token) found.push({ ...belief, token, doubts: 0 });
@@ -36,7 +36,7 @@ export function leadershipsOf({ beliefs }: ClusterRecord): Leadership[] {
   return found;
 }
 
-/** Members without a way to a majority, and back, lead only until the lease is over that they had. */
+/** Asserts that members cut off from a majority lead only until their current lease expires. */
 export function assertPowerless(record: ClusterRecord, members: readonly MemberProcess[], cut: Span): void {
   for (const belief of record.beliefs.filter(({ member }) => members.some(({ id }) => id === member))) {
     if (belief.from >= cut.to) continue;
@@ -45,7 +45,7 @@ export function assertPowerless(record: ClusterRecord, members: readonly MemberP
   }
 }
 
-/** Members that hear each other all the time do not remove each other. */
+/** Asserts that the given members, which stayed connected, never removed each other. */
 export function assertNoRemovals(record: ClusterRecord, members: readonly MemberProcess[]): void {
   const ids = members.map(({ id }) => id);
   for (const id of ids) {
@@ -54,7 +54,7 @@ export function assertNoRemovals(record: ClusterRecord, members: readonly Member
   }
 }
 
-/** A member that was stopped does not believe that it leads at its first instruction. */
+/** Asserts that a paused member does not consider itself the leader at its first instruction after resuming. */
 export function assertWokenAsFollower(record: ClusterRecord, member: MemberProcess): void {
   const [first] = record.members.get(member.id)?.firstAnswers.filter(({ pause }) => pause > TIMING.timeout) ?? [];
   assertEquals(first?.leads, false, `${member.id} believed that it leads after a pause of ${first?.pause} ms`);

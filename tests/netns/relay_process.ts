@@ -1,5 +1,5 @@
 /**
- * A relay with a place of its own, for what nftables cannot do to datagrams.
+ * A relay in its own namespace, for faults that nftables cannot inject.
  *
  * @module
  */
@@ -12,26 +12,26 @@ import type { Network } from "./network.ts";
 const PROGRAM = "tests/netns/relay_program.ts";
 const RELAY_ANSWER_TIME = 15_000;
 
-/** What a relay does to datagrams. */
+/** The configuration of a relay. */
 export interface Manners {
-  /** Where members are. */
+  /** The addresses that the members bind. */
   readonly bound: readonly string[];
-  /** Where each member is known to be. */
+  /** The addresses that the members are known by. */
   readonly at: readonly string[];
-  /** ms that a datagram may take; each takes a time of its own. */
+  /** Maximum delay in ms. Each datagram is delayed independently. */
   readonly jitter: number;
-  /** The share of datagrams that arrive twice. */
+  /** The fraction of datagrams that are duplicated. */
   readonly twice: number;
 }
 
-/** What a relay has done so far, in datagrams. */
+/** A relay's datagram counters. */
 export interface Deeds {
   readonly passed: number;
   readonly doubled: number;
   readonly overtaken: number;
 }
 
-/** A relay that runs. */
+/** A running relay. */
 export class RelayProcess {
   readonly #child: Deno.ChildProcess;
   readonly #stdin: WritableStreamDefaultWriter<Uint8Array<ArrayBuffer>>;
@@ -43,7 +43,7 @@ export class RelayProcess {
     this.#lines = readLines(child.stdout);
   }
 
-  /** Starts one; its sockets are bound when this resolves. */
+  /** Starts a relay. Resolves once its sockets are bound. */
   static async start(network: Network, place: string, manners: Manners): Promise<RelayProcess> {
     await capture(IN_DENO.program, ["cache", "--quiet", PROGRAM]);
     const [command = "", ...enter] = network.enter(place);
@@ -64,13 +64,13 @@ export class RelayProcess {
     }
   }
 
-  /** What it has done so far. */
+  /** Returns the current counters. */
   async deeds(): Promise<Deeds> {
     await this.#stdin.write(new TextEncoder().encode("?\n"));
     return await this.#hear();
   }
 
-  /** Ends it, by its own will if it has any. */
+  /** Stops the relay, and kills it if it does not exit in time. */
   async end(): Promise<void> {
     this.#stdin.close().catch(() => {});
     const timer = setTimeout(() => this.#child.kill("SIGKILL"), RELAY_ANSWER_TIME);

@@ -1,6 +1,6 @@
 /**
- * The relay's program: delays, reorders and doubles what members send each other, answers each line of its stdin with
- * what it has done so far, and ends when that ends.
+ * The relay program. It delays, reorders and duplicates datagrams between members. It prints its counters for each line
+ * on stdin and exits when stdin closes.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Members' programs for the places of a network, in Deno and in Node.
+ * Prepares the Deno and Node member programs that run in network namespaces.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { IN_DENO, type Launch } from "../../scripts/harness/member_process.ts";
 import { capture } from "../../scripts/harness/process.ts";
 import type { Network } from "./network.ts";
 
-/** Where a member runs. */
+/** The runtime of a member. */
 export type Runtime = "deno" | "node";
 
 const MEMBER = "scripts/harness/member.ts";
@@ -19,7 +19,7 @@ async function mustRun(args: readonly string[], what: string): Promise<void> {
   if (!ok) throw new Error(`Cannot ${what}: ${stderr}`);
 }
 
-/** What members are started with. */
+/** The runtimes available for starting members. */
 export class Runtimes {
   readonly #folder: string;
   readonly #present: readonly Runtime[];
@@ -29,7 +29,10 @@ export class Runtimes {
     this.#present = present;
   }
 
-  /** Gets all that members need, because where they run there is no way to a registry; for Node as JavaScript. */
+  /**
+   * Fetches all dependencies up front, because the namespaces cannot reach a registry. Also builds JavaScript bundles
+   * for Node.
+   */
   static async prepare(): Promise<Runtimes> {
     await mustRun(["cache", "--quiet", MEMBER], "cache what members import");
     const folder = await Deno.makeTempDir({ prefix: "democracy_netns_" });
@@ -42,17 +45,17 @@ export class Runtimes {
       ["bundle", "--quiet", "--platform", "deno", "--outdir", folder, MEMBER, WORKER],
       "bundle a member for Node",
     );
-    // Otherwise Node takes the bundles for CommonJS.
+    // Otherwise Node treats the bundles as CommonJS.
     await Deno.writeTextFile(`${folder}/package.json`, JSON.stringify({ type: "module" }));
     return new Runtimes(folder, ["deno", "node"]);
   }
 
-  /** Every other member runs in Node. */
+  /** Returns a member's runtime. Every second member runs in Node, if it is installed. */
   of(index: number): Runtime {
     return this.#present[index % this.#present.length] ?? "deno";
   }
 
-  /** How to start the member with this index in a place. */
+  /** Returns the command that starts the member with this index in a place. */
   launch(index: number, network: Network, place: string): Launch {
     const [program = "", ...enter] = network.enter(place);
     if (this.of(index) === "deno") {
@@ -63,7 +66,7 @@ export class Runtimes {
     return { program, args: [...enter, "node", `${member}`], workerUrl: `file://${worker}` };
   }
 
-  /** Removes what was built. */
+  /** Removes the build output. */
   async remove(): Promise<void> {
     await Deno.remove(this.#folder, { recursive: true });
   }

@@ -1,5 +1,5 @@
 /**
- * One fault, what it came to, and what must hold of it.
+ * A scene: one fault, its outcome, and the properties that must hold.
  *
  * @module
  */
@@ -11,24 +11,24 @@ import { table } from "../../scripts/harness/table.ts";
 import { leadershipsOf } from "./record.ts";
 import { type Stage, TIMING } from "./stage.ts";
 
-/** What came of a scene. */
+/** The outcome of a scene. */
 export interface Outcome {
-  /** Who led before and after. */
+  /** The leaders before and after the fault. */
   readonly leaders: string;
-  /** When a fault struck the leader, and which member that was. */
+  /** The time at which the fault hit the leader, and that leader's id. */
   readonly struck?: { readonly at: number; readonly id: string };
   /** Members that were stopped for a while. */
   readonly stopped?: readonly string[];
-  /** ms from the end of the fault until all agree. */
+  /** Time from the end of the fault until all members agree, in ms. */
   readonly healing?: number;
   readonly remark?: string;
-  /** What must hold whatever the machine was busy with. */
+  /** Asserts the properties that must hold under any machine load. */
   always?(record: ClusterRecord): void;
-  /** What must hold on a machine that was not itself away for a good part of a lease. */
+  /** Asserts the properties that must hold unless the machine stalled for a large part of a lease. */
   usually?(record: ClusterRecord): void;
 }
 
-/** A scene. */
+/** A fault scenario. */
 export interface Scene {
   readonly name: string;
   /** Whether its members elect without a majority, so that there may be several leaders. */
@@ -36,13 +36,13 @@ export interface Scene {
   play(stage: Stage): Promise<Outcome>;
 }
 
-/** What was found in a scene. */
+/** The measurements of a scene. */
 export interface Report {
-  /** Its line of the table. */
+  /** The scene's row in the table. */
   readonly row: readonly string[];
-  /** How often members were asked whether they lead. */
+  /** The number of `isLeader()` samples. */
   readonly answers: number;
-  /** The longest time between two answers of a member that nobody had stopped, in ms. */
+  /** The longest gap between two samples of a member that the scene did not stop, in ms. */
   readonly stall: number;
 }
 
@@ -60,13 +60,16 @@ const COLUMNS: readonly string[] = [
   "remark",
 ];
 
-/** The shortest time between the last true answer of one leader and the first of the next; Infinity for one leader. */
+/**
+ * Returns the shortest gap between one leader's last true sample and the next leader's first. Returns Infinity if there
+ * was only one leader.
+ */
 function leastGap(record: ClusterRecord): number {
   const leaderships = leadershipsOf(record);
   return Math.min(Infinity, ...leaderships.slice(1).map(({ from }, index) => from - (leaderships[index]?.to ?? from)));
 }
 
-/** Never two leaders, each with a greater token than the one before. */
+/** Asserts that leaders never overlap and that tokens strictly increase. */
 function assertSafe(record: ClusterRecord): void {
   const leaderships = leadershipsOf(record);
   const story = Deno.inspect(leaderships);
@@ -75,7 +78,7 @@ function assertSafe(record: ClusterRecord): void {
   for (const [index, token] of tokens.slice(1).entries()) assertGreater(token, tokens[index] ?? Infinity, story);
 }
 
-/** All members were asked, and none is in trouble. */
+/** Asserts that every member was sampled and none reported an error. */
 function assertCalm(record: ClusterRecord): void {
   for (const [id, { samples, happenings }] of record.members) {
     assertGreater(samples, 0, id);
@@ -83,7 +86,7 @@ function assertCalm(record: ClusterRecord): void {
   }
 }
 
-/** The longest time for which a member, though nobody had stopped it, was not running; in ms. */
+/** Returns the longest stall of any member that the scene did not stop, in ms. */
 function longestStall(record: ClusterRecord, stopped: readonly string[] = []): number {
   const stalls = [...record.members].filter(([id]) => !stopped.includes(id)).flatMap(([, member]) => [
     member.longestGap,
@@ -92,7 +95,7 @@ function longestStall(record: ClusterRecord, stopped: readonly string[] = []): n
   return Math.max(0, ...stalls);
 }
 
-/** ms from the fault to the first true answer of another member; Infinity when there was none. */
+/** Returns the time in ms from the fault until another member first led, or Infinity if none did. */
 function failover(record: ClusterRecord, { struck }: Outcome): number {
   if (struck === undefined) return Infinity;
   const next = record.beliefs.filter(({ member, from }) => member !== struck.id && from >= struck.at);
@@ -103,7 +106,7 @@ function digits(ms: number | undefined): string {
   return ms === undefined || !Number.isFinite(ms) ? "" : ms.toFixed(0);
 }
 
-/** All that was found, for people. */
+/** Formats the reports as a human-readable summary. */
 export function summary(reports: readonly Report[]): string {
   const answers = reports.reduce((total, report) => total + report.answers, 0);
   const stall = Math.max(0, ...reports.map((report) => report.stall));
@@ -114,7 +117,7 @@ export function summary(reports: readonly Report[]): string {
   ].join("\n");
 }
 
-/** Plays a scene, and judges it. */
+/** Plays a scene and checks its outcome. */
 export async function perform(scene: Scene, stage: Stage): Promise<Report> {
   const outcome = await scene.play(stage);
   const record = await stage.cluster.record();

@@ -1,5 +1,5 @@
 /**
- * Processes that are stopped or killed while the network is well.
+ * Scenes that stop or kill processes on a healthy network.
  *
  * @module
  */
@@ -7,7 +7,7 @@
 import { displacing } from "./displace.ts";
 import type { Scene } from "./scene.ts";
 
-/** All that signals can do. */
+/** All scenes with signals. */
 export const SIGNALS: readonly Scene[] = [
   displacing({
     name: "leader stopped",

@@ -1,5 +1,5 @@
 /**
- * Five processes in places of their own, and what scenes do with them.
+ * Five member processes in separate namespaces, and the operations that scenes perform on them.
  *
  * @module
  */
@@ -10,24 +10,24 @@ import type { MemberProcess } from "../../scripts/harness/member_process.ts";
 import { Network } from "./network.ts";
 import type { Runtimes } from "./runtimes.ts";
 
-/** What a user gets who says nothing; slow enough for a busy machine. */
+/** The library's defaults, in ms. They are slow enough for a busy machine. */
 export const TIMING = { interval: 200, timeout: 1000 } as const;
-/** ms after which nothing more is hoped for. */
+/** Timeout for each wait in a scene, in ms. */
 export const SCENE_TIME = 15 * TIMING.timeout;
 
-/** How many members there are. */
+/** The number of members. */
 export const COUNT = 5;
 /** The place of the relay, which has an address for each member. */
 export const RELAY = "relay";
 
 const HOSTS = Array.from({ length: COUNT }, (_, index) => index + 1);
 const RELAY_HOSTS = HOSTS.map((host) => 100 + host);
-/** Where members are. */
+/** The addresses that the members bind. */
 export const SOURCES: readonly string[] = HOSTS.map(Network.address);
-/** Where members are known to be, when a relay stands between them. */
+/** The addresses that the members are known by when traffic goes through the relay. */
 export const RELAY_ADDRESSES: readonly string[] = RELAY_HOSTS.map(Network.address);
 
-/** Places called like the members, and one for a relay. */
+/** Creates one place named after each member, and one for the relay. */
 export function makeNetwork(): Promise<Network> {
   return Network.make({ ...Object.fromEntries(HOSTS.map((host) => [`m${host}`, [host]])), [RELAY]: RELAY_HOSTS });
 }
@@ -70,7 +70,7 @@ export class Stage {
     return stage;
   }
 
-  /** Mends what the scene before may have left, and records from now on. Resolves to the leader. */
+  /** Clears any faults left by the previous scene and starts recording. Resolves to the leader. */
   async begin(): Promise<MemberProcess> {
     await this.network.heal();
     await this.revive();
@@ -79,14 +79,14 @@ export class Stage {
     return leader;
   }
 
-  /** From now on the network obeys these rules; resolves to the time just before. */
+  /** Applies the rules to the network. Resolves to the time just before the change. */
   async impose(...rules: readonly string[]): Promise<number> {
     const at = this.now();
     await this.network.impose(...rules);
     return at;
   }
 
-  /** Continues those that are stopped, and starts those anew that are dead. */
+  /** Resumes stopped members and restarts dead ones. */
   async revive(): Promise<void> {
     for (const member of [...this.cluster.members]) {
       if (member.condition === "paused") member.signal("SIGCONT");
@@ -94,7 +94,10 @@ export class Stage {
     }
   }
 
-  /** Mends the network, continues and starts who does not run, and waits until all agree on a leader; how long that took. */
+  /**
+   * Heals the network, revives all members, and waits until they agree on a leader. Resolves to the leader and the
+   * elapsed time in ms.
+   */
   async reunite(): Promise<{ readonly last: MemberProcess; readonly healing: number }> {
     const from = this.now();
     await this.network.heal();
@@ -105,12 +108,12 @@ export class Stage {
     return { last, healing };
   }
 
-  /** All members but these, in the order of their weights. */
+  /** Returns all members except the given ones, ordered by weight. */
   others(...members: readonly MemberProcess[]): MemberProcess[] {
     return this.cluster.members.filter((member) => !members.includes(member));
   }
 
-  /** Waits until one of these leads and all of these know it; resolves to it. */
+  /** Waits until the given members agree that one of them leads. Resolves to the leader. */
   async electedAmong(members: readonly MemberProcess[]): Promise<MemberProcess> {
     let leader: MemberProcess | undefined;
     const names = members.map(({ id }) => id).join(", ");
@@ -122,27 +125,27 @@ export class Stage {
     return leader;
   }
 
-  /** Waits until nobody leads. */
+  /** Waits until there is no leader. */
   async nobodyLeads(): Promise<void> {
     await until("nobody leads", () => this.cluster.leader() === undefined, SCENE_TIME);
   }
 
-  /** Lets so many timeouts pass. */
+  /** Waits for the given number of timeouts. */
   async hold(timeouts: number): Promise<void> {
     await sleep(timeouts * TIMING.timeout);
   }
 
-  /** The time now, on the clock of all members. */
+  /** Returns the current time on the clock that all members share. */
   now(): number {
     return this.cluster.clock.now();
   }
 
-  /** Who it is, and in which runtime. */
+  /** Returns a label with the member's id and runtime. */
   name(member: MemberProcess): string {
     return `${member.id} ${this.#runtimes.of(this.cluster.members.findIndex(({ id }) => id === member.id))}`;
   }
 
-  /** Ends the members. */
+  /** Stops the members. */
   async clear(): Promise<void> {
     await this.cluster.end();
   }

@@ -6,7 +6,7 @@ import { quorumOf } from "../../src/core/election/lease.ts";
 
 const SOURCE = "10.0.0.7:12345";
 
-/** `10.0.0.10:1` and on: two digits, so that code units order them as numbers do. */
+/** Returns addresses starting at `10.0.0.10:1`. With two digits, code unit order matches numeric order. */
 function list(size: number, from = 10): string[] {
   return Array.from({ length: size }, (_, index) => `10.0.0.${from + index}:1`);
 }
@@ -15,7 +15,7 @@ function resolve(changes: Record<string, unknown>): ReturnType<typeof resolveOpt
   return resolveOptions({ source: SOURCE, ...changes } as Options);
 }
 
-/** What the discovery of these options says first, and how many vote and must agree. */
+/** Returns the first discovery update for these options, with the cluster size and quorum. */
 async function electorate(
   changes: Record<string, unknown>,
 ): Promise<DiscoveryUpdate & { readonly settings: { clusterSize: number; quorum: unknown } }> {
@@ -73,10 +73,10 @@ Deno.test("any two quorums of chosen voters share one, also where two lists diff
   assertEquals(quorumOf(CHOSEN_QUORUM, CHOSEN), 5);
 });
 
-/** The fewest voters that a quorum of one electorate and one of another share. */
+/** Returns the minimum number of voters shared by quorums of two electorates. */
 function overlap(ours: readonly string[], mine: number, theirs: readonly string[], their: number): number {
   const both = ours.filter((voter) => theirs.includes(voter)).length;
-  // Each takes as many as it can of those that the other does not ask.
+  // In the worst case, each quorum uses as many voters as possible from outside the other electorate.
   const least = (voters: readonly string[], quorum: number): number => Math.max(0, quorum - (voters.length - both));
   return least(ours, mine) + least(theirs, their) - both;
 }

@@ -19,7 +19,7 @@ export interface Registry extends AsyncDisposable {
   readonly url: string;
   /** `127.0.0.1:port`. */
   readonly host: string;
-  /** Paths asked for so far. */
+  /** The paths requested so far. */
   readonly asked: readonly string[];
 }
 
@@ -30,12 +30,12 @@ async function* sources(path: string): AsyncGenerator<string> {
   }
 }
 
-/** Publishing replaces the names of an import map by what they stand for. */
+/** Replaces import map specifiers with their targets, as publishing does. */
 function unfurl(text: string, imports: Readonly<Record<string, string>>): string {
   return text.replace(
     /^((?:import|export)\b[^"]*|.*\bimport\()"([^".][^"]*)"/gm,
     (whole, before, specifier) => {
-      // A name that ends with a slash stands for all that begin with it.
+      // A key that ends with a slash matches as a prefix.
       const name = specifier in imports
         ? specifier
         : Object.keys(imports).find((each) => each.endsWith("/") && specifier.startsWith(each));
@@ -57,7 +57,7 @@ async function published(manifest: Manifest): Promise<Map<string, string>> {
   return files;
 }
 
-/** All answers by path: JSON for the protocol, TypeScript for the sources. */
+/** Returns all responses by path: JSON for the protocol and TypeScript for the sources. */
 async function answersOf(manifest: Manifest): Promise<Map<string, string>> {
   const { name, version, exports } = manifest;
   const [scope, packageName] = name.slice(1).split("/");

@@ -7,7 +7,7 @@ const RUN = ["run", "--quiet", "--no-prompt", "--allow-net"];
 
 const LIMIT = 120_000;
 
-/** What a stranger writes: a cluster of one that leads, closes, and ends by itself. */
+/** Returns a new user's program: a cluster of one that leads, closes, and exits on its own. */
 function program(specifier: string): string {
   return `
     import { Democracy } from "${specifier}";
@@ -22,7 +22,7 @@ function program(specifier: string): string {
 }
 
 interface Stranger extends AsyncDisposable {
-  /** Runs Deno with these arguments and what follows them: `main.ts`, or another program and its arguments. */
+  /** Runs Deno with `args` followed by `program`, which is a script and its arguments. The default is `main.ts`. */
   deno(
     args: string[],
     env?: Record<string, string>,
@@ -30,7 +30,7 @@ interface Stranger extends AsyncDisposable {
   ): Promise<{ code: number; stdout: string; stderr: string }>;
 }
 
-/** A folder far from this repository, with a program in it and an empty module cache. */
+/** Creates a directory outside this repository with a program and an empty module cache. */
 async function stranger(specifier: string): Promise<Stranger> {
   const folder = await Deno.makeTempDir({ prefix: "democracy_stranger_" });
   await Deno.writeTextFile(`${folder}/main.ts`, program(specifier));

@@ -1,11 +1,12 @@
-// The assertions that stand in for @std/assert must fail where they should: by themselves they would hide it.
+// Tests that the replacements for `@std/assert` fail when they should. They cannot check themselves, because a bug
+// would hide itself.
 import * as own from "../assert.ts";
 
 const boom = (): never => {
   throw new RangeError("boom at 3");
 };
 
-/** Each assertion with what it must accept, and what it must refuse. */
+/** A passing and a failing call for each assertion. */
 const CASES: Record<string, { accepts: () => unknown; refuses: () => unknown }> = {
   assert: { accepts: () => own.assert(1), refuses: () => own.assert(0) },
   assertEquals: { accepts: () => own.assertEquals({ a: [1] }, { a: [1] }), refuses: () => own.assertEquals([1], [2]) },
@@ -75,7 +76,7 @@ for (const [name, { accepts, refuses }] of Object.entries(CASES)) {
   });
 }
 
-/** What an assertion says that fails. */
+/** Returns the message of a failing assertion. */
 function said(run: () => unknown): string {
   try {
     run();

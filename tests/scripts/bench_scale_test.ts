@@ -94,7 +94,7 @@ Deno.test("bench --scale: memory is told by member and known member", () => {
 
 Deno.test("bench --scale: a datagram leaves next to nothing on the heap but what sockets and node:crypto make", async () => {
   const { library, sealed, sockets } = await garbageOf(10);
-  // An object and a number that V8 boxes are some hundred bytes, of which there were five thousand once.
+  // An object and a number boxed by V8 take a few hundred bytes. This figure used to be 5000 bytes.
   assert(library > 0 && library < 500, `${library} bytes`);
   assert(library < sockets / 4 && library < sealed, `${library} bytes against ${sockets} and ${sealed}`);
   assert(tellGarbage({ library: 200, sealed: 4500, sockets: 4000 }).includes("20 times as much; with a secret 4500"));

@@ -64,7 +64,7 @@ async function bindSocket(): Promise<Socket> {
   return socket;
 }
 
-/** Sends one byte, and resolves to what arrives and from which port. */
+/** Sends one byte. Resolves to the received byte and its source port. */
 async function sendThrough(from: Socket, to: Socket, address: string): Promise<{ byte: number; port: number }> {
   const received = new Promise<{ byte: number; port: number }>((resolve) => {
     to.once("message", (bytes: Uint8Array, { port }: { port: number }) => resolve({ byte: bytes[0] ?? -1, port }));

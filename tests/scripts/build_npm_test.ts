@@ -1,4 +1,5 @@
-// Where JSR cannot be reached types come from `deno pack`: what dnt would be asked, and what it cannot stand, is held here.
+// When JSR is unreachable, types come from `deno pack` instead of dnt. These tests check dnt's options and guard
+// against code that it cannot handle.
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { ROOT } from "../../scripts/harness/process.ts";
 import { sharedNames } from "../../scripts/npm/bundle.ts";

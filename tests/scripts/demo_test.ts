@@ -25,7 +25,7 @@ Deno.test("demo: one answer within another's belief is a contradiction of no len
   assertEquals(contradiction([belief("a", 0, 10), belief("b", 5, 5)]), { ms: 0, pairs: 1 });
 });
 
-/** A log whose time and truth the test sets. */
+/** Creates a log whose clock and leadership state the test controls. */
 function scripted() {
   const state = { at: 0, leads: false, token: null as number | null };
   const log = new BeliefLog(() => state.at);

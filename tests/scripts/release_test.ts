@@ -69,7 +69,7 @@ Deno.test("workflows: every runtime of the package is tried", async () => {
   assert(OTHERS.includes("bun"));
 });
 
-/** Fetched and built by Go, which has to be there. */
+/** Requires Go, which fetches and builds it. */
 const ACTIONLINT = "github.com/rhysd/actionlint/cmd/actionlint@v1.7.7";
 
 const go = await capture("go", ["version"]);
@@ -80,7 +80,7 @@ Deno.test({
   async fn() {
     const files = [`${ROOT}/.github/workflows/ci.yml`, `${ROOT}/.github/workflows/release.yml`];
     const { ok, stdout, stderr } = await capture("go", ["run", ACTIONLINT, "-shellcheck=", ...files]);
-    // What it finds stands on standard output; without any it could not be fetched.
+    // actionlint prints findings to standard output. A failure without output means that it could not be fetched.
     if (!ok && stdout === "") return console.log(`skipped, Go could not run it: ${stderr}`);
     assert(ok, stdout + stderr);
   },

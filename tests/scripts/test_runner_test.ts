@@ -48,7 +48,7 @@ Deno.test("live report: only tests that begin or end are progress", () => {
   assertEquals(live.running, undefined);
 });
 
-/** A file of tests that is run by a runner of its own. */
+/** Runs a test file with a separate runner. */
 async function runFile(
   source: string,
   patience: { test: number; start: number },
@@ -67,10 +67,10 @@ async function runFile(
   }
 }
 
-/** Whether a process runs. */
+/** Returns whether a process is running. */
 function isThere(pid: number): boolean {
   try {
-    // What has ended and has not been asked for is still listed.
+    // A zombie process stays listed until it is reaped.
     if (Deno.build.os === "linux") return !/^State:\s+Z/m.test(Deno.readTextFileSync(`/proc/${pid}/status`));
     process.kill(pid, 0);
     return true;
@@ -312,7 +312,7 @@ Deno.test("needs: each is told with what follows for its tests here", async () =
 Deno.test("programs are started quietly: what Deno fetches first stands in no output that is compared", async () => {
   const wrong: string[] = [];
   let programs = 0;
-  // Two other programs know a "run" of their own, and fetch nothing that they would tell.
+  // Skip publint and go. They have their own "run" commands and report no downloads.
   const files = [...await Array.fromAsync(namesIn("tests")), ...await Array.fromAsync(namesIn("scripts"))];
   for (const file of files.filter((name) => /\.(?:ts|mjs)$/.test(name))) {
     const text = await Deno.readTextFile(`${ROOT}/${file}`);

@@ -3,7 +3,9 @@ import { factsOf } from "../../scripts/tidy/facts.ts";
 import { staleRules } from "../../scripts/tidy/layers.ts";
 import { inspect } from "../../scripts/tidy/rules.ts";
 
-/** What tidy says of these files, as `rule path:line` in the order found; advice is marked. */
+/**
+ * Returns tidy's findings for these files as `rule path:line`, in order. Non-fatal findings are prefixed with `advice`.
+ */
 function found(files: Record<string, string>): string[] {
   const facts = Object.entries(files).map(([path, text]) => factsOf({ path, text }));
   return inspect(facts).map(({ fatal, rule, path, line }) => `${fatal ? "" : "advice "}${rule} ${path}:${line}`);

@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import { until } from "../../scripts/harness/waiting.ts";
 import { withSidecar } from "./serving.ts";
 
-/** The status that a bare request gets; without a host it is one of HTTP/1.0. */
+/** Returns the status of a raw request. Uses HTTP/1.0 if `host` is undefined. */
 function rawStatus(
   to: { readonly host: string; readonly port: number },
   path: string,

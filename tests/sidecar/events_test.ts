@@ -8,7 +8,7 @@ interface Event {
   readonly data: Record<string, unknown>;
 }
 
-/** Reads events until `enough` says so, for a bounded time, and hangs up. */
+/** Reads events until `enough` returns true or the time limit passes, then disconnects. */
 async function read(response: Response, enough: (events: readonly Event[]) => boolean): Promise<Event[]> {
   assertEquals(response.headers.get("content-type"), "text/event-stream");
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();

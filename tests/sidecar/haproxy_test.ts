@@ -12,11 +12,11 @@ const COUNT = 3;
 const SERVING_TIME = 30_000;
 const TOKEN = "s3cret";
 
-/** One machine: a sidecar, and the application beside it, which says where it runs. */
+/** One machine: a sidecar, and an application whose responses identify the machine. */
 interface Machine {
   readonly id: string;
   readonly sidecar: Command;
-  /** Where the sidecar serves. */
+  /** The sidecar's HTTP address. */
   readonly http: string;
   readonly application: Deno.HttpServer<Deno.NetAddr>;
 }
@@ -64,7 +64,7 @@ function freePort(): number {
   return listener.addr.port;
 }
 
-/** Who leads as a sidecar knows; undefined as long as it knows nobody. */
+/** Returns the leader that a sidecar reports, or undefined if it knows none. */
 async function leaderOf({ http }: Machine): Promise<string | undefined> {
   const { leader } = await (await fetch(`http://${http}/state`)).json();
   return leader?.id;
@@ -99,7 +99,7 @@ await toolTest(
       stdout: "null",
       stderr: "null",
     }).spawn();
-    /** Who answers a request through the proxy; undefined when nobody does. */
+    /** Returns the machine that serves a request through the proxy, or undefined if none does. */
     const answerer = async (): Promise<string | undefined> => {
       try {
         const response = await fetch(`http://127.0.0.1:${frontend}/`, { headers: { connection: "close" } });
@@ -109,7 +109,7 @@ await toolTest(
         return undefined;
       }
     };
-    /** Waits until the proxy's answers come from the one that all these machines call their leader, and another than before. */
+    /** Waits until the machines agree on a leader other than `before` and the proxy routes to it. */
     const settled = (among: readonly Machine[], before?: string): Promise<string> =>
       eventually("an answer of the new leader", async () => {
         const names = new Set([await answerer(), ...await Promise.all(among.map(leaderOf))]);
@@ -130,7 +130,7 @@ await toolTest(
         const before = leader;
         const alive = machines.filter(({ id }) => id !== before);
         leader = await settled(alive, before);
-        // On a busy machine a check may come late, and a request then finds nobody; it must not find another.
+        // On a busy machine a late health check can leave a request without a backend. It must never reach a follower.
         for (let request = 0; request < 20; request++) assert([leader, undefined].includes(await answerer()));
       });
     } finally {

@@ -27,7 +27,7 @@ Deno.test("connections that say nothing do not keep others out for long", async 
   }
 });
 
-/** Whether the server has kept a connection, and answers on it. */
+/** Returns whether the server kept the connection open and responds on it. */
 async function isServed(socket: Socket): Promise<boolean> {
   return await new Promise((resolve) => {
     socket.once("data", () => resolve(true));
@@ -39,7 +39,7 @@ async function isServed(socket: Socket): Promise<boolean> {
 
 Deno.test({
   name: "one client has at most a quarter of the connections, and others are answered meanwhile",
-  // Only Linux has all of 127.0.0.0/8 at once.
+  // Only Linux assigns all of 127.0.0.0/8 to loopback.
   ignore: Deno.build.os !== "linux",
   fn: async () => {
     const { address, close } = await listen((_, client) => new Response(client), ANY);

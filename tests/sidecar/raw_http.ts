@@ -1,12 +1,12 @@
 /**
- * HTTP by hand, byte for byte.
+ * A raw HTTP client that gives tests control over every byte.
  *
  * @module
  */
 
 import { connect } from "node:net";
 
-/** What came back: the status line, headers by lower-case name, and the body's bytes as text. */
+/** A response: the status line, headers by lowercase name, and the body as text. */
 export interface RawAnswer {
   readonly status: string;
   readonly headers: ReadonlyMap<string, string>;

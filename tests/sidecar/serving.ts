@@ -9,7 +9,7 @@ import { type AppOptions, createApp, listen, Sidecar } from "../../src/sidecar/m
 import { QUICK, quiet } from "../../scripts/harness/members.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 
-/** What a test of the sidecar needs. */
+/** The fixture for a sidecar test. */
 export interface Serving {
   readonly democracy: Democracy;
   readonly sidecar: Sidecar;
@@ -19,7 +19,7 @@ export interface Serving {
   readonly get: (path: string, init?: RequestInit) => Promise<Response>;
 }
 
-/** Runs `test` with a sidecar whose member leads, unless it is told not to. */
+/** Runs `test` with a sidecar whose member leads, unless the options prevent it. */
 export async function withSidecar(
   options: AppOptions & { readonly member?: Partial<Options>; readonly elections?: readonly string[] },
   test: (serving: Serving) => Promise<void>,
@@ -35,7 +35,7 @@ export async function withSidecar(
     logger: quiet,
     ...member,
   });
-  // The view is true before the events arrive, and a test that asks at once would take these for changes.
+  // The view updates before the events arrive. Wait for them, or a test could mistake them for new changes.
   let told = false;
   democracy.on("leader", (leader) => told = leader?.id === democracy.id);
   const sidecar = new Sidecar({ democracy, cluster: "jobs", timeout: QUICK.timeout, elections });

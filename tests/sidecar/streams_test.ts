@@ -8,17 +8,17 @@ import { withSidecar } from "./serving.ts";
 
 const PATIENT = { readers: 3, readersPerClient: 3, keepAlive: 60_000, patience: 60_000 };
 
-/** Something new, a kilobyte each, as long as it is wanted. */
+/** Creates an endless feed of 1 kB events. */
 function flood(): { readonly feed: Feed; readonly made: () => number } {
   let made = 0;
   const text = formatEvent("x".repeat(1000));
   return { feed: (cursor = 0) => (made++, { text, cursor: cursor + 1 }), made: () => made };
 }
 
-/** Addresses of this machine that a client can write from: of all systems only Linux has all of 127.0.0.0/8 at once. */
+/** The number of local source addresses for clients. Only Linux assigns all of 127.0.0.0/8 to loopback. */
 const CLIENTS = Deno.build.os === "linux" ? 5 : 1;
 
-/** A connection that asks, and then reads nothing. */
+/** Opens a connection that sends a request and never reads the response. */
 async function deaf(address: string, path: string, client = 0): Promise<Socket> {
   const [host = "", port] = address.split(":");
   const socket = connect({ port: Number(port), host, localAddress: `127.0.0.${client + 1}` });

@@ -6,7 +6,10 @@ import { replayCommand, seedsFrom } from "../../scripts/simulate/sweep.ts";
 import type { Mutant } from "./mutants/mutant.ts";
 import { simulateWith } from "./mutants/plant.ts";
 
-/** Faults that the core had, each with walks that found it once it was put back: they are walked first, and others where they do so no more. */
+/**
+ * Past bugs of the core, each with the walks that caught it when it was reintroduced. Those walks run first, and others
+ * follow if they no longer catch it.
+ */
 const FAULTS: readonly (Mutant & { readonly walks: readonly number[] })[] = [
   {
     bug: "a term is known by its number alone, without its candidate",

@@ -1,4 +1,4 @@
-// The targets of `deno task simulate --scale`, in clusters that are small enough for every run of the tests.
+// Checks the targets of `deno task simulate --scale` with clusters small enough for every test run.
 import { assert, assertEquals } from "@std/assert";
 import * as core from "../../src/core/citizen.ts";
 import { greatest, median } from "../../scripts/harness/statistics.ts";
@@ -59,7 +59,7 @@ Deno.test("at scale: slow members make others look dead far less often than by p
   const careful = found(slow).counts;
   const seen = `${JSON.stringify(careful)} against ${JSON.stringify(plain)}`;
   assert((plain.any ?? 0) > 100, seen);
-  // The full run has fifty times fewer; here there are too few events to tell fifty from twenty.
+  // The full run shows a 50-fold reduction. This run has too few events to distinguish 50-fold from 20-fold.
   assert((careful.any ?? 0) * 10 <= (plain.any ?? 0), seen);
   assert((careful.healthy ?? 0) * 20 <= (plain.healthy ?? 0), seen);
 });

@@ -19,14 +19,14 @@ function found(setting: Setting, cluster: Core<core.MemberState> = core): Findin
   return findings;
 }
 
-/** What does not depend on how busy this machine is. */
+/** Returns the fields that do not depend on machine load. */
 function told(outcomes: readonly Outcome[]): unknown[] {
   return outcomes.map(({ setting, findings, failure, simulated, steps }) => ({
     ...{ setting, findings, failure, simulated, steps },
   }));
 }
 
-/** Every experiment in a few seconds. */
+/** Settings that cover every experiment in a few seconds. */
 const SETTINGS: readonly Setting[] = [
   SMALL,
   { ...SMALL, lifeguard: false },
@@ -93,7 +93,7 @@ Deno.test("scale: traffic is counted by role, and in bytes", () => {
   assert(Math.abs(kinds.reduce((sum, [, count]) => sum + count, 0) - (counts.messages ?? 0)) < 1e-6);
 });
 
-/** The core, but each member claims once that a peer, which it sees, has left and come back. */
+/** Wraps the core so that each member falsely reports, once, that a live peer left and came back. */
 function slanderous(after: number): Core<core.MemberState> {
   const peers = new Map<core.MemberState, MemberInfo>();
   const due = new Map<core.MemberState, number>();

@@ -18,7 +18,7 @@ import type { Core } from "../../scripts/simulate/core.ts";
 import { EPOCH, type Machine, type MachinePlan } from "../../scripts/simulate/machine.ts";
 import { World } from "../../scripts/simulate/world.ts";
 
-/** Runs the commands of a transcript and returns it with the outputs that they lead to now. */
+/** Runs a transcript's commands and returns the transcript with their current output. */
 export function play<MemberState>(core: Core<MemberState>, transcript: string): string {
   const stage = new Stage(core);
   const blocks = transcript.trimEnd().split(/\n\n+/);
@@ -121,7 +121,7 @@ class Stage<MemberState> {
       origin: 0,
     }));
     const line = (time: number, member: string, text: string): void => {
-      // Tokens are wall clock times: the ms since the start say more.
+      // Tokens are wall clock times. Show them as ms since the start for readability.
       const short = text.replaceAll(/\b1767\d{9}\b/g, (token) => `T+${Number(token) - EPOCH}`);
       this.#output.push(`${time.toFixed(1).padStart(9)}  ${member.padEnd(8)}${short}`);
     };

@@ -8,17 +8,17 @@ import { assert, assertEquals } from "@std/assert";
 import * as core from "../../src/core/citizen.ts";
 import { replayCommand, seedsFrom, sweep, type Totals } from "../../scripts/simulate/sweep.ts";
 
-/** The first seed, and the number of all. */
+/** The first seed and the total number of seeds. */
 export const FIRST = 1;
 export const SEEDS = 1000;
-/** Seeds in a part. */
+/** The number of seeds per part. */
 export const PART = 100;
 
 function failures({ failures }: Totals): string {
   return failures.map(({ seed, text }) => `${replayCommand(seed)}    ${text}`).join("\n");
 }
 
-/** A test for each of so many parts, from the part that begins with that seed on. */
+/** Registers one test for each of `parts` parts, starting at seed `first`. */
 export function testParts(first: number, parts: number): void {
   for (let part = 0; part < parts; part++) testPart(first + part * PART);
 }

@@ -12,7 +12,7 @@ Deno.test("timeline: events run by their time, and those of one instant in the o
     planned.push({ time, order });
     timeline.at(time, () => ran.push(`${timeline.now} ${order}`));
   };
-  // More than the first arrays hold, and many at the same instant.
+  // Schedule more events than the initial arrays hold, many at the same instant.
   for (let index = 0; index < 5000; index++) plan(random.whole(0, 300));
   timeline.runUntil(150);
   for (let index = 0; index < 5000; index++) plan(random.whole(151, 300));

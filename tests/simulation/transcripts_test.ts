@@ -2,7 +2,8 @@ import { assert, assertEquals } from "@std/assert";
 import * as core from "../../src/core/citizen.ts";
 import { play } from "./scenario.ts";
 
-// `UPDATE_TRANSCRIPTS=1 deno task test tests/simulation/transcripts_test.ts`, or `-- --update`, writes what happens now.
+// To regenerate the transcripts, run `UPDATE_TRANSCRIPTS=1 deno task test tests/simulation/transcripts_test.ts`, or
+// pass `-- --update`.
 const update = Deno.env.get("UPDATE_TRANSCRIPTS") === "1" || Deno.args.includes("--update");
 const folder = new URL("./transcripts/", import.meta.url);
 const names = [...Deno.readDirSync(folder)].map(({ name }) => name).filter((name) => name.endsWith(".txt")).sort();
@@ -11,7 +12,7 @@ Deno.test("there are transcripts to compare with", () => {
   assert(names.length >= 8);
 });
 
-/** The first line that is not as expected, and what came before it; undefined where all are. */
+/** Returns the first differing line with its preceding context, or undefined if the texts match. */
 function firstDifference(actual: string, expected: string): unknown {
   const [is, should] = [actual.split("\n"), expected.split("\n")];
   const at = is.findIndex((line, index) => line !== should[index]);

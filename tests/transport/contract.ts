@@ -1,5 +1,5 @@
 /**
- * What every transport must do, real or simulated.
+ * Contract tests for every transport, real or simulated.
  *
  * @module
  */
@@ -10,12 +10,12 @@ import { networkInterfaces } from "node:os";
 import type { Bind, Datagram, DatagramHandlers } from "../../src/transport/datagram.ts";
 
 const ARRIVAL_TIME = 5000;
-/** Bytes: the most that UDP over IPv4 carries. */
+/** The maximum UDP payload over IPv4, in bytes. */
 const LONGEST_DATAGRAM = 65_507;
-/** An address for documentation (RFC 5737): no machine has it. */
+/** An address reserved for documentation (RFC 5737), so no machine has it. */
 const NOBODY = "192.0.2.1";
 
-/** A socket that keeps what it receives. */
+/** A socket that records the datagrams it receives. */
 class Mailbox {
   readonly received: { readonly bytes: Uint8Array; readonly from: string }[] = [];
   #wake = (): void => {};
@@ -42,7 +42,7 @@ class Mailbox {
     return this.#socket;
   }
 
-  /** Waits for so many datagrams, and calls `retry` now and then because UDP may lose them. */
+  /** Waits for `count` datagrams. Calls `retry` periodically, because UDP may lose them. */
   async until(count: number, retry: () => void = () => {}): Promise<void> {
     const end = performance.now() + ARRIVAL_TIME;
     while (this.received.length < count) {
@@ -73,7 +73,7 @@ async function with2(bind: Bind, sources: [string, string], use: (a: Mailbox, b:
 
 const LOOPBACK: [string, string] = ["127.0.0.1:0", "127.0.0.1:0"];
 
-/** Whether this machine speaks IPv6 with itself: in many containers it does not. */
+/** Returns whether this machine has IPv6 loopback. Many containers do not. */
 export function hasIpv6(): boolean {
   return Object.values(networkInterfaces()).flat().some((each) => each?.address === "::1");
 }
@@ -127,7 +127,7 @@ function delivery(bind: Bind, test: Register): void {
 
   test("a datagram does not overwrite the one before", () =>
     with2(bind, LOOPBACK, async (a, b) => {
-      // Three small datagrams always fit into an empty receive buffer, in whatever order they come.
+      // Three small datagrams always fit in an empty receive buffer, but may arrive in any order.
       for (const value of [1, 2, 3]) a.socket.send(new Uint8Array([value]), b.socket.address);
       await b.until(3);
       assertEquals([...new Set(b.received.map(({ bytes }) => bytes[0]))].sort(), [1, 2, 3]);

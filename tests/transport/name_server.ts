@@ -1,5 +1,5 @@
 /**
- * A name server for tests: answers what it is told to, or nothing.
+ * A name server for tests. It serves the configured records or stays silent.
  *
  * @module
  */
@@ -12,15 +12,15 @@ const TYPES: Readonly<Record<number, "A" | "AAAA">> = { 1: "A", 28: "AAAA" };
 const NAME_ERROR = 3;
 const HEADER_BYTES = 12;
 
-/** RFC 1035, as much as a test needs. */
+/** Implements the subset of RFC 1035 that the tests need. */
 export class NameServer {
-  /** What was asked for, as `A alpha.example`. */
+  /** The queries received, such as `A alpha.example`. */
   readonly asked: string[] = [];
-  /** By name; those that are not here do not exist. */
+  /** Addresses by name. Any other name does not exist. */
   readonly records = new Map<string, readonly string[]>();
-  /** Whether it answers at all. */
+  /** Whether the server leaves all queries unanswered. */
   isSilent = false;
-  /** The code of its answers, if they shall be errors: 2 is a failure, 5 a refusal. */
+  /** The error code to respond with, if nonzero: 2 is SERVFAIL and 5 is REFUSED. */
   error = 0;
   readonly #socket: Socket;
 
@@ -44,7 +44,7 @@ export class NameServer {
     return `127.0.0.1:${this.#socket.address().port}`;
   }
 
-  /** Ends. */
+  /** Stops the server. */
   async [Symbol.asyncDispose](): Promise<void> {
     await new Promise<void>((resolve) => this.#socket.close(() => resolve()));
   }

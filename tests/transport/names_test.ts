@@ -11,7 +11,7 @@ interface Bench extends AsyncDisposable {
   ask(host: string, signal?: AbortSignal): Promise<readonly string[]>;
 }
 
-/** A machine with files of its own, one name server, and a getaddrinfo that knows one name. */
+/** Simulates a machine with its own resolver files, one name server, and a getaddrinfo that resolves one name. */
 async function bench(files: { readonly hosts?: string; readonly config?: string } = {}): Promise<Bench> {
   const server = await NameServer.start();
   const folder = await Deno.makeTempDir({ prefix: "democracy_" });

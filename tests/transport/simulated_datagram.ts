@@ -1,5 +1,5 @@
 /**
- * An in-memory network with the manners of UDP on one machine, for tests that need no real one.
+ * An in-memory network that behaves like UDP on one machine, for tests that need no real sockets.
  *
  * @module
  */
@@ -11,15 +11,15 @@ import type { Datagram, DatagramHandlers } from "../../src/transport/datagram.ts
 const LARGEST_DATAGRAM = 65_507;
 const FIRST_EPHEMERAL_PORT = 49_152;
 
-/** One machine with the loopback addresses. Delivers each datagram in a later task, unless told to lose it. */
+/** One machine with loopback addresses. Delivers each datagram in a later task, unless `loses` drops it. */
 export class SimulatedNetwork {
   readonly #sockets = new Map<string, SimulatedDatagram>();
   #nextPort = FIRST_EPHEMERAL_PORT;
 
-  /** Says which datagrams are lost. */
+  /** Decides which datagrams are dropped. */
   loses: (bytes: Uint8Array, from: string, to: string) => boolean = () => false;
 
-  /** Sockets that are open. */
+  /** The number of open sockets. */
   get open(): number {
     return this.#sockets.size;
   }

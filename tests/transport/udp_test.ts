@@ -58,13 +58,13 @@ Deno.test("udp: a burst waits in the system's buffer while nobody reads, and a d
     };`;
   const worker = new Worker(`data:text/javascript,${encodeURIComponent(program)}`, { type: "module" });
   worker.postMessage(sent);
-  // This thread reads nothing until all are there.
+  // Block this thread until all datagrams have been sent.
   assertEquals(Atomics.wait(sent, 0, 0, 10_000), "ok");
   worker.terminate();
   for (let looks = 0; looks < 100 && buffers.length < burst; looks++) await delay(20);
   await socket.close();
   assertEquals(buffers.length, burst);
-  // What the first took was set aside when the socket was bound.
+  // Skip the first datagram. Its buffer was allocated when the socket was bound.
   const others = buffers.slice(1);
   assert(others.every((bytes) => bytes <= 16_384), `a datagram of 150 bytes took ${Math.max(...others)}`);
 });

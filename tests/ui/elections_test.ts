@@ -1,4 +1,4 @@
-/** The table of named elections on the page. */
+/** Tests the page's table of named elections. */
 
 import { assertEquals } from "@std/assert";
 import { Democracy } from "../../mod.ts";

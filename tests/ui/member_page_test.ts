@@ -6,7 +6,7 @@ import { readNews, readStory } from "../../src/ui/page/change.ts";
 import { Trace } from "../../src/ui/page/trace.ts";
 import { Hono } from "hono";
 
-/** Follows a page's stream until what is told fulfils a condition; fails after a while. */
+/** Reads a page's stream until the trace satisfies `holds`. Fails after 15 s. */
 async function followUntil(page: MemberPage, holds: (trace: Trace, now: number) => boolean): Promise<Trace> {
   const reader = page.respond("changes", "10.0.0.7")?.body?.getReader();
   assertExists(reader);

@@ -3,7 +3,7 @@ import type { Condition } from "../../scripts/harness/member_process.ts";
 import { PageFeed, type Watched } from "../../scripts/demo/page_feed.ts";
 import { Trace } from "../../src/ui/page/trace.ts";
 
-/** Members that are whatever a test says, and the trace that the page makes of them. */
+/** Members scripted by the test, and the trace that the page builds from them. */
 class Stage {
   readonly trace = new Trace();
   readonly members: Watched[] = ["m1", "m2", "m3"].map((id) => ({ id, condition: "starting", status: undefined }));
@@ -13,7 +13,7 @@ class Stage {
     for (const change of this.#feed.begin(0)) this.trace.apply(change);
   }
 
-  /** The member says at this time whom it follows; with a token it leads itself. */
+  /** Makes the member report its leader at time `at`. A token means that the member itself leads. */
   says(id: string, at: number, leader: string | null, token: number | null = null): void {
     const status = { at, leads: token !== null, token, remaining: token === null ? 0 : 1000, leader, members: [] };
     this.#set(id, { condition: "running", status });
@@ -23,7 +23,7 @@ class Stage {
     this.#set(id, { condition });
   }
 
-  /** Who leads, as the page has it after a look at this time. */
+  /** Polls the feed at time `at` and returns the leaders that the page shows. */
   leadersAt(at: number): string[] {
     for (const change of this.#feed.look(at, () => true)) this.trace.apply(change);
     return this.trace.sceneAt(at).leaders.map(({ track }) => track.id);

@@ -4,7 +4,7 @@ import { readStory } from "../../src/ui/page/change.ts";
 import { overlapsOf } from "../../src/ui/page/layout.ts";
 import { Trace } from "../../src/ui/page/trace.ts";
 
-/** A seed as the page gets it. */
+/** Records a seed and builds its trace as the page would. */
 function traceOf(seed: number) {
   const { outcome, story } = recordSeed(seed);
   const read = readStory(JSON.stringify(story));

@@ -42,7 +42,7 @@ export const address = fc.oneof(
   fc.tuple(ipv6, port).map(([ip, at]) => canonicalAddress(`[${ip}]:${at}`) ?? ""),
   fc.constantFrom("[::1]:1", "[::1:0:0:1]:80", "[1::]:9", "223.255.255.255:1", "[fe80::1]:65535"),
 );
-/** Eighths of a ms: whole microseconds, which the wire can say, and exact as doubles. */
+/** Multiples of 1/8 ms. They are whole microseconds, which the wire format can represent, and are exact as doubles. */
 const duration = fc.nat(Math.floor(0xffff_ffff / 125)).map((eighths) => eighths / 8);
 
 const status: fc.Arbitrary<Status> = fc.record({
@@ -108,7 +108,7 @@ const voters: fc.Arbitrary<VoterList | undefined> = fc.option(
 const weight = fc.double({ noNaN: true, noDefaultInfinity: true });
 const metadata = fc.option(fc.record({ url: name })).map((value) => JSON.stringify(value));
 const subject = { address, boot, incarnation: integer };
-/** Everything that can be said of a member. */
+/** Any rumor about a member. */
 export const rumor: fc.Arbitrary<Rumor> = fc.oneof(
   fc.record(
     { kind: fc.constant("alive"), ...subject, id: name, weight, eligible: fc.boolean() } as const,
@@ -199,7 +199,7 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ kind: fc.constant("page"), after: cursor, upTo: cursor, rumors } as const, { noNullPrototype: true }),
 );
 
-/** Fragments as the library cuts them. */
+/** Fragments as the library produces them. */
 export const data: fc.Arbitrary<DataFragment> = fc.tuple(
   fc.boolean(),
   name,

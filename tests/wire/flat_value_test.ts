@@ -7,7 +7,7 @@ import { random } from "./samples.ts";
 
 const decode = (text: string): unknown => decodeValue(new TextEncoder().encode(text));
 
-/** ms of processor that each call takes at best, in three tries: others use this machine, too. */
+/** Returns the CPU time per call in ms. Takes the best of three runs, because the machine is shared. */
 function costOf(times: number, work: () => unknown): number {
   const costs = [1, 2, 3].map(() => {
     const before = process.cpuUsage();
@@ -21,7 +21,7 @@ function costOf(times: number, work: () => unknown): number {
 const FULL = JSON.stringify(Array.from({ length: 8000 }, (_, index) => [index, `k${index % 10}`])).slice(0, 65_000);
 const YARDSTICK = `${FULL.slice(0, FULL.lastIndexOf("]") + 1)}]`;
 
-/** Text for exactly as many bytes as a message may have, or a few less. */
+/** Builds a text at or just below the maximum message size. */
 function filled(part: string, before: string, after: string): string {
   return before + part.repeat(Math.floor((LIMITS.messageBytes - before.length - after.length) / part.length)) + after;
 }
@@ -77,7 +77,7 @@ Deno.test("a regular expression is refused in under 5 ms", () => {
   assertLess(costOf(3, () => decodeValue(bytes)), 5);
 });
 
-/** The steps that a program takes which walks through a value, and stops only where it is inside of that already. */
+/** Counts the steps of a traversal that stops only at cycles. */
 function stepsOf(value: unknown, inside: readonly unknown[] = []): number {
   if (typeof value !== "object" || value === null || inside.includes(value)) return 1;
   const parts = value instanceof Map
@@ -90,7 +90,7 @@ function stepsOf(value: unknown, inside: readonly unknown[] = []): number {
   return parts.reduce((sum: number, part) => sum + stepsOf(part, [...inside, value]), 1);
 }
 
-/** Lists, objects, Maps and texts that refer to one another at random. */
+/** Arrays, objects, Maps and strings that reference each other at random. */
 const flat = fc.integer({ min: 1, max: 40 }).chain((size) => {
   const place = fc.oneof({ weight: 12, arbitrary: fc.nat(size - 1) }, fc.integer({ min: -7, max: size + 1 }));
   const places = fc.array(place, { maxLength: 12 });
@@ -122,7 +122,7 @@ Deno.test("whatever refers to whatever: what is read can be walked to its end, a
   assert(seen.read > 100 && seen.refused > 100, `it was to try both: ${JSON.stringify(seen)}`);
 });
 
-/** As many entries as a message can hold, which refer to one another at random: forward only, or to whatever. */
+/** Fills a message with entries that reference each other at random, either forward only or in any direction. */
 function large(next: () => number): string {
   const size = 50 + Math.floor(next() * 3000);
   const isForward = next() < 0.5;

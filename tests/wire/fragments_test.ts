@@ -7,7 +7,7 @@ import { name } from "./arbitraries.ts";
 import { ALICE, BOB, random } from "./samples.ts";
 
 const ROOM = 400;
-/** Where everything but the message takes the most. */
+/** The space left for the payload when the overhead is largest. */
 const LEAST_ROOM = payloadRoom(BOUNDS.minPacketSize, BOUNDS.maxNameBytes, true);
 const message = (size: number, fill = 1): CustomMessage => ({
   channel: false,

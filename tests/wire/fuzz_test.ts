@@ -24,7 +24,7 @@ function noise(next: () => number, most: number): Uint8Array {
   return Uint8Array.from({ length: Math.floor(next() * most) }, () => Math.floor(next() * 256));
 }
 
-/** Opens, and counts by reason; what is opened must be something that a member can say. */
+/** Opens a datagram and counts the result by reason. An accepted payload must be one that a member could send. */
 function tally(receiver: Wire, speaker: Wire, drops: Map<WireDrop | "opened", number>, datagram: Uint8Array): void {
   const opened = receiver.open(datagram);
   const reason = opened.ok ? "opened" : opened.reason;
@@ -43,7 +43,7 @@ Deno.test("150 000 mutated and random datagrams without seal: none throws, all a
   for (let round = 0; round < 50_000; round++) {
     const original = originals[round % originals.length] ?? new Uint8Array();
     tally(bob, alice, drops, mutate(original, next));
-    // With a checksum that fits, so that the fields themselves are what is tried.
+    // Use a valid checksum, so the mutation exercises the field decoders.
     tally(bob, alice, drops, withChecksum(mutate(original, next, BODY)));
     tally(bob, alice, drops, round % 2 ? noise(next, 1500) : mutate(original, next, 5));
   }

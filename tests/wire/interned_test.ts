@@ -35,7 +35,7 @@ Deno.test("texts of one hash displace each other, and are never taken for one an
     if (interned.find(bytes, 0, bytes.length) === text) found++;
   }
   assertEquals(found, texts.length);
-  // As many as are kept at most, whatever came.
+  // The cache stays within its capacity for any input.
   const remembered = texts.filter((text) => {
     const bytes = encoder.encode(text);
     return interned.find(bytes, 0, bytes.length) !== undefined;

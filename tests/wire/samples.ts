@@ -122,7 +122,7 @@ const status = {
   leading: { term: MOST, remaining: 3_600_000 },
 };
 
-/** The longest that can be said of a member. */
+/** The longest possible rumor. */
 export const LONGEST_RUMOR: Rumor = {
   kind: "alive",
   address,
@@ -189,19 +189,19 @@ export const LONGEST: readonly Message[] = [
   { kind: "page", after: address, upTo: address, rumors: [LONGEST_RUMOR] },
 ];
 
-/** The datagram with a checksum that fits: what is left to find is wrong in itself. */
+/** Returns a copy with a valid checksum, so only its contents can cause a drop. */
 export function withChecksum(datagram: Uint8Array): Uint8Array {
   const copy = Uint8Array.from(datagram);
   if (copy.length >= 4) Buffer.from(copy.buffer).writeUInt32BE(crc32(copy, copy.length - 4), copy.length - 4);
   return copy;
 }
 
-/** Bytes `from` up to `to` replaced by others, and the checksum made to fit. */
+/** Replaces the bytes from `from` up to `to` and recomputes the checksum. */
 export function splice(datagram: Uint8Array, from: number, to: number, ...replacement: number[]): Uint8Array {
   return withChecksum(Uint8Array.from([...datagram.slice(0, from), ...replacement, ...datagram.slice(to)]));
 }
 
-/** Random numbers that a seed repeats (mulberry32). */
+/** Returns a seeded random number generator (mulberry32). */
 export function random(seed: number): () => number {
   return () => {
     seed = (seed + 0x6d2b_79f5) | 0;
@@ -211,7 +211,7 @@ export function random(seed: number): () => number {
   };
 }
 
-/** A wire whose datagrams stay what they are when the next is sealed. */
+/** Creates a wire that copies each datagram, so the next `seal` does not overwrite it. */
 export function keptWire(config: WireConfig): Wire {
   const wire = createWire(config);
   return {

@@ -38,7 +38,7 @@ Deno.test("the sealed bytes of version 2.0 stay what they are", () => {
   );
 });
 
-/** Seals by the description of the format alone, so that the code under test is not its own witness. */
+/** Seals a datagram from the format specification alone, as an independent check of the code under test. */
 function sealByHand(minor: number, sequence: number, body: Uint8Array): Uint8Array {
   const header = Buffer.concat([
     Buffer.from([0xd3, 0xc4, 2, minor, 1, CLUSTER.length]),

@@ -24,7 +24,7 @@ Deno.test("JSON values and more come back as they were", () => {
   );
 });
 
-/** devalue refuses such a key on both sides, by design. */
+/** By design, devalue rejects a `__proto__` key when encoding and decoding. */
 function hasProtoKey(value: unknown): boolean {
   return fc.stringify(value).includes("__proto__");
 }
@@ -113,7 +113,7 @@ function nested(levels: number): unknown {
   return value;
 }
 
-/** `levels` lists of ten times the same list. */
+/** Builds arrays nested `levels` deep. Each holds ten references to the same child. */
 function doubled(levels: number): unknown {
   let value: unknown = 1;
   for (let level = 0; level < levels; level++) value = new Array(10).fill(value);

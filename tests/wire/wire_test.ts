@@ -29,7 +29,7 @@ import {
 const plain = (own: string, cluster = CLUSTER): Wire => keptWire({ cluster, boot: own, secrets: [] });
 const alice = plain(ALICE);
 const bob = plain(BOB);
-/** Where the body starts: its first byte is the kind. */
+/** The offset of the body. Its first byte is the message kind. */
 const BODY = 2 + 1 + 1 + 1 + 1 + CLUSTER.length + 8 + 8;
 
 function reasonOf(datagram: Uint8Array, receiver: Wire = bob): WireDrop | "opened" {
@@ -64,7 +64,7 @@ Deno.test("a duration never gains on its way: remaining is rounded down, age up"
     const vouch = alice.seal(BOB, { kind: "vouch", target: "10.0.0.1:1", boot: BOB, age: duration });
     const remaining = field(ping, (body) => body.kind === "ping" ? body.status.leading?.remaining : undefined);
     const age = field(vouch, (body) => body.kind === "vouch" ? body.age : undefined);
-    // The sum of two roundings of a double is far below the microsecond that is rounded to.
+    // The tolerance covers two floating-point rounding errors, far below the wire's microsecond resolution.
     assert(remaining <= duration + 1e-6 && remaining > duration - 0.001_001, `${duration} became ${remaining}`);
     assert(age >= duration - 1e-6 && age < duration + 0.001_001, `${duration} became ${age}`);
   }));

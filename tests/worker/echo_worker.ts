@@ -1,5 +1,5 @@
 /**
- * A worker that sends back what it gets, and dies when it is told to.
+ * A worker that echoes messages and crashes on the message "die".
  *
  * @module
  */

@@ -21,7 +21,7 @@ interface Bench {
   hears(type: LoopReport["type"]): Promise<void>;
 }
 
-/** A loop on this thread, with a socket that leads nowhere. */
+/** Starts a loop on this thread with a stub socket. */
 function start(options: { readonly watched?: boolean; readonly bind?: Bind } = {}): Bench {
   const [port, far] = localPorts<LoopCommand, LoopReport>();
   const reports: LoopReport[] = [];

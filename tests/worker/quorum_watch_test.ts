@@ -10,7 +10,7 @@ function silent(host: number, since: number | null): VoterInfo {
   return { source, id: null, self: false, state: "silent", since, until: null, reason: null };
 }
 
-/** The two clocks tell the same here. */
+/** Calls `watch.look` with the same time on both clocks. */
 function look(watch: QuorumWatch, tally: Tally, now: number): string | undefined {
   return watch.look(tally, now, now);
 }

@@ -1,6 +1,6 @@
 /**
- * Members of two minor versions in one cluster, as in a rolling upgrade. What the later one adds is what a later version may add: flags,
- * fields behind all others, and kinds of messages.
+ * Tests two minor versions in one cluster, as in a rolling upgrade. The newer version makes the permitted additions:
+ * flags, trailing fields and message kinds.
  */
 
 import { assertEquals, assertGreater } from "@std/assert";
@@ -31,13 +31,13 @@ function withChecksum(body: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** What a member of the next minor version would send instead, and beside it. */
+/** Returns the datagram as the next minor version would send it, plus one of an unknown kind. */
 function later(datagram: Uint8Array): Uint8Array[] {
   const body = new Uint8Array(datagram.length - CHECKSUM_BYTES + 3);
   body.set(datagram.subarray(0, -CHECKSUM_BYTES));
   body[3] = 1;
   const kind = body[BODY];
-  // A flag of a ping or an ack that means nothing yet stands behind the nonce, and the cookie of an ack.
+  // Set an unassigned flag. The flags follow the nonce in a ping, and the nonce and cookie in an ack.
   const flags = BODY + 1 + INTEGER_BYTES + (kind === ACK ? BOOT_BYTES : 0);
   if (kind === PING || kind === ACK) body[flags]! |= 0x80;
   body.set([1, 2, 3], body.length - 3);
@@ -57,7 +57,7 @@ class Hub {
   readonly #handlers = new Map<string, DatagramHandlers>();
   readonly members: Member[];
 
-  /** Those in `upgraded` are of the later version. */
+  /** Starts the members. Those in `upgraded` use the newer version. */
   constructor(addresses: readonly string[], upgraded: ReadonlySet<string>) {
     this.members = addresses.map((source, index) => this.#start(source, addresses, index, upgraded.has(source)));
   }

@@ -1,10 +1,10 @@
 /**
- * What elects one of three processes, and how it is started.
+ * The interface of a benchmarked system that elects one of three processes.
  *
  * @module
  */
 
-/** What cannot be measured here, and why. */
+/** A contender cannot run on this machine. */
 export class UnavailableContenderError extends Error {
   override name = "UnavailableContenderError";
 }
@@ -15,30 +15,30 @@ export interface Program {
   readonly args: readonly string[];
 }
 
-/** What all members of a contender share. */
+/** The environment shared by a contender's members. */
 export interface Stand {
   /** The port of each member, on loopback. */
   readonly ports: readonly number[];
   /** A folder that is removed afterwards. */
   readonly folder: string;
-  /** Starts a server in the place where the members will run; it is ended afterwards. */
+  /** Starts a server on the members' network. It is stopped afterwards. */
   serve(program: Program): Promise<void>;
 }
 
-/** A system that elects. */
+/** A leader election system. */
 export interface Contender {
-  /** As the table has it. */
+  /** The name shown in the table. */
   readonly name: string;
-  /** ms between signs of life. */
+  /** The heartbeat interval in ms. */
   readonly interval: number;
-  /** ms that a lease, a session or a member that is silent lasts. */
+  /** The lease, session or failure detection timeout in ms. */
   readonly timeout: number;
-  /** Something to know of its figures. */
+  /** A note on its results. */
   readonly remark?: string;
   /**
-   * Prepares what the members need; returns how to start the one with this index.
+   * Sets up the members' dependencies. Returns a function that maps a member's index to its command.
    *
-   * @throws {UnavailableContenderError} Where this machine lacks what it takes.
+   * @throws {UnavailableContenderError} If this machine lacks a prerequisite.
    */
   prepare(stand: Stand): Promise<(index: number) => Program>;
 }

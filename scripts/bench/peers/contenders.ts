@@ -1,5 +1,5 @@
 /**
- * What this library is measured beside: what npm and Debian bring, and two programs of Go's most used libraries.
+ * The compared systems: packages from npm and Debian, and two programs built on the most popular Go libraries.
  *
  * @module
  */
@@ -11,16 +11,16 @@ import { INSTALL, NPM } from "../../npm/runtimes.ts";
 import { type Contender, type Program, type Stand, UnavailableContenderError } from "./contender.ts";
 
 const MEMBER = `${ROOT}/scripts/bench/peers/members/member.mjs`;
-/** What is installed and built once for all that need it. */
+/** Cache directory for shared installs and builds. */
 const KEPT = `${ROOT}/tmp/bench_peers`;
 const PEER_PACKAGES = ["democracy@3.1.3", "redlock@5.0.0-beta.2", "ioredis@^5", "etcd3@^1", "pg@^8"];
-/** No user may run Postgres as root. */
+/** Postgres refuses to run as root. */
 const NOBODY = 65_534;
 
 const DEFAULT = { interval: 200, timeout: 1000 };
 const QUICK = { interval: 20, timeout: 100 };
 
-/** Does something the first time, and hands out what came of it. */
+/** Memoizes an async function. */
 function once<Result>(make: () => Promise<Result>): () => Promise<Result> {
   let made: Promise<Result> | undefined;
   return () => made ??= make();
@@ -105,7 +105,7 @@ const REDLOCK: Contender = {
   },
 };
 
-/** etcd grants no session of less than two seconds, whatever it is asked for. */
+/** etcd enforces a minimum session of two seconds. */
 const ETCD_TIMEOUT = 2000;
 
 const ETCD: Contender = {
@@ -194,7 +194,7 @@ const MEMBERLIST: Contender = {
   prepare: inGo("memberlist", { interval: DEFAULT.interval }),
 };
 
-/** All of them, in the order of the table. */
+/** All contenders, in table order. */
 export const CONTENDERS: readonly Contender[] = [
   ours(DEFAULT, "Node"),
   ours(DEFAULT, "Deno"),

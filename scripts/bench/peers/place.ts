@@ -1,5 +1,5 @@
 /**
- * Where a contender's processes run: in a network namespace of their own where there can be one, so that their datagrams can be counted.
+ * Runs each contender in its own network namespace if possible, so that its packets can be counted.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import type { Program } from "./contender.ts";
 
 let made = 0;
 
-/** A network that only one contender uses, or that of this machine. */
+/** A private network namespace, or the host network. */
 export class Place {
   readonly #name: string | undefined;
 
@@ -17,7 +17,7 @@ export class Place {
     this.#name = name;
   }
 
-  /** Makes a network namespace, where this is Linux, somebody may and `ip` is there. */
+  /** Creates a network namespace if running as root on Linux with `ip` installed. */
   static async make(): Promise<Place> {
     if (Deno.build.os !== "linux" || Deno.uid() !== 0) return new Place(undefined);
     const name = `democracy-peers-${Deno.pid}-${made++}`;
@@ -33,13 +33,13 @@ export class Place {
     return place;
   }
 
-  /** The same program, to be run here. */
+  /** Wraps a command to run on this network. */
   within({ program, args }: Program): Program {
     if (this.#name === undefined) return { program, args };
     return { program: "ip", args: ["netns", "exec", this.#name, program, ...args] };
   }
 
-  /** How many packets were sent here so far; undefined where others send, too. */
+  /** Returns the packets sent so far, or undefined on the shared host network. */
   async packets(): Promise<number | undefined> {
     if (this.#name === undefined) return undefined;
     const { stdout } = await capture("ip", ["-n", this.#name, "-s", "-j", "link", "show", "dev", "lo"]);

@@ -1,5 +1,5 @@
 /**
- * What was measured, as a table and as a picture.
+ * Renders the results as a table and a chart.
  *
  * @module
  */
@@ -9,14 +9,17 @@ import { table } from "../../harness/table.ts";
 import type { Contender } from "./contender.ts";
 import type { Outcome } from "./scenes.ts";
 
-/** A contender and what came of it. */
+/** A contender and its results. */
 export interface Row {
   readonly contender: Contender;
-  /** All runs of it together. */
+  /** The combined results of all rounds. */
   readonly outcome: Outcome;
 }
 
-/** As measured by the project on 2026-11-25, which is not repeated here: client-go needs an API server, and leases of whole seconds. */
+/**
+ * Results that the project measured on 2026-11-25. They are not rerun, because client-go needs an API server and
+ * whole-second leases.
+ */
 const QUOTED = [[
   "client-go 15/10/2 s (2026-11-25)",
   "15000/10000",
@@ -49,7 +52,7 @@ function wrong(values: readonly number[]): string {
   return values.length === 0 ? "-" : `${times.length} of ${values.length}${most}`;
 }
 
-/** The table, line by line. Medians; times in ms; CPU, memory and packets of one member that does not lead. */
+/** Returns the table's lines. Values are medians and times are in ms. CPU, memory and packets are per follower. */
 export function tableOf(rows: readonly Row[]): string[] {
   const cells = rows.map(({ contender: { name, interval, timeout }, outcome }) => [
     ...[name, `${interval}/${timeout}`, middle(outcome.coldStart), spread(outcome.crash), spread(outcome.stop)],
@@ -85,7 +88,7 @@ function panel(rows: readonly Row[], { title, read, color }: (typeof PANELS)[num
   return `<text x="${label}" y="${top + 22}" font-weight="bold">${title}</text>${bars.join("")}`;
 }
 
-/** The picture: bars for a crash, a stop and the cost. */
+/** Returns a bar chart of crash failover, graceful stop and cost. */
 export function chartOf(rows: readonly Row[]): string {
   const height = CHART.top + rows.length * (CHART.bar + CHART.gap) + 16;
   const panels = PANELS.map((each, index) => panel(rows, each, index * height));

@@ -8,20 +8,20 @@ import { readLines } from "../../harness/lines.ts";
 import { until } from "../../harness/waiting.ts";
 import type { Program } from "./contender.ts";
 
-/** What a member answered to the question whether it leads. */
+/** The result of a member's leadership check. */
 export interface Answer {
-  /** ms since 1970. */
+  /** The time in Unix ms. */
   readonly at: number;
   readonly leads: boolean;
-  /** Whether the process had been stopped before it. */
+  /** Whether the process had just resumed from a pause. */
   readonly woke: boolean;
 }
 
-/** ms that a member may take to start, on a busy machine. */
+/** Startup timeout in ms, sized for a busy machine. */
 const START = 30_000;
-/** ms that a member may take to end in good order. */
+/** Graceful shutdown timeout in ms. */
 const FAREWELL = 10_000;
-/** Characters of what a member wrote to standard error. */
+/** Characters of stderr to keep. */
 const KEPT_COMPLAINT = 2000;
 
 const encoder = new TextEncoder();
@@ -29,7 +29,7 @@ const encoder = new TextEncoder();
 /** One member. */
 export class Rival {
   readonly pid: number;
-  /** In the order in which they were given. */
+  /** In chronological order. */
   readonly answers: Answer[] = [];
   #isReady = false;
   #hasEnded = false;
@@ -53,30 +53,30 @@ export class Rival {
     });
   }
 
-  /** Whether it leads, as it said last. */
+  /** Whether it last reported leading. */
   get leads(): boolean {
     return !this.#hasEnded && this.answers.at(-1)?.leads === true;
   }
 
-  /** Resolves when it takes part. */
+  /** Resolves once it has joined the election. */
   async started(): Promise<void> {
     await until("a member has started", () => this.#isReady || this.#hasEnded, START);
     if (!this.#isReady) throw new Error(`A member ended before it took part: ${this.#complaint.trim()}`);
   }
 
-  /** Ends the asking: from now on the process does nothing but take part. */
+  /** Stops polling, so that the process runs only the election. */
   async rest(): Promise<void> {
     await this.#stdin.write(encoder.encode("rest\n"));
   }
 
-  /** Tells it to end in good order, and returns when that was, in ms since 1970. Does not wait. */
+  /** Requests a graceful stop without waiting for it. Returns the request time in Unix ms. */
   async stop(): Promise<number> {
     const at = Date.now();
     await this.#stdin.write(encoder.encode("stop\n"));
     return at;
   }
 
-  /** Sends a signal, and returns when that was, in ms since 1970. */
+  /** Sends a signal and returns the time in Unix ms. */
   signal(name: Deno.Signal): number {
     const at = Date.now();
     this.#child.kill(name);

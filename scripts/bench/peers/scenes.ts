@@ -1,5 +1,5 @@
 /**
- * What happens to an election of three processes, and what is measured.
+ * Scenarios and measurements for a three-process election.
  *
  * @module
  */
@@ -12,39 +12,39 @@ import { type Answer, Rival } from "./rival.ts";
 import { usageOf } from "./usage.ts";
 
 const MEMBERS = 3;
-/** ms beside its own timeout that a contender may take to agree on one leader. */
+/** Time allowed for agreeing on a leader, in ms. */
 const AGREEMENT = 60_000;
-/** ms that a leader is stopped at least after it was replaced: members tell that they were stopped from 500 ms on. */
+/** Minimum time that a replaced leader stays paused, in ms. Members detect pauses of 500 ms or more. */
 const PAUSE = 1000;
-/** ms that one member alone has to lead before that counts as agreement. */
+/** How long a member must be the only leader to count as agreement, in ms. */
 const CALM = 200;
 
-/** How often, and for how long. */
+/** Repetition counts and durations. */
 export interface Effort {
   readonly starts: number;
   readonly crashes: number;
   readonly stops: number;
   readonly pauses: number;
-  /** ms before the cost is measured, and of the measurement. */
+  /** Warm-up and measurement durations, in ms. */
   readonly warmUp: number;
   readonly steady: number;
 }
 
-/** What came of it. Times in ms. */
+/** Measured results. Times are in ms. */
 export interface Outcome {
-  /** From the last member's start to the first that leads. */
+  /** From the last member's start to the first leader. */
   readonly coldStart: number[];
-  /** From SIGKILL of the leader to another that leads. */
+  /** From the leader's SIGKILL to a new leader. */
   readonly crash: number[];
-  /** From the word to end to another that leads. */
+  /** From the stop command to a new leader. */
   readonly stop: number[];
-  /** After SIGCONT of a leader that was replaced: how long it and another both say that they lead. NaN: it was not replaced. */
+  /** How long two members both report leading after a replaced leader resumes. NaN if it was not replaced. */
   readonly wrong: number[];
-  /** ms of CPU in a second, of each member that does not lead. */
+  /** CPU ms per second for each follower. */
   readonly cpu: number[];
-  /** MiB of each member. */
+  /** Memory per member, in MiB. */
   readonly memory: number[];
-  /** Packets in a second, of all together, servers included, divided by the members. */
+  /** Total packets per second, including servers, divided by the number of members. */
   readonly packets: number[];
 }
 
@@ -64,13 +64,13 @@ class Election {
     await Promise.all(this.rivals.map((rival) => rival.started()));
   }
 
-  /** Starts the member anew that has this index, and waits until it takes part. */
+  /** Restarts a member and waits until it has joined. */
   async restart(rival: Rival): Promise<void> {
     await rival.end();
     await this.#spawn(this.rivals.indexOf(rival)).started();
   }
 
-  /** Waits until one of them leads, the others do not, and that stays so. */
+  /** Waits for a single stable leader. */
   async agreed(): Promise<Rival> {
     const end = performance.now() + AGREEMENT;
     while (performance.now() < end) {
@@ -83,7 +83,7 @@ class Election {
     throw new Error(`Nobody led alone for ${AGREEMENT} ms`);
   }
 
-  /** The first answer of another that it leads, after this time. */
+  /** Returns another member's first report of leading after the given time. */
   async successor(leader: Rival, after: number, patience = AGREEMENT): Promise<Answer> {
     let found: Answer | undefined;
     await until("another leads", () => {
@@ -154,7 +154,7 @@ async function pause(election: Election, timeout: number, { wrong }: Outcome): P
     wrong.push(0);
     return;
   }
-  // It may stay the leader, and those that replaced it give way.
+  // The resumed member may stay leader while its replacement steps down.
   await until("one of them leads alone", () => election.rivals.filter(({ leads }) => leads).length === 1, AGREEMENT);
   wrong.push(Math.max(...election.rivals.map(({ answers }) => answers.at(-1)?.at ?? 0)) - first.at);
 }
@@ -187,9 +187,9 @@ async function endServers(servers: readonly Deno.ChildProcess[]): Promise<void> 
 }
 
 /**
- * Lets a contender play all scenes, one after the other, with processes of its own.
+ * Runs all scenarios for a contender in sequence, with its own processes.
  *
- * @throws {UnavailableContenderError} Where this machine lacks what it takes.
+ * @throws {UnavailableContenderError} If this machine lacks a prerequisite.
  */
 export async function play(contender: Contender, effort: Effort): Promise<Outcome> {
   const place = await Place.make();
@@ -218,7 +218,7 @@ export async function play(contender: Contender, effort: Effort): Promise<Outcom
           await sleep(contender.timeout);
         }
       }
-      // A member that was started anew takes part fully after a lease.
+      // A restarted member participates fully after one lease.
       const calm = () => sleep(contender.timeout + contender.interval);
       for (let time = 0; time < effort.crashes; time++) await calm().then(() => crash(election, outcome));
       for (let time = 0; time < effort.stops; time++) await calm().then(() => stop(election, outcome));

@@ -1,21 +1,21 @@
 /**
- * What a process costs, as Linux counts it.
+ * Reads a process's resource usage on Linux.
  *
  * @module
  */
 
-/** What a process has taken so far. */
+/** A process's resource usage so far. */
 export interface ProcessUsage {
-  /** ms of CPU, of all of its threads. */
+  /** CPU time of all threads, in ms. */
   readonly cpu: number;
-  /** MiB in memory. */
+  /** Resident memory in MiB. */
   readonly memory: number;
 }
 
-/** ms of one tick of `/proc/PID/stat`, which is 100 Hz on every Linux that Deno or Node runs on. */
+/** Length of a `/proc/PID/stat` tick in ms. It is 100 Hz on every Linux that runs Deno or Node. */
 const TICK = 10;
 
-/** Reads what a process takes; undefined where there is no `/proc`. */
+/** Reads a process's usage. Returns undefined if `/proc` is unavailable. */
 export async function usageOf(pid: number): Promise<ProcessUsage | undefined> {
   try {
     const stat = await Deno.readTextFile(`/proc/${pid}/stat`);

@@ -1,16 +1,16 @@
 /**
- * What `deno task bench --scale` is asked for.
+ * Arguments of `deno task bench --scale`.
  *
  * @module
  */
 
-/** What to measure, and how. */
+/** Parsed command-line arguments. */
 export interface ScaleBenchArguments {
   readonly help: boolean;
   /** Sizes, from small to large. */
   readonly members: readonly number[];
   readonly processes: number;
-  /** ms. */
+  /** Durations in ms. */
   readonly warmUp: number;
   readonly window: number;
   readonly out: string;
@@ -45,7 +45,7 @@ const DEFAULTS: ScaleBenchArguments = {
 
 const QUICK: ScaleBenchArguments = { ...DEFAULTS, members: [5, 10, 20], warmUp: 1000, window: 2000 };
 
-/** Reads the arguments. Throws a RangeError that says what is wrong. */
+/** Parses the arguments. Throws a RangeError if they are invalid. */
 export function parseScaleBench(args: readonly string[]): ScaleBenchArguments {
   const given = new Map<string, string>();
   const flags = new Set<string>();

@@ -1,5 +1,5 @@
 /**
- * The axes of a chart: where values stand, and which of them are written there.
+ * Chart axes: scales and ticks.
  *
  * @module
  */
@@ -8,7 +8,7 @@
 export interface Axis {
   readonly label: string;
   readonly scale: "linear" | "log";
-  /** Written there, in place of round numbers. */
+  /** Explicit ticks to use instead of round numbers. */
   readonly ticks?: readonly number[];
 }
 
@@ -17,16 +17,16 @@ export interface Span {
   readonly low: number;
   readonly high: number;
   readonly ticks: readonly number[];
-  /** Where a value stands, from 0 to 1. */
+  /** Maps a value to a position from 0 to 1. */
   place(value: number): number;
 }
 
 const STEPS = [1, 2, 5, 10];
 const WANTED_TICKS = 5;
-/** More decades than these are marked by their powers of ten alone. */
+/** Axes that span more decades have ticks only at powers of ten. */
 const DETAILED_DECADES = 3;
 
-/** The bounds and ticks that some values need. */
+/** Computes bounds and ticks for the values. */
 export function spanOf({ scale, ticks }: Axis, values: readonly number[]): Span {
   const finite = values.filter((value) => Number.isFinite(value) && (scale === "linear" || value > 0));
   const [least, most] = finite.length === 0 ? [1, 10] : [Math.min(...finite), Math.max(...finite)];
@@ -60,7 +60,7 @@ function logTicks(low: number, high: number): number[] {
   return ticks;
 }
 
-/** The next of 1, 2 and 5 times a power of ten. */
+/** Rounds up to 1, 2 or 5 times a power of ten. */
 function roundStep(value: number): number {
   if (!(value > 0)) return 1;
   const power = 10 ** Math.floor(Math.log10(value));
@@ -76,7 +76,7 @@ function roundDown(value: number): number {
   return power * (STEPS.findLast((step) => step * power <= value * 1.001) ?? 1);
 }
 
-/** A number as it is written at an axis. */
+/** Formats a tick label. */
 export function tickText(value: number): string {
   if (value >= 1e6) return `${Number((value / 1e6).toPrecision(3))} M`;
   if (value >= 10_000) return `${Number((value / 1000).toPrecision(3))} k`;

@@ -1,5 +1,5 @@
 /**
- * Charts of lines as SVG, readable on light and dark ground, as files of their own and inside a page.
+ * SVG line charts that work in light and dark themes, standalone or inline.
  *
  * @module
  */
@@ -10,14 +10,14 @@ import { type Axis, type Span, spanOf, tickText } from "./axis.ts";
 export interface Series {
   readonly name: string;
   readonly points: readonly (readonly [x: number, y: number])[];
-  /** Not measured: drawn with dashes and without marks. */
+  /** Marks a computed series, which is drawn dashed and without markers. */
   readonly formula?: boolean;
 }
 
 /** A chart. */
 export interface Chart {
   readonly title: string;
-  /** For those who do not see it. */
+  /** Text for screen readers. */
   readonly description: string;
   readonly x: Axis;
   readonly y: Axis;
@@ -28,7 +28,7 @@ const WIDTH = 720;
 const HEIGHT = 420;
 const AREA = { left: 76, right: 20, top: 82, bottom: 58 };
 const INNER = { width: WIDTH - AREA.left - AREA.right, height: HEIGHT - AREA.top - AREA.bottom };
-/** About the width of a letter of the legend. */
+/** Approximate character width in the legend. */
 const LETTER = 7.8;
 const LEGEND = { y: 58, swatch: 26, gap: 22 };
 const MARKS = 4;
@@ -50,7 +50,7 @@ const STYLE = `
 }
 `;
 
-/** Draws a chart. The ids of its texts begin with `name`, so that a page may hold several. */
+/** Draws a chart. Element ids are prefixed with `name`, so a page can contain several charts. */
 export function drawChart(name: string, { title, description, x, y, series }: Chart): string {
   const points = series.flatMap((each) => each.points);
   const [across, up] = [spanOf(x, points.map(([value]) => value)), spanOf(y, points.map(([, value]) => value))];
@@ -117,7 +117,7 @@ function draw({ name, points, formula }: Series, place: number, across: Span, up
   return [line, ...placed.map(({ x, y, text }) => `<g><title>${escapeText(text)}</title>${mark(place, x, y)}</g>`)];
 }
 
-/** Series differ by the shape of their marks, too. */
+/** Draws a marker. Its shape distinguishes the series in addition to color. */
 function mark(place: number, x: number, y: number): string {
   const [left, top] = [fixed(x), fixed(y)];
   switch (place) {
@@ -144,7 +144,7 @@ function fixed(value: number): string {
   return String(Number(value.toFixed(1)));
 }
 
-/** Text that means nothing to a parser of HTML or XML. */
+/** Escapes text for HTML and XML. */
 export function escapeText(text: string): string {
   return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;").replaceAll('"', "&quot;");
 }

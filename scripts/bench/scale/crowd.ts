@@ -1,6 +1,6 @@
 /**
- * A process with many members, each with a socket of its own, which all share the main thread. It is told by stdin what to
- * do, and ends when stdin does.
+ * A process that runs many members on its main thread, each with its own socket. It reads commands from stdin and exits
+ * when stdin closes.
  *
  * @module
  */
@@ -19,7 +19,7 @@ import type {
   CrowdView,
 } from "./crowd_protocol.ts";
 
-/** ms between two members of a process that join: as in a rollout, and not all in one turn of a thread that they share. */
+/** Delay between joins, in ms. It mimics a rollout and avoids starting all members in one event loop turn. */
 const JOIN_PAUSE = 40;
 
 const encoder = new TextEncoder();
@@ -75,7 +75,7 @@ class Crowd {
   }
 }
 
-/** What waits to be collected is nobody's need. */
+/** Measures memory after a collection, to exclude garbage. */
 function measureMemory(): CrowdMemory {
   Reflect.get(globalThis, "gc")?.();
   const { rss, heapUsed } = Deno.memoryUsage();
@@ -87,7 +87,7 @@ function say(line: CrowdLine): void {
   while (bytes.length > 0) bytes = bytes.subarray(Deno.stdout.writeSync(bytes));
 }
 
-/** Lets a member live and die, so that what is loaded and compiled once is not counted with the others. */
+/** Runs a throwaway member to exclude one-time loading and compilation costs. */
 async function warmUp(): Promise<void> {
   await using alone = new Democracy({ source: "127.0.0.1:0", peers: [], isolation: "none", broadcast: false });
   await alone.lead(() => {});

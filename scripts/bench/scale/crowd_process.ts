@@ -9,9 +9,9 @@ import { readLines } from "../../harness/lines.ts";
 import { ROOT } from "../../harness/process.ts";
 import type { CrowdAnswers, CrowdCommand } from "./crowd_protocol.ts";
 
-/** ms that a process may take to end by itself: its members say goodbye. */
+/** Time allowed for the members to leave and the process to exit, in ms. */
 const FAREWELL = 15_000;
-/** ms that a process may take to answer, with members that keep it busy. */
+/** Reply timeout for a busy process, in ms. */
 const CROWD_ANSWER_TIME = 60_000;
 const KEPT_STDERR = 2000;
 
@@ -24,7 +24,7 @@ export class CrowdProcess {
   readonly #conversation: Conversation;
   #stderr = "";
 
-  /** With `profile`, a folder, it writes there where its time went when it ends. */
+  /** If `profile` is set, the process writes a CPU profile to that directory on exit. */
   constructor(name: string, profile: string | undefined) {
     const profiling = profile === undefined ? [] : ["--cpu-prof", `--cpu-prof-dir=${profile}`];
     this.#child = new Deno.Command(Deno.execPath(), {
@@ -46,14 +46,14 @@ export class CrowdProcess {
     void this.#awaitEnd(name);
   }
 
-  /** Tells it to do something. */
+  /** Sends a command and awaits the reply. */
   async ask<Name extends keyof CrowdAnswers>(
     command: Extract<CrowdCommand, { name: Name }>,
   ): Promise<CrowdAnswers[Name]> {
     return await this.#conversation.ask(command, CROWD_ANSWER_TIME) as CrowdAnswers[Name];
   }
 
-  /** Ends it, by its own will if it has any. */
+  /** Asks the process to exit and kills it after a timeout. */
   async end(): Promise<void> {
     this.#stdin.close().catch(() => {});
     const timer = setTimeout(() => this.#child.kill("SIGKILL"), FAREWELL);

@@ -1,11 +1,10 @@
 /**
- * What a process with many members and the script that started it say to each other: one JSON value a line, by stdin and
- * stdout.
+ * The JSON-lines protocol between the script and a multi-member process, over stdin and stdout.
  *
  * @module
  */
 
-/** How to join, for all members of a process. */
+/** Settings for all members of a process. */
 export interface CrowdSettings {
   readonly sources: readonly string[];
   readonly peers: readonly string[];
@@ -21,17 +20,17 @@ export type CrowdCommand =
   | { readonly name: "usage" }
   | { readonly name: "memory" };
 
-/** What the members of one process see. */
+/** The combined view of one process's members. */
 export interface CrowdView {
-  /** The fewest members that one of them sees, itself included. */
+  /** The smallest cluster size that any member sees, including itself. */
   readonly fewest: number;
-  /** The ids of the leaders they follow, each once; null for nobody. */
+  /** The distinct leader ids that they see. Null means no leader. */
   readonly leaders: readonly (string | null)[];
   /** Members removed by any of them since the start. */
   readonly removals: number;
 }
 
-/** What one member has sent and received since its start. */
+/** A member's traffic since it started. */
 export interface MemberTraffic {
   readonly id: string;
   readonly sent: number;
@@ -40,23 +39,23 @@ export interface MemberTraffic {
   readonly dropped: number;
 }
 
-/** What a process has used since its start. */
+/** A process's resource usage since it started. */
 export interface CrowdUsage {
-  /** ms since its start. */
+  /** Uptime in ms. */
   readonly at: number;
-  /** ms of a core, in user and system mode. */
+  /** User and system CPU time, in ms. */
   readonly cpu: number;
   readonly members: readonly MemberTraffic[];
 }
 
-/** What a process needs, in bytes, after a garbage collection. */
+/** Memory usage after a garbage collection, in bytes. */
 export interface CrowdMemory {
   readonly rss: number;
   /** Objects in use. */
   readonly heap: number;
 }
 
-/** What is answered to each command. */
+/** The reply to each command. */
 export interface CrowdAnswers {
   readonly join: { readonly joined: number };
   readonly look: CrowdView;

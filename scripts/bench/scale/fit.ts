@@ -1,19 +1,19 @@
 /**
- * Sums of terms that explain measured values.
+ * Linear regression.
  *
  * @module
  */
 
 /**
- * The factors of the terms whose sum comes nearest to the values, by least squares; undefined when the values do not tell
- * them apart. Each row has the terms of one value.
+ * Returns the least-squares coefficients, or undefined if the system is underdetermined. Each row holds the terms for
+ * one value.
  */
 export function factorsOf(rows: readonly (readonly number[])[], values: readonly number[]): number[] | undefined {
   const size = rows[0]?.length ?? 0;
   if (rows.length < size || size === 0) return undefined;
   const sum = (read: (row: readonly number[], index: number) => number): number =>
     rows.reduce((total, row, index) => total + read(row, index), 0);
-  // The normal equations, with their right sides as a last column.
+  // The normal equations as an augmented matrix.
   const matrix = Array.from({ length: size }, (_, line) => [
     ...Array.from({ length: size }, (_, column) => sum((row) => row[line]! * row[column]!)),
     sum((row, index) => row[line]! * values[index]!),
@@ -21,7 +21,7 @@ export function factorsOf(rows: readonly (readonly number[])[], values: readonly
   return solve(matrix);
 }
 
-/** Gauss's elimination, the largest pivot first. */
+/** Gaussian elimination with partial pivoting. */
 function solve(matrix: number[][]): number[] | undefined {
   const size = matrix.length;
   for (let step = 0; step < size; step++) {

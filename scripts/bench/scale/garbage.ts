@@ -1,28 +1,28 @@
 /**
- * What a datagram leaves behind for the garbage collector, in the library and in the sockets.
+ * Measures garbage per datagram in the library and in the sockets.
  *
  * @module
  */
 
 import { capture } from "../../harness/process.ts";
 
-/** Nothing may be collected while it is counted. */
+/** V8 flags that prevent collections during a measurement. */
 export const GARBAGE_FLAGS = "--expose-gc,--min-semi-space-size=128,--max-semi-space-size=128";
 
-/** ms. */
+/** Probe timeout in ms. */
 const LIMIT = 300_000;
 
-/** Bytes on V8's heap that each datagram leaves behind; what the runtime allocates elsewhere is not in it. */
+/** Bytes allocated on the V8 heap per datagram. Off-heap allocations are excluded. */
 export interface Garbage {
-  /** Core, wire format and the copy that is sent, with their share of what happens once in an interval. */
+  /** The core, the codec and the outgoing copy, including amortized per-interval work. */
   readonly library: number;
-  /** The same with a secret, nearly all of it by node:crypto. */
+  /** The same with encryption. Nearly all of it comes from node:crypto. */
   readonly sealed: number;
   /** A bare node:dgram that receives a datagram and sends one. */
   readonly sockets: number;
 }
 
-/** Measures it in processes of their own, with as many members in steady state. */
+/** Measures garbage in a subprocess, with this many members in steady state. */
 export async function garbageOf(members: number): Promise<Garbage> {
   const script = "scripts/bench/scale/garbage_probe.ts";
   const flags = ["--allow-env", "--allow-read", "--allow-net=127.0.0.1", `--v8-flags=${GARBAGE_FLAGS}`];
@@ -33,7 +33,7 @@ export async function garbageOf(members: number): Promise<Garbage> {
   return JSON.parse(stdout);
 }
 
-/** All of it, and how it compares. */
+/** Summarizes and compares the results. */
 export function tellGarbage({ library, sealed, sockets }: Garbage): string {
   return `A datagram leaves ${library.toFixed(0)} bytes on the heap behind in the library, and ${
     sockets.toFixed(0)

@@ -1,6 +1,6 @@
 /**
- * What a datagram leaves behind for the garbage collector: `garbage_probe.ts N`, started by {@linkcode garbageOf}. First the
- * core and the wire format of N members in steady state, without sockets; then sockets without them.
+ * Measures garbage per datagram: `garbage_probe.ts N`, started by {@linkcode garbageOf}. It first runs the core and
+ * codec of N members in steady state without sockets, then sockets alone.
  *
  * @module
  */
@@ -18,11 +18,11 @@ import { median } from "../../harness/statistics.ts";
 import { DEFAULT_TIMING } from "../../harness/stand.ts";
 import { type Garbage, GARBAGE_FLAGS } from "./garbage.ts";
 
-/** The simulated ms, and the datagrams, until V8 has compiled all; and those that are counted. */
+/** JIT warm-up and measurement windows, in simulated ms (in datagrams for sockets). */
 const LIBRARY = { warmUp: 480_000, window: 20_000 };
 const SEALED = { warmUp: 120_000, window: 2000 };
 const SOCKETS = { warmUp: 3000, window: 100 };
-/** Times that each is counted; the median is told, because V8 may collect after all. */
+/** Repetitions per measurement. The median is reported, because V8 may still collect. */
 const TIMES = 5;
 const RUMOR_BYTES = 900;
 
@@ -36,7 +36,7 @@ interface Node {
 export class Village {
   readonly #nodes: Node[];
   readonly #byAddress: ReadonlyMap<string, Node>;
-  /** Datagrams on their way. Places are used again, so that the probe itself leaves little behind. */
+  /** Datagrams in flight. Slots are reused to minimize the probe's own garbage. */
   readonly #receivers: Node[] = [];
   readonly #senders: Node[] = [];
   readonly #datagrams: Outgoing[] = [];
@@ -173,7 +173,7 @@ async function measureLibrary(
   });
 }
 
-/** Two sockets that answer each other at once, with as much as a heartbeat. */
+/** Measures two sockets that echo heartbeat-sized datagrams. */
 async function measureSockets(): Promise<number> {
   const sockets = [createSocket("udp4"), createSocket("udp4")] as const;
   for (const socket of sockets) {

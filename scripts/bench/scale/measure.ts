@@ -1,5 +1,5 @@
 /**
- * A cluster of a certain size in some processes, for as long as it takes to know what a member costs.
+ * Runs a cluster across several processes to measure per-member cost.
  *
  * @module
  */
@@ -10,45 +10,45 @@ import { capture } from "../../harness/process.ts";
 import { CrowdProcess } from "./crowd_process.ts";
 import type { CrowdMemory, CrowdUsage, CrowdView } from "./crowd_protocol.ts";
 
-/** How to measure. */
+/** Settings of one measurement. */
 export interface MeasureSettings {
   readonly members: number;
-  /** At most so many; no process is without a member. */
+  /** The maximum number of processes. Each has at least one member. */
   readonly processes: number;
   readonly interval: number;
   readonly timeout: number;
-  /** ms between the agreement of all and the measurement, and ms of that. */
+  /** The warm-up after agreement and the measurement window, in ms. */
   readonly warmUp: number;
   readonly window: number;
-  /** ms that it may take until all see all. */
+  /** Time allowed for cluster formation, in ms. */
   readonly patience: number;
   /** A folder for the profiles of the processes. */
   readonly profile?: string;
 }
 
-/** What a member costs in a cluster of that size, in steady state. */
+/** Steady-state cost per member at one cluster size. */
 export interface Measurement {
   readonly members: number;
   readonly processes: number;
-  /** ms until all saw all and followed one leader; undefined when that did not come. */
+  /** Time until all members saw each other and one leader, in ms. Undefined on timeout. */
   readonly formation: number | undefined;
-  /** Sent, of each member but the leader, and of the leader; a second. */
+  /** Send rates per second, for each follower and for the leader. */
   readonly packets: readonly number[];
   readonly bytes: readonly number[];
   readonly leaderPackets: number;
   readonly leaderBytes: number;
-  /** ms of a core, a second and member. */
+  /** CPU ms per second per member. */
   readonly cpu: number;
   /** Cores that all members together kept busy. */
   readonly cores: number;
-  /** Programs that wanted a core before this began: what is starved by others is not carried either. */
+  /** System load before the run. Competing load can also make a size fail. */
   readonly load: number;
-  /** Members removed by others, though all ran; and the share of the datagrams that did not arrive. */
+  /** Removals of live members, and the fraction of datagrams lost. */
   readonly removals: number;
   readonly lost: number;
-  /** Bytes that a member of such a cluster remembers, by a simulation. */
+  /** Bytes of state per member, measured in a simulation. */
   readonly state: number;
-  /** Bytes that the members added to their processes, for each member: objects in use, and memory of the process. */
+  /** Heap and resident bytes added per member. */
   readonly heap: number;
   readonly rss: number;
   /** The measured window of each process, in ms since its start. */
@@ -56,10 +56,10 @@ export interface Measurement {
 }
 
 const LOOK_EVERY = 250;
-/** ms that it may take to simulate a cluster until it is at rest. */
+/** Timeout for simulating a cluster to its steady state, in ms. */
 const PROBE_LIMIT = 600_000;
 
-/** Measures one size. The processes are ended whatever happens. */
+/** Measures one size. Always stops the processes. */
 export async function measure(settings: MeasureSettings): Promise<Measurement> {
   const state = await stateOf(settings.members);
   const count = Math.min(settings.processes, settings.members);
@@ -113,7 +113,7 @@ async function stateOf(members: number): Promise<number> {
   return JSON.parse(stdout).bytes;
 }
 
-/** The one leader whom all follow once all see all; undefined when it has not come to that by `end`. */
+/** Waits until all members see each other and one leader. Returns its id, or undefined at `end`. */
 async function agreement(look: () => Promise<CrowdView[]>, members: number, end: number): Promise<string | undefined> {
   while (performance.now() < end) {
     const views = await look();
@@ -156,7 +156,7 @@ function trafficOf(
     bytes: others.map(({ bytes }) => bytes),
     leaderPackets: chief?.rate ?? NaN,
     leaderBytes: chief?.bytes ?? NaN,
-    // Windows of processes do not begin and end together: a little more may come in than went out.
+    // The processes' windows are not aligned, so received can slightly exceed sent.
     lost: Math.max(0, 1 - total(members, ({ received }) => received) / total(members, ({ sent }) => sent)),
   };
 }

@@ -1,5 +1,5 @@
 /**
- * Where the time of the processes went, by the profiles that V8 writes.
+ * Summarizes V8 CPU profiles.
  *
  * @module
  */
@@ -14,7 +14,7 @@ export interface CpuProfile {
   readonly timeDeltas: readonly number[];
 }
 
-/** Where time went, in ms; what was waited is not in it. */
+/** CPU time in ms, excluding idle time. */
 export interface TimeSpent {
   readonly areas: ReadonlyMap<string, number>;
   readonly functions: ReadonlyMap<string, number>;
@@ -22,7 +22,7 @@ export interface TimeSpent {
 
 const IDLE = "(idle)";
 
-/** The first that fits names the area. */
+/** The first match determines the area. */
 const AREAS: readonly (readonly [part: string, area: string])[] = [
   ["/src/core/", "core"],
   ["/src/wire/", "wire format"],
@@ -49,7 +49,7 @@ export function spend(spent: TimeSpent, profile: CpuProfile, window: { from: num
   const frames = new Map(profile.nodes.map(({ id, callFrame }) => [id, callFrame]));
   let time = 0;
   for (const [index, id] of profile.samples.entries()) {
-    // A delta is the time since the sample before, which is where that one's function was.
+    // A delta is the time since the previous sample, so it belongs to that sample's function.
     time += (profile.timeDeltas[index] ?? 0) / 1000;
     const took = (profile.timeDeltas[index + 1] ?? 0) / 1000;
     const frame = frames.get(id);
@@ -63,7 +63,10 @@ export function spend(spent: TimeSpent, profile: CpuProfile, window: { from: num
   return { areas, functions };
 }
 
-/** The profiles in a folder, each with the window of one process: which is whose does not matter, they are alike. */
+/**
+ * Reads the profiles in a directory and pairs each with a process's window. The windows are similar, so any pairing
+ * works.
+ */
 export async function readProfiles(
   folder: string,
   windows: readonly { readonly from: number; readonly to: number }[],

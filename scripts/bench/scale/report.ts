@@ -1,5 +1,5 @@
 /**
- * What was measured, as charts, a page and lines of a table.
+ * Renders measurements as charts, a page and table rows.
  *
  * @module
  */
@@ -12,12 +12,12 @@ import type { Measurement } from "./measure.ts";
 
 const KIBIBYTE = 1024;
 
-/** Heartbeats a second of a full mesh: a ping to each peer in each interval, and an ack for each. */
+/** Returns heartbeats per second in a full mesh: one ping and one ack per peer per interval. */
 export function fullMesh(members: number, interval: number): number {
   return 2 * (members - 1) / (interval / 1000);
 }
 
-/** Whether all saw all in time, and nobody was removed. */
+/** Whether the cluster formed in time and no member was removed. */
 export function isCarried({ formation, removals }: Measurement): boolean {
   return formation !== undefined && removals === 0;
 }
@@ -55,7 +55,7 @@ function xAxis(measured: readonly Measurement[]): Chart["x"] {
   return { label: "members", scale: "log", ticks: measured.map(({ members }) => members) };
 }
 
-/** The charts, by the names of their files. */
+/** Returns the charts by file name. */
 export function chartsOf(measured: readonly Measurement[], interval: number): Map<string, string> {
   const x = xAxis(measured);
   const points = (read: (measurement: Measurement) => number) =>
@@ -99,22 +99,22 @@ export function chartsOf(measured: readonly Measurement[], interval: number): Ma
   return new Map(charts.map(([name, chart]) => [name, drawChart(name, chart)]));
 }
 
-/** What a member remembers, in bytes: in any cluster, and for each member that it knows. */
+/** A member's state size in bytes: a fixed part and a part per known member. */
 export interface MemoryShares {
   readonly base: number;
   readonly known: number;
 }
 
-/** The shares that explain what was measured; undefined where too few sizes were. */
+/** Fits the memory model. Returns undefined if too few sizes were measured. */
 export function memoryShares(measured: readonly Measurement[]): MemoryShares | undefined {
-  // Of as many sizes as shares, any noise would be explained.
+  // Two parameters would fit any two points, including their noise.
   if (measured.length < 3) return undefined;
   const [base, known] = factorsOf(measured.map(({ members }) => [1, members]), measured.map(({ state }) => state)) ??
     [];
   return base === undefined || known === undefined ? undefined : { base, known };
 }
 
-/** The constants that are stated for memory. */
+/** Describes the fitted memory constants. */
 export function tellMemory(measured: readonly Measurement[]): string {
   const shares = memoryShares(measured);
   if (shares === undefined) return "What a member remembers: too few sizes to tell";
@@ -125,7 +125,7 @@ export function tellMemory(measured: readonly Measurement[]): string {
     "member of its cluster";
 }
 
-/** How much this machine carries. */
+/** Describes the largest cluster that this machine sustained. */
 export function tellCarried(measured: readonly Measurement[], cores: number): string {
   const largest = measured.filter(isCarried).at(-1);
   if (largest === undefined) return `Not even ${measured[0]?.members ?? 0} members were carried`;
@@ -143,7 +143,7 @@ export const PAGE_STYLE = `
   th, td { padding: 0.25rem 0.6rem; text-align: right; border-bottom: 1px solid light-dark(#dfe3ea, #2b3341); }
 `;
 
-/** The page: what was done, the charts, and all figures. */
+/** Renders the report page with the method, charts and figures. */
 export function pageOf(
   measured: readonly Measurement[],
   charts: ReadonlyMap<string, string>,

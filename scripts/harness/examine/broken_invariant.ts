@@ -1,15 +1,15 @@
 /**
- * What it means that a state is impossible.
+ * Invariant violations.
  *
  * @module
  */
 
-/** Something that must hold of a member does not. */
+/** A member violated an invariant. */
 export class BrokenInvariant extends Error {
   override name = "BrokenInvariant";
 }
 
-/** Throws where something does not hold. The text says what should. */
+/** Throws unless `holds` is true. `what` describes the invariant. */
 export function expect(holds: boolean, what: string): void {
   if (!holds) throw new BrokenInvariant(`not so: ${what}`);
 }

@@ -1,6 +1,6 @@
 /**
- * A step of a member, looked at from outside: what it says is well formed, it keeps nothing that it was only lent, and what it is
- * then is possible.
+ * Checks a member's step: its messages are well formed, it retains no borrowed objects, and its resulting state is
+ * valid.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import { keepEffect } from "../keep.ts";
 import { spoilPool, spoilReceived, spoilTold } from "./spoil.ts";
 import { malformed } from "./well_formed.ts";
 
-/** Takes a step. Returns its effects, to be kept. Throws a `BrokenInvariant`. */
+/** Runs and checks a step. Returns effects that are safe to retain, or throws a `BrokenInvariant`. */
 export function takeStep<State>(
   step: (state: State, input: Input) => readonly Effect[],
   state: State,
@@ -26,13 +26,13 @@ export function takeStep<State>(
   const effects: Effect[] = [];
   for (const effect of step(state, input)) {
     const kept = keepEffect(effect);
-    // Another effect must not bring the same object.
+    // Detects effects that share an object.
     spoilTold(effect);
     effects.push(kept);
   }
-  // Where nobody may change it, it is frozen instead.
+  // A message that must not be mutated is frozen instead of poisoned.
   if (input.kind === "packet" && !Object.isFrozen(input.message)) spoilReceived(input.message);
-  // Bugs that are planted do not change what a state is made of.
+  // Mutants have the same state shape as the real core.
   const member = state as unknown as MemberState;
   if (thoroughly) {
     checkEffects(member, effects);
@@ -61,7 +61,7 @@ function checkEffects(state: MemberState, effects: readonly Effect[]): void {
   }
 }
 
-/** What a member says of itself is what it is at the end of the step. */
+/** Checks that a sent status matches the member's state at the end of the step. */
 function checkStatus({ beat, membership, election, ground: { config, now } }: MemberState, status: Status): void {
   const { candidacy, ballot, voting } = election;
   expect(status.beat === beat && status.incarnation === membership.incarnation, "each status has its number");

@@ -1,5 +1,5 @@
 /**
- * What must hold of one member after each step, whatever it was told: from its state alone.
+ * Invariants of a single member's state. They must hold after every step, for any input.
  *
  * @module
  */
@@ -15,7 +15,7 @@ import { checkMembership } from "./membership_invariants.ts";
 import { checkNamed } from "./named_invariants.ts";
 import { BrokenInvariant, expect } from "./broken_invariant.ts";
 
-/** Throws a {@linkcode BrokenInvariant} that says which of them does not hold. */
+/** Throws a {@linkcode BrokenInvariant} that names the violated invariant. */
 export function checkInvariants(state: MemberState): void {
   const { election, membership, ground } = state;
   try {
@@ -48,12 +48,12 @@ function checkCandidacy(self: Election, candidacy: Candidacy): void {
   expect(now < startedAt + leaseLength(config.timeout, config.drift), "a candidacy does not outlive a lease");
   expect(now >= self.voting.quarantineUntil, "who is in quarantine does not stand");
   const isOwn = vote?.boot === config.boot && vote.term === term && isInForce(self, self.ballot);
-  // One that became a voter just now has not voted yet.
+  // A member that just became a voter has not voted yet.
   const votes = self.membership.electorate.votes && candidacy.granted.has(config.address);
   expect(isOwn || !votes, "a candidate has its own vote");
 }
 
-/** Requests are remembered for a timeout, and promises count from when they were sent. */
+/** Checks that requests are kept for one timeout and that grants count from the request's send time. */
 function checkAsking({ asking: { sent, sequence, backings }, ground: { now, config: { timeout } } }: Election): void {
   const newest = [...sent].at(-1);
   expect(newest !== undefined && newest[0] <= sequence, "the newest request is remembered");
@@ -66,19 +66,22 @@ function checkAsking({ asking: { sent, sequence, backings }, ground: { now, conf
   }
 }
 
-/** When the newest request was sent that the voter at an address has acknowledged, if its vote leans on that promise. */
+/** Returns the send time of the newest request that a voter acknowledged, if its vote relies on that promise. */
 function countedFrom(self: Election, { granted }: Candidacy, address: string): SendTime | undefined {
   const [vote, backing] = [granted.get(address), self.asking.backings.get(address)];
   return vote?.boot === backing?.boot && vote?.epoch === backing?.epoch ? backing?.sentAt : undefined;
 }
 
-/** The same of a voter, or of one that left with its vote for this term and is in no list any more: it gives that to nobody else. */
+/**
+ * Like `countedFrom`, but also counts a delisted voter that left after voting in this term, because it cannot vote for
+ * another candidate.
+ */
 function voteOf(self: Election, candidacy: Candidacy, peer: Peer): SendTime | undefined {
   const isKept = peer.leaving && !peer.alive && candidacy.kept.has(peer.boot);
   return isKept ? self.asking.newest : countedFrom(self, candidacy, peer.address);
 }
 
-/** When the lease ends that the grants so far allow: worked out here once more. */
+/** Independently recomputes the lease deadline that the grants allow. */
 function leaseOf(self: Election, candidacy: Candidacy): number {
   const { ground: { config }, membership } = self;
   const own = membership.electorate.votes ? countedFrom(self, candidacy, config.address) : undefined;

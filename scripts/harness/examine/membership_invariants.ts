@@ -1,5 +1,5 @@
 /**
- * What must hold of one member's view of who is there, after each step.
+ * Invariants of a member's membership state, checked after each step.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { MOST_SUSPICIONS, WORST_HEALTH } from "../../../src/core/membership/swim
 import { LIMITS } from "../../../src/limits.ts";
 import { expect } from "./broken_invariant.ts";
 
-/** How many peers there are of each kind. */
+/** Peer counts by state. */
 interface Count {
   alive: number;
   credible: number;
@@ -23,7 +23,7 @@ interface Count {
   departed: number;
 }
 
-/** Throws where something does not hold. */
+/** Throws if an invariant is violated. */
 export function checkMembership(self: Membership): void {
   const count: Count = { alive: 0, credible: 0, absent: 0, suspects: 0, probed: 0, voters: 0, departed: 0 };
   for (const [address, peer] of self.peers) {

@@ -1,5 +1,5 @@
 /**
- * What must hold of the named elections of one member after each step.
+ * Invariants of a member's named elections, checked after each step.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { electorateSize } from "../../../src/core/membership/state.ts";
 import { LIMITS } from "../../../src/limits.ts";
 import { expect } from "./broken_invariant.ts";
 
-/** Throws a `BrokenInvariant` that says which of them does not hold. */
+/** Throws a `BrokenInvariant` that names the violated invariant. */
 export function checkNamed(self: Election): void {
   const { named, stalled, closing, ground: { config } } = self;
   if (named.contests.size === 0) return;
@@ -61,7 +61,7 @@ function isBacked({ asking }: Election, { granted }: Bid, address: string): bool
   return vote !== undefined && vote.boot === known?.boot && vote.epoch === known.epoch;
 }
 
-/** When a lease ends that these voters allow: worked out here once more. */
+/** Independently recomputes the lease deadline that these voters allow. */
 function mostOf({ asking, membership, ground: { config } }: Election, { voters, kept }: SharedLease): number {
   const sent = (address: string): readonly SendTime[] => {
     const isKept = kept.has(address) && membership.peers.get(address)?.leaving === true;

@@ -1,6 +1,6 @@
 /**
- * Objects that come from a pool are used again: whoever keeps one reads what comes later. Here they are made nonsense of as soon as
- * nobody may use them any more, so that it shows at once.
+ * Poisons pooled objects as soon as their lifetime ends. Code that wrongly retains one then fails immediately instead
+ * of reading later data.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import type { Effect } from "../../../src/core/effect.ts";
 import type { Ack, Message, Ping } from "../../../src/core/message/message.ts";
 import type { MessagePool } from "../../../src/core/message/pool.ts";
 
-/** Stands for a text, and for an object. */
+/** Poison values for strings and objects. */
 const SPOILT = "spoilt";
 const WRECK = Object.freeze({ kind: SPOILT });
 
@@ -26,7 +26,7 @@ const PING = { nonce: NaN, hears: SPOILT, request: WRECK, answer: WRECK, gossip:
 const ACK = { nonce: NaN, metadata: SPOILT, cookie: SPOILT, answer: WRECK, gossip: WRECK, voters: WRECK };
 
 function wreck(object: object | undefined, nonsense: object): void {
-  // What is spoilt already was brought twice: its second copy shows that.
+  // An already poisoned object was used twice. Its second copy exposes that.
   if (object !== undefined && object !== WRECK) Object.assign(object, nonsense);
 }
 
@@ -34,7 +34,10 @@ function isHeartbeat(message: Message): message is Ping | Ack {
   return message.kind === "ping" || message.kind === "ack";
 }
 
-/** Spoils a heartbeat that a member was told, but for its rumors, voters, claims and votes: the wire makes new ones, to be kept. */
+/**
+ * Poisons a received heartbeat, except for its rumors, voters, claims and votes. The decoder allocates those, so they
+ * may be retained.
+ */
 export function spoilReceived(message: Message): void {
   if (!isHeartbeat(message)) return;
   const { status, gossip } = message;
@@ -44,7 +47,7 @@ export function spoilReceived(message: Message): void {
   spoilOwn(message);
 }
 
-/** Spoils what an effect brought and no other effect of its step may bring, too. */
+/** Poisons the objects that an effect must not share with other effects of its step. */
 export function spoilTold(effect: Effect): void {
   if (effect.kind === "round-trip") wreck(effect, { ms: NaN });
   if (effect.kind !== "send" || !isHeartbeat(effect.message)) return;
@@ -52,7 +55,7 @@ export function spoilTold(effect: Effect): void {
   wreck(effect, { address: SPOILT, cookie: SPOILT });
 }
 
-/** Spoils what the heartbeats of a step have in common, and what the step handed on within the core. */
+/** Poisons the objects that a step shares between heartbeats or passes around within the core. */
 export function spoilPool({ status, lead, leaderHint }: MessagePool): void {
   wreck(status, STATUS);
   wreck(lead, LEAD);

@@ -1,5 +1,5 @@
 /**
- * What a member says, looked at field by field: nothing may be missing, and nothing left of what an object of a pool said before.
+ * Validates outgoing messages field by field. No field may be missing or left over from a pooled object's previous use.
  *
  * @module
  */
@@ -25,7 +25,7 @@ const REFUSALS: ReadonlySet<unknown> = new Set([
   ...["forgotten", "too-many"],
 ]);
 
-/** The field of a message that no member may say, by its path; undefined where there is none. */
+/** Returns the path of an invalid field, or undefined. */
 export function malformed(message: Message): string | undefined {
   switch (message.kind) {
     case "ping":

@@ -1,6 +1,6 @@
 /**
- * The moves of a walk: which links carry datagrams, who restarts and with what, who resigns, which terms are raised. Each is within what
- * the README calls safe.
+ * The moves of a random walk: link changes, restarts, reconfigurations, resignations and term increases. All stay
+ * within what the README documents as safe.
  *
  * @module
  */
@@ -9,12 +9,12 @@ import type { Machine } from "../machine.ts";
 import type { Random } from "../random.ts";
 import type { World } from "../world.ts";
 
-/** Timeouts after which voters that are gone count no longer. */
+/** Timeouts until removed voters stop counting. */
 const AFTERWARDS = 3;
 
 type Move = <MemberState>(walk: Walk<MemberState>) => void;
 
-/** Every move, and how often it is made in comparison with the others, in a walk that likes it. */
+/** All moves and their relative weights. */
 const MOVES: readonly (readonly [Move, number])[] = [
   [changeLinks, 4],
   [changeSides, 3],
@@ -28,7 +28,7 @@ const MOVES: readonly (readonly [Move, number])[] = [
   [closeOne, 1],
 ];
 
-/** How long it may be until the next move, in ms: parts of an interval, and what matters of a lease. */
+/** Delays between moves, in ms: fractions of an interval and critical points of a lease. */
 const PAUSES: readonly ((random: Random, interval: number, timeout: number) => number)[] = [
   (random, interval) => random.between(0, 0.1) * interval,
   (random, interval) => random.between(0, 1) * interval,
@@ -38,21 +38,24 @@ const PAUSES: readonly ((random: Random, interval: number, timeout: number) => n
   (random, _, timeout) => random.between(0.95, 1.1) * timeout,
 ];
 
-/** What a walk makes of its time. One that does without most moves comes further with the others (Groce et al., Swarm Testing, 2012). */
+/**
+ * The moves and delays that one walk uses. Omitting most moves explores the rest more deeply (Groce et al., Swarm
+ * Testing, 2012).
+ */
 export interface Habits {
-  /** Its moves, each as often as it is made. */
+  /** The moves, repeated according to their weights. */
   readonly moves: readonly Move[];
   readonly pauses: typeof PAUSES;
 }
 
-/** A world, the chance that decides, and the habits of this walk. */
+/** A walk's world, random generator and habits. */
 export interface Walk<MemberState> {
   readonly world: World<MemberState>;
   readonly random: Random;
   readonly habits: Habits;
 }
 
-/** The habits of one walk. */
+/** Picks the habits of one walk. */
 export function habitsOf(random: Random): Habits {
   const known = random.shuffle([...MOVES]).slice(0, random.whole(2, 6));
   return {
@@ -66,12 +69,12 @@ export function move<MemberState>(walk: Walk<MemberState>): void {
   walk.random.pick(walk.habits.moves)(walk);
 }
 
-/** How long it is until the next move, in ms. */
+/** Returns the delay until the next move, in ms. */
 export function pauseAfter<MemberState>({ world: { plan }, random, habits }: Walk<MemberState>): number {
   return random.pick(habits.pauses)(random, plan.interval, plan.timeout);
 }
 
-/** A pattern of connectivity takes the place of the one before. */
+/** Replaces the connectivity pattern. */
 function changeLinks<MemberState>({ world, random }: Walk<MemberState>): void {
   const { machines, network } = world;
   const carries = patternOf(random, machines.length);
@@ -88,7 +91,7 @@ function changeLinks<MemberState>({ world, random }: Walk<MemberState>): void {
   world.fault("links", "network", cut.length === 0 ? "all links carry" : `cut are ${cut.join(" ")}`);
 }
 
-/** A cluster in two parts stays so, but one member changes sides: it may be a new process there, which remembers nothing. */
+/** Moves one member across a partition, possibly restarting it with empty state. */
 function changeSides<MemberState>(walk: Walk<MemberState>): void {
   const { world: { machines, network }, random } = walk;
   const [first, ...others] = machines;
@@ -101,8 +104,8 @@ function changeSides<MemberState>(walk: Walk<MemberState>): void {
 }
 
 /**
- * The leader keeps a bare majority on its side. One of these restarts on the other side, which makes a majority there; before the lease
- * that it granted is over, the leader resigns; and soon others are reached.
+ * Partitions the leader with a bare majority. One of its voters then restarts on the other side, which forms a majority
+ * there. The leader resigns before that voter's grant expires, and the links change soon after.
  */
 function desert<MemberState>(walk: Walk<MemberState>): void {
   const { world, random } = walk;
@@ -125,7 +128,7 @@ function desert<MemberState>(walk: Walk<MemberState>): void {
   timeline.after(resigned + random.between(0, 0.5) * timeout, () => changeLinks(walk));
 }
 
-/** Those of one side reach each other, and the others each other. */
+/** Partitions `side` from the other machines. */
 function cutBetween<MemberState>({ world }: Walk<MemberState>, side: ReadonlySet<Machine<MemberState>>): void {
   const { machines, network } = world;
   for (const from of machines) {
@@ -140,7 +143,7 @@ function cutBetween<MemberState>({ world }: Walk<MemberState>, side: ReadonlySet
   world.fault("sides", "network", `${names(true)} | ${names(false)}`);
 }
 
-/** Which directed links carry datagrams. */
+/** Picks which directed links work. */
 function patternOf(random: Random, size: number): (from: number, to: number) => boolean {
   const one = random.whole(0, size - 1);
   const other = random.whole(0, size - 1);
@@ -149,14 +152,14 @@ function patternOf(random: Random, size: number): (from: number, to: number) => 
   return random.pick<(from: number, to: number) => boolean>([
     () => true,
     () => true,
-    // One hears nobody, is heard by nobody, or both.
+    // One member cannot receive, cannot send, or both.
     (_, to) => to !== one,
     (from) => from !== one,
     (from, to) => from !== one && to !== one,
-    // One direction of one link, or both.
+    // One link is cut in one or both directions.
     (from, to) => from !== one || to !== other,
     (from, to) => !(from === one && to === other || from === other && to === one),
-    // Two sides, a star, or anything.
+    // A partition, a star or random links.
     (from, to) => side[from] === side[to],
     (from, to) => from === one || to === one,
     (from, to) => links[from * size + to]!,
@@ -173,7 +176,7 @@ function restart<MemberState>({ world, random }: Walk<MemberState>, machine: Mac
   world.timeline.after(delay, () => world.start(machine));
 }
 
-/** One of those that have an older configuration gets the latest: it restarts, or is gone. */
+/** Applies the latest configuration to one outdated member by restarting or removing it. */
 function restartNext<MemberState>(walk: Walk<MemberState>): void {
   const { world, random } = walk;
   const behind = world.machines.filter(({ alive, roll }) => alive && roll !== world.enrolment.roll);
@@ -184,12 +187,12 @@ function restartNext<MemberState>(walk: Walk<MemberState>): void {
   if (behind.length === 1) world.enrolment.settlesAt = world.now + AFTERWARDS * world.plan.timeout;
 }
 
-/** Whether a configuration is complete everywhere, so that the next may come. */
+/** Whether the last rollout has finished, so that the next may begin. */
 function isSettled<MemberState>({ world: { machines, enrolment, now } }: Walk<MemberState>): boolean {
   return enrolment.settlesAt <= now && machines.every(({ alive, roll }) => !alive || roll === enrolment.roll);
 }
 
-/** From now on the list is shorter by one; the others restart with it one by one. */
+/** Starts a rollout that removes one member. */
 function shrink<MemberState>(walk: Walk<MemberState>): void {
   const { world, random } = walk;
   const { voters } = world.enrolment.roll;
@@ -201,7 +204,7 @@ function shrink<MemberState>(walk: Walk<MemberState>): void {
   world.fault("shorter list", "rollout", `from now on without ${gone}`);
 }
 
-/** From now on the timeout is shorter; whoever starts withholds its vote for the longest that any member had. */
+/** Starts a rollout of a shorter timeout. The quarantine remains the longest timeout that any member had. */
 function shorten<MemberState>(walk: Walk<MemberState>): void {
   const { world, random } = walk;
   const { timeout } = world.enrolment.roll;
@@ -217,7 +220,7 @@ function resign<MemberState>({ world, random }: Walk<MemberState>): void {
   if (leaders.length > 0) world.command(random.pick(leaders), { kind: "resign" });
 }
 
-/** A token outside has come to the newest, or a little further: terms follow one another from there. */
+/** Simulates an external token at or slightly above the newest term. Later terms are consecutive. */
 function raise<MemberState>({ world, random }: Walk<MemberState>): void {
   if (world.plan.base === undefined) return;
   const newest = Math.max(world.plan.base, ...world.judge.leaderships.map(({ term }) => term));
@@ -226,7 +229,7 @@ function raise<MemberState>({ world, random }: Walk<MemberState>): void {
   world.command(machine, { kind: "advance-term", term: newest + random.whole(0, 2) });
 }
 
-/** A member ends in good order, and another process takes its place. */
+/** Closes a member and starts a replacement. */
 function closeOne<MemberState>({ world, random }: Walk<MemberState>): void {
   const machine = random.pick(world.machines);
   world.command(machine, { kind: "close", graceful: random.chance(0.5) });

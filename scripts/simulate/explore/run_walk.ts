@@ -14,11 +14,11 @@ import { World } from "../world.ts";
 import { habitsOf, move, pauseAfter } from "./moves.ts";
 import { walkPlanOf } from "./walk_plan.ts";
 
-/** Timeouts that the members have before the first move, and that are looked at after the last. */
+/** Timeouts to run before the first move and after the last. */
 const BEFORE = 3;
 const AFTER = 2;
 
-/** Walks; a broken promise is an outcome, not an exception. */
+/** Runs a walk. A violation is returned as an outcome, not thrown. */
 export function runWalk<MemberState>(
   core: Core<MemberState>,
   seed: number,

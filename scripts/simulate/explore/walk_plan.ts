@@ -1,5 +1,5 @@
 /**
- * What the seed of a walk stands for: three or five members that vote, a network without a flaw, and clocks that agree.
+ * Derives a walk's plan from its seed: three or five voters, a reliable network and synchronized clocks.
  *
  * @module
  */
@@ -9,14 +9,14 @@ import { Random } from "../random.ts";
 import type { WorldPlan } from "../world_plan.ts";
 import { FIRST_SEED_WITH_DISKS } from "../disks.ts";
 
-/** Everything that follows from the seed of a walk before its first move. */
+/** The parameters that a walk derives from its seed. */
 export interface WalkPlan extends WorldPlan {
-  /** How many moves are made. */
+  /** The number of moves. */
   readonly moves: number;
 }
 
 const INTERVAL = 100;
-/** ms by which terms are ahead of all clocks where they follow one another. */
+/** How far consecutive terms are ahead of all clocks, in ms. */
 const AHEAD = 21_600_000;
 
 /** Makes the plan of a walk. */
@@ -38,7 +38,7 @@ export function walkPlanOf(seed: number): WalkPlan {
     socketBuffer: 64,
     lateness: random.pick([0, 1]),
     elections: seed % 5 === 4 ? ["invoices", "reports"] : [],
-    // Terms that follow the wall clock are as good as never equal.
+    // Terms based on the wall clock almost never collide.
     base: random.chance(0.7) ? EPOCH + AHEAD : undefined,
   };
 }

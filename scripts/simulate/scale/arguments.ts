@@ -1,5 +1,5 @@
 /**
- * What `deno task simulate --scale` is asked for.
+ * Arguments of `deno task simulate --scale`.
  *
  * @module
  */
@@ -7,7 +7,7 @@
 import type { Extent } from "./experiment.ts";
 import { EXPERIMENTS } from "./experiments.ts";
 
-/** What to run, and how. */
+/** Parsed command-line arguments. */
 export interface ScaleArguments {
   readonly help: boolean;
   readonly only: readonly string[];
@@ -68,7 +68,7 @@ function firstClause(about: string): string {
   return about.split(/[;:]/)[0] ?? about;
 }
 
-/** Reads the arguments. Throws a RangeError that says what is wrong. */
+/** Parses the arguments. Throws a RangeError if they are invalid. */
 export function parseScale(args: readonly string[]): ScaleArguments {
   const only: string[] = [];
   const given = new Map<string, string>();

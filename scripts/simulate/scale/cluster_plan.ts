@@ -1,5 +1,5 @@
 /**
- * Large clusters with nothing extreme about them: the defaults, a local network, clocks that differ a little.
+ * Plans for typical large clusters: default settings, a local network and slight clock skew.
  *
  * @module
  */
@@ -10,20 +10,20 @@ import type { Weather } from "../network.ts";
 import { Random } from "../random.ts";
 import type { WorldPlan } from "../world_plan.ts";
 
-/** ms between heartbeats, and ms without a sign of life: the defaults of the library. */
+/** The library's default interval and timeout, in ms. */
 export const INTERVAL = 200;
 export const TIMEOUT = 1000;
 
 const DRIFT = 0.01;
-/** ms that wall clocks are apart at most, as with NTP. */
+/** Maximum wall clock skew in ms, typical of NTP. */
 const SKEW = 20;
 
-/** The local network, losing a share of the datagrams. */
+/** Returns local network conditions with the given loss rate. */
 export function weatherOf(loss: number): Weather {
   return { loss, duplication: 0, delay: { kind: "uniform", low: 0.1, high: 2 } };
 }
 
-/** The plan of a cluster, which follows from its size and seed; who votes is ruled as for static peers. */
+/** Derives a plan from the size and seed. Voters are chosen as for static peers. */
 export function clusterPlan(members: number, seed: number, lifeguard: boolean): WorldPlan {
   const random = new Random(seed ^ 0x5ca1e);
   return {

@@ -13,12 +13,14 @@ import { Stage } from "./stage.ts";
 
 /** Timeouts after which a crash counts as never noticed, or a leader as never agreed on. */
 const LIMIT = 30;
-/** Timeouts for which the survivors are watched at least. */
+/** Minimum time for observing the survivors, in timeouts. */
 const AFTERMATH = 5;
 const MENDING = 60;
 
 interface Tally {
-  /** Until half of the survivors had removed all of the dead, until all had, and until all followed one new leader. */
+  /**
+   * Times until half of the survivors removed all dead members, until all did, and until all agreed on a new leader.
+   */
   readonly half: number[];
   readonly all: number[];
   readonly leader: number[];
@@ -69,7 +71,7 @@ function noteLeader<MemberState>(stage: Stage<MemberState>, tally: Tally, kept: 
   else tally.leader.push(agreement === undefined ? Infinity : agreement.since - begun);
 }
 
-/** Without a quorum nobody may lead any more. */
+/** Checks that no member leads without a quorum. */
 function noLeader<MemberState>(stage: Stage<MemberState>): void {
   const [leader] = stage.world.judge.believers(stage.now);
   if (leader !== undefined) throw new Failure(stage.now, "minority", `${leader.plan.name} leads without a quorum`);
@@ -94,7 +96,7 @@ function run<MemberState>(core: Core<MemberState>, setting: Setting): Run {
   };
 }
 
-/** A third crashes, and comes back. */
+/** A third of the members crash and restart. */
 export const CORRELATED: Experiment = {
   name: "correlated",
   about:

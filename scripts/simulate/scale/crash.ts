@@ -1,5 +1,5 @@
 /**
- * How long it takes until a crashed member is removed: somewhere, by half of the others, by all.
+ * Measures the time until the first, median and last observer removes a crashed member.
  *
  * @module
  */
@@ -14,12 +14,12 @@ import { Stage } from "./stage.ts";
 
 /** Timeouts after which a crash counts as never noticed. */
 const LIMIT = 30;
-/** Timeouts between a restart and the next crash: enough to be seen by nearly all. */
+/** Timeouts between a restart and the next crash. Nearly all members see the restart by then. */
 const PAUSE = 1.5;
 
 /**
- * Nobody else crashes after so many removals: a large cluster with plain SWIM and loss removes its members half a million
- * times a second, which takes hours to simulate. Who has not noticed by then has not noticed yet.
+ * Stop crashing members after this many removals. With plain SWIM and loss, a large cluster has half a million removals
+ * per second, which takes hours to simulate. Pending detections are reported as "not yet".
  */
 const STORM = 2_000_000;
 
@@ -71,7 +71,7 @@ function run<MemberState>(core: Core<MemberState>, setting: Setting): Run {
     const { victim, ...detection } = crashOne(stage, spared);
     detections.push(detection);
     stage.revive(victim);
-    // Who has just come back may not be known everywhere.
+    // A member that just restarted may not be known everywhere yet.
     spared = victim;
     stage.runFor(PAUSE * TIMEOUT);
   }

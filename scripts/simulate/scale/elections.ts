@@ -1,6 +1,6 @@
 /**
- * Many elections over one membership: how long it takes until all are led, at first and after a crash of the member that leads most, and
- * how evenly they fall.
+ * Measures how quickly many elections get leaders, at startup and after the busiest member crashes, and how evenly they
+ * are distributed.
  *
  * @module
  */
@@ -13,20 +13,20 @@ import { inTimeouts } from "./cells.ts";
 import { clusterPlan, INTERVAL, TIMEOUT } from "./cluster_plan.ts";
 import type { Experiment, Run, Setting, Success } from "./experiment.ts";
 
-/** Elections, on so many members. */
+/** The election counts and cluster sizes to test. */
 const COUNTS = [100, 1000, 10_000];
 const MEMBERS = [3, 5];
-/** Candidacies of one member that wait for votes at once. */
+/** Concurrent candidacies per member. */
 const AT_ONCE = 200;
-/** Timeouts that leads have to settle in, and that are waited for at most. */
+/** The time for rebalancing and the maximum wait, in timeouts. */
 const SETTLING = 10;
 const LIMIT = 60;
-/** Leads that a member gives away in an interval at most. */
+/** Maximum handovers per member per interval. */
 const MOVED = 100;
-/** An examined step looks at each election. */
+/** Check steps rarely, because a full check visits every election. */
 const PACE = 10_000;
 
-/** How many each member leads. */
+/** Returns how many elections each member leads. */
 function sharesOf<MemberState>({ machines, now }: World<MemberState>): number[] {
   return machines.map((machine) => machine.ledAt(now).length);
 }
@@ -35,7 +35,7 @@ function led<MemberState>(world: World<MemberState>): number {
   return sharesOf(world).reduce((sum, share) => sum + share, 0);
 }
 
-/** The ms until all are led. */
+/** Returns the ms until every election has a leader. */
 function untilLed<MemberState>(world: World<MemberState>, elections: number): number {
   const begun = world.now;
   while (led(world) < elections) {
@@ -75,7 +75,7 @@ function run<MemberState>(core: Core<MemberState>, { members, seed, amount }: Se
   };
 }
 
-/** ms within which all have to be led again: as one, and an interval more for each of so many leads. */
+/** Returns the failover bound in ms: that of one election, plus an interval per `AT_ONCE` lost leaderships. */
 function boundOf({ findings: { counts } }: Success): number {
   return TIMEOUT + 2 * INTERVAL + (counts.lost ?? 0) / AT_ONCE * INTERVAL;
 }
@@ -109,7 +109,7 @@ export const ELECTIONS: Experiment = {
           measured: `${inTimeouts(again)} x timeout`,
           met: again <= boundOf(outcome),
         },
-        // Of a hundred the chance decides.
+        // With only a hundred elections, random variation dominates.
         ...amount < 1000 ? [] : [{
           what: `${scene}: the fullest member leads at most 1.25 times the mean`,
           measured: most.toFixed(2),

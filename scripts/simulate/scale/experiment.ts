@@ -1,25 +1,25 @@
 /**
- * What an experiment at scale is: settings to run it in, findings, and a table of them.
+ * The types of a scale experiment: settings, findings and tables.
  *
  * @module
  */
 
 import type { Core } from "../core.ts";
 
-/** One run of one experiment: everything in it follows from this. */
+/** The parameters that fully determine one run. */
 export interface Setting {
   readonly experiment: string;
   readonly members: number;
   /** The share of the datagrams that is lost. */
   readonly loss: number;
-  /** Whether members suspect with care (Lifeguard), or by plain SWIM. */
+  /** Whether failure detection uses Lifeguard or plain SWIM. */
   readonly lifeguard: boolean;
   readonly seed: number;
-  /** How often something is done, or for how many ms something is watched. */
+  /** A count or a duration in ms, depending on the experiment. */
   readonly amount: number;
 }
 
-/** What came of it: samples in ms by name, and counts. */
+/** A run's results: named samples in ms, and counts. */
 export interface Findings {
   readonly values: Readonly<Record<string, readonly number[]>>;
   readonly counts: Readonly<Record<string, number>>;
@@ -30,17 +30,17 @@ export interface Outcome {
   readonly setting: Setting;
   readonly findings: Findings | undefined;
   readonly failure: string | undefined;
-  /** Simulated ms, from the first start on. */
+  /** Total simulated time in ms. */
   readonly simulated: number;
   readonly steps: number;
-  /** Seconds of a core. */
+  /** Running time on one core, in seconds. */
   readonly seconds: number;
 }
 
 /** An outcome with findings. */
 export type Success = Outcome & { readonly findings: Findings };
 
-/** How much to do. */
+/** The scope of the experiments. */
 export interface Extent {
   readonly members: readonly number[];
   /** The sizes at which traffic is counted. */
@@ -49,15 +49,15 @@ export interface Extent {
   readonly seed: number;
   /** How often members crash in each setting. */
   readonly crashes: number;
-  /** How often a third crashes, and the network is cut in halves. */
+  /** Repetitions of the correlated crash and the partition. */
   readonly disasters: number;
   /** Member-hours for which false positives are counted in each setting. */
   readonly memberHours: number;
-  /** Hours for which nobody may be removed at 20 % loss. */
+  /** Hours at 20% loss during which no member may be removed. */
   readonly hours: number;
 }
 
-/** Something to reach. */
+/** A target and its result. */
 export interface Target {
   readonly what: string;
   readonly measured: string;
@@ -75,21 +75,21 @@ export interface Experiment {
   readonly name: string;
   readonly about: string;
   settings(extent: Extent): Setting[];
-  /** Runs one setting; throws a Failure when a promise is broken. */
+  /** Runs one setting. Throws a Failure if a guarantee is violated. */
   run<MemberState>(core: Core<MemberState>, setting: Setting): Run;
   table(outcomes: readonly Success[]): Table;
-  /** What is to be reached, as far as it was measured. */
+  /** Evaluates the targets that these outcomes cover. */
   targets(outcomes: readonly Success[]): Target[];
 }
 
-/** What a run gives. */
+/** The result of a run. */
 export interface Run {
   readonly findings: Findings;
   readonly simulated: number;
   readonly steps: number;
 }
 
-/** Every size with every loss, with Lifeguard and without. */
+/** Returns every combination of size, loss rate and detector. */
 export function grid(
   experiment: string,
   { members, losses, seed }: Pick<Extent, "members" | "losses" | "seed">,

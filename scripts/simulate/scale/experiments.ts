@@ -1,5 +1,5 @@
 /**
- * All experiments at scale, in the order in which they are told.
+ * All scale experiments, in report order.
  *
  * @module
  */
@@ -15,12 +15,12 @@ import { LEADER } from "./leader.ts";
 import { PARTITION } from "./partition.ts";
 import { TRAFFIC } from "./traffic.ts";
 
-/** What can be asked for. */
+/** The available experiments. */
 export const EXPERIMENTS: readonly Experiment[] = [
   ...[TRAFFIC, CRASH, LEADER, CORRELATED, PARTITION, HEALTHY, SLOW, HOUR_LONG, ELECTIONS],
 ];
 
-/** Runs one setting; a broken promise is an outcome, not an exception. */
+/** Runs one setting. A violation is returned as an outcome, not thrown. */
 export function runSetting<MemberState>(core: Core<MemberState>, setting: Setting): Outcome {
   const experiment = EXPERIMENTS.find(({ name }) => name === setting.experiment);
   if (experiment === undefined) throw new RangeError(`Cannot simulate: no experiment "${setting.experiment}"`);

@@ -13,15 +13,15 @@ import { Stage } from "./stage.ts";
 
 const HOUR = 3_600_000;
 
-/** Zero events in so many hours: with 95 % confidence there are fewer than this many in as many. */
+/** If no events are observed, the expected count for that period is below three with 95% confidence. */
 const RULE_OF_THREE = 3;
 
 /** The share of members that is slow, as in the Lifeguard paper. */
 const SLOW_SHARE = 0.1;
 
 /**
- * So many events tell a rate: a setting that has them is not watched any longer than this, in timeouts. A large cluster with
- * plain SWIM and loss removes its members thousands of times a second, which costs hours to simulate and tells no more.
+ * A run stops early once it has this many events and has lasted this many timeouts. With plain SWIM and loss, a large
+ * cluster has thousands of removals per second. Simulating more would take hours without improving the estimate.
  */
 const ENOUGH = { events: 100_000, timeouts: 5 };
 
@@ -64,7 +64,7 @@ function watchFor<MemberState>(core: Core<MemberState>, setting: Setting, slowSh
   };
 }
 
-/** Events for each member-hour; none is told as the bound that zero events leave. */
+/** Formats events per member-hour. Zero is shown with its upper confidence bound. */
 function hourly(events: number, hours: number): string {
   return events > 0 ? rate(events / hours) : `0 (< ${rate(RULE_OF_THREE / hours)})`;
 }
@@ -75,7 +75,7 @@ export interface Tally {
   readonly hours: number;
 }
 
-/** How many times more often the baseline had them; at least, when there were none to compare with. */
+/** Returns the baseline's event rate relative to this one. With zero events, the ratio is a lower bound. */
 export function ratioOf(baseline: Tally, { events, hours }: Tally): { readonly least: number; readonly text: string } {
   const often = baseline.events / baseline.hours;
   if (events > 0) return { least: often / (events / hours), text: `${rate(often / (events / hours))} x` };
@@ -87,7 +87,7 @@ function tallyOf(outcome: Success, name: string): Tally {
   return { events: counted(outcome, name), hours: counted(outcome, "memberHours") };
 }
 
-/** The events of several settings, and as many as their baselines would have had in the same hours. */
+/** Sums the events of several settings and scales their baselines to the same hours. */
 function compare(
   outcomes: readonly Success[],
   all: readonly Success[],
@@ -145,7 +145,7 @@ function duration(memberHours: number): (members: number) => number {
   return (members) => Math.max(memberHours / members * HOUR, 20 * TIMEOUT);
 }
 
-/** Nobody is slow. */
+/** False positives without slow members. */
 export const HEALTHY: Experiment = {
   name: "healthy",
   about: "everybody runs, datagrams are lost: each removal is a false positive",
@@ -155,7 +155,7 @@ export const HEALTHY: Experiment = {
   targets: () => [],
 };
 
-/** Lifeguard's conditions. */
+/** False positives under the Lifeguard paper's conditions. */
 export const SLOW: Experiment = {
   name: "slow",
   about:

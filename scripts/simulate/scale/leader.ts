@@ -1,5 +1,5 @@
 /**
- * How long it takes until all follow a new leader when the old one crashes.
+ * Measures the time from a leader's crash until all members follow a new leader.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { TIMEOUT } from "./cluster_plan.ts";
 import { type Experiment, grid, type Run, type Setting } from "./experiment.ts";
 import { Stage } from "./stage.ts";
 
-/** Timeouts after which nobody is expected to lead any more. */
+/** Maximum wait for a leader, in timeouts. */
 const LIMIT = 30;
 const MENDING = 30;
 

@@ -1,6 +1,6 @@
 /**
- * How many bytes a member remembers in a cluster of a given size: `memory_probe.ts N`, with `--expose-gc`. The members are
- * simulated, so that nothing but their own state is counted, and nothing depends on the machine.
+ * Measures a member's state size in a cluster of N: `memory_probe.ts N`, with `--expose-gc`. Members are simulated, so
+ * the result covers only their state and is machine independent.
  *
  * @module
  */
@@ -8,7 +8,7 @@
 import * as core from "../../../src/core/citizen.ts";
 import { Stage } from "./stage.ts";
 
-/** Members of as many clusters as it takes: what V8 collects besides is then little for each. */
+/** Total members to simulate, across several clusters if needed, so that unrelated garbage averages out. */
 const ENOUGH = 200;
 
 function heapUsed(): number {
@@ -25,7 +25,7 @@ function probe(members: number): number {
     return new Stage(core, { experiment: "memory", members, loss: 0, lifeguard: true, seed: index + 1, amount: 1 });
   });
   const full = heapUsed();
-  // Their state goes, and everything else of the simulation stays.
+  // Free only the members' state.
   for (const { machines } of stages) for (const machine of machines) machine.stop();
   const bytes = (full - heapUsed()) / (clusters * members);
   if (stages.some(({ running }) => running.length > 0)) throw new Error("Cannot measure: a member still runs");

@@ -1,5 +1,5 @@
 /**
- * The network falls into halves for a while, and heals.
+ * Splits the network in half and then heals it.
  *
  * @module
  */
@@ -10,9 +10,9 @@ import { TIMEOUT } from "./cluster_plan.ts";
 import { type Experiment, grid, type Run, type Setting } from "./experiment.ts";
 import { Stage } from "./stage.ts";
 
-/** Timeouts that the halves are apart at least; they are until nobody sees anybody of the other half. */
+/** Minimum partition length in timeouts. It lasts until the halves have removed each other. */
 const APART = 15;
-/** Timeouts after which they count as never parted, or never reunited. */
+/** Maximum wait for separation or reunion, in timeouts. */
 const LIMIT = 120;
 
 interface Reunion {
@@ -43,7 +43,7 @@ function part<MemberState>(stage: Stage<MemberState>): Reunion {
   return { parted, reunited, agreed: Math.max(0, since - begun) };
 }
 
-/** ms until nobody sees anybody of the other half. */
+/** Returns the ms until the halves have removed each other. */
 function removeEachOther<MemberState>(
   stage: Stage<MemberState>,
   half: readonly number[],
@@ -82,7 +82,7 @@ function run<MemberState>(core: Core<MemberState>, setting: Setting): Run {
   };
 }
 
-/** Two halves. */
+/** The partition experiment. */
 export const PARTITION: Experiment = {
   name: "partition",
   about:

@@ -1,5 +1,5 @@
 /**
- * Settings on several cores.
+ * Runs settings in parallel.
  *
  * @module
  */
@@ -9,8 +9,8 @@ import type { Outcome, Setting } from "./experiment.ts";
 import { runSetting } from "./experiments.ts";
 
 /**
- * Runs all settings, each once, and gives their outcomes in the order of the settings; `done` hears of each at once.
- * Rejects when a worker breaks down.
+ * Runs each setting once and returns the outcomes in input order. Calls `done` as each finishes. Rejects if a worker
+ * crashes.
  */
 export async function runAll(
   settings: readonly Setting[],
@@ -32,7 +32,7 @@ export async function runAll(
   return settings.map((setting) => outcomes.get(setting)!);
 }
 
-/** What takes longest begins first, so that no core waits for it at the end. */
+/** Sorts the longest runs first, so that no core idles at the end. */
 function bulkyFirst(settings: readonly Setting[]): Setting[] {
   return [...settings].sort((a, b) => b.members - a.members);
 }

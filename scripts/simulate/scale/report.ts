@@ -1,5 +1,5 @@
 /**
- * What the experiments found: tables for people, JSON for programs.
+ * Reports experiment results as tables and JSON.
  *
  * @module
  */
@@ -20,7 +20,7 @@ function successes(outcomes: readonly Outcome[], { name }: Experiment): Success[
   );
 }
 
-/** The tables of all experiments that were run, and how their settings failed. */
+/** Returns the tables and failures of the experiments that ran. */
 export function tell(experiments: readonly Experiment[], outcomes: readonly Outcome[]): string[] {
   return experiments.flatMap((experiment) => {
     const found = successes(outcomes, experiment);
@@ -47,7 +47,7 @@ export function tellTarget({ what, measured, met }: Target): string {
   return `${met ? "met   " : "MISSED"}  ${what}: ${measured}`;
 }
 
-/** How fast the simulator was. */
+/** Describes the simulator's throughput. */
 export function tellSpeed(outcomes: readonly Outcome[]): string {
   const sum = (read: (outcome: Outcome) => number): number => outcomes.reduce((total, each) => total + read(each), 0);
   const seconds = sum((outcome) => outcome.seconds);
@@ -60,7 +60,7 @@ export function tellSpeed(outcomes: readonly Outcome[]): string {
     } steps a second`;
 }
 
-/** Everything, with all samples; a sample that is null never came. */
+/** Serializes all results. A null sample means that the event was never observed. */
 export function toJson(outcomes: readonly Outcome[], targets: readonly Target[]): string {
   return `${JSON.stringify({ interval: INTERVAL, timeout: TIMEOUT, targets, outcomes }, undefined, 2)}\n`;
 }

@@ -1,6 +1,6 @@
 /**
- * Slow members, as in the Lifeguard paper (arXiv:1707.00788): at random times they neither send nor receive, for anything
- * from a part of an interval to tens of them, while their timers go on.
+ * Slow members, as in the Lifeguard paper (arXiv:1707.00788). At random times they stop sending and receiving while
+ * their timers keep running. This lasts from a fraction of an interval to tens of intervals.
  *
  * @module
  */
@@ -10,18 +10,18 @@ import { Random } from "../random.ts";
 import type { World } from "../world.ts";
 import { INTERVAL } from "./cluster_plan.ts";
 
-/** In intervals; the paper's durations and gaps, which span the same orders of magnitude of its interval of 1 s. */
+/** Durations and gaps in intervals. They span the same range as in the paper, whose interval is 1 s. */
 const DURATION = { low: 0.128, high: 32.768 };
 const GAP = { low: 0.064, high: 16.384 };
 
-/** As likely in each order of magnitude as in any other. */
+/** Draws a value for which every order of magnitude is equally likely. */
 function logUniform(random: Random, { low, high }: { low: number; high: number }): number {
   return low * (high / low) ** random.unit();
 }
 
 /**
- * Makes a member slow until `end`. When it is slow follows from the seed and its place alone, so that runs with different
- * detectors suffer the same.
+ * Makes a member slow until `end`. The schedule depends only on the seed and the member's index, so different detectors
+ * face the same faults.
  */
 export function slowDown<MemberState>(
   world: World<MemberState>,

@@ -1,5 +1,5 @@
 /**
- * A large cluster that has formed, and what experiments do with it.
+ * A fully formed large cluster and the operations that experiments use.
  *
  * @module
  */
@@ -13,20 +13,20 @@ import { clusterPlan, INTERVAL, TIMEOUT, weatherOf } from "./cluster_plan.ts";
 import type { Setting } from "./experiment.ts";
 import { Watch } from "./watch.ts";
 
-/** Within this many timeouts of its start a cluster has to be complete. */
+/** Maximum formation time, in timeouts. */
 const FORMATION_LIMIT = 120;
 /**
- * A cluster is left alone until the news of its start have been told: until it sends no less in one such time, in timeouts,
- * than in the one before, up to this share. A thousand members take forty seconds for that.
+ * Startup gossip has settled once traffic drops by no more than `share` between consecutive windows of `timeouts`. That
+ * takes forty seconds with a thousand members.
  */
 const REST = { timeouts: 4, share: 0.015, most: 40 };
 
-/** A cluster in which all see all, and the chance that the experiment itself needs. */
+/** A fully formed cluster and the experiment's own random generator. */
 export class Stage<MemberState> {
   readonly world: World<MemberState>;
   readonly watch: Watch;
   readonly random: Random;
-  /** ms from the first start until all saw all. */
+  /** Time from the first start until all members saw each other, in ms. */
   readonly formation: number;
 
   constructor(core: Core<MemberState>, { members, seed, lifeguard, loss }: Setting) {
@@ -56,7 +56,7 @@ export class Stage<MemberState> {
     return this.world.machines;
   }
 
-  /** Those whose processes run. */
+  /** The running machines. */
   get running(): Machine<MemberState>[] {
     return this.machines.filter(({ alive }) => alive);
   }
@@ -65,7 +65,7 @@ export class Stage<MemberState> {
     this.world.timeline.runUntil(this.now + ms);
   }
 
-  /** Runs until a condition holds, looking four times an interval; false when it does not within `limit` ms. */
+  /** Runs until the condition holds, checking four times per interval. Returns false after `limit` ms. */
   runUntil(condition: () => boolean, limit: number): boolean {
     const end = this.now + limit;
     while (!condition()) {
@@ -75,7 +75,7 @@ export class Stage<MemberState> {
     return true;
   }
 
-  /** Moves on to a moment that has nothing to do with anybody's heartbeat. */
+  /** Advances to a random point in the heartbeat interval. */
   runToAnyMoment(): void {
     this.runFor(this.random.between(0, INTERVAL));
   }
@@ -90,7 +90,7 @@ export class Stage<MemberState> {
     this.world.start(machine);
   }
 
-  /** The one leader whom all who run follow, and since when; undefined when there is none. */
+  /** Returns the leader that all running members follow and since when, or undefined. */
   agreement(): { readonly leader: Machine<MemberState>; readonly since: number } | undefined {
     const [leader] = this.world.judge.believers(this.now);
     const since = leader && this.watch.followedSince(leader);
@@ -109,7 +109,9 @@ export class Stage<MemberState> {
     }
   }
 
-  /** Starts all that are down, and waits until all see all, for a bounded time: heavy loss may never let it come to that. */
+  /**
+   * Restarts stopped machines and waits for full membership. The wait is bounded, because heavy loss may prevent it.
+   */
   mend(limit: number): boolean {
     for (const machine of this.machines) if (!machine.alive) this.revive(machine);
     const complete = this.runUntil(() => this.watch.isComplete(), limit);

@@ -1,5 +1,5 @@
 /**
- * What a member sends when nothing happens.
+ * Measures steady-state traffic per member.
  *
  * @module
  */
@@ -13,10 +13,10 @@ import { INTERVAL } from "./cluster_plan.ts";
 import { type Experiment, grid, type Run, type Setting, type Success, type Target } from "./experiment.ts";
 import { Stage } from "./stage.ts";
 
-/** One in so many messages is made into bytes; odd, so that no rhythm of a member hides the others. */
+/** Encode one in this many messages. An odd number avoids aliasing with a member's send pattern. */
 const SAMPLE = 7;
 
-/** Cost at the large size against that at the small one. */
+/** Target cost ratio between the large and the small cluster. */
 const TARGET = { members: 1000, against: 20, ratio: 1.5 };
 
 const ROLES = ["leader", "voter", "other"] as const;
@@ -87,7 +87,7 @@ function targets(outcomes: readonly Success[]): Target[] {
   }];
 }
 
-/** A calm cluster. */
+/** The steady-state traffic experiment. */
 export const TRAFFIC: Experiment = {
   name: "traffic",
   about: "nothing happens; sent per member and interval, bytes by the wire format without a secret",

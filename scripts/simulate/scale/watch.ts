@@ -1,5 +1,5 @@
 /**
- * Who sees whom, and who follows whom, in a simulated cluster: by what members tell their applications.
+ * Tracks each simulated member's peers and leader from the events that it emits.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import type { Effect } from "../../../src/core/effect.ts";
 import type { Cookie, Message } from "../../../src/core/message/message.ts";
 import type { Spectator, Watched } from "../spectator.ts";
 
-/** Somebody was removed, by the places of the two. */
+/** A removal. `observer` and `subject` are machine indexes. */
 export interface Removal {
   readonly observer: number;
   readonly subject: number;
@@ -24,14 +24,14 @@ export class Watch implements Spectator {
   onSent: ((machine: Watched, cookie: Cookie, message: Message) => void) | undefined;
   /** When a running process was last added anywhere. */
   lastAdded = 0;
-  /** How often a process was added that ran no more. */
+  /** How often a dead process was added. */
   ghosts = 0;
   #machines: readonly Watched[] = [];
   readonly #size: number;
   /** Whether the observer (row) sees the present or last process of the subject (column). */
   readonly #sees: Uint8Array;
   readonly #places = new Map<string, number>();
-  /** What each member knows of the leader, and since when. */
+  /** Each member's known leader and when it learned of it. */
   readonly #leaders: string[];
   readonly #leadersSince: Float64Array;
 
@@ -42,13 +42,13 @@ export class Watch implements Spectator {
     this.#leadersSince = new Float64Array(size);
   }
 
-  /** Says whom to watch. */
+  /** Sets the machines to watch. */
   attach(machines: readonly Watched[]): void {
     this.#machines = machines;
     for (const { plan, index } of machines) this.#places.set(plan.address, index);
   }
 
-  /** A new process starts at a place: nobody sees it, and it sees nobody. */
+  /** Resets visibility in both directions for a restarted machine. */
   renew(place: number): void {
     this.#sees.fill(0, place * this.#size, (place + 1) * this.#size);
     for (let observer = 0; observer < this.#size; observer++) this.#sees[observer * this.#size + place] = 0;
@@ -59,12 +59,12 @@ export class Watch implements Spectator {
     return this.#sees[observer * this.#size + subject] === 1;
   }
 
-  /** Whether all who run see all who run. */
+  /** Whether all running members see each other. */
   isComplete(): boolean {
     return this.#machines.every(({ alive, index }) => !alive || this.#seesAll(index));
   }
 
-  /** Since when all who run follow `leader` in `term`; undefined when one of them does not. */
+  /** Returns the time since which all running members have followed `leader` in its current term, or undefined. */
   followedSince(leader: Watched): number | undefined {
     const wanted = leaderKey(leader.plan.name, leader.view.term);
     let since = 0;
@@ -109,7 +109,7 @@ export class Watch implements Spectator {
   #removed(observer: number, { source, boot }: { source: string; boot: string }, time: number): void {
     const subject = this.#places.get(source);
     if (subject === undefined || this.#machines[subject]!.boot !== boot) return;
-    // The removal of a ghost tells nothing.
+    // Ignore the removal of a process that was already dead when it was added.
     if (!this.sees(observer, subject)) return;
     this.#sees[observer * this.#size + subject] = 0;
     this.onRemoved({ observer, subject, time, alive: this.#runs(subject, boot) });

@@ -1,12 +1,13 @@
 /**
- * Runs a command while this member leads, and only then.
+ * Runs a command only while this member leads.
  *
- * A lease is the right to lead until a deadline, so the command has to be gone before: its guard, a process of its own,
- * asks again and again how long the lease lasts, asks the command to end (SIGTERM) as soon as no more time is left than
- * that takes, and kills the whole process group (SIGKILL) before the deadline. If the guard is killed, the member kills the
- * group; if the member is killed or stopped, the guard does. A new leader waits a moment before it starts the command, for
- * leads that are given away at once. What is beyond reach is a machine, or a container, that is stopped as a whole: its command
- * can make a step after it wakes, before the guard does; the token in DEMOCRACY_TOKEN is for that.
+ * The command must be gone before the lease expires. A separate guard process polls the remaining lease time. It sends
+ * SIGTERM when there is just enough time left for a shutdown, and sends SIGKILL to the whole process group before the
+ * deadline. If the guard is killed, the member kills the group. If the member is killed or stopped, the guard does. A
+ * new leader waits briefly before it starts the command, to cover immediate handovers.
+ *
+ * This cannot protect against pausing a whole machine or container, because the command may resume before the guard
+ * does. The fencing token in DEMOCRACY_TOKEN covers that case.
  *
  * @module
  */
@@ -21,27 +22,27 @@ import { ENDING_SIGNALS, exitCodeOf, OTHER_SIGNALS } from "./signals.ts";
 import type { Timing } from "./timing.ts";
 import { GuardedCommand, type Outcome, type Renewal } from "./guarded_command.ts";
 
-/** What to run, and how. */
+/** The command to run and its settings. */
 export interface Execution {
   readonly election: Election;
-  /** The address of this member, for people. */
+  /** This member's address, for display. */
   readonly source: string;
   /** The program and its arguments. */
   readonly command: readonly string[];
   readonly timing: Timing;
   /** Returns the newest leave that the member has prepared. */
   readonly leave: () => PreparedLeave;
-  /** Whether to end, with {@linkcode LOST}, when the lead is lost, instead of waiting for it again. */
+  /** Whether to exit with {@linkcode LOST} on losing leadership instead of waiting to lead again. */
   readonly once: boolean;
   /** The member, if it has a health check. */
   readonly checked: Pick<CheckedDemocracy, "drain"> | undefined;
-  /** Told what happens, for people. */
+  /** Receives status messages for the user. */
   readonly tell: (message: string) => void;
 }
 
-/** The exit code when the lead was lost: `EX_TEMPFAIL` of sysexits.h. */
+/** Exit code for lost leadership: `EX_TEMPFAIL` from sysexits.h. */
 export const LOST = 75;
-/** A shell's exit codes for programs that are not there, and that cannot be run. */
+/** Shell exit codes for "not found" and "not executable". */
 const NOT_FOUND = 127;
 const NOT_RUNNABLE = 126;
 const WHY: Readonly<Record<string, string>> = {
@@ -49,7 +50,7 @@ const WHY: Readonly<Record<string, string>> = {
   EACCES: "it may not be executed",
 };
 
-/** Runs the command each time this member leads, until it ends by itself; resolves with the exit code to end with. */
+/** Runs the command each time this member leads, until the command exits on its own. Resolves with the exit code. */
 export async function execute(execution: Execution): Promise<number> {
   const run = new Run(execution);
   try {
@@ -87,7 +88,7 @@ class Run {
         return outcome.code === "ENOENT" ? NOT_FOUND : NOT_RUNNABLE;
       }
       if (this.#stoppedBy !== undefined) return outcome?.code ?? exitCodeOf(outcome?.signal ?? this.#stoppedBy);
-      // Nothing of the command is left; whoever is better off shall have the lead.
+      // The command is gone, so let a healthier member lead.
       await election.resign();
       if (once) return LOST;
     }
@@ -97,7 +98,7 @@ class Run {
     for (const [name, handler] of this.#handlers) process.off(name, handler);
   }
 
-  /** Waits for the lead, and runs the command once; undefined when a signal ended the waiting. */
+  /** Waits for leadership and runs the command once. Returns undefined if a signal interrupts the wait. */
   async #next(): Promise<Outcome | undefined> {
     try {
       return await this.#execution.election.lead(({ token, signal }) => this.#runLeading(token, signal), {
@@ -115,7 +116,7 @@ class Run {
       const remaining = election.token === token ? election.remaining() : 0;
       return { remaining, token: remaining > 0 ? token : 0, leave: this.#execution.leave() };
     };
-    // If the lead was given away at once, the command of the leader before is being killed at this moment.
+    // After an immediate handover, the previous leader may still be killing its command.
     await sleep(timing.margin, undefined, { signal: lost }).catch(() => {});
     if (lost.aborted) return { kind: "lost" };
     tell(`Leading with token ${token}: running ${command.join(" ")}`);
@@ -123,7 +124,7 @@ class Run {
     this.#guarded = guarded;
     const kill = (): void => guarded.kill();
     lost.addEventListener("abort", kill);
-    // The guard does that in time, unless somebody stopped it.
+    // A fallback in case the guard has been stopped.
     const watch = setInterval(() => given().remaining > timing.margin / 2 || guarded.kill(), timing.period);
     guarded.arm();
     const outcome = await guarded.outcome;

@@ -1,8 +1,9 @@
 /**
- * The guard of a command: a small process of its own between the member and the command, so that the command ends in time
- * also when the member's process is killed or stopped. It leads the process group that the command and its children are
- * in, so that whoever survives can end them all at one blow. This module is the entry of that process; the
- * {@linkcode Assignment} is its first argument.
+ * Entry point of the guard, a small process between the member and the command. It stops the command in time even if
+ * the member is killed or stopped.
+ *
+ * The guard leads the process group of the command and its children, so either the guard or the member can kill them
+ * all with one signal. Its first argument is the {@linkcode Assignment}.
  *
  * @module
  */
@@ -24,7 +25,7 @@ class Guard {
   #leave: PreparedLeave = [];
   #armed = false;
   #orphaned = false;
-  /** When the command is killed at the latest because it was told to end; the lease may say earlier. */
+  /** The SIGKILL deadline once SIGTERM has been sent. The lease may force an earlier kill. */
   #killAt = Infinity;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -33,11 +34,11 @@ class Guard {
   }
 
   serve(): void {
-    // Signals of the group are the command's; the guard outlives them.
+    // Ignore signals sent to the group. They are meant for the command.
     for (const signal of GUARDED_SIGNALS) process.on(signal, () => {});
     process.on("message", (command: GuardCommand) => this.#obey(command));
     process.on("disconnect", () => this.#abandon());
-    // However this process ends, an error of its own included: nothing goes on unguarded.
+    // Never leave the command unguarded, even if the guard crashes.
     process.on("exit", () => this.#kill());
     setInterval(() => this.#beat(), this.#assignment.timing.period);
   }
@@ -68,7 +69,7 @@ class Guard {
     if (this.#armed && !this.#orphaned) this.#say({ type: "ask", at: performance.now(), wall: Date.now() });
   }
 
-  /** Only under a lease that leaves time to end the command again. */
+  /** Starts the command if the lease leaves enough time to stop it again. */
   #start(token: number): void {
     const { command, timing } = this.#assignment;
     if (this.#orphaned || token === 0 || this.#left() < timing.margin + timing.grace) return;
@@ -91,14 +92,14 @@ class Guard {
     child.on("spawn", () => this.#say({ type: "started" }));
     child.on("error", failed);
     child.on("exit", (code, signal) => {
-      // What the command leaves behind in its group must not outlive the lease either: the member ends it, or nobody does.
+      // Leftover processes in the group must not outlive the lease. The member normally kills them, but it may be gone.
       if (this.#orphaned) this.#kill();
       else this.#say({ type: "exited", code, signal });
     });
     this.#watch();
   }
 
-  /** Ends the command when the lease leaves no more time than that takes. */
+  /** Stops the command when the lease has just enough time left for that. */
   #watch(): void {
     const { margin, grace } = this.#assignment.timing;
     const left = this.#left() - margin;
@@ -109,7 +110,7 @@ class Guard {
     this.#timer = setTimeout(() => this.#watch(), Math.max(0, next));
   }
 
-  /** Asks the command to end; from then on its days are numbered, whatever becomes of the lease. */
+  /** Sends SIGTERM. SIGKILL follows even if the lease is renewed. */
   #terminate(): void {
     if (this.#killAt !== Infinity) return;
     this.#killAt = performance.now() + this.#assignment.timing.grace;
@@ -117,7 +118,7 @@ class Guard {
     process.kill(-process.pid, "SIGTERM");
   }
 
-  /** The member's process is gone, and with it the lease's renewals. */
+  /** Handles the death of the member's process, which ends lease renewals. */
   #abandon(): void {
     if (this.#orphaned) return;
     this.#orphaned = true;
@@ -131,7 +132,7 @@ class Guard {
     this.#watch();
   }
 
-  /** The end of the whole group, this process included. */
+  /** Kills the whole group, including this process. */
   #kill(): void {
     process.kill(-process.pid, "SIGKILL");
   }
@@ -141,7 +142,7 @@ class Guard {
   }
 
   #say(report: GuardReport): void {
-    // The member may be gone a moment before this process hears of it.
+    // The member may exit shortly before this process notices.
     if (process.connected) process.send?.(report, undefined, undefined, () => {});
   }
 }

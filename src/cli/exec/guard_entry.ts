@@ -1,15 +1,17 @@
 /**
- * Where the module is that runs in the guard's process. The npm package has another module in place of this one, see
- * scripts/npm/bundle.ts.
+ * Locates the guard's entry module. The npm package replaces this file (see scripts/npm/bundle.ts).
  *
  * @module
  */
 
-/** The URL of the guard's entry, beside this file; source and a registry's copy differ in its extension. */
+/**
+ * Returns the URL of the guard's entry module, next to this file. The extension differs between the source and a
+ * published copy.
+ */
 export function guardEntry(): string {
   const extension = import.meta.url.slice(import.meta.url.lastIndexOf("."));
   return new URL(`./guard${extension}`, import.meta.url).href;
 }
 
-/** Nobody calls this. It puts the guard, which is otherwise named by a URL only, into the module graph. */
+/** Never called. It adds the guard to the module graph, because the guard is otherwise referenced only by URL. */
 export const guardModule = (): Promise<unknown> => import("./guard.ts");

@@ -1,5 +1,5 @@
 /**
- * One run of a command under one token, with its guard, as the member's process sees it.
+ * The member's side of one guarded run of a command under one token.
  *
  * @module
  */
@@ -18,27 +18,30 @@ export type Renewal = Omit<Extract<GuardCommand, { type: "lease" }>, "type" | "a
 
 /** How a run ended. */
 export type Outcome =
-  /** The command ended by itself. */
+  /** The command exited on its own. */
   | { readonly kind: "exited"; readonly code: number | null; readonly signal: string | null }
   /** The command could not be started. */
   | { readonly kind: "failed"; readonly code: string | undefined; readonly message: string }
-  /** The lead was lost, or was about to be, and the command was ended for it; how it ended, where it did so when it was asked to. */
+  /**
+   * The command was stopped because leadership was lost or about to be. Includes the exit status if it exited on
+   * request.
+   */
   | { readonly kind: "lost"; readonly code?: number | null; readonly signal?: string | null };
 
-/** A group that was killed is gone within this time, in ms, unless the system hangs. */
+/** Maximum wait for a killed group to disappear, in ms. Only a hung system takes longer. */
 const BURIAL = 1000;
-/** ms in which a guard must have done what a signal asks, unless it hangs. */
+/** Time that a guard has to act on a signal before it is considered hung, in ms. */
 const OBEDIENCE_TIME = 5000;
 
 /** A guard and, once armed, its command. */
 export class GuardedCommand {
-  /** Resolves when the command has ended, and everything of its process group with it. */
+  /** Resolves when the command and its whole process group have exited. */
   readonly outcome: Promise<Outcome>;
   readonly #child: ChildProcess;
-  /** ms of the lease that are left under the token of this run, and that token. */
+  /** Returns this run's token and the remaining lease time under it, in ms. */
   readonly #lease: () => Renewal;
   #said: Outcome | undefined;
-  /** Whether the guard has said that the command runs; it may, before that is heard. */
+  /** Whether the guard has reported the command's start. The command may run before the report arrives. */
   #started = false;
   #buried = false;
 
@@ -50,29 +53,32 @@ export class GuardedCommand {
     const gone = new Promise<void>((resolve) => {
       this.#child.once("exit", () => resolve());
       this.#child.on("error", (error) => {
-        // Whatever else goes wrong with a guard that runs: its end is told by `exit`.
+        // Only spawn failures matter here. A guard that did start emits `exit`.
         if (this.#child.pid !== undefined) return;
         this.#said ??= { kind: "failed", code: undefined, message: `Its guard does not start: ${error.message}` };
         resolve();
       });
     });
     this.outcome = gone.then(async () => {
-      // Whatever ended the guard: nothing that it guarded may go on.
+      // The command must never outlive its guard.
       this.kill();
       await this.#bury();
       return this.#said ?? { kind: "lost" };
     });
   }
 
-  /** This member leads: the command may start. */
+  /** Allows the command to start. Called once this member leads. */
   arm(): void {
     this.#tell({ type: "arm" });
   }
 
-  /** Passes a signal on to the command and its children; where there is none yet, one that `ends` keeps it from being started. */
+  /**
+   * Forwards a signal to the command and its children. If the command has not started, `ends` prevents it from
+   * starting.
+   */
   signal(name: NodeJS.Signals, { ends }: { readonly ends: boolean }): void {
     if (this.#started) return void this.#signal(name);
-    // A guard that starts does not know what to do with signals, and only it knows whether the command has begun.
+    // A starting guard has no signal handlers yet, and only the guard knows whether the command has started.
     this.#tell({ type: "signal", name, ends });
     if (ends) setTimeout(() => this.#started || this.kill(), OBEDIENCE_TIME).unref();
   }
@@ -85,7 +91,7 @@ export class GuardedCommand {
     return this.outcome.finally(() => clearTimeout(limit));
   }
 
-  /** Ends the command, its children and its guard at once. */
+  /** Kills the command, its children and its guard immediately. */
   kill(): void {
     this.#signal("SIGKILL");
   }
@@ -117,10 +123,10 @@ export class GuardedCommand {
     if (this.#child.connected) this.#child.send(command, () => {});
   }
 
-  /** Whether the group got the signal; 0 only asks whether there is one. */
+  /** Signals the group and returns whether that succeeded. Signal 0 only checks that the group exists. */
   #signal(name: NodeJS.Signals | 0): boolean {
     const { pid } = this.#child;
-    // By then the number may be another group's.
+    // Once the group is gone, its id may be reused.
     if (pid === undefined || this.#buried) return false;
     try {
       return process.kill(-pid, name);

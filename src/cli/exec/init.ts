@@ -1,7 +1,7 @@
 /**
- * Process 1 of a container: every process whose parent is gone becomes its child, and stays as a zombie, with its number, until
- * it is waited for. Neither Node nor Deno waits for children that it has not started. A shell waits for all: where this
- * process can have itself replaced by one, that becomes process 1, and starts this program anew.
+ * Support for running as PID 1 in a container. PID 1 adopts orphaned processes, which keep their PIDs as zombies until
+ * they are reaped. Node and Deno reap only children that they spawned, but a shell reaps all of them. If possible, this
+ * process replaces itself with a shell, which then starts the program again.
  *
  * @module
  */
@@ -9,14 +9,14 @@
 import { accessSync, constants } from "node:fs";
 import process from "node:process";
 
-/** Replaces this process by a program; does not return. Node has it from 22.15 on, Deno does not. */
+/** Replaces this process with another program and never returns. Available in Node 22.15 and later, but not in Deno. */
 type Execve = (file: string, args: readonly string[], env: Readonly<Record<string, string | undefined>>) => never;
 
 const SHELL = "/bin/sh";
 
 /**
- * Passes signals on, waits for whatever ends, and ends with the program's own exit code. On a terminal the keyboard's signals
- * reach the program without it, and process 1 ignores what it has no handler for.
+ * A script that forwards signals, reaps children and exits with the program's exit code. On a terminal, keyboard
+ * signals reach the program directly, and PID 1 ignores signals that it has no handler for.
  */
 const INIT = `
 "$@" <&0 & program=$!
@@ -28,14 +28,14 @@ while kill -0 "$program" 2>/dev/null; do wait "$program"; code=$?; done
 if [ "$code" -gt 128 ]; then wait "$program" 2>/dev/null; last=$?; [ "$last" -eq 127 ] || code=$last; fi
 exit "$code"`;
 
-/** The arguments of a shell that runs this program, as it was started. */
+/** Returns the shell arguments that rerun this program with its original arguments. */
 export function initArguments(): readonly string[] {
   return ["sh", "-c", INIT, "sh", process.execPath, ...process.execArgv, ...process.argv.slice(1)];
 }
 
 /**
- * Where this is process 1, has a shell take its place, and does not return; where that is not possible, tells what can be done
- * instead. Does nothing anywhere else.
+ * If this process is PID 1, replaces it with a shell and never returns. Suggests alternatives if that is not possible.
+ * Does nothing for any other PID.
  */
 export function yieldToInit(tell: (message: string) => void): void {
   if (process.pid !== 1) return;

@@ -1,5 +1,5 @@
 /**
- * What the guard of a command and the member say to each other.
+ * Messages between the member and the guard.
  *
  * @module
  */
@@ -7,32 +7,32 @@
 import type { PreparedLeave } from "../../worker/prepared_leave.ts";
 import type { Timing } from "./timing.ts";
 
-/** From the guard. */
+/** A message from the guard. */
 export type GuardReport =
   /**
-   * Does the lease still run? The times are the guard's own, and come back with the answer: however long that takes, and
-   * whoever is paused meanwhile, the guard counts the lease from the time of its question, which is early.
+   * Asks for the remaining lease time. The reply echoes the guard's timestamps, and the guard measures the lease from
+   * them. A delay or pause can therefore only make the deadline earlier.
    */
   | { readonly type: "ask"; readonly at: number; readonly wall: number }
-  /** The command runs. */
+  /** The command has started. */
   | { readonly type: "started" }
-  /** The command has ended by itself. */
+  /** The command has exited. */
   | { readonly type: "exited"; readonly code: number | null; readonly signal: string | null }
   /** The command cannot be started. */
   | { readonly type: "failed"; readonly code: string | undefined; readonly message: string }
-  /** The command is being ended, for want of time or because the lead is lost. */
+  /** The guard is stopping the command because the lease is about to expire or is lost. */
   | { readonly type: "ending" };
 
-/** To the guard. */
+/** A message to the guard. */
 export type GuardCommand =
-  /** This member leads: start asking, and start the command with the first good answer. */
+  /** This member leads. The guard starts polling and runs the command after the first sufficient lease. */
   | { readonly type: "arm" }
   /**
-   * A signal for a command that is not known to run yet. If it runs it gets the signal; if not, a signal that `ends` keeps it
-   * from being started.
+   * A signal for a command that may not have started yet. A running command receives it. Otherwise `ends` prevents the
+   * start.
    */
   | { readonly type: "signal"; readonly name: NodeJS.Signals; readonly ends: boolean }
-  /** The answer: ms that are left under this token, or 0. */
+  /** The reply to `ask`: the remaining lease time under this token in ms, or 0. */
   | {
     readonly type: "lease";
     readonly at: number;
@@ -43,7 +43,7 @@ export type GuardCommand =
     readonly leave: PreparedLeave;
   };
 
-/** What a guard is started with. */
+/** The guard's startup parameters. */
 export interface Assignment {
   /** The pid of the member, which is the guard's parent as long as it lives. */
   readonly member: number;

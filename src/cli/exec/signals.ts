@@ -1,21 +1,21 @@
 /**
- * The signals that pass through to a command.
+ * Signals that are forwarded to the command.
  *
  * @module
  */
 
 import { constants } from "node:os";
 
-/** Those after which a command, and then this program, is expected to end. */
+/** Signals that are expected to terminate the command and then this program. */
 export const ENDING_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
 
-/** Those that a command may know something to do with. */
+/** Other signals that the command may handle. */
 export const OTHER_SIGNALS = ["SIGUSR1", "SIGUSR2", "SIGWINCH"] as const;
 
-/** All that pass through. */
+/** All forwarded signals. */
 export const GUARDED_SIGNALS = [...ENDING_SIGNALS, ...OTHER_SIGNALS] as const;
 
-/** What a shell makes of a program that a signal ended: 128 and its number. */
+/** Returns the shell exit code for a program terminated by a signal: 128 plus the signal number. */
 export function exitCodeOf(signal: string): number {
   const numbers: Readonly<Record<string, number>> = constants.signals;
   return 128 + (numbers[signal] ?? 0);

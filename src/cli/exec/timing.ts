@@ -1,33 +1,33 @@
 /**
- * When the command must be told to end, and when it must be gone.
+ * Computes when the command receives SIGTERM and SIGKILL.
  *
  * @module
  */
 
 import { DEFAULTS } from "../../limits.ts";
 
-/** What follows from a member's timings for the command it runs. All in ms. */
+/** Command timings derived from the member's timings, in ms. */
 export interface Timing {
-  /** Between SIGTERM and SIGKILL. */
+  /** Time between SIGTERM and SIGKILL. */
   readonly grace: number;
-  /** The command is killed that long before the lease is over; a new leader waits as long before it starts. */
+  /** How long before lease expiry the command is killed. A new leader waits equally long before starting it. */
   readonly margin: number;
-  /** How often the guard asks whether the lease still runs. */
+  /** How often the guard polls the lease. */
   readonly period: number;
 }
 
-/** For a kill to be carried out on a busy machine. */
+/** Leaves time for a kill to take effect on a busy machine. */
 const LEAST_MARGIN = 50;
 const MOST_MARGIN = 1000;
 const LONGEST_PERIOD = 250;
-/** Renewals of the lease that may come late without the command being told to end. */
+/** Number of late lease renewals tolerated before SIGTERM is sent. */
 const LATE_RENEWALS = 2.5;
 
 /**
- * Checks the grace period against the lease: SIGTERM, the grace period and SIGKILL must fit into what a lease has left when
- * its renewals do not come. Without `grace` half of that room is taken.
+ * Computes the timings and validates the grace period. SIGTERM, the grace period and SIGKILL must fit into the lease
+ * time that remains after renewals stop. `grace` defaults to half of that time.
  *
- * Throws a RangeError that says how much there is.
+ * @throws {RangeError} If they do not fit. The message states the available time.
  *
  * @example
  * ```ts
@@ -58,13 +58,16 @@ export function timingOf(
   return { grace: grace ?? Math.floor(room / 2), margin, period: Math.min(LONGEST_PERIOD, interval / 4) };
 }
 
-/** The lease as its holder knows it: when it ends, on the monotonic clock and on the wall clock of this process. */
+/** The lease deadline on this process's monotonic clock and wall clock. */
 export interface Lease {
   readonly until: number;
   readonly wallUntil: number;
 }
 
-/** ms that a lease has left. Both clocks count: the first stands still while a machine sleeps, the second may be set. */
+/**
+ * Returns the remaining lease time in ms. Checks both clocks, because the monotonic clock stops during suspend and the
+ * wall clock can be set.
+ */
 export function leftOf({ until, wallUntil }: Lease, now: number, wall: number): number {
   return Math.min(until - now, wallUntil - wall);
 }

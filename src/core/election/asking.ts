@@ -1,5 +1,5 @@
 /**
- * What a candidate asks of the voters, and what they have promised it: one promise each, for all elections.
+ * A candidate's requests and the promises it gets back. Each voter gives one promise that covers all elections.
  *
  * @module
  */
@@ -62,7 +62,7 @@ export function mayWait({ candidacy, named, asking, membership, ground: { now, c
   return named.leases.every((lease) => lease === undefined || lease.deadline - now >= half);
 }
 
-/** The request of this round to a voter: it claims what that one has not granted in its present epoch. */
+/** Builds this round's request to a voter. It claims the vote unless the voter has granted it in its current epoch. */
 export function requestTo(self: Election, peer: Peer): Request {
   const { asking, candidacy, ground: { pool } } = self;
   const request = pool.request();
@@ -83,14 +83,15 @@ function claimsTo(self: Election, candidacy: Candidacy, peer: Peer): readonly Cl
   return [{ election, term, succeeds, inOffice }];
 }
 
-/** What the voter at an address has promised, as far as it has said. */
+/** Returns the last promise reported by the voter at `address`. */
 export function backingOf({ asking }: Election, address: string): Backing | undefined {
   return asking.backings.get(address);
 }
 
 /**
- * A voter says what it has promised. A promise replaces another only by a newer request than any before: a late word of an epoch that
- * is over must not bring its votes back. Returns the promise that votes in the same answer lean on; undefined where it is outdated.
+ * Records a voter's promise. It replaces a different promise only if it answers a newer request, so a late answer from
+ * an expired epoch cannot revive that epoch's votes. Returns the promise that backs the votes in the same answer, or
+ * undefined if the answer is stale.
  */
 export function noteBacking({ asking }: Election, address: string, word: Backing): PromiseId | undefined {
   const known = asking.backings.get(address);
@@ -106,7 +107,7 @@ export function noteBacking({ asking }: Election, address: string, word: Backing
   return word;
 }
 
-/** Whether the vote of the voter at an address leans on the promise that it has given now. */
+/** Whether the vote from `address` is backed by that voter's current promise. */
 export function isBacked(self: Election, { granted }: Candidacy, address: string): boolean {
   const [vote, known] = [granted.get(address), backingOf(self, address)];
   return vote !== undefined && vote.boot === known?.boot && vote.epoch === known.epoch;

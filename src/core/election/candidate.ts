@@ -1,5 +1,5 @@
 /**
- * Standing for the lead, holding it and leaving it.
+ * The candidate: acquiring, holding and giving up leadership.
  *
  * @module
  */
@@ -30,7 +30,10 @@ import type { PromiseId } from "./promise_id.ts";
 import { type Candidacy, type Election, isQuorum, quorum, type Support } from "./state.ts";
 import { isVoteFree, release, supportSelf, voteForSelf } from "./voter.ts";
 
-/** Stands with a term above every other, and asks all voters. `succeeds` is the term released to this member, if any. */
+/**
+ * Starts a candidacy with a new highest term and asks all voters. `succeeds` is the term released to this member, if
+ * any.
+ */
 export function stand(self: Election, succeeds: TermId | undefined): void {
   const term = mint(self);
   const before = { seenTerm: self.seenTerm, promisedTerm: self.ballot.promisedTerm };
@@ -62,15 +65,15 @@ export function stand(self: Election, succeeds: TermId | undefined): void {
   countGrants(self);
 }
 
-/** A term above all others, which this member has never stood for. */
+/** Returns a term that is above every term seen and that this member has never used. */
 function mint({ seenTerm, distantTerms, ground: { wall } }: Election): number {
   const term = Math.max(seenTerm + 1, Math.floor(wall));
   return distantTerms !== undefined && term >= distantTerms.from ? Math.max(term, distantTerms.to + 1) : term;
 }
 
 /**
- * Begins a round of requests, to `all` voters or to those that owe an answer: this member's own support and vote come first. Returns
- * whether others are to be asked; in plain democracy the own vote is enough.
+ * Starts a round of requests to `all` voters, or only to those that owe an answer. Records this member's own support
+ * and vote first. Returns whether peers must be asked. With quorum "none", its own vote is enough.
  */
 export function ask(self: Election, all: boolean): boolean {
   const { asking, candidacy, ground: { now, config } } = self;
@@ -99,7 +102,7 @@ function voteForCandidacy(self: Election, candidacy: Candidacy, own: Support, pr
   }
 }
 
-/** Asks for what this member stands for since this step, and has not claimed yet. */
+/** Sends the first claims for the bids made in this step. */
 export function askForFresh(self: Election): void {
   if (self.named.fresh.size === 0) return;
   self.named.claimedAt = self.ground.now;
@@ -107,7 +110,9 @@ export function askForFresh(self: Election): void {
   else self.named.fresh.clear();
 }
 
-/** Takes the answer of the voter `from`: what it has promised, then its votes, which count as long as that promise. */
+/**
+ * Handles an answer from the voter `from`. Records its promise and then its votes, which last as long as the promise.
+ */
 export function takeAnswer(self: Election, peer: Peer, from: Boot, { sequence, epoch, votes }: Answer): void {
   if (votes[0]?.refusal === "longer-lease") noteShorterLease(self, peer, votes[0].limit);
   const sentAt = self.asking.sent.get(sequence);
@@ -120,8 +125,9 @@ export function takeAnswer(self: Election, peer: Peer, from: Boot, { sequence, e
 }
 
 /**
- * The process `from` leaves. Where its vote is this candidate's at that moment, nobody else has got it since, or ever will: it counts
- * as long as the voter does. Without it whoever takes that one's place would make a quorum greater than the votes that are left.
+ * Keeps the vote of the departing process `from`. If this candidate holds the vote now, no other candidate can ever get
+ * it, so it counts as long as the voter does. Otherwise the voter's replacement would raise the quorum above the
+ * remaining votes.
  */
 export function keepVote(self: Election, { address }: Peer, from: Boot): void {
   const { candidacy, ground: { now, wall, config } } = self;
@@ -131,11 +137,11 @@ export function keepVote(self: Election, { address }: Peer, from: Boot): void {
   if (now < sentAt.now + length && wall < sentAt.wall + length) candidacy.kept.add(from);
 }
 
-/** `promise` is undefined where the answer tells of none that counts. */
+/** Counts a vote. `promise` is undefined if the answer carries no valid promise. */
 function countVote(self: Election, peer: Peer, promise: PromiseId | undefined, vote: Vote): void {
   const { candidacy } = self;
   if (vote.term !== candidacy?.term) {
-    // The voter would keep a vote of no use to anybody.
+    // Release the vote, or the voter would hold it for an abandoned term.
     const { election, term } = vote;
     if (vote.refusal === undefined) {
       sendRelease(self, peer, { election, term, successor: undefined, unanswered: false });
@@ -149,7 +155,7 @@ function countVote(self: Election, peer: Peer, promise: PromiseId | undefined, v
   if (vote.refusal === undefined && promise !== undefined) candidacy.granted.set(peer.address, promise);
 }
 
-/** A voter says what the claim went beyond. */
+/** Handles a refusal that reports the limit a claim exceeded. */
 function noteLimit(self: Election, { distant }: Candidacy, peer: Peer, { refusal, limit }: Vote): void {
   const { ground } = self;
   const member = nameOf(peer);
@@ -162,7 +168,7 @@ function noteLimit(self: Election, { distant }: Candidacy, peer: Peer, { refusal
   ground.effects.push({ kind: "mismatch", what: "own-clock-ahead", member, value: ground.wall - limit });
 }
 
-/** Takes office, extends the lease or, where voters were added, cuts it, as the grants allow. */
+/** Counts the grants, then takes office or extends the lease. The lease can also shrink if voters were added. */
 export function countGrants(self: Election): void {
   const { candidacy, ground: { config } } = self;
   if (candidacy === undefined) return;
@@ -183,8 +189,8 @@ export function countGrants(self: Election): void {
 }
 
 /**
- * Demotes first and asks later: called before anything else is looked at. A lapsed term is dead; so is a candidacy
- * without even its own vote, which somebody else may be granted next.
+ * Steps down if the lease has expired. Runs before any input is processed. An expired term is never resumed. A
+ * candidacy that has lost its own vote also ends, because another candidate may get that vote next.
  */
 export function endLapsedLease(self: Election): void {
   const { candidacy } = self;
@@ -196,12 +202,12 @@ export function endLapsedLease(self: Election): void {
   } else if (self.ground.wall >= candidacy.wallDeadline) {
     const isOrdinary = self.ground.now >= candidacy.deadline - WALL_GRAIN;
     if (isOrdinary) return leaveOffice(self, "lease-expired", undefined);
-    // The wall clock ran on while the monotonic clock did not: the machine slept, or somebody set its clock.
+    // The wall clock advanced but the monotonic clock did not: the machine slept or its clock was set.
     leaveOffice(self, "suspended", undefined);
   }
 }
 
-/** Gives the lead back: the view is cleared first, then voters hear of it, and the successor is asked to claim. */
+/** Steps down. Clears the view first, then notifies the voters and asks the successor to claim. */
 export function leaveOffice(self: Election, reason: ResignReason, successor: Peer | undefined): void {
   const { candidacy, ground: { config } } = self;
   if (candidacy?.elected !== true) return;
@@ -219,8 +225,8 @@ export function leaveOffice(self: Election, reason: ResignReason, successor: Pee
 }
 
 /**
- * Gives up a candidacy that did not reach a quorum. Where a quorum has answered, others were in the way: it tries again soon.
- * Where it has not, votes or claims are lost: each time it waits about twice as long, so that others have their chance.
+ * Abandons a candidacy that missed the quorum. If a quorum answered, rivals held the votes, so it retries soon.
+ * Otherwise votes or claims are being lost, so it roughly doubles its wait each time to give other candidates a chance.
  */
 export function abandon(self: Election): void {
   const { candidacy, membership: { electorate }, ground: { config, now, random } } = self;
@@ -234,8 +240,8 @@ export function abandon(self: Election): void {
 }
 
 /**
- * The term was far ahead of others' clocks, and brought nobody into office: it carries neither this member's vote away, nor its
- * next terms.
+ * Rolls back a failed term that was far ahead of the peers' clocks, so it neither blocks this member's vote nor
+ * inflates its later terms.
  */
 function forgetTerm(self: Election, { term, before }: Candidacy): void {
   self.seenTerm = before.seenTerm;
@@ -243,7 +249,9 @@ function forgetTerm(self: Election, { term, before }: Candidacy): void {
   self.distantTerms = { from: Math.min(term, self.distantTerms?.from ?? term), to: term };
 }
 
-/** Ends a candidacy without fault: for another candidate, or for a reason of this member's own. It may stand again at once. */
+/**
+ * Ends a candidacy without backoff, to yield to a rival or for a local reason. The member may stand again immediately.
+ */
 export function stepBack(self: Election): void {
   const { candidacy } = self;
   if (candidacy !== undefined && !candidacy.elected) {
@@ -251,26 +259,26 @@ export function stepBack(self: Election): void {
   }
 }
 
-/** Whether the last claims to all voters have not brought a quorum yet. */
+/** Whether the last request to all voters still lacks a quorum. */
 export function isUnanswered(self: Election, candidacy: Candidacy): boolean {
   const { timeout, drift } = self.ground.config;
   return candidacy.deadline < self.asking.askedAt + leaseLength(timeout, drift);
 }
 
-/** Whether a voter owes the answer to the last request, or its vote. */
+/** Whether a voter has yet to grant its vote or answer the last request. */
 export function owesVote(self: Election, candidacy: Candidacy, peer: Peer): boolean {
   if (!peer.voter) return false;
   return !isBacked(self, candidacy, peer.address) || backingOf(self, peer.address)!.sentAt.now < self.asking.askedAt;
 }
 
-/** Whether a candidate has asked long enough. */
+/** Whether the candidacy has timed out. */
 export function isExhausted(self: Election, candidacy: Candidacy): boolean {
   return !candidacy.elected && self.ground.now >= candidacy.startedAt + askingTime(self);
 }
 
 /**
- * Two leaders of a plain democracy hear each other: the heavier goes on under a term above both, so that its token
- * fences the other's.
+ * Continues leading under a higher term. When two leaders meet under quorum "none", the heavier one takes a term above
+ * both, so its token fences the other's.
  */
 export function advanceLead(self: Election, term: number): void {
   const { candidacy } = self;
@@ -301,7 +309,7 @@ function announce(self: Election): void {
   for (const peer of audience(self.membership)) ping(self.membership, peer);
 }
 
-/** Who granted may not vote any more. */
+/** Collects the grants that still count. A peer that granted a vote may no longer be a voter. */
 function findCounting(self: Election, candidacy: Candidacy): void {
   const { counting } = candidacy;
   const { ground: { config } } = self;
@@ -324,12 +332,14 @@ function findCounting(self: Election, candidacy: Candidacy): void {
   }
 }
 
-/** When the request was sent that a voter's promise counts from; undefined where its vote does not lean on that promise. */
+/** Returns the send time that a voter's promise counts from, or undefined if that promise does not back its vote. */
 function countedFrom(self: Election, candidacy: Candidacy, address: string): SendTime | undefined {
   return isBacked(self, candidacy, address) ? backingOf(self, address)!.sentAt : undefined;
 }
 
-/** The send time that the lease counts from: that of a quorum of the voters that are named, and of all. */
+/**
+ * Returns the send time at which the lease starts. It needs a quorum of the listed voters and a quorum of all voters.
+ */
 function grantedFrom(self: Election, { counting }: Candidacy): SendTime | undefined {
   const needed = quorum(self);
   const named = leaseFrom(counting.named, needed.named);
@@ -351,7 +361,7 @@ function endCandidacy(
   const told = audience(self.membership);
   const heir = successor === undefined ? undefined : self.membership.byBoot.get(successor);
   if (heir !== undefined) told.add(heir);
-  // Every vote that was asked for: one that was given and not heard of would stay as long as support.
+  // Release every requested vote. A grant whose answer was lost would otherwise last as long as the support.
   for (const peer of claimed.items) told.add(peer);
   for (const peer of told) sendRelease(self, peer, { election, term, ...end });
 }

@@ -1,6 +1,6 @@
 /**
- * A wall clock that jumps against the monotonic one: the machine slept, somebody set its clock, or it was set back to an
- * earlier state (a snapshot, a clone) and has forgotten what it promised since.
+ * Detects jumps of the wall clock against the monotonic clock. A jump means that the machine slept, its clock was set,
+ * or it was restored to an earlier state (a snapshot or clone) and has forgotten its later promises.
  *
  * @module
  */
@@ -10,12 +10,12 @@ import { endCandidacies, giveUpAll } from "./named/commands.ts";
 import { endAllSupport } from "./support.ts";
 import { type Election, quarantineOf, recordOf } from "./state.ts";
 
-/** Part of a timeout that a clock must jump by to count. */
+/** Threshold for a clock jump, as a fraction of the timeout. */
 const JUMP = 0.5;
 
 /**
- * Compares the clocks with those of the step before. After a jump this member neither stands on nor counts on promises that it
- * may have forgotten: it withholds its vote as if it had just started. Plain democracy has no promises to keep.
+ * Compares the clocks with the previous step. After a jump this member may have forgotten promises, so it stops
+ * standing and withholds its vote as if it had just started. Quorum "none" has no promises to keep.
  */
 export function noteClocks(self: Election): void {
   const { ballot, durability, voting, ground: { config, now, wall } } = self;
@@ -32,7 +32,7 @@ export function noteClocks(self: Election): void {
   endAllSupport(self);
   ballot.deferred = undefined;
   for (const peer of self.membership.voters.items) recordOf(self, peer).toldIdleAt = -Infinity;
-  // Set back, it may hold what others have been given since. A clock that is only behind takes nothing away from a lease.
+  // A restored machine may hold a lease that has since passed to a peer. A backward jump does not affect a lease.
   if (jump > 0) leaveOffice(self, "suspended", undefined);
   stepBack(self);
   if (jump > 0) giveUpAll(self, "suspended");

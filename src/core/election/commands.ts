@@ -1,5 +1,6 @@
 /**
- * What the application says: leaving office on request, because its thread hangs, or for good; and a token that came from outside.
+ * Commands from the application: stepping down on request, on a stall or on close, and advancing past an external
+ * token.
  *
  * @module
  */
@@ -12,7 +13,7 @@ import { findSuccessor } from "./standing.ts";
 import { type Election, isQuarantined } from "./state.ts";
 import { isInForce } from "./support.ts";
 
-/** Hands the lead to another member, and stands aside for a while. Nothing happens when it does not lead. */
+/** Hands leadership to a peer and stands aside for a while. Does nothing if this member is not the leader. */
 export function resign(self: Election, { reason = "requested", to, aside = 0 }: Resignation): void {
   if (self.candidacy?.elected !== true) return;
   self.retiredUntil = self.ground.now + Math.max(aside, RETIREMENT * self.ground.config.timeout);
@@ -20,8 +21,8 @@ export function resign(self: Election, { reason = "requested", to, aside = 0 }: 
 }
 
 /**
- * Another token has come to `term`. A leader of that term or an older one stands for a newer at once; those who
- * voted for it do so again.
+ * Handles an external token that has reached `term`. A leader at or below that term immediately stands for a newer one,
+ * and its voters vote for it again.
  */
 export function advanceTerm(self: Election, term: number): void {
   self.seenTerm = Math.max(self.seenTerm, term);
@@ -32,7 +33,7 @@ export function advanceTerm(self: Election, term: number): void {
   if (!isQuarantined(self)) stand(self, undefined);
 }
 
-/** Hands the lead over, and stands no more: this member closes. */
+/** Hands over leadership and stops standing because this member is closing. */
 export function withdraw(self: Election, isLeaving: boolean): void {
   beginClosing(self);
   giveUpAll(self, "closed", isLeaving);
@@ -51,7 +52,7 @@ function beginClosing(self: Election): void {
   stepBack(self);
 }
 
-/** This member promises nothing any more. Returns whether it has promised nothing that is in force, as far as it remembers. */
+/** Stops making promises. Returns true if, as far as this member remembers, none of its promises is in force. */
 export function endVoting(self: Election): boolean {
   const { voting: { ballots } } = self;
   let idle = !isQuarantined(self);
@@ -62,7 +63,7 @@ export function endVoting(self: Election): boolean {
   return idle;
 }
 
-/** Gives the lead away while the application's thread hangs; it may stand again once the thread moves. */
+/** Gives up leadership when the application thread stalls. The member may stand again once the thread resumes. */
 export function setStalled(self: Election, stalled: boolean): void {
   self.stalled = stalled;
   if (!stalled) return;

@@ -1,5 +1,6 @@
 /**
- * Who leads, as this member knows: learnt from the leader's own status, forgotten when its lease would have ended.
+ * Tracks the known leader. A member learns it from the leader's status and forgets it when the lease would have
+ * expired.
  *
  * @module
  */
@@ -18,7 +19,7 @@ import { LIMITS } from "../../limits.ts";
 import { outranks } from "./rank.ts";
 import { type Election, type KnownLeader, recordOf } from "./state.ts";
 
-/** Who leads now, with the token. */
+/** Returns the current leader with its fencing token. */
 export function leaderOf(self: Election): LeaderInfo | undefined {
   const { leader, ground: { config }, membership: { byBoot } } = self;
   if (leader === undefined) return undefined;
@@ -26,7 +27,7 @@ export function leaderOf(self: Election): LeaderInfo | undefined {
   return { id: leader.id, source: leader.address, token: leader.term, ...metadataField(holder?.metadata) };
 }
 
-/** Replaces the known leader, and tells of it when anything about it is new. */
+/** Replaces the known leader and emits `leader` if it changed. */
 export function setLeader(self: Election, leader: KnownLeader | undefined): void {
   self.leader = leader;
   noteOffice(self, leader);
@@ -40,7 +41,7 @@ export function setLeader(self: Election, leader: KnownLeader | undefined): void
   self.ground.effects.push({ kind: "leader", leader: self.announced });
 }
 
-/** Only where a lead is handed over uninvited it matters for how long members held it. */
+/** Records how long each leader holds office. Only preemption needs this. */
 function noteOffice(self: Election, leader: KnownLeader | undefined): void {
   const { offices, announced, ground: { config, now }, membership: { byBoot } } = self;
   if (config.preemptAfter === undefined) return;
@@ -50,22 +51,22 @@ function noteOffice(self: Election, leader: KnownLeader | undefined): void {
   offices.begin({ id: leader.id, address: leader.address, weight }, now);
 }
 
-/** Follows a member that says it leads, unless that leadership is known to be over or to be of less right. */
+/** Follows a peer that reports leading, unless its leadership is known to be over or superseded. */
 export function followLeader(self: Election, peer: Peer, status: Status): void {
   const { leading, beat } = status;
   if (leading !== undefined && isTrusted(self.membership, peer)) follow(self, peer, leading, beat);
 }
 
 /**
- * Follows the leader that others hear. What they say is news only when it comes from a later status of the leader than any before;
- * it is then believed for a whole timeout, because it has been on its way for some intervals.
+ * Follows a leader reported by gossip. A hint counts only if it stems from a newer status of the leader than any seen
+ * so far. It is then trusted for a full timeout, because gossip takes several intervals to arrive.
  */
 export function takeLeaderHint(self: Election, leaderHint: LeaderHint): void {
   if (isAbsurd(self, leaderHint.term)) return drop(self.ground, "absurd-term");
   const peer = self.membership.byBoot.get(leaderHint.boot);
   if (peer === undefined || !isTrusted(self.membership, peer)) return;
   if (self.candidacy?.elected === true) {
-    // One of two leaders of a plain democracy gives way once they have spoken to each other.
+    // With quorum "none", one of two leaders yields once they make direct contact.
     if (self.ground.config.quorum === "none") lookUp(self.membership, peer);
     return;
   }
@@ -117,8 +118,8 @@ export function forgetLeader(self: Election, boot: Boot, term: number): void {
 }
 
 /**
- * Whether a term is not believed: one so far ahead of the own wall clock, and of the terms believed so far, would carry the tokens
- * of all elections to come away with it.
+ * Whether a term is implausibly far ahead of both the local wall clock and the accepted terms. Accepting it would
+ * inflate the tokens of all future elections.
  */
 export function isAbsurd({ seenTerm, named, ground }: Election, term: number): boolean {
   const known = Math.max(seenTerm, named.seenTerm);

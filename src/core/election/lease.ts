@@ -1,6 +1,6 @@
 /**
- * How long a lease runs. PaxosLease (arXiv:1209.4187): a voter's promise starts when it receives the claim and the
- * holder's belief when it sent it, so that the promise outlives the belief without any clock being set.
+ * Lease timing, after PaxosLease (arXiv:1209.4187). A voter's promise starts when it receives the claim, and the
+ * holder's lease starts when it sent the claim. The promise therefore outlives the lease without synchronized clocks.
  *
  * @module
  */
@@ -19,11 +19,11 @@ export function quorumOf(quorum: "majority" | "none" | number, clusterSize: numb
 }
 
 /**
- * The send time that a lease counts from: the `quorum`-th newest of the granted claims, because only since then
- * have `quorum` voters promised. Undefined while fewer have granted. Leaves `granted` sorted, the newest first.
+ * Returns the send time at which a lease starts: that of the `quorum`-th newest granted claim, because `quorum` voters
+ * have promised since then. Returns undefined if there are fewer grants. Sorts `granted` in place, newest first.
  */
 export function leaseFrom(granted: SendTime[], quorum: number): SendTime | undefined {
-  // They are few, and `sort` would leave garbage behind for every grant.
+  // Insertion sort: the list is short, and `sort` would allocate on every grant.
   for (let count = 1; count < granted.length; count++) {
     const moved = granted[count]!;
     let place = count;
@@ -33,7 +33,7 @@ export function leaseFrom(granted: SendTime[], quorum: number): SendTime | undef
   return granted[quorum - 1];
 }
 
-/** How long the holder may believe, in ms: shorter than the promise by what two clocks may differ in rate. */
+/** Returns the holder's lease length in ms: the length of the promise minus the allowance for clock drift. */
 export function leaseLength(timeout: number, drift: number): number {
   return timeout * (1 - drift);
 }

@@ -1,5 +1,5 @@
 /**
- * How long members held the lead of late: one that cannot hold it is not handed it again and again.
+ * Tracks how long recent leaders held office, so leadership is not repeatedly handed to a member that cannot keep it.
  *
  * @module
  */
@@ -7,7 +7,7 @@
 import { outranks } from "./rank.ts";
 import { LIMITS } from "../../limits.ts";
 
-/** Whose office it is. A process that comes back has a new boot, and often one of these still. */
+/** Identifies a leader. A restarted process has a new boot but often keeps one of these fields. */
 export interface Holder {
   readonly id: string;
   readonly address: string;
@@ -20,25 +20,27 @@ interface Office {
 }
 
 interface Hold {
-  /** Offices in a row that were too short. */
+  /** Consecutive leaderships that ended too soon. */
   readonly failures: number;
   readonly until: number;
 }
 
 /** Timeouts in office after which earlier failures are forgotten. */
 const LONG_ENOUGH = 10;
-/** Timeouts that a member is held back after its first failure; twice as many after each more, up to the most. */
+/**
+ * Timeouts that a member is held back after its first failure. Each further failure doubles this, up to `LONGEST_HOLD`.
+ */
 const FIRST_HOLD = 2;
 const LONGEST_HOLD = 64;
 
-/** What a member remembers of the offices that it has seen. Times are monotonic ms. */
+/** The history of leaderships that a member has observed. Times are monotonic ms. */
 export class Offices {
   readonly #records = new Map<string, Hold>();
   readonly #timeout: number;
   #current: Office | undefined;
   /** When the current office ended, as far as this member knows. */
   #endedAt: number | undefined;
-  /** The member that was handed the lead, and has not taken it yet. */
+  /** The member that was offered leadership and has not taken it yet. */
   #offered: Holder | undefined;
 
   /** `timeout` in ms. */
@@ -46,12 +48,12 @@ export class Offices {
     this.#timeout = timeout;
   }
 
-  /** The lead is handed to this member. */
+  /** Records that leadership was offered to `holder`. */
   offer(holder: Holder): void {
     this.#offered = keep(holder);
   }
 
-  /** Somebody leads since `now`. */
+  /** Records that `holder` became leader at `now`. */
   begin(holder: Holder, now: number): void {
     const offered = this.#offered;
     this.#offered = undefined;
@@ -60,28 +62,28 @@ export class Offices {
     const endedAt = this.#endedAt ?? now;
     const isSame = before?.holder.id === holder.id && before.holder.address === holder.address;
     this.#endedAt = undefined;
-    // The same process under another term: it would not have come back from a restart so soon.
+    // This is the same process under a new term. A restart would have taken longer.
     if (isSame && now - endedAt < this.#timeout / 2) return;
     if (before !== undefined) {
-      // One that makes way for a heavier one has not failed.
+      // Yielding to a heavier member is not a failure.
       const gaveWay = outranks(holder, before.holder) && (offered?.address === holder.address || endedAt === now);
       if (!gaveWay || !this.#isShort(before, endedAt)) this.#close(before, endedAt);
     }
     this.#current = { holder: keep(holder), since: now };
   }
 
-  /** Nobody leads any more, since `now`. */
+  /** Records that the current leadership ended at `now`. */
   end(now: number): void {
     this.#endedAt ??= now;
   }
 
-  /** Before, the lead is not handed to this member, and nobody waits for it to stand. */
+  /** Returns the time until which the peer is not offered leadership and no member waits for it to stand. */
   heldBackUntil(peer: Holder): number {
     if (this.#records.size === 0 && this.#endedAt === undefined) return -Infinity;
     const { id, address } = peer;
     const current = this.#current;
     const isOut = this.#endedAt !== undefined && (current?.holder.id === id || current?.holder.address === address);
-    // It may have crashed and come back: then it would be the first to stand again.
+    // The last leader may have crashed and restarted, and would then be the first to stand again.
     if (current !== undefined && isOut && this.#isShort(current)) return this.#next(peer, this.#endedAt!).until;
     return Math.max(this.#records.get(id)?.until ?? -Infinity, this.#records.get(address)?.until ?? -Infinity);
   }
@@ -97,7 +99,7 @@ export class Offices {
     this.#records.delete(holder.address);
   }
 
-  /** What another failure makes of what is known of a member. */
+  /** Returns a member's record after one more failure. */
   #next({ id, address }: Holder, now: number): Hold {
     const known = this.#records.get(id) ?? this.#records.get(address);
     const failures = (known?.failures ?? 0) + 1;

@@ -8,17 +8,19 @@ import { answerTime } from "../membership/round_trip.ts";
 import { leaseLength } from "./lease.ts";
 import type { Election } from "./state.ts";
 
-/** Intervals that a candidate asks for a quorum before it makes way. */
+/** Intervals that a candidate waits for a quorum before giving up. */
 const ASKING_INTERVALS = 3;
 /** The same in round trips, if that is longer. */
 const ASKING_TRIPS = 1.5;
-/** Intervals within which a candidate that others were in the way of stands again. */
+/** Intervals within which a candidate retries after rivals blocked it. */
 export const RETRY = 2;
-/** Timeouts that a candidate waits at most after candidacies that were not answered. */
+/** Maximum backoff after unanswered candidacies, in timeouts. */
 export const LONGEST_WAIT = 32;
-/** Timeouts that a member leaves the lead to others which gave it away on request. */
+/** Timeouts that a member stands aside after resigning on request. */
 export const RETIREMENT = 2;
-/** ms by which a wall clock, which tells whole ms, may come to the end of a lease before the monotonic one. */
+/**
+ * Tolerance in ms. The wall clock counts whole ms, so it may reach the end of a lease before the monotonic clock does.
+ */
 export const WALL_GRAIN = 2;
 
 /** ms that a candidate asks for a quorum before it makes way. */

@@ -1,6 +1,6 @@
 /**
- * With `preempt`, handing the lead to a heavier member: once that has been healthy for long enough, and the less often, the
- * shorter it held the lead before.
+ * With `preempt`, the leader hands over to a heavier member once that member has been healthy long enough. A member
+ * whose earlier leaderships were short gets fewer offers.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import { isReady, rivals } from "./standing.ts";
 import { heaviest, outranks } from "./rank.ts";
 import type { Election } from "./state.ts";
 
-/** Hands the lead to the heaviest member, if that is heavier than this one and may have it. */
+/** Hands leadership to the heaviest qualified peer if it outranks this member. */
 export function considerHandOver(self: Election): void {
   const { candidacy, offices, ground: { config, now } } = self;
   const { preemptAfter } = config;

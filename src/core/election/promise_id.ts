@@ -1,12 +1,12 @@
 /**
- * Which promise of a voter a vote leans on.
+ * Identifies the promise that backs a vote.
  *
  * @module
  */
 
 import type { Boot } from "../message/message.ts";
 
-/** A promise of one process to another. */
+/** A promise from one process to another. */
 export interface PromiseId {
   readonly boot: Boot;
   readonly epoch: number;

@@ -1,24 +1,24 @@
 /**
- * Who is heavier.
+ * Ranks members by weight.
  *
  * @module
  */
 
-/** What the rank of a member depends on. */
+/** The inputs to a member's rank. */
 export interface Candidate {
   readonly id: string;
   readonly weight: number;
 }
 
 /**
- * Whether `a` comes before `b`: the heavier one does, and of equal weights the greater id in code unit order.
- * A strict total order as long as ids differ, so that no two members can demote each other for ever.
+ * Whether `a` ranks above `b`. The greater weight wins, and ties go to the greater id in code unit order. With distinct
+ * ids this is a strict total order, so two members cannot demote each other forever.
  */
 export function outranks(a: Candidate, b: Candidate): boolean {
   return a.weight !== b.weight ? a.weight > b.weight : a.id > b.id;
 }
 
-/** The one that outranks all others, or undefined when there is none. */
+/** Returns the top-ranked candidate, or undefined if there is none. */
 export function heaviest<T extends Candidate>(candidates: Iterable<T>): T | undefined {
   let first: T | undefined;
   for (const candidate of candidates) {

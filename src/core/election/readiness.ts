@@ -1,6 +1,6 @@
 /**
- * Whether a member does its part. A platform that replaces members one by one waits for this: a member that was started, and may
- * not vote yet, or that the others do not count, would leave them one vote short when the next one is taken away.
+ * Readiness, which a platform waits for during a rolling update. If a new member cannot vote yet, or its peers do not
+ * count it, stopping the next member would leave the cluster one vote short.
  *
  * @module
  */
@@ -11,8 +11,8 @@ import { OF_LATE } from "../membership/sending.ts";
 import { type Election, isQuarantined, isQuorum, recordOf } from "./state.ts";
 
 /**
- * Tells when it changes whether this member does its part: it has joined, which counts for good, may vote if it is a voter, and has
- * not begun to close.
+ * Emits `readiness` when it changes. A member is ready if it has joined, can vote if it is a voter, and is not closing.
+ * Joining is permanent.
  */
 export function reviewReadiness(self: Election): void {
   if (!self.joined && !self.closing) self.joined = isJoined(self);
@@ -23,12 +23,15 @@ export function reviewReadiness(self: Election): void {
   self.ground.effects.push({ kind: "readiness", ready });
 }
 
-/** Timeouts that a new member waits for every voter to count it in. A list that is never renewed must not keep it waiting for ever. */
+/**
+ * Timeouts that a new member waits for every voter to count it. A voter list that is never refreshed must not block it
+ * forever.
+ */
 const MOST_TIMEOUTS_UNCOUNTED = 60;
 
 /**
- * Whether the voters that are there count this member in: a quorum, itself included if it votes, the leader among them, if there is
- * one; and all others, for some time, because the next to go may be any of them.
+ * Whether the live voters count this member. This takes a quorum, including this member if it votes and the leader if
+ * there is one. For a limited time it also takes all other live voters, because any of them may be stopped next.
  */
 function isJoined(self: Election): boolean {
   const { leader, startedAt, ground: { config, now }, membership: { electorate, voters, byBoot } } = self;
@@ -49,7 +52,7 @@ function isJoined(self: Election): boolean {
   return isQuorum(self, named, all) && (leading?.voter !== true || countsThis(self, leading));
 }
 
-/** Whether a voter hears this member and, if that one votes, has it among its voters, as far as it tells. */
+/** Whether a voter hears this member and, if this member votes, lists it as a voter as far as is known. */
 function countsThis({ ground: { now, config }, membership: { electorate } }: Election, peer: Peer): boolean {
   if (!peer.alive || now - peer.lastHeardBy > OF_LATE * config.interval) return false;
   const { voterList } = peer;
@@ -58,8 +61,8 @@ function countsThis({ ground: { now, config }, membership: { electorate } }: Ele
 }
 
 /**
- * Whether the others need the vote of this member, which is about to end: somebody is there that would lead, and without this vote
- * they are no quorum of voters that vote.
+ * Whether the peers need this closing member's vote: an eligible peer exists, and the other active voters are not a
+ * quorum.
  */
 export function isVoteWanted(self: Election): boolean {
   const { ground: { now, config }, membership: { electorate, voters, byBoot } } = self;

@@ -1,5 +1,5 @@
 /**
- * What a packet says of who leads and who would: from a peer that proved to be there, and at most once for each packet.
+ * Handles the election data in a packet. Runs only for verified peers, and at most once per packet.
  *
  * @module
  */
@@ -34,7 +34,7 @@ import { type Election, recordOf, type Support } from "./state.ts";
 import { answerWith, endSupport, support } from "./support.ts";
 import { answerTo, deferClaim, noteEnd, noteWaste, obstacleFor, release, tellTimeout, vote } from "./voter.ts";
 
-/** Takes what was heard; returns the answer where it asks for one. */
+/** Handles a received message. Returns an answer if the message requests one. */
 export function respond(self: Election, heard: Heard): Answer | undefined {
   const { peer, from, message } = heard;
   // A stranger only follows. Its requests are refused; its votes, releases and farewells count for nothing.
@@ -88,7 +88,7 @@ function takeTerms(self: Election, peer: Peer, status: Status): void {
   if (status.idle) recordOf(self, peer).toldIdleAt = self.ground.now;
   if (isAbsurd(self, status.highestTerm)) return drop(self.ground, "absurd-term");
   self.seenTerm = Math.max(self.seenTerm, status.highestTerm);
-  // The other leader of a plain democracy may have given way before this one had heard of it.
+  // With quorum "none", the other leader may have yielded before this one learned of it.
   if (self.ground.config.quorum === "none" && status.highestTerm > (self.candidacy?.term ?? Infinity)) {
     advanceLead(self, status.highestTerm);
   }
@@ -112,11 +112,11 @@ interface Asked {
   readonly peer: Peer;
   readonly from: Boot;
   readonly nonce: number;
-  /** Undefined where it asks for nothing but votes in named elections. */
+  /** Undefined if the request only claims votes in named elections. */
   readonly status: Status | undefined;
 }
 
-/** What is promised to who gets nothing. */
+/** The empty support used to answer a refused request. */
 const NO_SUPPORT: Support = {
   ...{ epoch: 0, sequence: 0, parts: 0, promisedBy: 0, expiresAt: -Infinity, owesAnswer: false, elections: 0 },
   restoredUntil: -Infinity,
@@ -124,7 +124,7 @@ const NO_SUPPORT: Support = {
 
 const NO_CLAIM: Claim = { election: DEFAULT_ELECTION, term: 0, succeeds: undefined, inOffice: false };
 
-/** Carries a request out, unless that was done, or overtaken: then there is nothing to answer. */
+/** Handles a request. Duplicate and superseded requests get no answer. */
 function takeRequest(self: Election, request: Request, asked: Asked): Answer | undefined {
   const { peer, from } = asked;
   const { claims, lease } = request;
@@ -158,7 +158,7 @@ function takeClaim(self: Election, known: Support, claim: Claim, { peer, from, n
   }
   self.seenTerm = Math.max(self.seenTerm, claim.term);
   const prevails = status.leading !== undefined || outranks(status, config);
-  // Making way for a claim that is refused all the same would be the end of both.
+  // Yielding to a claim that is refused anyway would end both candidacies.
   const isWorthIt = claim.inOffice || claim.term > self.ballot.promisedTerm;
   if (candidacy?.elected === false && prevails && isWorthIt) stepBack(self);
   const answer = vote(self, peer, from, known, claim);
@@ -166,7 +166,10 @@ function takeClaim(self: Election, known: Support, claim: Claim, { peer, from, n
   return answer;
 }
 
-/** The candidate's clock is far ahead, or this member's far behind: the one learns it from the other. */
+/**
+ * Refuses a term from the future. The candidate's clock is far ahead or this member's is far behind, and both sides
+ * learn of it.
+ */
 function refuseFuture(self: Election, peer: Peer, claim: Claim): Vote {
   const { ground: { effects, wall } } = self;
   drop(self.ground, "absurd-term");
@@ -198,7 +201,7 @@ function takeReleased(
   if (election !== DEFAULT_ELECTION) {
     return takeNamedRelease(self, peer, { from, election, term, successor });
   }
-  // What a process before this one released says nothing of the one that is there now.
+  // A release from an earlier process at this address does not apply to the current one.
   const record = recordOf(self, peer);
   if (peer.boot !== from || term <= record.endedTerm) return;
   record.endedTerm = term;

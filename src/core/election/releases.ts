@@ -1,5 +1,5 @@
 /**
- * Giving terms back to those that may have granted them, again and again until they have heard it.
+ * Releases terms to the voters that may have granted them, and retries until they acknowledge.
  *
  * @module
  */
@@ -15,7 +15,7 @@ import type { Election, PendingRelease } from "./state.ts";
 /** Terms that are repeated to one peer without a sign that they were lost. */
 const BLIND_REPEATS = 16;
 
-/** Tells a peer that terms of this member in named elections are over, with as few messages as it takes. */
+/** Notifies a peer that this member's terms in named elections have ended, in as few messages as possible. */
 export function sendReleases(self: Election, peer: Peer, terms: readonly ReleasedTerm[]): void {
   let [page, room]: [ReleasedTerm[], number] = [[], self.ground.config.rumorBytes];
   for (const released of terms) {
@@ -42,7 +42,7 @@ function tell(self: Election, peer: Peer, terms: readonly ReleasedTerm[]): void 
   asking.sequence += 1;
   const message: Release = { kind: "release", nonce: nextNonce(membership, peer), sequence: asking.sequence, terms };
   const newest = new Map(terms.map(({ election, term }) => [election, term]));
-  // What says less than this one is not said again: a voter that acknowledges nothing must not have it all kept.
+  // Drop the releases that this one supersedes, so they do not pile up for a voter that never acknowledges.
   self.releases = self.releases.filter((pending) =>
     pending.peer !== peer || pending.boot !== peer.boot ||
     pending.message.terms.some(({ election, term }) => term > (newest.get(election) ?? -Infinity))
@@ -51,7 +51,7 @@ function tell(self: Election, peer: Peer, terms: readonly ReleasedTerm[]): void 
   if (peer.alive) send(membership, peer, message);
 }
 
-/** Tells a peer that this member's term is over: at once if it is there, or as soon as it is again. */
+/** Notifies a peer that this member's term has ended: now if the peer is alive, otherwise when it returns. */
 export function sendRelease(self: Election, peer: Peer, released: ReleasedTerm): void {
   const { membership, asking, ground: { now, config } } = self;
   const { election } = released;
@@ -64,7 +64,7 @@ export function sendRelease(self: Election, peer: Peer, released: ReleasedTerm):
     terms: [released],
   };
   const until = now + config.timeout;
-  // An older term of the same election is given back by the newer one, too.
+  // Releasing a term also releases older terms of the same election.
   self.releases = self.releases.filter((pending) =>
     pending.peer !== peer || pending.boot !== peer.boot ||
     pending.message.terms.some((known) => known.election !== election)
@@ -92,7 +92,7 @@ export function repeatReleases(self: Election): void {
   }
 }
 
-/** A release was acknowledged, if `nonce` is that of one. */
+/** Marks the release with this nonce, if any, as acknowledged. */
 export function acknowledgeRelease(self: Election, from: Boot, nonce: number): void {
   if (self.releases.length === 0) return;
   const place = self.releases.findIndex(({ boot, message }) => boot === from && message.nonce === nonce);
@@ -102,7 +102,7 @@ export function acknowledgeRelease(self: Election, from: Boot, nonce: number): v
 }
 
 function isOwed({ membership, ground: { now } }: Election, { peer, boot, until }: PendingRelease): boolean {
-  // Another process there has promised nothing.
+  // A new process at that address has promised nothing.
   if (peer.boot !== boot || membership.peers.get(peer.address) !== peer) return false;
   return peer.voter || now < until;
 }

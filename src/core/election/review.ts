@@ -1,5 +1,5 @@
 /**
- * What follows from the passing of time and from a new state, whatever the input was.
+ * Reacts to elapsed time and state changes after every input.
  *
  * @module
  */
@@ -15,7 +15,7 @@ import type { Election, KnownLeader } from "./state.ts";
 import { forceEnds, isInForce } from "./support.ts";
 import { reviewDeferred, reviewQuarantine, reviewVote } from "./voter.ts";
 
-/** Forgets a leader that is not heard of any more, votes where the vote has become free, and stands when it is time. */
+/** Forgets a silent leader, grants the vote if it has become free, and stands when due. */
 export function review(self: Election, anew: boolean): void {
   const { leader, ground: { now } } = self;
   if (leader !== undefined && isGone(self, leader)) setLeader(self, undefined);
@@ -31,21 +31,21 @@ export function review(self: Election, anew: boolean): void {
   reviewReadiness(self);
 }
 
-/** The leader has said that it leaves, to this member or to others. */
+/** Whether the leader has announced that it is leaving. */
 function isGone({ membership }: Election, { address, boot }: KnownLeader): boolean {
   return membership.peers.get(address)?.departed === boot;
 }
 
 /**
- * Whether the own vote is promised to the leader. Its newest status is older than the lease that this vote made longer,
- * and until the promise ends this member could vote for nobody else.
+ * Whether this member's vote is promised to the leader. The leader's latest status predates the renewal that this vote
+ * gave it, and this member cannot vote for another candidate until the promise ends.
  */
 function isPromised(self: Election, { boot, term }: KnownLeader): boolean {
   const { ballot, ballot: { vote } } = self;
   return vote?.boot === boot && vote.term === term && isInForce(self, ballot);
 }
 
-/** When something is due next: the earliest of these times that are still to come. */
+/** Returns the election's earliest future deadline. */
 export function nextDue(self: Election): number {
   const { ballot, voting, candidacy, leader, standsAt, ground: { now } } = self;
   let due = sooner(nextNamedDue(self), voting.quarantineUntil, now);

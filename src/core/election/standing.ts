@@ -15,15 +15,22 @@ import { heaviest, outranks } from "./rank.ts";
 import { type Election, isEligible, isQuarantined, isQuorum, recordOf } from "./state.ts";
 import { isVoteFree } from "./voter.ts";
 
-/** Ranks that wait an interval each. Those behind share as much time again, at random: they may be a thousand. */
+/**
+ * Number of ranks that wait one interval each. There may be a thousand lower ranks, so they spread randomly over a
+ * second window of the same length.
+ */
 const RANKS = 4;
 
-/** Of an interval: what a rank waits once others had their chance, so that of those that become ready together one comes first. */
+/**
+ * Delay per rank once its turn has passed, as a fraction of the interval. It orders members that become ready at the
+ * same time.
+ */
 const STAGGER = 0.25;
 
 /**
- * Stands when nobody leads, this member has its vote, reaches a quorum, and everyone heavier had the chance. Among many members
- * each packet would be one too many to find one's rank again: it is found `anew` only where that is cheap, or a tick is due.
+ * Stands if there is no leader, this member's vote is free, a quorum is reachable, and all heavier members have had
+ * their chance. Recomputing the rank per packet is too expensive in a large cluster, so `anew` is set only when it is
+ * cheap or the input is not a packet.
  */
 export function considerStanding(self: Election, anew: boolean): void {
   if (!isVacant(self)) {
@@ -47,17 +54,20 @@ export function considerStanding(self: Election, anew: boolean): void {
   stand(self, isSuccessor(self) ? self.successor!.released : undefined);
 }
 
-/** This member does not stand for the next `ms`. */
+/** Keeps this member from standing for the next `ms`. */
 export function postpone(self: Election, ms: number): void {
   self.standNotBefore = Math.max(self.standNotBefore, self.ground.now + ms);
 }
 
-/** Whether its rank no longer keeps this member from standing, as far as it was found out. */
+/** Whether this member's turn to stand has come, according to its last computed rank. */
 function isTurn({ standsAt, ground }: Election): boolean {
   return standsAt !== undefined && ground.now >= standsAt;
 }
 
-/** A member that was cut off for a whole timeout begins anew: what failed before says nothing of the links that it has now. */
+/**
+ * Resets the backoff if this member was cut off for a full timeout. Earlier failures say nothing about its current
+ * links.
+ */
 function noteReach(self: Election): void {
   const { outOfReachSince, ground: { now, config } } = self;
   if (!reachesQuorum(self)) {
@@ -76,12 +86,15 @@ export function isAboutToStand({ standsAt, ground: { now, config } }: Election):
   return standsAt !== undefined && now >= standsAt - config.interval;
 }
 
-/** The member to hand the lead to: the heaviest that is alive and eligible, and not quarantined; or the one with that id, if it is. */
+/**
+ * Returns the heaviest peer that is alive, eligible and not quarantined. If `id` is given, only that peer is
+ * considered.
+ */
 export function findSuccessor(self: Election, id?: string): Peer | undefined {
   return heaviest(rivals(self).filter((peer) => (id === undefined || peer.id === id) && isReady(self, peer)));
 }
 
-/** Why the lead cannot be handed to the member with that id; undefined when it can. */
+/** Returns the reason why leadership cannot be handed to member `id`, or undefined if it can. */
 export function obstacleTo(self: Election, id: string): string | undefined {
   const { membership, ground: { config } } = self;
   if (id === config.id) return "it is this member itself";
@@ -93,17 +106,17 @@ export function obstacleTo(self: Election, id: string): string | undefined {
   return isReady(self, peer) ? undefined : "it has just started, and does not vote yet";
 }
 
-/** Whether the member could take the lead at once: a voter that is quarantined does not even have its own vote. */
+/** Whether the peer could take over immediately. A quarantined voter lacks even its own vote. */
 export function isReady(self: Election, peer: Peer): boolean {
   return !peer.voter || recordOf(self, peer).voting;
 }
 
-/** Nobody leads as far as this member knows, and it may. */
+/** Whether this member knows no leader and may lead. */
 function isVacant(self: Election): boolean {
   return isEligible(self) && self.leader === undefined && !isQuarantined(self);
 }
 
-/** Whether so many voters that make a quorum, self included, vote, and have shown of late that they hear this member. */
+/** Whether a quorum of voters, including this member, can vote and has recently confirmed hearing this member. */
 export function reachesQuorum(self: Election): boolean {
   const { ground: { now, config }, membership: { electorate, voters: { items } } } = self;
   const own = electorate.votes ? 1 : 0;
@@ -128,14 +141,14 @@ function standingAt(self: Election, vacantSince: number): number {
     named?.boot === peer.boot || (outranks(peer, config) && now >= offices.heldBackUntil(peer))
   );
   const rank = waitOf(Math.max(heavier.length, waits ? 1 : 0), self.lot);
-  // Where news takes several intervals the heaviest may not have heard yet that nobody leads.
+  // When gossip takes several intervals, the heaviest member may not know of the vacancy yet.
   const hearing = gossipIntervals(self.membership.byBoot.size) - 1;
   const inTurn = vacantSince + (rank + hearing) * interval;
   const staggered = (self.readySince ?? now) + rank * STAGGER * interval;
   return Math.max(inTurn, staggered, self.standNotBefore);
 }
 
-/** Intervals that a rank waits; `lot` is drawn once for each vacancy, from 0 up to, not including, 1. */
+/** Returns how many intervals a rank waits. `lot` is a random number in [0, 1) that stays fixed during a vacancy. */
 export function waitOf(rank: number, lot: number): number {
   return rank <= RANKS ? rank : RANKS + Math.min(rank - RANKS, RANKS) * lot;
 }
@@ -146,7 +159,10 @@ export function isSuccessor(self: Election): boolean {
   return successor?.boot === config.boot && now < successor.until;
 }
 
-/** Others that would lead, and are not suspected to be unable to, or were heard lately all the same; not those said to have left. */
+/**
+ * Returns the eligible peers that are not suspected, or were heard recently despite a suspicion. Excludes peers rumored
+ * to have left.
+ */
 export function rivals(self: Election): Peer[] {
   const { interval, timeout } = self.ground.config;
   const patience = Math.max(2 * interval, timeout / 2);

@@ -1,5 +1,5 @@
 /**
- * Everything that one member remembers of who leads, who would, and what it has promised.
+ * A member's election state: the leader, the candidates and its own promises.
  *
  * @module
  */
@@ -27,37 +27,40 @@ import type { SavedState } from "../saved_state.ts";
 
 /** A voter's promise to one process: the votes given to it in this epoch are in force until it expires. */
 export interface Support {
-  /** Counts the promises of this member, to whomever. */
+  /** Numbers this member's promises, across all candidates. */
   epoch: number;
-  /** The newest request that was carried out, and the bits of its parts. It outlives the promise: what is older must never come back. */
+  /**
+   * The newest request handled, and a bitmask of its parts. They outlive the promise so that older requests are never
+   * accepted again.
+   */
   sequence: number;
   parts: number;
-  /** The request whose receipt began the promise that holds now. */
+  /** The sequence of the request whose receipt started the current promise. */
   promisedBy: number;
   /** On the voter's monotonic clock. */
   expiresAt: number;
   /** When the votes end that were restored for this process. Requests do not prolong them. */
   restoredUntil: number;
-  /** Whether a request waits for its answer to ride on a heartbeat. */
+  /** Whether an answer is waiting to be piggybacked on a heartbeat. */
   owesAnswer: boolean;
-  /** How many elections that process was given the last vote in. */
+  /** Number of elections in which that process received the latest vote. */
   elections: number;
 }
 
-/** A vote that was given. It is in force as long as the support of that epoch. */
+/** A granted vote. It stays in force as long as the support of its epoch. */
 export interface GivenVote {
   readonly term: number;
   readonly boot: Boot;
   readonly epoch: number;
-  /** Whether the candidate has said since that it leads in that term. */
+  /** Whether the candidate has since reported leading in this term. */
   inOffice: boolean;
-  /** Whether it was noted that it did not. */
+  /** Whether the vote has been recorded as wasted. */
   isWasted: boolean;
   /** When it first stood in the way of another claim, or its holder was last reminded of it. */
   contestedAt?: number;
 }
 
-/** The newest claim that could not be granted yet; answered when the vote becomes free while it is fresh. */
+/** The newest claim that could not be granted yet. It is answered if the vote becomes free while the claim is fresh. */
 export interface DeferredClaim {
   readonly address: string;
   readonly boot: Boot;
@@ -66,28 +69,28 @@ export interface DeferredClaim {
   readonly receivedAt: number;
 }
 
-/** What this member has promised as a voter in one election. */
+/** This member's voter state for one election. */
 export interface Ballot {
   vote: GivenVote | undefined;
-  /** The highest term granted; any new vote is above it, but for that of a candidate in office. */
+  /** The highest term granted. A new vote needs a higher term unless the candidate is already in office. */
   promisedTerm: number;
-  /** The newest term that was given back: claims of it may still be on their way. */
+  /** The newest released term. Claims for it may still be in flight. */
   ended: TermId | undefined;
   deferred: DeferredClaim | undefined;
 }
 
-/** What this member has promised as a voter. */
+/** This member's voter state. */
 export interface Voting {
-  /** By the process that is supported. */
+  /** Keyed by the supported process. */
   readonly supports: Map<Boot, Support>;
-  /** The newest epoch, of all promises: none is ever used again. */
+  /** The newest epoch across all promises. Epochs are never reused. */
   epoch: number;
   readonly ballots: Map<ElectionName, Ballot>;
-  /** The highest term that was promised in any election that was forgotten; none up to it is granted. */
+  /** The highest term promised in any forgotten election. Terms up to it are refused. */
   forgottenTerm: number;
-  /** Terms below were seen before the quarantine ended. */
+  /** The highest term seen before the quarantine ended. Lower terms are stale. */
   floorTerm: number;
-  /** Grants nothing before: it may have forgotten a vote. */
+  /** The voter grants nothing until this time, because it may have forgotten a vote. */
   quarantineUntil: number;
 }
 
@@ -106,9 +109,9 @@ export interface Durability {
   isUrgent: boolean;
 }
 
-/** What a voter has promised to this process, as far as it has said. */
+/** A voter's promise to this process, as last reported. */
 export interface Backing extends PromiseId {
-  /** The newest request that it has acknowledged, and when that was sent. */
+  /** The newest request that the voter acknowledged, and its send time. */
   sequence: number;
   sentAt: SendTime;
 }
@@ -121,9 +124,9 @@ export interface Changeover {
   readonly votes: Map<ElectionName, Vote>;
 }
 
-/** What this process asks of the voters, for all elections in which it stands or leads. */
+/** This process's requests to the voters, shared by all elections that it stands in or leads. */
 export interface Asking {
-  /** Of the newest request, or release. */
+  /** Sequence number of the newest request or release. */
   sequence: number;
   /** When this process asked last, and when it last asked all voters to answer at once. */
   lastAt: number;
@@ -136,7 +139,7 @@ export interface Asking {
   newest: SendTime | undefined;
   /** Send times of the requests of the last timeout, by sequence. */
   readonly sent: Map<number, SendTime>;
-  /** By the voter's address, the own one among them. */
+  /** Keyed by voter address, including this member's own. */
   readonly backings: Map<string, Backing>;
 }
 
@@ -147,19 +150,22 @@ export interface Candidacy {
   /** The released term that this candidate was named successor of, if any. */
   readonly succeeds: TermId | undefined;
   readonly startedAt: number;
-  /** The promises that the votes for it lean on, by the voter's address. */
+  /** The promises that back its votes, by voter address. */
   readonly granted: Map<string, PromiseId>;
-  /** The voters to which this term was ever claimed. */
+  /** Every voter that was sent a claim for this term. */
   readonly claimed: SmallSet<Peer>;
   /** The voters that have answered, granted or not. */
   readonly answered: SmallSet<Peer>;
-  /** Processes that left while their vote for it was in force: they give it to nobody else. */
+  /** Processes that left while their vote for this term was in force. No other candidate can get those votes. */
   readonly kept: Set<Boot>;
-  /** Voters to which the term is far ahead of the wall clock. */
+  /** Voters that refused the term as far ahead of their wall clocks. */
   readonly distant: SmallSet<Peer>;
-  /** The highest terms seen and promised before: what counts again if that is the reason why it fails. */
+  /**
+   * The highest terms seen and promised before this candidacy. They are restored if it fails because its term was too
+   * far ahead.
+   */
   readonly before: { readonly seenTerm: number; readonly promisedTerm: number };
-  /** The send times that count now: of the voters that are named, and of all. */
+  /** Send times of the valid grants, for the listed voters and for all voters. */
   readonly counting: { readonly named: SendTime[]; readonly all: SendTime[] };
   elected: boolean;
   deadline: number;
@@ -172,11 +178,11 @@ export interface KnownLeader {
   readonly address: string;
   readonly boot: Boot;
   readonly term: number;
-  /** Of its newest status. */
+  /** The beat of its newest status. */
   beat: number;
-  /** When its lease ends, as far as its newest status tells. */
+  /** When its lease ends, according to its newest status. */
   leaseEnd: number;
-  /** When it is forgotten, unless it is heard of again. */
+  /** When to forget this leader unless a newer status arrives. */
   until: number;
 }
 
@@ -184,88 +190,94 @@ export interface KnownLeader {
 export interface PendingRelease {
   readonly peer: Peer;
   readonly boot: Boot;
-  /** A voter is told until it has heard it, for its vote would stay as long as its support; others only for so long. */
+  /**
+   * When to stop resending to a non-voter. A voter is retried until it acknowledges, because its vote would otherwise
+   * last as long as its support.
+   */
   readonly until: number;
   readonly message: Release;
   /** Whether a later release was acknowledged since this one was last sent. */
   isOvertaken?: boolean;
 }
 
-/** What one process has said of itself as a voter, a candidate and a leader. */
+/** The known state of one process as a voter, candidate and leader. */
 export interface PeerRecord {
   boot: Boot;
-  /** When it told this boot last that it is idle, which counts while this member is quarantined. */
+  /** When it last reported being idle to this boot. Used while this member is quarantined. */
   toldIdleAt: number;
-  /** Whether it said last that it votes. */
+  /** Whether it can vote, according to its latest status. */
   voting: boolean;
   changeover: Changeover | undefined;
   /** The longest lease in ms that it grants; Infinity until it has refused one. */
   longestLease: number;
-  /** The newest of its leaderships that is known to be over. */
+  /** Its newest term that is known to have ended. */
   endedTerm: number;
-  /** The newest word on its leading, whoever passed it on: term and beat. */
+  /** Term and beat of the newest report that it leads, direct or gossiped. */
   leading: { term: number; beat: number } | undefined;
-  /** Votes of this member's in a row that did not bring it into office, and when the last of them ended. */
+  /** Consecutive votes from this member that failed to elect it, and when the last one ended. */
   wasted: number;
   wastedAt: number;
-  /** Since when it asks for this member's vote again and again, and when it did last. */
+  /** When its current run of claims for this member's vote began, and when it last claimed. */
   asksSince: number;
   askedAt: number;
 }
 
-/** The other wing of a member's state. Times are monotonic ms. */
+/** The election half of a member's state. Times are monotonic ms. */
 export interface Election {
   readonly ground: Ground;
-  /** Who is there: to be read, and to be asked to send. */
+  /** The election only reads the membership and sends through it. */
   readonly membership: Membership;
   readonly records: WeakMap<Peer, PeerRecord>;
   readonly voting: Voting;
   /** Undefined without the option `state`. */
   durability: Durability | undefined;
-  /** Of the default election. */
+  /** The ballot of the default election. */
   readonly ballot: Ballot;
   readonly asking: Asking;
-  /** What the wall clock was ahead of the monotonic one at the last step. */
+  /** Wall clock minus monotonic clock at the last step. */
   skew: number;
   /** The highest term seen anywhere. */
   seenTerm: number;
   candidacy: Candidacy | undefined;
-  /** The lowest and highest term that this member has stood for in vain because its clock was far ahead; never minted again. */
+  /** The range of terms that failed because this member's clock was far ahead. They are never minted again. */
   distantTerms: { readonly from: number; readonly to: number } | undefined;
   releases: PendingRelease[];
   leader: KnownLeader | undefined;
-  /** The last leader event, so that each tells something new. */
+  /** The last leader event, kept to suppress duplicates. */
   announced: LeaderInfo | undefined;
-  /** Since when this member, which may stand, has known no leader; candidacies that fail meanwhile do not end that. */
+  /** When this member, while allowed to stand, first saw the vacancy. Failed candidacies do not reset it. */
   vacantSince: number | undefined;
-  /** Since when it also has its own vote, and reaches a quorum. */
+  /** When it also had a free vote and a reachable quorum. */
   readySince: number | undefined;
-  /** When it stands if it is ready by then; undefined while there is a leader, or it may not stand. */
+  /** When this member will stand, if it is ready by then. Undefined while there is a leader or it may not stand. */
   standsAt: number | undefined;
-  /** Drawn for each vacancy, from 0 up to, not including, 1: spreads those that would stand at once. */
+  /** A random number in [0, 1), drawn per vacancy. It spreads out members that would otherwise stand together. */
   lot: number;
   standNotBefore: number;
-  /** Candidacies in a row that no quorum answered, since a leader was last known or a quorum was out of reach for long. */
+  /**
+   * Consecutive candidacies that no quorum answered. Reset when a leader is known, or after a quorum was unreachable
+   * for a long time.
+   */
   failures: number;
-  /** Since when no quorum is in reach; undefined while one is. */
+  /** When the quorum became unreachable. Undefined while it is reachable. */
   outOfReachSince: number | undefined;
-  /** Named by the leader that released a term: comes first in rank until then. */
+  /** The successor named by a leader that released its term. It ranks first until `until`. */
   successor: { readonly boot: Boot; readonly released: TermId; readonly until: number } | undefined;
   readonly offices: Offices;
   readonly startedAt: number;
   stalled: boolean;
   /** Whether this member has begun to close. */
   closing: boolean;
-  /** Whether a quorum has counted this member in. */
+  /** Whether a quorum has recognized this member. */
   joined: boolean;
-  /** Whether this member does its part, as was told last. */
+  /** The readiness last reported. */
   ready: boolean;
-  /** Does not stand before: it resigned on request. */
+  /** After resigning on request, this member does not stand until this time. */
   retiredUntil: number;
   readonly named: Named;
 }
 
-/** What a member that has just started knows: nothing, and it may have forgotten a grant. */
+/** Creates the initial election state. The member starts in quarantine, because it may have forgotten a grant. */
 export function createElection(membership: Membership): Election {
   const { ground } = membership;
   const { config, now, wall } = ground;
@@ -320,12 +332,12 @@ export function createElection(membership: Membership): Election {
   };
 }
 
-/** What a voter knows of an election in which it has promised nothing. */
+/** Creates a ballot with no promises. */
 export function newBallot(): Ballot {
   return { vote: undefined, promisedTerm: 0, ended: undefined, deferred: undefined };
 }
 
-/** ms for which a member that has forgotten its promises withholds its vote. */
+/** Returns how long a member that has forgotten its promises withholds its vote, in ms. */
 export function quarantineOf({ quarantine, timeout }: MemberConfig): number {
   return quarantine === "until-idle" ? timeout : quarantine;
 }
@@ -335,15 +347,17 @@ export function isQuarantined({ ground, voting }: Election): boolean {
   return ground.now < voting.quarantineUntil;
 }
 
-/** Whether this member would lead right now. */
+/** Whether this member is currently willing to lead. */
 export function isEligible({ ground: { config, now }, stalled, closing, retiredUntil }: Election): boolean {
   return config.eligible && !stalled && !closing && now >= retiredUntil;
 }
 
-/** How many grants a leader needs: of the voters that options or discovery name, and of all that count. */
+/**
+ * The grants that a leader needs from the voters listed by options or discovery, and from all voters that still count.
+ */
 export interface Quorum {
   readonly named: number;
-  /** Voters that are not named any more count until they are silent: together with the others they may have elected somebody. */
+  /** Delisted voters count until they fall silent, because they may have helped elect a leader. */
   readonly all: number;
 }
 
@@ -353,13 +367,13 @@ export function quorum({ ground: { config }, membership }: Election): Quorum {
   return { named: quorumOf(config.quorum, named), all: quorumOf(config.quorum, all) };
 }
 
-/** Whether so many votes, of the voters that are named and of all, are a quorum. */
+/** Whether these vote counts form a quorum of both the listed voters and all voters. */
 export function isQuorum(self: Election, named: number, all: number): boolean {
   const needed = quorum(self);
   return named >= needed.named && all >= needed.all;
 }
 
-/** What the process that is, or was last, at a peer's address has said. What the one before it said does not count. */
+/** Returns the record of the current or most recent process at a peer's address. A new process gets a new record. */
 export function recordOf({ records }: Election, peer: Peer): PeerRecord {
   const known = records.get(peer);
   if (known?.boot === peer.boot) return known;

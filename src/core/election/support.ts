@@ -1,6 +1,6 @@
 /**
- * Support: a voter's one promise to each process that asks for it, prolonged by its requests. The votes that were given to that
- * process lean on it, and are in force exactly as long: CockroachDB's store liveness, on PaxosLease's rules.
+ * Support is a voter's single promise to a requesting process, renewed by each request. Votes granted to that process
+ * stay in force exactly as long as the support. This is CockroachDB's store liveness under PaxosLease's rules.
  *
  * @module
  */
@@ -14,8 +14,8 @@ import type { Ballot, Election, GivenVote, Support } from "./state.ts";
 export const RESTORED_EPOCH = -1;
 
 /**
- * Takes a request of the process `from`: what it asks for is to be carried out with the support that is returned. Undefined where
- * it must not be: it is older than what was carried out already, or came before, or its support has lapsed meanwhile.
+ * Accepts a request from the process `from` and returns the support under which to handle it. Returns undefined if the
+ * request is outdated or a duplicate, or if its support has since expired.
  */
 export function support(
   self: Election,
@@ -28,7 +28,7 @@ export function support(
   const bit = 1 << part;
   if (sequence < known.sequence) return undefined;
   if (sequence === known.sequence) {
-    // A packet that comes twice must not make a promise longer.
+    // A duplicate packet must not extend a promise.
     if ((known.parts & bit) !== 0 || now >= known.expiresAt) return undefined;
     known.parts |= bit;
     return known;
@@ -41,7 +41,7 @@ export function support(
   return known;
 }
 
-/** The process is gone: its support ends with all its votes, and nothing that it asked for is carried out any more. */
+/** Ends the support and all votes for a departed process. Its requests are ignored from now on. */
 export function endSupport(self: Election, from: Boot): void {
   const known = self.voting.supports.get(from);
   if (known === undefined) return;
@@ -50,7 +50,7 @@ export function endSupport(self: Election, from: Boot): void {
   known.owesAnswer = false;
 }
 
-/** All support ends: this member may have forgotten what it promised. What was asked for before is not carried out. */
+/** Ends all support, because this member may have forgotten its promises. Earlier requests are ignored. */
 export function endAllSupport(self: Election): void {
   for (const known of self.voting.supports.values()) known.expiresAt = known.restoredUntil = -Infinity;
 }
@@ -63,7 +63,7 @@ export function restoreSupport(self: Election, boot: Boot, until: number): void 
   supportOf(self, boot).restoredUntil = until;
 }
 
-/** What a voter says of its support for a process, and of the votes that it asked for. */
+/** Builds an answer from the support for a process and the votes on its claims. */
 export function answerWith({ ground }: Election, { promisedBy, epoch }: Support, votes: readonly Vote[]): Answer {
   const answer = ground.pool.answer();
   void ({
@@ -74,7 +74,7 @@ export function answerWith({ ground }: Election, { promisedBy, epoch }: Support,
   return answer;
 }
 
-/** The answer that waits for a heartbeat to this process, if any. */
+/** Takes the answer to piggyback on a heartbeat to this process, if any. */
 export function owedAnswer(self: Election, to: Boot): Answer | undefined {
   const known = self.voting.supports.get(to);
   if (known?.owesAnswer !== true) return undefined;
@@ -82,7 +82,7 @@ export function owedAnswer(self: Election, to: Boot): Answer | undefined {
   return answerWith(self, known, NO_VOTES);
 }
 
-/** When the vote ends, unless its support is prolonged; `-Infinity` where it is over, or there is none. */
+/** Returns when the vote expires unless its support is renewed, or `-Infinity` if no vote is in force. */
 export function forceEnds({ voting, ground: { now } }: Election, vote: GivenVote | undefined): number {
   if (vote === undefined) return -Infinity;
   const known = voting.supports.get(vote.boot);
@@ -97,7 +97,7 @@ export function isInForce(self: Election, { vote }: Ballot): boolean {
   return forceEnds(self, vote) !== -Infinity;
 }
 
-/** Epochs follow the wall clock, so that a machine that was set back to an earlier state does not count one twice. */
+/** Epochs follow the wall clock, so a machine restored to an earlier state does not reuse one. */
 function nextEpoch({ voting, ground: { wall } }: Election): number {
   return voting.epoch = Math.max(voting.epoch + 1, Math.min(Math.floor(wall), LIMITS.maxTerm));
 }
@@ -115,7 +115,9 @@ function supportOf(self: Election, from: Boot): Support {
   return fresh;
 }
 
-/** What lapsed first is forgotten first, of processes that are not there any more; what is promised never is. */
+/**
+ * When the table is full, evicts the oldest expired support of a process that is gone. Never evicts a promise in force.
+ */
 function makeRoom({ voting: { supports }, membership: { byBoot }, ground: { now, config } }: Election): void {
   if (supports.size < LIMITS.supports) return;
   for (const [boot, { expiresAt, restoredUntil }] of supports) {

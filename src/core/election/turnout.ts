@@ -1,5 +1,5 @@
 /**
- * Which of the voters answer: what keeps a cluster from electing anybody, before anything else.
+ * Reports which voters are responding. This is the first thing to check when a cluster cannot elect a leader.
  *
  * @module
  */
@@ -8,39 +8,39 @@ import type { Peer } from "../membership/peer.ts";
 import { electorateSize, isTrusted } from "../membership/state.ts";
 import { type Election, isEligible, isQuarantined, isQuorum, quarantineOf, quorum, recordOf } from "./state.ts";
 
-/** What a voter can be to the member that looks for a quorum. */
+/** A voter's state as seen by a member that needs a quorum. */
 export type Attendance =
   | "votes"
-  /** It has started a short time ago, or its clock has jumped: it may have forgotten a promise, and withholds its vote. */
+  /** The voter started recently or its clock jumped. It withholds its vote because it may have forgotten a promise. */
   | "quarantined"
-  /** It is heard, and has shown for a timeout in which nobody leads that it does not hear this member. */
+  /** This member hears the voter, but the voter has not heard this member for a full timeout without a leader. */
   | "one-way"
   | "silent";
 
 /** One voter. Times are monotonic ms. */
 export interface VoterTurnout {
   readonly address: string;
-  /** Empty where that is not known. */
+  /** Empty if unknown. */
   readonly id: string;
   readonly self: boolean;
   readonly attendance: Attendance;
-  /** Since when it is there, or silent; `-Infinity` where it was never heard. */
+  /** When the voter became alive or fell silent. `-Infinity` if it was never heard. */
   readonly since: number;
-  /** When its quarantine ends; of another member the latest that it can, if it has the same `quarantine`. */
+  /** When its quarantine ends. For a peer this is an upper bound that assumes the same `quarantine` setting. */
   readonly until: number | undefined;
 }
 
-/** Who of the voters is there, as one member sees it. */
+/** The state of the voters as one member sees it. */
 export interface Turnout {
-  /** Whether those that answer are enough to elect a leader. */
+  /** Whether enough voters respond to elect a leader. */
   readonly isQuorum: boolean;
-  /** How many must agree. */
+  /** Number of votes needed. */
   readonly needed: number;
-  /** How many there are; infinite as long as nobody has said so. */
+  /** Number of voters. Infinity until it is known. */
   readonly size: number;
-  /** Those whose address is known, this member included if it votes. */
+  /** The voters with a known address, including this member if it votes. */
   readonly voters: readonly VoterTurnout[];
-  /** How many members are there that would lead, this one included. */
+  /** Number of live eligible members, including this one. */
   readonly candidates: number;
 }
 
@@ -91,11 +91,11 @@ function turnoutIn(self: Election, peer: Peer): VoterTurnout {
 function attendanceOf(self: Election, peer: Peer): Attendance {
   if (!peer.alive) return "silent";
   const { vacantSince, ground: { now, config: { timeout } } } = self;
-  // As long as somebody leads a large cluster, not everybody is asked in each interval whether it hears.
+  // While a large cluster has a leader, not every peer is pinged in each interval.
   if (vacantSince !== undefined && now - Math.max(vacantSince, peer.lastHeardBy, peer.aliveSince) > timeout) {
     return "one-way";
   }
-  // What others say of it does not tell whether it votes.
+  // Gossip does not say whether a peer can vote.
   const isToldByItself = peer.lastHeard >= peer.aliveSince && now - peer.lastHeard <= timeout;
   return isToldByItself && !recordOf(self, peer).voting ? "quarantined" : "votes";
 }

@@ -35,17 +35,20 @@ import { answerWith, forceEnds, isInForce, RESTORED_EPOCH, support } from "./sup
 /** Timeouts after which a wasted vote is forgiven. */
 const FORGIVEN = 10;
 
-/** Whether the vote is given to nobody. */
+/** Whether this member's vote is available. */
 export function isVoteFree(self: Election): boolean {
   return !isQuarantined(self) && !isInForce(self, self.ballot);
 }
 
 /**
- * Ends the quarantine early where that is asked for, once all other voters have told this boot that they are idle: then nobody
- * holds a lease that a forgotten vote supports, as long as the lists of voters never shrink. A member that a shorter list leaves
- * out may lead by forgotten votes while all that are left are idle. Where some stand without voting it is never safe: such a
- * one may have the forgotten vote, and get those of others that were idle when they were asked. Plain democracy only waits
- * until everybody is there.
+ * With `"until-idle"`, ends the quarantine early once all other voters have reported to this boot that they are idle.
+ * No lease can then rest on a forgotten vote, provided that voter lists never shrink. A member dropped from the list
+ * could lead on forgotten votes while all remaining voters are idle.
+ *
+ * Ending early is never safe if non-voters can stand. Such a candidate may hold the forgotten vote and then collect
+ * votes from peers that were idle when asked.
+ *
+ * With quorum "none", the member only waits until all voters are alive.
  */
 export function reviewQuarantine(self: Election): void {
   const { voting, ground: { config, now }, membership: { electorate, voters } } = self;
@@ -63,17 +66,17 @@ export function reviewQuarantine(self: Election): void {
   if (self.leader === undefined && electorate.votes) tellVoting(self);
 }
 
-/** A candidate may wait for nothing but this vote: it hears of it now instead of with the next heartbeat. */
+/** Announces that this member can vote, ahead of the next heartbeat. A candidate may need only this vote. */
 function tellVoting(self: Election): void {
   for (const peer of audience(self.membership)) ping(self.membership, peer);
 }
 
-/** What this member has promised in an election. */
+/** Returns this member's ballot for an election. */
 export function ballotOf({ voting: { ballots } }: Election, election: ElectionName): Ballot | undefined {
   return ballots.get(election);
 }
 
-/** Who asks for a vote, and with what. */
+/** A claim and its sender. */
 export interface Voteless {
   readonly peer: Peer;
   readonly from: Boot;
@@ -81,14 +84,16 @@ export interface Voteless {
   readonly lease: number;
 }
 
-/** Why a request gets no support, and no vote, whatever it claims; undefined when it may. */
+/**
+ * Returns the reason to refuse a request all support and votes regardless of its claims, or undefined if there is none.
+ */
 export function obstacleFor(self: Election, peer: Peer, { lease }: Request): Refusal | undefined {
   if (!peer.configured || !self.membership.electorate.votes) return "not-a-voter";
-  // The candidate would believe for longer than this voter promises, or is quarantined after a restart.
+  // The candidate's lease would outlast this voter's promise, or its quarantine after a restart.
   return lease > self.ground.config.timeout ? "longer-lease" : undefined;
 }
 
-/** Answers a claim of the process `from` at a voter's address, whose votes lean on that support. */
+/** Answers a claim from the process `from`. A granted vote is backed by the support `known`. */
 export function vote(self: Election, peer: Peer, from: Boot, known: Support, claim: Claim): Vote {
   const refusal = refusalOf(self, peer, from, known, claim);
   if (refusal !== undefined) return answerTo(self, claim, refusal);
@@ -99,7 +104,7 @@ export function vote(self: Election, peer: Peer, from: Boot, known: Support, cla
   return answerTo(self, claim, undefined);
 }
 
-/** The answer to a claim; where it went beyond what this member allows, with that. */
+/** Builds the answer to a claim, including any limit that the claim exceeded. */
 export function answerTo(self: Election, { election, term }: Claim, refusal: Refusal | undefined): Vote {
   return { election, term, refusal, limit: limitOf(self, election, refusal) };
 }
@@ -120,18 +125,21 @@ function limitOf(self: Election, election: ElectionName, refusal: Refusal | unde
   }
 }
 
-/** The timeouts of a voter and a candidate do not fit. */
+/** Reports a timeout mismatch between a voter and a candidate. */
 export function tellTimeout({ ground }: Election, peer: Peer, what: MismatchKind, timeout: number): void {
   ground.effects.push({ kind: "mismatch", what, member: nameOf(peer), value: timeout });
 }
 
-/** Supports this process itself, by the rules for everybody else; undefined where this member does not vote, or not now. */
+/**
+ * Supports this process under the same rules as for peers. Returns undefined if this member is not a voter or is
+ * quarantined.
+ */
 export function supportSelf(self: Election, sequence: number): Support | undefined {
   if (!self.membership.electorate.votes || isQuarantined(self)) return undefined;
   return support(self, self.ground.config.boot, { sequence, part: 0 });
 }
 
-/** Votes for this member itself, by the rules for everybody else; whether that vote was granted. */
+/** Votes for this member under the same rules as for peers. Returns whether the vote was granted. */
 export function voteForSelf(self: Election, known: Support, claim: Claim): boolean {
   const { boot } = self.ground.config;
   const ballot = ballotOf(self, claim.election);
@@ -141,7 +149,7 @@ export function voteForSelf(self: Election, known: Support, claim: Claim): boole
   return true;
 }
 
-/** Gives this member's vote to the process `from`, or gives it again. */
+/** Grants or renews this member's vote for the process `from`. */
 function promise(self: Election, from: Boot, { epoch }: Support, claim: Claim): void {
   const { election, term } = claim;
   const ballot = ballotOf(self, election) ?? addBallot(self, election);
@@ -170,7 +178,7 @@ export function restoreVote(self: Election, election: ElectionName, { term, boot
   setVote(self, ballot, { term, boot, epoch: RESTORED_EPOCH, inOffice: true, isWasted: false });
 }
 
-/** Gives the vote of a ballot, or takes it back; how many elections each process has votes in is counted. */
+/** Sets or clears a ballot's vote, and updates the number of elections in which each process holds a vote. */
 function setVote({ durability, voting: { supports } }: Election, ballot: Ballot, given: GivenVote | undefined): void {
   const before = ballot.vote && supports.get(ballot.vote.boot);
   if (before !== undefined) before.elections -= 1;
@@ -180,7 +188,7 @@ function setVote({ durability, voting: { supports } }: Election, ballot: Ballot,
   if (after !== undefined) after.elections += 1;
 }
 
-/** A ballot of an election that this voter has not heard of before. */
+/** Adds a ballot for an election that is new to this voter. */
 function addBallot(self: Election, election: ElectionName): Ballot {
   if (isCrowded(self)) forget(self);
   const ballot = newBallot();
@@ -189,8 +197,9 @@ function addBallot(self: Election, election: ElectionName): Ballot {
 }
 
 /**
- * Forgets the named elections in which nobody has the vote. What was promised there is kept as one term for all of them, below
- * which nothing is granted any more; those above the own wall clock would keep new candidates away.
+ * Discards the ballots of named elections with no vote in force. Their promised terms collapse into `forgottenTerm`, up
+ * to which nothing is granted. Ballots with terms above the local wall clock stay, because collapsing them would lock
+ * out new candidates.
  */
 function forget(self: Election): void {
   const { voting, ballot: kept, ground: { wall } } = self;
@@ -202,7 +211,7 @@ function forget(self: Election): void {
   }
 }
 
-/** Whether the vote that has ended by now, or is `replaced`, brought anybody into office is remembered of who had it. */
+/** Records a wasted vote against its holder if the vote expired or is being replaced without having elected it. */
 export function reviewVote(self: Election, isReplaced: boolean): void {
   const { ballot: { vote }, membership: { byBoot } } = self;
   if (vote === undefined || vote.isWasted || vote.inOffice) return;
@@ -212,27 +221,27 @@ export function reviewVote(self: Election, isReplaced: boolean): void {
   if (peer !== undefined) noteWaste(self, recordOf(self, peer));
 }
 
-/** A vote for this process was wasted once more; long ago counts no more. */
+/** Counts a wasted vote against a process. Old ones are forgiven. */
 export function noteWaste({ ground: { now, config } }: Election, record: PeerRecord): void {
   if (now - record.wastedAt > FORGIVEN * config.timeout) record.wasted = 0;
   record.wasted += 1;
   record.wastedAt = now;
 }
 
-/** A process asks for this vote: whoever has it meanwhile, it waits. */
+/** Records that a process is waiting for this member's vote, regardless of the current holder. */
 function noteAsking({ ground: { now, config } }: Election, record: PeerRecord): void {
   if (now - record.askedAt > config.timeout) record.asksSince = now;
   record.askedAt = now;
 }
 
-/** Whether votes for this process were wasted of late. */
+/** Whether the process has wasted votes recently. */
 function isWasteful({ ground: { now, config } }: Election, { wasted, wastedAt }: PeerRecord): boolean {
   return wasted > 0 && now - wastedAt <= FORGIVEN * config.timeout;
 }
 
 /**
- * Whether others come first: a candidate that wasted votes before is granted another only once it has asked for it for so long
- * that anybody else who stands has asked, too. Each time that is twice as long, up to a timeout.
+ * Whether the candidate must let others go first. A candidate that wasted votes must keep asking until its rivals have
+ * had time to ask too. The wait doubles with each wasted vote, up to one timeout.
  */
 function comesLater(self: Election, record: PeerRecord): boolean {
   const { ground: { now, config } } = self;
@@ -254,26 +263,27 @@ function refusalOf(self: Election, peer: Peer, from: Boot, known: Support, claim
   const isHeld = forceEnds(self, given) !== -Infinity;
   if (isHeld && given?.boot === from && given.term === term) return undefined;
   if (isHeld && given?.boot !== from && !isReleasedTo(self, given, claim)) {
-    // Two candidates that wait for each other's votes would do so until they are exhausted: the one that wasted votes gives up.
+    // Two candidates waiting for each other's vote would block until they time out. Make the one that wasted votes give
+    // up.
     const isInTheWay = isDefault && self.candidacy?.elected === false && isWasteful(self, record);
     return isInTheWay && !inOffice && term <= promisedTerm ? "stale-term" : "held";
   }
   if (!isDefault && given?.boot !== from && known.elections >= LIMITS.elections) return "too-many";
   if (given?.boot === from && term < given.term) return "stale-term";
-  // Who holds a lease for this very term gets it again: nobody else can have been elected since.
+  // Grant again to the holder of a lease for this term. No other candidate can have been elected since.
   if (inOffice) return undefined;
   if (term <= promisedTerm || term < floorTerm) return "stale-term";
   if (term <= voting.forgottenTerm) return "forgotten";
   return isDefault && claim.succeeds === undefined && comesLater(self, record) ? "held" : undefined;
 }
 
-/** This member stands with that term, whether it votes or not: it grants nothing below it any more. */
+/** Records that this member stands with `term`, whether or not it votes. It grants no lower term from now on. */
 export function noteStood(self: Election, election: ElectionName, term: number): void {
   const ballot = ballotOf(self, election) ?? addBallot(self, election);
   ballot.promisedTerm = Math.max(ballot.promisedTerm, term);
 }
 
-/** A process has given a term back: what it claimed of it is not carried out any more, should it come late. */
+/** Records that a process released a term, so that late claims for it are refused. */
 export function noteEnd(self: Election, from: Boot, election: ElectionName, term: number): void {
   const seen = election === DEFAULT_ELECTION ? self : self.named;
   seen.seenTerm = Math.max(seen.seenTerm, term);
@@ -283,12 +293,12 @@ export function noteEnd(self: Election, from: Boot, election: ElectionName, term
   if (ballot.ended?.boot !== from || ballot.ended.term < term) ballot.ended = { boot: from, term };
 }
 
-/** Whether there is no room for an election in which nobody has had a vote. */
+/** Whether the ballot table has no room for a new election. */
 function isCrowded({ voting: { ballots } }: Election): boolean {
   return ballots.size >= LIMITS.elections;
 }
 
-/** The holder of a vote gives it back; nobody else can. */
+/** Releases a vote. Only its holder can do so. */
 export function release(self: Election, from: Boot, election: ElectionName, term: number): void {
   const ballot = ballotOf(self, election);
   if (ballot === undefined) return;
@@ -296,16 +306,16 @@ export function release(self: Election, from: Boot, election: ElectionName, term
   if (ballot.deferred?.boot === from && ballot.deferred.claim.term <= term) ballot.deferred = undefined;
 }
 
-/** Remembers a claim that may be granted soon: the one of the heavier candidate, or the newer. */
+/** Stores a claim that may be granted soon. Prefers the heavier candidate, then the newer claim. */
 export function deferClaim(self: Election, peer: Peer, from: Boot, claim: Claim, nonce: number): void {
-  // A candidate of a named election asks again soon enough.
+  // A candidate in a named election retries soon enough.
   if (claim.election !== DEFAULT_ELECTION) return;
   const { ballot } = self;
   const { deferred } = ballot;
   const kept = deferred === undefined ? undefined : self.membership.byBoot.get(deferred.boot);
   const fresh = deferred !== undefined && self.ground.now - deferred.receivedAt <= self.ground.config.interval;
   if (fresh && kept !== undefined && kept !== peer && outranks(kept, peer)) return;
-  // The next packet overwrites what this one brought.
+  // Copy the claim, because the next packet overwrites it.
   const { succeeds } = claim;
   const copy = { ...claim, succeeds: succeeds && { ...succeeds } };
   ballot.deferred = { address: peer.address, boot: from, claim: copy, nonce, receivedAt: self.ground.now };
@@ -325,13 +335,13 @@ export function reviewDeferred(self: Election): void {
     ballot.deferred = undefined;
   } else if (isVoteFree(self) && self.candidacy === undefined) {
     ballot.deferred = undefined;
-    // That it held a lease when it sent this says nothing any more.
+    // The lease that the candidate held when it sent the claim may have ended.
     const answer = vote(self, peer, deferred.boot, known, { ...deferred.claim, inOffice: false });
     ack(self.membership, peer, deferred.boot, deferred.nonce).answer = answerWith(self, known, [answer]);
   }
 }
 
-/** A claim may name the vote's own term as released to it, unless this member itself still holds that term. */
+/** Whether the claim succeeds the term that holds the vote. False if this member itself still holds that term. */
 function isReleasedTo(
   { candidacy, named, ground: { config } }: Election,
   given: GivenVote | undefined,

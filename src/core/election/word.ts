@@ -1,5 +1,5 @@
 /**
- * What this member says of itself as a voter, a candidate and a leader, and of another that leads.
+ * The election fields of outgoing heartbeats: this member's status as voter, candidate and leader, and the leader hint.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import type { Lead, Mutable } from "../message/blank.ts";
 import type { LeaderHint, Status } from "../message/message.ts";
 import { type Election, isEligible, isQuarantined } from "./state.ts";
 
-/** Idle: nothing that this member did or promised can be behind a lease. */
+/** Whether this member is idle: no lease can depend on its claims or promises. */
 function isIdle(self: Election): boolean {
   const { candidacy, named: { bids }, asking, voting: { supports }, ground: { now, config } } = self;
   if (candidacy !== undefined || bids.size > 0 || now < asking.lastAt + config.timeout) return false;
@@ -18,10 +18,10 @@ function isIdle(self: Election): boolean {
   return true;
 }
 
-/** What the election has to say of a status. */
+/** The status fields that the election provides. */
 export type SaidByElection = "eligible" | "idle" | "voting" | "highestTerm" | "leading" | "roll";
 
-/** Completes a status with what the election has to say. */
+/** Fills in the election's fields of a status. */
 export function sayStatus(self: Election, status: Mutable<Status>): void {
   void ({
     eligible: status.eligible = isEligible(self),
@@ -42,7 +42,7 @@ function ownLead({ candidacy, ground: { now, pool: { lead } } }: Election): Stat
   return lead;
 }
 
-/** Who leads, to be passed on; undefined when nobody else does. */
+/** Returns the leader hint to gossip, or undefined if no peer leads. */
 export function sayLeader({ leader, ground: { config, now, pool: { leaderHint } } }: Election): LeaderHint | undefined {
   if (leader === undefined || leader.boot === config.boot) return undefined;
   void ({

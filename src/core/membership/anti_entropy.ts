@@ -1,6 +1,6 @@
 /**
- * Anti-entropy: each member reads, page by page, what others know, all the time and slowly, so that no news is lost for
- * ever and partitions merge; and as fast as it is answered when it is new.
+ * Anti-entropy. Each member slowly and continuously pulls its peers' member lists, page by page, so no update is lost
+ * forever and partitions merge. A new member pulls as fast as the answers arrive.
  *
  * @module
  */
@@ -16,12 +16,12 @@ import { bytesOf, LEAST_RUMOR_BYTES } from "../message/size.ts";
 import { send } from "./sending.ts";
 import { isCredible, type Membership } from "./state.ts";
 
-/** Timeouts in which a member reads all pages once. */
+/** Duration of one pass over all pages, in timeouts. */
 const PASS = 10;
-/** What a page is taken to hold when the pace is set. */
+/** Assumed members per page, for pacing. */
 const PAGE_MEMBERS = 20;
 
-/** Asks one of those that are pinged anyway for the next page, when it is time. */
+/** Requests the next page, if due, from a peer that is being pinged anyway. */
 export function pullIfDue(self: Membership): void {
   const { antiEntropy, ground: { config, now, random } } = self;
   if (now < antiEntropy.nextAt) return;
@@ -33,7 +33,7 @@ export function pullIfDue(self: Membership): void {
   pull(self, teller);
 }
 
-/** Reads all that `member` knows at once: what this member knows is not enough, or too old. */
+/** Pulls the peer's whole list without pausing, because the local list is incomplete or stale. */
 export function pullAll(self: Membership, peer: Peer): void {
   const { antiEntropy } = self;
   if (!isCredible(self, peer) || antiEntropy.eager || self.ground.now < antiEntropy.restsUntil) return;
@@ -43,7 +43,7 @@ export function pullAll(self: Membership, peer: Peer): void {
   pull(self, peer);
 }
 
-/** Answers with as much as one datagram holds. */
+/** Answers a pull with as many rumors as fit in one datagram. */
 export function answerPull(self: Membership, asker: Peer, { after, withMetadata }: Pull): void {
   const directory = self.directory ??= [...self.peers.keys()].sort();
   const rumors: Rumor[] = [];
@@ -63,7 +63,7 @@ export function answerPull(self: Membership, asker: Peer, { after, withMetadata 
   send(self, asker, { kind: "page", after, upTo, rumors });
 }
 
-/** Takes the page that was asked for, and in haste asks for the next. */
+/** Merges a requested page. An eager pass requests the next page immediately. */
 export function takePage(self: Membership, peer: Peer, from: Boot, page: Page): boolean {
   const { antiEntropy } = self;
   if (antiEntropy.peer !== from || antiEntropy.after !== page.after) return false;
@@ -88,7 +88,7 @@ function wordOn(peer: Peer): Rumor | undefined {
   return peer.boot === UNKNOWN_BOOT ? undefined : deadRumor(peer);
 }
 
-/** Binary search: the place of the first address greater than `after`. */
+/** Returns the index of the first address greater than `after`, by binary search. */
 function firstBehind(directory: readonly string[], after: string): number {
   let [low, high] = [0, directory.length];
   while (low < high) {

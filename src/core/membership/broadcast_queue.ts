@@ -1,6 +1,6 @@
 /**
- * Which rumors are passed on next: those that were told the fewest times, each a bounded number of times, and of each
- * member only the newest. SWIM's infection-style dissemination.
+ * Selects the rumors to gossip next (SWIM's infection-style dissemination). The least transmitted rumors go first, and
+ * each is sent a bounded number of times. Only the newest rumor per member is kept.
  *
  * @module
  */
@@ -19,23 +19,23 @@ interface Entry {
   told: number;
 }
 
-/** Rumors that wait to ride on a datagram. */
+/** Rumors waiting to be piggybacked on a datagram. */
 export class BroadcastQueue {
   readonly #byAddress = new Map<string, Entry>();
-  /** By how often they were told. */
+  /** Entries indexed by transmit count. */
   readonly #levels: Set<Entry>[] = [];
 
-  /** How many rumors wait. */
+  /** Number of queued rumors. */
   get size(): number {
     return this.#byAddress.size;
   }
 
-  /** Whether something is being told of the member at that address. */
+  /** Whether a rumor about the member at `address` is queued. */
   has(address: string): boolean {
     return this.#byAddress.has(address);
   }
 
-  /** Passes on a rumor from now on, instead of what was told of the same member before. */
+  /** Queues a rumor, replacing any earlier rumor about the same member. */
   spread(rumor: Rumor): void {
     const before = this.#byAddress.get(rumor.address);
     if (before !== undefined) this.#levels[before.told]?.delete(before);
@@ -46,8 +46,8 @@ export class BroadcastQueue {
   }
 
   /**
-   * Takes the rumors for one datagram, of `room` bytes at most. Each counts as told unless that is `inVain`, and is dropped
-   * after `limit` times.
+   * Takes up to `room` bytes of rumors for one datagram. Each counts as transmitted unless `inVain` is set, and is
+   * dropped after `limit` transmissions.
    */
   take(room: number, limit: number, inVain = false): readonly Rumor[] {
     if (this.#byAddress.size === 0) return NO_RUMORS;

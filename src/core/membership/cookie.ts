@@ -1,9 +1,9 @@
 /**
- * Cookies: the number that a process must show with every datagram, as proof that it has read what was sent to its address.
- * One that cannot read the traffic to an address cannot speak in its name, though it knows all boots.
+ * Cookies. A process presents a cookie with every datagram to prove that it receives traffic at its address. An
+ * attacker that cannot read that traffic cannot impersonate the process, even if it knows every boot.
  *
- * A cookie is a keyed hash of the boot and the address that it was sent to, as SYN cookies are: it is remembered by the
- * other side only, so that a flood of strangers costs no memory.
+ * Like a SYN cookie, it is a keyed hash, here of the recipient's boot and address. Only the recipient has to store it,
+ * so a flood of unknown senders costs no memory.
  *
  * @module
  */
@@ -11,7 +11,7 @@
 import type { Boot, Cookie } from "../message/message.ts";
 import { siphash, type SipKey } from "../siphash.ts";
 
-/** The number that the process `boot` at `address` must show: 16 hex digits, not all of them 0. */
+/** Returns the cookie that the process `boot` at `address` must present: 16 hex digits, never all zero. */
 export function cookieOf(key: SipKey, address: string, boot: Boot): Cookie {
   const text = boot + address;
   const bytes = Uint8Array.from(text, (character) => character.charCodeAt(0));

@@ -1,6 +1,6 @@
 /**
- * Whom members take for voters: told by each process to each other, so that those that do not mean the same cluster find out. An
- * address goes from one cluster to another when machines and pods are replaced; what is there then must neither be followed nor counted.
+ * Members exchange their voter lists to detect processes from other clusters. An address can move between clusters when
+ * machines or pods are replaced. The new process at that address must be neither followed nor counted.
  *
  * @module
  */
@@ -11,12 +11,15 @@ import { LIMITS } from "../../limits.ts";
 import { nameOf, type Peer } from "./peer.ts";
 import type { Membership } from "./state.ts";
 
-/** Datagrams to each process that tell a new list: one may be lost. */
+/** Number of times that a new list is sent to each process, to tolerate loss. */
 const TELLINGS = 3;
-/** Timeouts that two lists may differ, because members learn of changes at different times, before that is told; and between two looks. */
+/**
+ * Timeouts that two lists may differ before a mismatch is reported, since members learn of changes at different times.
+ * Also the time between checks.
+ */
 const MISFIT_TIMEOUTS = 10;
 
-/** FNV-1a of 32 bits (draft-eastlake-fnv): what stands for an address in a list. */
+/** Hashes an address for a voter list with 32-bit FNV-1a (draft-eastlake-fnv). */
 export function hashOf(address: string): number {
   let hash = 0x811c9dc5;
   for (let place = 0; place < address.length; place++) {
@@ -25,12 +28,12 @@ export function hashOf(address: string): number {
   return hash >>> 0;
 }
 
-/** The voters have changed, or were named for the first time: all others are told, and looked at anew. */
+/** Handles a new or changed voter list. Schedules it for all peers and compares their lists again. */
 export function renewElectorate(self: Membership): void {
   const { electorate, voters, ground: { config } } = self;
   const addresses = voters.items.filter(({ leaving }) => !leaving).map(({ address }) => address);
   if (electorate.votes) addresses.push(config.address);
-  // A list that may be out of date is not one to compare others with: who is missing in it may have come since.
+  // A stale list is unfit for comparison, because members missing from it may have joined since.
   const isMany = electorate.isStale || addresses.length > LIMITS.toldVoters;
   const hashes = isMany ? [] : addresses.map(hashOf).sort((a, b) => a - b);
   const before = electorate.told;
@@ -43,7 +46,7 @@ export function renewElectorate(self: Membership): void {
   }
 }
 
-/** What to tell the process at the peer's address of the own list; undefined where there is none. */
+/** Returns the voter list to send to a peer, or undefined with quorum "none". */
 export function voterListFor(
   { electorate: { told }, ground }: Membership,
   peer: Peer | undefined,
@@ -52,7 +55,7 @@ export function voterListFor(
   return { listsReceiver: peer?.configured === true, isMany: told.isMany, hashes: told.hashes };
 }
 
-/** The list, as long as the process has not been told often enough. */
+/** Returns the voter list unless it has been sent to this peer often enough. */
 export function voterListDue(self: Membership, peer: Peer): VoterList | undefined {
   if (peer.votersTold >= TELLINGS) return undefined;
   peer.votersTold += 1;
@@ -60,8 +63,9 @@ export function voterListDue(self: Membership, peer: Peer): VoterList | undefine
 }
 
 /**
- * How many voters both lists have where their owners belong to different clusters: less than half of either, and one does not know
- * the other. Undefined where they belong to one. A member that only follows shares the voters of those that vote.
+ * Returns the number of shared voters if the peer belongs to another cluster, or undefined otherwise. Clusters differ
+ * if the shared voters are less than half of each list and at least one side does not list the other. A non-voting
+ * member has the same list as the voters.
  */
 export function foreignVoters(
   { electorate: { told }, ground }: Membership,
@@ -84,13 +88,13 @@ export function votersApart({ electorate: { told }, ground }: Membership, { vote
   return told.hashes.length + voterList.hashes.length - 2 * shared;
 }
 
-/** A peer of the same cluster has told its list. */
+/** Records the voter list of a peer in the same cluster. */
 export function takeVoterList(self: Membership, peer: Peer, theirs: VoterList): void {
   peer.voterList = theirs;
   compare(self, peer);
 }
 
-/** Tells of those whose lists have differed for too long for that to be a change under way. */
+/** Reports peers whose lists have differed for longer than a change takes to propagate. */
 export function reviewElectorate(self: Membership): void {
   const { electorate, ground: { now, config: { timeout }, effects } } = self;
   if (now < electorate.nextReview) return;
@@ -102,7 +106,7 @@ export function reviewElectorate(self: Membership): void {
   }
 }
 
-/** Whether one of the two takes itself for a voter, and the other does not take it for one. */
+/** Records a mismatch if either side considers itself a voter and the other disagrees. */
 function compare(self: Membership, peer: Peer): void {
   const what = misfitOf(self, peer);
   if (what === undefined) peer.misfit = undefined;

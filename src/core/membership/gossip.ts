@@ -1,5 +1,5 @@
 /**
- * What is said of peers on the datagrams that are sent anyway.
+ * Rumors about peers, piggybacked on datagrams that are sent anyway.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import { bytesOf, LEAST_RUMOR_BYTES } from "../message/size.ts";
 import type { Membership } from "./state.ts";
 import { transmissions } from "./swim.ts";
 
-/** Passes on what is said of a peer. */
+/** Queues a rumor for gossip. */
 export function spread(self: Membership, rumor: Rumor): void {
   self.broadcasts.spread(fitted(self, rumor));
 }
@@ -23,7 +23,7 @@ export function fitted({ ground: { config } }: Membership, rumor: Rumor): Rumor 
   return bytesOf(rumor) > config.rumorBytes ? abridged(rumor) : rumor;
 }
 
-/** What is to be said of a peer that is alive. */
+/** Builds the rumor that a peer is alive. */
 export function aliveRumor(peer: Peer): Rumor {
   const { address, boot, incarnation, id, weight, eligible } = peer;
   const rumor: Rumor = { kind: "alive", address, boot, incarnation, id, weight, eligible };
@@ -31,7 +31,7 @@ export function aliveRumor(peer: Peer): Rumor {
   return { ...rumor, metadata: lacksMetadata(peer) ? null : peer.metadata };
 }
 
-/** What is to be said of a peer that is suspected, in the name of one that suspects it. */
+/** Builds the rumor that a peer is suspected, attributed to one of the members that suspect it. */
 export function suspectRumor(self: Membership, { address, boot, suspicion }: Peer): SuspectRumor | undefined {
   if (suspicion === undefined) return undefined;
   const own = self.ground.config.boot;
@@ -39,50 +39,50 @@ export function suspectRumor(self: Membership, { address, boot, suspicion }: Pee
   return { kind: "suspect", address, boot, incarnation: suspicion.incarnation, by: suspicion.own ? own : first };
 }
 
-/** What is to be said of the process that was last at a peer's address. */
+/** Builds the rumor that the last process at a peer's address is dead. */
 export function deadRumor({ address, boot, departed, incarnation, suspicion }: Peer): DeadRumor {
   return { kind: "dead", address, boot, incarnation, left: departed === boot || suspicion?.left === true };
 }
 
-/** Somebody has not heard the latest of a peer: it is told again, if it is not being told. */
+/** Gossips a peer's latest state again because a member missed it, unless a rumor is already queued. */
 export function retell(self: Membership, peer: Peer): void {
   if (!self.broadcasts.has(peer.address)) spread(self, aliveRumor(peer));
 }
 
-/** A new incarnation, above `incarnation`, for what others say of this member is not so, or no longer. */
+/** Refutes a false or outdated rumor about this member by announcing an incarnation above `incarnation`. */
 export function refute(self: Membership, incarnation: number): void {
-  // Others ignore a greater one, and with it the whole status.
+  // Peers drop the whole status if its incarnation exceeds this cap.
   self.incarnation = Math.min(Math.max(self.incarnation, incarnation) + 1, LIMITS.maxTerm - 1);
   tellOfSelf(self);
 }
 
-/** Tells that this member would lead from now on, or would not. */
+/** Gossips a change in this member's eligibility. */
 export function tellEligible(self: Membership, eligible: boolean): void {
   self.toldEligible = eligible;
   refute(self, self.incarnation);
 }
 
-/** Tells that this member is there, in its latest incarnation. */
+/** Gossips that this member is alive, with its latest incarnation. */
 export function tellOfSelf(self: Membership): void {
   const { incarnation, toldEligible: eligible, ground: { config: { address, boot, id, weight, metadata } } } = self;
   const rumor: Rumor = { kind: "alive", address, boot, incarnation, id, weight, eligible };
   spread(self, metadata === undefined ? rumor : { ...rumor, metadata });
 }
 
-/** The rumors that a datagram to this peer carries beside its message, which takes `reserved` bytes more than usual. */
+/** Returns the rumors to piggyback on a datagram to this peer. The message needs `reserved` bytes more than usual. */
 export function rumorsFor(self: Membership, peer: Peer, reserved: number): readonly Rumor[] {
   const { config } = self.ground;
   let room = config.rumorBytes - reserved;
   const buddy = config.lifeguard ? buddyRumor(self, peer) : undefined;
   if (buddy !== undefined) room -= bytesOf(buddy);
-  // Where many die at once, what the dead are told would be missed by the living.
+  // Sends to suspects do not count. In a mass failure, dead peers would use up the transmissions that live peers need.
   const inVain = peer.suspicion !== undefined;
   const limit = transmissions(self.byBoot.size);
   const rumors = room < LEAST_RUMOR_BYTES ? NO_RUMORS : self.broadcasts.take(room, limit, inVain);
   return buddy === undefined ? rumors : [buddy, ...rumors];
 }
 
-/** Lifeguard's buddy system: a peer that is doubted hears of it first from those that doubt it, and can refute. */
+/** Lifeguard's buddy system: members notify a peer directly when they suspect it, so it can refute early. */
 function buddyRumor(self: Membership, peer: Peer): Rumor | undefined {
   if (peer.disputed === undefined) {
     return peer.suspicion?.confirmed === true ? deadRumor(peer) : suspectRumor(self, peer);

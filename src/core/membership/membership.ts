@@ -1,6 +1,6 @@
 /**
- * Who is there. A peer counts as alive once it has answered a challenge, or somebody credible says that it is there,
- * until a suspicion of it is not refuted in time, or it leaves.
+ * Tracks which peers are alive. A peer becomes alive when it answers a challenge or a credible peer reports it. It
+ * stays alive until it leaves or fails to refute a suspicion in time.
  *
  * @module
  */
@@ -15,10 +15,13 @@ import { infoOf, type Peer, unknownPeer } from "./peer.ts";
 import { noteRoundTrip } from "./round_trip.ts";
 import { type Membership, orderOf } from "./state.ts";
 
-/** Timeouts that a death is remembered, so that old news does not bring anybody back. */
+/** Timeouts that a dead peer is remembered, so stale rumors cannot revive it. */
 const MOURNING = 20;
 
-/** Who is named by options or discovery: the complete lists. New ones are pinged at once, voters stay until silent. */
+/**
+ * Sets the complete lists from options or discovery. New peers are pinged immediately. Delisted voters stay until they
+ * fall silent.
+ */
 export function setPeers(
   self: Membership,
   { addresses, voters, clusterSize }: {
@@ -29,7 +32,7 @@ export function setPeers(
 ): void {
   const own = self.ground.config.address;
   resize(self, clusterSize);
-  // In plain democracy the own vote is all that anybody needs.
+  // With quorum "none", each member needs only its own vote.
   self.electorate.votes = self.ground.config.quorum === "none" || voters === undefined || voters.includes(own);
   self.electorate.isAll = voters === undefined;
   const voting = new Set(voters ?? addresses);
@@ -46,14 +49,14 @@ export function setPeers(
 }
 
 /**
- * Discovery cannot be read at the moment, or can be again. Members that were replaced meanwhile share few voters with this one, and
- * are no other cluster for that: who is one is found out when the list is known to be right.
+ * Marks discovery as unavailable or available again. Members replaced during an outage share few voters with this one,
+ * yet belong to the same cluster. The check for foreign clusters therefore waits until the list is current.
  */
 export function setStale(self: Membership, isStale: boolean): void {
   const { electorate } = self;
   if (electorate.isStale === isStale) return;
   electorate.isStale = isStale;
-  // Before the first list there is nothing to tell of.
+  // There is nothing to announce before the first list arrives.
   if (!Number.isFinite(electorate.size)) return;
   renewElectorate(self);
   if (isStale) return;
@@ -88,8 +91,8 @@ function configure(self: Membership, address: string, votes: boolean): void {
 }
 
 /**
- * The peer at the address that a status names. Undefined when the packet is to be ignored, and for a stranger: nothing is
- * remembered of one that has not proved that it reads what is sent to that address.
+ * Returns the peer at the address in a status, `"stranger"` if the address is unknown, or undefined if the packet must
+ * be dropped. No state is kept for a stranger until it proves that it receives traffic at that address.
  */
 export function findSender(self: Membership, from: Boot, status: Status): Peer | "stranger" | undefined {
   const { ground, ground: { config } } = self;
@@ -104,12 +107,12 @@ export function findSender(self: Membership, from: Boot, status: Status): Peer |
   return from === known.departed ? drop(ground, "departed") : known;
 }
 
-/** Whether there is no room for another stranger: as many as may be are alive. */
+/** Whether the limit of live unlisted peers has been reached. */
 export function isFull(self: Membership): boolean {
   return self.peers.size - self.named.size >= LIMITS.strangers && longestGone(self) === undefined;
 }
 
-/** Makes room for a stranger, if there may be one more: before it is refused, one that is gone is forgotten. */
+/** Adds an unlisted peer. At the limit it evicts a dead one, or refuses if there is none. */
 export function meet(self: Membership, address: string): Peer | undefined {
   if (self.peers.size - self.named.size >= LIMITS.strangers) {
     const gone = longestGone(self);
@@ -130,19 +133,19 @@ function longestGone({ peers }: Membership): Peer | undefined {
   return gone;
 }
 
-/** What a process must show that speaks for the peer at this address. */
+/** Returns the cookie that the process `boot` at `address` must present. */
 export function expectedOf({ nonces }: Membership, address: string, boot: Boot, peer?: Peer): Cookie {
   return peer !== undefined && peer.boot === boot && peer.expected !== NO_COOKIE
     ? peer.expected
     : cookieOf(nonces.cookieKey, address, boot);
 }
 
-/** Whether a packet is the word of the process that is at the peer's address. */
+/** Whether a packet comes from the verified process at the peer's address. */
 export function isVerified(peer: Peer, from: Boot, cookie: Cookie): boolean {
   return peer.alive && peer.proved && peer.boot === from && peer.expected === cookie;
 }
 
-/** Whether an ack answers a ping, which it does once, and not later than one timeout. */
+/** Matches an ack to a pending ping. A ping matches only once, and only within one timeout. */
 export function matchAck(self: Membership, peer: Peer, nonce: number): boolean {
   const oldest = self.ground.now - self.ground.config.timeout;
   const ping = peer.pings.find(nonce);
@@ -154,15 +157,15 @@ export function matchAck(self: Membership, peer: Peer, nonce: number): boolean {
   return true;
 }
 
-/** What makes a member alive: its own status, or what others say. */
+/** The data needed to mark a peer alive, taken from its status or from a rumor. */
 export type Introduction = Pick<AliveRumor, "id" | "weight" | "eligible" | "incarnation" | "metadata">;
 
-/** A process is at the member's address: it was not known to be, or another one was. */
+/** Marks the process `boot` as alive at the peer's address, replacing any previous process. */
 export function markAlive(self: Membership, peer: Peer, boot: Boot, word: Introduction): void {
   if (peer.alive) markDead(self, peer);
   evict(self, self.byId.get(word.id));
   evict(self, self.byBoot.get(boot));
-  // What the process before was asked must not bring it back.
+  // A late ack must not revive the previous process.
   if (peer.boot !== boot) {
     peer.pings.clear();
     peer.lastHeardBy = -Infinity;
@@ -188,7 +191,7 @@ export function markAlive(self: Membership, peer: Peer, boot: Boot, word: Introd
   storeMetadata(peer, word.incarnation, word.metadata);
   peer.aliveSince = self.ground.now;
   self.changes += 1;
-  // It has as much time to give a sign of life as anybody.
+  // A new peer gets the full time to respond.
   peer.lastSign = self.ground.now;
   self.byBoot.set(boot, peer);
   self.byId.set(word.id, peer);
@@ -203,7 +206,9 @@ function evict(self: Membership, holder: Peer | undefined): void {
   if (!holder.configured) forget(self, holder);
 }
 
-/** The process at the peer's address belongs to another cluster, and shares only so many voters with this member. */
+/**
+ * Marks the process at the peer's address as belonging to another cluster. `shared` is the number of voters in common.
+ */
 export function banish(self: Membership, peer: Peer, boot: Boot, shared: number, id: string): void {
   if (peer.alive && peer.boot === boot) markDead(self, peer);
   peer.foreign = boot;
@@ -217,7 +222,7 @@ export function banish(self: Membership, peer: Peer, boot: Boot, shared: number,
   });
 }
 
-/** Takes what is said of a member that is alive, and tells if it is new. */
+/** Updates a live peer's weight and eligibility, and emits `updated` if they changed. */
 export function update(
   self: Membership,
   peer: Peer,
@@ -231,13 +236,13 @@ export function update(
   self.ground.effects.push({ kind: "updated", member: infoOf(peer) });
 }
 
-/** A member that was alive is so no longer. Who was not configured is remembered for a while, so that old news cannot bring it back. */
+/** Marks a live peer as dead. An unlisted peer is remembered for a while, so stale rumors cannot revive it. */
 export function markDead(self: Membership, peer: Peer): void {
   self.byBoot.delete(peer.boot);
   self.byId.delete(peer.id);
   self.probing.end(peer);
   self.suspects.delete(peer);
-  // Who has heard it of others does not know what it has promised.
+  // A leave learned through gossip does not say whether the peer has promises in force.
   if (peer.suspicion?.left === true && peer.departed !== peer.boot) peer.promisedUntil = promiseEnds(self);
   peer.suspicion = undefined;
   peer.alive = false;
@@ -249,7 +254,7 @@ export function markDead(self: Membership, peer: Peer): void {
   if (peer.leaving) retireIfOver(self, peer);
 }
 
-/** The process at the peer's address leaves: nothing of it counts any more, but for what it has promised, unless it is idle. */
+/** Records that the peer's process is leaving. Only its promises still count, unless it is idle. */
 export function depart(self: Membership, peer: Peer, idle: boolean): void {
   peer.promisedUntil = idle ? -Infinity : promiseEnds(self);
   self.departed.delete(peer.departed);
@@ -257,17 +262,17 @@ export function depart(self: Membership, peer: Peer, idle: boolean): void {
   self.departed.set(peer.boot, peer);
 }
 
-/** When the last promise ends of somebody that leaves now. */
+/** Returns when the last promise of a member that leaves now will expire. */
 function promiseEnds({ ground: { now, config } }: Membership): number {
   return now + config.timeout;
 }
 
-/** The peer is pinged with the next heartbeat. */
+/** Schedules a ping to the peer with the next heartbeat. */
 export function lookUp(self: Membership, peer: Peer): void {
   self.lookups.add(peer);
 }
 
-/** Forgets strangers that are gone long enough. */
+/** Forgets unlisted peers that have been dead long enough. */
 export function sweepStrangers(self: Membership): void {
   const { timeout } = self.ground.config;
   if (self.peers.size === self.named.size) return;
@@ -278,8 +283,8 @@ export function sweepStrangers(self: Membership): void {
 }
 
 /**
- * Whether somebody else has this id. A configured member does not lose it to a stranger; else a later process gets it
- * when the one that had it does not answer any more: then it has moved to another address.
+ * Whether another peer holds this id. A configured member never loses its id to an unlisted one. Otherwise a newer
+ * process gets the id once the holder stops responding, since the member has then moved to another address.
  */
 export function isTaken(
   self: Membership,
@@ -292,7 +297,7 @@ export function isTaken(
   return holder.suspicion === undefined || word.incarnation <= holder.incarnation;
 }
 
-/** Voters that are not named any more cease to count, once they are silent or what they promised before they left has run out. */
+/** Retires delisted voters once they are silent and any promises they made before leaving have expired. */
 export function reviewLeaving(self: Membership): void {
   const { items } = self.voters;
   for (let place = items.length - 1; place >= 0; place--) {
@@ -302,8 +307,8 @@ export function reviewLeaving(self: Membership): void {
 }
 
 /**
- * Discovery no longer names a voter: it counts until it is silent for a timeout. One that says that it leaves is silent at once,
- * while somebody may still lead by its vote.
+ * Retires a delisted voter that has been silent for a timeout. A voter that announces its leave is removed immediately,
+ * but counts until its promises expire because a leader may still rely on its vote.
  */
 function retireIfOver(self: Membership, peer: Peer): void {
   if (peer.alive || self.ground.now < peer.promisedUntil) return;
@@ -313,11 +318,11 @@ function retireIfOver(self: Membership, peer: Peer): void {
   dismiss(self, peer);
 }
 
-/** Who is no longer named is a stranger from now on. */
+/** Treats a delisted peer as a stranger from now on. */
 function dismiss(self: Membership, peer: Peer): void {
   if (!peer.configured || self.named.has(peer.address)) return;
   peer.configured = false;
-  // It is told that it is not listed any more.
+  // Resend the voter list so the peer learns that it was delisted.
   peer.votersTold = 0;
   if (peer.boot === UNKNOWN_BOOT) forget(self, peer);
   else place(self, peer);
@@ -328,7 +333,7 @@ export function reviewCredibility(self: Membership): void {
   for (const peer of self.byBoot.values()) place(self, peer);
 }
 
-/** Puts a member into the ring that it belongs to. */
+/** Moves a peer into the probe order that matches its state. */
 function place(self: Membership, peer: Peer): void {
   const { credible, strangers, absent } = self.orders;
   const order = peer.alive ? orderOf(self, peer) : (peer.configured ? absent : undefined);

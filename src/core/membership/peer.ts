@@ -1,5 +1,5 @@
 /**
- * What one member remembers of another.
+ * The state that a member keeps for each peer.
  *
  * @module
  */
@@ -9,52 +9,55 @@ import { type Boot, type Cookie, NO_COOKIE, UNKNOWN_BOOT, type VoterList } from 
 import { metadataField } from "../message/metadata.ts";
 import { PendingPings } from "./pending_pings.ts";
 
-/** A sign of life that is waited for. */
+/** A probe that awaits a response. */
 export interface PendingProbe {
   startedAt: number;
-  /** How many others were asked to look; undefined before they were. */
+  /** Number of peers asked for an indirect probe. Undefined until they are asked. */
   asked: number | undefined;
-  /** How many of them said that they saw nothing either. */
+  /** Number of nacks received from them. */
   nacks: number;
 }
 
-/** A member that is believed to be dead unless it says otherwise in time. */
+/** A suspicion. The peer is declared dead unless it refutes in time. */
 export interface Suspicion {
   readonly incarnation: number;
   readonly since: number;
-  /** The boots that suspect it, self included if it does. */
+  /** The boots that suspect the peer, possibly including this member's. */
   readonly by: Set<Boot>;
-  /** Whether this member has seen for itself that it does not answer. */
+  /** Whether this member's own probe failed. */
   own: boolean;
-  /** Somebody has removed it. */
+  /** Whether another member has declared the peer dead. */
   readonly confirmed: boolean;
-  /** Somebody says that it has left. */
+  /** Whether the peer is rumored to have left. */
   readonly left: boolean;
-  /** When this member asked it first since; undefined before. */
+  /** When this member first pinged the peer during this suspicion. Undefined until then. */
   probedAt: number | undefined;
 }
 
-/** What is known of the member at one address. */
+/** The known state of the member at one address. */
 export interface Peer {
   readonly address: string;
-  /** Named by the options or by discovery: it may lead, and it is never forgotten. */
+  /** Whether options or discovery list the peer. A listed peer may lead and is never forgotten. */
   configured: boolean;
   /** Whether it is configured or was before: a member that was taken off the list may still hold votes. */
   wasConfigured: boolean;
   /** Its vote counts. */
   voter: boolean;
-  /** Discovery no longer names it as a voter; it stays one until it is silent. */
+  /** Whether discovery has delisted this voter. It remains a voter until it falls silent. */
   leaving: boolean;
   alive: boolean;
-  /** Of the process that is alive, or was last. */
+  /** The boot of the current or most recent process. */
   boot: Boot;
-  /** The boot that said it would leave; nothing of it counts any more. */
+  /** The boot that announced its leave. It is ignored from then on. */
   departed: Boot;
-  /** The latest that is known of this boot. */
+  /** The latest known incarnation of this boot. */
   incarnation: number;
-  /** The incarnation that others may believe dead, though it was found alive; until it says a later one. */
+  /**
+   * An incarnation that others may consider dead although the peer is alive. Cleared when the peer announces a later
+   * one.
+   */
   disputed: number | undefined;
-  /** Of the newest status of this boot. */
+  /** The beat of this boot's newest status. */
   beat: number;
   id: string;
   weight: number;
@@ -63,32 +66,32 @@ export interface Peer {
   metadata: string | undefined;
   /** The incarnation that `metadata` belongs to; -1 before it has arrived, undefined if the boot never had any. */
   metadataIncarnation: number | undefined;
-  /** Last sign of life, own or vouched for. */
+  /** Time of the last sign of life, direct or vouched for. */
   lastSign: number;
-  /** Whether this process has proved that it is there, by its own datagram; others may only have said so. */
+  /** Whether the process has verified itself with its own datagram, rather than being known only from gossip. */
   proved: boolean;
-  /** What this process must show; see `cookie.ts`. */
+  /** The cookie that the peer must present. See `cookie.ts`. */
   expected: Cookie;
-  /** What this process has given this member to show, and the boot that did. */
+  /** The cookie that the peer issued to this member, and the boot that issued it. */
   given: Cookie;
   givenBy: Boot;
-  /** When it was last sent what it must show. */
+  /** When the peer was last sent its cookie. */
   challengedAt: number;
-  /** Last sign of life that came from itself. */
+  /** Time of the last direct sign of life. */
   lastHeard: number;
   /** When it last showed that it hears this member. */
   lastHeardBy: number;
   aliveSince: number;
-  /** Until then what it promised before it left may be in force. */
+  /** Promises that the peer made before leaving may be in force until this time. */
   promisedUntil: number;
-  /** When it was removed; who was not configured is forgotten some time later. */
+  /** When the peer was removed. An unlisted peer is forgotten some time later. */
   removedAt: number;
-  /** Datagrams that have told the process that is there whom this member takes for voters. */
+  /** Number of datagrams that have carried this member's voter list to the current process. */
   votersTold: number;
-  /** Whom it takes for voters, as it said last, and what of that does not fit. */
+  /** The peer's last reported voter list, and any mismatch with the local one. */
   voterList: VoterList | undefined;
   misfit: { readonly what: Mismatch["what"]; readonly since: number } | undefined;
-  /** The process that is there, if it belongs to another cluster. */
+  /** The boot at this address, if it belongs to another cluster. */
   foreign: Boot | undefined;
   lastPing: number;
   /** When it last pinged this member. */
@@ -98,7 +101,7 @@ export interface Peer {
   suspicion: Suspicion | undefined;
 }
 
-/** A member of which nothing but the address is known. */
+/** Creates a peer known only by its address. */
 export function unknownPeer(address: string): Peer {
   return {
     address,
@@ -140,12 +143,12 @@ export function unknownPeer(address: string): Peer {
   };
 }
 
-/** What a member is called in a warning. */
+/** Identifies a peer in a warning. */
 export function nameOf({ id, address }: Peer): { readonly id: string; readonly source: string } {
   return { id, source: address };
 }
 
-/** How a member is shown to the application. */
+/** Describes a peer for the application. */
 export function infoOf(peer: Peer): MemberInfo {
   return {
     id: peer.id,

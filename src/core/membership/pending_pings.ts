@@ -13,19 +13,19 @@ export interface PendingPing {
   sentAt: number;
 }
 
-/** No ping carries it. */
+/** Marks a free slot. No ping uses this nonce. */
 const FREE = -1;
 
-/** The latest pings to one member. Their places are used again, because every heartbeat takes one. */
+/** The latest pings to one peer. Slots are reused, because every heartbeat needs one. */
 export class PendingPings {
   readonly #slots: PendingPing[] = [];
 
-  /** How many places there are. */
+  /** Number of slots. */
   get size(): number {
     return this.#slots.length;
   }
 
-  /** The place of a ping that is sent now, to be filled in. Of too many the oldest is forgotten. */
+  /** Returns a slot for the caller to fill with a new ping. At the limit, it reuses the oldest. */
   add(): PendingPing {
     let slot = this.#slots[0];
     for (let place = 1; place < this.#slots.length; place++) {
@@ -47,13 +47,13 @@ export class PendingPings {
     return undefined;
   }
 
-  /** The ping was answered. */
+  /** Frees the slot of an answered ping. */
   free(slot: PendingPing): void {
     slot.nonce = FREE;
     slot.sentAt = -Infinity;
   }
 
-  /** Forgets all. */
+  /** Discards all pings. */
   clear(): void {
     this.#slots.length = 0;
   }

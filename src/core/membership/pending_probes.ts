@@ -1,5 +1,5 @@
 /**
- * The signs of life that are waited for.
+ * Probes that await a response.
  *
  * @module
  */
@@ -7,10 +7,10 @@
 import { SmallSet } from "../small_set.ts";
 import type { Peer, PendingProbe } from "./peer.ts";
 
-/** Members that were pinged and have not given a sign of life since, those first that have been waited for the longest. */
+/** Peers that were pinged and have not responded, oldest probe first. */
 export class PendingProbes {
   readonly #peers = new SmallSet<Peer>();
-  /** Probes that are over, to be used again: nearly every ping begins one. */
+  /** Finished probes kept for reuse, because nearly every ping starts one. */
   readonly #spare: PendingProbe[] = [];
 
   /** In the order in which their probes began. */
@@ -18,7 +18,7 @@ export class PendingProbes {
     return this.#peers.items;
   }
 
-  /** A sign of life of the member, which is not waited for yet, is waited for from `now` on, in monotonic ms. */
+  /** Starts a probe at `now`, in monotonic ms. The peer must not have one pending. */
   begin(peer: Peer, now: number): void {
     const probe = this.#spare.pop() ?? { startedAt: now, asked: undefined, nacks: 0 };
     probe.startedAt = now;
@@ -28,7 +28,7 @@ export class PendingProbes {
     this.#peers.add(peer);
   }
 
-  /** The member is not waited for any more. */
+  /** Ends the peer's probe, if any. */
   end(peer: Peer): void {
     if (peer.probe === undefined) return;
     this.#spare.push(peer.probe);

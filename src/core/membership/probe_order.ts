@@ -1,6 +1,6 @@
 /**
- * Randomised round-robin: everybody has its turn once in each round, in an order that is new for each round. SWIM's way
- * to bound the time until a member is probed.
+ * Randomized round-robin. Every item gets one turn per round, and each round is reshuffled. SWIM uses this to bound the
+ * time until a member is probed.
  *
  * @module
  */
@@ -12,28 +12,28 @@ import { nextRandom, type Random } from "../random.ts";
 export class ProbeOrder<Item> {
   readonly #order: Item[] = [];
   readonly #places = new Map<Item, number>();
-  /** Whose turn is next; those before had theirs in this round. */
+  /** Index of the next item. Earlier items have had their turn in this round. */
   #next = 0;
 
-  /** How many there are. */
+  /** Number of items. */
   get size(): number {
     return this.#order.length;
   }
 
-  /** Adds an item; its first turn comes at random in what is left of this round. */
+  /** Adds an item at a random position in the rest of this round. */
   add(item: Item, random: Random): void {
     if (this.#places.has(item)) return;
     this.#put(item, this.#order.length);
     this.#swap(this.#order.length - 1, this.#next + this.#below(random, this.#order.length - this.#next));
   }
 
-  /** Takes an item out. */
+  /** Removes an item. */
   delete(item: Item): void {
     const place = this.#places.get(item);
     if (place === undefined) return;
     let hole = place;
     if (hole < this.#next) {
-      // Those who had their turn stay in front.
+      // Keep the items that have had their turn at the front.
       this.#next -= 1;
       this.#swap(hole, this.#next);
       hole = this.#next;
@@ -43,7 +43,7 @@ export class ProbeOrder<Item> {
     this.#places.delete(item);
   }
 
-  /** Adds the next `count` items that are accepted to `taken`, which holds none of this ring yet; fewer when there are no more. */
+  /** Adds up to `count` of the next accepted items to `taken`, which must not contain any item of this order yet. */
   take(count: number, random: Random, taken: SmallSet<Item>, accept: (item: Item) => boolean = everybody): void {
     if (count >= this.#order.length) {
       for (let place = 0; place < this.#order.length; place++) {
@@ -66,7 +66,7 @@ export class ProbeOrder<Item> {
     }
   }
 
-  /** Whose turn is next; who was `taken` at the end of the round before has its turn later in this one. */
+  /** Returns the next item. An item `taken` at the end of the previous round is deferred to later in this one. */
   #draw(random: Random, taken: SmallSet<Item>): Item {
     while (taken.has(this.#order[this.#next]!)) {
       this.#swap(this.#next, this.#next + 1 + this.#below(random, this.#order.length - this.#next - 1));

@@ -1,6 +1,6 @@
 /**
- * Probes: a member that was pinged must give a sign of life in time. If it does not answer at once others are asked
- * to look after it, so that one lossy path accuses nobody; if that fails too, it is suspected.
+ * Probes. A pinged peer must respond in time. If it does not answer promptly, other peers probe it indirectly, so one
+ * lossy path causes no suspicion. If that also fails, the peer is suspected.
  *
  * @module
  */
@@ -15,20 +15,23 @@ import { type IndirectProbe, isCredible, type Membership } from "./state.ts";
 import { changeLocalHealth, clearSuspicion, suspect } from "./suspicion.ts";
 import { LIMITS } from "../../limits.ts";
 
-/** Of an interval: a sign of life so shortly before a ping answers it, because pings that cross need no ack. */
+/**
+ * A sign of life within this fraction of an interval before a ping counts as its answer, because crossing pings need no
+ * ack.
+ */
 const FRESH = 0.75;
-/** Of an interval: when others are asked, and how long these wait before they say that they heard nothing. */
+/** Delay before an indirect probe, and before a helper sends a nack, as fractions of the interval. */
 const ASK_AFTER = 0.5;
 const NACK_AFTER = 0.3;
 
-/** A ping was sent: the member must give a sign of life. */
+/** Starts waiting for a sign of life from a peer that was just pinged. */
 export function beginProbe(self: Membership, peer: Peer): void {
   if (!peer.alive || peer.probe !== undefined) return;
   if (self.ground.config.lifeguard && isFresh(self, peer, self.ground.now)) return;
   self.probing.begin(peer, self.ground.now);
 }
 
-/** A sign of life from the member itself, which those who asked are told. */
+/** Records a direct sign of life and vouches for the peer to the members that asked about it. */
 export function noteSign(self: Membership, peer: Peer): void {
   peer.lastHeard = self.ground.now;
   peer.lastSign = self.ground.now;
@@ -42,7 +45,7 @@ export function noteSign(self: Membership, peer: Peer): void {
   }
 }
 
-/** Another member does not hear the target: vouch for it at once, or as soon as it answers. */
+/** Handles an indirect probe request. Vouches for the target immediately, or as soon as it answers. */
 export function answerProbe(self: Membership, asker: Peer, probe: Probe): void {
   const target = self.peers.get(probe.target);
   if (target === undefined || target === asker) return;
@@ -53,14 +56,14 @@ export function answerProbe(self: Membership, asker: Peer, probe: Probe): void {
   const indirect = self.indirectProbes.get(target.address) ?? beginIndirectProbe(self, target, trusts);
   if (indirect === undefined) return;
   indirect.askers.add(asker.boot);
-  // A stranger's probe would be answered by more than it sent, and to others.
+  // Pinging on behalf of a stranger would amplify its traffic and direct it at third parties.
   if (indirect.pinged || !trusts) return;
   indirect.pinged = true;
   ping(self, target);
 }
 
 function beginIndirectProbe(self: Membership, target: Peer, trusts: boolean): IndirectProbe | undefined {
-  // Strangers leave room for members.
+  // Reserve capacity for credible members.
   const most = trusts ? LIMITS.pendingProbes : LIMITS.pendingProbes / 2;
   if (self.indirectProbes.size >= most || !(target.alive || target.configured)) return undefined;
   const { interval, timeout } = self.ground.config;
@@ -70,7 +73,7 @@ function beginIndirectProbe(self: Membership, target: Peer, trusts: boolean): In
   return indirect;
 }
 
-/** Another member heard the target `age` ms ago. */
+/** Handles a helper's report that it heard the target `age` ms ago. */
 export function acceptVouch(self: Membership, helper: Peer, { target, boot, age }: Vouch): void {
   if (!isCredible(self, helper)) return drop(self.ground, "unverified");
   const peer = self.peers.get(target);
@@ -79,16 +82,16 @@ export function acceptVouch(self: Membership, helper: Peer, { target, boot, age 
   noteLife(self, peer);
 }
 
-/** Another member does not hear the target either, but was there to say so. */
+/** Handles a nack: the helper is reachable but cannot hear the target either. */
 export function acceptNack(self: Membership, helper: Peer, { target }: Nack): void {
   if (!isCredible(self, helper)) return drop(self.ground, "unverified");
   const probe = self.peers.get(target)?.probe;
   if (probe?.asked !== undefined && probe.nacks < probe.asked) probe.nacks += 1;
 }
 
-/** Asks others about who does not answer, suspects who did not answer in time, and says what was not heard for others. */
+/** Suspects peers whose probes timed out, starts indirect probes for silent peers, and sends the nacks that are due. */
 export function reviewProbes(self: Membership): void {
-  // Probes are in the order of their start, so that those that have failed come first.
+  // Probes are ordered by start time, so failed ones come first.
   for (;;) {
     const first = self.probing.peers[0];
     if (first === undefined || self.ground.now < failsAt(self, first.probe!)) break;
@@ -110,7 +113,7 @@ export function reviewProbes(self: Membership): void {
   }
 }
 
-/** When the next of these is due. */
+/** Returns when {@linkcode reviewProbes} is next due. */
 export function nextProbeDue(self: Membership): number {
   let due = Infinity;
   const { peers } = self.probing;
@@ -124,16 +127,16 @@ export function nextProbeDue(self: Membership): number {
   return due;
 }
 
-/** Whether anybody owes a sign of life. */
+/** Whether any peer owes a sign of life. */
 export function isAwaited(self: Membership): boolean {
   for (const peer of self.probing.peers) if (isOverdue(self, peer)) return true;
-  // Each packet asks, and going through a set leaves garbage behind.
+  // This runs for every packet, and iterating a set allocates.
   if (self.suspects.size === 0) return false;
   for (const peer of self.suspects) if (isOverdue(self, peer)) return true;
   return false;
 }
 
-/** The peers that owe a sign of life, those first that have been waited for the longest. */
+/** Returns the peers that owe a sign of life, longest wait first. */
 export function listAwaited(self: Membership): Peer[] {
   return [...self.probing.peers, ...self.suspects].filter((peer) => isOverdue(self, peer));
 }
@@ -146,7 +149,7 @@ function isOverdue(self: Membership, peer: Peer): boolean {
     (probe !== undefined && self.ground.now < probe.startedAt + self.ground.config.interval);
 }
 
-/** This member itself was away for `ms`: its silence is not that of the others. */
+/** Extends the peers' deadlines after this member was paused for `ms`, so they are not blamed for the silence. */
 export function forgiveSilence(self: Membership, ms: number): void {
   if (!self.ground.config.lifeguard) return;
   changeLocalHealth(self, 1);
@@ -161,13 +164,13 @@ export function forgiveSilence(self: Membership, ms: number): void {
   }
 }
 
-/** What a sign of life is an answer to. */
+/** Ends any probe or suspicion that the latest sign of life answers. */
 function noteLife(self: Membership, peer: Peer): void {
   if (peer.probe !== undefined && isFresh(self, peer, peer.probe.startedAt)) {
     self.probing.end(peer);
     changeLocalHealth(self, -1);
   }
-  // Own eyes, or those of who was asked, see more than a rumor tells.
+  // A direct or vouched sign of life overrides a rumor.
   if (self.ground.config.lifeguard && peer.suspicion !== undefined && peer.lastSign > peer.suspicion.since) {
     clearSuspicion(self, peer);
   }
@@ -187,13 +190,13 @@ function asksAt(self: Membership, { startedAt }: PendingProbe): number {
 
 function fail(self: Membership, peer: Peer, { asked = 0, nacks }: PendingProbe): void {
   self.probing.end(peer);
-  // If nobody who was asked says at least that it heard nothing, the fault may be this member's own. Some may be as dead as
-  // the one they were asked about: a single answer shows that this member hears.
+  // If no helper even sent a nack, the fault may be local. Some helpers may be dead too, so one nack is enough to show
+  // that this member can receive.
   if (asked > 0 && nacks === 0) changeLocalHealth(self, 1);
   suspect(self, peer, peer.incarnation, self.ground.config.boot);
 }
 
-/** How many were asked. */
+/** Requests indirect probes of a silent peer. Returns the number of helpers asked. */
 function askOthers(self: Membership, silent: Peer): number {
   const { budget } = self;
   if (budget.asked <= 0) return 0;

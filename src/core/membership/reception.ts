@@ -1,5 +1,5 @@
 /**
- * What a packet says of who is there. Whatever does not fit is dropped and counted; what concerns the election comes out as a
+ * Handles the membership data in a packet. Invalid packets are dropped and counted. Election data is returned as a
  * small result.
  *
  * @module
@@ -50,7 +50,7 @@ import { believe, renew, spreadMetadata } from "./updates.ts";
 type Packet = Extract<InputEvent, { kind: "packet" }>;
 type Question = Exclude<Message, Heard["message"]>;
 
-/** Takes a packet; undefined where there is nothing in it for the election. */
+/** Handles a packet. Returns undefined if it holds nothing for the election. */
 export function take(self: Membership, packet: Packet): Heard | undefined {
   const { from, cookie, message } = packet;
   switch (message.kind) {
@@ -125,8 +125,8 @@ function takePing(self: Membership, packet: Packet, message: Ping): Heard | unde
 }
 
 /**
- * Whether a ping only crosses this member's own: both sides then have their sign of life, and an ack would tell
- * nothing. Pings that follow fast on one another ask for the answer that was lost.
+ * Whether a ping crosses this member's own. Both sides then have a sign of life, so an ack is redundant. Pings in quick
+ * succession are retries and do need an ack.
  */
 function isMutual(self: Membership, peer: Peer): boolean {
   const { ground: { now, config: { interval, lifeguard } } } = self;
@@ -134,7 +134,7 @@ function isMutual(self: Membership, peer: Peer): boolean {
   return now - peer.lastPinged > interval * 0.4 && now - peer.lastPing <= interval * 1.6;
 }
 
-/** Tells a process what to show, at the address that it names: one that only writes in its name does not get to see it. */
+/** Sends a process its cookie at its advertised address, so a spoofing sender never sees it. */
 function greet(self: Membership, { source, from }: Packet, { nonce, status: { address } }: Ping, known?: Peer): void {
   const { ground, ground: { now } } = self;
   const isConfigured = known?.configured === true;
@@ -143,7 +143,7 @@ function greet(self: Membership, { source, from }: Packet, { nonce, status: { ad
   const isReserved = known?.voter === true && now - known.challengedAt >= ground.config.interval;
   if (!isReserved && !takeToken(bucket, LIMITS.greetings, now)) return drop(ground, "flooded");
   if (known === undefined && isFull(self)) return drop(ground, "too-many-members");
-  // It may be behind a translator of addresses, and out of reach where it says it is.
+  // The sender may be behind a NAT and unreachable at its advertised address.
   if (!isConfigured && source !== address) drop(ground, "elsewhere");
   const expected = expectedOf(self, address, from, known);
   if (known !== undefined) known.challengedAt = now;
@@ -160,13 +160,13 @@ function takeAck(self: Membership, packet: Packet, message: Ack): Heard | undefi
   const expected = expectedOf(self, status.address, from, known);
   const shows = cookie === expected;
   const matched = known !== undefined && matchAck(self, known, nonce);
-  // An ack that nobody has asked for of late may be played back by somebody.
+  // An ack without a recent challenge may be a replay.
   const isAsked = known === undefined || self.ground.now - known.challengedAt <= self.ground.config.timeout;
   if (!matched && !(shows && isAsked) && !(known !== undefined && isVerified(known, from, cookie))) {
     return drop(self.ground, "bad-cookie");
   }
   if (!isKin(self, known, from, message)) {
-    // It is told the list in turn, and learns the same.
+    // Reply with the local voter list so the sender detects the mismatch too.
     if (message.cookie !== NO_COOKIE) tellVoters(self, status.address, message.cookie, known);
     return undefined;
   }
@@ -190,8 +190,8 @@ function takeAck(self: Membership, packet: Packet, message: Ack): Heard | undefi
 }
 
 /**
- * Whether the process belongs to this cluster, as far as it says. What does not is neither a member nor asked for anything; it
- * must not be believed of others either.
+ * Whether the process belongs to this cluster, judging by its voter list. A foreign process is neither admitted nor
+ * asked for anything, and rumors that it is alive are ignored.
  */
 function isKin(self: Membership, peer: Peer | undefined, from: Boot, { status, voters }: Ping | Ack): boolean {
   if (voters === undefined) {
@@ -209,7 +209,10 @@ function isKin(self: Membership, peer: Peer | undefined, from: Boot, { status, v
   return false;
 }
 
-/** Whether the application may be told of another process that is in no list: strangers could come and go for ever. */
+/**
+ * Whether the process may be admitted. Unlisted processes are rate limited, because they could flood the application
+ * with joins and leaves.
+ */
 function mayEnter(self: Membership, peer: Peer | undefined, from: Boot): boolean {
   const { ground: { now, config }, greetings } = self;
   const isCredible = config.sealed || peer?.configured === true;
@@ -232,7 +235,7 @@ function takeFarewell(self: Membership, packet: Packet, message: Release | Leave
   return result(self, peer, from, message, false, undefined, false);
 }
 
-/** What a peer has told this member to show. */
+/** Stores the cookie that a peer issued to this member. */
 function accept(self: Membership, peer: Peer, from: Boot, cookie: Cookie): void {
   const isNew = peer.givenBy !== from || peer.given !== cookie;
   peer.given = cookie;
@@ -240,7 +243,7 @@ function accept(self: Membership, peer: Peer, from: Boot, cookie: Cookie): void 
   if (isNew) self.ground.effects.push({ kind: "introduced", boot: from });
 }
 
-/** Every datagram has a result: the same object each time. */
+/** Fills in the result. All datagrams reuse the same object. */
 function result(
   { heard }: Membership,
   ...[peer, from, message, isNews, leaderHint, wantsAck]: [
@@ -261,7 +264,7 @@ function result(
   return heard;
 }
 
-/** The process `from` at the peer's address has proved that it is there now. */
+/** Admits the process `from`, which has proved that it is alive at the peer's address. */
 function admit(self: Membership, peer: Peer, from: Boot, message: Ack): void {
   if (peer.alive && peer.boot === from) {
     peer.proved = true;
@@ -269,21 +272,21 @@ function admit(self: Membership, peer: Peer, from: Boot, message: Ack): void {
   }
   const { incarnation, boot } = peer;
   const { status } = message;
-  // A process whose clock was far ahead leaves an incarnation that no later one reaches.
+  // A process whose clock was far ahead leaves behind an incarnation that later processes cannot reach.
   const isReachable = incarnation <= status.incarnation + LIMITS.clockLead;
   const isOutdated = boot !== UNKNOWN_BOOT && status.incarnation <= incarnation && isReachable;
   markAlive(self, peer, from, { ...status, metadata: metadataIn(message, from) });
   peer.proved = true;
   if (isOutdated) {
-    // The others will have it for dead, or an earlier process for alive, until it has refuted that.
+    // Until it refutes, other members will consider it dead or consider its predecessor alive.
     peer.disputed = incarnation;
     peer.incarnation = incarnation;
   } else spread(self, aliveRumor(peer));
-  // A partition has ended: there may be more behind it.
+  // A partition has healed, and the other side may have more members.
   if (boot === from) pullAll(self, peer);
 }
 
-/** Takes what a verified peer says of itself; its id is fixed for as long as it is alive. Returns whether it is news. */
+/** Applies a verified peer's status and returns whether it was new. A peer's id is fixed while it is alive. */
 function learn(self: Membership, peer: Peer, status: Status, metadata: AliveRumor["metadata"]): boolean {
   if (status.beat <= peer.beat) return false;
   peer.beat = status.beat;
@@ -295,7 +298,7 @@ function learn(self: Membership, peer: Peer, status: Status, metadata: AliveRumo
   return true;
 }
 
-/** Takes the rumors that rode on the datagram of a verified peer; the leader that it follows is for the election. */
+/** Applies the rumors from a verified peer and returns its leader hint for the election. */
 function hear(self: Membership, teller: Peer, gossip: Gossip | undefined): LeaderHint | undefined {
   if (gossip === undefined || !isCredible(self, teller)) return undefined;
   const { rumors, leaderHint } = gossip;

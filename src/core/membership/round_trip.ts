@@ -1,14 +1,14 @@
 /**
- * How long answers take: RFC 6298, which TCP waits by.
+ * Round-trip time estimation, as in TCP (RFC 6298).
  *
  * @module
  */
 
-/** Of the round trips so far, in ms. */
+/** Round-trip statistics, in ms. */
 export interface RoundTrips {
-  /** Smoothed; NaN before the first. */
+  /** The smoothed round-trip time. NaN before the first sample. */
   mean: number;
-  /** How much they vary. */
+  /** The round-trip time variation. */
   deviation: number;
 }
 
@@ -16,7 +16,7 @@ const MEAN_GAIN = 1 / 8;
 const DEVIATION_GAIN = 1 / 4;
 const DEVIATIONS = 4;
 
-/** Takes another round trip of `ms`. */
+/** Adds a round-trip sample. */
 export function noteRoundTrip(trips: RoundTrips, ms: number): void {
   if (Number.isNaN(trips.mean)) {
     trips.mean = ms;
@@ -27,7 +27,7 @@ export function noteRoundTrip(trips: RoundTrips, ms: number): void {
   trips.mean += MEAN_GAIN * (ms - trips.mean);
 }
 
-/** ms after which an answer that has not come is probably lost; 0 while nothing is known. */
+/** Returns the ms after which a missing answer is probably lost, or 0 if there are no samples. */
 export function answerTime({ mean, deviation }: RoundTrips): number {
   return Number.isNaN(mean) ? 0 : mean + DEVIATIONS * deviation;
 }

@@ -1,6 +1,6 @@
 /**
- * Pings, acks and other messages to one peer. What this member says of itself and of the leader is filled in at the end of the
- * step: until then it may change.
+ * Sends pings, acks and other messages to one peer. The status and leader hint can change during a step, so they are
+ * filled in at its end.
  *
  * @module
  */
@@ -22,13 +22,15 @@ import { rumorsFor } from "./gossip.ts";
 import type { Peer } from "./peer.ts";
 import { type Membership, nextNonce } from "./state.ts";
 
-/** Intervals within which a peer was heard of late: one heartbeat may be lost. */
+/** Intervals within which a peer counts as recently heard. This tolerates one lost heartbeat. */
 export const OF_LATE = 2;
 
-/** The nonce of an ack that answers nothing, but shows a cookie. */
+/** The nonce of an unsolicited ack that only presents a cookie. */
 const UNASKED_NONCE = 0;
 
-/** What this member shows to the process that is, or was last, at the peer's address, or to another one there. */
+/**
+ * Returns the cookie to present to the process `to`, by default the current or most recent one at the peer's address.
+ */
 export function cookieTo({ given, givenBy, boot, departed }: Peer, to: Boot = boot): Cookie {
   return to === givenBy && to !== departed ? given : NO_COOKIE;
 }
@@ -63,20 +65,23 @@ export function ping(self: Membership, peer: Peer): Mutable<Ping> {
   return message;
 }
 
-/** Asks the peer of that boot what to show, if it is there and has not told. */
+/** Requests a cookie from the peer with this boot, if it is alive and has not issued one. */
 export function introduce(self: Membership, boot: Boot): void {
   const peer = self.byBoot.get(boot);
   if (peer !== undefined && cookieTo(peer) === NO_COOKIE) ping(self, peer);
 }
 
-/** Answers `nonce` to the boot that asked. A voter may add its answer to the ack that is returned. */
+/** Acknowledges `nonce` to the boot that sent it. A voter may add its answer to the returned ack. */
 export function ack(self: Membership, peer: Peer, to: Boot, nonce: number): Mutable<Ack> {
   const { message } = takeAck(self, peer.address, cookieTo(peer, to), nonce);
   tell(self, peer, message);
   return message;
 }
 
-/** Answers `nonce` to a process that has not shown what it must: it is told what that is, and shows it in an ack in turn. */
+/**
+ * Acknowledges `nonce` to a process that lacks a valid cookie. The ack carries the cookie, which the process presents
+ * in an ack of its own.
+ */
 export function challenge(
   self: Membership,
   address: string,
@@ -85,14 +90,14 @@ export function challenge(
 ): void {
   const { message } = takeAck(self, address, shown, nonce);
   message.cookie = expected;
-  // No gossip: a process that has not proved to be there would be sent more than it sent.
+  // Omit gossip, or an unverified sender would receive more than it sent.
   message.voters = voterListFor(self, peer);
   // For the same reason, metadata goes only where a forged ping cannot direct it at a third party.
   const { sealed, metadata } = self.ground.config;
   if (sealed || peer?.configured === true) message.metadata = metadata;
 }
 
-/** Shows the peer what it has told this member to show. Where it has not shown its own cookie yet, it is told in turn. */
+/** Presents the cookie that the peer issued. Also issues the peer's cookie if the peer has not presented it yet. */
 export function showCookie(self: Membership, peer: Peer, to: Boot, expected: Cookie): void {
   const { message } = takeAck(self, peer.address, cookieTo(peer, to), UNASKED_NONCE);
   message.cookie = expected;
@@ -110,7 +115,7 @@ export function tellMetadata(self: Membership, peer: Peer): void {
   takeAck(self, peer.address, cookieTo(peer), UNASKED_NONCE).message.metadata = self.ground.config.metadata;
 }
 
-/** Tells a process that does not belong to this cluster whom this one takes for voters. */
+/** Sends the local voter list to a process from another cluster. */
 export function tellVoters(self: Membership, address: string, shown: Cookie, peer: Peer | undefined): void {
   const { message } = takeAck(self, address, shown, UNASKED_NONCE);
   message.voters = voterListFor(self, peer);
@@ -134,7 +139,7 @@ function takeAck(self: Membership, address: string, cookie: Cookie, nonce: numbe
   return sent;
 }
 
-/** Adds gossip, and the own list of voters where it is due; none of it for a process that has not proved to be there. */
+/** Adds gossip and, if due, the voter list. Unverified processes get neither. */
 function tell(self: Membership, peer: Peer, message: Mutable<Ping> | Mutable<Ack>): void {
   if (!peer.proved || !peer.alive) return;
   message.voters = voterListDue(self, peer);

@@ -1,5 +1,5 @@
 /**
- * Everything that one member remembers of who is there.
+ * A member's membership state.
  *
  * @module
  */
@@ -30,76 +30,78 @@ import { ProbeOrder } from "./probe_order.ts";
 import type { RoundTrips } from "./round_trip.ts";
 import { type Budget, budgetOf, isMesh } from "./swim.ts";
 
-/** Other members that were asked to look after one, and wait for its sign of life. SWIM's ping-req, at its receiver. */
+/** An indirect probe that this member runs for other members. This is the receiving side of SWIM's ping-req. */
 export interface IndirectProbe {
   readonly askers: Set<Boot>;
   /** Whether the target was pinged for them. */
   pinged: boolean;
-  /** When they are told that it was silent here, too; once. */
+  /** When to send the askers a nack. It is sent only once. */
   nackAt: number;
   readonly until: number;
 }
 
-/** Reading, page by page, what another member knows. */
+/** The progress of pulling a peer's member list page by page. */
 export interface AntiEntropy {
-  /** Whose answer is waited for; nobody's when undefined. */
+  /** The peer whose page is awaited, if any. */
   peer: Boot | undefined;
-  /** The address behind which the next page begins. */
+  /** The next page starts after this address. */
   after: string;
-  /** Whether this pass reads one page right after the other: this member is new, or a partition has ended. */
+  /** Whether this pass pulls pages back to back, because this member is new or a partition has healed. */
   eager: boolean;
-  /** When the next page is asked for. */
+  /** When to request the next page. */
   nextAt: number;
-  /** Before, no other eager pass begins. */
+  /** No new eager pass starts before this time. */
   restsUntil: number;
 }
 
-/** What the election is told of a packet of a peer that proved to be there; overwritten by the next. */
+/** A verified peer's packet as passed to the election. The next packet overwrites it. */
 export interface Heard {
   readonly peer: Peer;
-  /** The process that sent it; of a release, it may be one that has left since. */
+  /** The sending process. The sender of a release may have left since. */
   readonly from: Boot;
   readonly message: Ping | Ack | Release | Leave | Claims | Votes | RollCall | Roll;
-  /** Whether the status in it is newer than any before: an older one, late or played back by somebody, says nothing. */
+  /** Whether the status is the newest so far. A delayed or replayed status is ignored. */
   readonly isNews: boolean;
-  /** The leader by the word of a credible peer. */
+  /** The leader, as reported by a credible peer. */
   readonly leaderHint: LeaderHint | undefined;
   /** Whether an ack is owed, which may carry an answer. */
   readonly wantsAck: boolean;
 }
 
-/** Who votes, as options or discovery say. */
+/** The voters according to options or discovery. */
 export interface Electorate {
-  /** Whether this member votes; in plain democracy everybody does, for itself. */
+  /** Whether this member votes. With quorum "none", every member votes for itself. */
   votes: boolean;
-  /** Whether every member that may stand also votes: only then do voters that are idle tell that nobody is being elected. */
+  /**
+   * Whether every possible candidate is also a voter. Only then do idle voters prove that no election is in progress.
+   */
   isAll: boolean;
-  /** Voters as options or discovery count them. */
+  /** Number of voters according to options or discovery. */
   size: number;
-  /** What they were before, which counts until then if it was more. */
+  /** The previous size. If larger, it applies until `until`. */
   readonly before: { size: number; until: number };
-  /** Whether options or discovery cannot say at the moment who they are. */
+  /** Whether the current voter list is unavailable. */
   isStale: boolean;
-  /** What others are told of them. */
+  /** The voter list as sent to peers. */
   told: Pick<VoterList, "isMany" | "hashes">;
-  /** When it is next looked at whose list does not fit. */
+  /** When to next check for mismatched lists. */
   nextReview: number;
 }
 
-/** One wing of a member's state. Times are monotonic ms. */
+/** The membership half of a member's state. Times are monotonic ms. */
 export interface Membership {
   readonly ground: Ground;
   readonly nonces: Nonces;
-  /** What others must believe of this boot, against any older word. */
+  /** This boot's incarnation. It overrides all rumors with an older one. */
   incarnation: number;
-  /** Whether others were told that this member would lead. */
+  /** The eligibility last gossiped to peers. */
   toldEligible: boolean;
   readonly electorate: Electorate;
-  /** The addresses that options or discovery name, without the own one. */
+  /** The addresses listed by options or discovery, excluding this member's. */
   named: ReadonlySet<string>;
   /** By address. */
   readonly peers: Map<string, Peer>;
-  /** Counts the members that came and went. */
+  /** Counts additions and removals of peers. */
   changes: number;
   /** Counts the changes of a peer's weight or eligibility. */
   rankChanges: number;
@@ -112,8 +114,8 @@ export interface Membership {
   /** The peers whose votes count. */
   readonly voters: SmallSet<Peer>;
   /**
-   * In whose turn peers are pinged: those that are alive, apart by whether what they say of others counts, so that strangers do
-   * not dilute the others' turns, and the configured ones that are not.
+   * The probe orders for live credible peers, live strangers and absent configured peers. Strangers have their own
+   * order so they do not take turns from credible peers.
    */
   readonly orders: {
     readonly credible: ProbeOrder<Peer>;
@@ -121,38 +123,38 @@ export interface Membership {
     readonly absent: ProbeOrder<Peer>;
   };
   readonly roundTrips: RoundTrips;
-  /** The peers that are pinged in the round that is made now. */
+  /** The peers to ping in the current round. */
   readonly turns: SmallSet<Peer>;
-  /** What is left of what this member may send in this interval. */
+  /** The remaining send budget for this interval. */
   budget: Budget;
-  /** From 0 up to `WORST_HEALTH`: how much of what looks like others' silence may be this member's own. */
+  /** Ranges from 0 to `WORST_HEALTH`. The higher it is, the more likely the peers' silence is a local fault. */
   localHealth: number;
-  /** Peers whose sign of life is waited for. */
+  /** Peers with a pending probe. */
   readonly probing: PendingProbes;
   readonly suspects: Set<Peer>;
-  /** No suspect is removed before. */
+  /** No suspect is removed before this time. */
   removalsFrom: number;
-  /** Peers to ping with the next heartbeat, because of what others say of them. */
+  /** Peers to ping with the next heartbeat because of rumors about them. */
   readonly lookups: Set<Peer>;
   readonly broadcasts: BroadcastQueue;
   readonly antiEntropy: AntiEntropy;
-  /** Addresses of peers in alphabetical order; undefined when it must be made anew. */
+  /** The sorted peer addresses. Undefined when the list must be rebuilt. */
   directory: readonly string[] | undefined;
   /** By target address. */
   readonly indirectProbes: Map<string, IndirectProbe>;
-  /** How many processes that have not shown what they must are told it: at addresses that are configured, and elsewhere. */
+  /** Rate limits for sending cookies to unverified processes, at configured addresses and at other addresses. */
   readonly greetings: {
     readonly configured: Bucket;
     readonly others: Bucket;
-    /** How many that are in no list, and have shown it, may come in. */
+    /** Rate limit for admitting unlisted processes that presented their cookie. */
     readonly entries: Bucket;
   };
   readonly heard: Mutable<Heard>;
-  /** Until then this member is new, and looks for the voters whether it votes or not. */
+  /** Until this time the member is new, and pings absent voters even if it does not vote. */
   readonly newUntil: number;
 }
 
-/** What a member that has just started knows: nobody. */
+/** Creates the initial membership state, with no peers. */
 export function createMembership(ground: Ground): Membership {
   const { config, now, wall } = ground;
   return {
@@ -160,7 +162,7 @@ export function createMembership(ground: Ground): Membership {
     nonces: createNonces(config.nonceSeed),
     incarnation: Math.min(Math.max(0, Math.floor(wall)), LIMITS.maxTerm - 1),
     toldEligible: config.eligible,
-    // Until options or discovery have spoken no number of grants is enough.
+    // No number of grants is a quorum until options or discovery provide the size.
     electorate: {
       votes: true,
       isAll: true,
@@ -210,9 +212,9 @@ export function nextNonce({ nonces }: Membership, peer: Peer): number {
 }
 
 /**
- * How many voters there are: at least what options or discovery say, and more while more are known. Those that are not named
- * any more are among `all` until they are silent. A smaller number counts a timeout later: until then others may lead by the
- * votes that the greater number was for.
+ * Returns the number of voters: the size from options or discovery, or the number of known voters if that is larger.
+ * `all` includes delisted voters until they fall silent. A smaller size takes effect after one timeout, because until
+ * then a peer may lead on votes counted under the larger size.
  */
 export function electorateSize(
   { electorate, voters: { items }, ground: { now } }: Membership,
@@ -227,30 +229,36 @@ export function electorateSize(
 }
 
 /**
- * Whether a peer may lead. One that was not configured may not: in majority mode nobody would vote for it, and in
- * plain democracy a stranger could take the lead; with a secret it is no stranger.
+ * Whether a peer may lead. An unlisted peer may not: in majority mode it would get no votes, and with quorum "none" any
+ * stranger could take over. The exception is quorum "none" with a secret, which authenticates the peer.
  */
 export function isTrusted({ ground: { config } }: Membership, peer: Peer): boolean {
   return peer.configured || (config.sealed && config.quorum === "none");
 }
 
-/** Whether what a peer says of others counts: a stranger could have everybody removed, or keep the dead. */
+/**
+ * Whether to trust a peer's reports about other members. A stranger could get every member removed, or keep dead ones
+ * listed.
+ */
 export function isCredible({ ground: { config } }: Membership, peer: Peer): boolean {
   return peer.configured || config.sealed;
 }
 
-/** The order that a peer is in while it is alive. */
+/** Returns the probe order for a live peer. */
 export function orderOf(self: Membership, peer: Peer): ProbeOrder<Peer> {
   const { credible, strangers } = self.orders;
   return isCredible(self, peer) ? credible : strangers;
 }
 
-/** Whether this member hears from all others in each interval, but for strangers. */
+/** Whether this member hears from every credible peer in each interval. */
 export function isMeshed({ orders }: Membership): boolean {
   return isMesh(orders.credible.size);
 }
 
-/** Whom to tell at once of what happens to the lead: those that are heard in each interval, and the voters. The rest hear of it. */
+/**
+ * Returns the peers to notify directly of leadership changes: the voters and the peers heard in every interval. The
+ * rest learn through gossip.
+ */
 export function audience(self: Membership): Set<Peer> {
   const told = new Set<Peer>();
   for (const peer of self.byBoot.values()) {

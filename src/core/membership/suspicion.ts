@@ -1,6 +1,6 @@
 /**
- * Suspicion: a member that does not answer has some time to contradict before it is removed; the more others do not hear
- * it either, the less. SWIM's suspicion with Lifeguard's timeout.
+ * SWIM's suspicion mechanism with Lifeguard's timeout. An unresponsive peer gets time to refute before it is removed.
+ * That time shrinks as more members confirm the suspicion.
  *
  * @module
  */
@@ -12,13 +12,15 @@ import type { Boot, DeadRumor } from "../message/message.ts";
 import { markDead } from "./membership.ts";
 import type { Membership } from "./state.ts";
 
-/** Intervals before a removal in which the member is asked; one that is said to have left has as many to contradict. */
+/**
+ * A suspect is pinged this many intervals before its removal. A peer rumored to have left gets the same time to refute.
+ */
 const LAST_CALL = 2;
 
-/** Of a suspicion of a member that was not asked since. */
+/** The initial fields of a suspicion, before the peer has been pinged. */
 const NEW_SUSPICION = { own: false, confirmed: false, left: false, probedAt: undefined } as const;
 
-/** `by` did not hear the member in that incarnation. Passed on when it is news. */
+/** Records that `by` suspects the peer in this incarnation, and gossips it if it is new. */
 export function suspect(self: Membership, peer: Peer, incarnation: number, by: Boot): void {
   if (!peer.alive || incarnation < peer.incarnation) return;
   peer.incarnation = incarnation;
@@ -31,7 +33,7 @@ export function suspect(self: Membership, peer: Peer, incarnation: number, by: B
   const { suspicion } = peer;
   if (own && !suspicion.own) {
     suspicion.own = true;
-    // It need not be asked any more, however many suspect it already.
+    // Removal no longer has to wait for a direct ping, however many members already suspect the peer.
     hasten(self, peer, suspicion);
   }
   if (suspicion.by.has(by) || suspicion.by.size >= MOST_SUSPICIONS) return;
@@ -40,22 +42,22 @@ export function suspect(self: Membership, peer: Peer, incarnation: number, by: B
   spread(self, suspectRumor(self, peer)!);
 }
 
-/** The member contradicted, or was heard. */
+/** Clears the suspicion of a peer that refuted it or was heard. */
 export function clearSuspicion(self: Membership, peer: Peer): void {
   peer.suspicion = undefined;
   self.suspects.delete(peer);
 }
 
 /**
- * Somebody says that the member is dead, or has left. That counts for as many suspicions as are wanted, and no more: a member
- * that was cut off for long removes everybody, and a member that knows the secret may lie. The others give each member its time to
- * contradict, and ask it themselves.
+ * Handles a rumor that a peer is dead or has left. It counts only as a fully confirmed suspicion, because a
+ * long-isolated member declares every peer dead, and a member that knows the secret may lie. The receiver still pings
+ * the peer and gives it time to refute.
  */
 export function condemn(self: Membership, peer: Peer, { incarnation, left }: DeadRumor): void {
   if (!peer.alive || incarnation < peer.incarnation) return;
   peer.incarnation = incarnation;
   if (!self.ground.config.lifeguard && !left) return declareDead(self, peer);
-  // What was said of an earlier incarnation is over.
+  // A suspicion of an earlier incarnation no longer applies.
   const before = peer.suspicion?.incarnation === incarnation ? peer.suspicion : undefined;
   if (before?.confirmed === true && before.left >= left) return;
   const { since, by } = before ?? { since: self.ground.now, by: new Set<Boot>() };
@@ -66,7 +68,7 @@ export function condemn(self: Membership, peer: Peer, { incarnation, left }: Dea
   spread(self, deadRumor(peer));
 }
 
-/** Removes those whose time to contradict is over. */
+/** Removes suspects that did not refute in time. */
 export function reviewSuspects(self: Membership): void {
   hastenAll(self);
   if (self.ground.now < self.removalsFrom) return;
@@ -76,7 +78,7 @@ export function reviewSuspects(self: Membership): void {
   self.removalsFrom = findRemovalDue(self);
 }
 
-/** Those that are about to be removed because of what others say are asked before. */
+/** Schedules a direct ping to peers that are about to be removed on rumors alone. */
 export function lookUpCondemned(self: Membership): void {
   if (!self.ground.config.lifeguard || self.suspects.size === 0) return;
   const soon = self.ground.now + LAST_CALL * self.ground.config.interval;
@@ -87,14 +89,17 @@ export function lookUpCondemned(self: Membership): void {
   }
 }
 
-/** When the next peer would be removed, or earlier: each packet asks, and may be about any suspect. */
+/**
+ * Returns a lower bound on the time of the next removal. This runs for every packet, and a packet may affect any
+ * suspect.
+ */
 export function nextRemovalDue(self: Membership): number {
   hastenAll(self);
-  // One that others confirm may be due already, which makes no tick late.
+  // A confirmation can move a removal into the past. That must not count as a late tick.
   return Math.max(self.ground.now, self.removalsFrom);
 }
 
-/** When the next member would be removed, exactly. */
+/** Returns the exact time of the next removal. */
 export function findRemovalDue(self: Membership): number {
   if (self.suspects.size === 0) return Infinity;
   let due = Infinity;
@@ -102,36 +107,39 @@ export function findRemovalDue(self: Membership): number {
   return due;
 }
 
-/** What looks like others' silence may be this member's own: by how many points more, or fewer. */
+/** Adjusts local health by `points`. A higher score means that the peers' silence is more likely a local fault. */
 export function changeLocalHealth(self: Membership, points: number): void {
   if (!self.ground.config.lifeguard) return;
   self.localHealth = Math.min(WORST_HEALTH, Math.max(0, self.localHealth + points));
 }
 
-/** Who was heard in each interval is removed one timeout after its last sign of life, wherever that fell between two pings. */
+/**
+ * Backdates a suspicion so that a peer heard in every interval is removed one timeout after its last sign of life,
+ * regardless of ping timing.
+ */
 function silentSince({ ground: { config, now } }: Membership, { lastSign }: Peer): number {
   const expected = lastSign + 2 * config.interval;
   return config.lifeguard && expected <= now && now - expected < config.interval ? expected : now;
 }
 
-/** The member is dead, or has left: it is removed, and that is passed on. */
+/** Removes a peer that is dead or has left, and gossips the removal. */
 export function declareDead(self: Membership, peer: Peer): void {
   const rumor = deadRumor(peer);
   markDead(self, peer);
   spread(self, rumor);
 }
 
-/** What is new of a suspicion may end it sooner. */
+/** Brings the next removal forward if the updated suspicion expires sooner. */
 function hasten(self: Membership, peer: Peer, suspicion: Suspicion): void {
   self.removalsFrom = Math.min(self.removalsFrom, removalDue(self, peer, suspicion));
 }
 
-/** The fewer could confirm a suspicion, the sooner all of them end. */
+/** Recomputes the next removal when few witnesses remain, because that shortens all suspicions. */
 function hastenAll(self: Membership): void {
   if (witnessesOf(self) < MOST_SUSPICIONS) self.removalsFrom = findRemovalDue(self);
 }
 
-/** How many could confirm a suspicion. */
+/** Returns the number of peers that could confirm a suspicion. */
 function witnessesOf({ byBoot, suspects }: Membership): number {
   return byBoot.size - suspects.size;
 }
@@ -142,15 +150,15 @@ function removalDue(self: Membership, peer: Peer, suspicion: Suspicion): number 
   const answerDue = answerDueAt(self, suspicion);
   if (left) return Math.max(since + LAST_CALL * interval, answerDue);
   const witnesses = confirmed ? 0 : witnessesOf(self);
-  // Nobody need have suspected it before the verdict came.
+  // `by` is empty if a dead rumor arrived before any suspicion.
   const confirmations = Math.max(0, by.size - 1);
   const length = suspicionTimeout({ interval, timeout, confirmations, witnesses, lifeguard });
   const due = since + length;
-  // Where everybody pings everybody, the own eyes see more than any rumor tells.
+  // In a full mesh, direct observation overrides rumors.
   return lifeguard ? Math.max(due, peer.lastSign + timeout, answerDue) : due;
 }
 
-/** Hearsay removes nobody that this member has not asked in vain. */
+/** A rumor removes a peer only after this member's own ping has gone unanswered. */
 function answerDueAt({ ground: { now, config } }: Membership, { own, probedAt }: Suspicion): number {
   return own ? -Infinity : (probedAt ?? now) + config.interval;
 }

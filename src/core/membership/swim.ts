@@ -1,52 +1,52 @@
 /**
- * The numbers of failure detection, as functions. SWIM (Das, Gupta, Motivala, 2002) and Lifeguard (Dadgar, Phillips,
- * Currey, arXiv:1707.00788); memberlist is the reference.
+ * Failure detection parameters and formulas, from SWIM (Das, Gupta, Motivala, 2002) and Lifeguard (Dadgar, Phillips,
+ * Currey, arXiv:1707.00788). memberlist is the reference implementation.
  *
  * @module
  */
 
-/** Peers up to which everybody pings everybody, and those pinged in each interval beyond. */
+/** Maximum number of peers for a full mesh, and the peers pinged per interval above that size. */
 const MESH = 9;
 const FANOUT = 5;
-/** Of many, in each interval. */
+/** Absent peers pinged per interval in a large cluster. */
 const SEARCHES = 2;
-/** Of those that others condemn, which are removed only once they were asked: many may go at once. */
+/** Peers rumored dead that are pinged per interval. Each needs a ping before its removal, and many may fail at once. */
 const LOOKUPS = 8;
 const ASKED = 2;
-/** Others asked to look after a silent member: k of SWIM. */
+/** Helpers per indirect probe: SWIM's k. */
 const HELPERS = 3;
-/** How much longer than the shortest a suspicion lasts that nobody confirms: beta of Lifeguard. */
+/** Ratio of an unconfirmed suspicion's timeout to the minimum: Lifeguard's beta. */
 const SUSPICION_SPAN = 6;
-/** Confirmations by others after which a suspicion is as short as it may be: K of Lifeguard. */
+/** Confirmations that reduce a suspicion's timeout to the minimum: Lifeguard's K. */
 const CONFIRMATIONS = 3;
-/** A rumor is passed on so many times the decimal logarithm of the members: lambda of SWIM. */
+/** Retransmit multiplier, applied to log10 of the cluster size: SWIM's lambda. */
 const REPEATS = 4;
 /** The worst local health: it makes a probe wait nine times as long. */
 export const WORST_HEALTH = 8;
 
 /**
- * How many of its `peers` a member pings in each interval. Pings that cross need no ack, those to a few members do: both
- * cost a member about ten datagrams, so that the cost of a member does not depend on their number.
+ * Returns how many of its `peers` a member pings per interval. Pings in a full mesh cross and need no ack, while pings
+ * to a subset do. Both cost about ten datagrams, so the cost per member is independent of cluster size.
  */
 export function fanout(peers: number): number {
   return peers <= MESH ? peers : FANOUT;
 }
 
-/** What a member may send in an interval because of its peers. */
+/** A member's send budget for one interval. */
 export interface Budget {
-  /** Peers pinged in their turn. */
+  /** Pings to peers in probe order. */
   readonly turns: number;
-  /** Configured members that are not there, looked for. */
+  /** Pings to absent configured peers. */
   readonly searches: number;
-  /** Members pinged because of what others say of them. */
+  /** Pings prompted by rumors. */
   readonly lookups: number;
-  /** Probes passed on to others. */
+  /** Indirect probes. */
   readonly asked: number;
-  /** Others that each of these is passed on to. */
+  /** Helpers per indirect probe. */
   readonly helpers: number;
 }
 
-/** How many there are of whom. */
+/** The peer counts that determine a budget. */
 export interface Crowd {
   readonly peers: number;
   readonly absent: number;
@@ -56,9 +56,9 @@ export interface Crowd {
 }
 
 /**
- * A member's budget for one interval. Where everybody pings everybody, a ping is the sign of life that others wait for, and
- * nobody is left out. Among many it shrinks with bad local health, as Lifeguard stretches the interval: a member, or a
- * network, that has too much to do gets out of it only if what it sends then is no multiple of what it sends at ease.
+ * Returns a member's budget for one interval. A full mesh skips no peer, because each expects the ping as a sign of
+ * life. In a larger cluster the budget shrinks as local health worsens, much as Lifeguard stretches the interval. An
+ * overloaded member or network can recover only if the overload does not multiply its traffic.
  */
 export function budgetOf({ peers, absent, lookups, localHealth }: Crowd): Budget {
   if (isMesh(peers)) {
@@ -79,25 +79,25 @@ export function isMesh(peers: number): boolean {
   return fanout(peers) === peers;
 }
 
-/** ms until a probe has failed: an interval, and one more for each point of bad local health. */
+/** Returns the probe timeout in ms: one interval, plus one per point of bad local health. */
 export function probeTimeout(interval: number, localHealth: number): number {
   return interval * (1 + localHealth);
 }
 
-/** What a suspicion's length depends on. Durations are ms. */
+/** The inputs to a suspicion's timeout. Durations are in ms. */
 export interface Doubt {
   readonly interval: number;
   readonly timeout: number;
-  /** Members that suspect the same one, beside the first. */
+  /** Number of members that suspect the peer, excluding the first. */
   readonly confirmations: number;
-  /** Members that could: neither suspected themselves nor the one in question. */
+  /** Number of peers that could confirm, which excludes all suspects. */
   readonly witnesses: number;
   readonly lifeguard: boolean;
 }
 
 /**
- * ms from a suspicion to the removal of who does not refute it. The shortest makes, with the probe before it, one timeout
- * since the last sign of life where everybody pings everybody; the longest is for who is alone with its suspicion.
+ * Returns the ms that a suspect has to refute before it is removed. In a full mesh, the minimum plus the preceding
+ * probe equals one timeout since the last sign of life. The maximum applies to an unconfirmed suspicion.
  */
 export function suspicionTimeout({ interval, timeout, confirmations, witnesses, lifeguard }: Doubt): number {
   const least = Math.max(interval, timeout - 2 * interval);
@@ -107,15 +107,18 @@ export function suspicionTimeout({ interval, timeout, confirmations, witnesses, 
   return least + (1 - share) * (SUSPICION_SPAN - 1) * least;
 }
 
-/** How many suspicions of one member are passed on: more would not make it shorter. */
+/** Maximum suspicions gossiped per member. More would not shorten the timeout. */
 export const MOST_SUSPICIONS = CONFIRMATIONS + 1;
 
-/** How often a member passes on a rumor among so many peers. */
+/** Returns how many times a member transmits a rumor, given its number of peers. */
 export function transmissions(peers: number): number {
   return REPEATS * Math.ceil(Math.log10(peers + 2));
 }
 
-/** Intervals until nearly all of so many peers have heard what one of them knows: each tells as many as it pings, and as many answer. */
+/**
+ * Returns the intervals that a rumor needs to reach nearly all peers. Each member spreads it on its pings and on as
+ * many acks.
+ */
 export function gossipIntervals(peers: number): number {
   if (isMesh(peers)) return 1;
   return Math.ceil(Math.log(peers + 1) / Math.log(2 * FANOUT + 1));

@@ -1,5 +1,5 @@
 /**
- * Which peers are pinged in this interval: some of those that are there, and of those that are not.
+ * Selects the live and absent peers to ping in this interval.
  *
  * @module
  */
@@ -8,30 +8,30 @@ import type { Peer } from "./peer.ts";
 import type { Membership } from "./state.ts";
 import { type Budget, budgetOf, fanout } from "./swim.ts";
 
-/** Timeouts between two pings to a process of another cluster: it may have been taken for that by mistake. */
+/** Timeouts between pings to a process from another cluster, in case it was misclassified. */
 const FOREIGN = 60;
 
-/** What the election wants of the turns. */
+/** The extra pings that the election needs. */
 export interface Wanted {
-  /** Whether all voters are asked for their votes, or are to be found out to be reachable. */
+  /** Whether to ping all voters, to request votes or check reachability. */
   readonly voters: boolean;
-  /** Whether this member waits for voters that are absent, and asks for them as often as for those that are there. */
+  /** Whether this member is waiting for absent voters and pings them as often as live ones. */
   readonly absent: boolean;
 }
 
-/** Begins an interval: what may be sent in it. */
+/** Resets the send budget for a new interval. */
 export function renewBudget(self: Membership): void {
   self.budget = ownBudget(self);
 }
 
-/** Finds the peers whose turn it is, in `self.turns`. */
+/** Fills `self.turns` with the peers that are due for a ping. */
 export function findTurns(self: Membership, wanted: Wanted): void {
   const { orders: { credible, strangers, absent }, ground: { random, now }, budget, turns, voters } = self;
   turns.clear();
   credible.take(budget.turns, random, turns);
   strangers.take(fanout(strangers.size), random, turns);
   if (absent.size > 0) absent.take(budget.searches, random, turns, (peer) => isDue(self, peer, wanted));
-  // If all members looked for the voters for ever, these would have no time for anything else.
+  // The voters would be overloaded if every member kept searching for them.
   const looks = self.electorate.votes || now < self.newUntil;
   for (let place = 0; place < voters.items.length; place++) {
     const peer = voters.items[place]!;
@@ -46,7 +46,10 @@ export function findTurns(self: Membership, wanted: Wanted): void {
   }
 }
 
-/** Finds the peers that are pinged again, in `self.turns`: those that `owes` says, and `more` of those that owe a sign of life. */
+/**
+ * Fills `self.turns` with the peers to ping again: the voters that match `owes`, and a limited number of `silent`
+ * peers.
+ */
 export function findRepeats(self: Membership, owes: (peer: Peer) => boolean, silent: Iterable<Peer>): void {
   const { turns, voters } = self;
   turns.clear();
@@ -63,7 +66,10 @@ function ownBudget({ orders, lookups, localHealth }: Membership): Budget {
   return budgetOf({ peers, absent, lookups: lookups.size, localHealth });
 }
 
-/** A peer that is not there is asked for ever, but only twice a timeout, unless this member waits for it to vote. */
+/**
+ * Whether to ping an absent peer. It is retried forever, but only twice per timeout unless this member is waiting for
+ * it in order to vote.
+ */
 function isDue({ ground: { now, config } }: Membership, peer: Peer, wanted: Wanted): boolean {
   const { interval, timeout } = config;
   if (peer.foreign !== undefined) return now - peer.lastPing >= FOREIGN * timeout;

@@ -1,6 +1,6 @@
 /**
- * What members say of one another, and how far it is believed: the later incarnation counts, and of the same one the
- * worse news. SWIM's order of messages.
+ * Applies rumors in SWIM's order of precedence. The later incarnation wins. Within an incarnation, the worse state
+ * wins.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import type { Peer } from "./peer.ts";
 import type { Membership } from "./state.ts";
 import { changeLocalHealth, clearSuspicion, condemn, suspect } from "./suspicion.ts";
 
-/** Takes one rumor, and passes it on if it is news. */
+/** Applies a rumor and gossips it if it is new. */
 export function believe(self: Membership, rumor: Rumor): void {
   const peer = self.peers.get(rumor.address);
   if (rumor.boot === UNKNOWN_BOOT) return drop(self.ground, "misdirected");
@@ -31,14 +31,14 @@ export function believe(self: Membership, rumor: Rumor): void {
     case "dead":
       if (peer?.boot !== rumor.boot) return;
       if (peer.alive) return hearIll(self, peer, rumor);
-      // Who still doubts it has missed that it was removed, and is alone with its suspicion.
+      // The sender missed the removal, and no member will confirm its suspicion.
       if (rumor.kind === "suspect" && rumor.incarnation <= peer.incarnation && !self.broadcasts.has(peer.address)) {
         spread(self, deadRumor(peer));
       }
   }
 }
 
-/** Takes a page of what somebody knows. It may be older than what is known here: the dead are a reason to look, no more. */
+/** Applies a rumor from an anti-entropy page. The page may be stale, so a reported death only triggers a ping. */
 export function mergeRemote(self: Membership, rumor: Rumor): void {
   const peer = self.peers.get(rumor.address);
   if (rumor.kind !== "dead" || rumor.left || peer === undefined) return believe(self, rumor);
@@ -47,7 +47,7 @@ export function mergeRemote(self: Membership, rumor: Rumor): void {
   self.lookups.add(peer);
 }
 
-/** The member says, or somebody says for it, that it lives in a later incarnation: whatever was said before is over. */
+/** Records a peer's later incarnation, received directly or by gossip. It overrides all earlier rumors. */
 export function renew(self: Membership, peer: Peer, incarnation: number): void {
   if (incarnation <= peer.incarnation) return;
   peer.incarnation = incarnation;
@@ -64,7 +64,7 @@ function hearAlive(self: Membership, peer: Peer | undefined, rumor: AliveRumor):
   if (peer !== undefined && (rumor.incarnation <= peer.incarnation || isOver)) return;
   // Hearsay does not replace a process that answers. The ack to a direct ping shows which process is there.
   if (peer?.alive === true && peer.proved) return lookUp(self, peer);
-  // It may have moved: then the word comes again once its old address has been silent for long enough.
+  // The member may have moved. If so, the rumor arrives again after its old address has been silent long enough.
   if (isTaken(self, rumor, peer)) return;
   const newcomer = peer ?? meet(self, rumor.address);
   if (newcomer === undefined) return;
@@ -92,8 +92,8 @@ function hearIll(self: Membership, peer: Peer, rumor: SuspectRumor | DeadRumor):
 }
 
 /**
- * An incarnation counts on from the wall clock at a member's start. One far above the own clock could never be refuted: it is taken
- * from the member itself only.
+ * Whether a rumor's incarnation is implausibly high. Incarnations count up from the wall clock at a member's start. One
+ * far above the local clock could never be refuted, so it is accepted only from the member itself.
  */
 function isBeyond({ ground, incarnation }: Membership, peer: Peer | undefined, rumor: Rumor): boolean {
   if (rumor.incarnation >= LIMITS.maxTerm) return true;
@@ -101,7 +101,7 @@ function isBeyond({ ground, incarnation }: Membership, peer: Peer | undefined, r
   return rumor.incarnation > Math.max(clockBound(ground), known + LIMITS.refutations);
 }
 
-/** Others are wrong about this member, or about its address. */
+/** Refutes false rumors about this member or its address. */
 function hearOfSelf(self: Membership, rumor: Rumor): void {
   const isOwn = rumor.boot === self.ground.config.boot && rumor.address === self.ground.config.address;
   if (rumor.incarnation < self.incarnation) {

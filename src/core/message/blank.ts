@@ -1,6 +1,6 @@
 /**
- * Objects that are used again and again, where new ones would be garbage with the next datagram: heartbeats come all day, to
- * everybody. What is in a new one says nothing, and is to be filled in.
+ * Blank message objects for reuse. Heartbeats go to every peer all the time, so new objects would create constant
+ * garbage. The initial values are placeholders that the caller must overwrite.
  *
  * @module
  */
@@ -8,17 +8,17 @@
 import type { Ack, Answer, Claim, Gossip, LeaderHint, Ping, Request, Rumor, Status, Vote } from "./message.ts";
 import { NO_COOKIE, UNKNOWN_BOOT } from "./message.ts";
 
-/** The same, to be filled in anew. */
+/** A writable version of a type, for objects that are reused. */
 export type Mutable<Whole> = { -readonly [Part in keyof Whole]: Whole[Part] };
 
-/** Nothing to tell, as most heartbeats: one array for all of them. */
+/** A shared empty array, because most heartbeats carry no rumors. */
 export const NO_RUMORS: readonly Rumor[] = [];
 
-/** Nothing to ask for, as most requests, and nothing to say of it: one array for all of them. */
+/** Shared empty arrays, because most requests carry no claims and most answers no votes. */
 export const NO_CLAIMS: readonly Claim[] = [];
 export const NO_VOTES: readonly Vote[] = [];
 
-/** Of a status: the leadership in it. */
+/** The leadership part of a status. */
 export type Lead = NonNullable<Status["leading"]>;
 
 export function newStatus(): Mutable<Status> {

@@ -1,47 +1,50 @@
 /**
- * What members say to one another. Durations are ms; a `boot` is 16 hex digits, fresh for every start
- * of a member; an `address` is a canonical `ip:port` (`[ip]:port` for IPv6).
+ * The messages that members exchange. Durations are in ms. A `boot` is 16 hex digits, generated at every start of a
+ * member. An `address` is a canonical `ip:port` (`[ip]:port` for IPv6).
  *
  * @module
  */
 
-/** 16 lower-case hex digits: 64 random bits that tell one start of a member from the next. */
+/** 64 random bits, as 16 lower-case hex digits, that identify one start of a member. */
 export type Boot = string;
 
 /** No process, or one that is not known. */
 export const UNKNOWN_BOOT: Boot = "";
 
 /**
- * What a process shows with every datagram: 16 lower-case hex digits that the receiver once sent to its address, and that
- * nobody else can have read.
+ * The proof that a process presents with every datagram: 16 lower-case hex digits that the receiver sent only to that
+ * process's address.
  */
 export type Cookie = string;
 
-/** What a process shows that has been given no cookie yet. */
+/** The placeholder that a process presents until it has a cookie. */
 export const NO_COOKIE: Cookie = "";
 
 /**
- * A term and its candidate. The number alone does not tell a leadership from another: after a voter forgot its promise, two
- * candidates can hold the same one.
+ * A term and its candidate. The number alone does not identify a leadership: two candidates can hold the same number
+ * after a voter forgets its promise.
  */
 export interface TermId {
   readonly term: number;
   readonly boot: Boot;
 }
 
-/** What a member says of itself in every ping and ack. */
+/** The sender's state, included in every ping and ack. */
 export interface Status {
-  /** Counts what this boot says of itself: who has heard a higher one ignores the rest. */
+  /** Sequence number of this boot's statuses. A receiver that has seen a higher one ignores the status. */
   readonly beat: number;
-  /** Grows whenever this boot has to contradict what others say of it; the ms of the wall clock when it started. */
+  /** Starts at the wall clock in ms and increases whenever this boot refutes a rumor. */
   readonly incarnation: number;
   readonly id: string;
-  /** The address to be known by, `ip:port`. */
+  /** The advertised address, as `ip:port`. */
   readonly address: string;
   readonly weight: number;
-  /** Whether the member would lead right now. */
+  /** Whether the member is currently willing to lead. */
   readonly eligible: boolean;
-  /** Not leading, no claim sent within one timeout, no unexpired grant held: what ends a quarantine early. */
+  /**
+   * Whether the member is not leading, has sent no claim for one timeout, and has no grant in force. Used to end a
+   * quarantine early.
+   */
   readonly idle: boolean;
   /** Whether the member votes now: it is a voter, and not quarantined. */
   readonly voting: boolean;
@@ -49,39 +52,42 @@ export interface Status {
   readonly highestTerm: number;
   /** The leadership the member holds, if any: its term and the ms its lease had left when sent. */
   readonly leading: { readonly term: number; readonly remaining: number } | undefined;
-  /** Of the member's {@linkcode Roll}: who knows an older one asks for what has changed. 0 where it never stood in a named election. */
+  /**
+   * The version of the member's {@linkcode Roll}, or 0 if it never stood in a named election. A peer with an older
+   * version requests the changes.
+   */
   readonly roll: number;
   /** Whether this boot has, or ever had, metadata. A receiver that lacks it for this incarnation asks for it. */
   readonly hasMetadata: boolean;
 }
 
-/** What an election is called among members; "" is the one that each member stands in by itself. */
+/** An election's name. "" is the default election. */
 export type ElectionName = string;
 
-/** The election that each member stands in by itself. */
+/** The election that every member enters automatically. */
 export const DEFAULT_ELECTION: ElectionName = "";
 
-/** A candidate or leader asks for a vote that it does not count on yet. */
+/** A request from a candidate or leader for a vote that it does not hold yet. */
 export interface Claim {
   readonly election: ElectionName;
   readonly term: number;
   /** The term whose holder released it and named this candidate as successor, if any. */
   readonly succeeds: TermId | undefined;
-  /** Whether the sender holds a lease for this very term as it sends this. */
+  /** Whether the sender holds a lease for this term at the time of sending. */
   readonly inOffice: boolean;
 }
 
-/** Asks a voter to support the sender, and to vote for it: each vote is in force exactly as long as the support that it leans on. */
+/** Asks a voter for support and votes. Each vote is in force exactly as long as the support that backs it. */
 export interface Request {
-  /** Counts the requests of this boot: what is older than what was carried out already is ignored. */
+  /** Sequence number of this boot's requests. A voter ignores requests older than the last one it handled. */
   readonly sequence: number;
-  /** Requests may have parts, each of which is carried out once. */
+  /** The index of this part of the request. Each part is handled once. */
   readonly part: number;
-  /** ms that the candidate counts on: its `timeout`. */
+  /** The lease length that the candidate expects: its `timeout`, in ms. */
   readonly lease: number;
-  /** Whether it is to be answered at once; else the answer may ride on the next heartbeat. */
+  /** Whether the voter must answer immediately. Otherwise it may piggyback the answer on the next heartbeat. */
   readonly urgent: boolean;
-  /** For what this voter has not granted in its present epoch. */
+  /** Claims that this voter has not granted in its current epoch. */
   readonly claims: readonly Claim[];
 }
 
@@ -95,7 +101,7 @@ export type Refusal =
   | "future-term"
   /** The voter has forgotten what it promised up to that term. */
   | "forgotten"
-  /** The voter remembers as many elections as it may. */
+  /** The voter has reached its limit of elections. */
   | "too-many";
 
 /** A voter's answer to a {@linkcode Claim}. */
@@ -105,42 +111,42 @@ export interface Vote {
   /** Absent when granted. */
   readonly refusal: Refusal | undefined;
   /**
-   * What the claim went beyond: the voter's `timeout` in ms, its wall clock in ms since 1970, or the term that a claim has to be above; 0
-   * for every other answer.
+   * The limit that the claim exceeded: the voter's `timeout` in ms, its wall clock in ms since 1970, or the term that a
+   * claim must be above. 0 for all other answers.
    */
   readonly limit: number;
 }
 
 /** A voter's answer to a {@linkcode Request}. */
 export interface Answer {
-  /** The request whose receipt began the promise that holds now. */
+  /** The sequence of the request whose receipt started the current promise. */
   readonly sequence: number;
-  /** Counts the promises of this voter: votes of any but this one are void. 0 where nothing is promised. */
+  /** Identifies the voter's current promise. Votes from other epochs are void. 0 if nothing is promised. */
   readonly epoch: number;
-  /** To the claims in the request. */
+  /** The votes on the request's claims. */
   readonly votes: readonly Vote[];
 }
 
-/** What a member does in one named election. */
+/** A member's role in one named election. */
 export interface RollEntry {
   readonly election: ElectionName;
-  /** Whether it stands there. */
+  /** Whether the member stands in the election. */
   readonly stands: boolean;
-  /** The term in which it leads there; 0 where it does not. */
+  /** The term in which the member leads, or 0 if it does not lead. */
   readonly term: number;
 }
 
-/** A term that its candidate gives back. */
+/** A term that its candidate releases. */
 export interface ReleasedTerm {
   readonly election: ElectionName;
   readonly term: number;
-  /** Asked to claim at once. */
+  /** The member that should claim immediately. */
   readonly successor: Boot | undefined;
-  /** Whether a candidate gives up that no quorum has answered: its votes, or its claims, are lost. */
+  /** Whether the candidate gave up because no quorum answered, which means that votes or claims are being lost. */
   readonly unanswered: boolean;
 }
 
-/** A member is there, in this incarnation. */
+/** A member is alive in this incarnation. */
 export interface AliveRumor {
   readonly kind: "alive";
   readonly address: string;
@@ -162,7 +168,7 @@ export interface SuspectRumor {
   readonly by: Boot;
 }
 
-/** A member did not refute a suspicion in time or, where it has `left`, said so itself: that is final for its boot. */
+/** A member failed to refute a suspicion in time, or announced that it `left`. Leaving is final for its boot. */
 export interface DeadRumor {
   readonly kind: "dead";
   readonly address: string;
@@ -171,40 +177,42 @@ export interface DeadRumor {
   readonly left: boolean;
 }
 
-/** What members pass on about one another. */
+/** Gossip about a member. */
 export type Rumor = AliveRumor | SuspectRumor | DeadRumor;
 
-/** Who leads, passed on by somebody else. */
+/** A second-hand report of the leader. */
 export interface LeaderHint {
   readonly boot: Boot;
   readonly term: number;
-  /** Of the newest status of the leader that is known: who has heard a higher one ignores this. */
+  /** The beat of the leader's newest known status. A receiver that has seen a higher one ignores the hint. */
   readonly beat: number;
-  /** ms that the leader's lease had left when this was sent, as far as the sender knows. */
+  /** The sender's estimate of the time left on the lease at the time of sending, in ms. */
   readonly remaining: number;
 }
 
-/** Whom the sender takes for voters, as far as nine addresses tell; said to each process when they first meet, and after each change. */
+/**
+ * The sender's voter list, of up to nine addresses. It is sent to each process on first contact and after every change.
+ */
 export interface VoterList {
-  /** Whether the receiver's address is named by the sender's options or discovery. */
+  /** Whether the sender's options or discovery list the receiver's address. */
   readonly listsReceiver: boolean;
-  /** Whether there are too many to be told. */
+  /** Whether the hashes are omitted because the list is too long or stale. */
   readonly isMany: boolean;
-  /** Hashes of 32 bits of their addresses, the sender's own among them if it votes. */
+  /** 32-bit hashes of the voters' addresses, including the sender's if it votes. */
   readonly hashes: readonly number[];
 }
 
-/** What rides on a ping or an ack. */
+/** The gossip piggybacked on a ping or an ack. */
 export interface Gossip {
   readonly leaderHint: LeaderHint | undefined;
   readonly rumors: readonly Rumor[];
 }
 
-/** Asks for a sign of life; carries the request of a candidate or leader to a voter, and what that voter answers. */
+/** Requests a sign of life. It can also carry a request from a candidate or leader, and a voter's answer. */
 export interface Ping {
   readonly kind: "ping";
   readonly nonce: number;
-  /** Whether the sender has heard the receiver itself of late: the receiver learns that its own datagrams arrive. */
+  /** Whether the sender recently heard the receiver directly. This confirms that the receiver's datagrams arrive. */
   readonly hears: boolean;
   readonly status: Status;
   readonly request: Request | undefined;
@@ -217,7 +225,10 @@ export interface Ping {
 export interface Ack {
   readonly kind: "ack";
   readonly nonce: number;
-  /** What the receiver is to show from now on, first of all in an ack in turn; `NO_COOKIE` where it does already. */
+  /**
+   * The cookie that the receiver must present from now on, starting with an ack in reply. `NO_COOKIE` if it already
+   * does.
+   */
   readonly cookie: Cookie;
   readonly status: Status;
   /** The sender's metadata as JSON: in a handshake, and in answer to a {@linkcode MetadataQuery}. */
@@ -227,16 +238,16 @@ export interface Ack {
   readonly voters: VoterList | undefined;
 }
 
-/** The holder of terms gives them back, or a candidate gives up. It asks for no support: nothing is promised by it. */
+/** Releases the terms of a leader or of a candidate that gives up. It requests no support and creates no promise. */
 export interface Release {
   readonly kind: "release";
   readonly nonce: number;
-  /** Of the sender's requests: those before it are not carried out any more. */
+  /** A number from the sender's request sequence, above that of all its earlier requests. */
   readonly sequence: number;
   readonly terms: readonly ReleasedTerm[];
 }
 
-/** Claims that do not fit into the ping of their request, which is its part 0; answered by {@linkcode Votes}. */
+/** Claims that do not fit in the ping that carries part 0 of their request. Answered by {@linkcode Votes}. */
 export interface Claims {
   readonly kind: "claims";
   readonly request: Request;
@@ -248,28 +259,28 @@ export interface Votes {
   readonly answer: Answer;
 }
 
-/** Asks for what has changed in the receiver's {@linkcode Roll} since the version that is `known`. */
+/** Requests the changes to the receiver's {@linkcode Roll} since version `known`. */
 export interface RollCall {
   readonly kind: "roll-call";
   readonly known: number;
 }
 
-/** In which named elections the sender stands, and which it leads: all that has changed between two versions. */
+/** The named elections that the sender stands in and leads, as the changes between two versions. */
 export interface Roll {
   readonly kind: "roll";
-  /** Who knows less than this version does not take it; 0 replaces all that was known. */
+  /** The version that a receiver needs before it can apply these changes. 0 replaces the whole roll. */
   readonly since: number;
   readonly through: number;
-  /** What the sender's rank in each election is computed from: its id, or its address where no id was chosen. */
+  /** The sender's rank key: its id, or its address if no id was configured. */
   readonly key: string;
   readonly entries: readonly RollEntry[];
 }
 
-/** The sender is about to close for good. */
+/** The sender is shutting down. */
 export interface Leave {
   readonly kind: "leave";
   readonly nonce: number;
-  /** Whether it has promised nothing that is still in force, and will not any more. */
+  /** Whether the sender has no promise in force and will make no more. */
   readonly idle: boolean;
 }
 
@@ -287,13 +298,13 @@ export interface Vouch {
   readonly age: number;
 }
 
-/** The target of a {@linkcode Probe} was silent here, too; the sender is not. */
+/** Reports that the sender is alive but could not reach the target of a {@linkcode Probe} either. */
 export interface Nack {
   readonly kind: "nack";
   readonly target: string;
 }
 
-/** Asks for what is known of the members whose addresses come behind `after`, in code unit order; "" is the start. */
+/** Requests the members whose addresses sort after `after`, in code unit order. "" requests the first page. */
 export interface Pull {
   readonly kind: "pull";
   /** Whether the page is to include metadata. Routine passes do without it. */
@@ -301,7 +312,9 @@ export interface Pull {
   readonly after: string;
 }
 
-/** Answers a {@linkcode Pull}: all that is known of the members behind `after`, up to `upTo`; "" is the end. */
+/**
+ * Answers a {@linkcode Pull} with the known members after `after`, through `upTo`. An `upTo` of "" marks the last page.
+ */
 export interface Page {
   readonly kind: "page";
   readonly after: string;
@@ -314,7 +327,7 @@ export interface MetadataQuery {
   readonly kind: "metadata-query";
 }
 
-/** What the core understands. */
+/** Any message that the core handles. */
 export type Message =
   | Ping
   | Ack

@@ -1,6 +1,6 @@
 /**
- * The heartbeats that one step sends. They are told with the same objects in each step, which are as good as new once the
- * effects of the step before have been carried out.
+ * A pool for the heartbeats that a step sends. Each step reuses the objects, which are free once the previous step's
+ * effects have been applied.
  *
  * @module
  */
@@ -22,13 +22,13 @@ import {
 import type { Ack, Answer, Gossip, LeaderHint, Ping, Request, Status } from "./message.ts";
 import { NO_COOKIE } from "./message.ts";
 
-/** A message on its way, to be filled in. */
+/** A send effect for the caller to fill in. */
 export type Sent<Message> = Mutable<Omit<Extract<Effect, { kind: "send" }>, "message">> & {
   readonly message: Mutable<Message>;
 };
 type RoundTrip = Mutable<Extract<Effect, { kind: "round-trip" }>>;
 
-/** A step that sends more of a kind than this makes new ones, which are not kept. */
+/** Maximum pooled objects per kind. A step that needs more allocates temporary ones. */
 const MOST_KEPT = 64;
 
 class Pool<Item> {
@@ -55,16 +55,16 @@ class Pool<Item> {
 }
 
 /**
- * Where the objects of a step's heartbeats come from. Whoever takes one sets all of its fields, as
- * `void ({ field: object.field = value } satisfies Whole)`: one that is forgotten does not compile, and compiled code makes no
- * such record.
+ * Supplies the objects for a step's heartbeats. The caller must set every field, using `void ({ field: object.field =
+ * value } satisfies Whole)`. A missing field then fails to compile, and the compiled code does not allocate the
+ * literal.
  */
 export class MessagePool {
-  /** What this member says of itself: the same in all heartbeats of a step, and complete at its end. */
+  /** This member's status. All heartbeats of a step share it, and it is completed at the end of the step. */
   readonly status: Mutable<Status> = newStatus();
-  /** The leadership in it. */
+  /** The leadership part of the status. */
   readonly lead: Mutable<Lead> = newLead();
-  /** What this member says of another that leads: the same in all heartbeats of a step. */
+  /** The leader hint, shared by all heartbeats of a step. */
   readonly leaderHint: Mutable<LeaderHint> = newLeaderHint();
   readonly #heartbeats: (Mutable<Ping> | Mutable<Ack>)[] = [];
   readonly #pings = new Pool(() => sent(newPing(this.status)));
@@ -74,7 +74,7 @@ export class MessagePool {
   readonly #answers = new Pool(newAnswer);
   readonly #roundTrip: RoundTrip = { kind: "round-trip", ms: 0 };
 
-  /** Begins another step: what the one before took is overwritten from now on. */
+  /** Starts a new step. Objects from the previous step may now be overwritten. */
   reset(): void {
     empty(this.#heartbeats);
     this.#pings.reset();
@@ -118,7 +118,7 @@ export class MessagePool {
     return this.#answers.next();
   }
 
-  /** The one round trip of a step, which takes one packet at most. */
+  /** Returns the step's round-trip effect. One is enough, because a step handles at most one packet. */
   roundTrip(ms: number): RoundTrip {
     this.#roundTrip.ms = ms;
     return this.#roundTrip;

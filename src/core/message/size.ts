@@ -77,7 +77,7 @@ export function metadataBytes(metadata: AliveRumor["metadata"]): number {
 
 /** The bytes of a text in UTF-8. */
 export function textBytes(text: string): number {
-  // Not rounded up: the smallest datagram has room for the longest id, but for no more.
+  // The count must be exact, because the longest id only just fits in the smallest datagram.
   let bytes = 0;
   for (const character of text) {
     const point = character.codePointAt(0)!;

@@ -1,16 +1,16 @@
 /**
- * What the page is told: a list of small changes in the order of time. The same list comes from a member, from the demo
- * and from the simulator, and what was true at any time follows from the changes up to then.
+ * The page's data format: a chronological list of small changes. Members, the demo and the simulator all produce it.
+ * Replaying the changes up to any time yields the state at that time.
  *
  * @module
  */
 
-/** What a member can be in. */
+/** A member's lifecycle phase. */
 export type Phase = "up" | "down" | "gone" | "blocked" | "paused" | "suspended" | "starting";
 
-/** Something that changed at a time, in ms. */
+/** A change at time `at`, in ms. */
 export type Change =
-  /** A member is known, or what is known of it has changed. */
+  /** A member appeared, or its attributes changed. */
   | {
     readonly kind: "member";
     readonly at: number;
@@ -23,8 +23,8 @@ export type Change =
   }
   | { readonly kind: "phase"; readonly at: number; readonly id: string; readonly phase: Phase }
   /**
-   * The member has believed since `from` that it leads, and believes it at `at`. Unless it hears from a majority, it does so
-   * until `until`; null where only the leader itself knows that.
+   * The member has considered itself leader from `from` through `at`. Its lease expires at `until` unless a majority
+   * renews it. `until` is null if only the leader knows it.
    */
   | {
     readonly kind: "lead";
@@ -34,9 +34,9 @@ export type Change =
     readonly from: number;
     readonly until: number | null;
   }
-  /** The member has believed up to `at` that it leads. */
+  /** The member stopped considering itself leader at `at`. */
   | { readonly kind: "yield"; readonly at: number; readonly id: string }
-  /** Who leads the named election `id`, and under which token. */
+  /** The leader and token of the named election `id`. */
   | {
     readonly kind: "election";
     readonly at: number;
@@ -44,46 +44,46 @@ export type Change =
     readonly leader: string | null;
     readonly token: number | null;
   }
-  /** Why nobody leads, as the member knows, or that somebody does. */
+  /** The member's explanation for a missing leader, or null if there is a leader. */
   | { readonly kind: "why"; readonly at: number; readonly id: string; readonly text: string | null }
-  /** Whom the member takes for the leader. */
+  /** The leader that the member recognizes. */
   | { readonly kind: "follow"; readonly at: number; readonly id: string; readonly leader: string | null }
-  /** Datagrams from one member to another are lost, or get through again. */
+  /** The link from one member to another was cut or restored. */
   | { readonly kind: "link"; readonly at: number; readonly id: string; readonly to: string; readonly cut: boolean }
-  /** The member is on the smaller side of a partition that was made on purpose, or no longer. */
+  /** The member entered or left the minority side of a deliberate partition. */
   | { readonly kind: "apart"; readonly at: number; readonly id: string; readonly apart: boolean }
-  /** Heartbeats of the member were heard. */
+  /** Heartbeats from the member were received. */
   | { readonly kind: "beat"; readonly at: number; readonly id: string }
   | {
     readonly kind: "note";
     readonly at: number;
-    /** Whom it is about; empty where it is about the cluster. */
+    /** The member concerned, or an empty string for the whole cluster. */
     readonly id: string;
     readonly text: string;
     readonly tone: "plain" | "good" | "bad";
   };
 
-/** What does not change. */
+/** Static information about a story. */
 export interface Heading {
   readonly title: string;
   readonly detail: string;
-  /** ms; 0 where it is not known. */
+  /** The timeout in ms, or 0 if unknown. */
   readonly timeout: number;
-  /** Whether two leaders at a time are a broken promise. */
+  /** Whether two simultaneous leaders violate safety. */
   readonly exclusive: boolean;
-  /** Whether the changes are all that is known, or what one member saw. */
+  /** The member whose view this is, or null for a global view. */
   readonly observer: string | null;
 }
 
-/** Everything so far. */
+/** The full history. */
 export interface Story {
   readonly heading: Heading;
   readonly changes: readonly Change[];
-  /** When it was told, or ended. */
+  /** When the story was sent or ended. */
   readonly now: number;
 }
 
-/** What is new. */
+/** An incremental update. */
 export interface News {
   readonly changes: readonly Change[];
   readonly now: number;
@@ -139,7 +139,7 @@ function parse(data: string): unknown {
   }
 }
 
-/** Reads what is new; undefined when it is something else. Changes of a kind that this page does not know are left out. */
+/** Parses an update, or returns undefined if it is invalid. Skips changes of unknown kinds. */
 export function readNews(data: string): News | undefined {
   const value = parse(data);
   if (!fits(value, { now: time, changes: Array.isArray })) return undefined;
@@ -147,7 +147,7 @@ export function readNews(data: string): News | undefined {
   return { now, changes: changes.filter(isChange) };
 }
 
-/** Reads a whole story; undefined when it is something else. */
+/** Parses a story, or returns undefined if it is invalid. */
 export function readStory(data: string): Story | undefined {
   const news = readNews(data);
   const value = parse(data);

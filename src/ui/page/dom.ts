@@ -1,6 +1,6 @@
 /**
- * As much of a browser's document as the page uses. The library is checked without the types of a browser, and the
- * modules of the page can be loaded outside of one.
+ * The subset of the DOM that the page uses. It lets the library type-check without DOM types and lets the page's
+ * modules load outside a browser.
  *
  * @module
  */
@@ -33,7 +33,7 @@ interface Document {
   createElementNS(namespace: string, tag: string): Element;
 }
 
-/** The document; there is none outside of a browser. */
+/** Returns the document, which exists only in a browser. */
 export function page(): Document {
   return Reflect.get(globalThis, "document");
 }
@@ -45,14 +45,14 @@ export function byId(id: string): Element {
   return element;
 }
 
-/** Attributes and contents; text is never read as HTML. */
+/** Sets attributes and appends contents. Text is never parsed as HTML. */
 function fill(element: Element, attributes: Readonly<Record<string, string>>, contents: readonly (Element | string)[]) {
   for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
   element.append(...contents);
   return element;
 }
 
-/** A new element of HTML. */
+/** Creates an HTML element. */
 export function html(
   tag: string,
   attributes: Readonly<Record<string, string>> = {},
@@ -61,7 +61,7 @@ export function html(
   return fill(page().createElement(tag), attributes, contents);
 }
 
-/** A new element of SVG. */
+/** Creates an SVG element. */
 export function svg(
   tag: string,
   attributes: Readonly<Record<string, string>> = {},
@@ -70,12 +70,12 @@ export function svg(
   return fill(page().createElementNS("http://www.w3.org/2000/svg", tag), attributes, contents);
 }
 
-/** Sets the text, if it is another: nothing is drawn, or read out, for nothing. */
+/** Sets the text only if it changed, to avoid needless repaints and screen reader announcements. */
 export function setText(element: Element, text: string): void {
   if (element.textContent !== text) element.textContent = text;
 }
 
-/** Sets an attribute, if it is another; `undefined` takes it away. */
+/** Sets an attribute only if it changed. `undefined` removes it. */
 export function setAttribute(element: Element, name: string, value: string | undefined): void {
   if (value === undefined) {
     if (element.getAttribute(name) !== null) element.removeAttribute(name);

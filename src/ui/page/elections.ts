@@ -1,5 +1,6 @@
 /**
- * The named elections as a table: who leads how many, and which moved when. A thousand must stay readable: a filter finds one.
+ * The table of named elections, with counts per leader and times of change. A filter keeps a thousand elections
+ * manageable.
  *
  * @module
  */
@@ -8,19 +9,22 @@ import { byId, html, setText } from "./dom.ts";
 import type { NamedLead } from "./trace.ts";
 import { type Clock, formatTime } from "./words.ts";
 
-/** Rows on the page. */
+/** Maximum rows displayed. */
 const ROWS_SHOWN = 100;
 
-/** What is shown of them. */
+/** The table's contents. */
 export interface ElectionsShown {
   readonly rows: readonly NamedLead[];
-  /** How many elections each leads, the most first; the empty id stands for nobody. */
+  /** Election counts per leader, in descending order. The empty id means no leader. */
   readonly shares: readonly (readonly [id: string, count: number])[];
-  /** How many fit the filter. */
+  /** The number of elections that match the filter. */
   readonly found: number;
 }
 
-/** The elections whose name, or whose leader's id, has that text in it. `latest`: those that moved last come first. */
+/**
+ * Selects elections whose name or leader id contains `filter`. If `latest` is set, the most recently changed come
+ * first.
+ */
 export function choose(elections: Iterable<NamedLead>, filter: string, latest: boolean): ElectionsShown {
   const all = [...elections];
   const wanted = filter.trim().toLowerCase();
@@ -44,7 +48,7 @@ export class Elections {
   readonly #order = byId("elections-order");
   #drawn = "";
 
-  /** Shows the elections, if there are any and something about them is new. */
+  /** Renders the elections if there are any and they have changed. */
   show(elections: ReadonlyMap<string, NamedLead>, changes: number, clock: Clock): void {
     this.#section.hidden = elections.size === 0;
     const wanted = JSON.stringify([changes, this.#filter.value, this.#order.value]);

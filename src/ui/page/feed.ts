@@ -1,27 +1,27 @@
 /**
- * Where the page hears of changes: server-sent events, or a story that is over.
+ * The page's data sources: server-sent events or a recorded story.
  *
  * @module
  */
 
 import { type News, readNews, readStory, type Story } from "./change.ts";
 
-/** What is heard. */
+/** Receives data from the feed. */
 export interface Listener {
-  /** Everything so far: what was heard before is void. */
+  /** Receives the full history, which replaces all earlier data. */
   onStory(story: Story): void;
   onNews(news: News): void;
-  /** Whether the server answers. */
+  /** Called when the connection opens or fails. */
   onConnected(connected: boolean): void;
 }
 
-/** Follows a server. The browser connects again by itself, and is then told the whole story anew. */
+/** Subscribes to the server. The browser reconnects automatically and then receives the full story again. */
 export function follow(listener: Listener): void {
   const source = new EventSource("changes");
   source.addEventListener("open", () => listener.onConnected(true));
   source.addEventListener("error", () => {
     listener.onConnected(false);
-    // Refused, not only interrupted: the browser would not try again.
+    // The browser does not retry after the server rejects the request.
     if (source.readyState === EventSource.CLOSED) setTimeout(() => follow(listener), 5000);
   });
   source.addEventListener("story", ({ data }) => {
@@ -34,7 +34,7 @@ export function follow(listener: Listener): void {
   });
 }
 
-/** Takes a story that is over. */
+/** Fetches a recorded story. */
 export async function load(): Promise<Story> {
   const response = await fetch("story");
   const story = response.ok ? readStory(await response.text()) : undefined;
@@ -42,7 +42,7 @@ export async function load(): Promise<Story> {
   return story;
 }
 
-/** Asks the demo to do something to a member; resolves to what went wrong. */
+/** Asks the demo to act on a member. Resolves with an error message on failure. */
 export async function request(id: string, deed: string): Promise<string | undefined> {
   try {
     const response = await fetch("act", {
@@ -56,7 +56,7 @@ export async function request(id: string, deed: string): Promise<string | undefi
   }
 }
 
-/** The server's clock, as far as it is known: the news that took the least time tells it best. */
+/** Estimates the server's clock from the update with the lowest latency. */
 export class ServerClock {
   #offset = -Infinity;
   readonly #local: () => number;
@@ -65,7 +65,7 @@ export class ServerClock {
     this.#local = local;
   }
 
-  /** The server's time when something was sent; `anew` after a connection was lost. */
+  /** Records a server timestamp. Set `anew` after a reconnect to reset the estimate. */
   hear(now: number, anew = false): void {
     const offset = now - this.#local();
     this.#offset = anew ? offset : Math.max(this.#offset, offset);

@@ -1,5 +1,5 @@
 /**
- * The timeline: a lane for each member, with a bar for each time that it believed that it led.
+ * The timeline. Each member has a lane with a bar for every period in which it considered itself leader.
  *
  * @module
  */
@@ -23,14 +23,14 @@ import type { Phase } from "./change.ts";
 import type { Trace, Track } from "./trace.ts";
 import type { Clock } from "./words.ts";
 
-/** The units of a lane's picture; the browser stretches it to the room there is. */
+/** A lane's size in SVG units. The browser scales it to fit. */
 const WIDTH = 1000;
 const HEIGHT = 28;
 const LEAST = 1.5;
-/** Pixels that the label of a mark needs. */
+/** Width of a tick label in pixels. */
 const LABEL_WIDTH = 88;
 
-/** Layers from back to front: what they show, and where in the lane. */
+/** The layers and their positions in a lane, from back to front. */
 const LAYERS = [
   { name: "away", top: 0, height: HEIGHT },
   { name: "follows", top: 21, height: 3 },
@@ -40,24 +40,24 @@ const LAYERS = [
 
 type Layers = Readonly<Record<typeof LAYERS[number]["name"], Element>>;
 
-/** What part of a trace is shown. */
+/** The visible part of a trace. */
 export interface Shown {
   readonly span: Span;
-  /** Up to when it is known. */
+  /** The end of the known data. */
   readonly now: number;
   readonly clock: Clock;
-  /** Whether it still grows: members may be told of out of order for a moment. */
+  /** Whether the trace is still growing. Reports from different members may briefly be out of order. */
   readonly live: boolean;
-  /** Where the line of the present stands; undefined without one. */
+  /** The cursor's time, or undefined to hide it. */
   readonly cursor: number | undefined;
-  /** Whether two leaders at a time are a broken promise. */
+  /** Whether two simultaneous leaders violate safety. */
   readonly exclusive: boolean;
 }
 
-/** ms within which live reports of two members may be out of order. */
+/** How far live reports from two members may be out of order, in ms. */
 const SETTLING = 1000;
 
-/** The picture. */
+/** The timeline view. */
 export class Lanes {
   readonly #root = byId("lanes");
   readonly #axis = byId("axis");
@@ -66,7 +66,7 @@ export class Lanes {
   #order = "";
   #drawn = "";
 
-  /** Called with a time when somebody points at it. */
+  /** Sets the callback that receives the pointer's position on the timeline, from 0 to 1. */
   set onSeek(seek: (share: number) => void) {
     const at = (event: Event): void => {
       const { left, width } = this.#axis.getBoundingClientRect();
@@ -133,7 +133,7 @@ export class Lanes {
 
   #mark({ span, clock, now }: Shown): void {
     const most = Math.max(2, Math.floor(this.#axis.clientWidth / LABEL_WIDTH));
-    // Marks of the present stay where they are while time passes.
+    // Live ticks are relative to now, so they stay in place as time passes.
     const zero = clock === "simulated" ? 0 : now;
     const ticks = ticksOf({ from: span.from - zero, to: span.to - zero }, most);
     const labels = ticks.filter((tick) => zero === 0 || tick < 0).map((tick) => {

@@ -1,18 +1,18 @@
 /**
- * Where things stand on the page: places on the ring, marks on a line of time.
+ * Layout helpers for the ring and the timeline.
  *
  * @module
  */
 
 import { endOf, type Step, type Track } from "./trace.ts";
 
-/** A place in the picture. */
+/** A point in the drawing. */
 export interface Point {
   readonly x: number;
   readonly y: number;
 }
 
-/** A part of time. */
+/** A time range. */
 export interface Span {
   readonly from: number;
   readonly to: number;
@@ -23,12 +23,12 @@ export interface Overlap extends Span {
   readonly members: readonly string[];
 }
 
-/** Two decimals are less than a pixel, and a picture that does not change is the same text. */
+/** Rounds to two decimals. This is subpixel precision and keeps the markup of an unchanged drawing stable. */
 function round(value: number): number {
   return Math.round(value * 100) / 100;
 }
 
-/** Places on a circle, the first at the top, clockwise. One alone stands in the middle. */
+/** Returns points on a circle, clockwise from the top. A single point is centered. */
 export function ringPoints(count: number, center: Point, radius: number): Point[] {
   if (count === 1) return [center];
   return Array.from({ length: count }, (_, index) => {
@@ -37,7 +37,7 @@ export function ringPoints(count: number, center: Point, radius: number): Point[
   });
 }
 
-/** How big members are drawn: the heaviest the biggest, by rank, since weights may be of any size. */
+/** Sizes members by weight, heaviest largest. Uses rank because weights can have any magnitude. */
 export function sizesByWeight(weights: readonly number[], least: number, most: number): number[] {
   const ranks = [...new Set(weights)].sort((one, other) => one - other);
   const highest = ranks.length - 1;
@@ -46,12 +46,12 @@ export function sizesByWeight(weights: readonly number[], least: number, most: n
   );
 }
 
-/** Where a time stands on a line of `width`; outside of it, where it would stand. */
+/** Maps a time to a position on an axis of length `width`, without clamping. */
 export function placeOf(time: number, { from, to }: Span, width: number): number {
   return to === from ? 0 : round(width * (time - from) / (to - from));
 }
 
-/** The line of time as a path: a bar for each span that can be seen, at least `least` wide. */
+/** Returns an SVG path with a bar for each visible span, at least `least` wide. */
 export function barsPath(
   spans: readonly Span[],
   shown: Span,
@@ -73,7 +73,7 @@ export function barsPath(
   return path;
 }
 
-/** The times at which a value held. */
+/** Returns the spans in which the value satisfied `holds`. */
 export function spansWhere<Value>(
   steps: readonly Step<Value>[],
   holds: (value: Value) => boolean,
@@ -86,15 +86,15 @@ export function spansWhere<Value>(
   return spans;
 }
 
-/** When a member believed that it led. */
+/** Returns the spans in which a member considered itself leader. */
 export function beliefSpans({ beliefs }: Pick<Track, "beliefs">, now: number): Span[] {
   return beliefs.filter(({ from }) => from <= now).map((belief) => ({ from: belief.from, to: endOf(belief, now) }));
 }
 
-/** Numbers that differ by less are the same instant. */
+/** Times that differ by less than this are considered equal. */
 const ROUNDING = 1e-3;
 
-/** When two members or more believed that they led. */
+/** Returns the spans in which two or more members considered themselves leader. */
 export function overlapsOf(tracks: readonly Pick<Track, "id" | "beliefs">[], now: number): Overlap[] {
   const all = tracks.flatMap((track) => beliefSpans(track, now).map((span) => ({ ...span, id: track.id })));
   all.sort((one, other) => one.from - other.from);
@@ -116,7 +116,7 @@ export function overlapsOf(tracks: readonly Pick<Track, "id" | "beliefs">[], now
 const STEPS = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 15_000, 30_000, 60_000, 120_000, 300_000];
 const HOUR = 3_600_000;
 
-/** Times for the marks of a line: round ones, `most` of them at most. */
+/** Returns up to `most` round tick times. */
 export function ticksOf({ from, to }: Span, most: number): number[] {
   const wanted = (to - from) / most;
   const step = STEPS.find((each) => each >= wanted) ?? Math.max(600_000, Math.ceil(wanted / HOUR) * HOUR);
@@ -125,7 +125,7 @@ export function ticksOf({ from, to }: Span, most: number): number[] {
   return ticks;
 }
 
-/** A length of time for people. */
+/** Formats a duration for display. */
 export function formatDuration(ms: number): string {
   if (ms < 1000) return `${Math.max(0, Math.round(ms))} ms`;
   if (ms < 10_000) return `${(ms / 1000).toFixed(1)} s`;
@@ -137,23 +137,23 @@ export function formatDuration(ms: number): string {
   return hours < 48 ? `${hours} h ${minutes % 60} min` : `${Math.floor(hours / 24)} d ${hours % 24} h`;
 }
 
-/** A round length of time, as marks have it: no zeros that say nothing. */
+/** Formats a duration for a tick label, without trailing zeros. */
 export function formatAge(ms: number): string {
   return ms < 60_000 ? `${Number((ms / 1000).toFixed(1))} s` : formatDuration(ms).replace(/ 0 (s|min|h)$/, "");
 }
 
-/** A time of a simulation. */
+/** Formats a simulated time. */
 export function formatSimulated(ms: number, digits = 3): string {
   return `${(ms / 1000).toFixed(digits)} s`;
 }
 
-/** A weight, with as many digits as matter. */
+/** Formats a weight to `digits` significant digits. */
 export function formatWeight(weight: number, digits = 3): string {
   if (Number.isInteger(weight) && Math.abs(weight) < 1e6) return String(weight);
   return String(Number(weight.toPrecision(digits)));
 }
 
-/** A name in little room: names made by machines differ at their ends. */
+/** Truncates a name in the middle, because generated names differ at the end. */
 export function shorten(name: string, most: number): string {
   const letters = [...name];
   if (letters.length <= most) return name;

@@ -1,5 +1,5 @@
 /**
- * What happened, the newest first.
+ * The event log, newest first.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { byId, html, setText } from "./dom.ts";
 import type { Note } from "./trace.ts";
 import { type Clock, formatTime } from "./words.ts";
 
-/** Lines on the page. */
+/** Maximum lines displayed. */
 const SHOWN = 60;
 
 /** The list. */
@@ -17,7 +17,7 @@ export class Log {
   #first: Note | undefined;
   #count = -1;
 
-  /** Shows the notes up to a time; they are in the order of time. */
+  /** Renders the notes up to time `at`. They must be in chronological order. */
   show(notes: readonly Note[], at: number, clock: Clock): void {
     let end = notes.length;
     while (end > 0 && (notes[end - 1]?.at ?? 0) > at) end--;

@@ -17,12 +17,12 @@ import { type Act, Roster } from "./roster.ts";
 import { reasonsAt, Trace } from "./trace.ts";
 import { announcementOf, type Clock, headlineOf, leaseOf, linksOf } from "./words.ts";
 
-/** ms between two pictures of what goes on by itself: the lease that runs down, the time that passes. */
+/** Redraw interval in ms for the lease countdown and the clock. */
 const REDRAW = 100;
 
 const NO_HEADING: Heading = { title: "", detail: "", timeout: 0, exclusive: true, observer: null };
 
-/** How much of the time can be shown, in ms; 0 is all of it. */
+/** Selectable time windows in ms. 0 shows everything. */
 const WINDOWS = {
   live: { "the last minute": 60_000, "10 minutes": 600_000, "an hour": 3_600_000, "everything": 0 },
   recorded: { "everything": 0, "10 seconds": 10_000, "2 seconds": 2000 },
@@ -35,7 +35,7 @@ function offer(windows: Readonly<Record<string, number>>, onChange: () => void):
   select.addEventListener("change", onChange);
 }
 
-/** All parts of the page, which show one trace at one time. */
+/** All page components, which show one trace at one instant. */
 class View {
   heading = NO_HEADING;
   trace = new Trace();
@@ -60,7 +60,7 @@ class View {
     setText(byId("detail"), heading.detail);
   }
 
-  /** Shows `at`, and of the timeline `span`; returns who leads. */
+  /** Renders time `at` with `span` on the timeline. Returns the headline. */
   show(at: number, span: Span, now: number, live: boolean): string {
     const { heading, trace } = this;
     const clock = this.#clock;
@@ -98,7 +98,7 @@ function connection(text: string, tone: string): void {
   setAttribute(byId("connection"), "data-tone", tone);
 }
 
-/** Shows what goes on. */
+/** Runs the live view. */
 function live(act?: Act): void {
   const view = new View("wall", act);
   const clock = new ServerClock();
@@ -128,20 +128,20 @@ function live(act?: Act): void {
   setInterval(draw, REDRAW);
 }
 
-/** Does it, and says what went wrong. */
+/** Performs a demo action and displays any error. */
 async function act(id: string, deed: string): Promise<void> {
   const trouble = await request(id, deed);
   setText(byId("trouble"), trouble ?? "");
 }
 
-/** The part of a trace around a time; `length` 0 is all of it. */
+/** Returns a window around `at`. A `length` of 0 selects the whole trace. */
 export function windowAround(at: number, length: number, whole: Span): Span {
   if (length === 0 || length >= whole.to - whole.from) return whole;
   const from = Math.min(Math.max(whole.from, at - length / 2), whole.to - length);
   return { from, to: from + length };
 }
 
-/** Plays what is over. */
+/** Plays a recorded trace. */
 async function recorded(): Promise<void> {
   const view = new View("simulated");
   const story = await load();

@@ -1,5 +1,5 @@
 /**
- * A way through the time of a recorded trace: a slider, steps from change to change, and playing at a speed.
+ * Playback controls for a recorded trace: a slider, step buttons and variable speed.
  *
  * @module
  */
@@ -7,14 +7,14 @@
 import { byId, setAttribute, setText } from "./dom.ts";
 import { formatSimulated, type Span } from "./layout.ts";
 
-/** The earliest time of interest after `at`, or the latest before it; undefined when there is none. */
+/** Returns the next or previous stop from `at`, or undefined if there is none. */
 export function stopFrom(stops: readonly number[], at: number, forward: boolean): number | undefined {
-  // A stop that is as good as here would never be left.
+  // Skip stops at the current position, or stepping would get stuck.
   const near = 0.5;
   return forward ? stops.find((stop) => stop > at + near) : stops.findLast((stop) => stop < at - near);
 }
 
-/** The time after a while of playing. */
+/** Returns the position after playing for `elapsed` ms. */
 export function advance(at: number, elapsed: number, speed: number, end: number): number {
   return Math.min(end, at + elapsed * speed);
 }
@@ -30,7 +30,7 @@ export class Player {
   #playing = false;
   #frame = 0;
 
-  /** `stops` are the times that the buttons lead to, in their order. */
+  /** `stops` are the sorted times that the step buttons jump to. */
   constructor(span: Span, stops: readonly number[], onMove: () => void) {
     this.#span = span;
     this.#stops = stops;
@@ -49,10 +49,10 @@ export class Player {
     this.#slider.value = String(Math.round(this.at));
   }
 
-  /** Says what is seen there, for those who do not see the picture. */
+  /** Describes the current position for screen readers. */
   tell(text: string): void {
     setText(byId("position"), formatSimulated(this.at));
-    // While it plays, a new value many times a second would drown everything else.
+    // During playback, constant updates would drown out other announcements.
     if (!this.#playing) setAttribute(this.#slider, "aria-valuetext", `${formatSimulated(this.at, 2)}: ${text}`);
   }
 

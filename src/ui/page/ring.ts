@@ -1,5 +1,5 @@
 /**
- * The members as a ring: the heavier the bigger, the leader with its lease around it, lost links in between.
+ * Draws the members as a ring, sized by weight. Also shows the leader's lease and broken links.
  *
  * @module
  */
@@ -12,9 +12,9 @@ import { announcementOf, badgeOf } from "./words.ts";
 const CENTER: Point = { x: 220, y: 190 };
 const RADIUS = 128;
 const SIZE = { least: 19, most: 29 };
-/** Beyond this, lines between all of them are a grey disc. */
+/** With more members, the links would merge into a gray disc. */
 const MOST_LINES = 12;
-/** ms between two pulses of a member: each single heartbeat would be a flicker. */
+/** Minimum time between a member's pulses, in ms. Pulsing on every heartbeat would flicker. */
 const CALM = 1000;
 
 interface Figure {
@@ -27,7 +27,7 @@ interface Figure {
   pulsed: number;
 }
 
-/** The picture. */
+/** The ring view. */
 export class Ring {
   readonly #root = byId("ring");
   readonly #lines = byId("ring-lines");
@@ -48,7 +48,7 @@ export class Ring {
     setText(byId("ring-caption"), members.length === 1 ? "" : "are up");
   }
 
-  /** Draws the members anew where others are there, or weigh something else. */
+  /** Rebuilds the figures if the members or their weights have changed. */
   #arrange(members: readonly SceneMember[]): void {
     const drawn = JSON.stringify(members.map(({ track }) => [track.id, track.weight]));
     if (drawn === this.#drawn) return;
@@ -101,13 +101,13 @@ export class Ring {
 }
 
 function pulse(figure: Figure, sign: number): void {
-  // Back in time is as good a reason as forth.
+  // Seeking backward also triggers a pulse.
   const passed = sign - figure.pulsed;
   if (!Number.isFinite(sign) || (passed >= 0 && passed < CALM)) return;
   figure.pulsed = sign;
   const halo = figure.halo.lastElementChild;
   if (halo === null) return;
-  // The animation begins anew only where the element is put in anew.
+  // Reinsert the element to restart its animation.
   halo.remove();
   setAttribute(halo, "class", "halo-ring");
   figure.halo.append(halo);

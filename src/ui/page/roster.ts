@@ -1,5 +1,5 @@
 /**
- * The members as a list, in the demo with buttons for what can be done to each.
+ * The member list. In the demo, each member has action buttons.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { formatWeight } from "./layout.ts";
 import type { Scene, SceneMember } from "./trace.ts";
 import { badgeOf } from "./words.ts";
 
-/** What can be done to a member of the demo. */
+/** An action on a demo member. */
 export type Deed = "crash" | "start" | "block" | "hang" | "pause" | "resume" | "part" | "rejoin" | "resign";
 
 /** Called when a button is pressed. */
@@ -17,7 +17,7 @@ export type Act = (id: string, deed: Deed) => void;
 
 interface Control {
   readonly hint: string;
-  /** The deed at the moment, its label, and whether it can be done. */
+  /** Returns the current action, its label and whether it is enabled. */
   now(member: SceneMember): { readonly deed: Deed; readonly label: string; readonly possible: boolean };
 }
 
@@ -75,19 +75,19 @@ export class Roster {
   readonly #cards = new Map<string, Card>();
   #order = "";
 
-  /** With `act` there are buttons. */
+  /** Buttons are shown only if `act` is given. */
   constructor(act?: Act) {
     this.#act = act;
   }
 
-  /** Shows a scene; `observer` is the member that says so, if it is one. */
+  /** Renders a scene. `observer` is the member whose view this is, if any. */
   show(scene: Scene, observer: string | null): void {
     const order = JSON.stringify(scene.members.map(({ track }) => track.id));
     if (order !== this.#order) this.#arrange(scene.members, order);
     for (const member of scene.members) this.#dress(member, observer);
   }
 
-  /** Cards that stay keep their element: a button that has the focus keeps it. */
+  /** Reuses existing card elements to preserve button focus. */
   #arrange(members: readonly SceneMember[], order: string): void {
     this.#order = order;
     const here = new Set(members.map(({ track }) => track.id));
@@ -116,7 +116,7 @@ export class Roster {
     for (const button of buttons) {
       button.addEventListener("click", () => {
         const { deed } = button.dataset;
-        // A disabled button would lose the focus; this one only does nothing.
+        // Use aria-disabled, because a disabled button would lose focus.
         if (deed !== undefined && button.getAttribute("aria-disabled") !== "true") this.#act?.(id, deed as Deed);
       });
     }

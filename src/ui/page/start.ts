@@ -1,5 +1,5 @@
 /**
- * What the browser loads.
+ * The browser entry point.
  *
  * @module
  */

@@ -1,28 +1,28 @@
 /**
- * What was true when, made of changes.
+ * Reconstructs the state at any time from a list of changes.
  *
  * @module
  */
 
 import type { Change, Phase } from "./change.ts";
 
-/** A time for which a member believed that it led. */
+/** A period in which a member considered itself leader. */
 export interface Belief {
   readonly token: number;
   readonly from: number;
-  /** When it ended; undefined while it goes on. */
+  /** The end time, or undefined while it continues. */
   to: number | undefined;
-  /** When it ends unless it is renewed; null where that is not known. */
+  /** The lease deadline, or null if unknown. */
   until: number | null;
 }
 
-/** A value from a time on. */
+/** A value that takes effect at a given time. */
 export interface Step<Value> {
   readonly at: number;
   readonly value: Value;
 }
 
-/** All that is known of one member. */
+/** One member's history. */
 export interface Track {
   readonly id: string;
   weight: number;
@@ -30,20 +30,20 @@ export interface Track {
   eligible: boolean;
   /** As JSON. */
   metadata?: string;
-  /** Whether it is on the smaller side of a partition made on purpose. */
+  /** Whether it is on the minority side of a deliberate partition. */
   apart: boolean;
   readonly beliefs: Belief[];
-  /** The ends of its leases, from each renewal on. */
+  /** Its lease deadline after each renewal. */
   readonly leases: Step<number | null>[];
   readonly phases: Step<Phase>[];
   readonly follows: Step<string | null>[];
-  /** Why nobody leads, as it knows. */
+  /** Its explanations for a missing leader. */
   readonly reasons: Step<string | null>[];
-  /** When it was heard last. */
+  /** The time of its last heartbeat. */
   beat: number;
 }
 
-/** Who leads a named election, and since when that is known. */
+/** A named election's leader and when it became known. */
 export interface NamedLead {
   readonly name: string;
   readonly leader: string | null;
@@ -54,7 +54,7 @@ export interface NamedLead {
 /** A line of the log. */
 export type Note = Extract<Change, { kind: "note" }>;
 
-/** A direction between two members that loses datagrams. */
+/** A directed link that drops datagrams. */
 export interface Cut {
   readonly from: string;
   readonly to: string;
@@ -64,47 +64,47 @@ export interface Cut {
 export interface SceneMember {
   readonly track: Track;
   readonly phase: Phase;
-  /** The belief that it leads, where it has one. */
+  /** Its current leadership, if any. */
   readonly belief: Belief | undefined;
-  /** ms that its lease has left; undefined when it does not lead, or nobody knows. */
+  /** The remaining lease time in ms, or undefined if it does not lead or the time is unknown. */
   readonly remaining: number | undefined;
-  /** Whom it takes for the leader; undefined where only the member itself knows. */
+  /** The leader that it recognizes, or undefined if unknown. */
   readonly follows: string | null | undefined;
-  /** When it gave a sign of life last, as far as it is recorded: a heartbeat, or a lease renewed. */
+  /** The time of its last recorded heartbeat or lease renewal. */
   readonly sign: number;
 }
 
 /** The cluster at one time. */
 export interface Scene {
   readonly at: number;
-  /** By id. */
+  /** Sorted by id. */
   readonly members: readonly SceneMember[];
   readonly cuts: readonly Cut[];
-  /** Those who believe that they lead, the one with the newest token first. */
+  /** Members that consider themselves leader, highest token first. */
   readonly leaders: readonly SceneMember[];
   readonly leader: SceneMember | undefined;
-  /** Since when nobody has led; undefined while somebody does. */
+  /** When the leaderless period began, or undefined while there is a leader. */
   readonly vacantSince: number | undefined;
 }
 
-/** ms for which a member that is not heard any more is shown: one that was replaced will not come back. */
+/** How long a departed member stays visible, in ms. A replaced member never returns. */
 const LINGER = 600_000;
 
-/** How many of each are kept; the oldest are forgotten first. */
+/** Retention limits. The oldest entries are evicted first. */
 const KEPT = { members: 256, elections: 10_000, steps: 20_000, beliefs: 5_000, notes: 20_000, links: 20_000 } as const;
 
-/** A growing account. */
+/** The accumulated history of a cluster. */
 export class Trace {
   readonly tracks = new Map<string, Track>();
   readonly notes: Note[] = [];
   /** The named elections, by name; and how often they have changed. */
   readonly elections = new Map<string, NamedLead>();
   electionChanges = 0;
-  /** When the first change was. */
+  /** The time of the first change. */
   begin = Infinity;
   readonly #links: Extract<Change, { kind: "link" }>[] = [];
 
-  /** Takes what comes next in time. */
+  /** Applies the next change in chronological order. */
   apply(change: Change): void {
     this.begin = Math.min(this.begin, change.at);
     if (change.kind === "election") return this.#elect(change);
@@ -137,7 +137,7 @@ export class Trace {
     }
   }
 
-  /** All members at a time, in the order of their ids. */
+  /** Returns the members at time `at`, sorted by id. */
   members(at: number): Track[] {
     const here = [...this.tracks.values()].filter(({ phases }) => {
       const phase = stepAt(phases, at);
@@ -146,7 +146,7 @@ export class Trace {
     return here.sort((one, other) => one.id.localeCompare(other.id, "en", { numeric: true }));
   }
 
-  /** What was true at a time. */
+  /** Returns the state at time `at`. */
   sceneAt(at: number): Scene {
     const members = this.members(at).map((track) => memberAt(track, at));
     const leaders = members.filter(({ belief }) => belief !== undefined);
@@ -201,7 +201,7 @@ export class Trace {
 
 function keep<Value>(list: Value[], value: Value, most: number): void {
   list.push(value);
-  // A tenth at a time: taking the first from a long list costs as much as taking many.
+  // Evict a tenth at once, because removing one leading element costs as much as removing many.
   if (list.length > most) list.splice(0, most / 10);
 }
 
@@ -227,13 +227,13 @@ export function endOf({ to, until }: Belief, now: number): number {
   return to ?? Math.min(until ?? now, now);
 }
 
-/** Why nobody leads, as the members say that know. */
+/** Returns the members' distinct explanations for a missing leader. */
 export function reasonsAt(members: readonly SceneMember[], at: number): string[] {
   const texts = members.map(({ track }) => stepAt(track.reasons, at)?.value ?? "");
   return [...new Set(texts)].filter((text) => text !== "");
 }
 
-/** The last of steps, which are in the order of time, that is not after `at`. */
+/** Returns the last step at or before `at`. The steps must be in chronological order. */
 export function stepAt<Value>(steps: readonly Step<Value>[], at: number): Step<Value> | undefined {
   let low = 0;
   let high = steps.length;

@@ -1,5 +1,5 @@
 /**
- * What a scene is in words.
+ * Text descriptions of a scene.
  *
  * @module
  */
@@ -8,10 +8,10 @@ import type { Heading } from "./change.ts";
 import { formatDuration, formatSimulated } from "./layout.ts";
 import type { Cut, Scene, SceneMember } from "./trace.ts";
 
-/** How times are told: those of a clock, or those of a simulation. */
+/** Whether times are wall-clock or simulated. */
 export type Clock = "wall" | "simulated";
 
-/** The state of a member as its badge says it; `tone` is for the eye. */
+/** A member's status badge. `tone` selects its style. */
 export interface Badge {
   readonly text: string;
   readonly tone: "leader" | "follower" | "alone" | "away";
@@ -25,7 +25,7 @@ const PHASES = {
   starting: "Starting",
 } as const;
 
-/** What a member is at the moment. */
+/** Returns a member's current badge. */
 export function badgeOf({ phase, belief, follows, track }: SceneMember): Badge {
   const leads = belief !== undefined;
   if (phase === "blocked") return { text: leads ? "Leads, blocked" : "Blocked", tone: leads ? "leader" : "away" };
@@ -39,13 +39,13 @@ export function badgeOf({ phase, belief, follows, track }: SceneMember): Badge {
   return { text: `Follows ${follows}`, tone: "follower" };
 }
 
-/** A time of day, or of the simulation. */
+/** Formats a wall-clock or simulated time. */
 export function formatTime(at: number, clock: Clock): string {
   if (clock === "simulated") return formatSimulated(at);
   return new Date(at).toLocaleTimeString(undefined, { hour12: false });
 }
 
-/** Everybody's name in a sentence. */
+/** Joins the members' ids into an English list. */
 function named(members: readonly SceneMember[]): string {
   const ids = members.map(({ track }) => track.id);
   return ids.length < 2 ? ids.join() : `${ids.slice(0, -1).join(", ")} and ${ids.at(-1)}`;
@@ -56,7 +56,7 @@ function leadOf({ leader, leaders }: Scene): string {
   return leaders.length === 1 ? `${leader.track.id} leads` : `${named(leaders)} lead at once`;
 }
 
-/** Who leads, in two lines. */
+/** Returns a two-line summary of the current leadership. */
 export function headlineOf(scene: Scene, clock: Clock): { readonly title: string; readonly detail: string } {
   const { leader, leaders, at, vacantSince } = scene;
   const title = leadOf(scene);
@@ -67,7 +67,7 @@ export function headlineOf(scene: Scene, clock: Clock): { readonly title: string
       detail: scene.members.length === 0 ? "No member is known" : `for ${formatDuration(since)}`,
     };
   }
-  // Two at once there are since the second of them began.
+  // An overlap begins when the second leader starts.
   const begins = leaders.map(({ belief }) => belief?.from ?? at).sort((one, other) => one - other);
   const from = begins[1] ?? leader.belief.from;
   const since = `since ${formatTime(from, clock)}, for ${formatDuration(at - from)}`;
@@ -75,7 +75,7 @@ export function headlineOf(scene: Scene, clock: Clock): { readonly title: string
   return { title, detail: `${since}, ${tokens.length === 1 ? "token" : "tokens"} ${tokens.join(" and ")}` };
 }
 
-/** What the lease is worth, for the line below the bar. */
+/** Returns the fill level and caption of the lease bar. */
 export function leaseOf(
   { leader, leaders }: Scene,
   { timeout }: Heading,
@@ -88,7 +88,7 @@ export function leaseOf(
   return { share, text: `Lease${whose}: ${formatDuration(remaining)} left` };
 }
 
-/** Links that are lost, each once: `a – b` both ways, `a → b` one way. */
+/** Lists each broken link once: `a – b` for both directions, `a → b` for one. */
 export function linksOf(cuts: readonly Cut[]): string[] {
   const keys = new Set(cuts.map(({ from, to }) => JSON.stringify([from, to])));
   const lines: string[] = [];
@@ -99,7 +99,7 @@ export function linksOf(cuts: readonly Cut[]): string[] {
   return lines;
 }
 
-/** What is read out when it differs from what was read out last: no times, or it would never be silent. */
+/** Returns the screen reader announcement. It omits times, because every change of the text is read aloud. */
 export function announcementOf(scene: Scene): string {
   const { members, cuts } = scene;
   const away = members.filter((member) => badgeOf(member).tone === "away").map(({ track }) => track.id);

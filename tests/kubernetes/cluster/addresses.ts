@@ -1,18 +1,18 @@
 /**
- * Where everything of the cluster is, inside of its network namespaces.
+ * The cluster's addresses inside its network namespaces.
  *
  * @module
  */
 
-/** The control plane's, and the nodes' router. */
+/** The address of the control plane, which is also the nodes' router. */
 export const CONTROL = "10.0.0.1";
-/** Of the API server. */
+/** The port of the API server. */
 export const API_PORT = 6443;
-/** ClusterIPs. */
+/** The ClusterIP range. */
 export const SERVICES = "10.96.0.0/16";
-/** The Service `kubernetes`. */
+/** The ClusterIP of the `kubernetes` Service. */
 export const API_SERVICE = "10.96.0.1";
-/** The Service of the cluster's DNS. */
+/** The ClusterIP of the DNS Service. */
 export const DNS_SERVICE = "10.96.0.10";
 
 /** A node's own address; nodes are numbered from 1. */
@@ -20,12 +20,12 @@ export function nodeAddress(node: number): string {
   return `10.0.0.${10 + node}`;
 }
 
-/** The addresses of a node's pods. */
+/** Returns a node's pod subnet. */
 export function podSubnet(node: number): string {
   return `10.244.${node}.0/24`;
 }
 
-/** The first of a node's pods' addresses, which its bridge has. */
+/** Returns the address of a node's bridge, the first in its pod subnet. */
 export function podGateway(node: number): string {
   return `10.244.${node}.1`;
 }

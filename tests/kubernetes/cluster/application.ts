@@ -1,5 +1,6 @@
 /**
- * The application as a person runs it: the printed manifests, applied in a namespace of its own, and what kubectl would do then.
+ * Runs the application as a user would: applies the generated manifests in a dedicated namespace and mimics kubectl
+ * commands.
  *
  * @module
  */
@@ -12,7 +13,7 @@ import { appImage, type Runtime } from "./images.ts";
 import type { PodLogs } from "./pod_logs.ts";
 import { spansOf } from "./judge.ts";
 
-/** Where objects of a kind are. */
+/** API paths by object kind. */
 const PATHS: Readonly<Record<string, string>> = {
   ServiceAccount: "/api/v1/namespaces/NAMESPACE/serviceaccounts",
   Service: "/api/v1/namespaces/NAMESPACE/services",
@@ -25,10 +26,10 @@ const PATHS: Readonly<Record<string, string>> = {
   Lease: "/apis/coordination.k8s.io/v1/namespaces/NAMESPACE/leases",
 };
 
-/** ms that a change of all pods may take on a busy machine. */
+/** Time allowed for a change to all pods on a busy machine, in ms. */
 const PATIENCE = 180_000;
 
-/** A pod, as far as it matters here. */
+/** The pod fields that the tests use. */
 export interface PodState {
   readonly name: string;
   readonly node: string;
@@ -42,7 +43,7 @@ export class Application {
   readonly #logs: PodLogs;
   readonly #values: Json;
 
-  /** Nothing is made yet. `values` are those of `democracy manifests`. */
+  /** Creates no resources yet. `values` are the options of `democracy manifests`. */
   constructor(admin: AdminClient, logs: PodLogs, namespace: string, runtime: Runtime, values: Json) {
     this.#admin = admin;
     this.#logs = logs;
@@ -50,12 +51,12 @@ export class Application {
     this.#values = { name: "app", image: appImage(runtime), ...values };
   }
 
-  /** Makes the namespace; all pods in it must be as restricted as can be. */
+  /** Creates the namespace and enforces the `restricted` Pod Security level in it. */
   async makeNamespace(): Promise<void> {
     const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
     const body = { apiVersion: "v1", kind: "Namespace", metadata: { name: this.namespace, labels } };
     await this.#admin.call("POST", "/api/v1/namespaces", body);
-    // Its service account's rights come a moment later.
+    // The service account's permissions take effect a moment later.
     await sleep(500);
   }
 
@@ -65,7 +66,7 @@ export class Application {
     for (const document of parseAllDocuments(yaml)) await this.put(document.toJSON());
   }
 
-  /** Creates an object, or makes it what is given. */
+  /** Creates or updates an object. */
   async put(object: Json): Promise<void> {
     const path = PATHS[String(object.kind)];
     if (path === undefined) throw new Error(`Where are objects of kind ${object.kind}?`);
@@ -90,14 +91,14 @@ export class Application {
     await this.#admin.call("DELETE", `/api/v1/namespaces/${this.namespace}/pods/${name}`);
   }
 
-  /** What `kubectl drain` asks for each pod; resolves to the API server's status. */
+  /** Requests a pod's eviction, as `kubectl drain` does. Resolves to the HTTP status. */
   async evict(name: string): Promise<number> {
     const body = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace: this.namespace } };
     return (await this.#admin.request("POST", `/api/v1/namespaces/${this.namespace}/pods/${name}/eviction`, body))
       .status;
   }
 
-  /** `kubectl delete namespace`, and the end of all pods. */
+  /** Deletes the namespace, like `kubectl delete namespace`, and waits until all pods are gone. */
   async remove(): Promise<void> {
     await this.#admin.call("DELETE", `/api/v1/namespaces/${this.namespace}`);
     await this.#until("all pods are gone", async () => (await this.pods()).length === 0);
@@ -109,7 +110,9 @@ export class Application {
     return (items ?? []).map(podState);
   }
 
-  /** Waits until the workload is what was asked for, as `kubectl rollout status` does, and its pods are as many. */
+  /**
+   * Waits until the rollout is complete, like `kubectl rollout status`, and the pod count matches the replica count.
+   */
   async settled(): Promise<void> {
     await this.#until("the workload is as asked for", async () => {
       const { metadata, spec, status } = await this.#admin.call("GET", this.#workload) as Record<string, Json>;
@@ -121,21 +124,21 @@ export class Application {
     });
   }
 
-  /** Waits until a pod has led since then. */
+  /** Waits until a pod has led at or after `since`. */
   async led(since: number): Promise<void> {
     await this.#until("a pod has led", () => {
       return Promise.resolve(spansOf(this.#logs.of(this.namespace)).some(({ to }) => to >= since));
     });
   }
 
-  /** Who leads: the one that said so last. */
+  /** Returns the pod that most recently reported leading. */
   leader(): string {
     const pod = spansOf(this.#logs.of(this.namespace)).sort((one, other) => one.to - other.to).at(-1)?.pod;
     if (pod === undefined) throw new Error("Nobody has led yet");
     return pod;
   }
 
-  /** The pod of that name. */
+  /** Returns the pod with the given name. */
   async pod(name: string): Promise<PodState> {
     const found = (await this.pods()).find((pod) => pod.name === name);
     if (found === undefined) throw new Error(`There is no pod ${name}`);

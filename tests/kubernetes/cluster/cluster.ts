@@ -15,11 +15,11 @@ import type { Programs } from "./programs.ts";
 
 const NODE_PATIENCE = 120_000;
 
-/** What a cluster is started with. */
+/** Options for starting a cluster. */
 export interface ClusterOptions {
-  /** The beginning of all names that are the machine's. */
+  /** The prefix of all machine-wide resource names. */
   readonly name: string;
-  /** Where all files are. */
+  /** The directory for all files. */
   readonly folder: string;
   readonly nodes: readonly number[];
   readonly programs: Programs;
@@ -31,7 +31,7 @@ export function cgroupOf(name: string, node: number): string {
   return `${name}_node${node}`;
 }
 
-/** A cluster that runs. */
+/** A running cluster. */
 export class Cluster {
   readonly control: Control;
   readonly network: ClusterNetwork;
@@ -45,7 +45,7 @@ export class Cluster {
     this.#nodes = nodes;
   }
 
-  /** Starts all of it, and waits until all nodes are ready. */
+  /** Starts the cluster and waits until all nodes are ready. */
   static async start(options: ClusterOptions, network: ClusterNetwork): Promise<Cluster> {
     const { folder, nodes, programs, images, name } = options;
     const control = `${folder}/control`;
@@ -64,7 +64,7 @@ export class Cluster {
     return cluster;
   }
 
-  /** The node of that name. */
+  /** Returns the node with the given name. */
   node(name: string): { readonly number: number; readonly node: Node } {
     const number = Number(name.replace("node", ""));
     const node = this.#nodes.get(number);

@@ -28,7 +28,7 @@ async function availability() {
   }
 }
 
-/** The lines that the program prints in the control plane's namespace. */
+/** Runs the program in the control plane's namespace and yields its output lines. */
 async function* play(ground: Ground, task: Task): AsyncGenerator<Line> {
   const file = `${ground.folder}/task.json`;
   await Deno.writeTextFile(file, JSON.stringify(task));

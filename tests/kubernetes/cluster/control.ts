@@ -1,5 +1,6 @@
 /**
- * The control plane: etcd, kube-apiserver, kube-controller-manager and kube-scheduler. It runs in the namespace of its maker.
+ * The control plane: etcd, kube-apiserver, kube-controller-manager and kube-scheduler. It runs in the caller's network
+ * namespace.
  *
  * @module
  */
@@ -14,9 +15,9 @@ import type { Programs } from "./programs.ts";
 const ETCD = "http://127.0.0.1:2379";
 const ETCD_PEERS = "http://127.0.0.1:2380";
 
-/** A control plane that runs. */
+/** A running control plane. */
 export class Control {
-  /** May do everything. */
+  /** A client with full permissions. */
   readonly admin: AdminClient;
   readonly #folder: string;
   readonly #programs: Programs;
@@ -30,7 +31,7 @@ export class Control {
     this.admin = new AdminClient(API_PORT, certificates);
   }
 
-  /** Starts it for these nodes, and waits until the API server answers. */
+  /** Starts the control plane for the given nodes and waits until the API server responds. */
   static async start(folder: string, programs: Programs, nodes: readonly number[]): Promise<Control> {
     const certificates = await makeCertificates(folder, [CONTROL, API_SERVICE]);
     const control = new Control(folder, programs, certificates);
@@ -45,7 +46,7 @@ export class Control {
     return control;
   }
 
-  /** Starts the API server, for the first time or again, and waits until it answers. */
+  /** Starts or restarts the API server and waits until it responds. */
   async startApiServer(): Promise<void> {
     const { adminCertificate, adminKey } = this.#certificates;
     this.#apiserver = new Daemon(this.#folder, "kube-apiserver", [
@@ -64,7 +65,7 @@ export class Control {
     await this.#apiserver.until("it is ready", () => this.admin.isReady(), 120_000);
   }
 
-  /** Kills the API server, as a crash of its machine would. */
+  /** Kills the API server to simulate a machine crash. */
   async stopApiServer(): Promise<void> {
     await this.#apiserver?.kill();
   }
@@ -105,7 +106,7 @@ export class Control {
     ];
   }
 
-  /** For who has the certificate of that name, `name.kubeconfig`; JSON is YAML. */
+  /** Writes `<name>.kubeconfig` for the client certificate `name`. The file is JSON, which is valid YAML. */
   async #kubeconfig(name: string): Promise<void> {
     const files = { "client-certificate": `${this.#folder}/${name}.crt`, "client-key": `${this.#folder}/${name}.key` };
     const cluster = { server: `https://${CONTROL}:${API_PORT}`, "certificate-authority": this.#certificates.ca };

@@ -1,5 +1,5 @@
 /**
- * The cluster's DNS: CoreDNS with the plugin `kubernetes`, answers cached as kubeadm has them: 30 s.
+ * The cluster's DNS: CoreDNS with the `kubernetes` plugin. It caches answers for 30 s, as in kubeadm's configuration.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import type { Programs } from "./programs.ts";
 
 const READY = "http://127.0.0.1:8181/ready";
 
-/** Starts it on port 53 of the maker's namespace, and waits until it knows the cluster. */
+/** Starts CoreDNS on port 53 in the caller's network namespace and waits until it has synced with the cluster. */
 export async function startDns(folder: string, programs: Programs): Promise<void> {
   await Deno.writeTextFile(
     `${folder}/Corefile`,

@@ -1,5 +1,6 @@
 /**
- * What a cluster takes of the machine, and gives back whatever becomes of it: namespaces, cgroups, a folder, and values of the kernel.
+ * The host resources that a cluster uses: namespaces, cgroups, a directory and sysctls. They are released even if the
+ * cluster fails.
  *
  * @module
  */
@@ -15,12 +16,12 @@ import { restoreSysctls, saveSysctls } from "./sysctls.ts";
 
 const FOLDERS = "/tmp";
 const END = "_cluster";
-/** ms until processes that were killed must be gone. */
+/** Time allowed for killed processes to exit, in ms. */
 const PATIENCE = 30_000;
 
-/** Ground for one cluster. */
+/** The host resources of one cluster. */
 export class Ground {
-  /** The beginning of all names. */
+  /** The prefix of all resource names. */
   readonly name: string = ownName();
   readonly network: ClusterNetwork;
   readonly #nodes: readonly number[];
@@ -30,7 +31,7 @@ export class Ground {
     this.network = new ClusterNetwork(this.name, nodes);
   }
 
-  /** Takes it, without what an earlier run may have left when it was killed. */
+  /** Cleans up after any killed earlier run, then acquires the resources. */
   static async take(nodes: readonly number[]): Promise<Ground> {
     await removeAbandoned();
     const ground = new Ground(nodes);
@@ -45,12 +46,12 @@ export class Ground {
     return ground;
   }
 
-  /** Where all files are. */
+  /** The directory for all files. */
   get folder(): string {
     return `${FOLDERS}/${this.name}${END}`;
   }
 
-  /** Ends all processes, and removes everything; what is gone already is no error. */
+  /** Kills all processes and removes all resources. Ignores those that are already gone. */
   async giveBack(): Promise<void> {
     for (const namespace of this.network.all) await endAllIn(namespace);
     for (const namespace of this.network.all) await capture("ip", ["netns", "delete", namespace]);
@@ -63,7 +64,9 @@ function savedIn(folder: string): string {
   return `${folder}/sysctls.json`;
 }
 
-/** All processes there; those of pods have networks of their own, and end with their node's first. */
+/**
+ * Kills all processes in the namespace. Pods have their own network namespaces and exit with their node's init process.
+ */
 async function endAllIn(namespace: string): Promise<void> {
   const end = performance.now() + PATIENCE;
   while (await killIn(namespace) > 0) {
@@ -79,7 +82,7 @@ async function removeFolder(folder: string): Promise<void> {
   await Deno.remove(folder, { recursive: true });
 }
 
-/** Gives back what belongs to processes that are gone. */
+/** Releases resources whose owning process has exited. */
 async function removeAbandoned(): Promise<void> {
   await removeLeftovers();
   for await (const { name: hierarchy } of Deno.readDir(CGROUPS)) {

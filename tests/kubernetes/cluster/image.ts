@@ -1,12 +1,12 @@
 /**
- * Images for containerd, made without a registry: one layer, in the form that `docker save` writes.
+ * Builds images for containerd without a registry. Each has one layer and uses the `docker save` format.
  *
  * @module
  */
 
 import { capture, mustRun } from "../../../scripts/harness/process.ts";
 
-/** What an image says beside its files. */
+/** The metadata of an image. */
 export interface ImageOptions {
   readonly tag: string;
   readonly entrypoint: readonly string[];
@@ -20,7 +20,7 @@ async function sha256(file: string): Promise<string> {
   return stdout.split(" ")[0] ?? "";
 }
 
-/** Packs a folder, which becomes the root, into `output`. */
+/** Writes an image to `output` with the directory `root` as its file system. */
 export async function packImage(root: string, output: string, options: ImageOptions): Promise<void> {
   const folder = await Deno.makeTempDir({ prefix: "democracy_image_" });
   try {
@@ -56,7 +56,7 @@ export async function packImage(root: string, output: string, options: ImageOpti
   }
 }
 
-/** Copies a program and the libraries that it is linked with to the same paths below the root. */
+/** Copies a program and its shared libraries to the same paths under `root`. */
 export async function copyProgram(program: string, root: string): Promise<void> {
   const { stdout } = await capture("ldd", [program]);
   const libraries = [...stdout.matchAll(/(\/\S+) \(0x/g)].map(([, path]) => path ?? "");

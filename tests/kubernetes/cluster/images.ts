@@ -1,6 +1,6 @@
 /**
- * The images of the cluster: the pause program, and an application in Node and in Deno that is the README's program with the packed
- * package.
+ * The cluster's images: the pause program, and the application for Node and for Deno. The application is the README's
+ * program with the packed npm package.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { readmeBlock } from "../../readme.ts";
 import { copyProgram, packImage } from "./image.ts";
 import { PAUSE } from "./node.ts";
 
-/** Where a pod's program runs. */
+/** The runtime of a pod's program. */
 export type Runtime = "node" | "deno";
 
 /** The image of the application. */
@@ -20,7 +20,7 @@ export function appImage(runtime: Runtime): string {
   return `registry.example/app-${runtime}:1`;
 }
 
-/** Makes them in the folder; resolves to their paths. */
+/** Builds the images in `folder` and resolves to their paths. */
 export async function makeImages(
   folder: string,
   pause: string,
@@ -55,7 +55,7 @@ async function pathOf(program: string): Promise<string> {
   return stdout.trim();
 }
 
-/** The packed package, the README's program, and who watches it. */
+/** Installs the packed package, the README's program and the sampler that observes it. */
 async function installApplication(folder: string): Promise<void> {
   const tarball = await buildNpm();
   await Deno.writeTextFile(`${folder}/package.json`, JSON.stringify({ name: "app", private: true, type: "module" }));

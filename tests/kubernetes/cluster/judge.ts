@@ -1,43 +1,43 @@
 /**
- * Whether what the pods told of a scene is what the chapter promises.
+ * Checks the events that pods reported during a scene against the documented guarantees.
  *
  * @module
  */
 
 import type { PodEvent } from "./pod_logs.ts";
 
-/** ms between two samples of a pod, twice, and what a busy machine adds: what is shorter is no gap that a member could see. */
+/** The threshold for detecting a gap, in ms: two sampling intervals plus slack for a busy machine. */
 const RESOLUTION = 60;
 
-/** How long a pod has led, by its own samples. */
+/** A period in which a pod led, according to its own samples. */
 export interface Span {
   readonly pod: string;
   readonly from: number;
   readonly to: number;
 }
 
-/** What is asked of a scene. */
+/** The expected outcome of a scene. */
 export interface Expectation {
-  /** How long nobody may lead at most, in ms, for each of the gaps. */
+  /** Maximum length of any gap without a leader, in ms. */
   readonly longest: number;
-  /** How often another pod may begin to lead. */
+  /** Maximum number of leader changes. */
   readonly moves: number;
-  /** Whether nothing was broken: then no lease may expire. */
+  /** Whether the disruption is voluntary. If so, no lease may expire. */
   readonly voluntary: boolean;
 }
 
-/** What a scene was. */
+/** The outcome of a scene. */
 export interface Verdict {
-  /** ms during which nobody led, each time that there was such a time. */
+  /** The length of each gap without a leader, in ms. */
   readonly gaps: readonly number[];
   readonly moves: number;
-  /** Why leaders ended. */
+  /** The reasons why leaders resigned. */
   readonly reasons: readonly string[];
-  /** What is not as it was asked for; empty where all is. */
+  /** The violated expectations. Empty if all were met. */
   readonly problems: readonly string[];
 }
 
-/** The spans in which pods led, in order of their beginnings. */
+/** Returns the spans in which pods led, ordered by start time. */
 export function spansOf(events: readonly PodEvent[]): Span[] {
   const open = new Map<string, { pod: string; from: number; to: number }>();
   const spans: Span[] = [];
@@ -55,7 +55,7 @@ export function spansOf(events: readonly PodEvent[]): Span[] {
   return spans;
 }
 
-/** Judges what happened from one moment to another; before, somebody led. */
+/** Judges the events since `from`. Assumes that a pod was leading before then. */
 export function judge(events: readonly PodEvent[], from: number, expected: Expectation): Verdict {
   const spans = spansOf(events);
   const since = spans.filter(({ to }) => to >= from);
@@ -86,7 +86,7 @@ function gapsIn(spans: readonly Span[]): number[] {
   return gaps;
 }
 
-/** One clock is good for all pods, so that two who led at one time are two leaders. */
+/** All pods share one clock, so overlapping spans prove that there were two leaders. */
 function overlaps(spans: readonly Span[]): string[] {
   return spans.flatMap((one, index) =>
     spans.slice(index + 1)

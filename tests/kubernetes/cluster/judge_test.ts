@@ -4,7 +4,7 @@ import type { PodEvent } from "./pod_logs.ts";
 
 const EXPECTED = { longest: 500, moves: 1, voluntary: true };
 
-/** Samples of a pod that says that it leads, every 20 ms. */
+/** Returns samples of a leading pod, 20 ms apart. */
 function leads(pod: string, from: number, to: number): PodEvent[] {
   const events: PodEvent[] = [];
   for (let at = from; at <= to; at += 20) events.push({ pod, at, leads: true });

@@ -12,33 +12,33 @@ export class ClusterNetwork {
   readonly #name: string;
   readonly #nodes: readonly number[];
 
-  /** Of a cluster of that name; nothing is made yet. */
+  /** Describes the network of the named cluster. Creates nothing yet. */
   constructor(name: string, nodes: readonly number[]) {
     this.#name = name;
     this.#nodes = nodes;
   }
 
-  /** Of the control plane. */
+  /** The control plane's namespace. */
   get control(): string {
     return `${this.#name}_control`;
   }
 
-  /** All of them. */
+  /** All namespaces. */
   get all(): readonly string[] {
     return [this.control, ...this.#nodes.map((node) => this.node(node))];
   }
 
-  /** Of a node. */
+  /** Returns a node's namespace. */
   node(node: number): string {
     return `${this.#name}_node${node}`;
   }
 
-  /** Makes the namespaces, cables, addresses and routes. */
+  /** Creates the namespaces, links, addresses and routes. */
   async make(): Promise<void> {
     for (const each of this.all) {
       await ip("netns", "add", each);
       await ip("-n", each, "link", "set", "lo", "up");
-      // In the namespace only; a new one may inherit either value.
+      // This affects only the namespace. A new namespace may inherit either value.
       await mustRun("nsenter", [`--net=/run/netns/${each}`, "sysctl", "-qw", "net.ipv4.ip_forward=1"]);
     }
     await ip("-n", this.control, "link", "add", "br0", "type", "bridge");
@@ -47,12 +47,12 @@ export class ClusterNetwork {
     for (const node of this.#nodes) await this.#plugIn(node);
   }
 
-  /** Pulls the node's cable out of the bridge. */
+  /** Disconnects the node from the bridge. */
   async cut(node: number): Promise<void> {
     await ip("-n", this.control, "link", "set", cable(node), "nomaster");
   }
 
-  /** Plugs it in again. */
+  /** Reconnects the node to the bridge. */
   async heal(node: number): Promise<void> {
     await ip("-n", this.control, "link", "set", cable(node), "master", "br0");
   }
@@ -81,14 +81,15 @@ export class ClusterNetwork {
     for (const other of this.#nodes.filter((each) => each !== node)) {
       await ip("-n", namespace, "route", "add", podSubnet(other), "via", nodeAddress(other));
     }
-    // Without an address of its own the bridge takes the least of its ports', and the pods lose their gateway when that port leaves.
+    // Set a fixed MAC address. Otherwise the bridge uses the lowest one among its ports, and pods lose their gateway
+    // when that port is removed.
     await ip("-n", namespace, "link", "add", "cni0", "address", `02:00:00:00:00:0${node}`, "type", "bridge");
     await ip("-n", namespace, "addr", "add", `${podGateway(node)}/24`, "dev", "cni0");
     await ip("-n", namespace, "link", "set", "cni0", "up");
     await this.#serve(namespace);
   }
 
-  /** What kube-proxy would do for the two Services that pods need. */
+  /** Stands in for kube-proxy for the two Services that pods need. */
   async #serve(namespace: string): Promise<void> {
     const rules = [
       `ip daddr ${API_SERVICE} tcp dport 443 dnat to ${CONTROL}:${API_PORT}`,

@@ -1,6 +1,6 @@
 /**
- * A node: containerd, runc and a kubelet in namespaces of networks, mounts and processes of their own. When its first process ends, the
- * kernel ends the others, and all that they have mounted is gone.
+ * A node: containerd, runc and a kubelet in their own network, mount and PID namespaces. When the init process exits,
+ * the kernel kills the other processes and removes their mounts.
  *
  * @module
  */
@@ -13,22 +13,22 @@ import { CGROUPS, CNI_FOLDER, CONTROLLERS, type Programs } from "./programs.ts";
 /** The image that holds a pod's namespaces. */
 export const PAUSE = "registry.example/pause:1";
 
-/** What a node needs to know. */
+/** Options for starting a node. */
 export interface NodeOptions {
-  /** From 1. */
+  /** The node's number, starting at 1. */
   readonly number: number;
-  /** Of its network. */
+  /** The node's network namespace. */
   readonly namespace: string;
   /** The name of its cgroups. */
   readonly cgroup: string;
-  /** The control plane's, with its kubeconfig. */
+  /** The control plane's directory, which contains the node's kubeconfig. */
   readonly control: string;
-  /** Its own. */
+  /** The node's own directory. */
   readonly folder: string;
   readonly programs: Programs;
 }
 
-/** A node that runs. */
+/** A running node. */
 export class Node {
   readonly #options: NodeOptions;
   readonly #init: Daemon;
@@ -59,7 +59,7 @@ export class Node {
     return node;
   }
 
-  /** Where kubelet has the pods' logs. */
+  /** Returns kubelet's directory of pod logs. */
   static logsIn(folder: string): string {
     return `${folder}/pods`;
   }
@@ -70,7 +70,7 @@ export class Node {
     if (!ok) throw new Error(`Cannot kill container ${id}: ${stderr}`);
   }
 
-  /** The mounts and processes are those of the node. */
+  /** Runs `ctr` in the node's namespaces. */
   async #ctr(...args: readonly string[]) {
     const first = await firstChild(this.#init.pid);
     if (first === undefined) return { ok: false, stderr: "the node has no process yet" };
@@ -81,7 +81,7 @@ export class Node {
   }
 }
 
-/** Of `unshare`, which is what the daemon has become. */
+/** Returns the first child of the daemon, which by now is `unshare`. */
 async function firstChild(pid: number): Promise<number | undefined> {
   const text = await Deno.readTextFile(`/proc/${pid}/task/${pid}/children`).catch(() => "");
   return Number(text.split(" ")[0]) || undefined;
@@ -104,7 +104,10 @@ async function writeFiles(options: NodeOptions): Promise<void> {
   for (const [name, text] of Object.entries(files)) await Deno.writeTextFile(`${folder}/${name}`, text);
 }
 
-/** The first process. Nothing that these programs keep beside their own folder may be seen outside. */
+/**
+ * Returns the node's init script. Files that the programs write outside the node's directory must not be visible on the
+ * host.
+ */
 function initScript({ number, control, folder, programs }: NodeOptions): string {
   const kubelet = [
     programs.kubelet,
@@ -179,7 +182,7 @@ function kubeletConfig({ folder, cgroup, control }: NodeOptions) {
     volumePluginDir: `${folder}/plugins`,
     podLogsDir: Node.logsIn(folder),
     localStorageCapacityIsolation: false,
-    // Secrets are seen when they change, not once a minute.
+    // Pick up changes to Secrets immediately instead of once a minute.
     configMapAndSecretChangeDetectionStrategy: "Watch",
     featureGates: { KubeletInUserNamespace: true },
   };
@@ -199,7 +202,7 @@ function cniConfig({ number, folder }: NodeOptions) {
   };
 }
 
-/** Makes the root of the pods' cgroups in each hierarchy. */
+/** Creates the root of the pods' cgroups in each hierarchy. */
 async function makeCgroups(name: string): Promise<void> {
   for (const controller of CONTROLLERS) {
     const folder = `${CGROUPS}/${controller}/${name}`;
@@ -211,7 +214,10 @@ async function makeCgroups(name: string): Promise<void> {
   }
 }
 
-/** Removes them, once nothing runs in them, from all hierarchies there are: a runtime makes them in more than a kubelet needs. */
+/**
+ * Removes the cgroups, which must be empty. Checks every hierarchy, because the container runtime uses more of them
+ * than kubelet needs.
+ */
 export async function removeCgroups(name: string): Promise<void> {
   for await (const { name: hierarchy } of Deno.readDir(CGROUPS)) {
     const folder = `${CGROUPS}/${hierarchy}/${name}`;

@@ -1,6 +1,6 @@
 /**
- * Plays scenes in a cluster, one after the other. Run as a program in the namespace of the control plane: its argument is a file that
- * says what to start; it prints a line of JSON for the start and for each scene.
+ * Plays scenes in a cluster, one at a time. Run it as a program in the control plane's namespace, with the path of a
+ * task file as its argument. It prints one JSON line for startup and one for each scene.
  *
  * @module
  */
@@ -12,25 +12,25 @@ import { judge, type Verdict } from "./judge.ts";
 import { ClusterNetwork } from "./network.ts";
 import { type Scene, SCENES } from "./scenes.ts";
 
-/** What is to be played. */
+/** The cluster to start and the scenes to play. */
 export interface Task {
   readonly cluster: ClusterOptions;
   /** Names of scenes. */
   readonly scenes: readonly string[];
 }
 
-/** What is printed. */
+/** A line of output. */
 export interface Line {
   /** The name of a scene; undefined for the start of the cluster. */
   readonly scene?: string;
-  /** ms that it took. */
+  /** The duration in ms. */
   readonly took: number;
   readonly verdict?: Verdict;
-  /** Why it could not be played. */
+  /** The reason why the scene could not be played. */
   readonly failure?: string;
 }
 
-/** Before a scene somebody leads in peace, so that what is seen is the scene's. */
+/** Time of undisturbed leadership before a scene, in ms. It ensures that the scene caused the observed events. */
 const PEACE = 3000;
 
 async function playScene(scene: Scene, cluster: Cluster, number: number): Promise<Verdict> {
@@ -53,7 +53,7 @@ async function playScene(scene: Scene, cluster: Cluster, number: number): Promis
   }
 }
 
-/** For who has to find out why. */
+/** Saves the pods' events for debugging if `DEMOCRACY_CLUSTER_EVENTS` names a directory. */
 async function keepEvents(cluster: Cluster, namespace: string): Promise<void> {
   const folder = Deno.env.get("DEMOCRACY_CLUSTER_EVENTS");
   if (folder === undefined) return;
@@ -87,7 +87,7 @@ async function main(): Promise<void> {
       }
     });
   }
-  // What it has started is ended with its namespaces.
+  // The child processes are killed when the namespaces are cleaned up.
   Deno.exit(0);
 }
 

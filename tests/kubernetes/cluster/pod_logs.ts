@@ -1,14 +1,14 @@
 /**
- * What pods have written, read from kubelet's folders of logs. A log that kubelet has removed is read to its end all the same.
+ * Reads pod output from kubelet's log directories. A log is read to the end even if kubelet has deleted it.
  *
  * @module
  */
 
 const PACE = 100;
 
-/** An event that a pod tells, see `sample.mjs`. */
+/** An event reported by a pod. See `sample.mjs`. */
 export interface PodEvent {
-  /** ms, by the clock that all pods have. */
+  /** The time in ms, on the clock that all pods share. */
   readonly at: number;
   readonly pod: string;
   readonly event?: "start" | "ready" | "elected" | "resigned" | "leader" | "added" | "removed" | "SIGTERM" | "exit";
@@ -24,7 +24,7 @@ interface Log {
   rest: string;
 }
 
-/** Follows the logs of all pods in these folders, as long as its process lives. */
+/** Follows the logs of all pods in the given directories until the process exits. */
 export class PodLogs {
   readonly #folders: readonly string[];
   readonly #logs = new Map<string, Log>();
@@ -32,24 +32,24 @@ export class PodLogs {
   readonly #plain = new Map<string, string[]>();
   readonly #buffer = new Uint8Array(1 << 16);
 
-  /** Begins. */
+  /** Starts polling the logs. */
   constructor(folders: readonly string[]) {
     this.#folders = folders;
     setInterval(() => this.read(), PACE);
   }
 
-  /** Of the pods in a namespace, in order of time. */
+  /** Returns the events of the pods in a namespace, in chronological order. */
   of(namespace: string): PodEvent[] {
     this.read();
     return (this.#events.get(namespace) ?? []).sort((one, other) => one.at - other.at);
   }
 
-  /** The last lines of pods in a namespace that are not events. */
+  /** Returns the latest non-event lines of the pods in a namespace. */
   plain(namespace: string): readonly string[] {
     return (this.#plain.get(namespace) ?? []).slice(-20);
   }
 
-  /** Reads what is new. */
+  /** Reads new log output. */
   read(): void {
     for (const folder of this.#folders) {
       for (const pod of entries(folder)) {
@@ -69,7 +69,7 @@ export class PodLogs {
     try {
       this.#logs.set(path, { file: Deno.openSync(path), namespace, rest: "" });
     } catch {
-      // It went a moment ago.
+      // The file was just deleted.
     }
   }
 
@@ -83,7 +83,7 @@ export class PodLogs {
     for (const line of lines) this.#take(log.namespace, line);
   }
 
-  /** A line is its time, its stream, a tag, and the text. */
+  /** Parses a log line: timestamp, stream, tag and text. */
   #take(namespace: string, line: string): void {
     const text = /^\S+ \S+ \S+ (.*)$/s.exec(line)?.[1] ?? "";
     if (text.startsWith('{"at":')) kept(this.#events, namespace).push(JSON.parse(text));

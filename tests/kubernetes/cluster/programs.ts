@@ -1,5 +1,5 @@
 /**
- * What the cluster is made of, and why there can be none on this machine.
+ * Finds the programs that the cluster needs, or reports why this machine cannot run it.
  *
  * @module
  */
@@ -10,9 +10,9 @@ import { buildProgram, type BuiltProgram, findBuilt } from "../../../scripts/kub
 import { isFile, onPath } from "../../../scripts/kubernetes/program_cache.ts";
 import { UnavailableError } from "../../../scripts/kubernetes/unavailable_error.ts";
 
-/** Where Debian's package containernetworking-plugins has them. */
+/** The directory of the CNI plugins in Debian's containernetworking-plugins package. */
 export const CNI_FOLDER = "/usr/lib/cni";
-/** The hierarchies of cgroups that a kubelet needs. */
+/** The cgroup hierarchies that kubelet needs. */
 export const CONTROLLERS = [
   "cpu",
   "cpuacct",
@@ -24,7 +24,7 @@ export const CONTROLLERS = [
   "blkio",
   "systemd",
 ] as const;
-/** Where they are. */
+/** The root directory of the cgroup hierarchies. */
 export const CGROUPS = "/sys/fs/cgroup";
 
 const BUILT = ["kube-controller-manager", "kube-scheduler", "kubelet", "coredns", "pause"] as const;
@@ -33,7 +33,7 @@ const INSTALLED = { containerd: "containerd", runc: "runc", ip: "iproute2", nft:
 /** Paths of programs. */
 export type Programs = Readonly<Record<"etcd" | "kube-apiserver" | (typeof BUILT)[number], string>>;
 
-/** Throws an UnavailableError where there can be no cluster, whatever is built. */
+/** Throws an `UnavailableError` if this machine cannot run a cluster even with all programs built. */
 export async function refuseCluster(): Promise<void> {
   if (Deno.build.os !== "linux") throw new UnavailableError(`kubelet runs on Linux, this is ${Deno.build.os}`);
   if (Deno.uid() !== 0) throw new UnavailableError("this is not root");
@@ -67,14 +67,16 @@ async function canMake(folder: string): Promise<boolean> {
   }
 }
 
-/** Programs that have to be built here first. Throws an UnavailableError where they can't be. */
+/** Returns the programs that still need to be built. Throws an `UnavailableError` if they cannot be built here. */
 export async function unbuilt(): Promise<BuiltProgram[]> {
   const missing: BuiltProgram[] = [];
   for (const program of BUILT) if (await findBuilt(program) === undefined) missing.push(program);
   return missing;
 }
 
-/** Finds the programs, and makes those that are missing. Throws an UnavailableError where there can be no cluster. */
+/**
+ * Finds the programs and builds the missing ones. Throws an `UnavailableError` if this machine cannot run a cluster.
+ */
 export async function ensurePrograms(say: (line: string) => void): Promise<Programs> {
   await refuseCluster();
   const { etcd, apiserver } = await ensureBinaries(say);

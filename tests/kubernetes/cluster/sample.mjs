@@ -1,6 +1,6 @@
 /**
- * Has a member tell what it believes, by the machine's clock, as lines of JSON in its log: while it leads every 20 ms, and once that it
- * leads no longer.
+ * Logs a member's view of its leadership as JSON lines, timestamped with the machine's clock. Logs every 20 ms while
+ * the member leads, and once when it stops leading.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import process from "node:process";
 
 const PACE = 20;
 
-/** Starts to sample. */
+/** Starts sampling. */
 export function sample(democracy) {
   const tell = (event) => console.log(JSON.stringify({ at: Date.now(), pod: process.env.POD_NAME, ...event }));
   let led = false;

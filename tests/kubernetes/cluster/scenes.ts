@@ -1,5 +1,5 @@
 /**
- * What happens to an application in a cluster, and what is asked of it.
+ * Scenarios for an application in a cluster, with their expected outcomes.
  *
  * @module
  */
@@ -11,21 +11,21 @@ import type { Cluster } from "./cluster.ts";
 import type { Runtime } from "./images.ts";
 import type { Expectation } from "./judge.ts";
 
-/** ms, the library's defaults. */
+/** The library's defaults, in ms. */
 const INTERVAL = 200;
 const TIMEOUT = 1000;
-/** Half a lease: a hand-over. */
+/** Time allowed for a handover: half a lease. */
 const HANDED_OVER = TIMEOUT / 2;
-/** A lease and two heartbeats: the others have to notice. */
+/** Time allowed when peers must detect a failure: one lease plus two heartbeats. */
 const NOTICED = TIMEOUT + 2 * INTERVAL;
 
-/** What may happen to an application. */
+/** A scenario to run against an application. */
 export interface Scene {
   readonly name: string;
   readonly runtime: Runtime;
-  /** Of `democracy manifests`, beside its name and image. */
+  /** Options for `democracy manifests`, other than the name and image. */
   readonly values: Json;
-  /** Whether it is among those that are tried where time is short. */
+  /** Whether the short run includes this scene. */
   readonly short: boolean;
   readonly expected: Expectation;
   play(app: Application, cluster: Cluster): Promise<void>;
@@ -106,7 +106,7 @@ async function outage(app: Application, cluster: Cluster): Promise<void> {
   await app.settled();
 }
 
-/** A leader that ends hands over; a restart ends each pod once, and begins with those of the least weight. */
+/** A terminating leader hands over. A restart terminates each pod once, starting with the lightest. */
 const GRACEFUL: Expectation = { longest: HANDED_OVER, moves: 1, voluntary: true };
 const RESTART: Expectation = { ...GRACEFUL, moves: 2 };
 const CRASH: Expectation = { longest: NOTICED, moves: 1, voluntary: false };
@@ -115,7 +115,7 @@ const UNTOUCHED: Expectation = { longest: 0, moves: 0, voluntary: true };
 const API = { lease: true };
 const DNS = { discovery: "dns" };
 
-/** In the order in which they are played. */
+/** All scenes, in the order they run. */
 export const SCENES: readonly Scene[] = [
   { name: "apply from nothing", runtime: "node", values: API, short: true, expected: UNTOUCHED, play: applied },
   { name: "rollout restart", runtime: "node", values: API, short: true, expected: RESTART, play: restarted },
@@ -183,7 +183,10 @@ export const SCENES: readonly Scene[] = [
   },
 ];
 
-/** The scenes that are asked for: `all`, the `short` ones, or those whose name has that text. None where nothing is asked for. */
+/**
+ * Selects `all` scenes, the `short` ones, or those whose name contains `asked`. Selects none if `asked` is empty or
+ * undefined.
+ */
 export function chosenScenes(asked: string | undefined): readonly Scene[] {
   if (asked === undefined || asked === "") return [];
   if (asked === "all") return SCENES;

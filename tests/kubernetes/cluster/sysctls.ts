@@ -1,5 +1,5 @@
 /**
- * What kubelet sets in the kernel for the whole machine, kept so that it can be restored.
+ * Saves and restores the machine-wide sysctls that kubelet changes.
  *
  * @module
  */
@@ -13,7 +13,7 @@ const SET_BY_KUBELET = [
   "kernel/keys/root_maxbytes",
 ];
 
-/** Writes the values as they are now into the file. */
+/** Saves the current values to `file`. */
 export async function saveSysctls(file: string): Promise<void> {
   const values: Record<string, string> = {};
   for (const name of SET_BY_KUBELET) {
@@ -23,7 +23,7 @@ export async function saveSysctls(file: string): Promise<void> {
   await Deno.writeTextFile(file, JSON.stringify(values));
 }
 
-/** Sets them to what the file says, where another value is. */
+/** Restores the values that differ from those in `file`. */
 export async function restoreSysctls(file: string): Promise<void> {
   const text = await Deno.readTextFile(file).catch(() => "{}");
   for (const [name, value] of Object.entries(JSON.parse(text))) {

@@ -118,7 +118,7 @@ async function survivesOutage({ plane, starter, runtime, namespace }: Scene): Pr
     await plane.startApiServer();
     await putSlice(plane, namespace, sliceOf("app-x", [A, B, C]));
     await pod.nextPeers(a, b, c);
-    // One warning an outage, whatever the number of attempts, and no update without a change.
+    // Expect one warning per outage regardless of retries, and no update without a change.
     assertEquals(pod.lines.filter(({ log }) => log === "warn").length, 1);
     assertEquals(pod.lines.filter(({ peers }) => peers !== undefined).length, 2);
   } finally {
@@ -135,7 +135,7 @@ async function listsAgainAfter410({ plane, starter, runtime, namespace }: Scene)
   try {
     await pod.nextPeers(a, b);
     proxy.cut();
-    // What is deleted meanwhile is what only a list can tell.
+    // Only a new list request can reveal a deletion during the outage.
     await deleteSlice(plane, namespace, "app-y");
     await putSlice(plane, namespace, sliceOf("app-z", [C]));
     await plane.stopApiServer();
@@ -158,7 +158,7 @@ async function readsTokenAgain({ plane, starter, runtime, namespace }: Scene): P
   const pod = starter.start(runtime, task(mount.folder, proxy.port));
   try {
     await pod.nextPeers(a);
-    // A token dies with its service account: who still had the old one would be refused.
+    // Deleting the service account invalidates its token, so a client that kept the old token would be rejected.
     await plane.admin.call("DELETE", `/api/v1/namespaces/${namespace}/serviceaccounts/app`);
     await makeServiceAccount(plane, namespace);
     proxy.cut();

@@ -1,5 +1,5 @@
 /**
- * What a pod's program imports: the library as an application has it.
+ * The entry point for pod programs. It exposes the library as an application sees it.
  *
  * @module
  */

@@ -8,7 +8,7 @@ import { PodStarter } from "./pods.ts";
 const PODS = { apiGroups: [""], resources: ["pods"], verbs: ["list", "patch"] };
 const LOST = { app: "x", election: "leader" };
 
-/** The pod as an object that nobody runs: there is no kubelet. */
+/** Creates a Pod object. The pod never runs, because there is no kubelet. */
 async function makePod(plane: ControlPlane, namespace: string, name: string, labels: object): Promise<void> {
   await plane.admin.call("POST", `/api/v1/namespaces/${namespace}/pods`, {
     apiVersion: "v1",

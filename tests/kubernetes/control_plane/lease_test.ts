@@ -50,11 +50,11 @@ async function growsWithEveryHolder({ plane, starter, runtime, namespace }: Scen
     assertEquals(spec.leaseTransitions, 2);
     await plane.admin.call("DELETE", `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/app`);
     assertEquals(await mint(pod, "app-0", 501), 1009);
-    // The same leadership asks again, because an answer was lost: nothing is written.
+    // A retry for the same term, as after a lost response, writes nothing.
     const { metadata } = await leaseOf(plane, namespace);
     assertEquals(await mint(pod, "app-0", 501), 1009);
     assertEquals((await leaseOf(plane, namespace)).metadata.resourceVersion, metadata.resourceVersion);
-    // Another process, which remembers nothing, after somebody has deleted the Lease: terms follow the wall clock.
+    // The Lease is deleted and a fresh process mints. Tokens still grow, because terms follow the wall clock.
     await plane.admin.call("DELETE", `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/app`);
     const other = starter.start(runtime, task(mount.folder, plane.port));
     try {
@@ -67,7 +67,7 @@ async function growsWithEveryHolder({ plane, starter, runtime, namespace }: Scen
   }
 }
 
-/** Several processes at once; who meets a conflict with a later term gives up. */
+/** Several processes mint concurrently. A process gives up if it conflicts with a later term. */
 async function racesFairly({ plane, starter, runtime, namespace }: Scene): Promise<void> {
   const mount = await makePodAccess(plane, namespace, [LEASES]);
   const pods = Array.from({ length: CANDIDATES }, () => starter.start(runtime, task(mount.folder, plane.port)));
@@ -77,7 +77,7 @@ async function racesFairly({ plane, starter, runtime, namespace }: Scene): Promi
     const before = await conflicts();
     let highest = 0;
     let transitions = -1;
-    // Who is first is chance, and so is a conflict in one round.
+    // The order is random, so a single round may not produce a conflict.
     for (let round = 1; round <= 20 && (round <= 3 || await conflicts() === before); round++) {
       const lines: Line[] = await Promise.all(pods.map(async (pod, index) => {
         const id = `app-${index}`;
@@ -87,7 +87,7 @@ async function racesFairly({ plane, starter, runtime, namespace }: Scene): Promi
       const tokens = lines.flatMap(({ token }) => typeof token === "number" ? [token] : []);
       assertEquals(new Set(tokens).size, tokens.length);
       assertGreater(Math.min(...tokens), highest);
-      // Nobody is later than the last candidate: whoever was before it, it gets a token.
+      // The last candidate has the highest term, so it always gets a token.
       assertEquals(typeof lines.at(-1)?.token, "number");
       for (const { message } of lines) {
         if (message !== undefined) assertMatch(String(message), /has the Lease "app" for term/);
@@ -136,7 +136,7 @@ async function saysWhatIsForbidden({ plane, starter, runtime, namespace }: Scene
     assertMatch(String(message), /cannot get resource "leases"/);
     assertMatch(String(message), /Role .* resourceNames: \["app"\], verbs: \["get", "update"\]/);
     await allow(plane, namespace, [LEASES]);
-    // RBAC is read by the API server in its own time: within 2 s a refusal is tried again.
+    // The API server applies RBAC changes asynchronously, so a denied request is retried for up to 2 s.
     assert(await mint(pod, "app-1", 1001) === 1001);
   } finally {
     await Promise.all([pod.stop(), mount.remove()]);

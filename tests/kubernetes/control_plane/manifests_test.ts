@@ -25,7 +25,7 @@ planeTest("kubectl apply --dry-run=server accepts every variant of the manifests
         const options = manifestOptions(values);
         await Deno.writeTextFile(`${folder}/all.yaml`, await manifestYaml(options));
         const apply = ["apply", "--dry-run=server", "-f", `${folder}/all.yaml`, ...connection];
-        // An empty configuration: nothing of the person's own clusters is touched.
+        // Use an empty kubeconfig to avoid touching the user's own clusters.
         const result = await capture("kubectl", apply, { env: { KUBECONFIG: `${folder}/none` }, timeout: 60_000 });
         const permitted = options.discovery !== "dns" || options.lease !== undefined;
         const lines = result.stdout.trim().split("\n");

@@ -8,11 +8,14 @@ import { type Pod, PodStarter } from "./pods.ts";
 
 const NAMESPACE = "shop";
 const REPLICAS = 3;
-/** ms. Long, because the machine of a test may be busy: what is counted here is elections, not milliseconds. */
+/**
+ * Durations in ms. They are long because the machine may be busy, and this test counts elections rather than timing
+ * them.
+ */
 const DURATIONS = { interval: 400, timeout: 4000 };
 const WRITES = { verb: /^(POST|PUT|PATCH|APPLY|DELETE|DELETECOLLECTION)$/ };
 
-/** s of the steady state; a person who works on the test may want less. */
+/** Length of the steady state in seconds. It can be shortened while working on the test. */
 const STEADY_SECONDS = Number(Deno.env.get("DEMOCRACY_STEADY_SECONDS") ?? 60);
 
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
@@ -22,15 +25,15 @@ interface Replica {
   readonly listed: Listed;
 }
 
-/** What a StatefulSet's controllers would do: pods that come and go, and the slice that lists them. */
+/** Stands in for a StatefulSet's controllers: starts and stops pods, and maintains their EndpointSlice. */
 class Shop {
   readonly replicas = new Map<number, Replica>();
-  /** Pods that have ended. */
+  /** Terminated pods. */
   readonly ended: Pod[] = [];
   readonly #plane: ControlPlane;
   readonly #starter: PodStarter;
   readonly #mount: Mount;
-  /** Pods have one port: another run of this test on the same machine needs other addresses. */
+  /** All pods use the same port, so concurrent runs on one machine need different addresses. */
   readonly #network = `10.${Math.floor(Math.random() * 250) + 1}.${Math.floor(Math.random() * 250)}`;
   #address = 0;
 
@@ -66,7 +69,7 @@ class Shop {
     await Promise.all(indices.map((index) => this.#replica(index).pod.next(({ ready }) => ready !== undefined)));
   }
 
-  /** Ends a pod as kubelet does, in order: listed as terminating, told to end, not listed. */
+  /** Terminates a pod gracefully, as kubelet does: lists it as terminating, stops it, then unlists it. */
   async end(index: number): Promise<Pod> {
     const { pod, listed } = this.#replica(index);
     this.replicas.set(index, {
@@ -81,7 +84,7 @@ class Shop {
     return pod;
   }
 
-  /** All elections so far, of all pods. */
+  /** Returns the elections reported by all pods so far. */
   elections(): { readonly id: unknown; readonly token: number }[] {
     const pods = [...this.ended, ...[...this.replicas.values()].map(({ pod }) => pod)];
     return pods.flatMap(({ lines }) =>
@@ -92,7 +95,7 @@ class Shop {
     ).sort((left, right) => left.token - right.token);
   }
 
-  /** The number of the replica that was elected last, once all agree. Rejects after 30 s. */
+  /** Waits until all pods agree on the leader and returns its replica number. Rejects after 30 s. */
   async leader(): Promise<number> {
     const deadline = performance.now() + 30_000;
     while (performance.now() < deadline) {
@@ -109,7 +112,7 @@ class Shop {
     throw new Error(`The pods do not agree on a leader: ${JSON.stringify(lines, null, 1)}`);
   }
 
-  /** Waits until all pods follow the API server again. Rejects after 15 s: they wait for 5 s at most between two attempts. */
+  /** Waits until all pods watch the API server again. Rejects after 15 s, since their retry delay is at most 5 s. */
   async follows(): Promise<void> {
     const isFollowing = ({ pod: { lines } }: Replica): boolean => {
       const last = lines.findLast(({ message }) => /^(Cannot follow|Following) /u.test(String(message)));
@@ -118,7 +121,7 @@ class Shop {
     await until("all pods follow the API server again", () => [...this.replicas.values()].every(isFollowing), 15_000);
   }
 
-  /** What each pod had to say of late. */
+  /** Returns each pod's recent output. */
   story(): string {
     const pods = [...this.ended, ...[...this.replicas.values()].map(({ pod }) => pod)];
     return pods.map(({ lines }) => lines.slice(-30).map((line) => JSON.stringify(line)).join("\n")).join("\n\n");
@@ -193,7 +196,7 @@ async function rolls(plane: ControlPlane, shop: Shop): Promise<void> {
       assertEquals(pod.lines.findLast(({ resigned }) => resigned !== undefined)?.resigned, "closed");
     }
     await shop.start(index);
-    // What a StatefulSet waits for before it takes the next pod away, and nothing else.
+    // A StatefulSet waits only for readiness before it replaces the next pod.
     await shop.isReady(index);
   }
   await shop.leader();

@@ -1,5 +1,5 @@
 /**
- * A real control plane for a test file, or the reason why there is none.
+ * Provides a real control plane for a test file, or the reason why none is available.
  *
  * @module
  */
@@ -21,7 +21,10 @@ async function availability() {
 
 const { binaries, why } = await availability();
 
-/** A test with a control plane of its own, stopped afterwards; skipped, with the reason in its name, where there can be none. */
+/**
+ * Registers a test with its own control plane, which is stopped afterwards. If none is available, skips the test and
+ * adds the reason to its name.
+ */
 export function planeTest(name: string, body: (plane: ControlPlane, t: Deno.TestContext) => Promise<void>): void {
   const title = `control plane: ${name}`;
   if (binaries === undefined) {
@@ -38,30 +41,30 @@ export function planeTest(name: string, body: (plane: ControlPlane, t: Deno.Test
   });
 }
 
-/** What the service account of a test may do. */
+/** An RBAC rule for a test's service account. */
 export type Rule = { readonly apiGroups: string[]; readonly resources: string[]; readonly verbs: string[] };
 
-/** Follows EndpointSlices. */
+/** Allows listing and watching EndpointSlices. */
 export const SLICES: Rule = {
   apiGroups: ["discovery.k8s.io"],
   resources: ["endpointslices"],
   verbs: ["list", "watch"],
 };
-/** Follows Endpoints. */
+/** Allows listing and watching Endpoints. */
 export const ENDPOINTS: Rule = { apiGroups: [""], resources: ["endpoints"], verbs: ["list", "watch"] };
-/** Mints tokens. */
+/** Allows minting tokens on Leases. */
 export const LEASES: Rule = {
   apiGroups: ["coordination.k8s.io"],
   resources: ["leases"],
   verbs: ["get", "create", "update"],
 };
 
-/** Makes a namespace. */
+/** Creates a namespace. */
 export async function makeNamespace(plane: ControlPlane, name: string): Promise<void> {
   await plane.admin.call("POST", "/api/v1/namespaces", { apiVersion: "v1", kind: "Namespace", metadata: { name } });
 }
 
-/** Makes the service account `app`. */
+/** Creates the service account `app`. */
 export async function makeServiceAccount(plane: ControlPlane, namespace: string): Promise<void> {
   await plane.admin.call("POST", `/api/v1/namespaces/${namespace}/serviceaccounts`, {
     apiVersion: "v1",
@@ -70,7 +73,7 @@ export async function makeServiceAccount(plane: ControlPlane, namespace: string)
   });
 }
 
-/** Allows the service account `app` what the rules say. */
+/** Grants the rules to the service account `app`. */
 export async function allow(plane: ControlPlane, namespace: string, rules: readonly Rule[]): Promise<void> {
   const api = `/apis/rbac.authorization.k8s.io/v1/namespaces/${namespace}`;
   const apiVersion = "rbac.authorization.k8s.io/v1";
@@ -84,9 +87,9 @@ export async function allow(plane: ControlPlane, namespace: string, rules: reado
   });
 }
 
-/** What kubelet would mount into a pod: `token`, `ca.crt`, `namespace`. */
+/** The files that kubelet would mount into a pod: `token`, `ca.crt` and `namespace`. */
 export class Mount {
-  /** The folder. */
+  /** The directory that contains the files. */
   readonly folder: string;
   readonly #plane: ControlPlane;
   readonly #namespace: string;
@@ -106,7 +109,7 @@ export class Mount {
     return mount;
   }
 
-  /** Replaces the token, as kubelet does, in one step. */
+  /** Replaces the token atomically, as kubelet does. */
   async rotate(): Promise<void> {
     await Deno.writeTextFile(`${this.folder}/token.new`, await this.#plane.admin.token(this.#namespace, "app"));
     await Deno.rename(`${this.folder}/token.new`, `${this.folder}/token`);
@@ -118,7 +121,7 @@ export class Mount {
   }
 }
 
-/** A namespace with the service account `app`, that may do this, and its mounted token. */
+/** Creates a namespace with the service account `app`, grants it the rules, and mounts its token. */
 export async function makePodAccess(plane: ControlPlane, namespace: string, rules: readonly Rule[]): Promise<Mount> {
   await makeNamespace(plane, namespace);
   await makeServiceAccount(plane, namespace);

@@ -1,6 +1,6 @@
 /**
- * A pod's program, for Deno and Node: imports the library from the URL of the first argument, and does what the second one, JSON,
- * says. Prints what happens as lines of JSON, and ends with its standard input.
+ * A pod's program for Deno and Node. It imports the library from the URL in the first argument and runs the JSON task
+ * in the second. It prints events as JSON lines and exits when standard input closes.
  *
  * @module
  */
@@ -44,7 +44,7 @@ const tasks = {
     await new Promise((resolve) => stop.signal.addEventListener("abort", resolve));
   },
 
-  /** Leads alone, with the label that the README's recipe gives to who leads. */
+  /** Leads a cluster of one and labels the leader with the README's recipe. */
   async label({ recipe }) {
     const { labelLeader } = await import(recipe);
     const democracy = new library.Democracy({ source: "127.0.0.1:0", peers: [], isolation: "none", logger });
@@ -54,7 +54,7 @@ const tasks = {
     await labelling;
   },
 
-  /** Takes part with nothing but the environment; the pods' addresses are those of the loopback interface. */
+  /** Runs a member configured only by the environment. Pod addresses are mapped to loopback. */
   async member({ options, durations }) {
     const member = library.kubernetes(options);
     const peers = {

@@ -6,7 +6,7 @@
 
 import { capture, ROOT } from "../../../scripts/harness/process.ts";
 
-/** Where a pod's program runs. */
+/** The runtime of a pod's program. */
 export type Runtime = "deno" | "node";
 
 /** A line that a pod has printed. */
@@ -15,9 +15,9 @@ export type Line = { readonly [name: string]: unknown };
 const HERE = `${ROOT}/tests/kubernetes/control_plane`;
 const POD_TIME = 30_000;
 
-/** Everything that is needed to start pods. */
+/** Starts pods as local processes. */
 export class PodStarter {
-  /** The runtimes of this machine. */
+  /** The runtimes available on this machine. */
   readonly runtimes: readonly Runtime[];
   readonly #folder: string;
 
@@ -26,7 +26,7 @@ export class PodStarter {
     this.runtimes = runtimes;
   }
 
-  /** Builds one JavaScript file of the library for Node, which reads no TypeScript. */
+  /** Bundles the library into one JavaScript file, because Node cannot load TypeScript. */
   static async make(): Promise<PodStarter> {
     const folder = await Deno.makeTempDir({ prefix: "democracy_pods_" });
     const node = await capture("node", ["--version"]);
@@ -40,7 +40,7 @@ export class PodStarter {
     return new PodStarter(folder, ["deno", "node"]);
   }
 
-  /** Starts a pod; `environment` is all it has beside what a process needs. */
+  /** Starts a pod with only `environment` and the variables that any process needs. */
   start(runtime: Runtime, task: Line, environment: Readonly<Record<string, string>> = {}): Pod {
     const [program, library] = runtime === "node"
       ? [["node"], `file://${this.#folder}/library.mjs`]
@@ -63,13 +63,13 @@ export class PodStarter {
     );
   }
 
-  /** Removes what was built. */
+  /** Removes the build output. */
   async remove(): Promise<void> {
     await Deno.remove(this.#folder, { recursive: true });
   }
 }
 
-/** A pod that runs. */
+/** A running pod. */
 export class Pod {
   /** All lines so far. */
   readonly lines: Line[] = [];
@@ -79,7 +79,7 @@ export class Pod {
   #read = 0;
   #wake = (): void => {};
 
-  /** Reads what the process prints. */
+  /** Starts reading the output of the process. */
   constructor(child: Deno.ChildProcess) {
     this.#child = child;
     this.#input = child.stdin.getWriter();
@@ -91,7 +91,7 @@ export class Pod {
     await this.#input.write(new TextEncoder().encode(`${line}\n`));
   }
 
-  /** The next line, not handed out before, that has what the condition wants. Rejects after 30 s, with what was printed. */
+  /** Returns the next unread line that matches `condition`. Rejects after 30 s with the pod's output. */
   async next(condition: (line: Line) => boolean): Promise<Line> {
     const deadline = performance.now() + POD_TIME;
     while (true) {
@@ -115,7 +115,7 @@ export class Pod {
     await this.next((line) => Array.isArray(line.peers) && line.peers.join() === peers.join());
   }
 
-  /** Ends the pod in order. */
+  /** Stops the pod gracefully. */
   async stop(): Promise<void> {
     await this.#input.close().catch(() => {});
     const timer = setTimeout(() => this.#child.kill("SIGKILL"), POD_TIME);
@@ -123,7 +123,7 @@ export class Pod {
     clearTimeout(timer);
   }
 
-  /** Ends the pod like a crash. */
+  /** Kills the pod to simulate a crash. */
   async kill(): Promise<void> {
     this.#child.kill("SIGKILL");
     await Promise.all([this.#child.status, this.#reading]);

@@ -1,6 +1,6 @@
 /**
- * A small API server on the loopback interface: collections of objects with resource versions, lists, watches, and
- * whatever a test wants to go wrong.
+ * A small API server on loopback. It supports object collections with resource versions, lists, watches and fault
+ * injection.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { type Certificate, makeCertificate } from "./certificate.ts";
 
-/** An object of Kubernetes, or a part of one. */
+/** A Kubernetes object, or part of one. */
 export type Json = { [name: string]: unknown };
 
 /** A request that the server has received. */
@@ -24,7 +24,7 @@ export interface Seen {
   readonly body: Json | undefined;
 }
 
-/** What to answer instead. */
+/** A fault that replaces the normal response. */
 export type Fault = { readonly status: number; readonly body?: Json | string } | "hang" | "break" | undefined;
 
 interface Watcher {
@@ -34,15 +34,15 @@ interface Watcher {
 
 let certificate: Certificate | undefined;
 
-/** Started with {@linkcode FakeApiServer.start}. */
+/** A fake API server. Start one with {@linkcode FakeApiServer.start}. */
 export class FakeApiServer {
-  /** Everything that was asked for. */
+  /** All requests received so far. */
   readonly seen: Seen[] = [];
-  /** Decides for each request whether something goes wrong with it. */
+  /** Chooses the fault to inject into each request, if any. */
   fault: (request: Seen) => Fault = () => undefined;
-  /** Called before a request is served: what others do in the meantime. */
+  /** Called before a request is served, to simulate concurrent clients. */
   before: (request: Seen) => void = () => {};
-  /** What a pod has mounted. */
+  /** The service account directory that a pod would mount. */
   readonly folder: string;
   readonly #objects = new Map<string, Json>();
   readonly #watchers = new Set<Watcher>();
@@ -66,13 +66,13 @@ export class FakeApiServer {
     return server;
   }
 
-  /** What discovery and leases need to find it. */
+  /** The connection options for discovery and leases. */
   get options(): { readonly server: string; readonly serviceAccount: string; readonly namespace: string } {
     const { port } = this.#server.address() as AddressInfo;
     return { server: `https://127.0.0.1:${port}`, serviceAccount: this.folder, namespace: "shop" };
   }
 
-  /** Replaces the token in one step. */
+  /** Replaces the token atomically. */
   async writeToken(token: string): Promise<void> {
     await writeFile(`${this.folder}/token.new`, `${token}\n`);
     await rename(`${this.folder}/token.new`, `${this.folder}/token`);
@@ -83,7 +83,7 @@ export class FakeApiServer {
     return this.#objects.get(path);
   }
 
-  /** Creates or replaces an object, and tells the watches. */
+  /** Creates or replaces an object and notifies watchers. */
   put(path: string, object: Json): Json {
     const type = this.#objects.has(path) ? "MODIFIED" : "ADDED";
     const metadata = { ...object.metadata as Json, resourceVersion: String(++this.#version) };
@@ -93,7 +93,7 @@ export class FakeApiServer {
     return stored;
   }
 
-  /** Deletes an object, and tells the watches. */
+  /** Deletes an object and notifies watchers. */
   delete(path: string): void {
     const object = this.#objects.get(path);
     this.#objects.delete(path);
@@ -108,7 +108,7 @@ export class FakeApiServer {
     }
   }
 
-  /** Ends all watches as a server does whose time is over, or breaks them. */
+  /** Ends all watches, either cleanly as on a server timeout or by breaking the connection. */
   endWatches(how: "end" | "break" = "end"): void {
     for (const { response } of this.#watchers) {
       if (how === "end") response.end();
@@ -128,7 +128,7 @@ export class FakeApiServer {
     return this.seen.filter(kinds[kind]);
   }
 
-  /** Waits for a request that fits. Rejects after 10 s. */
+  /** Waits until `condition` holds. Rejects after 10 s. */
   async until(condition: () => boolean): Promise<void> {
     const deadline = performance.now() + 10_000;
     while (!condition()) {
@@ -137,7 +137,7 @@ export class FakeApiServer {
     }
   }
 
-  /** Ends, and removes its files. */
+  /** Stops the server and removes its files. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.endWatches("break");
     const closed = new Promise((resolve) => this.#server.close(resolve));
@@ -151,7 +151,7 @@ export class FakeApiServer {
     try {
       for await (const chunk of request) text += chunk;
     } catch {
-      // The client has gone before its request was read: it stopped following, and nobody waits for an answer.
+      // The client disconnected before its request was read. It stopped watching and needs no response.
       return;
     }
     const url = new URL(request.url ?? "/", "https://host");
@@ -221,7 +221,7 @@ function collectionOf(path: string): string {
   return path.slice(0, path.lastIndexOf("/"));
 }
 
-/** How the API server says no. */
+/** Builds the `Status` object that the API server returns on failure. */
 export function statusOf(code: number, reason: string, message: string = reason): Json {
   return { kind: "Status", apiVersion: "v1", status: "Failure", reason, message, code };
 }

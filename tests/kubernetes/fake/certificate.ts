@@ -1,5 +1,5 @@
 /**
- * A certificate for 127.0.0.1, made here: no key lies in the repository, and no program is needed.
+ * Generates a certificate for 127.0.0.1, so the tests need no committed key and no external tool.
  *
  * @module
  */
@@ -7,13 +7,13 @@
 import { Buffer } from "node:buffer";
 import { generateKeyPairSync, sign } from "node:crypto";
 
-/** PEM texts. */
+/** A PEM-encoded certificate and key. */
 export interface Certificate {
   readonly certificate: string;
   readonly key: string;
 }
 
-/** Distinguished Encoding Rules (X.690), as much as a certificate needs. */
+/** Implements the subset of the Distinguished Encoding Rules (X.690) that a certificate needs. */
 function der(tag: number, ...contents: readonly Uint8Array[]): Buffer {
   const body = Buffer.concat(contents);
   const { length } = body;
@@ -29,7 +29,7 @@ const ECDSA_WITH_SHA256 = sequence(hex("06082a8648ce3d040302"));
 const COMMON_NAME = hex("0603550403");
 const SUBJECT_ALT_NAME = hex("0603551d11");
 
-/** Signed by itself, and valid for all times that a test can live in: RFC 5280. */
+/** Creates a self-signed certificate (RFC 5280) that is valid from 2020 through 2049. */
 export function makeCertificate(): Certificate {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "prime256v1" });
   const name = sequence(der(0x31, sequence(COMMON_NAME, text(0x0c, "fake-api-server"))));

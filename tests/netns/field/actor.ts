@@ -1,5 +1,5 @@
 /**
- * Members as processes in places of a network, in Deno and in Node.
+ * Runs members as Deno and Node processes in network namespaces.
  *
  * @module
  */
@@ -21,7 +21,7 @@ export interface Runtime {
   readonly workerUrl?: string;
 }
 
-/** Gets all that is needed, because in the places there is no way to a registry. */
+/** Fetches all dependencies up front, because the namespaces cannot reach a registry. */
 export async function prepareRuntimes(folder: string): Promise<readonly Runtime[]> {
   await mustRun(["cache", "--quiet", MEMBER, WORKER, MUTE]);
   const deno: Runtime = { name: "Deno", command: [Deno.execPath(), "run", "-A", "--quiet", "--cached-only", MEMBER] };
@@ -40,7 +40,7 @@ async function mustRun(args: readonly string[]): Promise<void> {
   if (!ok) throw new Error(`"${args.join(" ")}" failed: ${stderr}`);
 }
 
-/** A name server in a place that says nothing; ended by what is returned. */
+/** Starts an unresponsive name server in a place. Returns a function that stops it. */
 export async function startMute(network: Network, place: string): Promise<() => Promise<void>> {
   const [program = "", ...args] = [
     ...network.enter(place),
@@ -61,7 +61,7 @@ export async function startMute(network: Network, place: string): Promise<() => 
   };
 }
 
-/** A member, and what it has said. */
+/** A member process and its output. */
 export class Actor {
   readonly id: string;
   readonly words: Word[] = [];
@@ -79,19 +79,19 @@ export class Actor {
     this.#read = Promise.all([this.#readStdout(), this.#readStderr()]).then(() => {});
   }
 
-  /** The last word of this type. */
+  /** Returns the last output line of the given type. */
   last<Type extends Word["type"]>(type: Type): Extract<Word, { type: Type }> | undefined {
     return this.words.findLast((word): word is Extract<Word, { type: Type }> => word.type === type);
   }
 
-  /** Waits until it has said this. */
+  /** Waits until `condition` holds. On timeout, the error includes the member's recent output. */
   async says(what: string, condition: () => boolean, ms = 20_000): Promise<void> {
     await until(`${this.id} says ${what}`, condition, ms).catch((error) => {
       throw new Error(`${error.message}\nIt said: ${JSON.stringify(this.words.slice(-5))}\n${this.#stderr}`);
     });
   }
 
-  /** Asks it to close; resolves to the ms until its process has ended by itself. */
+  /** Asks the member to close. Resolves to the time its process took to exit on its own, in ms. */
   async close(): Promise<number> {
     const writer = this.#child.stdin.getWriter();
     const from = performance.now();
@@ -103,12 +103,12 @@ export class Actor {
     return ms;
   }
 
-  /** Ends it without a word. */
+  /** Kills the process with SIGKILL. */
   async kill(): Promise<void> {
     try {
       this.#child.kill("SIGKILL");
     } catch {
-      // It has ended.
+      // The process has already exited.
     }
     await this.#child.status;
     await this.#read;
@@ -124,7 +124,7 @@ export class Actor {
   }
 }
 
-/** Waits until these agree that one of them leads, and see one another; resolves to it. */
+/** Waits until the actors see each other and agree that one of them leads. Resolves to the leader. */
 export async function agreedAmong(actors: readonly Actor[]): Promise<Actor> {
   const ids = actors.map(({ id }) => id).sort();
   const leading = (): Actor | undefined => actors.find((actor) => actor.last("state")?.leads);

@@ -1,6 +1,6 @@
 /**
- * A member that is told its options by its first argument, says what it sees, and closes at the first line of its stdin. With a
- * name to probe it is an application that looks that up again and again.
+ * A member program. It takes its options from the first argument, prints its state, and closes on the first line of
+ * stdin. If `probe` is set, it also acts as an application that resolves that name repeatedly.
  *
  * @module
  */
@@ -10,10 +10,10 @@ import process from "node:process";
 import { createInterface } from "node:readline";
 import { Democracy, type Options } from "../../../mod.ts";
 
-/** Its argument. */
+/** The program's argument. */
 export interface Task {
   readonly options: Omit<Options, "logger">;
-  /** What the application looks up. */
+  /** The host name that the application resolves. */
   readonly probe?: string;
 }
 
@@ -28,7 +28,7 @@ export type Word =
   | { readonly type: "failed"; readonly error: string }
   | { readonly type: "ready"; readonly ms: number }
   | { readonly type: "log"; readonly level: string; readonly message: string }
-  /** How long close() took, how many look-ups were answered of how many, and how long the slowest took. */
+  /** Reports the duration of `close()`, the number of lookups made and answered, and the duration of the slowest. */
   | {
     readonly type: "closed";
     readonly ms: number;

@@ -1,5 +1,5 @@
 /**
- * A name server that says nothing.
+ * A name server that never responds.
  *
  * @module
  */

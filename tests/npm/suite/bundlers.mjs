@@ -1,4 +1,5 @@
-// A program of three lines, built by bundlers without a word about the worker, and run where nothing else is: it must elect.
+// Bundles a three-line program with no worker configuration and runs it in an otherwise empty directory. It must elect
+// a leader.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { access, mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
@@ -13,7 +14,7 @@ const here = fileURLToPath(new URL("./bundlers/", import.meta.url));
 const require = createRequire(join(here, "package.json"));
 const execute = promisify(execFile);
 const DENO = process.env.POLIS_DENO;
-/** Bundlers are slow on machines that are busy. */
+/** Bundlers are slow on busy machines. */
 const TIMEOUT = { timeout: 180_000 };
 
 const PROGRAM = `import { Democracy } from "@polis/democracy";
@@ -21,13 +22,13 @@ const democracy = new Democracy({ source: "127.0.0.1:0", peers: [], broadcast: f
 democracy.lead(() => console.log("led")).then(() => democracy.close());
 `;
 
-/** The same, told where its worker is. */
+/** The same program with an explicit `workerUrl`. */
 const TOLD = PROGRAM.replace("peers: [],", 'peers: [], workerUrl: new URL("./worker.js", import.meta.url),');
 
 const folders = [];
 after(() => Promise.all(folders.map((folder) => rm(folder, { recursive: true, force: true }))));
 
-/** A folder in which no package is found. */
+/** Creates a directory from which no package resolves. */
 async function output() {
   const folder = await mkdtemp(join(tmpdir(), "democracy_bundled_"));
   folders.push(folder);
@@ -48,7 +49,10 @@ async function run(program, args, cwd) {
   return { stdout, stderr };
 }
 
-/** The package without its worker beside it would start the worker of its text: this says which of the two has run. */
+/**
+ * Asserts that the program leads and prints nothing else. If no worker file is next to it, the package starts its
+ * embedded worker.
+ */
 async function assertLeads(folder, file, [program, ...flags] = [process.execPath]) {
   assert.deepEqual(await run(program, [...flags, join(folder, file)], folder), { stdout: "led\n", stderr: "" });
 }
@@ -93,7 +97,7 @@ describe("bundlers", () => {
       absWorkingDir: here,
     });
     assert.deepEqual((await readdir(folder)).sort(), ["app.mjs", "worker.mjs"]);
-    // Broken, it is missed: so it is this one that runs.
+    // Breaking the worker file makes the program fail, which proves that the file is used.
     await assertLeads(folder, "app.mjs");
     await writeFile(join(folder, "worker.mjs"), "throw new Error('the worker in the file')");
     const failed = await run(process.execPath, [join(folder, "app.mjs")], folder).catch((error) => error);
@@ -229,7 +233,7 @@ describe("bundlers", () => {
     const app = join(folder, "app");
     const args = ["compile", "--quiet", "--no-config", "--node-modules-dir=manual", "--allow-all", "--output", app];
     const compiled = await run(DENO, [...args, await source("compiled.mjs")], here).catch((error) => error);
-    // What is put before the program comes from Deno's own server.
+    // `deno compile` downloads the runtime binary from Deno's server.
     if (compiled instanceof Error && !await has(app) && /download|sending request|denort/i.test(compiled.stderr)) {
       return test.skip(
         `Deno could not fetch its runtime: ${/error sending request|denort[^\n]*/i.exec(compiled.stderr)?.[0]}`,

@@ -36,7 +36,7 @@ class Command {
     return code;
   }
 
-  /** It must end with this code, or what it has said tells why not. */
+  /** Asserts the exit code. The failure message includes the program's output. */
   async endsWith(code) {
     const ended = await this.code();
     assert.equal(ended, code, `it should have ended with ${code}; it said:\n${this.stdout}${this.stderr}`);
@@ -158,7 +158,7 @@ test("exec hands over when its member is killed", async () => {
 
 const NAMESPACE = ["--pid", "--fork", "--mount-proc", "--kill-child"];
 
-/** Why no program can be process 1 here; undefined where one can. */
+/** Returns the reason why a program cannot run as PID 1 here, or undefined if it can. */
 function reasonAgainstInit() {
   if (process.platform !== "linux") return "namespaces of processes are Linux's";
   const { status, stderr } = spawnSync("unshare", [...NAMESPACE, "true"], { encoding: "utf8" });

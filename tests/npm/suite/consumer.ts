@@ -1,4 +1,4 @@
-// What an application would write; compiled, never run.
+// Typical application code. It is compiled but never run.
 import Default, { Democracy, type Election } from "@polis/democracy";
 import { FakeDemocracy, memoryNetwork } from "@polis/democracy/testing";
 import { attach, type View } from "@polis/democracy/view";

@@ -6,7 +6,7 @@ import { agreedLeader, freeAddresses, PACE, until } from "./support.mjs";
 const open = new Set();
 let clusters = 0;
 
-/** Members of one fresh cluster, ready to talk. */
+/** Starts the members of a new cluster and waits until they are ready. */
 async function cluster(count, options = {}) {
   const name = `npm-${process.pid}-${clusters++}`;
   const addresses = await freeAddresses(count);
@@ -58,7 +58,7 @@ describe("election", () => {
     const members = [heavy, ...peers].map((source, index) =>
       new Democracy({
         ...{ source, peers: [heavy, ...peers], cluster: name, broadcast: false, ...PACE },
-        // Whose worker starts late may find a leader.
+        // A member whose worker starts late may find that a leader already exists.
         preempt: true,
         weight: index === 0 ? 9 : 1,
       })

@@ -1,4 +1,5 @@
-// However a process ends from within, nobody leads for about as long as when it closes: in the runtime at hand, and in Deno.
+// Tests that the gap without a leader is about as short as after `close()`, however a process terminates itself. Covers
+// the current runtime and Deno.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import process from "node:process";
@@ -14,7 +15,7 @@ const DENO = {
 const HERE = "Bun" in globalThis ? "Bun" : "Node";
 const RUNTIMES = [
   { name: HERE, start: {}, skip: false },
-  // Once is enough.
+  // Test Deno only once, from the Node run.
   {
     name: "Deno",
     start: DENO,
@@ -22,7 +23,7 @@ const RUNTIMES = [
   },
 ];
 
-/** Of each ending: how often it is tried, so that one that a busy machine held up does not decide. */
+/** Attempts per kind of exit, so that one slow attempt on a busy machine does not decide the result. */
 const TRIES = 3;
 const ENDINGS = {
   exception: { code: 1, says: /boom/ },
@@ -32,7 +33,7 @@ const ENDINGS = {
 
 const median = (values) => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)];
 
-/** Three members, of which those that end are started again. */
+/** Three members. A member that exits is restarted. */
 class Trio {
   constructor(addresses, start, options) {
     this.options = { peers: addresses, broadcast: false, ...PACE, ...options };
@@ -50,12 +51,12 @@ class Trio {
       return typeof named[0] === "string" && named.every((id) => id === named[0]) ? named[0] : undefined;
     };
     const id = await until(agreed, "all to agree");
-    // Those that have just started do not vote before; a hand-over to them would be none.
+    // Wait out the quarantine. A newly started member does not vote yet, so a handover to it would fail.
     await sleep(PACE.timeout + 5 * PACE.interval);
     return agreed() === id ? this.members[Number(id.slice(1))] : this.leader();
   }
 
-  /** ms from the end of the leader until another leads, and how the leader ended. */
+  /** Returns the time in ms from the leader's exit until another member leads, and how the leader exited. */
   async gap(way) {
     const leader = await this.leader();
     const others = this.members.filter((member) => member !== leader);
@@ -101,7 +102,7 @@ for (const { name, start, skip } of RUNTIMES) {
             assert.match(stderr, says);
           }
           const ms = median(gaps.map((gap) => gap.ms));
-          // Bun tells of a rejection when it finds the time, and the member leads until then.
+          // Bun reports an unhandled rejection after an unpredictable delay, and the member leads until then.
           if (name === "Bun" && way === "rejection") return;
           const bound = 2 * Math.max(closing, PACE.interval / 4);
           assert.ok(ms <= bound, `nobody led for ${ms} ms, more than ${bound}; close() took ${closing}`);
@@ -143,7 +144,7 @@ for (const { name, start, skip } of RUNTIMES) {
   });
 }
 
-/** Why no process 1 can be made here, or false. */
+/** Returns the reason why a program cannot run as PID 1 here, or false if it can. */
 function spaceless() {
   const { status } = spawnSync("unshare", ["--pid", "--fork", "true"]);
   return status === 0 ? false : "no namespace of processes can be made";

@@ -1,4 +1,4 @@
-/** The Dockerfile, as far as that can be tried without a daemon that builds images: what it runs, and how what it starts behaves. */
+/** Tests the Dockerfile as far as possible without a build daemon: its commands and the behavior of its entry point. */
 
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
@@ -56,7 +56,7 @@ test("both images run as a user without a name or rights, start without a shell,
   }
 });
 
-/** Runs what a stage runs, with its folder in another place, and makes that readable for everybody. */
+/** Runs a stage's `RUN` commands in a temporary directory instead of `place`, and makes it world-readable. */
 function build(stage, place, env, files = {}) {
   const folder = mkdtempSync(join(tmpdir(), "democracy_image_"));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
@@ -74,7 +74,10 @@ function build(stage, place, env, files = {}) {
   return folder;
 }
 
-/** As a container under a read-only root: no home, nowhere to write, and another user where that is allowed. */
+/**
+ * Runs the entry point like a container with a read-only root: no home, no writable directory, and a different user if
+ * permitted.
+ */
 function run(stage, place, folder, args, env) {
   const [, ...entry] = JSON.parse(only(stage, "ENTRYPOINT"));
   const [uid, gid] = only(stage, "USER").split(":").map(Number);

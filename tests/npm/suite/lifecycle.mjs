@@ -9,7 +9,7 @@ import { freeAddresses, MemberProcess, PACE, until } from "./support.mjs";
 
 const DENO = process.env.POLIS_DENO;
 
-/** How Deno starts the member from the sources of the library. */
+/** The command that starts a member in Deno from the library's sources. */
 const DENO_MEMBER = {
   program: DENO,
   args: ["run", "-A", "--quiet", "--no-prompt", "--config", process.env.POLIS_CONFIG],

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 
 const ARGS = ["manifests", "--name", "app", "--image", "registry.example/app:1"];
 
-/** Runs the program that is installed in a folder below this one. */
+/** Runs the program installed in the given subdirectory. */
 function run(folder, ...args) {
   const program = fileURLToPath(new URL(`./${folder}/node_modules/.bin/democracy`, import.meta.url));
   return new Promise((resolve) => {

@@ -1,5 +1,5 @@
-// One member as a program, for Node and Deno alike. It tells what it sees in lines of JSON, obeys lines on its
-// standard input, closes when that ends, and must then end by itself.
+// A member program for Node and Deno. It prints events as JSON lines and reads commands from standard input. When the
+// input ends, it closes the member and must then exit on its own.
 import process from "node:process";
 import { createInterface } from "node:readline";
 
@@ -11,7 +11,7 @@ democracy.on("leader", (leader) => say({ type: "leader", id: leader?.id ?? null 
 democracy.on("elected", ({ id, token }) => say({ type: "elected", id, token, at: Date.now() }));
 democracy.on("resigned", ({ id, token, reason }) => say({ type: "resigned", id, token, reason }));
 democracy.on("ciao", (data) => say({ type: "ciao", data }));
-// Nothing of this is caught by anybody, and each says when it happened.
+// Terminates the process in the given way and reports the time. Nothing catches these errors.
 function die(way) {
   const dies = {
     exception: () => {
@@ -27,7 +27,7 @@ function die(way) {
   }, 0);
 }
 
-// Bun goes on after an exception while it waits for a module to load: so this one has loaded.
+// Bun keeps running after an exception while a module is still loading, so avoid top-level await here.
 async function main() {
   await democracy.ready;
   say({ type: "ready" });

@@ -19,13 +19,13 @@ async function files(pattern) {
   return names.filter((name) => pattern.test(name) && !name.includes("node_modules"));
 }
 
-/** What a module imports statically, or all that it imports. */
+/** Returns a module's static imports, or all imports that match `pattern`. */
 async function importsOf(name, pattern = /^(?:import|export)\b[^;"]*?(?:\bfrom\s*)?"([^"]+)"/gm) {
   const text = await readFile(join(root, name), "utf8");
   return [...text.matchAll(pattern)].map(([, specifier]) => specifier);
 }
 
-/** The paths of the entries that a program imports. */
+/** The entry points that a program can import. */
 const entries = Object.keys(manifest.exports).filter((entry) => !["./worker", "./package.json"].includes(entry));
 
 describe("package", () => {
@@ -121,7 +121,7 @@ describe("package", () => {
     const names = await files(/\.(m?js|d\.ts)$/);
     assert.ok(names.length > 20, `${names.length} files`);
     for (const name of names) {
-      // An example in a doc comment may import what it likes.
+      // Ignore imports in doc comment examples.
       const text = (await readFile(join(root, name), "utf8")).replaceAll(/\/\*\*[^]*?\*\//g, "");
       const specifiers = [...text.matchAll(/\b(?:from|import\()\s*"([^"]+)"/g)].map(([, specifier]) => specifier);
       const wrong = specifiers.filter((each) => /^(jsr|npm|https?):|\.ts$|^@(jsr|std)\//.test(each));

@@ -1,4 +1,4 @@
-// The README's first program as it stands in the package, in three processes.
+// Runs the first program of the packaged README in three processes.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -9,7 +9,7 @@ import { freeAddresses, until } from "./support.mjs";
 
 const README = new URL("./node_modules/@polis/democracy/README.md", import.meta.url);
 
-/** The first block of code, for members at these addresses; nothing else of it is changed. */
+/** Returns the first code block with only its peer addresses replaced. */
 async function firstProgram(addresses) {
   const [, text] = /^```ts ignore\n(.*?)^```$/msu.exec(await readFile(README, "utf8"));
   const own = text.replace(/^ {2}peers: \[.*\],/m, `  peers: ${JSON.stringify(addresses)},`);
@@ -28,7 +28,7 @@ class Program {
     this.ended = once(this.child, "close");
   }
 
-  /** The tokens under which it has worked, one for each piece of work. */
+  /** The fencing token of each unit of work done so far. */
   get tokens() {
     return [...this.stdout.matchAll(/^I lead, and send an invoice under token (\d+)$/gm)].map(([, token]) =>
       Number(token)
@@ -55,7 +55,7 @@ it("the README's first program: one of three works, and another after it", async
     await first.kill();
     const before = Math.max(...programs.flatMap(({ tokens }) => tokens));
     await until(() => rest.find(({ tokens }) => tokens.filter((each) => each > before).length >= 2), "another to work");
-    // On a machine that is busy with other things a member may be late, and is told so.
+    // On a busy machine a member may respond late and log a warning about it.
     for (const { stderr } of rest) assert.equal(stderr.replaceAll(/^democracy: Others said .*\n/gm, ""), "");
   } finally {
     await Promise.all(programs.map((program) => program.kill()));

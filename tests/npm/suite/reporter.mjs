@@ -1,12 +1,12 @@
-// Says which test runs, so that one that hangs can be named: Node's own reporters tell of a test when it has ended. The lines are those
-// of `deno test`.
+// Reports each test as it starts, so a hanging test can be identified. Node's built-in reporters print a test only when
+// it ends. The output format matches `deno test`.
 import { relative } from "node:path";
 import { inspect } from "node:util";
 
-/** The suites and the test that run, the outermost first. */
+/** The running suites and test, outermost first. */
 const path = [];
 let file;
-/** The test whose line still waits for its result. */
+/** The test whose output line has no result yet. */
 let waiting;
 
 function nameOf({ name, nesting }) {
@@ -15,7 +15,7 @@ function nameOf({ name, nesting }) {
   return path.join(", ");
 }
 
-/** Ends the line of a test that something else comes after. */
+/** Ends the pending test's line before other output follows. */
 function broken() {
   const end = waiting === undefined ? "" : "\n";
   waiting = undefined;
@@ -36,7 +36,7 @@ function begin(data) {
 function end(result, data) {
   const { details: { type, error, duration_ms: duration } } = data;
   const name = nameOf(data);
-  // What a suite holds is told by itself.
+  // The tests in a suite are reported individually.
   if (type === "suite" && (result !== "FAILED" || error.failureType === "subtestsFailed")) return "";
   const start = waiting === name ? "" : `${broken()}${name} ...`;
   waiting = undefined;

@@ -11,7 +11,7 @@ export const PACE = { interval: 100, timeout: 1500 };
 
 const PATIENCE = 20_000;
 
-/** Below the ports that systems give to whoever binds port 0, so that nobody is given one in between. */
+/** Below the ephemeral port range, so the OS does not assign one of these ports before the test binds it. */
 const PORTS = { first: 20_000, count: 12_000 };
 let nextPort = Math.floor(Math.random() * PORTS.count);
 
@@ -34,7 +34,7 @@ function isFree(port) {
   });
 }
 
-/** Waits until `look()` gives something truthy, and returns it. */
+/** Waits until `look()` returns a truthy value, and returns that value. */
 export async function until(look, what) {
   const end = performance.now() + PATIENCE;
   while (performance.now() < end) {
@@ -45,7 +45,7 @@ export async function until(look, what) {
   throw new Error(`Waited ${PATIENCE} ms in vain for ${what}`);
 }
 
-/** The one member that leads and that all others name; undefined as long as they disagree. */
+/** Returns the only leader if all members agree on it, or undefined otherwise. */
 export function agreedLeader(members) {
   const leaders = members.filter((member) => member.isLeader());
   if (leaders.length !== 1) return undefined;
@@ -53,7 +53,7 @@ export function agreedLeader(members) {
   return id !== undefined && members.every((member) => member.leader()?.id === id) ? leaders[0] : undefined;
 }
 
-/** A member in a process of its own. `lines` grows with what it says; `ask` makes it act. */
+/** A member in a separate process. `lines` collects its output, and `ask` sends it commands. */
 export class MemberProcess {
   lines = [];
   stderr = "";
@@ -69,7 +69,7 @@ export class MemberProcess {
     this.exited = once(this.child, "exit").then(([code, signal]) => ({ code, signal }));
   }
 
-  /** The newest line about `type`. */
+  /** Returns the latest line of the given type. */
   last(type) {
     return this.lines.findLast((line) => line.type === type);
   }
@@ -78,7 +78,7 @@ export class MemberProcess {
     this.child.stdin.write(`${command}\n`);
   }
 
-  /** Asks it to close; how it ended, or `undefined` when it had to be killed. */
+  /** Asks the member to close. Resolves to its exit status, or `undefined` if it had to be killed. */
   async close() {
     this.child.stdin.end();
     const timer = new AbortController();

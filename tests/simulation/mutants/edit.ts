@@ -1,5 +1,5 @@
 /**
- * Changes of a source text by the syntax of its functions.
+ * Syntax-aware edits of the functions in a source file.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import type { Change, Confusion, Omission, Replacement } from "./mutant.ts";
 
 type Declared = ts.FunctionDeclaration | ts.MethodDeclaration;
 
-/** The text with the function changed; undefined where it has no function of that name. */
+/** Returns the source with the change applied, or undefined if it has no function with that name. */
 export function edit(text: string, change: Change): string | undefined {
   const source = ts.createSourceFile("source.ts", text, ts.ScriptTarget.ESNext, true);
   const declared = declarationsIn(source).filter((node) => nameOf(node) === change.of);
@@ -67,7 +67,7 @@ function without(text: string, node: Declared, { of, without: names }: Omission)
   return text.slice(0, part!.getStart()) + substituteFor(part!) + text.slice(part!.end);
 }
 
-/** Whether a function can do without it. */
+/** Returns whether the node can be removed from a function. */
 function isPart(node: ts.Node): boolean {
   if (isOperand(node)) return true;
   if (ts.isIfStatement(node) || ts.isForOfStatement(node) || ts.isForStatement(node)) return true;
@@ -82,7 +82,7 @@ function isLogical(kind: ts.SyntaxKind): boolean {
   return kind === ts.SyntaxKind.AmpersandAmpersandToken || kind === ts.SyntaxKind.BarBarToken;
 }
 
-/** What stands where the part was: an operand that decides nothing, else nothing. */
+/** Returns the replacement for a removed node: a neutral operand, the `else` branch of an `if`, or a no-op. */
 function substituteFor(part: ts.Node): string {
   if (isOperand(part)) {
     const { operatorToken: { kind } } = part.parent as ts.BinaryExpression;

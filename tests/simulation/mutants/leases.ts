@@ -1,5 +1,5 @@
 /**
- * Bugs of candidates and leaders: terms, leases, and how the lead is left.
+ * Bugs in candidates and leaders: terms, leases and stepping down.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Bugs of membership: who is there, who is asked, and what is believed of others.
+ * Bugs in membership: liveness, probing and gossip.
  *
  * @module
  */
@@ -73,7 +73,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     bug: "a new process at an address is added before the old one was removed",
     changes: [
       { of: "markAlive", without: ["alive", "markDead"] },
-      // They have the same id, too.
+      // The two processes also share an id.
       { of: "markAlive", without: ["evict", "byId"] },
     ],
   },

@@ -1,5 +1,5 @@
 /**
- * Bugs of messages: what is said, kept for the next, written and read.
+ * Bugs in messages: contents, reuse, encoding and decoding.
  *
  * @module
  */

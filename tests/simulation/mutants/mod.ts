@@ -1,5 +1,5 @@
 /**
- * All bugs that are planted, one at a time.
+ * All mutants. They are planted one at a time.
  *
  * @module
  */

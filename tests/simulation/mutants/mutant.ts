@@ -1,32 +1,34 @@
 /**
- * What a mutant is: a bug that people make in such protocols, planted by the name of the function that has it. Files may be moved and
- * lines rewritten; a function that is renamed fails the mutant, instead of leaving it without effect.
+ * Defines mutants: typical protocol bugs, planted by function name.
+ *
+ * A mutant still applies after files move or lines change. Renaming its function makes it fail instead of silently
+ * having no effect.
  *
  * @module
  */
 
-/** Which function of the core or the wire. */
+/** Identifies a function in the core or the wire layer. */
 export interface Target {
-  /** Its name; a method's with its class, as `Pool.next`. */
+  /** The function's name. A method includes its class, as in `Pool.next`. */
   readonly of: string;
-  /** The end of its module's path without `.ts`, where several modules have a function of that name. */
+  /** A suffix of the module's path without `.ts`. Needed if several modules have a function with this name. */
   readonly in?: string;
 }
 
-/** What is called instead: with the function itself, then its arguments. */
+/** Replaces the function. The replacement receives the original function, followed by its arguments. */
 export interface Replacement extends Target {
   readonly instead: string;
 }
 
 /**
- * The function without the smallest part of it that mentions all these names: an operand of `&&` or `||`, an `if`, a statement, or a
- * property of a literal; of several the one that mentions the least else.
+ * Removes the smallest part of the function that mentions all these names. A part is an operand of `&&` or `||`, an
+ * `if`, a statement, or a property of a literal. If several match, the one with the fewest other names is removed.
  */
 export interface Omission extends Target {
   readonly without: readonly string[];
 }
 
-/** The function with one name in place of another, wherever it stands in it. */
+/** Replaces every occurrence of one name in the function with another. */
 export interface Confusion extends Target {
   readonly swap: readonly [name: string, other: string];
 }

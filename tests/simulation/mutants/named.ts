@@ -1,5 +1,5 @@
 /**
- * Bugs of named elections.
+ * Bugs in named elections.
  *
  * @module
  */

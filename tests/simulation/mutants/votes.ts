@@ -1,5 +1,5 @@
 /**
- * Bugs of voters: what they promise, to whom, and when they may again.
+ * Bugs in voters: what they promise, to which candidate, and when they may vote again.
  *
  * @module
  */

@@ -11,12 +11,12 @@ const READABLE = 4.5;
 
 const missing = await whyMissing();
 
-/** A test in a browser of its own, skipped by name where there is none. */
+/** Registers a test with its own browser. If none is available, skips the test and adds the reason to its name. */
 function browserTest(name: string, run: (browser: Browser) => Promise<void>): void {
   Deno.test({
     name: missing === undefined ? `browser: ${name}` : `browser: ${name} (skipped: ${missing})`,
     ignore: missing !== undefined,
-    // The driver keeps timers and pipes of its own beyond the browser that it ran.
+    // The driver's timers and pipes outlive the browser.
     sanitizeOps: false,
     sanitizeResources: false,
     async fn(): Promise<void> {
@@ -34,7 +34,7 @@ function headline(page: Page, pattern: RegExp): Promise<void> {
   return page.locator("#headline").filter({ hasText: pattern }).waitFor();
 }
 
-/** The name of the leader, once there is one other than `former`. */
+/** Waits for a leader other than `former` and returns its name. */
 async function leaderOf(page: Page, former = "nobody"): Promise<string> {
   const leading = page.locator("#headline").filter({ hasText: /^m\d leads$/ }).filter({ hasNotText: former });
   return (await leading.innerText()).slice(0, 2);
@@ -44,7 +44,7 @@ function cardOf(page: Page, id: string): Locator {
   return page.locator(".card").filter({ has: page.getByRole("heading", { name: id, exact: true }) });
 }
 
-/** Presses Tab until the button with this name has the focus; the order of the focus is what is tested. */
+/** Presses Tab until the named button has focus. This tests the focus order. */
 async function tabTo(page: Page, name: string, most: number): Promise<string[]> {
   const passed: string[] = [];
   for (let count = 0; count < most; count++) {
@@ -75,7 +75,7 @@ browserTest("the demo shows the new leader after a crash, by keyboard alone", as
     const second = await leaderOf(page, first);
     assertNotEquals(second, first);
     await page.locator("#announcement").filter({ hasText: `${second} leads. Away: ${first}.` }).waitFor();
-    // The same button, and it still has the focus.
+    // The same button must still have focus.
     assertEquals(await page.evaluate("document.activeElement.getAttribute('aria-label')"), `Start ${first}`);
     await page.keyboard.press("Enter");
     await cardOf(page, first).getByText(/^Follows m\d$/).waitFor();
@@ -140,7 +140,7 @@ browserTest("a recorded seed is played by keyboard, and shows who believed what"
   }
 });
 
-/** Two who lead at once, one of whom has a name that wants to be more than a name. */
+/** A story with two simultaneous leaders. One has a name that attempts HTML injection. */
 const HOSTILE = `<img src="x" onerror="document.title='owned'">`;
 const BROKEN: Story = {
   heading: { title: HOSTILE, detail: HOSTILE, timeout: 100, exclusive: true, observer: null },

@@ -1,12 +1,12 @@
 /**
- * A real browser for tests, where there is one.
+ * Provides a real browser for tests, if one is installed.
  *
  * @module
  */
 
 import type { Browser, Page } from "playwright-core";
 
-/** Where Chromium is, if its path is not told. */
+/** Paths to search for Chromium if none is configured. */
 const PLACES = [
   "/usr/bin/chromium",
   "/usr/bin/chromium-browser",
@@ -27,7 +27,7 @@ const FLAGS = [
 
 const LIMIT = 30_000;
 
-/** What a page has complained of, and what it has asked others for. */
+/** A page's errors and its requests to other origins. */
 export interface Trouble {
   readonly complaints: string[];
   readonly strangers: string[];
@@ -43,7 +43,7 @@ function find(): string | undefined {
   });
 }
 
-/** Why there is no browser here; undefined where there is one. */
+/** Returns the reason why no browser is available, or undefined if one is. */
 export async function whyMissing(): Promise<string | undefined> {
   if (find() === undefined) return `no Chromium in ${PLACES.join(", ")}, nor in ${VARIABLE}`;
   try {
@@ -78,7 +78,7 @@ export async function openPage(
   return { page, trouble };
 }
 
-/** Runs in the page: the contrast between the text of an element and what is behind it, as WCAG 2 counts it. */
+/** Runs in the page. Computes the WCAG 2 contrast ratio between an element's text and its background. */
 const CONTRAST = `(selector) => {
   const channels = (color) => color.match(/[\\d.]+/g).map(Number);
   const luminance = ([r, g, b]) => [r, g, b].map((value) => value / 255)
@@ -94,7 +94,7 @@ const CONTRAST = `(selector) => {
   return (light + 0.05) / (dark + 0.05);
 }`;
 
-/** The contrast of each element, the first that the selector finds. */
+/** Returns the contrast ratio of the first element that matches each selector. */
 export async function contrasts(page: Page, selectors: readonly string[]): Promise<Map<string, number>> {
   const found = new Map<string, number>();
   for (const selector of selectors) {
@@ -103,7 +103,7 @@ export async function contrasts(page: Page, selectors: readonly string[]): Promi
   return found;
 }
 
-/** How many pixels the page is wider than its window. */
+/** Returns the page's horizontal overflow in pixels. */
 export async function overflow(page: Page): Promise<number> {
   return Number(await page.evaluate("document.documentElement.scrollWidth - window.innerWidth"));
 }

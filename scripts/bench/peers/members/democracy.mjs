@@ -1,4 +1,4 @@
-/** democracy.js. It cannot be closed: whoever ends resigns, and its process is over. */
+/** democracy.js. It has no close method, so a member stops by resigning and exiting. */
 export function join({ index, ports, interval, timeout }, load) {
   const Democracy = load("democracy");
   const member = new Democracy({

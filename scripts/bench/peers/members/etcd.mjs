@@ -1,4 +1,4 @@
-/** An election in etcd, as etcd3 has it. */
+/** An etcd election through the etcd3 client. */
 export function join({ index, port, timeout }, load) {
   const { Etcd3 } = load("etcd3");
   const client = new Etcd3({ hosts: `http://127.0.0.1:${port}` });

@@ -1,13 +1,13 @@
 /**
- * A member of any system, in a process of its own: `member.mjs KIND SETTINGS`. It asks each millisecond whether it leads, tells each change as
- * a line of JSON, and does what it is told on standard input: `rest` ends the asking, `stop` ends the member in good order.
+ * Runs one member of any system: `member.mjs KIND SETTINGS`. It polls for leadership every millisecond and prints each
+ * change as a JSON line. It reads commands from stdin: `rest` stops polling, and `stop` shuts down gracefully.
  */
 
 import { createRequire } from "node:module";
 import process from "node:process";
 import { createInterface } from "node:readline";
 
-/** ms between two answers after which the process was stopped in between. */
+/** A longer gap between polls, in ms, means that the process was paused. */
 const ASLEEP = 500;
 
 const [kind, text] = process.argv.slice(2);

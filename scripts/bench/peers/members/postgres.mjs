@@ -1,4 +1,4 @@
-/** An advisory lock of a session in Postgres, asked for once an interval. */
+/** A Postgres session advisory lock, attempted once per interval. */
 export async function join({ port, interval }, load) {
   const { Client } = load("pg");
   let [client, held, ended] = [undefined, false, false];

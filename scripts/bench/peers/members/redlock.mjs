@@ -1,4 +1,4 @@
-/** A lock in Redis that is prolonged as long as it is held, as redlock's `using` does. */
+/** A Redis lock that is extended while held, as redlock's `using` does. */
 export function join({ timeout, interval, port }, load) {
   const { default: Redis } = load("ioredis");
   const { default: Redlock } = load("redlock");

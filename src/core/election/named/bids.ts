@@ -1,5 +1,5 @@
 /**
- * Standing in a named election, leading it and leaving it.
+ * Acquiring, holding and giving up leadership in named elections.
  *
  * @module
  */
@@ -23,7 +23,7 @@ import { countLease, isGranted, leanAnew, leave } from "./leases.ts";
 import { enrol, reviewLead } from "./rolls.ts";
 import type { Bid, Contest, SharedLease } from "./state.ts";
 
-/** Stands with that term; `succeeds` is the one released to this member, if any. */
+/** Starts a bid for `term`. `succeeds` is the term released to this member, if any. */
 export function bid(self: Election, contest: Contest, term: number, succeeds: TermId | undefined): void {
   const { named, ground: { now }, membership: { voters } } = self;
   const { election } = contest;
@@ -51,17 +51,20 @@ export function bid(self: Election, contest: Contest, term: number, succeeds: Te
   for (const { address } of voters.items) owe(self, address, made);
 }
 
-/** This voter has not granted the bid in its present epoch. */
+/** Records that the voter has not granted the bid in its current epoch. */
 export function owe({ named: { owed } }: Election, address: string, made: Bid): void {
   const known = owed.get(address);
   if (known === undefined) owed.set(address, new Set([made]));
   else known.add(made);
 }
 
-/** This member's own votes: for what it stands for, by the rules for everybody else. `isAnother`: it had promised itself something else until now. */
+/**
+ * Votes for this member's own bids, under the same rules as for peers. `isAnother` means that its promise to itself has
+ * been replaced.
+ */
 export function voteForOwn(self: Election, own: Support, promise: PromiseId, isAnother: boolean): void {
   const { named: { bids, fresh }, ground: { config } } = self;
-  // In steady state there is nothing to look for.
+  // `fresh` is empty in steady state, so nothing is scanned.
   const all = isAnother ? bids : fresh;
   for (const made of [...all]) {
     if (isGranted(self, made, config.address)) continue;
@@ -72,8 +75,8 @@ export function voteForOwn(self: Election, own: Support, promise: PromiseId, isA
 }
 
 /**
- * A voter has answered. `isAnother`: its promise is another than the one before, of which the votes are void, and are claimed again.
- * `promise` is undefined where the answer tells of none that counts.
+ * Counts a voter's answer. `isAnother` means that its promise has been replaced, so its earlier votes are void and must
+ * be claimed again. `promise` is undefined if the answer carries no valid promise.
  */
 export function countAnswer(
   self: Election,
@@ -110,7 +113,7 @@ function countVote(
 ): void {
   const made = self.named.contests.get(election)?.bid;
   if (made?.term !== term) {
-    // The voter would keep a vote of no use to anybody. Where this member never stood it has given none.
+    // Release the unused vote. There is none to release if this member never stood in the election.
     if (refusal === undefined && self.named.roll.entries.has(election)) {
       const released = { election, term, successor: undefined, unanswered: false };
       self.named.surrendered.push({ released, told: new Set([peer]) });
@@ -139,20 +142,20 @@ function countVote(
   else if (refusal === "forgotten" || refusal === "stale-term") standHigher(self, made);
 }
 
-/** A voter says what a term has to be above. */
+/** Records a term that a voter requires claims to exceed. */
 function learnTerm(self: Election, term: number): void {
   if (isAbsurd(self, term)) drop(self.ground, "absurd-term");
   else self.named.seenTerm = Math.max(self.named.seenTerm, term);
 }
 
-/** The next candidacy has a term that is above what this voter has promised: it need not wait long. */
+/** Retries after a short delay. The next term will exceed the one that the voter has promised. */
 function standHigher(self: Election, made: Bid): void {
   const { now, config, random } = self.ground;
   makeWay(self, made);
   made.contest.notBefore = now + config.interval * nextRandom(random);
 }
 
-/** Counts all leases anew: the voters may have changed. */
+/** Recounts all leases, because the voters may have changed. */
 export function recount(self: Election): void {
   const { named } = self;
   if (named.bids.size === 0) return;
@@ -168,7 +171,7 @@ function countAll(self: Election): void {
   for (const lease of self.named.leases) if (lease !== undefined) review(self, lease);
 }
 
-/** Counts a lease: those that lean on it take office, or leave it. */
+/** Recounts a lease. Its bids take or leave office accordingly. */
 function review(self: Election, lease: SharedLease): void {
   if (countLease(self, lease)) {
     for (const made of [...lease.newcomers]) {
@@ -182,7 +185,7 @@ function review(self: Election, lease: SharedLease): void {
   for (const made of [...lease.bids]) if (made.elected) vacate(self, made, "lease-expired", undefined);
 }
 
-/** Those that lead without the votes of a quorum lead no longer. */
+/** Steps down from elected bids that no longer have a quorum. */
 function endGroundless(self: Election, among: ReadonlySet<Bid>): void {
   for (const made of among) {
     if (made.elected && made.lease === undefined && self.named.bids.has(made)) {
@@ -191,7 +194,7 @@ function endGroundless(self: Election, among: ReadonlySet<Bid>): void {
   }
 }
 
-/** Where the view of an election is to find its deadline. */
+/** Points the election's view at the lease that holds its deadline. */
 function tellLease({ ground: { effects } }: Election, made: Bid, lease: SharedLease): void {
   if (made.told === lease) return;
   made.told = lease;
@@ -212,8 +215,8 @@ function takeOffice(self: Election, made: Bid, lease: SharedLease): void {
 }
 
 /**
- * Leaves office: the view is cleared first, then voters hear of it, and the heir is asked to claim. `isLeaving`: the farewell of this
- * member goes out in this step, and ends all of its votes.
+ * Steps down. Clears the view first, then notifies the voters and asks the successor to claim. `isLeaving` means that
+ * this step also sends the leave message, which releases all votes for this member.
  */
 export function vacate(
   self: Election,
@@ -235,7 +238,9 @@ export function vacate(
   else contest.heir = { boot: heir, released: { term, boot: config.boot }, until: now + config.interval };
 }
 
-/** Gives up a candidacy that reaches no quorum: soon again where others were in the way, else later and later. */
+/**
+ * Abandons a bid that missed the quorum. Retries soon if rivals held the votes, and backs off exponentially otherwise.
+ */
 export function abandon(self: Election, made: Bid): void {
   const { membership: { electorate }, ground: { config, now, random } } = self;
   const { contest } = made;
@@ -248,7 +253,7 @@ export function abandon(self: Election, made: Bid): void {
   contest.notBefore = now + wait * (isAnswered ? nextRandom(random) : 0.5 + nextRandom(random) / 2);
 }
 
-/** Ends a candidacy without fault: it may stand again at once. */
+/** Ends a candidacy without backoff. The member may stand again immediately. */
 export function makeWay(self: Election, made: Bid): void {
   if (!made.elected) end(self, made, undefined, false);
 }
@@ -272,7 +277,7 @@ function end(self: Election, made: Bid, heir: Boot | undefined, isLeaving: boole
   named.surrendered.push({ released: { election, term, successor: heir, unanswered: false }, told: heard });
 }
 
-/** Tells of all that was given up in this step, with as few messages as it takes. */
+/** Releases all terms given up in this step, in as few messages as possible. */
 export function tellSurrendered(self: Election): void {
   const { named } = self;
   if (named.surrendered.length === 0) return;
@@ -284,13 +289,13 @@ export function tellSurrendered(self: Election): void {
   }
 }
 
-/** Demotes first: called before anything else is looked at. */
+/** Ends the bids whose leases have expired. Runs before any input is processed. */
 export function endLapsedLeases(self: Election): void {
   const { named: { leases }, ground: { now, wall } } = self;
   for (const lease of leases) {
     if (lease === undefined || lease.deadline === -Infinity) continue;
     if (now < lease.deadline && wall < lease.wallDeadline) continue;
-    // The wall clock ran on while the monotonic clock did not: the machine slept, or somebody set its clock.
+    // If only the wall clock passed its deadline, the machine slept or its clock was set.
     const isOrdinary = now >= lease.deadline - WALL_GRAIN;
     for (const made of [...lease.bids]) {
       if (made.elected) vacate(self, made, isOrdinary ? "lease-expired" : "suspended", undefined);
@@ -299,7 +304,7 @@ export function endLapsedLeases(self: Election): void {
   }
 }
 
-/** Gives up the candidacies that have asked long enough, and those whose term could win after a newer one was forgotten. */
+/** Abandons bids that have timed out, or that are old enough to win after a newer term was forgotten. */
 export function endExhausted(self: Election): void {
   const { named, ground: { now } } = self;
   if (named.candidates === 0) return;
@@ -309,7 +314,7 @@ export function endExhausted(self: Election): void {
   }
 }
 
-/** When the next lease ends, or the next candidacy has asked long enough. */
+/** Returns when the next lease expires or pending bids must be checked for a timeout. */
 export function nextBidDue({ named, ground: { now, config } }: Election): number {
   let due = Infinity;
   for (const lease of named.leases) {
@@ -318,14 +323,14 @@ export function nextBidDue({ named, ground: { now, config } }: Election): number
   return named.candidates > 0 ? Math.min(due, now + config.interval) : due;
 }
 
-/** Whether the last requests to all voters have not prolonged every lease, or a candidate waits for votes. */
+/** Whether a bid awaits votes, or the last request to all voters has not yet renewed every lease. */
 export function awaitsAnswers({ named, asking, ground: { config } }: Election): boolean {
   if (named.candidates > 0) return true;
   const length = leaseLength(config.timeout, config.drift);
   return named.leases.some((lease) => lease !== undefined && lease.deadline < asking.askedAt + length);
 }
 
-/** Whether a voter owes an answer to the last request to all, or votes to candidates. */
+/** Whether a voter owes an answer to the last full round, or votes for pending bids. */
 export function owesAnswer(self: Election, { address, voter }: Peer): boolean {
   const { named, asking } = self;
   if (!voter || named.bids.size === 0) return false;
@@ -333,7 +338,7 @@ export function owesAnswer(self: Election, { address, voter }: Peer): boolean {
   return (backingOf(self, address)?.sentAt.now ?? -Infinity) < asking.askedAt;
 }
 
-/** The bid of this member in that election, if it leads it. */
+/** Returns this member's bid if it leads the election. */
 export function leadIn({ named: { contests } }: Election, election: ElectionName): Bid | undefined {
   const made = contests.get(election)?.bid;
   return made?.elected === true ? made : undefined;

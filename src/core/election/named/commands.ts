@@ -1,5 +1,5 @@
 /**
- * What the application says of named elections.
+ * Commands from the application for named elections.
  *
  * @module
  */
@@ -15,7 +15,7 @@ import { enrol, noteUnrest, reviewLead } from "./rolls.ts";
 import { heirOf, newContest, rankedRivals } from "./standing.ts";
 import type { Bid, Contest } from "./state.ts";
 
-/** Stands in an election from now on. */
+/** Enters an election as a candidate. */
 export function enter(self: Election, election: ElectionName, { byWeight, rebalances }: ContestTerms): void {
   const { named } = self;
   if (named.contests.has(election)) return;
@@ -26,7 +26,7 @@ export function enter(self: Election, election: ElectionName, { byWeight, rebala
   noteUnrest(self);
 }
 
-/** Hands the lead in an election over, and stands there no longer. */
+/** Hands over leadership of an election and stops standing in it. */
 export function withdrawFrom(self: Election, election: ElectionName): void {
   const { named } = self;
   const contest = named.contests.get(election);
@@ -39,7 +39,10 @@ export function withdrawFrom(self: Election, election: ElectionName): void {
   enrol(self, { election, stands: false, term: 0 });
 }
 
-/** Hands the lead in an election to another member, and stands aside for a while. Nothing happens when it does not lead there. */
+/**
+ * Hands leadership of an election to a peer and stands aside for a while. Does nothing if this member is not its
+ * leader.
+ */
 export function resignFrom(
   self: Election,
   election: ElectionName,
@@ -57,7 +60,7 @@ export function resignFrom(
   vacate(self, made, reason, heirOf(self, contest, rankedRivals(self), to)?.boot);
 }
 
-/** Why the lead in an election cannot be handed to the member with that id; undefined when it can. */
+/** Returns the reason why leadership of an election cannot be handed to member `id`, or undefined if it can. */
 export function obstacleIn(self: Election, election: ElectionName, id: string): string | undefined {
   const contest = self.named.contests.get(election);
   if (contest === undefined || heirOf(self, contest, rankedRivals(self), id) !== undefined) return undefined;
@@ -67,7 +70,9 @@ export function obstacleIn(self: Election, election: ElectionName, id: string): 
     : "no member of that id is alive";
 }
 
-/** Gives up all leads: to those that come next. Where this member leaves in this step its farewell says it for all of them. */
+/**
+ * Hands every leadership to the next in rank. If this member leaves in this step, its leave message releases them all.
+ */
 export function giveUpAll(self: Election, reason: ResignReason, isLeaving = false): void {
   giveUp(self, [...self.named.bids], reason, isLeaving);
   if (isLeaving) self.named.roll.told = self.named.roll.version;
@@ -91,12 +96,15 @@ function giveUp(self: Election, bids: readonly Bid[], reason: ResignReason, isLe
   }
 }
 
-/** Gives up what this member stands for and does not lead. */
+/** Ends all bids that have not won yet. */
 export function endCandidacies(self: Election): void {
   for (const made of [...self.named.bids]) makeWay(self, made);
 }
 
-/** Another token of an election has come to `term`: a leader of that term or an older one stands for a newer at once. */
+/**
+ * Handles an election's external token reaching `term`. A leader at or below that term immediately stands for a newer
+ * one.
+ */
 export function advanceTermIn(self: Election, election: ElectionName, term: number): void {
   self.named.seenTerm = Math.max(self.named.seenTerm, term);
   const contest = self.named.contests.get(election);
@@ -113,7 +121,7 @@ function standAnew(self: Election, contest: Contest, made: Bid): void {
   bid(self, contest, Math.max(self.seenTerm, self.named.seenTerm) + 1, undefined);
 }
 
-/** Leads on under a higher term: there are no votes to lose in a plain democracy. */
+/** Continues leading under a higher term. With quorum "none" there are no votes to lose. */
 export function advanceBid(self: Election, made: Bid, term: number): void {
   const { election, lease } = made;
   made.term = term;

@@ -1,6 +1,6 @@
 /**
- * Two leaders of one election, as plain democracy has them after a partition: the one that comes later in rank gives way, and the
- * other goes on under a term above both, so that its token fences the other's.
+ * Resolves two leaders of one election, which quorum "none" allows after a partition. The lower-ranked leader yields.
+ * The winner takes a term above both, so its token fences the loser's.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import { advanceBid } from "./commands.ts";
 import { precedes } from "./rank.ts";
 import { ownRank } from "./standing.ts";
 
-/** A peer has said which elections it leads. */
+/** Resolves conflicts in the elections that a peer reports leading. */
 export function settleDuels(self: Election, peer: Peer, entries: readonly RollEntry[]): void {
   if (self.ground.config.quorum !== "none" || !isTrusted(self.membership, peer)) return;
   const { boot, id, weight } = peer;

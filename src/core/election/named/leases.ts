@@ -1,6 +1,6 @@
 /**
- * Leases of named elections: one for each set of voters that have granted the same bids. A heartbeat's answer prolongs them all by
- * one deadline each, however many elections lean on them.
+ * Leases for named elections. Bids granted by the same set of voters share a lease. A heartbeat answer updates one
+ * deadline per lease, however many elections depend on it.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { type Election, isQuorum, quorum } from "../state.ts";
 import { backingOf } from "../asking.ts";
 import type { Bid, SharedLease } from "./state.ts";
 
-/** Finds the lease of a bid anew: its votes, or the promises that they lean on, have changed. */
+/** Reassigns a bid's lease after its votes, or the promises backing them, have changed. */
 export function leanAnew(self: Election, bid: Bid): void {
   const lease = leaseOf(self, votersOf(self, bid));
   if (lease === bid.lease) return;
@@ -22,7 +22,7 @@ export function leanAnew(self: Election, bid: Bid): void {
   lease?.newcomers.add(bid);
 }
 
-/** The bid leans on no lease any more. */
+/** Detaches the bid from its lease. */
 export function leave({ named }: Election, bid: Bid): void {
   const { lease } = bid;
   bid.lease = undefined;
@@ -32,7 +32,7 @@ export function leave({ named }: Election, bid: Bid): void {
   if (lease.bids.size === 0) named.leases[lease.slot] = undefined;
 }
 
-/** Counts a lease anew; whether it holds now. What has changed is told. */
+/** Recomputes a lease's deadline and emits any change. Returns whether the lease is valid. */
 export function countLease(self: Election, lease: SharedLease): boolean {
   const { ground: { now, wall, config, effects } } = self;
   const from = countedFrom(self, lease);
@@ -49,8 +49,8 @@ export function countLease(self: Election, lease: SharedLease): boolean {
 }
 
 /**
- * The process `from` leaves: votes that are in force at that moment count as long as the voter does, as in the default election. See
- * `keepVote`.
+ * Keeps the votes of the departing process `from`. Votes in force now count as long as the voter does, as in the
+ * default election. See `keepVote`.
  */
 export function keepVotes(self: Election, address: string, from: Boot): void {
   const { named: { leases }, ground: { now, wall, config } } = self;
@@ -60,13 +60,13 @@ export function keepVotes(self: Election, address: string, from: Boot): void {
   for (const lease of leases) if (lease?.voters.includes(address) === true) lease.kept.add(address);
 }
 
-/** Whether a voter's vote for the bid leans on the promise that it has given now. */
+/** Whether a voter's vote for the bid is backed by its current promise. */
 export function isGranted(self: Election, { granted }: Bid, address: string): boolean {
   const [vote, known] = [granted.get(address), backingOf(self, address)];
   return vote !== undefined && vote.boot === known?.boot && vote.epoch === known.epoch;
 }
 
-/** The voters whose votes for the bid count now, in order. */
+/** Returns the sorted addresses of the voters whose votes for the bid count now. */
 function votersOf(self: Election, bid: Bid): string[] {
   const addresses: string[] = [];
   for (const address of bid.granted.keys()) {
@@ -75,7 +75,7 @@ function votersOf(self: Election, bid: Bid): string[] {
   return addresses.sort();
 }
 
-/** The lease of so many voters; undefined where they are no quorum. */
+/** Finds or creates the lease for these voters. Returns undefined if they are not a quorum. */
 function leaseOf(self: Election, voters: readonly string[]): SharedLease | undefined {
   if (!isEnough(self, voters)) return undefined;
   const { named: { leases } } = self;
@@ -83,7 +83,8 @@ function leaseOf(self: Election, voters: readonly string[]): SharedLease | undef
   if (same !== undefined) return same;
   const free = leases.indexOf(undefined);
   const slot = free >= 0 ? free : leases.length;
-  // With many voters there are more sets than places: a bid may lean on any quorum among its voters, which is only earlier.
+  // Many voters can form more sets than there are slots. A bid may use the lease of any quorum among its voters, which
+  // can only expire earlier.
   if (slot >= LIMITS.leases) {
     return leases.find((lease) => lease !== undefined && leansOn(lease, voters) && isEnough(self, lease.voters));
   }
@@ -99,7 +100,7 @@ function leansOn(lease: SharedLease, voters: readonly string[]): boolean {
   return lease.voters.every((address) => voters.includes(address));
 }
 
-/** Whether a vote from that address counts, and among those that are named; undefined where it does not count. */
+/** Classifies the voter at `address` as listed (`"named"`) or leaving. Returns undefined if its vote does not count. */
 function countsAs({ membership, ground: { config } }: Election, address: string): "named" | "leaving" | undefined {
   if (address === config.address) return membership.electorate.votes ? "named" : undefined;
   const peer = membership.peers.get(address);
@@ -117,7 +118,7 @@ function isEnough(self: Election, addresses: readonly string[]): boolean {
   return isQuorum(self, named, all);
 }
 
-/** The send time that a lease counts from: that of a quorum of the voters that are named, and of all. */
+/** Returns the send time at which a lease starts. It needs a quorum of the listed voters and a quorum of all voters. */
 function countedFrom(self: Election, { voters, kept }: SharedLease): SendTime | undefined {
   const [named, all]: [SendTime[], SendTime[]] = [[], []];
   for (const address of voters) {

@@ -1,6 +1,6 @@
 /**
- * Who comes first in an election that is to be spread: rendezvous hashing (D. Thaler, C. Ravishankar, 1998). Each election has an
- * order of its own in which the members come, so that elections fall evenly on them, and few move when one comes or goes.
+ * Ranks members for spread elections by rendezvous hashing (D. Thaler, C. Ravishankar, 1998). Each election orders the
+ * members differently, so leaderships spread evenly and few move when a member joins or leaves.
  *
  * @module
  */
@@ -9,10 +9,10 @@ import type { Boot, ElectionName } from "../../message/message.ts";
 import { outranks } from "../rank.ts";
 import type { Contest } from "./state.ts";
 
-/** What the rank of a member in an election depends on. */
+/** The inputs to a member's rank in an election. */
 export interface Ranked {
   readonly boot: Boot;
-  /** Its id, or its address where no id was chosen. */
+  /** The member's id, or its address if no id was configured. */
   readonly key: string;
   readonly id: string;
   readonly weight: number;
@@ -25,7 +25,7 @@ export function precedes({ election, byWeight }: Contest, left: Ranked, right: R
   return first !== second ? first > second : left.id > right.id;
 }
 
-/** How much an election is drawn to a member: 32 bits that look random, the same for everybody who asks. */
+/** Returns a member's score for an election: 32 pseudorandom bits that every member computes identically. */
 export function affinity(election: ElectionName, key: string): number {
   return scramble(hashOf(election) ^ scramble(hashOf(key)));
 }
@@ -37,7 +37,7 @@ function hashOf(text: string): number {
   return hash;
 }
 
-/** The finalizer of MurmurHash3 (A. Appleby): each bit of the input changes half of the output's. */
+/** The MurmurHash3 finalizer (A. Appleby). Each input bit flips about half of the output bits. */
 function scramble(hash: number): number {
   let mixed = hash ^ hash >>> 16;
   mixed = Math.imul(mixed, 0x85ebca6b);

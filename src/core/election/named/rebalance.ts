@@ -1,5 +1,5 @@
 /**
- * Leads that move to the member that comes first in rank: once it has been healthy for a while, and a few at a time.
+ * Rebalancing. Leaderships move a few at a time to the top-ranked member, once it has been healthy for a while.
  *
  * @module
  */
@@ -12,16 +12,16 @@ import { precedes } from "./rank.ts";
 import { candidatesOf, ownRank, rankedRivals, type Rival } from "./standing.ts";
 import type { Bid } from "./state.ts";
 
-/** Timeouts for which a member must have been alive, and after which one that came and went before is trusted again. */
+/** Timeouts that a member must be alive before it receives leaderships. A flapping member waits `STEADY` timeouts. */
 const HEALTHY_AFTER = 2;
 const STEADY = 10;
 /**
- * Leads that move with each heartbeat: that part of those that have to, so many at least, and no more than an heir can stand for, to
- * which others move theirs at the same time.
+ * Leaderships moved per heartbeat: a fraction of those due, with a minimum and a maximum. The maximum leaves the
+ * successor room for the leaderships that other members move to it at the same time.
  */
 const PACE = { least: 8, part: 1 / 8, most: LIMITS.candidacies / 2 };
 
-/** Moves leads, if any have to move and it is time; to be called with each heartbeat. */
+/** Moves the leaderships that are due to move. Call it on every heartbeat. */
 export function considerRebalance(self: Election): void {
   const { named, ground: { now, config } } = self;
   if (now < named.rebalanceAt) return;
@@ -41,7 +41,10 @@ export function considerRebalance(self: Election): void {
   if (moves.length > most) named.rebalanceAt = Math.min(named.rebalanceAt, now + config.interval);
 }
 
-/** Gives a lead to the heir, or asks for that. What is asked for may take its time, and is asked for again later. */
+/**
+ * Hands a leadership to the successor, or asks the application to. The application may be slow, so the request is
+ * repeated later.
+ */
 function move(self: Election, made: Bid, { boot, id }: Rival): void {
   const { named, ground: { effects, now, config } } = self;
   if (made.contest.rebalances !== "asked") return vacate(self, made, "outweighed", boot);
@@ -49,7 +52,7 @@ function move(self: Election, made: Bid, { boot, id }: Rival): void {
   named.rebalanceAt = Math.min(named.rebalanceAt, now + STEADY * config.timeout);
 }
 
-/** The member that comes first in the election, if it is not this one. */
+/** Returns the top-ranked member of the election, or undefined if this member ranks first. */
 function firstBefore(self: Election, { contest }: Bid, others: readonly Rival[]): Rival | undefined {
   const own = ownRank(self);
   let first: Rival | undefined;
@@ -59,7 +62,10 @@ function firstBefore(self: Election, { contest }: Bid, others: readonly Rival[])
   return first;
 }
 
-/** When a member has been alive for long enough to be given leads; one that came and went more than once of late has to wait longer. */
+/**
+ * Returns when a peer will have been alive long enough to receive leaderships. A peer that recently left more than once
+ * waits longer.
+ */
 function healthyAt({ named: { departures }, ground: { config } }: Election, { peer, key }: Rival): number {
   const isUnsteady = (departures.get(key)?.length ?? 0) > 1 &&
     peer.aliveSince - departures.get(key)![0]! < STEADY * config.timeout;

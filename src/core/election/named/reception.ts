@@ -1,5 +1,5 @@
 /**
- * What others say of named elections.
+ * Handles incoming claims and releases for named elections.
  *
  * @module
  */
@@ -13,7 +13,9 @@ import { precedes } from "./rank.ts";
 import { noteReleased } from "./rolls.ts";
 import { ownRank } from "./standing.ts";
 
-/** Answers a claim by `vote`: a candidate makes way for one that comes before it, or leads. */
+/**
+ * Answers a claim by calling `vote`. A local candidate first yields to a claimant that outranks it or already leads.
+ */
 export function takeNamedClaim(self: Election, peer: Peer, claim: Claim, vote: () => Vote): Vote {
   const { named, voting } = self;
   named.seenTerm = Math.max(named.seenTerm, claim.term);
@@ -23,14 +25,14 @@ export function takeNamedClaim(self: Election, peer: Peer, claim: Claim, vote: (
     const key = named.rolls.get(boot)?.key;
     const prevails = claim.inOffice ||
       (key !== undefined && precedes(made.contest, { boot, key, id, weight }, ownRank(self)));
-    // Making way for a claim that is refused all the same would be the end of both.
+    // Yielding to a claim that is refused anyway would end both candidacies.
     const isWorthIt = claim.inOffice || claim.term > (voting.ballots.get(claim.election)?.promisedTerm ?? 0);
     if (prevails && isWorthIt) makeWay(self, made);
   }
   return vote();
 }
 
-/** A process has given a term back, and may have named another that is to claim at once. */
+/** Handles a released term. The release may name a successor that should claim immediately. */
 export function takeNamedRelease(
   self: Election,
   peer: Peer,

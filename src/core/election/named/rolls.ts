@@ -1,6 +1,6 @@
 /**
- * Who stands where, and who leads what: each member's own word, as a list that counts its changes. Who knows an older version
- * asks for what has changed since (Scuttlebutt: R. van Renesse et al., LADIS 2008).
+ * Rolls. Each member publishes a versioned list of the elections that it stands in and leads. A peer with an older
+ * version requests the changes since then (Scuttlebutt: R. van Renesse et al., LADIS 2008).
  *
  * @module
  */
@@ -19,12 +19,12 @@ import { isAbsurd } from "../leader.ts";
 import type { Election } from "../state.ts";
 import type { KnownLead, OwnRoll, PeerRoll } from "./state.ts";
 
-/** Part of an interval in which changes are told at most once. */
+/** Minimum time between two announcements of changes, as a fraction of the interval. */
 const TOGETHER = 1 / 40;
-/** Part of an interval after which what is missing is asked for once more. */
+/** Delay before missing changes are requested again, as a fraction of the interval. */
 const ASK_AGAIN = 0.5;
 
-/** What this member does in an election from now on. */
+/** Updates this member's roll entry for an election. */
 export function enrol({ named: { roll } }: Election, { election, stands, term }: RollEntry): void {
   const known = roll.entries.get(election);
   if (known?.stands === stands && known.term === term) return;
@@ -33,7 +33,10 @@ export function enrol({ named: { roll } }: Election, { election, stands, term }:
   forgetWithdrawals(roll);
 }
 
-/** Elections that this member left long ago are told no longer: what is left is told anew to those that have not heard of it. */
+/**
+ * Compacts the roll by dropping elections that this member has left. Peers that are behind receive the remaining
+ * entries again.
+ */
 function forgetWithdrawals(roll: OwnRoll): void {
   if (roll.entries.size <= 2 * LIMITS.elections) return;
   const left = [...roll.entries.values()].filter(({ stands, term }) => stands || term > 0);
@@ -45,8 +48,8 @@ function forgetWithdrawals(roll: OwnRoll): void {
 }
 
 /**
- * Tells all that hear this member in each interval what has changed; who misses it asks. What changes fast is told together: an
- * application stands in a thousand elections one by one.
+ * Sends roll changes to the peers that hear from this member every interval. A peer that misses them requests them.
+ * Rapid changes are batched, because an application may enter a thousand elections one by one.
  */
 export function tellChanges(self: Election): void {
   const { named: { roll }, ground: { now } } = self;
@@ -58,19 +61,19 @@ export function tellChanges(self: Election): void {
   for (const peer of audience(self.membership)) for (const message of rolls) send(self.membership, peer, message);
 }
 
-/** When changes are to be told; Infinity where there are none. */
+/** Returns when the next changes should be sent, or Infinity if there are none. */
 export function nextTelling({ named: { roll }, ground: { config } }: Election): number {
   return roll.version === roll.told ? Infinity : roll.toldAt + TOGETHER * config.interval;
 }
 
-/** Answers the question for what has changed. */
+/** Answers a request for the changes since version `known`. */
 export function answerRollCall(self: Election, peer: Peer, known: number): void {
   const { roll } = self.named;
   const since = known < roll.floor || known > roll.version ? 0 : known;
   for (const message of changesSince(self, since, LIMITS.rollPages)) send(self.membership, peer, message);
 }
 
-/** What has changed since that version, in as many messages at most. */
+/** Returns the changes after version `since`, in at most `most` messages. */
 function changesSince({ named: { roll }, ground: { config } }: Election, since: number, most: number): Roll[] {
   const rolls: Roll[] = [];
   const key = keyOf(config);
@@ -93,12 +96,12 @@ function changesSince({ named: { roll }, ground: { config } }: Election, since: 
   return rolls;
 }
 
-/** What a member's rank is computed from. */
+/** Returns the key that a member's rank is computed from. */
 export function keyOf({ rankKey, id }: Pick<MemberConfig, "rankKey" | "id">): string {
   return rankKey ?? id;
 }
 
-/** A peer has said which version of its roll is the newest. */
+/** Records the latest roll version that a peer advertises. */
 export function noteVersion(self: Election, peer: Peer, version: number): void {
   if (version === 0 || !isTrusted(self.membership, peer)) return;
   const roll = rollOf(self, peer.boot);
@@ -106,13 +109,13 @@ export function noteVersion(self: Election, peer: Peer, version: number): void {
   askForMore(self, peer, roll);
 }
 
-/** Takes what a peer says of itself, where nothing is missing before it. */
+/** Applies a peer's roll changes once all earlier changes have arrived. */
 export function takeRoll(self: Election, peer: Peer, message: Roll): void {
   if (!isTrusted(self.membership, peer)) return;
   const roll = rollOf(self, peer.boot);
   roll.newest = Math.max(roll.newest, message.through);
   if (message.since > roll.known) {
-    // Datagrams overtake each other.
+    // Datagrams can arrive out of order.
     if (roll.early.size < LIMITS.rollPages) roll.early.set(message.since, message);
   } else if (message.through > roll.known) {
     for (let next: Roll | undefined = message; next !== undefined;) {
@@ -133,7 +136,7 @@ function applyRoll(self: Election, roll: PeerRoll, { since, through, key, entrie
   if (since === 0) {
     for (const { election } of [...roll.entries.values()]) clear(self, roll, election);
   }
-  // Who leads is no reason for others to move.
+  // A change of leader alone does not trigger rebalancing.
   let isUnrest = false;
   for (const entry of entries) {
     isUnrest ||= roll.entries.get(entry.election)?.stands !== entry.stands;
@@ -181,7 +184,7 @@ function rollOf({ named: { rolls }, ground: { now } }: Election, boot: Boot): Pe
   return roll;
 }
 
-/** Forgets what those said that are gone. */
+/** Discards the rolls of removed peers. */
 export function forgetGone(self: Election): void {
   const { named: { rolls, departures }, membership: { byBoot }, ground: { now, config } } = self;
   for (const [boot, roll] of rolls) {
@@ -198,10 +201,10 @@ export function forgetGone(self: Election): void {
   }
 }
 
-/** Timeouts for which it is remembered that a member went. */
+/** How long a departure is remembered, in timeouts. */
 const MEMORY = 10;
 
-/** Members or their wishes have changed: leads may have to move, once that has settled. */
+/** Schedules a rebalance for when a change in members or candidates has settled. */
 export function noteUnrest(self: Election): void {
   const { named, ground: { now, config } } = self;
   named.rebalanceAt = now + config.timeout;
@@ -214,7 +217,7 @@ export function noteRankChange({ named, ground: { now, config } }: Election): vo
   named.rollChanges += 1;
 }
 
-/** A peer's lead in an election is over, as it has said otherwise than by its roll. */
+/** Records that a peer's leadership has ended, as reported by a release rather than its roll. */
 export function noteReleased(self: Election, boot: Boot, election: ElectionName, term: number): void {
   const roll = self.named.rolls.get(boot);
   const entry = roll?.entries.get(election);
@@ -223,12 +226,12 @@ export function noteReleased(self: Election, boot: Boot, election: ElectionName,
   reviewLead(self, election);
 }
 
-/** Finds out who leads an election: of those that say so, the one of the highest term. */
+/** Determines an election's leader: the member that reports leading with the highest term. */
 export function reviewLead(self: Election, election: ElectionName): void {
   const { named: { contests, open, rolls, leads }, membership: { byBoot }, ground: { config, now } } = self;
   const own = contests.get(election)?.bid;
   let lead: KnownLead | undefined = own?.elected === true ? { boot: config.boot, term: own.term } : undefined;
-  // A leader knows that it leads, whatever others said before. In plain democracy there may be two.
+  // A leader ignores what peers reported earlier, except with quorum "none", which allows two leaders.
   const others = lead === undefined || config.quorum === "none" ? rolls.values() : [];
   for (const { boot, entries } of others) {
     const term = byBoot.has(boot) ? entries.get(election)?.term ?? 0 : 0;
@@ -254,7 +257,7 @@ export function reviewLead(self: Election, election: ElectionName): void {
   self.ground.effects.push({ kind: "leader", election, leader: infoOf(self, lead) });
 }
 
-/** Who leads an election, with the token. */
+/** Returns an election's leader with its fencing token. */
 export function leaderIn(self: Election, election: ElectionName): LeaderInfo | undefined {
   return infoOf(self, self.named.leads.get(election));
 }

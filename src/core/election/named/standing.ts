@@ -1,5 +1,6 @@
 /**
- * When to stand in a named election: the member of rank r waits r intervals, so that the first wins without a fight.
+ * Decides when to stand in a named election. The member of rank r waits r intervals, so the top-ranked member wins
+ * uncontested.
  *
  * @module
  */
@@ -16,13 +17,13 @@ import { precedes, type Ranked } from "./rank.ts";
 import { enrol, forgetGone, keyOf, noteRankChange, noteUnrest } from "./rolls.ts";
 import type { Contest } from "./state.ts";
 
-/** Intervals that a member which is new has to say where it stands. */
+/** Intervals that a new member is given to report which elections it stands in. */
 const INTRODUCTION = 3;
 
-/** Others that would lead, with what their ranks are computed from. */
+/** An eligible peer and the inputs to its rank. */
 export type Rival = Ranked & { readonly peer: Peer };
 
-/** Stands where nobody leads, and everyone that comes first had the chance. */
+/** Stands in vacant elections once all higher-ranked members have had their chance. */
 export function considerNamed(self: Election): void {
   const { named, membership, ground: { now, config } } = self;
   if (membership.changes !== named.seenChanges) {
@@ -49,7 +50,10 @@ export function considerNamed(self: Election): void {
   if (named.candidates > 0) named.dueAt = Math.min(named.dueAt, now + config.interval);
 }
 
-/** A member that could not stand for a whole timeout begins anew: what failed before says nothing of the links that it has now. */
+/**
+ * Resets the backoff if this member could not stand for a full timeout. Earlier failures say nothing about its current
+ * links.
+ */
 function noteReadiness(self: Election): void {
   const { named, ground: { now, config } } = self;
   if (!mayStand(self)) {
@@ -68,8 +72,8 @@ function noteReadiness(self: Election): void {
 }
 
 /**
- * Those in which this member comes first come first: where many elections are vacant at once each member has as many candidacies as it
- * may with them, and candidates for the same elections would only keep the votes from each other.
+ * Stands in the elections that are due, starting with those in which this member ranks first. When many are vacant at
+ * once, these use up each member's candidacy limit. Competing for the same elections would only split the votes.
  */
 function standWhereDue(self: Election, readySince: number): void {
   const { named, ground: { now } } = self;
@@ -80,7 +84,7 @@ function standWhereDue(self: Election, readySince: number): void {
     const at = Math.max(standingAt(self, contest, others, readySince), heardFrom);
     if (now < at) named.dueAt = Math.min(named.dueAt, at);
     else if (contest.rank.before > 0) later.push(contest);
-    // One that is elected makes room, and all are looked at again.
+    // Each win frees a slot and triggers another pass.
     else if (named.candidates < named.window) stand(self, contest);
     else return;
   }
@@ -106,16 +110,16 @@ function standingAt(self: Election, contest: Contest, others: readonly Rival[], 
   if (isHeirKnown && heir.boot === config.boot) return Math.max(openSince, contest.retiredUntil);
   const before = rankIn(self, contest, others);
   const rank = isHeirKnown && self.membership.byBoot.has(heir.boot) ? Math.max(before, 1) : before;
-  // While the own vote is another's, a candidate would get in the way of those that have theirs.
+  // Wait while a peer holds this member's vote. Standing would obstruct candidates that have their own.
   const ballot = voting.ballots.get(election);
   const freeAt = ballot?.vote?.boot === config.boot ? -Infinity : forceEnds(self, ballot?.vote);
-  // Who comes first may have many to stand for, and gets through so many at a time.
+  // The top-ranked member may have many elections to stand in, and it handles them in batches.
   const crowd = rank > 0 ? self.named.open.size / self.named.window : 0;
   const inTurn = Math.max(openSince, readySince) + (waitOf(rank, contest.lot) + crowd) * turnOf(self);
   return Math.max(inTurn, notBefore, contest.retiredUntil, freeAt);
 }
 
-/** How many come before this member in an election: found out again when that may have changed. */
+/** Returns how many members outrank this one in an election. The result is cached until it may have changed. */
 function rankIn(self: Election, contest: Contest, others: readonly Rival[]): number {
   const { named, ground: { now, config } } = self;
   const { rank } = contest;
@@ -126,7 +130,7 @@ function rankIn(self: Election, contest: Contest, others: readonly Rival[]): num
   return before;
 }
 
-/** Members that are new have a moment to say where they stand; when it is over. */
+/** Returns the end of the grace period in which new members report their elections. */
 function introducedBy({ named: { rolls }, membership, ground: { config } }: Election): number {
   let by = -Infinity;
   for (const peer of membership.byBoot.values()) {
@@ -137,7 +141,7 @@ function introducedBy({ named: { rolls }, membership, ground: { config } }: Elec
   return by;
 }
 
-/** The members of {@linkcode rivals}, as they are ranked. */
+/** Returns the {@linkcode rivals} with the inputs to their ranks. */
 export function rankedRivals(self: Election): Rival[] {
   return rivals(self).flatMap((peer) => {
     const key = self.named.rolls.get(peer.boot)?.key;
@@ -145,17 +149,17 @@ export function rankedRivals(self: Election): Rival[] {
   });
 }
 
-/** Those of the members that stand in that election. */
+/** Returns the rivals that stand in the election. */
 export function candidatesOf({ named: { rolls } }: Election, { election }: Contest, others: readonly Rival[]): Rival[] {
   return others.filter(({ boot }) => rolls.get(boot)?.entries.get(election)?.stands === true);
 }
 
-/** What this member's own rank is computed from. */
+/** Returns the inputs to this member's rank. */
 export function ownRank({ ground: { config } }: Election): Ranked {
   return { boot: config.boot, key: keyOf(config), id: config.id, weight: config.weight };
 }
 
-/** Who would take a lead over at once: the first in rank that can, or the one of that id. */
+/** Returns a peer that can take over immediately: the highest-ranked one, or the one with `id` if given. */
 export function heirOf(self: Election, contest: Contest, others: readonly Rival[], id?: string): Peer | undefined {
   let first: Rival | undefined;
   for (const rival of candidatesOf(self, contest, others)) {
@@ -170,7 +174,7 @@ function mayStand(self: Election): boolean {
   return isEligible(self) && !isQuarantined(self) && reachesQuorum(self);
 }
 
-/** Those that resigned on request stand again. */
+/** Re-enters the elections that this member resigned from on request, once the wait is over. */
 function returnFromRetirement(self: Election): void {
   const { named, ground: { now } } = self;
   for (const contest of named.retired) {
@@ -183,7 +187,7 @@ function returnFromRetirement(self: Election): void {
   }
 }
 
-/** A contest in which this member begins to stand. */
+/** Creates the state for an election that this member enters. */
 export function newContest(self: Election, election: string, terms: Pick<Contest, "byWeight" | "rebalances">): Contest {
   return {
     ...{ ...terms, election, bid: undefined, openSince: undefined, lot: nextRandom(self.ground.random) },

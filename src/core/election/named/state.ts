@@ -1,5 +1,5 @@
 /**
- * Everything that one member remembers of the named elections: where it stands, who else does, and who leads what.
+ * A member's state for named elections: its own candidacies, its peers' candidacies and the known leaders.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import type { Peer } from "../../membership/peer.ts";
 import type { Boot, ElectionName, ReleasedTerm, Roll, RollEntry, TermId } from "../../message/message.ts";
 import type { PromiseId } from "../promise_id.ts";
 
-/** Named by the leader that released a term: comes first in rank until then. */
+/** The successor named by a leader that released its term. It ranks first until `until`. */
 export interface Heir {
   readonly boot: Boot;
   readonly released: TermId;
@@ -21,18 +21,18 @@ export interface Heir {
 export interface Contest extends ContestTerms {
   readonly election: ElectionName;
   bid: Bid | undefined;
-  /** Since when nobody leads, as far as this member knows. */
+  /** When the election became vacant, as far as this member knows. */
   openSince: number | undefined;
-  /** Drawn for each vacancy, from 0 up to, not including, 1. */
+  /** A random number in [0, 1), drawn when this member enters the election. */
   lot: number;
-  /** Does not stand before. */
+  /** The earliest time at which this member may stand. */
   notBefore: number;
-  /** Leaves the lead to others until then: it resigned on request. */
+  /** After resigning on request, this member does not stand until this time. */
   retiredUntil: number;
-  /** Candidacies in a row that no quorum answered. */
+  /** Consecutive candidacies that no quorum answered. */
   failures: number;
   heir: Heir | undefined;
-  /** How many come before this member, and when that was found out. */
+  /** The number of higher-ranked members, and when it was computed. */
   rank: { readonly before: number; readonly at: number; readonly changes: number };
 }
 
@@ -43,7 +43,7 @@ export interface Bid {
   term: number;
   readonly succeeds: TermId | undefined;
   readonly startedAt: number;
-  /** The promises that the votes for it lean on, by the voter's address. */
+  /** The promises that back its votes, by voter address. */
   readonly granted: Map<string, PromiseId>;
   /** The voters to which this term was ever claimed, with the sequence of the last request that did. */
   readonly claimed: Map<Peer, number>;
@@ -51,61 +51,61 @@ export interface Bid {
   readonly answered: Set<string>;
   elected: boolean;
   lease: SharedLease | undefined;
-  /** The lease that the application was told to look at. */
+  /** The lease that the application's view points to. */
   told: SharedLease | undefined;
 }
 
-/** A lease that all bids share which the same voters have granted: what prolongs it is written once. */
+/** A lease shared by all bids that the same voters granted, so a renewal is written only once. */
 export interface SharedLease {
-  /** Its place among the leases, and how often the place was taken before. */
+  /** The lease's slot, and a generation that distinguishes it from earlier leases in that slot. */
   readonly slot: number;
   readonly generation: number;
   /** The voters' addresses, sorted. */
   readonly voters: readonly string[];
   readonly bids: Set<Bid>;
-  /** Those of the bids that it was not counted for yet: in steady state nothing is done for each election. */
+  /** Bids added since the lease was last counted. Tracking them avoids per-election work in steady state. */
   readonly newcomers: Set<Bid>;
-  /** The addresses of voters that left while their votes were in force: they give them to nobody else. */
+  /** Addresses of voters that left while their votes were in force. No other candidate can get those votes. */
   readonly kept: Set<string>;
   deadline: number;
   wallDeadline: number;
 }
 
-/** What this member tells others of itself; see {@linkcode RollEntry}. */
+/** The roll that this member publishes. See {@linkcode RollEntry}. */
 export interface OwnRoll {
   version: number;
-  /** Withdrawals before this version were forgotten: who knows less is told everything. */
+  /** Withdrawals before this version were discarded. A peer with an older version gets the full roll. */
   floor: number;
-  /** What was told to everybody already, and when it was. */
+  /** The last version announced, and when. */
   told: number;
   toldAt: number;
-  /** In the order of the versions in which they changed last. */
+  /** Ordered by the version of each entry's last change. */
   readonly entries: Map<ElectionName, RollEntry & { readonly version: number }>;
 }
 
-/** What another process has told of itself. */
+/** The local copy of a peer's roll. */
 export interface PeerRoll {
   readonly boot: Boot;
-  /** Since when it is known to stand anywhere. */
+  /** When this member first learned that the peer stands in an election. */
   readonly since: number;
   key: string;
-  /** Known up to this version, and the newest that it has said to have. */
+  /** The version applied so far, and the newest version that the peer has advertised. */
   known: number;
   newest: number;
-  /** When it was last asked for what is missing. */
+  /** When missing changes were last requested. */
   askedAt: number;
-  /** What came before what it follows on, by the version that it follows on. */
+  /** Changes that arrived out of order, keyed by the version they follow. */
   readonly early: Map<number, Roll>;
   readonly entries: Map<ElectionName, RollEntry>;
 }
 
-/** Who leads an election, as far as this member knows. */
+/** An election's leader as known to this member. */
 export interface KnownLead {
   readonly boot: Boot;
   readonly term: number;
 }
 
-/** A term that was given up in this step, and whom to tell. */
+/** A term given up in this step, and the peers to notify. */
 export interface Surrender {
   readonly released: ReleasedTerm;
   readonly told: ReadonlySet<Peer>;
@@ -113,27 +113,30 @@ export interface Surrender {
 
 /** The named elections. Times are monotonic ms. */
 export interface Named {
-  /** Those in which this member stands. */
+  /** The elections that this member stands in. */
   readonly contests: Map<ElectionName, Contest>;
-  /** Those of them that nobody leads, and in which this member is no candidate. */
+  /** Contests with no leader and no bid from this member. */
   readonly open: Set<Contest>;
-  /** Those that this member leaves to others for a while. */
+  /** Contests that this member is sitting out for a while. */
   readonly retired: Set<Contest>;
   readonly bids: Set<Bid>;
   /** How many of the bids are not elected yet. */
   candidates: number;
   /** How many candidacies may wait at once. */
   window: number;
-  /** Bids whose claims have never gone out; and when the last ones did for the first time. */
+  /** Bids whose claims have not been sent yet, and when fresh claims were last sent. */
   readonly fresh: Set<Bid>;
   claimedAt: number;
-  /** The bids that a voter has not granted in its present epoch, by its address. */
+  /** The bids that each voter has not granted in its current epoch, by voter address. */
   readonly owed: Map<string, Set<Bid>>;
-  /** By their places; a place without bids is free. */
+  /** Indexed by slot. A slot without bids is free. */
   readonly leases: (SharedLease | undefined)[];
-  /** The highest term seen in any of them. It is none of the default election's: in plain democracy its leader would have to follow. */
+  /**
+   * The highest term seen in any named election. It is separate from the default election's, whose leader would
+   * otherwise have to keep up with it under quorum "none".
+   */
   seenTerm: number;
-  /** Counts the leases. */
+  /** Incremented for each new lease. */
   generation: number;
   readonly roll: OwnRoll;
   readonly rolls: Map<Boot, PeerRoll>;
@@ -141,24 +144,24 @@ export interface Named {
   surrendered: Surrender[];
   /** Whether something has happened that may let this member stand. */
   isDirty: boolean;
-  /** When it is to be looked at again whether this member stands. */
+  /** When to next check whether this member should stand. */
   dueAt: number;
-  /** Since when this member may stand, if it may; and since when it may not. */
+  /** When this member became able to stand, or unable to. */
   readySince: number | undefined;
   notReadySince: number | undefined;
-  /** Counts what others have said of where they stand. */
+  /** Counts changes to the peers' rolls. */
   rollChanges: number;
-  /** The members that had come and gone when these elections were last looked at. */
+  /** The value of `membership.changes` at the last review. */
   seenChanges: number;
   /** The same for changes of weight and eligibility. */
   seenRankChanges: number;
-  /** When leads may move to members that come first in rank; Infinity while none has to. */
+  /** When leaderships may next move to top-ranked members. Infinity if none needs to. */
   rebalanceAt: number;
-  /** When members were removed of late, by their keys of rank. */
+  /** Recent removal times, by rank key. */
   readonly departures: Map<string, number[]>;
 }
 
-/** What a member that has just started knows: nothing. */
+/** Creates the empty state of a newly started member. */
 export function createNamed(): Named {
   return {
     contests: new Map(),
