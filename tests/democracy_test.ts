@@ -247,7 +247,7 @@ Deno.test("leader() is the member itself as soon as it leads, in the handler of 
   assertEquals(seen, { id: democracy.id, source: democracy.source, token });
 });
 
-Deno.test("lead() wants a function, and says so at once", async () => {
+Deno.test("lead() refuses a non-function at once", async () => {
   await using democracy = new Democracy({
     source: "127.0.0.1:0",
     peers: ["127.0.0.1:1", "127.0.0.1:2"],
@@ -261,7 +261,7 @@ Deno.test("lead() wants a function, and says so at once", async () => {
   );
 });
 
-Deno.test("members with the same id, or with different secrets, are told to look at it", async () => {
+Deno.test("duplicate ids and mismatched secrets are reported", async () => {
   const [first = "", second = ""] = await freeAddresses(2);
   const warnings: string[] = [];
   const logger = { ...quiet, warn: (message: string): void => void warnings.push(message) };

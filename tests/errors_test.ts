@@ -32,7 +32,7 @@ Deno.test("errors keep class, code, message and stack on the way between threads
   }
 });
 
-Deno.test("whatever else is thrown becomes an Error", () => {
+Deno.test("any other thrown value becomes an Error", () => {
   const strange = errorFromData({ name: "__proto__", message: "x", stack: undefined });
   assertEquals([strange.constructor, strange.message], [Error, "x"]);
   assertEquals(errorFromData(errorToData("a string")).message, "a string");
@@ -40,7 +40,7 @@ Deno.test("whatever else is thrown becomes an Error", () => {
   assert(new BindError("above", { cause }).cause === cause);
 });
 
-Deno.test("values are described in short", () => {
+Deno.test("values are described briefly", () => {
   const table: readonly [unknown, string][] = [
     ["a\n", '"a\\n"'],
     ["x".repeat(81), `"${"x".repeat(80)}..."`],

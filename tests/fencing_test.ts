@@ -62,7 +62,7 @@ Deno.test("a leader whose token was taken stands again above it, and asks once m
   assertEquals(terms.length, 2);
 });
 
-Deno.test("where no token can be had the leader makes way, and tries again", async () => {
+Deno.test("a leader that cannot get a token yields, and retries", async () => {
   let tries = 0;
   const fencing = {
     mint({ term }: MintRequest): Promise<number> {
@@ -84,7 +84,7 @@ Deno.test("where no token can be had the leader makes way, and tries again", asy
   assertEquals(warnings.length, 2);
 });
 
-Deno.test("a token that arrives after the member was closed is of no use", async () => {
+Deno.test("a token that arrives after close is discarded", async () => {
   let asked: MintRequest | undefined;
   const fencing = {
     mint(request: MintRequest): Promise<number> {
@@ -110,7 +110,7 @@ Deno.test("fencing must be able to mint", () => {
   );
 });
 
-Deno.test("the gate tells nobody of a leadership that was over before it had its token", () => {
+Deno.test("the gate does not report a leadership that ended before its token arrived", () => {
   const asked: (number | null)[] = [];
   const gate = new MintGate("a", (term) => asked.push(term));
   const leads = { kind: "view", leading: true, term: 7, deadline: 1, wallDeadline: 1 } as const;
@@ -129,7 +129,7 @@ Deno.test("the gate tells nobody of a leadership that was over before it had its
   assertEquals(gate.minted(7, 7), [], "too late");
 });
 
-Deno.test("a token far ahead of the term is told in its place, and the term stays what it is", () => {
+Deno.test("a token far ahead of the term is reported, and leaves the term unchanged", () => {
   const gate = new MintGate("a", () => {});
   const leads = { kind: "view", leading: true, term: 7, deadline: 1, wallDeadline: 1 } as const;
   const own = { id: "a", source: "10.0.0.1:1", token: 7 };
@@ -148,7 +148,7 @@ Deno.test("a token far ahead of the term is told in its place, and the term stay
   assertEquals(gate.pass(resigned), [{ ...resigned, token: 9000 }]);
 });
 
-Deno.test("a token years ahead fences, and does not carry the terms of the cluster away", async () => {
+Deno.test("a token years ahead fences without inflating the cluster's terms", async () => {
   const tokens: number[] = [];
   let next = Date.now() + 40 * 365 * 86_400_000;
   const democracy = new Democracy({ ...options, fencing: { mint: () => Promise.resolve(next++) } });

@@ -86,7 +86,7 @@ Deno.test("the default logger writes to LogTape's category, whatever is in the m
   }
 });
 
-Deno.test("the console is a logger, and what lacks a level is none", () => {
+Deno.test("the console is a valid logger, and an object that lacks a level is not", () => {
   assertEquals(isLogger(console), true);
   assertEquals(isLogger(defaultLogger()), true);
   for (const value of [null, undefined, "console", {}, { debug() {}, info() {}, warn() {} }]) {
@@ -109,7 +109,7 @@ Deno.test("without a configured LogTape warnings and errors go to the console, a
   ]);
 });
 
-Deno.test("with a configured LogTape the console hears nothing, whatever becomes of the records", async () => {
+Deno.test("nothing goes to the console if LogTape is configured", async () => {
   const logger = defaultLogger();
   for (const loggers of [WANTED, UNWANTED]) {
     const printed = await withConsole(async () => {
@@ -149,7 +149,7 @@ Deno.test("a logger gets the details as well, and the console only these", async
   assertEquals(printed, ["warn: Cannot Error: why"]);
 });
 
-Deno.test("a console takes no message for a format", async () => {
+Deno.test("the console does not treat a message as a format string", async () => {
   const script = `
     import { journalOf } from ${JSON.stringify(new URL("../src/logger.ts", import.meta.url).href)};
     const journal = journalOf(console);
@@ -194,7 +194,7 @@ async function failToStart(prepare: (democracy: Democracy) => void, logger?: Log
   });
 }
 
-Deno.test("a start that fails is told on the console, once, where nobody would hear of it otherwise", async () => {
+Deno.test("a failed start is reported once on the console if nothing else would report it", async () => {
   const [line = "", ...others] = await failToStart(() => {});
   assertEquals(others, []);
   assert(
@@ -205,7 +205,7 @@ Deno.test("a start that fails is told on the console, once, where nobody would h
   assertEquals(line.includes("\n"), false, line);
 });
 
-Deno.test("who listens to the event error hears it there, by whichever way, and the console is silent", async () => {
+Deno.test("any kind of error listener receives the error, and the console stays silent", async () => {
   const heard: unknown[] = [];
   const listen: Record<string, (democracy: Democracy) => void> = {
     on: (democracy) => democracy.on("error", (error) => heard.push(error)),
@@ -221,7 +221,7 @@ Deno.test("who listens to the event error hears it there, by whichever way, and 
   assertEquals(silenced.length, 1, "a listener that is gone hears nothing");
 });
 
-Deno.test("a logger is told of a start that fails, also where somebody listens", async () => {
+Deno.test("a failed start is logged even if there is a listener", async () => {
   const logger = new StdLogger();
   assertEquals(await failToStart((democracy) => democracy.on("error", () => {}), logger), []);
   assertEquals(logger.printed.length, 1, logger.printed.join("\n"));
@@ -236,7 +236,7 @@ Deno.test("a logger is told of a start that fails, also where somebody listens",
  * reveals its configuration only through sinks.
  */
 for (const version of ["1", "2.3"]) {
-  Deno.test(`where another copy of LogTape is configured, ${version}, it gets the records and the console nothing`, async () => {
+  Deno.test(`another configured copy of LogTape, ${version}, gets the records instead of the console`, async () => {
     const { stdout, stderr } = await runDeno(`
       import { configure } from "npm:@logtape/logtape@~${version}";
       import { defaultLogger } from ${JSON.stringify(new URL("../src/logger.ts", import.meta.url).href)};

@@ -107,7 +107,7 @@ function complaints(): Complaint[] {
   );
 }
 
-Deno.test("an addition that is forgotten where it is needed does not compile", async (t) => {
+Deno.test("an incomplete addition does not compile", async (t) => {
   const found = complaints();
   for (const { file, to, wanted } of ADDITIONS) {
     await t.step(`to ${to} of ${file}`, () => {

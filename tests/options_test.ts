@@ -52,7 +52,7 @@ Deno.test("two options are enough, and the rest has its default", () => {
   logger.info("nobody has configured LogTape, so nobody sees this");
 });
 
-Deno.test("an option that is undefined is one that was left out", () => {
+Deno.test("an undefined option counts as omitted", () => {
   const names = [
     "advertise",
     "interval",
@@ -76,7 +76,7 @@ Deno.test("ids and weights of two members differ", () => {
   assertNotEquals(one.weight, two.weight);
 });
 
-Deno.test("settings survive the way to a worker", () => {
+Deno.test("settings survive transfer to a worker", () => {
   const { settings } = resolve({
     secret: ["a", "b"],
     channels: ["x", "x"],
@@ -87,7 +87,7 @@ Deno.test("settings survive the way to a worker", () => {
   assertEquals([settings.secrets, settings.channels], [["a", "b"], ["x"]]);
 });
 
-Deno.test("values at the edge are taken as they are", () => {
+Deno.test("boundary values are accepted unchanged", () => {
   const table: readonly [Record<string, unknown>, Partial<ReturnType<typeof resolve>["settings"]>][] = [
     [{ weight: 0 }, { weight: 0 }],
     [{ weight: -1.5 }, { weight: -1.5 }],
@@ -133,11 +133,11 @@ Deno.test("the cluster is as big as the distinct peers and self", () => {
   for (const [source, peers, size] of table) assertEquals(resolve({ source, peers }).settings.clusterSize, size);
 });
 
-Deno.test("a cluster size may be stated where one of the host names is self", () => {
+Deno.test("a cluster size may be given if one of the host names is self", () => {
   assertEquals(resolve({ peers: ["web-0:1", "web-1:1", "web-2:1"], clusterSize: 3 }).settings.clusterSize, 3);
 });
 
-Deno.test("signal, logger, discovery and worker come apart from the settings", () => {
+Deno.test("signal, logger, discovery and worker are separated from the settings", () => {
   const { signal } = new AbortController();
   const found = resolve({
     signal,
@@ -162,7 +162,7 @@ function refused(table: readonly Bad[]): void {
   }
 }
 
-Deno.test("options that are no object are refused", () => {
+Deno.test("non-object options are refused", () => {
   for (const [options, got] of [[undefined, "undefined"], [null, "null"], ["a:1", '"a:1"'], [[], "an empty array"]]) {
     const error = assertThrows(() => resolveOptions(options as unknown as Options), TypeError);
     assertEquals(error.message, `Cannot join: "options" must be an object, got ${got}`);
@@ -186,7 +186,7 @@ Deno.test("an unknown option is refused, with the one that was probably meant", 
   ]);
 });
 
-Deno.test("addresses of its own that a member cannot have are refused", () => {
+Deno.test("invalid local addresses are refused", () => {
   const like = "must be an address like 10.0.0.7:12345 or [fd00::7]:12345";
   const notName = "must be an IP address and a port, not a host name, because one socket has one address";
   const wildcard = (source: string) =>
@@ -227,7 +227,7 @@ Deno.test("addresses of its own that a member cannot have are refused", () => {
   ]);
 });
 
-Deno.test("peers that cannot be are refused", () => {
+Deno.test("invalid peers are refused", () => {
   const kind = '"peers" must be an array of addresses (empty for a cluster of one) or a discovery';
   refused([
     [{ peers: undefined }, TypeError, `${kind}, got undefined`],
@@ -285,7 +285,7 @@ Deno.test("a cluster size or quorum under which two could lead, or nobody, is re
   ]);
 });
 
-Deno.test("an identity that cannot be is refused", () => {
+Deno.test("an invalid identity is refused", () => {
   refused([
     [{ id: "" }, TypeError, '"id" must not be empty'],
     [{ id: 7 }, TypeError, '"id" must be a string, got 7'],
@@ -304,7 +304,7 @@ Deno.test("an identity that cannot be is refused", () => {
   ]);
 });
 
-Deno.test("durations that do not fit each other are refused", () => {
+Deno.test("inconsistent durations are refused", () => {
   const relation = (interval: number) =>
     `"timeout" must be at least 3 times "interval" (${interval}), so that a lost datagram costs nothing`;
   refused([
@@ -323,7 +323,7 @@ Deno.test("durations that do not fit each other are refused", () => {
   ]);
 });
 
-Deno.test("a secret that will not do is refused, and not shown", () => {
+Deno.test("an invalid secret is refused, and not shown", () => {
   const many = new Array(9).fill("hush");
   refused([
     [{ secret: "" }, TypeError, '"secret" must not be empty; leave it out to send unsealed datagrams'],
@@ -336,7 +336,7 @@ Deno.test("a secret that will not do is refused, and not shown", () => {
   ]);
 });
 
-Deno.test("messaging that will not do is refused", () => {
+Deno.test("invalid messaging options are refused", () => {
   refused([
     [{ channels: "news" }, TypeError, '"channels" must be an array of names, got "news"'],
     [{ channels: new Array(257).fill("a") }, RangeError, '"channels" must be at most 256 names, got 257'],
@@ -384,7 +384,7 @@ Deno.test("reserved and impossible channel names are refused", () => {
   assertThrows(() => resolve({ channels: ["x".repeat(129)] }), RangeError, "128 bytes");
 });
 
-Deno.test("values that fight back when shown are shown all the same", () => {
+Deno.test("values that resist formatting are still shown", () => {
   const hostile = {
     toString(): string {
       throw new Error("no");

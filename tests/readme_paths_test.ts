@@ -15,7 +15,7 @@ function chapter(title: string): string {
   return text.split("\n## ")[0]!;
 }
 
-Deno.test("the README names no file of the project that is not there", async () => {
+Deno.test("every project file that the README names exists", async () => {
   const paths = new Set(
     [...(await readChapters()).values()].join("\n").match(/(?<![\w/.-])(?:src|tests|scripts)\/[\w/.-]*\w/g),
   );
@@ -25,7 +25,7 @@ Deno.test("the README names no file of the project that is not there", async () 
   assertEquals(missing, [], "these paths of the README lead nowhere");
 });
 
-Deno.test("each promise names what holds it, and promises and limits take sixty lines at most", () => {
+Deno.test("each guarantee cites its evidence, and guarantees and limits take at most sixty lines", () => {
   const promises = chapter("Promises").split(/\n(?=\d+\. )/).slice(1).map((text) => text.split("\n\n")[0]!);
   assertEquals(promises.length, 8);
   for (const promise of promises) {

@@ -27,7 +27,7 @@ function counted(): {
   return { controller, count: () => count, most: () => most };
 }
 
-Deno.test("however many wait for a signal, it has one listener, and none when all were called off", () => {
+Deno.test("waiters share one listener per signal, which is removed when all have cancelled", () => {
   const { controller, count, most } = counted();
   const acted: number[] = [];
   const callOffs = Array.from({ length: 20 }, (_, index) => onAbort(controller.signal, () => acted.push(index)));
@@ -45,7 +45,7 @@ Deno.test("however many wait for a signal, it has one listener, and none when al
   assertEquals(acted, [100, 102, 103]);
 });
 
-Deno.test("twenty that wait for the lead with one signal are one listener, on the signal and on the member", async () => {
+Deno.test("twenty waiters for the lead share one listener on the signal and one on the member", async () => {
   const { controller, count, most } = counted();
   await using democracy = new Democracy({
     source: "127.0.0.1:0",

@@ -132,7 +132,7 @@ Deno.test("an absurdly long address is quoted in part", () => {
   );
 });
 
-Deno.test("what comes from the network has a canonical address or none, and never throws", () => {
+Deno.test("parsing an address from the network gives its canonical form or nothing, and never throws", () => {
   const table: readonly [string, string | undefined][] = [
     ["10.0.0.7:12345", "10.0.0.7:12345"],
     ["[::FFFF:10.0.0.7]:80", "10.0.0.7:80"],
@@ -162,7 +162,7 @@ Deno.test("a host as sockets and resolvers report it", () => {
   assertEquals(canonicalHost("localhost"), undefined);
 });
 
-Deno.test("wildcards and groups are told from addresses of one machine", () => {
+Deno.test("wildcard and multicast addresses are distinguished from unicast ones", () => {
   const of = (text: string) => parseAddress(text, { label: "source" });
   const shown = (text: string) => [isWildcard(of(text)), isUnicast(of(text))];
   for (const text of ["0.0.0.0:1", "[::]:1", "[0:0::0]:1"]) assertEquals(shown(text), [true, false], text);
@@ -172,7 +172,7 @@ Deno.test("wildcards and groups are told from addresses of one machine", () => {
   for (const text of ["10.0.0.7:1", "[::1]:1", "[fe80::1]:1", "web:1"]) assertEquals(shown(text), [false, true], text);
 });
 
-Deno.test("the port to be known by is the bound one where it was left open", () => {
+Deno.test("the advertised port defaults to the bound port", () => {
   assertEquals(advertisedAddress({ advertise: "10.0.0.7:0" }, "0.0.0.0:54321"), "10.0.0.7:54321");
   assertEquals(advertisedAddress({ advertise: "[fd00::7]:0" }, "[::]:54321"), "[fd00::7]:54321");
   assertEquals(advertisedAddress({ advertise: "10.0.0.7:10" }, "10.0.0.7:54321"), "10.0.0.7:10");

@@ -1,7 +1,7 @@
 import { assert } from "@std/assert";
 import { Backoff } from "../../src/base/backoff.ts";
 
-Deno.test("waits double up to the longest, and each is spread over its second half", () => {
+Deno.test("delays double up to the maximum, with jitter over their upper half", () => {
   for (let round = 0; round < 200; round++) {
     const backoff = new Backoff(100, 1000);
     for (const wait of [100, 200, 400, 800, 1000, 1000]) {
@@ -14,7 +14,7 @@ Deno.test("waits double up to the longest, and each is spread over its second ha
   }
 });
 
-Deno.test("what is asked for is waited for, even if that is longer than the longest", () => {
+Deno.test("a requested delay is honored even above the maximum", () => {
   const backoff = new Backoff(100, 1000);
   assert(backoff.next(5000) === 5000, "the server knows best");
   backoff.reset();

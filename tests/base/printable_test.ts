@@ -31,12 +31,12 @@ const UNPRINTABLE = [
   "half\udfff",
 ];
 
-Deno.test("what acts on a terminal, or is not seen, is not printable", () => {
+Deno.test("control and invisible characters are not printable", () => {
   for (const text of PRINTABLE) assert(isPrintable(text), JSON.stringify(text));
   for (const text of UNPRINTABLE) assert(!isPrintable(text), JSON.stringify(text));
 });
 
-Deno.test("escaped text is printable, printable text stays, and JSON means what it meant", () => {
+Deno.test("escaping makes text printable, and preserves printable text and the meaning of JSON", () => {
   for (const text of PRINTABLE) assertEquals(escapeUnprintable(text), text);
   assertEquals(escapeUnprintable("m1\x1b[2J\n\u{e0041}"), "m1\\u001b[2J\\u000a\\udb40\\udc41");
   const texts = fc.oneof(fc.string({ unit: "binary" }), fc.constantFrom(...UNPRINTABLE));
@@ -47,7 +47,7 @@ Deno.test("escaped text is printable, printable text stays, and JSON means what 
   }));
 });
 
-Deno.test("ids, names of clusters and channels, and of messages, must be printable", () => {
+Deno.test("ids and cluster, channel and message names must be printable", () => {
   const options: Options = { source: "127.0.0.1:0", peers: [], logger: quiet, broadcast: false };
   const democracy = new Democracy({ ...options, signal: AbortSignal.abort() });
   for (const text of UNPRINTABLE) {
@@ -73,7 +73,7 @@ Deno.test("ids, names of clusters and channels, and of messages, must be printab
   }
 });
 
-Deno.test("messages of the log show nothing raw, in words or not; details are left to the logger", () => {
+Deno.test("log messages are escaped; details are left to the logger", () => {
   const logged: unknown[][] = [];
   const method = (level: string) => (...args: unknown[]): void => void logged.push([level, ...args]);
   const logger: Logger = {

@@ -51,12 +51,12 @@ Deno.test("exec gives its command neither secret nor resign token, and its guard
   }
 });
 
-Deno.test("exec ends with 128 and the signal's number where a signal ended the command", async () => {
+Deno.test("exec exits with 128 plus the signal number if a signal killed the command", async () => {
   assertEnded(await runCli([...ALONE, "sh", "-c", "kill -TERM $$"]), 143);
   assertEnded(await runCli([...ALONE, "sh", "-c", "kill -KILL $$"]), 137);
 });
 
-Deno.test("exec ends with 127 where there is no such command, and with 126 where it cannot be run", async () => {
+Deno.test("exec exits with 127 if the command is missing, and 126 if it is not executable", async () => {
   const missing = await runCli([...ALONE, "no-such-command"]);
   assertEnded(missing, 127);
   assertStringIncludes(missing.stderr, 'Cannot run "no-such-command"');
@@ -78,13 +78,13 @@ Deno.test("signals pass through to the command, which decides", async () => {
   }
 });
 
-Deno.test("a signal that comes as soon as the command has begun is the command's, too", async () => {
+Deno.test("a signal right after the command starts reaches the command", async () => {
   // The command's parent is the guard. The guard's parent is the member, which receives the signal.
   const script = 'trap "exit 5" TERM; kill -TERM "$(ps -o ppid= -p "$PPID" | tr -d " ")"; while :; do sleep 0.05; done';
   for (let time = 0; time < 4; time++) assertEnded(await runCli([...ALONE, "sh", "-c", script]), 5);
 });
 
-Deno.test("exec leaves nothing of the command behind, also what that put into the background", async () => {
+Deno.test("exec leaves no process behind, including background ones", async () => {
   const run = await runCli([...ALONE, "sh", "-c", "sleep 60 & echo $!"]);
   assertEnded(run, 0);
   const pid = Number(run.stdout);
@@ -98,7 +98,7 @@ Deno.test("exec leaves nothing of the command behind, also what that put into th
   });
 });
 
-Deno.test("exec that waits for the lead ends on a signal, and has not run the command", async () => {
+Deno.test("a signal ends a waiting exec without running the command", async () => {
   const command = new Command(["exec", "--eligible=false", ...ALONE.slice(1), "echo", "never"]);
   try {
     await until("it waits", () => command.stderr.includes("Waiting for the lead"), 20_000);

@@ -20,7 +20,7 @@ Deno.test("--help names the commands, and each has examples", async () => {
   }
 });
 
-Deno.test("mistakes end with 2, and say what was meant or missing", async () => {
+Deno.test("usage errors exit with 2, and suggest a fix", async () => {
   const cases: readonly (readonly [readonly string[], string])[] = [
     [["joim"], "(Did you mean join?)"],
     [["join", "--peer", "a:1"], "(Did you mean --peers?)"],
@@ -46,7 +46,7 @@ Deno.test("mistakes end with 2, and say what was meant or missing", async () => 
   }
 });
 
-Deno.test("join prints a JSON object a line in a pipe, and leaves on SIGTERM", async () => {
+Deno.test("join prints JSON lines to a pipe, and leaves on SIGTERM", async () => {
   const command = new Command(["join", ...ALONE, "--id", "m0"]);
   try {
     await until("it leads", () => command.events().some(({ type }) => type === "leader"), 20_000);
@@ -65,7 +65,7 @@ Deno.test("join prints a JSON object a line in a pipe, and leaves on SIGTERM", a
   }
 });
 
-Deno.test("join prints lines for people when asked to", async () => {
+Deno.test("join prints human-readable lines on request", async () => {
   const command = new Command(["join", ...ALONE, "--id", "m0", "--format", "text"]);
   try {
     await until("it leads", () => command.stdout.includes("this member leads with token"), 20_000);
@@ -121,7 +121,7 @@ Deno.test("sidecar understands the leader-elector sidecar's flags, and status as
   }
 });
 
-Deno.test("a sidecar that ends tells those who read its events that it leads no longer", async () => {
+Deno.test("an exiting sidecar reports its resignation to event readers", async () => {
   const command = new Command(["sidecar", ...ALONE, "--http", "127.0.0.1:0"]);
   try {
     await until("it leads", () => command.events().some(({ type }) => type === "elected"), 20_000);
@@ -138,7 +138,7 @@ Deno.test("a sidecar that ends tells those who read its events that it leads no 
   }
 });
 
-Deno.test("an address that is in use ends the program with 1, and says so once", async () => {
+Deno.test("an address in use is reported once, with exit code 1", async () => {
   const first = new Command(["join", ...ALONE, "--http", "127.0.0.1:0"]);
   try {
     await until("it has joined", () => first.events().some(({ type }) => type === "joined"), 20_000);
@@ -157,12 +157,12 @@ Deno.test("an address that is in use ends the program with 1, and says so once",
   }
 });
 
-Deno.test("--version is that of the package", async () => {
+Deno.test("--version prints the package version", async () => {
   const { version } = JSON.parse(await Deno.readTextFile(new URL("../../deno.json", import.meta.url)));
   assertEquals(await runCli(["--version"]), { code: 0, stdout: `${version}\n`, stderr: "" });
 });
 
-Deno.test("shells are helped to complete commands, flags and choices", async () => {
+Deno.test("shell completion covers commands, flags and choices", async () => {
   const completions = async (...words: string[]): Promise<string[]> =>
     (await runCli(["complete", "--", ...words])).stdout.split("\n").map((line) => line.split("\t", 1).join());
   assertEquals((await completions("ma")).slice(0, 1), ["manifests"]);
@@ -175,7 +175,7 @@ Deno.test("shells are helped to complete commands, flags and choices", async () 
   }
 });
 
-Deno.test("a secret comes from a flag, a variable or a file, and a short one is warned of", async () => {
+Deno.test("a secret comes from a flag, a variable or a file, and a short one causes a warning", async () => {
   const path = await Deno.makeTempFile({ prefix: "democracy_" });
   const member = ["exec", "--source", "127.0.0.1:0", "--peers", "", "--interval", "50ms", "--timeout", "1s"];
   const run = (flags: readonly string[], environment?: Record<string, string>) =>
@@ -203,7 +203,7 @@ Deno.test("a secret comes from a flag, a variable or a file, and a short one is 
   }
 });
 
-Deno.test("a program that imports the command line is not the command line, nor is a worker, and a link to it is", async () => {
+Deno.test("the CLI runs through a link, but not when imported or in a worker", async () => {
   const folder = await Deno.makeTempDir({ prefix: "democracy_cli_" });
   const entry = fileURLToPath(new URL("../../src/cli/mod.ts", import.meta.url));
   const map = fileURLToPath(new URL("../npm_only.import_map.json", import.meta.url));

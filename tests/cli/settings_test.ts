@@ -22,7 +22,7 @@ async function withFile(content: string, test: (path: string) => Promise<void>):
   }
 }
 
-Deno.test("flags come before variables, and these before the file", async () => {
+Deno.test("flags override variables, which override the file", async () => {
   await withFile("timeout: 10s\ninterval: 300\nweight: 3\npeers: [a:1, b:2]\ngrace: 1s\n", async (path) => {
     const flags = { config: path, timeout: "2s" };
     const environment = {
@@ -49,7 +49,7 @@ Deno.test("a file may be JSON, or empty", async () => {
   await withFile("", async (config) => assertEquals(await readSettings(MEMBER_SETTINGS, { config }, {}), {}));
 });
 
-Deno.test("a file that is wrong is named, and so is what is wrong in it", async () => {
+Deno.test("an invalid file is reported with its name and the problem", async () => {
   await withFile("timout: 10s", async (config) => {
     const error = await assertRejects(
       () => readSettings(MEMBER_SETTINGS, { config }, {}),
@@ -92,7 +92,7 @@ Deno.test("a file that is wrong is named, and so is what is wrong in it", async 
   await assertRejects(() => readSettings(MEMBER_SETTINGS, { config: "/none/such" }, {}), UsageError, "ENOENT");
 });
 
-Deno.test("a file that cannot be read quotes nothing of what stands in it, and prints no warning", async () => {
+Deno.test("an unreadable file is not quoted, and causes no warning", async () => {
   const broken: readonly string[] = [
     "secret: hunter2: x",
     "secret: @hunter2",
@@ -139,7 +139,7 @@ Deno.test("a file that cannot be read quotes nothing of what stands in it, and p
   });
 });
 
-Deno.test("the variables that are secret are those whose values no message may tell, and the name of the file", () => {
+Deno.test("the secret variables are the redacted settings and the file name", () => {
   assertEquals(SECRET_VARIABLES, ["DEMOCRACY_SECRET", "DEMOCRACY_SECRET_FILE", "DEMOCRACY_RESIGN_TOKEN"]);
 });
 
@@ -150,7 +150,7 @@ Deno.test("the flag and the variable follow from the name", () => {
   ]);
 });
 
-Deno.test("a variable that is misspelt is told, and those of others are let be", () => {
+Deno.test("a misspelled variable is reported, and unrelated ones are ignored", () => {
   assertEquals(misspeltVariables({ DEMOCRACY_INTERVALL: "5", DEMOCRACY_PEER: "", DEMOCRACY_INTERVAL: "5" }), [
     "DEMOCRACY_INTERVALL is no setting; did you mean DEMOCRACY_INTERVAL?",
     "DEMOCRACY_PEER is no setting; did you mean DEMOCRACY_PEERS?",

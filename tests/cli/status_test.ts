@@ -15,7 +15,7 @@ const HOSTILE = {
   members: [{ id: "m1\r*", source: "\u2028", weight: 1, eligible: true, voter: true, leader: true }],
 };
 
-Deno.test("status shows nothing raw of what it is answered", async () => {
+Deno.test("status escapes the response", async () => {
   const { address, close } = await listen(() => Response.json(HOSTILE), { host: "127.0.0.1", port: 0 });
   try {
     const text = await runCli(["status", address]);
@@ -31,7 +31,7 @@ Deno.test("status shows nothing raw of what it is answered", async () => {
   }
 });
 
-Deno.test("status shows nothing raw of what an error quotes", async () => {
+Deno.test("status escapes text quoted in errors", async () => {
   const { address, close } = await listen(() => new Response("\x1b[2J\u202e\n\n"), { host: "127.0.0.1", port: 0 });
   try {
     const { code, stderr } = await runCli(["status", address]);

@@ -23,7 +23,7 @@ Deno.test("a grace period that does not fit is refused, and the message says wha
   assertThrows(() => timingOf({ interval: 400, timeout: 1000 }), RangeError, "choose a longer timeout");
 });
 
-Deno.test("of a lease is left what the stricter clock says", () => {
+Deno.test("the stricter clock determines the remaining lease", () => {
   const lease = { until: 1000, wallUntil: 50_000 };
   assertEquals(leftOf(lease, 400, 49_000), 600);
   assertEquals(leftOf(lease, 400, 49_900), 100);

@@ -29,7 +29,7 @@ Deno.test("durations are read as Go's flags and as plain ms", () => {
   }
 });
 
-Deno.test("other values say what they should have been", () => {
+Deno.test("other invalid values are reported with the expected form", () => {
   assertEquals([parseBoolean("yes", "--once"), parseBoolean("FALSE", "--once")], [true, false]);
   assertThrows(() => parseBoolean("maybe", "--once"), UsageError, '--once must be true or false, got "maybe"');
   assertEquals(parseNumber("1.5", "--weight"), 1.5);
@@ -42,7 +42,7 @@ Deno.test("other values say what they should have been", () => {
   assertEquals([parseQuorum("3", "q"), parseQuorum("none", "q")], [3, "none"]);
 });
 
-Deno.test("a file has other types than text, and those that are wrong are told", () => {
+Deno.test("a file may hold non-string values, and wrong types are reported", () => {
   assertEquals([parseDuration(500, "t"), parseNumber(3, "n"), parseQuorum(3, "q")], [500, 3, 3]);
   assertEquals([parseBoolean(false, "b"), parseBroadcast(false, "b"), parseLease(true, "l")], [false, false, true]);
   assertEquals([parseBroadcast("false", "b"), parseLease("false", "l"), parseLease("jobs", "l")], [
@@ -68,7 +68,7 @@ Deno.test("a file has other types than text, and those that are wrong are told",
   for (const parse of wrong) assertThrows(parse, UsageError, "x must be ");
 });
 
-Deno.test("no message tells a secret", () => {
+Deno.test("no message reveals a secret", () => {
   for (const parse of [parseSecret, parseSecrets]) {
     const error = assertThrows(() => parse(12345, "secret"), UsageError, "secret must be text");
     assertEquals(error.message.includes("12345"), false);

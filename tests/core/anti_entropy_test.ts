@@ -52,7 +52,7 @@ Deno.test("pages hold all members in the order of their addresses, each within t
   }
 });
 
-Deno.test("a page tells who is dead and who has left, and nothing of who never was there", () => {
+Deno.test("a page lists dead and departed members, but not those never seen", () => {
   const [teller, gone, left, never] = [puppetOf(2), puppetOf(3), puppetOf(4), puppetOf(5)];
   const solo = new Solo([teller, gone, left, never], { eligible: false });
   never.answers = false;
@@ -68,7 +68,7 @@ Deno.test("a page tells who is dead and who has left, and nothing of who never w
   assertEquals(told, ["alive false", "dead false", "dead true"]);
 });
 
-Deno.test("whatever a page is asked to begin behind, it is answered by one page", () => {
+Deno.test("a request with any cursor gets exactly one page", () => {
   const { solo, teller } = pair();
   for (const after of ["", "~", "10.0.0.2:7000", "10.0.0.", "\u0000"]) {
     const effects = solo.packet(teller, { kind: "pull", withMetadata: false, after });
@@ -88,13 +88,13 @@ Deno.test("a new member reads everything at once, page by page from whoever answ
   assertEquals(solo.ids, ["m2", "m60", "m61", "m62", "m63"]);
 });
 
-Deno.test("a page that does not come is asked for again with the next heartbeat", () => {
+Deno.test("a missing page is requested again with the next heartbeat", () => {
   const { solo } = pair();
   solo.advance(0);
   for (let beat = 0; beat < 3; beat++) assertEquals(pulls(solo.advance(INTERVAL)).length, 1);
 });
 
-Deno.test("a page that was not asked for is dropped, and so is one that leads backwards or comes twice", () => {
+Deno.test("unsolicited, backward and duplicate pages are dropped", () => {
   const { solo, teller, page } = pair();
   const rumors: Rumor[] = [alive(puppetOf(60))];
   const isDropped = (effects: Effect[]): boolean => ofKind(effects, "dropped").length === 1 && solo.ids.length === 1;
@@ -117,7 +117,7 @@ Deno.test("a stranger is not asked for pages", () => {
   assertEquals(pulls(solo.advance(3 * PASS * TIMEOUT)), []);
 });
 
-Deno.test("the dead of a page are a reason to look, and no more", () => {
+Deno.test("a member that a page lists as dead is only probed", () => {
   const { solo, page } = pair();
   const other = puppetOf(3);
   solo.puppets.push(other);
@@ -135,7 +135,7 @@ Deno.test("the dead of a page are a reason to look, and no more", () => {
   assert(told.every(({ message }) => message.gossip?.rumors.every(({ kind }) => kind === "alive") ?? true));
 });
 
-Deno.test("a member that has left by a page is asked, and gone if it does not answer", () => {
+Deno.test("a member that a page lists as departed is probed, and removed if silent", () => {
   const { solo, page } = pair();
   const other = puppetOf(3, { answers: false });
   solo.advance(0);
@@ -160,7 +160,7 @@ Deno.test("all pages are read once in ten timeouts, however many they are", () =
   }
 });
 
-Deno.test("who comes back from the dead is asked for all it knows, once in a while", () => {
+Deno.test("a member that returns from the dead triggers a rate-limited full sync", () => {
   const { solo, teller, page } = pair();
   solo.advance(INTERVAL);
   page({});
@@ -199,7 +199,7 @@ Deno.test("after a partition of twelve everybody sees everybody again, and follo
   assertEquals(cluster.since(healed).filter((what) => what.startsWith("removed")), [], "nobody is lost again");
 });
 
-Deno.test("twelve strangers with a secret, of whom each was told of one, find each other", () => {
+Deno.test("twelve strangers with a secret and one seed peer each find each other", () => {
   const cluster = new Cluster(TWELVE, { sealed: true, quorum: "none" });
   cluster.start();
   for (let n = 1; n <= 12; n++) {

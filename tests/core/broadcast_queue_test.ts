@@ -26,7 +26,7 @@ function told(rumors: readonly Rumor[]): string {
   return rumors.map(({ kind, address }) => `${kind} ${address.slice(7, -5)}`).join(", ");
 }
 
-Deno.test("the rumors that were told the fewest times come first", () => {
+Deno.test("the least transmitted rumors come first", () => {
   const mill = new BroadcastQueue();
   mill.spread(dead(1));
   mill.spread(dead(2));
@@ -37,7 +37,7 @@ Deno.test("the rumors that were told the fewest times come first", () => {
   assertEquals(told(mill.take(LEAST_RUMOR_BYTES, 9)), "dead 3", "it was told once, the others twice");
 });
 
-Deno.test("a rumor is told as often as the limit says, and then no more", () => {
+Deno.test("a rumor is transmitted up to the limit", () => {
   const mill = new BroadcastQueue();
   mill.spread(dead(1));
   for (let time = 0; time < 4; time++) assertEquals(told(mill.take(PLENTY, 4)), "dead 1");
@@ -45,7 +45,7 @@ Deno.test("a rumor is told as often as the limit says, and then no more", () => 
   assertEquals(mill.size, 0);
 });
 
-Deno.test("what is told in vain does not count as told", () => {
+Deno.test("a transmission marked as futile does not count", () => {
   const mill = new BroadcastQueue();
   mill.spread(dead(1));
   for (let time = 0; time < 9; time++) assertEquals(told(mill.take(PLENTY, 2, true)), "dead 1");
@@ -53,7 +53,7 @@ Deno.test("what is told in vain does not count as told", () => {
   assertEquals(mill.size, 0);
 });
 
-Deno.test("a limit that has fallen below how often a rumor was told ends it", () => {
+Deno.test("a rumor is retired when the limit falls below its transmit count", () => {
   const mill = new BroadcastQueue();
   mill.spread(dead(1));
   for (let time = 0; time < 6; time++) mill.take(PLENTY, 12);
@@ -61,7 +61,7 @@ Deno.test("a limit that has fallen below how often a rumor was told ends it", ()
   assertEquals(mill.size, 0);
 });
 
-Deno.test("no more is told than there is room for, and what is too long lets shorter ones pass", () => {
+Deno.test("rumors fit the available space, and a long one does not block shorter ones", () => {
   const mill = new BroadcastQueue();
   mill.spread(alive(1, "a".repeat(100)));
   mill.spread(dead(2));
@@ -71,7 +71,7 @@ Deno.test("no more is told than there is room for, and what is too long lets sho
   assertEquals(told(mill.take(bytesOf(alive(1, "a".repeat(100))), 9)), "alive 1");
 });
 
-Deno.test("of each member only the newest rumor is told, from the start", () => {
+Deno.test("a newer rumor about a member replaces the older one and resets the count", () => {
   const mill = new BroadcastQueue();
   mill.spread(alive(1));
   mill.take(PLENTY, 9);
@@ -84,7 +84,7 @@ Deno.test("of each member only the newest rumor is told, from the start", () => 
   assertEquals(mill.take(PLENTY, 9), []);
 });
 
-Deno.test("a rumor counts as the bytes it takes on the wire, whatever its id is written in", () => {
+Deno.test("a rumor is measured in wire bytes, whatever characters its id has", () => {
   const long = alive(1, "aé€𝄞".repeat(10));
   const utf8 = new TextEncoder().encode(long.id).length;
   assertEquals(bytesOf(long) - bytesOf(alive(1, "")), utf8);
@@ -97,7 +97,7 @@ const anyRumor = fc.tuple(fc.constantFrom(dead, suspect, alive), fc.integer({ mi
   .map(([make, n]): Rumor => make(n));
 const anyDeed = fc.oneof(anyRumor, fc.record({ room: fc.integer({ min: 0, max: 400 }) }));
 
-Deno.test("whatever is spread and taken, there is at most one rumor of each member, told in bounds", () => {
+Deno.test("the queue always holds at most one rumor per member, and respects its limits", () => {
   const limit = 4;
   fc.assert(
     fc.property(fc.array(anyDeed, { maxLength: 200 }), (deeds) => {

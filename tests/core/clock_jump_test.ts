@@ -59,7 +59,7 @@ Deno.test("a candidate whose wall clock jumps gives up: its vote may be somebody
   }
 });
 
-Deno.test("after a jump nothing counts that was true before: neither idle voters, nor a claim that waits", () => {
+Deno.test("a clock jump invalidates idle reports and deferred claims", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = new Solo([first, second], { eligible: false, quarantine: "until-idle" });
   for (const puppet of solo.puppets) solo.introduce(puppet);

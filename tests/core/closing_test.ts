@@ -42,7 +42,7 @@ Deno.test("peers that never answer are not waited for longer than two intervals"
   assertEquals(ofKind(solo.advance(1), "closed").length, 1);
 });
 
-Deno.test("who knows nobody is closed at once, and closing twice changes nothing", () => {
+Deno.test("a member without peers closes at once, and closing is idempotent", () => {
   const solo = new Solo([puppetOf(2, { answers: false })]);
   assertEquals(kinds(solo.input({ kind: "close" })), ["closed"]);
   assertEquals(kinds(solo.input({ kind: "close" })), []);
@@ -63,7 +63,7 @@ Deno.test("a leader that closes clears its view first, releases, names its succe
   assertEquals([...repeated].sort(), ["leave", "release"], "a release may be lost too");
 });
 
-Deno.test("who closes asks, answers and promises nothing any more", () => {
+Deno.test("a closing member sends no requests, answers or promises", () => {
   const peer = puppetOf(2);
   const solo = new Solo([peer, puppetOf(3)], { weight: 5 });
   solo.introduce(peer);

@@ -24,7 +24,7 @@ function shortenedTo(timeout: number): Cluster {
   return cluster;
 }
 
-Deno.test("a leader keeps its leads while its voters get a shorter timeout, and counts with theirs", () => {
+Deno.test("a leader keeps its leads while its voters get a shorter timeout, and uses their timeout", () => {
   const cluster = shortenedTo(TIMEOUT);
   assertEquals(cluster.since(0, "m3").filter((what) => what.startsWith("resigned")), []);
   cluster.cut(3, 1);

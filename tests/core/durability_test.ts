@@ -139,7 +139,7 @@ Deno.test("state: a member is quarantined until its voters are the same as befor
   assert(!withholds(cluster, 3), "m3 votes with the complete list");
 });
 
-Deno.test("state: a candidacy under a clock that is a year ahead does not carry the tokens away", () => {
+Deno.test("state: a candidacy under a clock that is a year ahead does not inflate the tokens", () => {
   const cluster = started();
   cluster.crash(3);
   cluster.skews.set(1, YEAR);

@@ -43,7 +43,7 @@ Deno.test("a whole cluster that starts elects its heaviest within a few round tr
   }
 });
 
-Deno.test("of equal weights the greatest id leads", () => {
+Deno.test("the greatest id wins among equal weights", () => {
   const cluster = new Cluster([{}, {}, {}]);
   cluster.start();
   cluster.run(TIMEOUT);
@@ -79,7 +79,7 @@ Deno.test("an observer never stands, and votes", () => {
   assertEquals(cluster.since(0, "m1").includes("elected"), false);
 });
 
-Deno.test("who sees less than a quorum does not stand", () => {
+Deno.test("a member that sees no quorum does not stand", () => {
   const solo = new Solo([puppetOf(2), puppetOf(3, { answers: false }), puppetOf(4, { answers: false })]);
   solo.advance(10 * TIMEOUT);
   assertEquals(solo.ids, ["m2"]);
@@ -105,7 +105,7 @@ Deno.test("a term is above all terms seen, and not below the wall clock", () => 
   }
 });
 
-Deno.test("a candidate asks all voters again and again, makes way, and stands anew under a higher term", () => {
+Deno.test("a candidate retries all voters, yields, and stands again with a higher term", () => {
   const solo = metBy(puppetOf(2), puppetOf(3));
   solo.advance(3 * INTERVAL);
   const [first] = claims(solo);
@@ -119,7 +119,7 @@ Deno.test("a candidate asks all voters again and again, makes way, and stands an
   assert(claims(solo).at(-1)!.term > first!.term);
 });
 
-Deno.test("a release that is not answered is sent again, one that is answered is not", () => {
+Deno.test("a release is resent until it is acknowledged", () => {
   const solo = metBy(puppetOf(2), puppetOf(3));
   solo.advance(3 * INTERVAL);
   const releases = messages(solo.log, "release");
@@ -132,7 +132,7 @@ Deno.test("a release that is not answered is sent again, one that is answered is
   assertEquals([...new Set(again.map(({ address }) => address))], ["10.0.0.3:7000"]);
 });
 
-Deno.test("a candidate that is told of a higher term gives up at once", () => {
+Deno.test("a candidate that learns of a higher term gives up at once", () => {
   const solo = metBy(puppetOf(2, { answers: false }), puppetOf(3, { answers: false }));
   const ping = messages(solo.log, "ping").find(({ message }) => message.request !== undefined);
   assert(ping?.message.request !== undefined, "the member should stand as soon as it has met two voters");
@@ -164,7 +164,7 @@ Deno.test("a candidate rises above what a voter may have forgotten, and believes
   }
 });
 
-Deno.test("who resigns hands over to the heaviest in a round trip or two, and stands aside for a while", () => {
+Deno.test("a resigning leader hands over to the heaviest within two round trips, and stands aside for a while", () => {
   const cluster = new Cluster([{ weight: 9 }, { weight: 1 }, { weight: 2 }]);
   cluster.start();
   cluster.run(TIMEOUT);
@@ -192,7 +192,7 @@ Deno.test("resigning without leading changes nothing", () => {
   assertEquals(cluster.leaders, ["m1"]);
 });
 
-Deno.test("the only one who may lead comes back after it resigned", () => {
+Deno.test("the only eligible member is re-elected after it resigns", () => {
   const cluster = new Cluster([{}]);
   cluster.start();
   cluster.run(TIMEOUT);
@@ -225,7 +225,7 @@ Deno.test("the successor that a leader named claims at once, naming the term; ot
   assert(claims(heaviest).length > 0, "but did not come");
 });
 
-Deno.test("a member whose application hangs gives the lead away and does not stand until it moves", () => {
+Deno.test("a stalled member gives up the lead and does not stand until it recovers", () => {
   const cluster = new Cluster([{ weight: 9 }, { weight: 1 }, {}]);
   cluster.start();
   cluster.run(TIMEOUT);
@@ -258,7 +258,7 @@ Deno.test("a leader that crashes is succeeded within a timeout and a round trip,
   }
 });
 
-Deno.test("any minority may crash, and who is left elects one", () => {
+Deno.test("the survivors elect a leader after any minority crashes", () => {
   const cluster = new Cluster([{ weight: 5 }, { weight: 4 }, { weight: 3 }, { weight: 2 }, { weight: 1 }]);
   cluster.start();
   cluster.run(TIMEOUT);

@@ -20,7 +20,7 @@ function twoClusters(): Cluster {
 
 const ids = (cluster: Cluster, n: number): string[] => [...cluster.state(n).membership.byId.keys()].sort();
 
-Deno.test("an address that another cluster took over is nobody's member, and both clusters have a leader of their own", () => {
+Deno.test("an address taken over by another cluster is excluded, and each cluster has its own leader", () => {
   const cluster = twoClusters();
   cluster.start();
   cluster.run(5 * TIMEOUT, 2);
@@ -46,7 +46,7 @@ Deno.test("an address that another cluster took over is nobody's member, and bot
   assertEquals(cluster.leaders, ["m3"], "its seat counts: one of three voters is no quorum");
 });
 
-Deno.test("a member that comes back to its address, or lists that come to fit, end it", () => {
+Deno.test("an address is no longer foreign once its member returns or the lists match", () => {
   for (const way of ["comes back", "is told of the same list"] as const) {
     const cluster = twoClusters();
     cluster.start();
@@ -86,7 +86,7 @@ function replaced(isStale: boolean): Cluster {
 const foreign = ({ mismatches }: Cluster): string[] =>
   mismatches.filter(({ what }) => what === "foreign").map(({ by, member }) => `${by}: ${member.id}`);
 
-Deno.test("a member whose discovery cannot be read takes those that replaced its peers for no other cluster", () => {
+Deno.test("a member with stale discovery does not treat its peers' replacements as foreign", () => {
   const cluster = replaced(true);
   assertEquals(foreign(cluster), []);
   assertEquals(ids(cluster, 1), ["m4", "m5"]);
@@ -102,7 +102,7 @@ Deno.test("a member whose discovery cannot be read takes those that replaced its
   assertEquals(cluster.since(from).filter((what) => what.startsWith("resigned")), []);
 });
 
-Deno.test("who belongs to another cluster is found out once discovery can be read again, and says what it said", () => {
+Deno.test("a foreign member is detected once discovery recovers with the same list", () => {
   const cluster = replaced(true);
   cluster.command(1, { kind: "stale", isStale: false });
   assertEquals(ids(cluster, 1), []);
@@ -158,7 +158,7 @@ Deno.test("a process belongs to another cluster if it shares less than half of t
   }
 });
 
-Deno.test("a process of another cluster is counted, told of, and not believed when others tell of it", () => {
+Deno.test("a foreign process is counted and reported, and gossip about it is ignored", () => {
   const solo = meet(puppetOf(3, { answers: false }), listOf([3, 8, 9], false), { sealed: true });
   assertEquals(ofKind(solo.log, "dropped").map(({ reason }) => reason), ["foreign"]);
   const member = { id: "m3", source: addressOf(3) };
@@ -170,7 +170,7 @@ Deno.test("a process of another cluster is counted, told of, and not believed wh
   assertEquals(solo.ids, ["m2"]);
 });
 
-Deno.test("each process is told the list when it is met, and again after a change", () => {
+Deno.test("each process receives the voter list on first contact and after a change", () => {
   const solo = new Solo([puppetOf(2)]);
   const tellings = (ms: number): number =>
     messages(solo.advance(ms), "ping").filter(({ message }) => message.voters !== undefined).length;
@@ -182,7 +182,7 @@ Deno.test("each process is told the list when it is met, and again after a chang
   assertEquals(tellings(20 * INTERVAL), 0);
 });
 
-Deno.test("lists that differ for ten timeouts are told on both sides, and no sooner", () => {
+Deno.test("differing lists are reported on both sides after ten timeouts, not before", () => {
   const cluster = new Cluster([{}, {}, {}, {}]);
   for (const n of NAMED) cluster.reconfigure(n, {}, NAMED);
   cluster.reconfigure(4, {}, [1, 2, 4]);
@@ -219,7 +219,7 @@ Deno.test("a smaller number of voters counts a timeout later, a greater one at o
   assertEquals(size(), { named: 3, all: 3 });
 });
 
-Deno.test("a voter that leaves and is not named any more counts for a timeout: somebody may lead by its vote", () => {
+Deno.test("a departed, unlisted voter counts for one timeout, since a leader may hold its vote", () => {
   const puppets = [2, 3, 4, 5].map((n) => puppetOf(n));
   const solo = new Solo(puppets, { clusterSize: 3 });
   solo.advance(INTERVAL / 2);

@@ -68,7 +68,7 @@ for (const [name, leaky] of Object.entries(LEAKS)) {
   });
 }
 
-Deno.test("what a member was told is nonsense after the step, and so is what it said", () => {
+Deno.test("a step's input and output messages are poisoned afterwards", () => {
   const { solo, state, puppets: [puppet] } = leading();
   const told: Ping = {
     ...{

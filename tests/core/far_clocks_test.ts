@@ -11,7 +11,7 @@ function clusterOf(...weights: readonly number[]): Cluster {
   return new Cluster(weights.map((weight) => ({ weight })), { quarantine: TIMEOUT });
 }
 
-Deno.test("a member whose clock is years ahead does not lead, is told so, and the tokens stay right", () => {
+Deno.test("a member whose clock is years ahead is warned, does not lead, and does not affect tokens", () => {
   const cluster = clusterOf(1, 2, 9);
   cluster.skews.set(3, YEARS);
   cluster.start(1, 2);
@@ -53,7 +53,7 @@ Deno.test("a member whose clock was years ahead leads once that is put right", (
   assertLess(cluster.tokens.at(-1)!, EPOCH + cluster.now + TIMEOUT);
 });
 
-Deno.test("clocks that are all set back by days stop no election, and the tokens go on to grow", () => {
+Deno.test("setting all clocks back by days stops no election, and tokens keep growing", () => {
   const cluster = clusterOf(1, 2, 9);
   cluster.start();
   cluster.run(3 * TIMEOUT);
@@ -65,7 +65,7 @@ Deno.test("clocks that are all set back by days stop no election, and the tokens
   assertLess(before!, cluster.tokens.at(-1)!);
 });
 
-Deno.test("a leader in office is renewed by a voter that has a wrong clock since", () => {
+Deno.test("a voter whose clock goes wrong still renews the incumbent", () => {
   const cluster = clusterOf(1, 2, 9);
   cluster.start();
   cluster.run(3 * TIMEOUT);

@@ -80,7 +80,7 @@ Deno.test("a hello that names another member's address is answered there, not wh
   assertEquals(solo.ids, ["m2", "m3", "m9"]);
 });
 
-Deno.test("what one process is to show tells nothing of what another is to", () => {
+Deno.test("one process's cookie reveals nothing about another's", () => {
   const absent = puppetOf(3, { answers: false });
   const solo = new Solo([puppetOf(2), absent]);
   const witness = puppetOf(65);
@@ -96,7 +96,7 @@ Deno.test("what one process is to show tells nothing of what another is to", () 
   assertEquals(solo.ids.includes(absent.id), false);
 });
 
-Deno.test("a claim from who has not answered a challenge gets no vote", () => {
+Deno.test("an unverified sender's claim gets no vote", () => {
   const voter = puppetOf(2, { answers: false });
   const solo = new Solo([voter, puppetOf(3)], { eligible: false });
   solo.advance(2 * TIMEOUT);
@@ -106,7 +106,7 @@ Deno.test("a claim from who has not answered a challenge gets no vote", () => {
   assertEquals(solo.state.election.ballot.vote, undefined);
 });
 
-Deno.test("who has not answered a challenge makes no candidate give way", () => {
+Deno.test("an unverified sender cannot make a candidate yield", () => {
   const light = puppetOf(2, { weight: 1 });
   const solo = new Solo([light, puppetOf(3)], { weight: 5 });
   solo.puppets.forEach((puppet) => solo.introduce(puppet));
@@ -117,7 +117,7 @@ Deno.test("who has not answered a challenge makes no candidate give way", () => 
   assertEquals(solo.state.election.candidacy?.term, term);
 });
 
-Deno.test("the idleness of who has not answered a challenge ends no quarantine", () => {
+Deno.test("an unverified sender's idle report ends no quarantine", () => {
   const [first, second] = [puppetOf(2), puppetOf(3, { idle: false })];
   const solo = new Solo([first, second], { eligible: false });
   solo.introduce(first);
@@ -126,7 +126,7 @@ Deno.test("the idleness of who has not answered a challenge ends no quarantine",
   assertEquals(solo.claim(first, claimOf(10)), "quarantined");
 });
 
-Deno.test("the terms of who has not answered a challenge count for nothing", () => {
+Deno.test("an unverified sender's terms are ignored", () => {
   const { solo, other } = granted();
   const before = solo.state.election.seenTerm;
   const thief = puppetOf(66, { id: other.id, address: other.address });
@@ -151,7 +151,7 @@ Deno.test("a vote that answers no ping of this member elects nobody", () => {
   assertEquals(ofKind(solo.log, "elected"), []);
 });
 
-Deno.test("repeating what a dead leader said does not keep it alive, in office or in possession of a vote", () => {
+Deno.test("replaying a dead leader's messages keeps neither its membership, its lead nor its votes", () => {
   const { solo, leader, other } = granted();
   leader.answers = false;
   const claim = claimOf(10, 2);

@@ -94,7 +94,7 @@ Deno.test("a list that gets shorter at a graceful restart does not make two lead
   }
 });
 
-Deno.test("voters that restart with a shorter timeout withhold their votes for the old one, where they are told it", () => {
+Deno.test("voters that restart with a shorter timeout withhold their votes for the old one if so configured", () => {
   const restart = (quarantine: number): number => {
     const cluster = new Cluster([{ weight: 1 }, { weight: 2 }, { weight: 3 }], { interval: 1000, timeout: 5000 });
     cluster.start();
@@ -140,7 +140,7 @@ Deno.test("voters that a live list no longer names do not help a leader beside o
   }
 });
 
-Deno.test("a quarantine that ends when all are idle is unsafe where a list gets shorter, as its documentation says", () => {
+Deno.test("an until-idle quarantine is unsafe if a list shrinks, as documented", () => {
   const cluster = new Cluster([{ weight: 1 }, { weight: 2 }, { weight: 3 }], { quarantine: "until-idle" });
   cluster.start();
   cluster.run(2000);

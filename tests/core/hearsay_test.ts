@@ -6,7 +6,7 @@ import { bootOf, INTERVAL, messages, ofKind, puppetOf, TIMEOUT } from "./harness
 import { alive, dead, suspect } from "./rumors.ts";
 import { changes, own, reasons, village } from "./village.ts";
 
-Deno.test("an incarnation far ahead of the own clock, which could not be refuted, is believed of nobody but who is in it", () => {
+Deno.test("a far-future incarnation is accepted only from the member itself", () => {
   const { solo, about, teller } = village();
   for (const ahead of [1, 2]) {
     const incarnation = solo.wall + ahead * LIMITS.clockLead - TIMEOUT;
@@ -27,7 +27,7 @@ Deno.test("an incarnation far ahead of the own clock, which could not be refuted
   assert(solo.state.membership.peers.get(about.address)?.suspicion !== undefined, "and then of it by others, too");
 });
 
-Deno.test("a process at the address of one whose clock was far ahead is not held to its incarnation", () => {
+Deno.test("a new process does not inherit its predecessor's far-future incarnation", () => {
   const { solo, about } = village();
   solo.ping({ ...about, incarnation: solo.wall + 2 * LIMITS.clockLead });
   about.answers = false;
@@ -37,7 +37,7 @@ Deno.test("a process at the address of one whose clock was far ahead is not held
   assertEquals([disputed, incarnation], [undefined, 40]);
 });
 
-Deno.test("a member that is said to have left is asked, and stays if it answers", () => {
+Deno.test("a member rumored to have left is probed, and stays if it answers", () => {
   for (const answers of [true, false]) {
     const { solo, about, teller } = village();
     solo.advance(2 * INTERVAL);
@@ -50,7 +50,7 @@ Deno.test("a member that is said to have left is asked, and stays if it answers"
   }
 });
 
-Deno.test("a member that is said to be dead, or to have left, says that it has contradicted", () => {
+Deno.test("a member reports that it has refuted a rumor of its death or departure", () => {
   for (const left of [false, true]) {
     const { solo, teller } = village();
     const rumor = dead(own(solo, solo.state.membership.incarnation), left);
@@ -59,7 +59,7 @@ Deno.test("a member that is said to be dead, or to have left, says that it has c
   }
 });
 
-Deno.test("the leader that is said to have left is followed until it has not answered", () => {
+Deno.test("a leader rumored to have left is followed until it fails to answer", () => {
   const { solo, about, teller } = village();
   about.leading = { term: 10, remaining: 10 * TIMEOUT };
   solo.ping(about);

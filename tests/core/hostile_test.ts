@@ -251,7 +251,7 @@ Deno.test("no input makes a state throw, spin or lose its sense of time", () => 
   }
 });
 
-Deno.test("every view comes before the events that tell of it, in every order of inputs", () => {
+Deno.test("a view update precedes its events for every order of inputs", () => {
   fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 60 }), (steps) => {
       const solo = new Solo([puppetOf(2, { grants: true }), puppetOf(3, { grants: true })], { weight: 5 });
@@ -273,7 +273,7 @@ Deno.test("every view comes before the events that tell of it, in every order of
   );
 });
 
-Deno.test("members are added and removed in turns, whatever arrives", () => {
+Deno.test("added and removed alternate for any input", () => {
   fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 60 }), (steps) => {
       const solo = new Solo([puppetOf(2), puppetOf(3)]);
@@ -324,7 +324,7 @@ const strangersPacket = fc.record({
   message: anyMessage,
 });
 
-Deno.test("who is not verified does not change who leads, who is there, or what was promised", () => {
+Deno.test("an unverified sender cannot change the leader, the membership or any promise", () => {
   fc.assert(
     fc.property(fc.array(strangersPacket, { maxLength: 80 }), (packets) => {
       const { solo } = community();
@@ -344,7 +344,7 @@ Deno.test("who is not verified does not change who leads, who is there, or what 
   );
 });
 
-Deno.test("who is not verified does not change whom a follower follows and votes for", () => {
+Deno.test("an unverified sender cannot change a follower's leader or vote", () => {
   fc.assert(
     fc.property(fc.array(strangersPacket, { maxLength: 80 }), (packets) => {
       const ruler = puppetOf(2, { leading: { term: 10, remaining: 400 } });

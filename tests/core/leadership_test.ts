@@ -55,7 +55,7 @@ function lastClaim(solo: Solo, puppet: Puppet): { nonce: number; term: number; s
   return { nonce: last!.nonce, term: claim.term || solo.state.election.candidacy!.term, sequence: claim.sequence };
 }
 
-Deno.test("who is elected tells the view first, then the events, then the peers", () => {
+Deno.test("a new leader updates the view, then emits events, then notifies peers", () => {
   const solo = new Solo([puppetOf(2, { grants: true }), puppetOf(3, { grants: true })], { weight: 5 });
   solo.advance(0);
   assertEquals(told(solo.log), ["view leads", "elected", "leader m1"]);
@@ -70,7 +70,7 @@ Deno.test("who is elected tells the view first, then the events, then the peers"
   assertEquals(event, { kind: "elected", id: "m1", token: EPOCH });
 });
 
-Deno.test("who leaves office clears the view first, then tells, then releases and names the successor", () => {
+Deno.test("an outgoing leader clears the view, then emits events, then releases and names its successor", () => {
   const solo = leaderOf(2);
   solo.puppets[1]!.weight = 3;
   solo.advance(INTERVAL);
@@ -115,7 +115,7 @@ Deno.test("the view never lasts longer than a quorum of promises", () => {
   }
 });
 
-Deno.test("a leader that nobody answers demotes itself when its lease ends, and tells why", () => {
+Deno.test("an unanswered leader steps down when its lease ends, and reports why", () => {
   const solo = leaderOf(2);
   silence(solo);
   const { deadline } = ofKind(solo.log, "view").at(-1)!;
@@ -193,7 +193,7 @@ Deno.test("refusals, answers to other terms and answers to claims never sent ext
   assertEquals(solo.leads, false);
 });
 
-Deno.test("a grant of a term of no use is given back", () => {
+Deno.test("a grant for an obsolete term is released", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = new Solo([first, second], { weight: 5 });
   solo.advance(0);
@@ -210,7 +210,7 @@ Deno.test("a grant of a term of no use is given back", () => {
   );
 });
 
-Deno.test("the vote of one that is no voter does not count", () => {
+Deno.test("a non-voter's vote does not count", () => {
   const [voter, stranger] = [puppetOf(2), puppetOf(9)];
   const solo = new Solo([voter, puppetOf(3), stranger], { weight: 5, voters: [voter, puppetOf(3)] });
   solo.introduce(stranger);
@@ -220,7 +220,7 @@ Deno.test("the vote of one that is no voter does not count", () => {
   assertEquals(solo.leads, false);
 });
 
-Deno.test("voters that are added advanceTerm the quorum, and cut the lease that it does not support", () => {
+Deno.test("added voters raise the quorum, and cut short a lease that lacks it", () => {
   const solo = leaderOf(2);
   const before = ofKind(solo.log, "view").at(-1)!;
   const addresses = [2, 3, 4, 5].map(addressOf);
@@ -233,7 +233,7 @@ Deno.test("voters that are added advanceTerm the quorum, and cut the lease that 
   assertEquals(told(cut).slice(0, 2), ["view none", "resigned lease-expired"], "two of five have");
 });
 
-Deno.test("the number of voters counts, not how many of them are known", () => {
+Deno.test("the quorum depends on the number of voters, not on how many are known", () => {
   const solo = new Solo([puppetOf(2, { grants: true })], { weight: 5, clusterSize: 4 });
   solo.advance(5 * TIMEOUT);
   assertEquals(ofKind(solo.log, "elected"), []);
@@ -265,7 +265,7 @@ Deno.test("a leader renews with every heartbeat, and the view moves on", () => {
   assertEquals(ofKind(solo.log, "elected").length, 1);
 });
 
-Deno.test("what a leader says of its lease is what is left of it", () => {
+Deno.test("a leader advertises its remaining lease", () => {
   const solo = leaderOf(2);
   silence(solo);
   solo.advance(INTERVAL / 2);
@@ -287,7 +287,7 @@ Deno.test("a term raised from outside is overtaken by a new leadership, and by e
   assert(term > token + 1000);
 });
 
-Deno.test("a advanceTerm while it stands is overtaken too", () => {
+Deno.test("a term raised during a candidacy is overtaken too", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = new Solo([first, second], { weight: 5 });
   solo.advance(0);
@@ -312,7 +312,7 @@ Deno.test("followers learn of the leader with its token, and forget it when its 
   assertEquals(told(solo.advance(1)), ["leader none"]);
 });
 
-Deno.test("the leader is told again when it goes by another id, and not when only its lease is longer", () => {
+Deno.test("the leader is reported again when its id changes, but not on renewal", () => {
   const ruler = puppetOf(2, { leading: { term: 77, remaining: 300 } });
   const solo = new Solo([ruler, puppetOf(3)], { eligible: false });
   solo.introduce(ruler);

@@ -2,7 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { leaseFrom, leaseLength, quorumOf } from "../../src/core/election/lease.ts";
 
-Deno.test("a quorum is a majority, or more where more is asked for, or one in plain democracy", () => {
+Deno.test("a quorum is a majority, or more if configured, or one in plain democracy", () => {
   const table: [quorum: "majority" | "none" | number, clusterSize: number, expected: number][] = [
     ["majority", 1, 1],
     ["majority", 2, 2],
@@ -62,7 +62,7 @@ Deno.test("at least a quorum granted at or after the time that a lease counts fr
   }));
 });
 
-Deno.test("a holder believes for shorter than a voter promises, by the drift", () => {
+Deno.test("a holder's lease is shorter than a voter's promise by the drift", () => {
   assertEquals(leaseLength(1000, 0.01), 990);
   assertEquals(leaseLength(500, 0), 500);
   assertEquals(leaseLength(60_000, 0.1), 54_000);

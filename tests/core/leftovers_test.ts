@@ -37,7 +37,7 @@ function restart(solo: Solo, puppet: Puppet): void {
   assertEquals(solo.state.membership.peers.get(puppet.address)?.boot, puppet.boot);
 }
 
-Deno.test("a probe that is used again knows nothing of its last use", () => {
+Deno.test("a reused probe keeps no earlier state", () => {
   const probes = new PendingProbes();
   const [first, second] = [unknownPeer(addressOf(2)), unknownPeer(addressOf(3))];
   probes.begin(first, 10);
@@ -60,14 +60,14 @@ Deno.test("an ack answers a ping once, and not later than a timeout", () => {
   assertEquals([matchAck(membership, peer, 7002), matchAck(membership, peer, 7003)], [true, false]);
 });
 
-Deno.test("a process that is new at an address is not let in by an answer to what the one before was asked", () => {
+Deno.test("an ack of a ping to the previous process does not admit the new one", () => {
   const { solo, puppet, peer } = pair();
   Object.assign(peer.pings.add(), { nonce: 7001, sentAt: solo.state.membership.ground.now });
   restart(solo, puppet);
   assertEquals(peer.pings.find(7001), undefined);
 });
 
-Deno.test("a process that is new at an address is told the voters anew, however often the one before was", () => {
+Deno.test("a new process at an address always receives the voter list", () => {
   const { solo, puppet } = pair();
   solo.advance(10 * INTERVAL);
   const tellings = (effects: ReturnType<Solo["advance"]>) =>
@@ -77,7 +77,7 @@ Deno.test("a process that is new at an address is told the voters anew, however 
   assert(tellings(solo.advance(5 * INTERVAL)) > 0, "the next process is told the list");
 });
 
-Deno.test("what the process before said as a voter and a leader does not count for the next one", () => {
+Deno.test("a new process does not inherit its predecessor's voter or leader status", () => {
   const { solo, puppet, peer } = pair();
   Object.assign(recordOf(solo.state.election, peer), { endedTerm: 99, wasted: 3 });
   restart(solo, puppet);
@@ -85,7 +85,7 @@ Deno.test("what the process before said as a voter and a leader does not count f
   assertEquals({ endedTerm, wasted }, { endedTerm: 0, wasted: 0 });
 });
 
-Deno.test("a vote does not lean on the promise of the process that took the voter's place, though the epoch is the same", () => {
+Deno.test("a vote does not rely on a replacement voter's promise, even in the same epoch", () => {
   const { solo: { state: { election } }, puppet: { address, boot } } = pair();
   stand(election, undefined);
   const candidacy = election.candidacy!;
@@ -97,7 +97,7 @@ Deno.test("a vote does not lean on the promise of the process that took the vote
   assert(!isBacked(election, candidacy, address), "the promise is another process's");
 });
 
-Deno.test("an older word of a member does not come over a newer one", () => {
+Deno.test("a member's older status does not overwrite a newer one", () => {
   const { solo, puppet, peer } = pair();
   puppet.weight = 8;
   solo.ping(puppet);
@@ -106,7 +106,7 @@ Deno.test("an older word of a member does not come over a newer one", () => {
   assertEquals(peer.weight, 8, "the word that is as old as the newest");
 });
 
-Deno.test("an ack that nobody has asked for of late does not bring a member back", () => {
+Deno.test("an ack without a recent ping does not bring a member back", () => {
   const { solo, puppet, peer } = pair();
   solo.pause(2 * TIMEOUT);
   markDead(solo.state.membership, peer);
@@ -122,7 +122,7 @@ Deno.test("an ack that nobody has asked for of late does not bring a member back
   assertEquals(solo.ids, []);
 });
 
-Deno.test("of many that are said to be dead at once none is removed that was not asked before", () => {
+Deno.test("a burst of death rumors removes no member without a probe", () => {
   const puppets = Array.from(
     { length: 120 },
     (_, n) => puppetOf(2, { id: `p${n}`, boot: bootOf(0x100 + n), address: `10.1.0.${n}:1` }),

@@ -100,7 +100,7 @@ Deno.test("in any topology of one-way cuts somebody leads if anybody reaches a q
   console.log(`  the longest time without a leader in 500 topologies: ${worst.toFixed(2)} timeouts`);
 });
 
-Deno.test("nobody is in the way of a heavier candidate where answers take longer than an interval", () => {
+Deno.test("no member blocks a heavier candidate if answers take longer than an interval", () => {
   for (
     const [size, interval, delay] of [[5, 200, 210], [7, 200, 250], [9, 100, 130], [3, 20, 50], [3, 100, 300]] as const
   ) {
@@ -131,7 +131,7 @@ Deno.test("heavy candidates whose votes are lost do not keep a light one from le
   }
 });
 
-Deno.test("links that come and go, and others that restart, do not keep a member that reaches a quorum from leading", () => {
+Deno.test("flapping links and restarting peers do not keep a member with a quorum from leading", () => {
   const vacancies: number[] = [];
   for (let seed = 1; seed <= 40; seed++) {
     const random = { word: seed * 104_729 };

@@ -14,7 +14,7 @@ function changes(effects: readonly Effect[]): string[] {
   );
 }
 
-Deno.test("a peer counts once it has shown what it was told, not before", () => {
+Deno.test("a peer counts only after it has echoed its cookie", () => {
   const peer = puppetOf(2, { answers: false });
   const solo = new Solo([peer]);
   const hello = solo.ping(peer, undefined, { to: "" });
@@ -32,13 +32,13 @@ Deno.test("a peer counts once it has shown what it was told, not before", () => 
   assertEquals(solo.ids, ["m2"]);
 });
 
-Deno.test("a peer that answers a ping need show nothing", () => {
+Deno.test("a peer that answers a ping needs no cookie", () => {
   const peer = puppetOf(2);
   const solo = new Solo([peer]);
   assertEquals(changes(solo.advance(0)), ["added m2"]);
 });
 
-Deno.test("what a configured peer was told to show more than a timeout ago does not bring it in", () => {
+Deno.test("a cookie older than a timeout does not admit a configured peer", () => {
   const peer = puppetOf(2, { answers: false });
   const solo = new Solo([peer]);
   solo.ping(peer, undefined, { to: "" });
@@ -46,7 +46,7 @@ Deno.test("what a configured peer was told to show more than a timeout ago does 
   assertEquals(changes(solo.ack(peer, 7)), []);
 });
 
-Deno.test("a stranger that shows what it was told becomes a member without a vote, and is forgotten when silent", () => {
+Deno.test("a stranger that echoes its cookie joins as a non-voter, and is forgotten when silent", () => {
   const stranger = puppetOf(9, { answers: false });
   const solo = new Solo([puppetOf(2)]);
   const added = ofKind(solo.introduce(stranger), "added");
@@ -70,7 +70,7 @@ Deno.test("a stranger's hello is answered once, and costs no pings and no memory
   assertEquals(solo.state.membership.peers.size, 0);
 });
 
-Deno.test("a stranger that names another address than it writes from joins if it is reached there", () => {
+Deno.test("a stranger that advertises another address joins if it is reachable there", () => {
   const solo = new Solo([puppetOf(2)]);
   const stranger = puppetOf(9);
   const source = addressOf(10);
@@ -95,7 +95,7 @@ Deno.test("an id that is taken is refused", () => {
   assertEquals(solo.ids, ["m2"]);
 });
 
-Deno.test("what does not show what its sender was told is ignored", () => {
+Deno.test("a packet without the right cookie is ignored", () => {
   const peer = puppetOf(2);
   const solo = new Solo([peer]);
   solo.introduce(peer);
@@ -113,7 +113,7 @@ Deno.test("what does not show what its sender was told is ignored", () => {
   assertEquals(solo.ids, ["m2"]);
 });
 
-Deno.test("a ping that shows what an older process wanted is told what to show, and is no sign of life", () => {
+Deno.test("a ping with an older process's cookie is challenged, and is no sign of life", () => {
   const peer = puppetOf(2, { answers: false });
   const solo = new Solo([peer]);
   solo.introduce(peer);
@@ -153,7 +153,7 @@ Deno.test("a configured peer is pinged for ever, and added again when it speaks 
   assertEquals(changes(solo.advance(TIMEOUT)), ["added m2"]);
 });
 
-Deno.test("who says that it leaves is removed at once, and is believed dead whatever comes late", () => {
+Deno.test("a departing member is removed at once, and late packets do not revive it", () => {
   const peer = puppetOf(2, { answers: false });
   const solo = new Solo([peer, puppetOf(3)]);
   solo.introduce(peer);
@@ -193,7 +193,7 @@ Deno.test("added and removed alternate for every peer", () => {
   }
 });
 
-Deno.test("others are asked about a silent peer, and their word keeps it", () => {
+Deno.test("a silent peer is probed indirectly, and stays if others vouch for it", () => {
   const [silent, helper] = [puppetOf(2, { answers: false }), puppetOf(3)];
   const solo = new Solo([silent, helper]);
   solo.introduce(silent);
@@ -212,7 +212,7 @@ Deno.test("others are asked about a silent peer, and their word keeps it", () =>
   assertEquals(changes(solo.advance(1)), ["removed m2"], "the age counts");
 });
 
-Deno.test("a word for another boot, for who is gone or from who is unknown keeps nobody", () => {
+Deno.test("a vouch for another boot, for a removed member or from an unknown sender is ignored", () => {
   const [silent, helper] = [puppetOf(2, { answers: false }), puppetOf(3)];
   const solo = new Solo([silent, helper]);
   solo.introduce(silent);
@@ -228,7 +228,7 @@ Deno.test("a word for another boot, for who is gone or from who is unknown keeps
   assertEquals(solo.ids, ["m3"]);
 });
 
-Deno.test("a member vouches for whom it has heard itself, at once or as soon as it hears it", () => {
+Deno.test("a member vouches for a peer as soon as it has heard it directly", () => {
   const [target, asker] = [puppetOf(2, { answers: false }), puppetOf(3)];
   const solo = new Solo([target, asker]);
   solo.introduce(target);
@@ -246,7 +246,7 @@ Deno.test("a member vouches for whom it has heard itself, at once or as soon as 
   assertEquals(messages(solo.ping(target), "vouch"), [], "once");
 });
 
-Deno.test("a word of others is not passed on", () => {
+Deno.test("a vouch is not relayed", () => {
   const [target, asker] = [puppetOf(2, { answers: false }), puppetOf(3)];
   const solo = new Solo([target, asker]);
   solo.introduce(target);
@@ -256,7 +256,7 @@ Deno.test("a word of others is not passed on", () => {
   assertEquals(messages(solo.packet(asker, { kind: "probe", target: target.address }), "vouch"), []);
 });
 
-Deno.test("members that have all lost one do not keep it alive for each other", () => {
+Deno.test("members do not keep a lost peer alive by vouching to each other", () => {
   const cluster = new Cluster([{ weight: 1 }, {}, {}, {}]);
   cluster.start();
   cluster.run(2 * TIMEOUT);
@@ -307,7 +307,7 @@ Deno.test("a stranger that discovery names becomes a voter, and a voter it never
   assertEquals([...solo.state.membership.peers.keys()], [stranger.address]);
 });
 
-Deno.test("a peer's new weight and eligibility are told", () => {
+Deno.test("a peer's new weight and eligibility are reported", () => {
   const peer = puppetOf(2);
   const solo = new Solo([peer]);
   solo.introduce(peer);
@@ -318,7 +318,7 @@ Deno.test("a peer's new weight and eligibility are told", () => {
   assertEquals(kinds(solo.ping(peer)).includes("updated"), false);
 });
 
-Deno.test("a member that slept does not take its own silence for that of the others", () => {
+Deno.test("a member does not mistake its own pause for its peers' silence", () => {
   const peer = puppetOf(2);
   const solo = new Solo([peer]);
   solo.advance(INTERVAL);
@@ -328,7 +328,7 @@ Deno.test("a member that slept does not take its own silence for that of the oth
   assertEquals(changes(solo.advance(TIMEOUT + INTERVAL)), ["removed m2"]);
 });
 
-Deno.test("probes that wait are bounded", () => {
+Deno.test("pending probes are bounded", () => {
   const voters = Array.from({ length: 200 }, (_, index) => puppetOf(index + 2, { answers: false }));
   const solo = new Solo(voters);
   const asker = voters[0]!;
@@ -339,7 +339,7 @@ Deno.test("probes that wait are bounded", () => {
   assertEquals(solo.state.membership.indirectProbes.size, 0);
 });
 
-Deno.test("a voter whose datagrams come from another place is the same member: it shows what only that can know", () => {
+Deno.test("a voter is recognized by its cookie when its source address changes", () => {
   const peer = puppetOf(2, { answers: false });
   const solo = new Solo([peer]);
   solo.introduce(peer);

@@ -35,7 +35,7 @@ Deno.test("each of ten elections gets one leader, and members share them", () =>
   assert([...cluster.shares.values()].every((share) => share > 0), `each leads some, got ${[...cluster.shares]}`);
 });
 
-Deno.test("when a member crashes, all that it led have another leader within the time that one takes", () => {
+Deno.test("all leads of a crashed member fail over as fast as a single one", () => {
   const names = namesOf(100);
   const cluster = started(3, names);
   cluster.run(5 * TIMEOUT);
@@ -53,7 +53,7 @@ Deno.test("a member that closes hands over what it led within a few round trips"
   assert(ms <= INTERVAL / 2, `all are led again at once, got ${ms} ms`);
 });
 
-Deno.test("a member that comes back is given what it comes first for, and nothing moves more than once for one change", () => {
+Deno.test("a returning member regains the leads it ranks first for, and no lead moves twice per change", () => {
   const names = namesOf(100);
   const cluster = started(3, names);
   cluster.run(10 * TIMEOUT);
@@ -70,7 +70,7 @@ Deno.test("a member that comes back is given what it comes first for, and nothin
   assertEquals(moves.length, before.filter((leader) => leader === 1).length, "no lead moved more than once");
 });
 
-Deno.test("a lead moves nowhere where it is not to be rebalanced", () => {
+Deno.test("a lead does not move if rebalancing is off", () => {
   const names = namesOf(30);
   const cluster = new Cluster([{}, {}, {}]);
   cluster.start(2, 3);
@@ -102,7 +102,7 @@ Deno.test("a member that does not stand in an election votes there, and never le
   assertEquals([...cluster.shares], [[1, 0], [3, 0]]);
 });
 
-Deno.test("who resigns hands over to the next in rank, and leaves that election to others for a while", () => {
+Deno.test("a resigning leader hands over to the next in rank, and sits out that election for a while", () => {
   const cluster = started(3, ["invoices"]);
   cluster.run(5 * TIMEOUT);
   const [first] = cluster.leadersOf("invoices");
@@ -128,7 +128,7 @@ Deno.test("a lead is handed to the member that is named", () => {
   }
 });
 
-Deno.test("who withdraws hands over, and does not lead there again", () => {
+Deno.test("a member that withdraws hands over, and does not lead that election again", () => {
   const cluster = started(3, ["invoices"]);
   cluster.run(5 * TIMEOUT);
   const [first] = cluster.leadersOf("invoices");
@@ -209,7 +209,7 @@ Deno.test("the default election and named ones do not get in each other's way", 
   assertEquals(cluster.since(at).filter((what) => /(elected|resigned) /u.test(what) && what.includes("shard")), []);
 });
 
-Deno.test("a voter that grants what nobody has asked for, and acknowledges nothing, makes nothing grow", () => {
+Deno.test("a voter that sends unsolicited grants and no acknowledgments causes no growth in state", () => {
   const [first, second] = [puppetOf(2, { grants: true }), puppetOf(3)];
   const solo = new Solo([first, second], { weight: 5 });
   solo.advance(TIMEOUT + INTERVAL);

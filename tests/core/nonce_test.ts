@@ -24,7 +24,7 @@ Deno.test("all 53 bits are used, each half of the time", () => {
   }
 });
 
-Deno.test("what strangers are given says nothing of what voters are given", () => {
+Deno.test("nonces for strangers reveal nothing about nonces for voters", () => {
   const otherwise = SEED.map((word, index) => index < NONCE_SEED_WORDS / 2 ? word : word ^ 1);
   assertEquals(draws("configured", SEED, 20), draws("configured", otherwise, 20));
   assertNotEquals(draws("strangers", SEED, 20), draws("strangers", otherwise, 20));

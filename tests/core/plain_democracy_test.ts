@@ -52,7 +52,7 @@ Deno.test("each side of a partition has a leader; the lighter resigns when they 
   assertEquals(cluster.since(settled), []);
 });
 
-Deno.test("they meet within an interval once they hear each other, whichever way", () => {
+Deno.test("two leaders meet within an interval once either hears the other", () => {
   for (const oneWay of [[1, 3], [3, 1]] as const) {
     const cluster = halves();
     cluster.heal();
@@ -64,7 +64,7 @@ Deno.test("they meet within an interval once they hear each other, whichever way
   }
 });
 
-Deno.test("the one that rises tells its view and its peers the new term before the leader event", () => {
+Deno.test("the surviving leader publishes its new term to its view and peers before the leader event", () => {
   const rival = puppetOf(2, { weight: 1 });
   const solo = new Solo([rival], { quorum: "none", weight: 5 });
   solo.introduce(rival);
@@ -95,7 +95,7 @@ Deno.test("a lighter leader gives way to a heavier, and does not stand while tha
   assertEquals(solo.leads, false);
 });
 
-Deno.test("a member that nobody named neither leads nor outweighs, unless the datagrams are sealed", () => {
+Deno.test("an unlisted member neither leads nor outweighs, unless datagrams are sealed", () => {
   for (const sealed of [false, true]) {
     const stranger = puppetOf(9, { weight: 99 });
     const solo = new Solo([stranger], { quorum: "none", weight: 5, voters: [], sealed });

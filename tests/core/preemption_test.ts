@@ -15,7 +15,7 @@ function elections(cluster: Cluster, from: number): number[] {
   return cluster.happenings.filter(({ at, what }) => at >= from && what === "elected").map(({ at }) => at - from);
 }
 
-Deno.test("without preempt a heavier member waits, with it the lead is handed over once it was there for so long", () => {
+Deno.test("a heavier member takes over only with preempt, and only after the delay", () => {
   for (const after of [TIMEOUT, 5 * TIMEOUT]) {
     const cluster = clusterOf(after);
     cluster.start(1, 2);
@@ -78,7 +78,7 @@ Deno.test("a heavier member that is cut off from a quorum is handed the lead les
 const HEAVY = { id: "heavy", address: "10.0.0.1:1", weight: 9 };
 const LIGHT = { id: "light", address: "10.0.0.2:1", weight: 1 };
 
-Deno.test("the hold on a member doubles with each office that was too short, up to 64 timeouts", () => {
+Deno.test("a member's hold-off doubles with each short tenure, up to 64 timeouts", () => {
   const offices = new Offices(TIMEOUT);
   const holds: number[] = [];
   let now = 0;
@@ -122,7 +122,7 @@ Deno.test("a member that was offered the lead and did not take it has failed", (
   assertEquals(offices.heldBackUntil(HEAVY), 53 * TIMEOUT, "one that takes it has not failed again");
 });
 
-Deno.test("one that crashed has failed, though a heavier one came after it; one that made way after long is forgiven", () => {
+Deno.test("a crash is a failure even with a heavier successor; yielding after a long tenure is forgiven", () => {
   const [middle, timeout] = [{ id: "middle", address: "10.0.0.3:1", weight: 5 }, TIMEOUT];
   const crashed = new Offices(timeout);
   crashed.begin(middle, 0);
@@ -152,7 +152,7 @@ Deno.test("a leader that goes on under another term has not failed", () => {
   assertEquals(offices.heldBackUntil(HEAVY), -Infinity);
 });
 
-Deno.test("a bounded number of offices is remembered", () => {
+Deno.test("the tenure history is bounded", () => {
   const offices = new Offices(TIMEOUT);
   const holder = (n: number) => ({ id: `m${n}`, address: `10.0.${n >> 8}.${n & 255}:1`, weight: -n });
   for (let n = 0; n < 10 * LIMITS.officeRecords; n++) offices.begin(holder(n), n);

@@ -33,13 +33,13 @@ Deno.test("everybody has one turn in each round", () => {
   }
 });
 
-Deno.test("the order is another one in each round", () => {
+Deno.test("the order changes each round", () => {
   const { ring, random } = ringOf(upTo(10));
   const rounds = Array.from({ length: 20 }, () => upTo(10).flatMap(() => take(ring, 1, random)).join());
   assertEquals(new Set(rounds).size, 20);
 });
 
-Deno.test("nobody is taken twice at once, also where a round ends in between", () => {
+Deno.test("no peer is picked twice in a batch, even across rounds", () => {
   const { ring, random } = ringOf(upTo(7));
   for (let turn = 0; turn < 100; turn++) assertEquals(new Set(take(ring, 5, random)).size, 5);
 });
@@ -53,7 +53,7 @@ Deno.test("nobody waits for longer than two rounds", () => {
   }
 });
 
-Deno.test("where as many are wanted as there are, all are taken that are accepted", () => {
+Deno.test("a request for all peers returns all accepted ones", () => {
   const { ring, random } = ringOf(upTo(5));
   assertEquals(sorted(take(ring, 5, random)), upTo(5));
   assertEquals(sorted(take(ring, 99, random, (item) => item > 2)), [3, 4]);
@@ -61,7 +61,7 @@ Deno.test("where as many are wanted as there are, all are taken that are accepte
   assertEquals(take(new ProbeOrder<number>(), 3, random), []);
 });
 
-Deno.test("who is not accepted makes room for others", () => {
+Deno.test("a rejected peer makes room for others", () => {
   const { ring, random } = ringOf(upTo(12));
   for (let turn = 0; turn < 50; turn++) {
     const taken = take(ring, 3, random, (item) => item % 2 === 1);
@@ -71,7 +71,7 @@ Deno.test("who is not accepted makes room for others", () => {
   assertEquals(take(ring, 3, random, () => false), []);
 });
 
-Deno.test("who is added twice is there once", () => {
+Deno.test("a peer added twice appears once", () => {
   const { ring, random } = ringOf([1, 2, 1, 1]);
   assertEquals(ring.size, 2);
   ring.delete(1);
@@ -79,7 +79,7 @@ Deno.test("who is added twice is there once", () => {
   assertEquals(take(ring, 9, random), [2]);
 });
 
-Deno.test("who is added in mid-round has its turn in what is left of the round", () => {
+Deno.test("a peer added mid-round gets its turn in that round", () => {
   for (let seed = 0; seed < 50; seed++) {
     const { ring, random } = ringOf(upTo(6), seed);
     const before = take(ring, 4, random);
@@ -89,7 +89,7 @@ Deno.test("who is added in mid-round has its turn in what is left of the round",
   }
 });
 
-Deno.test("who goes in mid-round takes no other's turn along", () => {
+Deno.test("removing a peer mid-round skips no other peer", () => {
   for (let seed = 0; seed < 50; seed++) {
     for (const place of upTo(6)) {
       const { ring, random } = ringOf(upTo(6), seed);
@@ -127,7 +127,7 @@ class Model {
 const anyItem = fc.integer({ min: 0, max: 12 });
 const anyDeed = fc.record({ what: fc.constantFrom("add", "add", "delete", "take", "take"), item: anyItem });
 
-Deno.test("whatever comes and goes, everybody has one turn in each round", () => {
+Deno.test("every peer has one turn per round despite churn", () => {
   fc.assert(
     fc.property(fc.array(anyDeed, { maxLength: 200 }), fc.integer(), (deeds, seed) => {
       const { ring, random } = ringOf([], seed >>> 0);

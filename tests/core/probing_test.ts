@@ -38,7 +38,7 @@ Deno.test("a ping that is not answered is repeated four times an interval, until
   }
 });
 
-Deno.test("who is suspected is asked as often, for as long as it is", () => {
+Deno.test("a suspect is pinged at the same rate while it is suspected", () => {
   const { solo, first } = community(2);
   first.answers = false;
   solo.advance(BEGINS + INTERVAL);
@@ -69,7 +69,7 @@ Deno.test("at half an interval three others are asked, once", () => {
   assertEquals(messages(solo.advance(INTERVAL / 2), "probe"), []);
 });
 
-Deno.test("who is suspected itself is not asked about others", () => {
+Deno.test("a suspect is not used for indirect probes", () => {
   const { solo, first, rest } = community(3);
   first.answers = false;
   solo.accuse(rest[0]!, rest[1]!);
@@ -85,7 +85,7 @@ Deno.test("who is suspected itself is not asked about others", () => {
   assertEquals(later.map(({ address }) => address).includes(rest[1]!.address), false);
 });
 
-Deno.test("who asks about a silent member is told after 0.3 intervals that it is silent here, too, and only once", () => {
+Deno.test("an indirect probe of a silent member gets one nack after 0.3 intervals", () => {
   const { solo, first, rest } = community(2);
   first.answers = false;
   solo.advance(2 * INTERVAL);
@@ -97,7 +97,7 @@ Deno.test("who asks about a silent member is told after 0.3 intervals that it is
   assertEquals(messages(solo.advance(TIMEOUT), "nack"), []);
 });
 
-Deno.test("who asks about a member that is heard is not told that it is silent", () => {
+Deno.test("an indirect probe of a responsive member gets no nack", () => {
   const { solo, first, rest } = community(2);
   first.answers = false;
   solo.advance(2 * INTERVAL);
@@ -106,7 +106,7 @@ Deno.test("who asks about a member that is heard is not told that it is silent",
   assertEquals(messages(solo.advance(TIMEOUT), "nack"), []);
 });
 
-Deno.test("health gets worse when nobody who was asked says even that it heard nothing; one who does is enough", () => {
+Deno.test("health worsens only if no helper sends a nack", () => {
   for (let nacks = 0; nacks <= 3; nacks++) {
     const { solo, first, rest } = community(4);
     first.answers = false;
@@ -120,7 +120,7 @@ Deno.test("health gets worse when nobody who was asked says even that it heard n
   }
 });
 
-Deno.test("more nacks than were asked for make health no better", () => {
+Deno.test("surplus nacks do not improve health", () => {
   const { solo, first, rest } = community(4);
   first.answers = false;
   solo.advance(BEGINS + INTERVAL / 2);
@@ -129,7 +129,7 @@ Deno.test("more nacks than were asked for make health no better", () => {
   assertEquals(solo.state.membership.localHealth, 0);
 });
 
-Deno.test("a probe that succeeds makes health better by a point, down to none", () => {
+Deno.test("a successful probe lowers the health score by one, down to zero", () => {
   const { solo, first } = community(1);
   solo.state.membership.localHealth = 2;
   first.answers = false;
@@ -141,7 +141,7 @@ Deno.test("a probe that succeeds makes health better by a point, down to none", 
   }
 });
 
-Deno.test("health scales how long a probe is waited for, and is never worse than eight", () => {
+Deno.test("the health score scales the probe timeout, and is capped at eight", () => {
   for (const health of [0, 1, 4, 8]) {
     const { solo, first } = community(1);
     solo.state.membership.localHealth = health;
@@ -160,7 +160,7 @@ Deno.test("health scales how long a probe is waited for, and is never worse than
   assertEquals(solo.state.membership.localHealth, 8);
 });
 
-Deno.test("plain SWIM knows no health, repeats no ping and says no nack", () => {
+Deno.test("plain SWIM has no health score, ping retries or nacks", () => {
   const { solo, first, rest } = community(4, { lifeguard: false });
   first.answers = false;
   assertEquals(pingsTo(solo.advance(BEGINS + INTERVAL - 1), first), 2);
@@ -169,7 +169,7 @@ Deno.test("plain SWIM knows no health, repeats no ping and says no nack", () => 
   assertEquals(solo.state.membership.localHealth, 0);
 });
 
-Deno.test("a tick that comes late is no silence of the others", () => {
+Deno.test("a late tick does not count as peer silence", () => {
   const { solo, first } = community(1);
   solo.advance(BEGINS);
   first.answers = false;
@@ -197,7 +197,7 @@ Deno.test("a suspicion does not run on while its holder sleeps", () => {
   assertEquals(solo.ids.includes(first.id), false);
 });
 
-Deno.test("a removal that is due at once because others confirm it is no late tick, and excuses nobody", () => {
+Deno.test("a removal made due by confirmations is not treated as a late tick", () => {
   const { solo, first, rest } = community(5);
   const [other, ...witnesses] = rest;
   first.answers = false;
@@ -214,7 +214,7 @@ Deno.test("a removal that is due at once because others confirm it is no late ti
   assertEquals(solo.state.election.standNotBefore, standNotBefore, "it may stand at once");
 });
 
-Deno.test("who slept excuses the others also when a packet is read before the first tick", () => {
+Deno.test("a paused member excuses its peers even if a packet precedes the first tick", () => {
   const { solo, first, rest } = community(3);
   const before = solo.ids;
   solo.pause(10 * TIMEOUT);
@@ -225,7 +225,7 @@ Deno.test("who slept excuses the others also when a packet is read before the fi
   assert(known(solo, first).lastSign > solo.now - TIMEOUT);
 });
 
-Deno.test("of more than nine peers five are pinged in each interval, and each has had its turn in two", () => {
+Deno.test("with more than nine peers, five are pinged per interval, and all within two", () => {
   const { solo, rest } = community(10);
   solo.advance(INTERVAL);
   for (let round = 0; round < 20; round++) {
@@ -240,7 +240,7 @@ Deno.test("of more than nine peers five are pinged in each interval, and each ha
   assert(Math.max(...counts) - Math.min(...counts) <= 2, `${counts}`);
 });
 
-Deno.test("of more than nine peers each ping is answered", () => {
+Deno.test("with more than nine peers, every ping is answered", () => {
   const { solo, first } = community(10);
   solo.advance(2 * INTERVAL);
   for (let beat = 0; beat < 5; beat++) {
@@ -249,7 +249,7 @@ Deno.test("of more than nine peers each ping is answered", () => {
   }
 });
 
-Deno.test("a member that nobody named is neither asked nor believed about others", () => {
+Deno.test("an unlisted member is neither asked nor trusted about others", () => {
   const stranger = puppetOf(50, { boot: bootOf(0x50) });
   const { solo, first, rest } = community(2);
   solo.introduce(stranger);

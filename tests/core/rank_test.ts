@@ -28,7 +28,7 @@ const candidate = fc.record({
   weight: fc.oneof(fc.integer({ min: -2, max: 2 }), fc.double({ noNaN: true, noDefaultInfinity: true })),
 });
 
-Deno.test("of two with different ids exactly one outranks the other", () => {
+Deno.test("exactly one of two members with different ids outranks the other", () => {
   fc.assert(fc.property(candidate, candidate, (a, b) => {
     if (a.id === b.id) return;
     assert(outranks(a, b) !== outranks(b, a));

@@ -42,7 +42,7 @@ Deno.test("a member is ready once it may vote and a quorum counts it in", () => 
   assertEquals(isReady(cluster, 3), true);
 });
 
-Deno.test("a member that nobody hears is not ready, and one that is alone all of a sudden stays so", () => {
+Deno.test("an unheard member is not ready, and a ready one stays ready when isolated", () => {
   const cluster = new Cluster([{}, {}, {}], SLOW);
   cluster.start(1);
   cluster.run(5 * TIMEOUT);
@@ -95,7 +95,7 @@ Deno.test("in plain democracy a member is ready as soon as it may lead", () => {
   assertEquals(ofKind(solo.log, "readiness").at(-1)?.ready, true);
 });
 
-Deno.test("a member that ends with grace goes on voting until another may vote in its place", () => {
+Deno.test("a gracefully closing member keeps voting until its replacement can vote", () => {
   for (const graceful of [true, false]) {
     const cluster = elected();
     restart(cluster, 3);
@@ -114,7 +114,7 @@ Deno.test("a member that ends with grace goes on voting until another may vote i
   }
 });
 
-Deno.test("a leader that ends with grace hands over at once, and lends its vote", () => {
+Deno.test("a gracefully closing leader hands over at once, and keeps voting", () => {
   const cluster = elected();
   restart(cluster, 3);
   cluster.run(INTERVAL);
@@ -130,7 +130,7 @@ Deno.test("a leader that ends with grace hands over at once, and lends its vote"
   assertEquals(cluster.happenings.filter(({ what }) => what === "resigned lease-expired"), []);
 });
 
-Deno.test("grace is needed by somebody, and lasts two timeouts at most", () => {
+Deno.test("a graceful close waits only if its vote is needed, and for at most two timeouts", () => {
   const cluster = elected();
   cluster.crash(3);
   cluster.run(3 * TIMEOUT);
@@ -146,7 +146,7 @@ Deno.test("grace is needed by somebody, and lasts two timeouts at most", () => {
   assert(isClosed(cluster, 1), "nobody is there that could use its vote");
 });
 
-Deno.test("where all end with grace nobody waits, and one that is told again to end does so", () => {
+Deno.test("a graceful close does not wait if all members close, or on a second close", () => {
   const cluster = elected();
   for (const n of [1, 2, 3]) cluster.command(n, { kind: "close", graceful: true });
   cluster.run(4 * INTERVAL);

@@ -49,7 +49,7 @@ Deno.test("a rolling update to new addresses moves the lead when the leader ends
   assertEquals(cluster.leaders.length, 1, "somebody should lead in the end");
 });
 
-Deno.test("what a voter has promised before it left counts against others for a timeout, unless it was idle", () => {
+Deno.test("a departed voter's promise counts against others for a timeout, unless it was idle", () => {
   for (const idle of [false, true]) {
     const puppets = [2, 3].map((n) => puppetOf(n));
     const solo = new Solo(puppets, { clusterSize: 3 });
@@ -65,7 +65,7 @@ Deno.test("what a voter has promised before it left counts against others for a 
   }
 });
 
-Deno.test("who leaves says whether its vote is with anybody", () => {
+Deno.test("a departing member reports whether its vote is held", () => {
   for (const isPromised of [false, true]) {
     const candidate = puppetOf(2, { weight: 9 });
     const solo = new Solo([candidate, puppetOf(3)], { eligible: false });

@@ -36,7 +36,7 @@ Deno.test("a failed leader says so, and hands over to the heaviest", () => {
   assertEquals(cluster.since(at, "m1").filter((what) => what.startsWith("resigned")), ["resigned failed"]);
 });
 
-Deno.test("a member that stands aside does not lead before, whoever else is gone, and does then", () => {
+Deno.test("a member that stands aside leads only after that period, even if others are gone", () => {
   const cluster = village();
   const at = cluster.now;
   cluster.command(1, { kind: "resign", reason: "failed", aside: 10 * TIMEOUT });
@@ -48,7 +48,7 @@ Deno.test("a member that stands aside does not lead before, whoever else is gone
   assert(cluster.now >= at + 10 * TIMEOUT, `m1 stands aside until ${at + 10 * TIMEOUT}, led at ${cluster.now}`);
 });
 
-Deno.test("what keeps a member from being handed the lead is told", () => {
+Deno.test("the reason why a member cannot take the lead is reported", () => {
   const cluster = village({ eligible: false });
   const obstacles = (id: string): string => obstacleTo(cluster.state(1), id) ?? "none";
   assertEquals(obstacles("m1"), "it is this member itself");

@@ -71,7 +71,7 @@ Deno.test("the heaviest leads although it does not vote, and everybody follows i
   assertEquals(cluster.since(from), [], "and so it stays");
 });
 
-Deno.test("who does not vote waits as long as the voters do until it knows who is there", () => {
+Deno.test("a non-voter waits as long as voters do to learn the membership", () => {
   const cluster = clusterOf([7]);
   cluster.start();
   cluster.runUntil(() => cluster.leaders.length > 0, 2 * TIMEOUT);
@@ -104,7 +104,7 @@ function candidate(granting: readonly number[], votes: boolean): Solo {
   return solo;
 }
 
-Deno.test("the votes of members that do not vote count for nothing, the own one among them", () => {
+Deno.test("non-voters' votes do not count, including the candidate's own", () => {
   assertEquals(candidate([2, 3, 7, 8, 9, 10, 11, 12], false).leads, false);
   assertEquals(candidate([2, 3, 4], false).leads, true);
   // The quorum is four of six voters.
@@ -112,7 +112,7 @@ Deno.test("the votes of members that do not vote count for nothing, the own one 
   assertEquals(candidate([2, 3, 4], true).leads, true);
 });
 
-Deno.test("who never hears the leader learns of it by gossip, in time, and goes on to follow it", () => {
+Deno.test("a member that never hears the leader learns of it by gossip in time, and keeps following it", () => {
   const cluster = clusterOf([7, 6]);
   for (const leader of [6, 7]) for (const n of OTHERS) cluster.cut(leader, n);
   cluster.start();
@@ -170,7 +170,7 @@ Deno.test("without a quorum of the voters nobody leads, however many others ther
   cluster.runUntil(() => cluster.leaders.length > 0, 4 * TIMEOUT);
 });
 
-Deno.test("a quorum of five of seven is no four", () => {
+Deno.test("four of seven voters do not satisfy a quorum of five", () => {
   const cluster = started([14, 7], { quorum: 5 });
   for (const n of VOTERS.slice(0, 2)) cluster.crash(n);
   cluster.run(4 * TIMEOUT);
@@ -182,7 +182,7 @@ Deno.test("a quorum of five of seven is no four", () => {
   assertEquals(cluster.leaders, []);
 });
 
-Deno.test("of two parts the one with most voters has a leader, however few others are in it", () => {
+Deno.test("the partition with most voters has a leader, however few non-voters it has", () => {
   const cluster = started([14, 7, 1]);
   const most = [1, 2, 3, 4];
   for (const a of most) for (let b = 5; b <= MEMBERS; b++) cluster.cut(a, b);
@@ -206,7 +206,7 @@ Deno.test("voters come and go one at a time, and there are never two leaders, no
   assertEquals(cluster.tokens, [...cluster.tokens].sort((a, b) => a - b));
 });
 
-Deno.test("who closes tells the voters and some others, and the rest hear of it in time", () => {
+Deno.test("a closing member notifies the voters and some others, and the rest learn of it in time", () => {
   const members = 40;
   const cluster = clusterOf([7], {}, members);
   cluster.start();
@@ -233,7 +233,7 @@ Deno.test("a leader that closes hands over, and nobody follows it any more", () 
   cluster.runUntil(() => follow(cluster, "m7", [...VOTERS, ...OTHERS.slice(0, -1)]), HEARSAY);
 });
 
-Deno.test("who leads is believed of whom others hear only where it may lead, and only what is news", () => {
+Deno.test("a leader hint is accepted only if it is new and names a possible leader", () => {
   const [leader, teller] = [puppetOf(2), puppetOf(3)];
   const solo = new Solo([leader, teller], { eligible: false });
   for (const puppet of solo.puppets) solo.introduce(puppet);
@@ -263,7 +263,7 @@ Deno.test("who leads is believed of whom others hear only where it may lead, and
   assertEquals(ofKind(solo.log, "leader").map(({ leader }) => leader?.token), [10, undefined, 10, undefined, 11]);
 });
 
-Deno.test("the only voter that restarts grants nobody while the lease of one who does not vote may hold", () => {
+Deno.test("a restarted sole voter grants nothing while a non-voter's lease may hold", () => {
   const cluster = new Cluster([{ eligible: false }, { weight: 2 }, { weight: 1 }], { voters: [1] });
   cluster.start(1, 2);
   cluster.runUntil(() => cluster.leaders.includes("m2"), 5 * TIMEOUT);
@@ -275,7 +275,7 @@ Deno.test("the only voter that restarts grants nobody while the lease of one who
   assertEquals(cluster.leaders, ["m3"]);
 });
 
-Deno.test("a voter that restarts does not take idle voters' word that nobody stands, for who stands need not vote", () => {
+Deno.test("idle voters do not end a restarted voter's quarantine, since non-voters may stand", () => {
   const [voter, standing, rival] = [1, 4, 5];
   const cluster = new Cluster(
     [{ eligible: false }, { eligible: false }, { eligible: false }, { weight: 2 }, { weight: 1 }],

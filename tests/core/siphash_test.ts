@@ -15,14 +15,14 @@ const VECTORS: readonly string[] = [
   ...["a129ca6149be45e5"],
 ];
 
-Deno.test("SipHash-2-4 makes of the reference's inputs what the reference does", () => {
+Deno.test("SipHash-2-4 matches the reference vectors", () => {
   for (const [length, expected] of VECTORS.entries()) {
     const bytes = Uint8Array.from({ length }, (_, byte) => byte);
     assertEquals(siphash(KEY, bytes), expected, `${length} bytes`);
   }
 });
 
-Deno.test("another key makes another hash", () => {
+Deno.test("a different key gives a different hash", () => {
   const bytes = new Uint8Array(20);
   for (let word = 0; word < 4; word++) {
     const other = KEY.map((value, index) => index === word ? value ^ 1 : value) as unknown as SipKey;

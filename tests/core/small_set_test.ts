@@ -2,7 +2,7 @@ import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { empty, SmallSet } from "../../src/core/small_set.ts";
 
-Deno.test("few: it is the set that it replaces, in the same order", () => {
+Deno.test("few: it behaves like a Set, including order", () => {
   const deed = fc.record({ what: fc.constantFrom("add", "add", "delete", "clear"), item: fc.nat({ max: 12 }) });
   fc.assert(fc.property(fc.array(deed, { maxLength: 60 }), (deeds) => {
     const few = new SmallSet<number>();

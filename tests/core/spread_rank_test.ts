@@ -38,7 +38,7 @@ for (const [size, most] of [[3, 1.25], [5, 1.25], [10, 1.4]] as const) {
   });
 }
 
-Deno.test("when a member comes, elections move to it and to no other", () => {
+Deno.test("elections move only to the member that joins", () => {
   const ids = idsOf(1, 5);
   const before = ids.slice(0, 4);
   for (const election of ELECTIONS) {

@@ -38,7 +38,7 @@ Deno.test("a member that is heard by nobody does not stand, though it hears all"
   assertGreater(claims(solo), from, "they hear it again");
 });
 
-Deno.test("another process at an address has not shown yet that it hears this member, nor that it votes", () => {
+Deno.test("a new process at an address is not assumed to hear this member or to vote", () => {
   const solo = new Solo(followers({}, { eligible: false, voting: false }), { weight: 9, quarantine: TIMEOUT });
   solo.advance(TIMEOUT - 1);
   const [peer] = solo.puppets;
@@ -74,7 +74,7 @@ Deno.test("a successor claims at once, whether it has heard a quorum of late or 
   assertGreater(claims(solo), from);
 });
 
-Deno.test("a member makes way for a heavier candidate only where it will vote for it", () => {
+Deno.test("a member yields to a heavier candidate only if it will vote for it", () => {
   const [heavy, other] = followers({ weight: 9 }, {}) as [Puppet, Puppet];
   const solo = new Solo([heavy, other], { weight: 5 });
   solo.advance(2 * INTERVAL);
@@ -122,7 +122,7 @@ Deno.test("a candidate whose votes were wasted waits while somebody else has the
   assertEquals(solo.claim(first, claimOf(12, 2)), "granted", "it has asked for an interval");
 });
 
-Deno.test("of two candidates that wait for each other's votes the heavier gives up once it has wasted votes", () => {
+Deno.test("the heavier of two deadlocked candidates gives up once it has wasted votes", () => {
   const [heavy, other] = followers({ weight: 9 }, {}) as [Puppet, Puppet];
   const solo = new Solo([heavy, other], { weight: 5 });
   solo.introduce(heavy);
@@ -152,7 +152,7 @@ Deno.test("a vote that runs out is wasted unless its candidate was in office; so
   assertEquals(solo.claim(second, claimOf(13)), "granted", "it has led");
 });
 
-Deno.test("what a process of before released says nothing of the one that is there now", () => {
+Deno.test("a previous process's release does not apply to the current one", () => {
   const [peer, other] = followers({}, {}) as [Puppet, Puppet];
   const solo = new Solo([peer, other], { eligible: false });
   for (const puppet of solo.puppets) solo.introduce(puppet);

@@ -22,7 +22,7 @@ Deno.test("a stranger that joins and leaves for ever makes a bounded number of e
   assertEquals(solo.ids, ["m2"]);
 });
 
-Deno.test("strangers are bounded: those that are greeted by their pace, those that join by their number", () => {
+Deno.test("greetings to strangers are rate-limited, and the number that join is capped", () => {
   const solo = new Solo([], { clusterSize: 1 });
   const stranger = (n: number): ReturnType<typeof puppetOf> => puppetOf(n, { address: `10.1.${n >> 8}.${n & 255}:1` });
   const { atOnce } = LIMITS.greetings;

@@ -65,7 +65,7 @@ function requestsTo(effects: readonly Effect[], { address }: Puppet): Request[] 
   );
 }
 
-Deno.test("rule 1: a request that claims nothing prolongs support, and the votes that lean on it", () => {
+Deno.test("rule 1: a request without claims extends support and the votes that depend on it", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = voterOf(first, second);
   assertEquals(solo.claim(first, claimOf(10)), "granted");
@@ -112,7 +112,7 @@ Deno.test("rule 2: in quarantine claims are refused, and support is acknowledged
   assert(answer!.epoch > 0, "it is supported");
 });
 
-Deno.test("rule 2: who holds a lease is granted again below what was promised to one that was not elected", () => {
+Deno.test("rule 2: a lease holder regains a vote below the term promised to a losing candidate", () => {
   const [leader, loser] = [puppetOf(2), puppetOf(3)];
   const solo = voterOf(leader, loser);
   const office = { inOffice: true };
@@ -184,7 +184,7 @@ Deno.test("rule 5: a release asks for no support: it neither prolongs a promise 
   assertEquals(solo.claim(second, claimOf(11)), "granted");
 });
 
-Deno.test("rule 5: whatever a process asked for before it left is not carried out afterwards", () => {
+Deno.test("rule 5: a process's requests are ignored after it has left", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = voterOf(first, second);
   const late = requestOf(first, claimOf(10));
@@ -204,7 +204,7 @@ Deno.test("rule 8: a request claims what this voter has not granted in its prese
   assert(solo.leads, "one voter is enough meanwhile");
 });
 
-Deno.test("rule 8: what is not urgent is answered by the next heartbeat, with the request whose receipt began the promise", () => {
+Deno.test("rule 8: a non-urgent answer goes with the next heartbeat, and names the request that began the promise", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = voterOf(first, second);
   solo.advance(INTERVAL);
@@ -217,7 +217,7 @@ Deno.test("rule 8: what is not urgent is answered by the next heartbeat, with th
   assertEquals(later.map(({ message: { answer } }) => answer), [undefined], "once");
 });
 
-Deno.test("rule 9: a vote counts no more once its voter tells of another epoch, until it is given again", () => {
+Deno.test("rule 9: a vote stops counting when its voter reports another epoch, until it is granted again", () => {
   const { solo, first, second } = leading();
   second.answers = false;
   solo.advance(TIMEOUT);
@@ -229,7 +229,7 @@ Deno.test("rule 9: a vote counts no more once its voter tells of another epoch, 
   assertEquals(ofKind(solo.log, "resigned").map(({ reason }) => reason), ["lease-expired"]);
 });
 
-Deno.test("rule 9: a late word of an epoch that is over does not bring its votes back", () => {
+Deno.test("rule 9: a late answer from an ended epoch does not restore its votes", () => {
   const { solo, first } = leading();
   first.answers = false;
   const [early] = requestsTo(solo.advance(INTERVAL), first).slice(-1);
@@ -274,7 +274,7 @@ Deno.test("rule 12: a release goes to all voters to which the term was claimed, 
   assertEquals(toSecond(solo.advance(2 * INTERVAL)).filter(([, each]) => each === term), []);
 });
 
-Deno.test("rule 12: what another process was told is not repeated to the one that is there now", () => {
+Deno.test("rule 12: a release to a previous process is not resent to the current one", () => {
   const [first, second] = [puppetOf(2, { grants: true }), puppetOf(3, { answers: false })];
   const solo = new Solo([first, second], { weight: 5, voters: [first, second] });
   solo.introduce(second);
@@ -286,7 +286,7 @@ Deno.test("rule 12: what another process was told is not repeated to the one tha
   assertEquals(solo.state.election.releases.filter(({ peer }) => peer.address === second.address), []);
 });
 
-Deno.test("an election has its own votes: who holds the one is no hindrance in the other", () => {
+Deno.test("a vote in one election does not block another election", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = voterOf(first, second);
   const invoices = { election: "invoices" };

@@ -28,7 +28,7 @@ function removedAt(solo: Solo, { id }: Puppet): number {
   throw new Error(`${id} is not removed`);
 }
 
-Deno.test("who does not answer is suspected when its probe has failed, not before", () => {
+Deno.test("a silent member is suspected only after its probe fails", () => {
   const { solo, silent } = silence();
   solo.advance(NOTICED - 1);
   assertEquals(known(solo, silent).suspicion, undefined);
@@ -47,7 +47,7 @@ Deno.test("a suspicion is refuted by a later incarnation, not by the same one", 
   assertEquals(known(solo, silent).incarnation, silent.incarnation + 1);
 });
 
-Deno.test("a suspicion of an earlier incarnation than the one that is known is none", () => {
+Deno.test("a suspicion of an outdated incarnation is ignored", () => {
   const { solo, silent, witnesses } = silence();
   solo.tell(witnesses[0]!, alive(silent, { incarnation: 7 }));
   solo.accuse(witnesses[0]!, { ...silent, incarnation: 6 });
@@ -67,7 +67,7 @@ Deno.test("a suspicion of a later incarnation starts anew", () => {
   assertEquals([...suspicion!.by], [witnesses[0]!.boot]);
 });
 
-Deno.test("who is suspected by all that count, and then does not answer here either, need not be asked once more", () => {
+Deno.test("a fully confirmed suspect that also fails a local probe needs no further probe", () => {
   const { solo, silent, witnesses } = silence(6, { timeout: 3 * INTERVAL });
   for (const witness of witnesses.slice(0, 4)) solo.accuse(witness, silent);
   solo.advance(INTERVAL / 2);
@@ -80,7 +80,7 @@ Deno.test("who is suspected by all that count, and then does not answer here eit
   assertEquals(membership.removalsFrom, findRemovalDue(membership), "when it is removed");
 });
 
-Deno.test("the more others do not hear it either, the sooner who is silent is removed", () => {
+Deno.test("more confirmations remove a silent member sooner", () => {
   for (let confirmations = 0; confirmations <= 3; confirmations++) {
     const { solo, silent, witnesses } = silence();
     solo.advance(NOTICED);
@@ -93,12 +93,12 @@ Deno.test("the more others do not hear it either, the sooner who is silent is re
   }
 });
 
-Deno.test("who is alone with a suspicion keeps the member for six times as long", () => {
+Deno.test("an unconfirmed suspicion lasts six times as long", () => {
   const { solo, silent } = silence(1);
   assertEquals(removedAt(solo, silent), NOTICED + 6 * SHORTEST);
 });
 
-Deno.test("where nobody else could see it, who is silent is removed one timeout after its last sign of life", () => {
+Deno.test("a silent member is removed one timeout after its last sign of life if no peer can confirm", () => {
   const { solo, silent } = silence(0);
   assertEquals(removedAt(solo, silent), TIMEOUT);
 });
@@ -111,7 +111,7 @@ Deno.test("one accuser counts once, and a fourth confirmation is not kept", () =
   assertEquals(known(solo, silent).suspicion?.by.size, 4);
 });
 
-Deno.test("own eyes keep a member, whoever accuses it or calls it dead, and however often", () => {
+Deno.test("direct contact keeps a member despite any suspicions or verdicts", () => {
   const { solo, silent, witnesses } = silence();
   silent.answers = true;
   for (let beat = 0; beat < 60; beat++) {
@@ -125,7 +125,7 @@ Deno.test("own eyes keep a member, whoever accuses it or calls it dead, and howe
   assertEquals(ofKind(solo.log, "removed"), []);
 });
 
-Deno.test("a sign of life acquits", () => {
+Deno.test("a sign of life clears a suspicion", () => {
   const { solo, silent } = silence();
   solo.advance(NOTICED + 1);
   assert(known(solo, silent).suspicion !== undefined);
@@ -134,7 +134,7 @@ Deno.test("a sign of life acquits", () => {
   assertEquals(solo.state.membership.suspects.size, 0);
 });
 
-Deno.test("a vouch acquits who was heard since it is suspected, and not who was heard before", () => {
+Deno.test("a vouch clears a suspicion only if the contact is newer than the suspicion", () => {
   const { solo, silent, witnesses } = silence();
   solo.advance(NOTICED + 50);
   const vouch = { kind: "vouch", target: silent.address, boot: silent.boot } as const;
@@ -144,7 +144,7 @@ Deno.test("a vouch acquits who was heard since it is suspected, and not who was 
   assertEquals(known(solo, silent).suspicion, undefined);
 });
 
-Deno.test("that others have removed a member counts as all confirmations, and leaves it the shortest time", () => {
+Deno.test("a verdict counts as full confirmation, and leaves the minimum suspicion time", () => {
   const { solo, silent, witnesses } = silence();
   // Simulate the state after a long partition: this member's probes would take nine intervals.
   solo.state.membership.localHealth = 8;
@@ -155,7 +155,7 @@ Deno.test("that others have removed a member counts as all confirmations, and le
   assertEquals(removedAt(solo, silent), TIMEOUT);
 });
 
-Deno.test("who was heard of lately has its whole shortest time to hearOfSelf a verdict", () => {
+Deno.test("a recently heard member gets the full minimum time to refute a verdict", () => {
   const { solo, silent, witnesses } = silence();
   solo.advance(NOTICED + 50);
   solo.packet(witnesses[0]!, { kind: "vouch", target: silent.address, boot: silent.boot, age: 0 });
@@ -171,7 +171,7 @@ Deno.test("a verdict is passed on at once, so that the others count down, too", 
   assertEquals(pings[0]?.message.gossip?.rumors.find(({ address }) => address === silent.address)?.kind, "dead");
 });
 
-Deno.test("a verdict on an earlier incarnation is none, and a later incarnation ends it", () => {
+Deno.test("a verdict on an earlier incarnation is ignored, and a later incarnation refutes a verdict", () => {
   const { solo, silent, witnesses } = silence();
   solo.tell(witnesses[0]!, alive(silent, { incarnation: 7 }), dead({ ...silent, incarnation: 6 }));
   assertEquals(known(solo, silent).suspicion, undefined);
@@ -181,7 +181,7 @@ Deno.test("a verdict on an earlier incarnation is none, and a later incarnation 
   assertEquals(known(solo, silent).suspicion, undefined);
 });
 
-Deno.test("a verdict on a later incarnation than the one that was suspected gives time anew", () => {
+Deno.test("a verdict on a later incarnation than the suspected one restarts the timer", () => {
   const { solo, silent, witnesses } = silence();
   solo.advance(2 * TIMEOUT);
   solo.tell(witnesses[0]!, dead({ ...silent, incarnation: silent.incarnation + 1 }));
@@ -194,7 +194,7 @@ Deno.test("plain SWIM believes a verdict at once", () => {
   assertEquals(solo.ids.includes("m2"), false);
 });
 
-Deno.test("who is suspected is told first, by the ping that asks for its sign of life", () => {
+Deno.test("a suspect is notified first, by the ping that probes it", () => {
   const { solo, silent, witnesses } = silence();
   // Other rumors must not take priority over the suspicion.
   solo.tell(witnesses[1]!, ...witnesses.map((witness) => alive(witness, { incarnation: 9 })));
@@ -204,7 +204,7 @@ Deno.test("who is suspected is told first, by the ping that asks for its sign of
   assertEquals(told, { kind: "suspect", address, boot, incarnation, by: solo.config.boot });
 });
 
-Deno.test("who is suspected by others only is told in the name of one of them", () => {
+Deno.test("a member suspected only by others is notified on behalf of one accuser", () => {
   const { solo, silent, witnesses } = silence();
   solo.accuse(witnesses[0]!, silent);
   const [ping] = messages(solo.advance(INTERVAL), "ping").filter(({ address }) => address === silent.address);
@@ -212,7 +212,7 @@ Deno.test("who is suspected by others only is told in the name of one of them", 
   assertEquals(rumor?.kind === "suspect" && rumor.by, witnesses[0]!.boot);
 });
 
-Deno.test("a suspicion of who is not there, or of another boot, is none", () => {
+Deno.test("a suspicion of an absent member or another boot is ignored", () => {
   const { solo, silent, witnesses } = silence();
   solo.accuse(witnesses[0]!, { ...silent, boot: bootOf(0x200) });
   solo.accuse(witnesses[0]!, puppetOf(99));

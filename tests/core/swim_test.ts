@@ -13,7 +13,7 @@ import {
 
 const DOUBT: Doubt = { interval: 100, timeout: 500, confirmations: 0, witnesses: 3, lifeguard: true };
 
-Deno.test("up to nine peers are all pinged in each interval, of more five", () => {
+Deno.test("each interval pings all peers up to nine, and five beyond that", () => {
   const table = [[0, 0], [1, 1], [2, 2], [8, 8], [9, 9], [10, 5], [11, 5], [100, 5], [1024, 5]] as const;
   for (const [peers, pinged] of table) assertEquals(fanout(peers), pinged, `${peers} peers`);
 });
@@ -30,7 +30,7 @@ Deno.test("a probe waits an interval, and one more for each point of bad health"
   }
 });
 
-Deno.test("a suspicion is as short as it may be once as many confirm it as are wanted and could", () => {
+Deno.test("a suspicion reaches its minimum once it has all required and possible confirmations", () => {
   const short = 300;
   const table = [
     // No other member can confirm the suspicion.
@@ -71,7 +71,7 @@ Deno.test("plain SWIM asks for no confirmations", () => {
   }
 });
 
-Deno.test("a suspicion never gets longer by a confirmation, and is never without end", () => {
+Deno.test("a suspicion is finite, and a confirmation never extends it", () => {
   for (let witnesses = 0; witnesses <= 10; witnesses++) {
     let before = Infinity;
     for (let confirmations = 0; confirmations < MOST_SUSPICIONS; confirmations++) {
@@ -82,12 +82,12 @@ Deno.test("a suspicion never gets longer by a confirmation, and is never without
   }
 });
 
-Deno.test("a rumor is told four times for each decimal digit of the number of members", () => {
+Deno.test("a rumor is transmitted four times per decimal digit of the member count", () => {
   const table = [[0, 4], [1, 4], [8, 4], [9, 8], [98, 8], [99, 12], [998, 12], [999, 16]] as const;
   for (const [peers, times] of table) assertEquals(transmissions(peers), times, `${peers} peers`);
 });
 
-Deno.test("news reaches nearly all in one interval in a mesh, and in the logarithm to the base eleven beyond", () => {
+Deno.test("a rumor reaches nearly all members in one interval in a mesh, and in log11(n) otherwise", () => {
   const table = [[0, 1], [1, 1], [9, 1], [10, 1], [11, 2], [100, 2], [120, 2], [121, 3], [999, 3], [1330, 3]] as const;
   for (const [peers, intervals] of table) assertEquals(gossipIntervals(peers), intervals, `${peers} peers`);
 });

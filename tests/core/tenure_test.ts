@@ -53,7 +53,7 @@ Deno.test("a heavier member that joins does not take the lead from one in office
   assertEquals(cluster.since(from, "m2"), ["added m3"]);
 });
 
-Deno.test("a leader survives that its voters restart one after another", () => {
+Deno.test("a leader survives a rolling restart of its voters", () => {
   const cluster = ruledByFirst();
   const from = cluster.now;
   for (const n of [2, 3, 2, 3]) {
@@ -65,7 +65,7 @@ Deno.test("a leader survives that its voters restart one after another", () => {
   assertUnbroken(cluster, from);
 });
 
-Deno.test("a leader survives that its voters lose the way to it one after another", () => {
+Deno.test("a leader survives losing the link from each voter in turn", () => {
   const cluster = ruledByFirst();
   const from = cluster.now;
   for (const n of [2, 3, 2, 3]) {
@@ -77,7 +77,7 @@ Deno.test("a leader survives that its voters lose the way to it one after anothe
   assertUnbroken(cluster, from);
 });
 
-Deno.test("a leader survives that its voters sleep one after another for longer than a timeout", () => {
+Deno.test("a leader survives each voter in turn pausing for longer than a timeout", () => {
   const cluster = ruledByFirst();
   const from = cluster.now;
   for (const n of [2, 3, 2, 3]) {
@@ -87,7 +87,7 @@ Deno.test("a leader survives that its voters sleep one after another for longer 
   assertUnbroken(cluster, from);
 });
 
-Deno.test("a leader survives that its voters restart after another member stood in vain", () => {
+Deno.test("a leader survives voter restarts after another member's failed candidacy", () => {
   const cluster = ruledByFirst();
   cluster.cut(1, 3);
   cluster.run(4 * TIMEOUT);
@@ -121,7 +121,7 @@ Deno.test("a leader that nobody hears is succeeded within three timeouts, and on
   }
 });
 
-Deno.test("a follower that slept reads its mail before it stands", () => {
+Deno.test("a paused follower reads queued packets before it stands", () => {
   for (const first of ["tick", "packet"] as const) {
     const [ruler, other] = [puppetOf(2, { leading: { term: 10, remaining: 400 } }), puppetOf(3)];
     const solo = new Solo([ruler, other], { weight: 5 });

@@ -15,7 +15,7 @@ function village(overrides = {}): { solo: Solo; teller: Puppet } {
   return { solo, teller };
 }
 
-Deno.test("strangers that are heard of are bounded, and so is what is passed on of them", () => {
+Deno.test("strangers learned by gossip are bounded, and so are the rumors about them", () => {
   const { solo, teller } = village();
   const at = (n: number): Puppet => puppetOf(n, { address: `10.1.${n >> 8}.${n & 255}:1` });
   for (let n = 100; n < 100 + 2 * LIMITS.strangers; n++) solo.tell(teller, alive(at(n)));
@@ -50,7 +50,7 @@ const anyTold = fc.record({
   after: fc.constantFrom(0, 0, 10, INTERVAL, TIMEOUT, 21 * TIMEOUT),
 });
 
-Deno.test("whatever a member with the secret tells, what is remembered fits together and stays bounded", () => {
+Deno.test("state stays consistent and bounded under any gossip from a member with the secret", () => {
   fc.assert(
     fc.property(fc.array(anyTold, { maxLength: 30 }), fc.boolean(), (told, lifeguard) => {
       const { solo, teller } = village({ lifeguard });

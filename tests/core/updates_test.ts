@@ -27,7 +27,7 @@ function stateOf(suspicion: Suspicion | undefined): string {
   return suspicion.confirmed ? "convicted" : "suspect";
 }
 
-Deno.test("of two rumors of a member the later incarnation counts, and of the same one the worse", () => {
+Deno.test("the rumor with the later incarnation wins, and the worse one on a tie", () => {
   const at = (incarnation: number): Subject => ({ ...puppetOf(2), incarnation });
   const table: [string, Rumor[], string][] = [
     ["alive of the same incarnation", [alive(puppetOf(2), { incarnation: 5, weight: 9 })], "alive 5"],
@@ -57,14 +57,14 @@ Deno.test("of two rumors of a member the later incarnation counts, and of the sa
   }
 });
 
-Deno.test("a rumor of a member that is alive tells its weight and whether it would lead", () => {
+Deno.test("an alive rumor carries weight and eligibility", () => {
   const { solo, about, teller } = village();
   const effects = solo.tell(teller, alive(about, { incarnation: 6, weight: 9, eligible: false }));
   assertEquals(ofKind(effects, "updated").map(({ member }) => [member.weight, member.eligible]), [[9, false]]);
   assertEquals(ofKind(solo.tell(teller, alive(about, { incarnation: 7, id: "other", weight: 1 })), "updated"), []);
 });
 
-Deno.test("what is news is passed on, what is known is not", () => {
+Deno.test("only new rumors are relayed", () => {
   const { solo, about, teller } = village();
   solo.advance(20 * INTERVAL);
   assertEquals(solo.state.membership.broadcasts.size, 0);
@@ -74,7 +74,7 @@ Deno.test("what is news is passed on, what is known is not", () => {
   assertEquals(solo.state.membership.broadcasts.size, 1);
 });
 
-Deno.test("who tells bad news that are old has missed the latest, and is told again", () => {
+Deno.test("the sender of outdated bad news is sent the latest rumor again", () => {
   for (const old of [suspect, dead]) {
     const { solo, about, teller } = village();
     solo.advance(20 * INTERVAL);
@@ -83,7 +83,7 @@ Deno.test("who tells bad news that are old has missed the latest, and is told ag
   }
 });
 
-Deno.test("the gossip of a stranger changes nothing, and that of one who has the secret counts", () => {
+Deno.test("gossip is ignored from a stranger, and accepted from a sender with the secret", () => {
   for (const sealed of [false, true]) {
     const { solo, about } = village({ sealed });
     const stranger = puppetOf(50);
@@ -101,7 +101,7 @@ Deno.test("the gossip of a stranger changes nothing, and that of one who has the
   }
 });
 
-Deno.test("who hears of somebody for the first time takes it as alive, and pings it", () => {
+Deno.test("a member first learned by gossip is assumed alive, and pinged", () => {
   const { solo, teller } = village();
   const news = puppetOf(60, { answers: false });
   assertEquals(changes(solo.tell(teller, alive(news))), ["added m60"]);
@@ -110,7 +110,7 @@ Deno.test("who hears of somebody for the first time takes it as alive, and pings
   assertEquals(pings[0]!.message.gossip, undefined, "it has not proved to be there");
 });
 
-Deno.test("a member contradicts who suspects it or calls it dead, in a later incarnation", () => {
+Deno.test("a member refutes a suspicion or verdict with a later incarnation", () => {
   for (const rumor of [suspect, (subject: Subject) => dead(subject), (subject: Subject) => dead(subject, true)]) {
     for (const ahead of [0, 1, 1000]) {
       const { solo, teller } = village();
@@ -125,7 +125,7 @@ Deno.test("a member contradicts who suspects it or calls it dead, in a later inc
   }
 });
 
-Deno.test("what was said of an earlier incarnation of this member is over, and what is right needs no word", () => {
+Deno.test("a member does not refute outdated or correct rumors about itself", () => {
   const { solo, teller } = village();
   const { incarnation } = solo.state.membership;
   solo.tell(teller, suspect(own(solo, incarnation - 1)), dead(own(solo, incarnation - 1)));
@@ -133,7 +133,7 @@ Deno.test("what was said of an earlier incarnation of this member is over, and w
   assertEquals(solo.state.membership.incarnation, incarnation);
 });
 
-Deno.test("a member contradicts who takes another process to be at its address, or it to be elsewhere", () => {
+Deno.test("a member refutes rumors that put another process at its address, or itself elsewhere", () => {
   for (const elsewhere of [{ boot: bootOf(0x99) }, { address: addressOf(99) }]) {
     const { solo, teller } = village();
     const { incarnation } = solo.state.membership;
@@ -143,14 +143,14 @@ Deno.test("a member contradicts who takes another process to be at its address, 
   }
 });
 
-Deno.test("a member that is suspected doubts its own health, once for each time it contradicts", () => {
+Deno.test("a suspect's health worsens with each refutation", () => {
   const { solo, teller } = village();
   const rumor = suspect(own(solo, solo.state.membership.incarnation));
   solo.tell(teller, rumor, rumor, rumor);
   assertEquals(solo.state.membership.localHealth, 1);
 });
 
-Deno.test("a member starts in an incarnation above those of its lives before, by the wall clock", () => {
+Deno.test("the wall clock gives a restarted member a higher incarnation", () => {
   assertEquals(new Solo([]).state.membership.incarnation, EPOCH);
 });
 
@@ -171,7 +171,7 @@ Deno.test("absurd incarnations are dropped, in rumors and in what a member says 
   assertEquals(solo.ids, ["m2", "m3"]);
 });
 
-Deno.test("old news brings nobody back while its death is remembered, news does", () => {
+Deno.test("only a newer rumor revives a member while its death is remembered", () => {
   const { solo, teller } = village({ sealed: true });
   const gone = puppetOf(60, { answers: false });
   solo.tell(teller, alive(gone));
@@ -184,7 +184,7 @@ Deno.test("old news brings nobody back while its death is remembered, news does"
   assertEquals(changes(solo.tell(teller, alive(gone, { incarnation: gone.incarnation + 1 }))), ["added m60"]);
 });
 
-Deno.test("who was named is remembered for ever, and who was not for twenty timeouts", () => {
+Deno.test("listed members are remembered forever, and others for twenty timeouts", () => {
   const { solo, about, teller } = village({ sealed: true });
   const stranger = puppetOf(60, { answers: false });
   about.answers = false;
@@ -201,7 +201,7 @@ Deno.test("who was named is remembered for ever, and who was not for twenty time
   assertEquals(changes(solo.tell(teller, alive(puppetOf(2, { boot: bootOf(0x200), incarnation: 99 })))), ["added m2"]);
 });
 
-Deno.test("who has left is gone for good, whatever it says, until another process starts there", () => {
+Deno.test("a departed member stays removed until a new process starts at its address", () => {
   const { solo, about, teller } = village();
   assertEquals(changes(solo.leave(about)), ["removed m2"]);
   assertEquals(changes(solo.tell(teller, alive(about, { incarnation: 99 }))), []);
@@ -220,7 +220,7 @@ Deno.test("a newer process at an address takes the place of the older one", () =
   assertEquals(changes(solo.tell(teller, alive(about))), [], "old news");
 });
 
-Deno.test("a process that started in an earlier incarnation than the one before it stays, and is told to contradict", () => {
+Deno.test("a process with a lower incarnation than its predecessor stays, and is prompted to refute", () => {
   const { solo, about, teller } = village();
   solo.tell(teller, alive(about, { incarnation: 50 }));
   about.answers = false;
@@ -252,7 +252,7 @@ Deno.test("a member that has moved takes the place of its old address once that 
   assertEquals(solo.state.membership.byId.get("m60")?.address, after.address);
 });
 
-Deno.test("who was named does not lose its id to a stranger, silent or not, and takes it from one", () => {
+Deno.test("a listed member, even a silent one, wins an id conflict with a stranger", () => {
   const { solo, about, teller } = village({ sealed: true });
   solo.tell(teller, suspect(about));
   const thief = puppetOf(60, { id: "m2", incarnation: 99 });
@@ -264,14 +264,14 @@ Deno.test("who was named does not lose its id to a stranger, silent or not, and 
   assertEquals(changes(solo.tell(teller, alive(named))), ["removed m4", "added m4"]);
 });
 
-Deno.test("nobody is believed to bear the own id, or a boot that is known from elsewhere", () => {
+Deno.test("rumors that reuse this member's id or another's boot are ignored", () => {
   const { solo, about, teller } = village({ sealed: true });
   assertEquals(reasons(solo.tell(teller, alive(puppetOf(60, { id: "m1" })))), ["duplicate-id"]);
   assertEquals(reasons(solo.tell(teller, alive(puppetOf(60, { boot: about.boot })))), ["impostor"]);
   assertEquals(solo.ids, ["m2", "m3"]);
 });
 
-Deno.test("the vote goes to who asked for it, whoever its own gossip takes to be at its address", () => {
+Deno.test("a vote goes to its requester, even if its gossip puts another process at its address", () => {
   const { solo, about } = village();
   const term = solo.wall;
   const effects = solo.packet(about, {
@@ -283,7 +283,7 @@ Deno.test("the vote goes to who asked for it, whoever its own gossip takes to be
   assertEquals(solo.state.election.ballot.vote?.boot, granted ? about.boot : undefined);
 });
 
-Deno.test("who suspects a member that was removed here is told that it was, for it is alone with its suspicion", () => {
+Deno.test("a peer that suspects an already removed member is sent the verdict", () => {
   const { solo, about, teller } = village();
   solo.leave(about);
   about.answers = false;
@@ -297,7 +297,7 @@ Deno.test("who suspects a member that was removed here is told that it was, for 
   assertEquals([told?.kind, told?.incarnation], ["dead", about.incarnation]);
 });
 
-Deno.test("who is told again that a member is dead may doubt it for ever: the telling ends all the same", () => {
+Deno.test("resending a verdict ends even if the peer never accepts it", () => {
   const { solo, about, teller } = village();
   solo.leave(about);
   about.answers = false;
@@ -312,7 +312,7 @@ Deno.test("who is told again that a member is dead may doubt it for ever: the te
   assert(told > 0 && told <= transmissions(1), `told ${told} times`);
 });
 
-Deno.test("what a suspect is told does not count as told, for it may be dead", () => {
+Deno.test("transmissions to a suspect do not count, since it may be dead", () => {
   const { solo, about, teller } = village();
   about.answers = false;
   solo.advance(3 * INTERVAL);

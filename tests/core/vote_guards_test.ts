@@ -106,7 +106,7 @@ Deno.test("a full voter keeps support that is in force, and the sequence of a li
   assertEquals([first.boot, bootOf(0x1000)].map((boot) => election.voting.supports.has(boot)), [true, true]);
 });
 
-Deno.test("idle voters do not end the quarantine where members stand without voting", () => {
+Deno.test("idle voters do not end the quarantine if non-voters may stand", () => {
   const [other, candidate] = [puppetOf(2), puppetOf(3)];
   const solo = new Solo([other], { eligible: false });
   const voters = [solo.config.address, other.address];

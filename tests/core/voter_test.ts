@@ -203,7 +203,7 @@ Deno.test("the idleness of a member that was removed since ends no quarantine", 
   assertEquals(solo.claim(second, claimOf(10)), "quarantined");
 });
 
-Deno.test("this member's own idleness is what it says of itself", () => {
+Deno.test("a member reports its own idleness", () => {
   const [first, second] = [a(), b()];
   const solo = voterOf(first, second);
   const idle = (): boolean | undefined => messages(solo.ask(first), "ack").at(-1)?.message.status.idle;
@@ -262,7 +262,7 @@ Deno.test("a claim that was refused is granted as it was, though its packet is g
   assertEquals(voteIn(solo.release(first, 10), claim), "granted");
 });
 
-Deno.test("of two refused claims the heavier candidate's is kept", () => {
+Deno.test("the heavier candidate's claim is kept when two are refused", () => {
   const [holder, light, heavy] = [a(), puppetOf(3, { weight: 1 }), puppetOf(4, { weight: 2 })];
   const solo = voterOf(holder, light, heavy);
   solo.claim(holder, claimOf(10));
@@ -282,7 +282,7 @@ Deno.test("a candidate that gave up does not get its refused claim granted later
   assertEquals(voteIn(solo.release(first, 10), claimOf(11)), undefined);
 });
 
-Deno.test("a term more than a day ahead of the wall clock is refused with what the clock says, counted, and told", () => {
+Deno.test("a term more than a day ahead is refused with the wall clock time, counted, and reported", () => {
   const first = a();
   const solo = voterOf(first, b());
   const last = solo.wall + LIMITS.clockLead;
@@ -331,7 +331,7 @@ Deno.test("a voter goes on voting for the leader in office after it lost sight o
   assertEquals(solo.claim(leader, claimOf(10, 20)), "granted", "nobody else was granted anything since");
 });
 
-Deno.test("a claim that another datagram of its sender has overtaken is answered still", () => {
+Deno.test("a claim that arrives out of order is still answered", () => {
   const [first, second] = [a(), b()];
   const solo = voterOf(first, second);
   const claim = claimOf(10);
@@ -349,7 +349,7 @@ Deno.test("a claim that another datagram of its sender has overtaken is answered
   assertEquals(voteIn(solo.packet(first, overtaken), claim), "granted");
 });
 
-Deno.test("a claim that comes twice is answered alike and promises no longer", () => {
+Deno.test("a duplicate claim gets the same answer, and does not extend the promise", () => {
   const [first, second] = [a(), b()];
   const solo = voterOf(first, second);
   const claim = claimOf(10);

@@ -37,7 +37,7 @@ Deno.test("dnsPeers follows the addresses of a name, of its own family", async (
   assertEquals([four.updates.length, six.updates.length], [2, 1]);
 });
 
-Deno.test("dnsPeers takes a loopback address with the own port for the member itself, unless that is there", async () => {
+Deno.test("dnsPeers treats a loopback address with the member's port as self, unless self is listed", async () => {
   const zone = new Zone();
   zone.hosts.set(APP.host, ["127.0.1.1", "10.0.0.2"]);
   await using seen = new Watcher(dnsPeers({ ...APP, resolver: zone }), "10.0.0.7:7");
@@ -89,7 +89,7 @@ Deno.test("dnsPeers takes hosts and ports from SRV records, all or none", async 
   assertEquals(await seen.update(0), ["10.0.0.1:7", "10.0.0.2:8"]);
 });
 
-Deno.test("dnsPeers asks the system where nothing else is said", async () => {
+Deno.test("dnsPeers uses the system resolver by default", async () => {
   await using seen = new Watcher(dnsPeers({ host: "localhost", port: 7 }));
   assertEquals(await seen.update(0), ["127.0.0.1:7"]);
 });

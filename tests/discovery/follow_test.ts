@@ -55,7 +55,7 @@ Deno.test("a static list arrives through it", async () => {
   assertEquals(voters, [{ addresses: ["10.0.0.8:1"], clusterSize: 2 }]);
 });
 
-Deno.test("what makes no sense is logged and left out", async () => {
+Deno.test("invalid input is logged and skipped", async () => {
   const { voters, errors } = await follow(saying(
     { peers: "10.0.0.8:1" },
     { peers: ["10.0.0.8:1", "web-1:1", 5, null, "10.0.0.9:0"] },
@@ -79,7 +79,7 @@ Deno.test("what makes no sense is logged and left out", async () => {
   ]);
 });
 
-Deno.test("voters are handed on in canonical form, the own address among them or not", async () => {
+Deno.test("voters are forwarded in canonical form, with or without the member's own address", async () => {
   const peers = ["10.0.0.8:1", "10.0.0.9:1"];
   const { voters, errors } = await follow(saying(
     { peers, voters: ["[::FFFF:10.0.0.8]:1", "10.0.0.8:1"], clusterSize: 1 },
@@ -94,7 +94,7 @@ Deno.test("voters are handed on in canonical form, the own address among them or
   assertEquals(errors, []);
 });
 
-Deno.test("voters that make no sense are logged, and their update left out", async () => {
+Deno.test("an update with invalid voters is logged and skipped", async () => {
   const peers = ["10.0.0.8:1"];
   const { voters, errors } = await follow(saying(
     { peers, voters: "10.0.0.8:1" },
@@ -128,7 +128,7 @@ Deno.test("a discovery that throws is started again", async () => {
   assertEquals(errors, new Array(2).fill("Cannot discover peers: trying again, with the peers known so far"));
 });
 
-Deno.test("a discovery that yields nothing sensible at all is started again", async () => {
+Deno.test("a discovery that yields nothing valid is restarted", async () => {
   let starts = 0;
   const discovery: Discovery = {
     watch(context: DiscoveryContext) {
@@ -141,7 +141,7 @@ Deno.test("a discovery that yields nothing sensible at all is started again", as
   assertEquals([voters.length, errors.length], [1, 2]);
 });
 
-Deno.test("a discovery that does not heed the signal is left behind", async () => {
+Deno.test("a discovery that ignores the signal is abandoned", async () => {
   const deaf: Discovery = {
     async *watch() {
       yield { peers: ["10.0.0.8:1"] };
@@ -154,7 +154,7 @@ Deno.test("a discovery that does not heed the signal is left behind", async () =
   assertLess(performance.now() - from, 2000);
 });
 
-Deno.test("a discovery is told to stop when nobody wants more", async () => {
+Deno.test("a discovery is stopped when its consumer stops", async () => {
   const ended = Promise.withResolvers<void>();
   const endless: Discovery = {
     async *watch() {

@@ -88,12 +88,12 @@ Deno.test("IP addresses are all there in the first update, and nothing follows",
   }
 });
 
-Deno.test("the cluster size that was given is the one that is told", async () => {
+Deno.test("the configured cluster size is reported", async () => {
   await using watched = watch(new StaticPeers(["10.0.0.8:1"], { clusterSize: 5 }));
   assertEquals(await watched.next(), { peers: ["10.0.0.8:1"], clusterSize: 5 });
 });
 
-Deno.test("what is no address is refused at once", () => {
+Deno.test("an invalid address is refused at once", () => {
   const error = assertThrows(() => new StaticPeers(["10.0.0.8:1", "10.0.0.9"]), TypeError);
   assertEquals(error.message, 'Cannot join: "peers[1]" must end with a port, like 10.0.0.9:12345, got "10.0.0.9"');
 });
@@ -143,7 +143,7 @@ Deno.test("an address that was found is kept while the name does not resolve", a
   assertEquals((await next)?.peers, ["10.0.0.9:1"]);
 });
 
-Deno.test("a name that stands for the own address is self", async () => {
+Deno.test("a name that resolves to the member's own address is self", async () => {
   const names = new Names();
   names.records.set("web-0", ["10.0.0.7"]);
   names.records.set("web-1", ["10.0.0.8"]);
@@ -163,7 +163,7 @@ Deno.test("two names that share an address for a while do not make the cluster s
   assertEquals(await watched.next(), { peers: ["10.0.0.7:1", "10.0.0.8:1"], clusterSize: 3 });
 });
 
-Deno.test("of several answers one is taken, and kept as long as it is among them", async () => {
+Deno.test("one of several addresses is chosen, and kept while the name resolves to it", async () => {
   const names = new Names();
   names.records.set("web", ["fd00::9", "10.0.0.9", "10.0.0.8"]);
   await using watched = watch(new StaticPeers(["web:1"], { resolve: names.resolve, ...QUICK }));
@@ -179,7 +179,7 @@ Deno.test("of several answers one is taken, and kept as long as it is among them
   assertEquals((await next)?.peers, ["10.0.0.10:1"]);
 });
 
-Deno.test("the family of the own address is preferred, and the other taken if need be", async () => {
+Deno.test("the member's own address family is preferred, with the other as fallback", async () => {
   const names = new Names();
   names.records.set("both", ["10.0.0.9", "FD00::0:9"]);
   names.records.set("old", ["10.0.0.8"]);
@@ -268,7 +268,7 @@ async function updated(watched: Watched, what: string, fits: (peers: readonly st
   throw new Error(`Twenty updates, and none in which ${what}`);
 }
 
-Deno.test("of several addresses the one is taken that answers, and kept as long as it does", async () => {
+Deno.test("the responding address is chosen, and kept while it responds", async () => {
   const names = new Names();
   names.records.set("web-1", ["10.1.0.8", "10.2.0.8", "10.3.0.8"]);
   const alive = new Set<string>();
@@ -292,7 +292,7 @@ Deno.test("of several addresses the one is taken that answers, and kept as long 
   assertEquals(watched.log.warnings().length, 1);
 });
 
-Deno.test("who has one address keeps it, whether it answers or not", async () => {
+Deno.test("a peer with one address keeps it, even if it does not respond", async () => {
   const names = new Names();
   names.records.set("web-1", ["10.1.0.8"]);
   const context = { isAlive: (): boolean => false, patience: 8 };
@@ -306,7 +306,7 @@ Deno.test("who has one address keeps it, whether it answers or not", async () =>
   await next;
 });
 
-Deno.test("the own name is found behind a loopback address, as Debian has it; others are not", async () => {
+Deno.test("only the member's own name is recognized behind a Debian-style loopback address", async () => {
   const table: readonly [answers: readonly string[], source: string, isSelf: boolean][] = [
     [["127.0.1.1"], "10.0.0.7:1", true],
     [["127.0.0.1", "::1"], "10.0.0.7:1", true],
@@ -334,7 +334,7 @@ Deno.test("the own name is found behind a loopback address, as Debian has it; ot
   }
 });
 
-Deno.test("where one entry is the own address, another of this machine is another member", async () => {
+Deno.test("another local address is another member if one entry is the member's own address", async () => {
   const names = new Names();
   names.records.set("alpha", ["10.0.0.7"]).set("beta", ["127.0.1.1"]);
   const peers = new StaticPeers(["alpha:1", "beta:1"], { resolve: names.resolve, ...QUICK });
@@ -342,7 +342,7 @@ Deno.test("where one entry is the own address, another of this machine is anothe
   await updated(watched, "both are known", (found) => found.includes("127.0.1.1:1") && found.includes(SOURCE));
 });
 
-Deno.test("the own name is found behind another address of this machine, if nothing else is", async () => {
+Deno.test("the member's own name is recognized by another local address as a last resort", async () => {
   const [local] = [...localHosts()].filter((host) => host.includes(".") && !host.startsWith("127."));
   if (local === undefined) return console.log("skipped: this machine has no address but loopback ones");
   const names = new Names();
@@ -355,7 +355,7 @@ Deno.test("the own name is found behind another address of this machine, if noth
   await updated(other, "another is another", (peers) => peers.length === 1 && !peers.includes(source));
 });
 
-Deno.test("a look-up is told when nobody waits for it any more", async () => {
+Deno.test("an abandoned lookup is aborted", async () => {
   let given: AbortSignal | undefined;
   const resolve: Resolve = (_host, signal) => {
     given = signal;

@@ -52,7 +52,7 @@ async function next({ updates }: Stage): Promise<DiscoveryUpdate | undefined> {
   return value ?? undefined;
 }
 
-Deno.test("nothing is said before both have spoken, whichever is first", async () => {
+Deno.test("no update is emitted until both sources have reported, in either order", async () => {
   for (const first of ["peers", "voters"] as const) {
     const set = stage();
     const [one, other] = first === "peers" ? [set.peers, set.voters] : [set.voters, set.peers];
@@ -70,7 +70,7 @@ Deno.test("nothing is said before both have spoken, whichever is first", async (
   }
 });
 
-Deno.test("each change of either is told, with the latest of the other", async () => {
+Deno.test("a change in either source is reported with the other's latest value", async () => {
   const set = stage();
   set.peers.say(["a", "b"]);
   set.voters.say(["a"]);
@@ -83,7 +83,7 @@ Deno.test("each change of either is told, with the latest of the other", async (
   await set.updates.return();
 });
 
-Deno.test("what is said is out of date as long as that of either is", async () => {
+Deno.test("the result is stale while either source is stale", async () => {
   const told: boolean[] = [];
   const contexts: DiscoveryContext[] = [];
   const silent: Discovery = {
@@ -115,7 +115,7 @@ Deno.test("voters are peers, too, once each", async () => {
   await set.updates.return();
 });
 
-Deno.test("it goes on while one of them does, and ends with the last", async () => {
+Deno.test("the iteration ends when both sources have ended", async () => {
   const set = stage();
   set.voters.say(["a"], "end");
   set.peers.say(["a"]);
@@ -125,7 +125,7 @@ Deno.test("it goes on while one of them does, and ends with the last", async () 
   assertEquals((await set.updates.next()).done, true);
 });
 
-Deno.test("what one of them throws is thrown, and the other is left", async () => {
+Deno.test("an error in one source propagates, and closes the other", async () => {
   const set = stage();
   set.peers.say(["a"]);
   set.voters.say(new Error("no such host"));
@@ -135,7 +135,7 @@ Deno.test("what one of them throws is thrown, and the other is left", async () =
   assertEquals(set.peers.stopped, true);
 });
 
-Deno.test("when the signal aborts it ends, and both are left", async () => {
+Deno.test("an abort ends the iteration, and closes both sources", async () => {
   const set = stage();
   set.peers.say(["a"]);
   set.voters.say(["a"]);
@@ -146,7 +146,7 @@ Deno.test("when the signal aborts it ends, and both are left", async () => {
   assertEquals([set.peers.stopped, set.voters.stopped], [true, true]);
 });
 
-Deno.test("a name among the voters that is not found yet is missing, and counts all the same", async () => {
+Deno.test("an unresolved voter name is omitted but still counted", async () => {
   const controller = new AbortController();
   const found = new Map([["app-0", "10.0.0.1"]]);
   const resolve = (host: string): Promise<string[]> =>

@@ -100,7 +100,7 @@ Deno.test("members with different secrets are strangers; the same secret makes a
   }, { count: 2 });
 });
 
-Deno.test("ids that are names of prototypes are ids like others", async () => {
+Deno.test("prototype property names are ordinary ids", async () => {
   const ids = ["__proto__", "constructor", "toString"];
   await withCluster((index) => ({ id: ids[index] }), async (members) => {
     await agreed(members);
@@ -110,7 +110,7 @@ Deno.test("ids that are names of prototypes are ids like others", async () => {
   });
 });
 
-Deno.test("a channel of the process hears each change, and answers who comes late", async () => {
+Deno.test("the BroadcastChannel carries each change, and answers late queries", async () => {
   const name = `test ${crypto.randomUUID()}`;
   const channel = new BroadcastChannel(name);
   const posts: Record<string, unknown>[] = [];

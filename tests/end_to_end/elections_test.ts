@@ -70,7 +70,7 @@ Deno.test("an election is one object for one name until it withdraws, and a memb
   });
 });
 
-Deno.test("what is no name, or no option, is refused at once; after close nothing stands", async () => {
+Deno.test("invalid names and options are refused at once, and a closed member does not stand", async () => {
   await withCluster({}, async ([member]) => {
     assertThrows(() => member!.election(""), TypeError, "must not be empty");
     assertThrows(() => member!.election("x".repeat(65)), RangeError, "at most 64 bytes, got 65");
@@ -86,7 +86,7 @@ Deno.test("what is no name, or no option, is refused at once; after close nothin
   });
 });
 
-Deno.test("a lead is handed over by name, and to nobody who does not stand there", async () => {
+Deno.test("a lead is handed to a named member only if it stands in that election", async () => {
   await withCluster({}, async (members) => {
     for (const member of members.slice(0, 2)) member.election("jobs", { rebalance: false });
     let leader: Democracy | undefined;
@@ -100,7 +100,7 @@ Deno.test("a lead is handed over by name, and to nobody who does not stand there
   });
 });
 
-Deno.test("tokens of named elections are minted outside, each by itself", async () => {
+Deno.test("external tokens are minted separately for each named election", async () => {
   const minted: string[] = [];
   // These counters are ahead of the clock, so terms must catch up with them.
   const last = new Map<string, number>();
@@ -122,7 +122,7 @@ Deno.test("tokens of named elections are minted outside, each by itself", async 
   });
 });
 
-Deno.test("work settles before it begins", async () => {
+Deno.test("work starts after the settle delay", async () => {
   await withCluster({}, async ([member]) => {
     const election = member!.election("slow", { settle: 200 });
     const elected = Promise.withResolvers<number>();

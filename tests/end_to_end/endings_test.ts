@@ -36,7 +36,7 @@ Deno.test("an exception ends the process as it always did, and nobody leads in i
   assert(stderr.startsWith("error: Uncaught") && stderr.includes("Error: boom"), stderr);
 });
 
-Deno.test("an exception that the application takes care of costs no lead", async () => {
+Deno.test("a handled exception does not cost the lead", async () => {
   const { code, lines } = await run(`
     globalThis.addEventListener("error", (event) => event.preventDefault());
     globalThis.addEventListener("unhandledrejection", (event) => event.preventDefault());
@@ -50,7 +50,7 @@ Deno.test("an exception that the application takes care of costs no lead", async
   assertEquals([code, lines], [0, ["true", "closed"]]);
 });
 
-Deno.test("with handOverOnExit: false, and where nobody is there to hand over to, an exit is not held up", async () => {
+Deno.test("an exit is not delayed with handOverOnExit: false, or without a successor", async () => {
   for (const options of ["", "handOverOnExit: false"]) {
     const { code, lines } = await run(
       `

@@ -57,7 +57,7 @@ for (const isolation of ["worker", "none"] as const) {
   });
 }
 
-Deno.test("publish reaches those who have subscribed, as long as they do", async () => {
+Deno.test("publish reaches current subscribers", async () => {
   await withCluster({ channels: ["from the start"] }, async (members) => {
     await connected(members);
     const [sender, one, other] = members;
@@ -91,7 +91,7 @@ Deno.test("publish reaches those who have subscribed, as long as they do", async
   });
 });
 
-Deno.test("names of prototypes are names like others", async () => {
+Deno.test("prototype property names are ordinary names", async () => {
   await withCluster({}, async (members) => {
     await connected(members);
     const heard = new Map<string, unknown>();
@@ -103,7 +103,7 @@ Deno.test("names of prototypes are names like others", async () => {
   }, { count: 2 });
 });
 
-Deno.test("what nobody listens to is not read, and counted", async () => {
+Deno.test("a message without a listener is counted but not decoded", async () => {
   await withCluster({}, async (members) => {
     await connected(members);
     const [sender, receiver] = members;

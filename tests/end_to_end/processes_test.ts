@@ -64,7 +64,7 @@ Deno.test("the leader's main thread is blocked for longer: another leads, and it
   });
 });
 
-Deno.test("the leader's process is stopped and continued: never do two believe that they lead", async () => {
+Deno.test("stopping and continuing the leader's process never yields two leaders", async () => {
   await withProcesses({}, async (members) => {
     const [leader, one, other] = byOffice(members);
     leader.signal("SIGSTOP");

@@ -70,7 +70,7 @@ async function withPrograms(
   }
 }
 
-Deno.test("the README's first program works as it stands there: one of three works, and another after it", async () => {
+Deno.test("the README's first program runs as written: one of three works, then another", async () => {
   await withPrograms(async (programs, addresses) => {
     const working = (others: readonly Program[]): Program[] => others.filter(({ tokens }) => tokens.length >= 2);
     await until("one of the three has sent two invoices", () => working(programs).length > 0, 60_000);
@@ -109,7 +109,7 @@ Deno.test("the README's first program works as it stands there: one of three wor
   });
 });
 
-Deno.test("the README's first program ends where its address is taken, and says so", async () => {
+Deno.test("the README's first program exits with an error if its address is in use", async () => {
   await withPrograms(async (programs, addresses, folder) => {
     await until("one of the three works", () => programs.some(({ tokens }) => tokens.length > 0), 60_000);
     const second = new Program(`${folder}/invoices.mjs`, addresses[0] ?? "");

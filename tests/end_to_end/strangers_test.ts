@@ -46,7 +46,7 @@ async function withImpostor(
   });
 }
 
-Deno.test("a message in somebody's name is dropped, and does not take its place", async () => {
+Deno.test("a spoofed message is dropped, and displaces nothing", async () => {
   await withImpostor(async (members, impostor, victim) => {
     const other = members.find((member) => member !== victim)!;
     const got: unknown[] = [];
@@ -64,7 +64,7 @@ Deno.test("a message in somebody's name is dropped, and does not take its place"
   });
 });
 
-Deno.test("nothing that is written in the leader's name, without reading its traffic, changes anything", async () => {
+Deno.test("off-path spoofing of the leader changes nothing", async () => {
   await withImpostor(async (members, impostor, victim) => {
     const token = victim.token;
     const events: string[] = [];
@@ -127,7 +127,7 @@ Deno.test("nothing that is written in the leader's name, without reading its tra
   });
 });
 
-Deno.test("one that knows the secret can say that the leader has left: it is asked, stays, and says so", async () => {
+Deno.test("a leader refutes a departure forged with the secret, and reports it", async () => {
   const warnings: string[] = [];
   const secret = "only the members know it";
   const logger = { ...quiet, warn: (text: string) => void warnings.push(text) };
@@ -170,7 +170,7 @@ Deno.test("one that knows the secret can say that the leader has left: it is ask
   });
 });
 
-Deno.test("members with another cluster, secret or timeout say so on both sides, with the value", async () => {
+Deno.test("a mismatched cluster, secret or timeout is reported on both sides, with the value", async () => {
   const addresses = await freeAddresses(2);
   const table: [string, [object, object], [RegExp, RegExp]][] = [
     ["cluster", [{ cluster: `${CLUSTER} a` }, { cluster: `${CLUSTER} b` }], [

@@ -23,7 +23,7 @@ Deno.test("a leader whose work fails hands over, and the job is done elsewhere",
   });
 });
 
-Deno.test("a service whose work fails on one member goes on with another, and comes back after a failure of that", async () => {
+Deno.test("a failing service moves to another member, and returns when it fails there", async () => {
   await withCluster({}, async (members) => {
     let broken = (await agreed(members)).id;
     const working = new Set<string>();
@@ -50,7 +50,7 @@ Deno.test("a service whose work fails on one member goes on with another, and co
   });
 });
 
-Deno.test("the lead goes to the member that is named, and stays where that cannot lead", async () => {
+Deno.test("the lead goes to the named member, and stays if that member cannot lead", async () => {
   await withCluster((index) => ({ eligible: index !== 1 }), async (members) => {
     const leader = await agreed(members);
     const [heir] = members.filter((member) => member !== leader && member.id !== "m1");

@@ -35,7 +35,7 @@ Deno.test("readSlices joins slices and families, and takes each pod once", () =>
   assertEquals(found.names.get("10.0.0.1:7"), "app-0");
 });
 
-Deno.test("readSlices and readEndpoints pass over what makes no sense", () => {
+Deno.test("readSlices and readEndpoints skip malformed entries", () => {
   const nonsense = [
     ...[null, 7, "text", [], {}, { endpoints: {} }, { endpoints: [null, {}, { addresses: "10.0.0.1" }] }],
     ...[{ endpoints: [{ addresses: [] }, { addresses: [null] }, { addresses: ["host.name"] }] }],
@@ -47,7 +47,7 @@ Deno.test("readSlices and readEndpoints pass over what makes no sense", () => {
   }
 });
 
-Deno.test("readEndpoints joins subsets, and leaves out who is not ready when asked to", () => {
+Deno.test("readEndpoints merges subsets, and omits unready pods on request", () => {
   const objects = [{
     subsets: [
       { addresses: [{ ip: "10.0.0.1", targetRef: { name: "app-0" } }], notReadyAddresses: [{ ip: "10.0.0.2" }] },

@@ -69,7 +69,7 @@ Deno.test("kubernetes reads one secret or several, from a variable or a file", a
   }
 });
 
-Deno.test("kubernetes prefers what the options say", () => {
+Deno.test("kubernetes prefers explicit options", () => {
   const environment = { ...ENVIRONMENT, DEMOCRACY_DISCOVERY: "nonsense", DEMOCRACY_PORT: "7" };
   const member = kubernetes({ environment, port: 8, clusterSize: 5, discovery: "dns" });
   assertEquals([member.source, member.clusterSize, member.fencing], ["10.0.0.7:8", 5, undefined]);
@@ -79,7 +79,7 @@ Deno.test("kubernetes prefers what the options say", () => {
   assertEquals([settings.source, settings.quorum], ["[fd00::7]:12345", "none"]);
 });
 
-Deno.test("kubernetes wants the size of the cluster, and says why a live count would be unsafe", () => {
+Deno.test("kubernetes requires the cluster size, and explains why a live count is unsafe", () => {
   const message = fails({ environment: { ...ENVIRONMENT, CLUSTER_SIZE: "", DEMOCRACY_DISCOVERY: "dns" } });
   assertMatch(
     message,
@@ -91,7 +91,7 @@ Deno.test("kubernetes wants the size of the cluster, and says why a live count w
   );
 });
 
-Deno.test("kubernetes leaves it to the Service how many replicas there are to be, and until it tells nobody is elected", async () => {
+Deno.test("kubernetes takes the replica count from the Service, and elects nobody until it is known", async () => {
   await using api = await FakeApiServer.start();
   const path = "/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices/app-x";
   const slice = { addressType: "IPv4", endpoints: [{ addresses: ["10.0.0.7"] }] };

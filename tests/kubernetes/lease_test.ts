@@ -55,7 +55,7 @@ Deno.test("kubernetesLease mints a greater token whatever the term, and keeps wh
   assertEquals(await mint(fencing(api), "app-1", 6000), 6000);
 });
 
-Deno.test("kubernetesLease reads an annotation that is no number as none", async () => {
+Deno.test("kubernetesLease treats a non-numeric annotation as absent", async () => {
   await using api = await FakeApiServer.start();
   for (const token of ["", "-1", "1e9", "9".repeat(16), "NaN"]) {
     api.put(LEASE, leaseOf("app-9", token, 1));
@@ -84,7 +84,7 @@ Deno.test("kubernetesLease gives up after a conflict with a later leader: a paus
   assertEquals((api.get(LEASE)?.spec as Json).holderIdentity, "app-8");
 });
 
-Deno.test("kubernetesLease creates together with others, and meets a Lease that is deleted meanwhile", async () => {
+Deno.test("kubernetesLease handles concurrent creation and deletion of the Lease", async () => {
   await using api = await FakeApiServer.start();
   let step = 0;
   api.before = (request) => {
@@ -107,7 +107,7 @@ Deno.test("kubernetesLease does not write twice when an answer was lost", async 
   assertEquals(api.requests("write").length, 1);
 });
 
-Deno.test("kubernetesLease waits for an API server that is away, up to its patience", async () => {
+Deno.test("kubernetesLease waits a limited time for an unavailable API server", async () => {
   await using api = await FakeApiServer.start();
   let failures = 0;
   api.fault = () => failures++ < 3 ? "break" : undefined;
@@ -157,7 +157,7 @@ Deno.test("kubernetesLease refuses wrong options early", () => {
   );
 });
 
-Deno.test("kubernetesLease keeps a Lease for each election, whose tokens grow by themselves", async () => {
+Deno.test("kubernetesLease keeps one Lease per election, with independent tokens", async () => {
   await using api = await FakeApiServer.start();
   const one = fencing(api);
   const signal = new AbortController().signal;

@@ -184,7 +184,7 @@ Deno.test("the probes ask whether the process is well, and whether the member ha
   assertEquals(paths, ["/healthz", "/healthz", "/readyz"]);
 });
 
-Deno.test("the namespace stands only where it was asked for", async () => {
+Deno.test("the namespace appears only if requested", async () => {
   const yaml = await manifestYaml(manifestOptions({ ...FINE, lease: true }));
   assertEquals(yaml.match(/namespace: .*/gu), null);
   const { RoleBinding, Lease } = await objectsOf({ lease: true, namespace: "shop" });
@@ -198,7 +198,7 @@ Deno.test("the Lease is shipped, empty, so that nobody needs the right to make o
   assertEquals("spec" in Lease!, false);
 });
 
-Deno.test("another number of replicas changes no pod, where members learn it from their Service", async () => {
+Deno.test("changing the replica count changes no pod if members learn it from their Service", async () => {
   const [three, five] = [await objectsOf(), await objectsOf({ replicas: 5 })];
   assertEquals(five.Service.metadata.labels[CLUSTER_SIZE], "5");
   assertEquals(workloadOf(five).spec.template, workloadOf(three).spec.template);
@@ -210,7 +210,7 @@ Deno.test("another number of replicas changes no pod, where members learn it fro
   }
 });
 
-Deno.test("a rollout takes its time, the longer the later pods hear of one another, and a pod to end", async () => {
+Deno.test("rollout delay grows with discovery latency, and the grace period with the timeout", async () => {
   const settling = async (values: Values): Promise<number> => workloadOf(await objectsOf(values)).spec.minReadySeconds;
   assert(await settling({ discovery: "dns" }) > await settling({}));
   assert(await settling({ workload: "deployment" }) > 0);
@@ -220,7 +220,7 @@ Deno.test("a rollout takes its time, the longer the later pods hear of one anoth
   assertEquals((await objectsOf()).PodDisruptionBudget.spec.unhealthyPodEvictionPolicy, "AlwaysAllow");
 });
 
-Deno.test("with a sidecar that is the member, and starts before the application and ends after it", async () => {
+Deno.test("the sidecar is the member, and starts before the application and stops after it", async () => {
   const sidecar = "registry.example/democracy:1";
   const { containers: [app], initContainers } =
     workloadOf(await objectsOf({ sidecar, secretName: "s" })).spec.template.spec;
@@ -235,7 +235,7 @@ Deno.test("with a sidecar that is the member, and starts before the application 
   assertEquals(app.env.find(({ name }) => name === "ELECTOR_GET_URL")?.value, "http://127.0.0.1:4040/");
 });
 
-Deno.test("a pod may be started where a quota wants to know what it takes", async () => {
+Deno.test("a pod declares the resources that a quota requires", async () => {
   const { containers, initContainers } =
     workloadOf(await objectsOf({ sidecar: "registry.example/democracy:1" })).spec.template.spec;
   for (const { resources } of [...containers, ...initContainers!]) {
@@ -249,7 +249,7 @@ async function kustomizeBuild(): Promise<readonly [string, ...string[]] | undefi
   return (await capture("kubectl", ["kustomize", "--help"])).ok ? ["kubectl", "kustomize"] : undefined;
 }
 
-Deno.test("--format kustomize writes a base that knows where names stand", async () => {
+Deno.test("--format kustomize writes a base that declares its name references", async () => {
   const folder = await Deno.makeTempDir({ prefix: "democracy_base_" });
   try {
     const base = ["manifests", "--name", "app", "--image", "registry.example/app:1", "--lease"];
@@ -277,7 +277,7 @@ Deno.test("--format kustomize writes a base that knows where names stand", async
   }
 });
 
-Deno.test("fewer replicas than survive anything are warned of, and half of what a base needs is refused", async () => {
+Deno.test("too few replicas cause a warning, and incomplete options for a base are refused", async () => {
   const base = ["manifests", "--name", "app", "--image", "registry.example/app:1"];
   for (
     const [replicas, warning] of [["1", /With 1 replica nobody takes over/], [
@@ -294,7 +294,7 @@ Deno.test("fewer replicas than survive anything are warned of, and half of what 
   assertStringIncludes(stderr, "--format kustomize and --output go together");
 });
 
-Deno.test("settings that will not do are told", () => {
+Deno.test("invalid settings are reported", () => {
   const wrong: readonly [Values, RegExp][] = [
     [{ image: "x" }, /--name must be a letter and then .*got nothing/],
     [{ ...FINE, name: "App" }, /--name .* got "App"/],
@@ -339,7 +339,7 @@ Deno.test("democracy manifests prints them, by flag, variable and file", async (
   }
 });
 
-Deno.test("democracy manifests says what is wrong, and ends with 2", async () => {
+Deno.test("democracy manifests reports errors, and exits with 2", async () => {
   const { code, stdout, stderr } = await runCli(["manifests", "--name", "app", "--secret", "s"]);
   assertEquals([code, stdout], [2, ""]);
   assertStringIncludes(stderr, "unknown option '--secret'");

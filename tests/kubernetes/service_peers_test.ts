@@ -39,7 +39,7 @@ Deno.test("kubernetesPeers lists the slices of the Service, and then watches the
   assertEquals(await seen.update(2), ["10.0.0.3:7"]);
 });
 
-Deno.test("kubernetesPeers goes on where the watch ended, with the version of the last bookmark", async () => {
+Deno.test("kubernetesPeers resumes a watch from the last bookmark", async () => {
   await using api = await FakeApiServer.start();
   put(api, "app-x", "10.0.0.1");
   await using seen = watcher(api);
@@ -102,7 +102,7 @@ Deno.test("kubernetesPeers keeps the peers while the API server fails, and says 
   assertEquals(seen.error, undefined);
 });
 
-Deno.test("kubernetesPeers survives events that are none", async () => {
+Deno.test("kubernetesPeers survives malformed events", async () => {
   await using api = await FakeApiServer.start();
   put(api, "app-x", "10.0.0.1");
   await using seen = watcher(api);

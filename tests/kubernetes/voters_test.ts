@@ -33,7 +33,7 @@ function fails(environment: Record<string, string>, options: KubernetesOptions =
   return assertThrows(() => member(environment, options), Error).message;
 }
 
-Deno.test("the ordinal is what the name of a StatefulSet's pod ends in", () => {
+Deno.test("the ordinal is the suffix of a StatefulSet pod's name", () => {
   const table: readonly [string, number | undefined][] = [
     ["app-0", 0],
     ["my-app-12", 12],
@@ -50,7 +50,7 @@ Deno.test("the ordinal is what the name of a StatefulSet's pod ends in", () => {
   for (const [name, ordinal] of table) assertEquals(ordinalOf(name), ordinal, name);
 });
 
-Deno.test("all of up to nine replicas vote, of more the seven of the lowest ordinals, and five must agree", () => {
+Deno.test("up to nine replicas all vote; beyond that the lowest seven ordinals vote, with a quorum of five", () => {
   const table = [[1, 1, "majority"], [9, 9, "majority"], [10, 7, 5], [100, 7, 5]] as const;
   for (const [replicas, voters, quorum] of table) {
     const { settings } = resolveOptions(member({ ...POD, CLUSTER_SIZE: `${replicas}` }));
@@ -78,7 +78,7 @@ Deno.test("a StatefulSet of four or more pods may grow to any number: any two qu
   }
 });
 
-Deno.test("DEMOCRACY_VOTERS says how many vote, and the option says it louder", () => {
+Deno.test("DEMOCRACY_VOTERS sets the voter count, and the option overrides it", () => {
   const environment = { ...POD, CLUSTER_SIZE: "12", DEMOCRACY_VOTERS: "5" };
   assertEquals(member(environment).clusterSize, 5);
   assertEquals(member(environment, { voters: 3 }).clusterSize, 3);
@@ -87,7 +87,7 @@ Deno.test("DEMOCRACY_VOTERS says how many vote, and the option says it louder", 
   assertEquals(member({ ...environment, CLUSTER_SIZE: "5", DEMOCRACY_VOTERS: "3" }).clusterSize, 3);
 });
 
-Deno.test("by the DNS the voters are named after their ordinals", () => {
+Deno.test("DNS discovery names voters by ordinal", () => {
   const { voters, clusterSize } = member({ ...POD, POD_NAME: "my-app-11", CLUSTER_SIZE: "12", DEMOCRACY_VOTERS: "3" }, {
     discovery: "dns",
     port: 7,
@@ -97,7 +97,7 @@ Deno.test("by the DNS the voters are named after their ordinals", () => {
   assertEquals(member({ ...POD, CLUSTER_SIZE: "9" }, { discovery: "dns" }).voters, undefined);
 });
 
-Deno.test("pods of a Deployment have no ordinals: all of them vote, or none can be told from the others", () => {
+Deno.test("a Deployment's pods have no ordinals, so all must vote", () => {
   assertEquals(member({ ...DEPLOYMENT, CLUSTER_SIZE: "9" }).clusterSize, 9);
   assertEquals(member({ ...DEPLOYMENT, CLUSTER_SIZE: "12", DEMOCRACY_VOTERS: "12" }).clusterSize, 12);
   const pod = 'pod "app-6d4cf56db6-x2x4z" has none; run them as a StatefulSet';
@@ -109,7 +109,7 @@ Deno.test("pods of a Deployment have no ordinals: all of them vote, or none can 
   assertMatch(fails({ ...DEPLOYMENT, CLUSTER_SIZE: "5", DEMOCRACY_VOTERS: "3" }), /of 5 replicas 3 vote/);
 });
 
-Deno.test("in plain democracy nobody is chosen, and voters that are asked for must be told apart all the same", () => {
+Deno.test("plain democracy selects no voters, but requested voters must still be identifiable", () => {
   const { clusterSize } = member({ ...DEPLOYMENT, CLUSTER_SIZE: "12" }, { quorum: "none" });
   assertEquals(clusterSize, 12);
   assertMatch(
@@ -118,7 +118,7 @@ Deno.test("in plain democracy nobody is chosen, and voters that are asked for mu
   );
 });
 
-Deno.test("numbers of voters that cannot be are refused", () => {
+Deno.test("invalid voter counts are refused", () => {
   const environment = { ...POD, CLUSTER_SIZE: "12" };
   assertEquals(fails(environment, { voters: 13 }), '"voters" must be at most "clusterSize" (12), got 13');
   for (const voters of [0, -1, 1.5, NaN]) {

@@ -11,7 +11,7 @@ class Listening extends TypedEvents {
 const FROM = { id: "m1", boot: "1".repeat(16), source: "127.0.0.1:1", weight: 1, eligible: true, voter: true };
 const event = (name: string): CustomMessageEvent => new CustomMessageEvent(name, 1, FROM);
 
-Deno.test("somebody listens from on to off, and once until the event", () => {
+Deno.test("a listener counts from on() to off(), or from once() to the event", () => {
   const events = new Listening();
   const handler = (): void => {};
   assert(!events.hearsOf("a"));
@@ -26,7 +26,7 @@ Deno.test("somebody listens from on to off, and once until the event", () => {
   assert(!events.hearsOf("a"));
 });
 
-Deno.test("somebody listens as the web's methods have it: capture, once, signal, objects", () => {
+Deno.test("listeners follow EventTarget semantics: capture, once, signal, objects", () => {
   const events = new Listening();
   let heard = 0;
   const listener = { handleEvent: (): void => void heard++ };
@@ -54,7 +54,7 @@ Deno.test("somebody listens as the web's methods have it: capture, once, signal,
   assert(!events.hearsOf("a"));
 });
 
-Deno.test("who listens once, and was kept from hearing, still listens", () => {
+Deno.test("a once listener that an event did not reach stays registered", () => {
   const events = new Listening();
   const heard: string[] = [];
   const first = (stopped: Event): void => stopped.stopImmediatePropagation();
@@ -69,7 +69,7 @@ Deno.test("who listens once, and was kept from hearing, still listens", () => {
   assert(!events.hearsOf("a"));
 });
 
-Deno.test("who starts to listen while an event is told is not taken for told", () => {
+Deno.test("a listener added during dispatch does not count as notified", () => {
   const events = new Listening();
   const late = (): void => {};
   events.once("a", () => void events.once("a", late));

@@ -59,7 +59,7 @@ Deno.test("one handler may listen to several events", () => {
   assertEquals(heard, [PEER]);
 });
 
-Deno.test("names of prototypes are names like others", () => {
+Deno.test("prototype property names are ordinary names", () => {
   const events = new TypedEvents();
   for (const name of ["__proto__", "constructor", "toString", "hasOwnProperty"]) {
     const heard: unknown[] = [];

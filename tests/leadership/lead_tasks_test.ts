@@ -11,7 +11,7 @@ Deno.test("work gets the token, and its result comes back", async () => {
   assertEquals(await new LeadTasks().run(({ token, signal }) => [token, signal.aborted], 7, HOLDS), [7, false]);
 });
 
-Deno.test("what work throws comes back", async () => {
+Deno.test("an error thrown by work propagates", async () => {
   await assertRejects(
     () => new LeadTasks().run(() => Promise.reject(new RangeError("no")), 7, HOLDS),
     RangeError,
@@ -19,7 +19,7 @@ Deno.test("what work throws comes back", async () => {
   );
 });
 
-Deno.test("the end of the lead aborts all that runs, with the reason", async () => {
+Deno.test("losing the lead aborts all running work, with the reason", async () => {
   const leadTasks = new LeadTasks();
   const works = [leadTasks.run(untilAborted, 7, HOLDS), leadTasks.run(untilAborted, 7, HOLDS)];
   leadTasks.end("stalled");
@@ -29,7 +29,7 @@ Deno.test("the end of the lead aborts all that runs, with the reason", async () 
   }
 });
 
-Deno.test("a lease that nobody tells the end of aborts too", async () => {
+Deno.test("an unreported lease expiry aborts work too", async () => {
   let holds = true;
   const work = new LeadTasks().run(untilAborted, 7, { ...HOLDS, holds: () => holds });
   holds = false;

@@ -21,7 +21,7 @@ function tally(voters: readonly Partial<VoterInfo>[], others: Partial<Tally> = {
   };
 }
 
-Deno.test("each kind of voter that does not answer is named with what is known of it", () => {
+Deno.test("each kind of silent voter is listed with its known state", () => {
   const why = reasonOf(
     tally([
       { self: true },
@@ -40,7 +40,7 @@ Deno.test("each kind of voter that does not answer is named with what is known o
   );
 });
 
-Deno.test("of many silent voters some are named, and those without an address are counted", () => {
+Deno.test("a long list of silent voters is truncated, and those without an address are counted", () => {
   const voters = Array.from({ length: 14 }, (_, index) => ({ source: `10.0.0.${index}:1`, state: "silent" as const }));
   assertMatch(
     reasonOf(tally(voters, { needed: 9, size: 17 }), NOW),
@@ -59,12 +59,12 @@ Deno.test("a quorum in quarantine says how long it lasts", () => {
   );
 });
 
-Deno.test("a quorum without anybody who would lead says so, and one with somebody elects", () => {
+Deno.test("a quorum reports whether it has an eligible candidate", () => {
   const voters = [{ state: "votes" as const }, { state: "votes" as const }];
   assertMatch(reasonOf(tally(voters, { isQuorum: true, candidates: 0 }), NOW), /^Nobody stands: /);
   assertEquals(reasonOf(tally(voters, { isQuorum: true }), NOW), "An election is under way");
 });
 
-Deno.test("nobody has said yet who votes", () => {
+Deno.test("the voters are not known yet", () => {
   assertMatch(reasonOf(NO_TALLY, NOW), /the discovery has not told/);
 });

@@ -21,7 +21,7 @@ Deno.test("the nodes are self and the peers, in order, whatever the order they c
   assertEquals(Object.keys(one.nodes(false)), ["a", "self", "z"]);
 });
 
-Deno.test("who leads: self by what it is told, others by the last event", () => {
+Deno.test("the roster takes its own leadership from the caller, and a peer's from the last event", () => {
   const all = roster();
   all.set(peer("a"));
   assertEquals(all.nodes(true).self?.state, "leader");
@@ -32,7 +32,7 @@ Deno.test("who leads: self by what it is told, others by the last event", () => 
   assertEquals([self?.state, self?.leader, self?.self], ["citizen", false, true]);
 });
 
-Deno.test("ids that are names of prototypes are ids like others", () => {
+Deno.test("prototype property names are ordinary ids", () => {
   const all = roster();
   for (const id of ["__proto__", "constructor", "toString", "7"]) all.set(peer(id));
   const nodes = all.nodes(false);
@@ -41,7 +41,7 @@ Deno.test("ids that are names of prototypes are ids like others", () => {
   assertEquals(Object.keys(nodes), ["7", "__proto__", "constructor", "self", "toString"]);
 });
 
-Deno.test("a cleared roster has self only, and says who was there", () => {
+Deno.test("clearing a roster keeps only self, and returns the removed peers", () => {
   const all = roster();
   all.set(peer("a"));
   all.leader = { id: "a", source: "127.0.0.1:2", token: 7 };

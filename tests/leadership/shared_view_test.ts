@@ -12,7 +12,7 @@ function busy(ms: number): void {
   while (performance.now() < end);
 }
 
-Deno.test("a fresh view leads nobody", () => {
+Deno.test("a fresh view does not lead", () => {
   const view = new SharedView();
   assertEquals(view.isLeader(), false);
   assertEquals(view.term(), undefined);
@@ -74,7 +74,7 @@ Deno.test("a silenced view says no, whatever the loop writes", () => {
   assertEquals(view.term(), TERM + 1);
 });
 
-Deno.test("a writer that is stopped halfway keeps nobody from reading what held before", () => {
+Deno.test("a writer stopped halfway does not block reads of the previous value", () => {
   const view = new SharedView();
   view.publish(lease(60_000));
   const { term } = lease(60_000);

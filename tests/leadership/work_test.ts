@@ -105,7 +105,7 @@ Deno.test("whileLeading: once at every new lead, until the member is closed", as
   assertEquals([tokens, stage.given], [[7, 8], []]);
 });
 
-Deno.test("whileLeading: a failure gives the lead away, and each in a row waits longer, up to the longest", async () => {
+Deno.test("whileLeading: a failure gives up the lead, and consecutive failures back off up to the maximum", async () => {
   const stage = new Stage();
   const done = stage.work.whileLeading(() => Promise.reject(new Error("no database here")), {
     backoff: { first: 100, longest: 800 },
@@ -123,7 +123,7 @@ Deno.test("whileLeading: a failure gives the lead away, and each in a row waits 
   assert(stage.warnings[0]?.includes("token 1"), stage.warnings[0]);
 });
 
-Deno.test("whileLeading: work that went well makes the next failure the first", async () => {
+Deno.test("whileLeading: successful work resets the back-off", async () => {
   const stage = new Stage();
   let fails = true;
   const done = stage.work.whileLeading(() => fails ? Promise.reject(new Error("no")) : undefined, {
@@ -186,7 +186,7 @@ Deno.test("whileLeading: an election that fails for good is an error", async () 
   await assertRejects(() => done, WorkerError, "gone");
 });
 
-Deno.test("whileLeading: what is no function or no back-off is refused at once", async () => {
+Deno.test("whileLeading: an invalid function or back-off is refused at once", async () => {
   const { work } = new Stage();
   const wrong: unknown = 5;
   await assertRejects(

@@ -44,7 +44,7 @@ function namesIn(expression: string): readonly string[] {
   return bare.match(/\bdemocracy_\w+/gu) ?? [];
 }
 
-Deno.test("the dashboard asks for each metric of the catalogue, and for nothing else", async () => {
+Deno.test("the dashboard queries exactly the metrics in the catalogue", async () => {
   const dashboard = await readDashboard();
   const numbers = NUMBERS.map(prometheusName);
   const buckets = DURATIONS.map((metric) => `${prometheusName(metric)}_bucket`);
@@ -52,7 +52,7 @@ Deno.test("the dashboard asks for each metric of the catalogue, and for nothing 
   assertEquals([...asked].sort(), [...numbers, ...buckets].sort());
 });
 
-Deno.test("the dashboard asks by labels that members' series have", async () => {
+Deno.test("the dashboard queries only labels that exist", async () => {
   const dashboard = await readDashboard();
   await withCluster({}, async (members) => {
     const leader = await agreed(members);
@@ -77,7 +77,7 @@ Deno.test("the dashboard asks by labels that members' series have", async () => 
   });
 });
 
-Deno.test("the dashboard's panels have ids of their own, and none covers another", async () => {
+Deno.test("the dashboard's panels have unique ids, and do not overlap", async () => {
   const { panels } = await readDashboard();
   assertEquals(new Set(panels.map(({ id }) => id)).size, panels.length);
   const taken = new Map<string, string>();

@@ -15,7 +15,7 @@ function samples(text: string): Map<string, number> {
   }));
 }
 
-Deno.test("a cluster's metrics are true, and in the text format of Prometheus", async () => {
+Deno.test("a cluster's metrics are correct, and in Prometheus text format", async () => {
   await withCluster({}, async (members) => {
     const texts = members.map((member) => new PrometheusText(member));
     const leader = await agreed(members);
@@ -57,7 +57,7 @@ Deno.test("a cluster's metrics are true, and in the text format of Prometheus", 
   });
 });
 
-Deno.test("changes of leader are counted by reason, on the one who led and on the others", async () => {
+Deno.test("leader changes are counted by reason, on the former leader and on the others", async () => {
   await withCluster({}, async (members) => {
     const leader = await agreed(members);
     const texts = members.map((member) => new PrometheusText(member));

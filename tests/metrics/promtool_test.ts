@@ -68,7 +68,7 @@ interface Stories {
   }[];
 }
 
-Deno.test("the README's alerts ask for what members tell, and each has its story", async () => {
+Deno.test("the README's alerts query exported metrics, and each has a scenario", async () => {
   const { groups: [group] } = parse(await readmeBlock("yaml", "groups:")) as Rules;
   assert(group !== undefined);
   const { tests } = parse(await Deno.readTextFile(STORIES)) as Stories;

@@ -4,7 +4,7 @@ import { reasonAgainst } from "./ability.ts";
 import { isLeftover, ownName, removeLeftovers } from "../../scripts/harness/leftovers.ts";
 import { Network } from "./network.ts";
 
-Deno.test("names of this process, and names that are none of this suite, are no leftovers", () => {
+Deno.test("names from this process or from outside this suite are not leftovers", () => {
   assert(!isLeftover(`${ownName()}_m1`));
   assert(!isLeftover("somebody_else"));
   assert(!isLeftover("democracy"));

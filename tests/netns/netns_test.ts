@@ -67,7 +67,7 @@ async function suite({ step }: Deno.TestContext): Promise<void> {
 
 const reason = await reasonAgainst();
 if (reason === undefined) {
-  Deno.test(`${TITLE}: five processes, and what networks do to them`, suite);
+  Deno.test(`${TITLE}: five processes under network faults`, suite);
 } else {
   console.log(`${TITLE}: tests are skipped: ${reason}`);
   for (const { name } of [...CUTS, ...SIGNALS, ...LOSSES, ...badManners(), PLAIN]) {

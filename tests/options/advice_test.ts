@@ -2,7 +2,7 @@ import { assertEquals } from "@std/assert";
 import { adviceOn } from "../../src/options/advice.ts";
 import { type Options, resolveOptions } from "../../src/options.ts";
 
-Deno.test("a secret of fewer than 16 bytes is warned of, in bytes and not in characters", () => {
+Deno.test("a secret shorter than 16 bytes (not characters) causes a warning", () => {
   const adviceFor = (secret: unknown): readonly string[] =>
     adviceOn(resolveOptions({ source: "127.0.0.1:0", peers: [], secret } as Options).settings);
   assertEquals([adviceFor(undefined), adviceFor("0123456789abcdef"), adviceFor("üüüüüüüü")], [[], [], []]);

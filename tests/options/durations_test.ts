@@ -19,7 +19,7 @@ Deno.test("a member that has started withholds its vote for a timeout, or for as
   assertEquals(settingsOf({ quarantine: "until-idle" }).quarantine, "until-idle");
 });
 
-Deno.test("what preempt and quarantine cannot be is refused", () => {
+Deno.test("invalid preempt and quarantine values are refused", () => {
   const cases: [Record<string, unknown>, ErrorConstructor, string][] = [
     [{ preempt: "yes" }, TypeError, '"preempt" must be true, false, or { after: ms }, got "yes"'],
     [{ preempt: null }, TypeError, '"preempt" must be true, false, or { after: ms }, got null'],

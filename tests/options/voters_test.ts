@@ -39,12 +39,12 @@ function refused(table: readonly [Record<string, unknown>, ErrorConstructor, str
   }
 }
 
-Deno.test("all of up to nine members vote, of more the seven whose addresses come first", () => {
+Deno.test("up to nine members all vote; beyond that the first seven by address vote", () => {
   for (let size = 0; size <= 9; size++) assertEquals(chosenVoters(list(size)), list(size));
   for (const size of [10, 11, 20, 80]) assertEquals(chosenVoters(list(size)), list(7));
 });
 
-Deno.test("the rule knows sets only: neither order nor repetition changes who votes", () => {
+Deno.test("neither order nor duplicates change the voter set", () => {
   const members = list(12);
   const expected = chosenVoters(members);
   assertEquals(chosenVoters(members.toReversed()), expected);
@@ -52,13 +52,13 @@ Deno.test("the rule knows sets only: neither order nor repetition changes who vo
   assertEquals(chosenVoters([...list(9), ...list(9)]), list(9), "nine that were written twice are nine");
 });
 
-Deno.test("addresses come in the order of their code units, IPv6 behind IPv4", () => {
+Deno.test("addresses sort by code unit, IPv6 after IPv4", () => {
   const members = [...list(8, 2), "10.0.0.100:1", "[fd00::1]:1", "9.0.0.1:1"];
   const chosen = ["10.0.0.100:1", "10.0.0.2:1", "10.0.0.3:1", "10.0.0.4:1", "10.0.0.5:1", "10.0.0.6:1", "10.0.0.7:1"];
   assertEquals(chosenVoters(members), chosen);
 });
 
-Deno.test("any two quorums of chosen voters share one, also where two lists differ in up to two addresses", () => {
+Deno.test("any two quorums of chosen voters intersect, even if the lists differ in up to two addresses", () => {
   const members = list(14);
   for (const gone of members) {
     for (const come of ["10.0.0.1:1", "10.0.0.99:1"]) {
@@ -81,7 +81,7 @@ function overlap(ours: readonly string[], mine: number, theirs: readonly string[
   return least(ours, mine) + least(theirs, their) - both;
 }
 
-Deno.test("any two quorums share a voter where one list has a member more than the other, whatever their sizes", async () => {
+Deno.test("any two quorums intersect if one list has one extra member, at any size", async () => {
   for (let size = 1; size <= 14; size++) {
     const members = list(size, 20);
     for (const come of ["10.0.0.11:1", "10.0.0.24:7", "10.0.0.99:1"]) {
@@ -97,7 +97,7 @@ Deno.test("any two quorums share a voter where one list has a member more than t
   }
 });
 
-Deno.test("of up to eight members a majority is enough, of nine six must agree", async () => {
+Deno.test("the quorum is a majority for up to eight members, and six for nine", async () => {
   for (const [size, quorum] of [[1, "majority"], [8, "majority"], [9, 6]] as const) {
     const { voters, settings } = await electorate({ source: list(1)[0]!, peers: list(size) });
     assertEquals([voters, settings.clusterSize, settings.quorum], [undefined, size, quorum]);
@@ -114,7 +114,7 @@ Deno.test("with nine members all vote", async () => {
   assertEquals([twice.voters, twice.settings.clusterSize], [undefined, 9], "duplicates are no members");
 });
 
-Deno.test("with ten seven vote, and five of them must agree; every member reads the same", async () => {
+Deno.test("ten members agree on seven voters and a quorum of five", async () => {
   const members = list(10);
   for (const source of members) {
     for (const peers of [members, members.toReversed(), members.filter((peer) => peer !== source)]) {
@@ -125,7 +125,7 @@ Deno.test("with ten seven vote, and five of them must agree; every member reads 
   }
 });
 
-Deno.test("the address that is told to others is the one that votes", async () => {
+Deno.test("a voter is identified by its advertised address", async () => {
   const peers = list(10, 11);
   const { voters } = await electorate({ source: "0.0.0.0:1", advertise: "10.0.0.10:1", peers });
   assertEquals(voters, list(7));
@@ -137,18 +137,18 @@ Deno.test("IPv6 members are chosen by the canonical form of their addresses", as
   assertEquals(voters, Array.from({ length: 7 }, (_, index) => `[fd00::${index + 10}]:1`));
 });
 
-Deno.test("where the size of the cluster is given all vote, however many they are", async () => {
+Deno.test("all members vote if the cluster size is given", async () => {
   const { voters, settings } = await electorate({ peers: list(20), clusterSize: 21 });
   assertEquals([voters, settings.clusterSize, settings.quorum], [undefined, 21, "majority"]);
 });
 
-Deno.test("a number of votes that must agree is kept, among chosen voters, too", async () => {
+Deno.test("an explicit quorum also applies to chosen voters", async () => {
   for (const quorum of [4, 5, 6, 7]) {
     assertEquals((await electorate({ peers: list(12), quorum })).settings.quorum, quorum);
   }
 });
 
-Deno.test("in plain democracy nobody is chosen, and host names do", async () => {
+Deno.test("plain democracy selects no voters, and accepts host names", async () => {
   const { voters, settings } = await electorate({ peers: list(12), quorum: "none" });
   assertEquals([voters, settings.quorum], [undefined, "none"]);
   assertEquals(resolve({ peers: [...list(12), "web-1:1"], quorum: "none" }).settings.clusterSize, 14);
@@ -180,7 +180,7 @@ Deno.test("the option says who votes, with a discovery, and makes the size known
   assertEquals([voters, peers, clusterSize, settings.clusterSize], [list(3), list(5), 3, 3]);
 });
 
-Deno.test("host names may vote where the option names them, and count before they are found", () => {
+Deno.test("host names may vote if the option lists them, and count before they resolve", () => {
   assertEquals(
     resolve({ peers: list(20), voters: ["app-0:1", "app-1:1", "APP-1:1", "app-2:1"] }).settings.clusterSize,
     3,
@@ -189,7 +189,7 @@ Deno.test("host names may vote where the option names them, and count before the
   assertEquals(clusterSize, 3, "one is yet to come");
 });
 
-Deno.test("voters that cannot be are refused", () => {
+Deno.test("invalid voters are refused", () => {
   const kind = '"voters" must be an array of addresses';
   const example = "must be an address like 10.0.0.7:12345 or [fd00::7]:12345";
   const peers = list(2);

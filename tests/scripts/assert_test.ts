@@ -86,7 +86,7 @@ function said(run: () => unknown): string {
   throw new Error("It did not fail");
 }
 
-Deno.test("assert: an assertion that fails quotes itself, so that it says what was expected of whom", () => {
+Deno.test("assert: a failed assertion quotes its source", () => {
   const cluster = { leaders: ["m3"], now: 7 };
   const sayings = [
     said(() => own.assertEquals(cluster.leaders, ["m1"])),
@@ -106,7 +106,7 @@ Deno.test("assert: an assertion that fails quotes itself, so that it says what w
   ]);
 });
 
-Deno.test("assert: what is long is cut", () => {
+Deno.test("assert: long text is truncated", () => {
   const text = said(() => own.assertEquals("x".repeat(100_000), ""));
   own.assertLess(text.split("\n", 1).join().length, 1000);
 });

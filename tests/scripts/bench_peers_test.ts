@@ -32,7 +32,7 @@ Deno.test("bench --peers: arguments are read, and wrong ones refused with their 
   assertThrows(() => parsePeersArguments(["--fast"]), RangeError, '"--fast"');
 });
 
-Deno.test("bench --peers: the table tells medians, the greatest, and who was wrong or never replaced", () => {
+Deno.test("bench --peers: the table reports medians, maxima, and wrong or unreplaced leaders", () => {
   const [, , one = "", other = ""] = tableOf([rowOf(0, [800, 950, 900], [0, 12, 0]), rowOf(3, [], [NaN])]);
   assert(first !== undefined && one.startsWith(`${first.name} `), `the first row is about ${first?.name}: ${one}`);
   assert(one.includes("900 (max 950)"), `median and greatest of the crashes: ${one}`);

@@ -74,7 +74,7 @@ Deno.test("bench --scale: the report has a chart of each cost, and each size as 
   assertEquals(tellCarried([{ ...MEASUREMENT, removals: 1 }], 2), "Not even 20 members were carried");
 });
 
-Deno.test("bench --scale: factors are found again, and not where nothing tells them", () => {
+Deno.test("bench --scale: fitting recovers the factors, unless they are underdetermined", () => {
   const rounded = (factors: number[] | undefined): number[] | undefined =>
     factors?.map((each) => Math.round(each * 1e6) / 1e6);
   const rows = [[0, 1, 2], [1, 1, 4], [4, 1, 8], [9, 1, 20]];
@@ -84,7 +84,7 @@ Deno.test("bench --scale: factors are found again, and not where nothing tells t
   assertEquals(factorsOf([[1, 2], [2, 4], [3, 6]], [1, 2, 3]), undefined);
 });
 
-Deno.test("bench --scale: memory is told by member and known member", () => {
+Deno.test("bench --scale: memory is reported per member and per known member", () => {
   const measured = [5, 10, 50, 200].map((members) => ({ ...MEASUREMENT, members, state: 10 * 1024 + 500 * members }));
   const { base, known } = memoryShares(measured) ?? { base: NaN, known: NaN };
   assertEquals([base / 1024, known].map(Math.round), [10, 500]);
@@ -100,7 +100,7 @@ Deno.test("bench --scale: a datagram leaves next to nothing on the heap but what
   assert(tellGarbage({ library: 200, sealed: 4500, sockets: 4000 }).includes("20 times as much; with a secret 4500"));
 });
 
-Deno.test("bench --scale: a profile tells areas within its window, and not what was waited", () => {
+Deno.test("bench --scale: a profile reports areas within its window, excluding idle time", () => {
   const frame = (id: number, functionName: string, url: string) => ({
     id,
     callFrame: { functionName, url, lineNumber: 9 },

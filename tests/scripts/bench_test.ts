@@ -26,7 +26,7 @@ Deno.test("bench: a figure is met when it keeps every bound, and never without a
   assertEquals(bounded(figure, {}).target, "report");
 });
 
-Deno.test("bench: what has to be 0 is met by nothing else", () => {
+Deno.test("bench: a target of 0 is met only by 0", () => {
   assertEquals(zero("a", "ms", [0, 0]).met, true);
   assertEquals(zero("a", "ms", [0, 0.1]).met, false);
   assertEquals(zero("a", "ms", []).met, false);
@@ -77,7 +77,7 @@ function portOf(address: string): number {
   return Number(address.slice(address.lastIndexOf(":") + 1));
 }
 
-Deno.test("bench: behind the relay each writes from the address that it is known by", async () => {
+Deno.test("bench: relayed datagrams come from the sender's advertised address", async () => {
   const sockets = [await bindSocket(), await bindSocket()];
   const [one, other] = sockets;
   const relay = new Relay();
@@ -94,7 +94,7 @@ Deno.test("bench: behind the relay each writes from the address that it is known
   }
 });
 
-Deno.test("bench: partitions part, the deaf hear nothing, and loss is about what it says", () => {
+Deno.test("bench: partitions, deafness and loss rates work as configured", () => {
   const parted = parting(new Set([0, 1]));
   assertEquals([parted(0, 1), parted(2, 4), parted(0, 2), parted(3, 1)], [true, true, false, false]);
   const deaf = deafening(2);

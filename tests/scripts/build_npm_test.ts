@@ -20,7 +20,7 @@ async function* published(folder: string): AsyncGenerator<string> {
   }
 }
 
-Deno.test("build:npm: dnt of a version that can be told to leave polyfills out is told so", () => {
+Deno.test("build:npm: polyfills are disabled if the dnt version supports it", () => {
   assertEquals(CONFIG.imports["@deno/dnt"], "jsr:@deno/dnt@^0.43");
   const options = dntOptions(CONFIG, REPOSITORY, "/tmp/out");
   assertEquals(options.polyfills, false);
@@ -62,7 +62,7 @@ Deno.test("build:npm: no published source asks for import.meta.main, which dnt d
   assertEquals(wrong, []);
 });
 
-Deno.test("build:npm: each entry is a file with types, which can be required, too: it ends with a default", () => {
+Deno.test("build:npm: each entry has types, and ends with a default condition for require", () => {
   const { exports, bin, main, types, files } = manifestOf(CONFIG, undefined);
   assertEquals<object>(exports, {
     ...Object.fromEntries(
@@ -82,11 +82,11 @@ Deno.test("build:npm: each entry is a file with types, which can be required, to
   assertEquals(files, ["dist", "types", "src", "scripts", "tests", "CHANGELOG.md", "THIRD_PARTY_LICENSES"]);
 });
 
-Deno.test("build:npm: the program of the package begins as one", async () => {
+Deno.test("build:npm: the package's executable starts with a shebang", async () => {
   assertMatch(await Deno.readTextFile(`${ROOT}/${CONFIG.exports["./cli"]}`), /^#!\/usr\/bin\/env node\n/);
 });
 
-Deno.test("build:npm: where the sources are is told by git's remote, in all ways in which that is written", () => {
+Deno.test("build:npm: the repository URL is derived from any form of git remote", () => {
   const remotes = [
     `${REPOSITORY}.git`,
     REPOSITORY,
@@ -103,7 +103,7 @@ Deno.test("build:npm: where the sources are is told by git's remote, in all ways
   assertEquals<unknown>([homepage, repository, bugs], ["", {}, {}], "nothing is said of a place that nobody knows");
 });
 
-Deno.test("build:npm: what only some need is an optional peer, and what became a part of the code is no dependency", () => {
+Deno.test("build:npm: optional packages are optional peers, and inlined ones are not dependencies", () => {
   const imported = { devalue: "^5", hono: "^4", "kubernetes-models": "^4.5" };
   assertEquals<object>(dependenciesOf(imported, ["devalue"]), {
     dependencies: { hono: "^4" },

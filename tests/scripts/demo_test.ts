@@ -12,7 +12,7 @@ function belief(member: string, from: number, to: number) {
   return { member, from, to, token: 1 };
 }
 
-Deno.test("demo: beliefs that follow each other are no contradiction", () => {
+Deno.test("demo: consecutive beliefs do not conflict", () => {
   assertEquals(contradiction([belief("a", 0, 10), belief("b", 10.1, 20), belief("a", 21, 30)]), { ms: 0, pairs: 0 });
 });
 
@@ -21,7 +21,7 @@ Deno.test("demo: the time of two leaders is counted once, however many there are
   assertEquals(contradiction(beliefs), { ms: 6, pairs: 3 });
 });
 
-Deno.test("demo: one answer within another's belief is a contradiction of no length", () => {
+Deno.test("demo: one answer within another's belief is a zero-length conflict", () => {
   assertEquals(contradiction([belief("a", 0, 10), belief("b", 5, 5)]), { ms: 0, pairs: 1 });
 });
 
@@ -71,7 +71,7 @@ Deno.test("demo: an answer that a pause interrupted is asked for again", () => {
   assertEquals(log.beliefs, []);
 });
 
-Deno.test("demo: the clock goes with the wall clock, and has more than milliseconds", () => {
+Deno.test("demo: the clock follows the wall clock, with sub-millisecond resolution", () => {
   const clock = new MachineClock();
   const before = Date.now();
   const times = Array.from({ length: 100 }, () => clock.now());
@@ -86,7 +86,7 @@ Deno.test("demo: lines survive being cut anywhere", async () => {
   assertEquals(await Array.fromAsync(readLines(stream)), ["één", "twee", "", "drie"]);
 });
 
-Deno.test("demo: numbers of a table stand on the right", () => {
+Deno.test("demo: numbers in a table are right-aligned", () => {
   assertEquals(table(["name", "ms"], [["a", "1.5"], ["long name", "12345"]]), [
     "name       ms",
     "---------  -----",
@@ -124,7 +124,7 @@ Deno.test("demo: in a terminal the picture stays below the lines, and no line is
   ]);
 });
 
-Deno.test("demo: what others wrote does not act on the terminal, nor in a file", () => {
+Deno.test("demo: untrusted text is escaped in a terminal and in a file", () => {
   const hostile = "m1\x1b[2J\n\x9b2J\u202e";
   const escaped = "m1\\u001b[2J\\u000a\\u009b2J\\u202e";
   const terminal = fakeOutput(true, 80);
@@ -169,7 +169,7 @@ Deno.test("demo: the summary names what did not hold", () => {
   assertEquals(row.split(/\s{2,}/), ["crash", "m1 -> m2", "12.3", "the kill", "3.0", "NO"]);
 });
 
-Deno.test("demo: --help explains, and a wrong value ends with 2", async () => {
+Deno.test("demo: --help prints usage, and an invalid value exits with 2", async () => {
   const help = await capture(Deno.execPath(), ["run", "-A", "--quiet", "scripts/demo.ts", "--help"]);
   assertEquals(help.code, 0);
   assertStringIncludes(help.stdout, "Usage: deno task demo [--nodes N]");

@@ -13,12 +13,12 @@ const READY: Candidate = {
   changes: [],
 };
 
-Deno.test("release: what is ready is released, with the tag that asks for it or before there is one", () => {
+Deno.test("release: a ready release passes, with a matching tag or none", () => {
   assertEquals(obstaclesOf(READY), []);
   assertEquals(obstaclesOf({ ...READY, tag: undefined }), []);
 });
 
-Deno.test("release: each thing that is wrong is told, with the value", () => {
+Deno.test("release: each problem is reported with its value", () => {
   const wrong: [Partial<Candidate>, RegExp][] = [
     [{ tag: "v1.2.4" }, /the tag must be "v1\.2\.3", got "v1\.2\.4"/],
     [{ tag: "1.2.3" }, /the tag must be "v1\.2\.3", got "1\.2\.3"/],
@@ -37,7 +37,7 @@ Deno.test("release: each thing that is wrong is told, with the value", () => {
   assertEquals(obstaclesOf({ ...READY, version: "one", tag: undefined }).length, 3);
 });
 
-Deno.test("release: the task tells what is missing, and ends with 1", async () => {
+Deno.test("release: the task reports what is missing, and exits with 1", async () => {
   const env = { DEMOCRACY_REPOSITORY: "/srv/nowhere" };
   const args = ["run", "--quiet", "-A", "--no-check", `${ROOT}/scripts/release.ts`, "--dry-run", "--tag", "v0.0.0"];
   const { code, stderr } = await capture(Deno.execPath(), args, { env });
@@ -50,7 +50,7 @@ async function workflow(name: string): Promise<Record<string, { readonly [key: s
   return parse(await Deno.readTextFile(`${ROOT}/.github/workflows/${name}.yml`)).jobs;
 }
 
-Deno.test("workflows: both registries are published to by identity, after the tag was checked", async () => {
+Deno.test("workflows: both registries use trusted publishing, after the tag check", async () => {
   const { check, jsr, npm } = await workflow("release");
   assertMatch(JSON.stringify(check), /deno task release --dry-run --tag/);
   for (const job of [jsr, npm]) {

@@ -10,7 +10,7 @@ import { PATIENCE, type TestRun, watch } from "../../scripts/test/watched.ts";
 import { sleep, until } from "../../scripts/harness/waiting.ts";
 import { type Tool, toolTest } from "../tools.ts";
 
-Deno.test("live report: what has ended, what runs, and in which file, however the text is cut", () => {
+Deno.test("live report: finished and running tests and their files are tracked, however the output is split", () => {
   const text = "\u001b[0mrunning 5 tests from ./tests/a_test.ts\u001b[0m\n" +
     "one ... \u001b[32mok\u001b[0m (3ms)\n" +
     "two ...\n  a ... ok (0ms)\n  b ...\n------- output -------\nfake ... ok (1ms)\n----- output end -----\n  b ... ok (0ms)\n" +
@@ -24,7 +24,7 @@ Deno.test("live report: what has ended, what runs, and in which file, however th
   }
 });
 
-Deno.test("live report: a test of which Deno says that it takes long is counted when it has ended", () => {
+Deno.test("live report: a test that Deno flags as slow is counted when it ends", () => {
   const live = new LiveReport();
   live.take("running 2 tests from ./a_test.ts\none ...");
   live.take("'one' has been running for over (1m0s)\n");
@@ -81,7 +81,7 @@ function isThere(pid: number): boolean {
 
 const PATIENT = { test: 120_000, start: 120_000 };
 
-Deno.test("runner: a test that hangs is named, what passed before it is counted, and nothing of it is left", async () => {
+Deno.test("runner: a hanging test is named and cleaned up, and earlier passes are counted", async () => {
   const { run, text } = await runFile(
     `Deno.test("passes", () => {});
     Deno.test("fails", () => { throw new Error("no"); });
@@ -103,7 +103,7 @@ Deno.test("runner: a test that hangs is named, what passed before it is counted,
   await until("what the test has started is gone", () => !isThere(Number(pid)));
 });
 
-Deno.test("runner: output is no sign of life, and a file that never begins is named", async () => {
+Deno.test("runner: output is not progress, and a file that never starts is named", async () => {
   const { run, text } = await runFile(
     `setInterval(() => console.log("still here"), 100); await new Promise(() => {});`,
     { test: 120_000, start: 3000 },
@@ -112,7 +112,7 @@ Deno.test("runner: output is no sign of life, and a file that never begins is na
   assertMatch(run.failures[0] ?? "", /before the first test: gave no sign/);
 });
 
-Deno.test("runner: a process that ends in the middle of a test is no success, and the test is named", async () => {
+Deno.test("runner: a process that exits mid-test fails, and the test is named", async () => {
   const { run, text } = await runFile(
     `import process from "node:process";
     Deno.test("passes", () => {});
@@ -127,13 +127,13 @@ Deno.test("runner: a process that ends in the middle of a test is no success, an
   assertStringIncludes(run.failures.join(), "some_test.ts: ends it all");
 });
 
-Deno.test("runner: what cannot be loaded has failed, and is named", async () => {
+Deno.test("runner: a file that cannot be loaded fails, and is named", async () => {
   const { run } = await runFile(`import "./not_there.ts";`, PATIENT);
   assertEquals(run.tally, { passed: 0, failed: 1 });
   assertStringIncludes(run.failures.join(), "some_test.ts");
 });
 
-Deno.test("runner: who is ended from outside says what it was at, and what passed and failed so far", async () => {
+Deno.test("runner: a terminated run reports its current test and the results so far", async () => {
   const folder = await Deno.makeTempDir({ prefix: "democracy_runner_" });
   try {
     await Deno.writeTextFile(
@@ -167,7 +167,7 @@ Deno.test("runner: a file that fails outside of its tests is named", async () =>
   assertStringIncludes(throws.run.failures.join("\n"), "some_test.ts: an uncaught error");
 });
 
-Deno.test("runner: a run that goes well is counted by its report", async () => {
+Deno.test("runner: a successful run is counted from its report", async () => {
   const { run, text } = await runFile(
     `Deno.test("one", () => console.log("two ... FAILED (1ms)"));
     Deno.test({ name: "skipped", ignore: true, fn() {} });`,
@@ -176,7 +176,7 @@ Deno.test("runner: a run that goes well is counted by its report", async () => {
   assertEquals(run, { tally: { passed: 1, failed: 0 }, failures: [] }, text);
 });
 
-Deno.test("runner: what a program leaves behind, with its output open, does not hold the run up, and can be ended", async () => {
+Deno.test("runner: a leftover process with open output does not block the run, and can be killed", async () => {
   const started = performance.now();
   let text = "";
   const program = follow("sh", ["-c", "sleep 600 & echo $!; exit 3"], {}, (part) => text += part);
@@ -230,7 +230,7 @@ await toolTest(
   },
 );
 
-Deno.test("groups: every file of tests is tried on each change or left to test:all, and what is named is there", async () => {
+Deno.test("groups: every test file runs on each change or in test:all, and every listed path exists", async () => {
   const files = await testFiles();
   const listed = (await Array.fromAsync(namesIn("tests"))).filter((name) => /(?:^|[._/])test\.m?[jt]sx?$/.test(name));
   assertEquals(
@@ -245,7 +245,7 @@ Deno.test("groups: every file of tests is tried on each change or left to test:a
   }
 });
 
-Deno.test("groups: the heart of everything is tried on each change", async () => {
+Deno.test("groups: the essential tests run on each change", async () => {
   const quick = (await testFiles()).filter((file) => !isRest(file));
   const heart = [
     "core/lease",
@@ -260,7 +260,7 @@ Deno.test("groups: the heart of everything is tried on each change", async () =>
   }
 });
 
-Deno.test("groups: a run that may have to build something first is waited for longer, others are not", () => {
+Deno.test("groups: only a run that may need a build gets a longer timeout", () => {
   for (const place of ["tests", "tests/kubernetes", "tests/kubernetes/control_plane/lease_test.ts"]) {
     assertGreater(patienceFor(["--no-check", place]).start, PATIENCE.start, place);
   }
@@ -296,7 +296,7 @@ Deno.test("pool: timed jobs keep to their lanes, others fill the rest, and resul
   assertEquals(together, 1, "one lane runs one job at a time");
 });
 
-Deno.test("needs: each is told with what follows for its tests here", async () => {
+Deno.test("needs: each is reported with its effect on the tests", async () => {
   const lines = await tellNeeds([
     { tests: "first", what: "root", find: () => Promise.resolve({ skipped: true, told: "this is not root" }) },
     { tests: "second", what: "Go", find: () => Promise.resolve({ skipped: false, told: "nothing has to be made" }) },
@@ -309,7 +309,7 @@ Deno.test("needs: each is told with what follows for its tests here", async () =
   for (const line of real) assertMatch(line, /: (run|SKIPPED), .+\n {4}needs .+/);
 });
 
-Deno.test("programs are started quietly: what Deno fetches first stands in no output that is compared", async () => {
+Deno.test("programs start quietly, so Deno's download messages stay out of compared output", async () => {
   const wrong: string[] = [];
   let programs = 0;
   // Skip publint and go. They have their own "run" commands and report no downloads.

@@ -15,7 +15,7 @@ function lines(count: number, line = "export {};"): string {
   return `${line}\n`.repeat(count);
 }
 
-Deno.test("tidy: imports that follow the flow are in order", () => {
+Deno.test("tidy: imports that follow the layering pass", () => {
   assertEquals(
     found({
       "mod.ts": `export * from "./src/democracy.ts";`,
@@ -32,7 +32,7 @@ Deno.test("tidy: imports that follow the flow are in order", () => {
   );
 });
 
-Deno.test("tidy: an import that turns back is found", () => {
+Deno.test("tidy: an import against the layering is found", () => {
   assertEquals(found({ "src/wire/codec.ts": `import "../transport/udp.ts";` }), ["layers src/wire/codec.ts:1"]);
   assertEquals(found({ "src/worker/main.ts": `\nimport "../democracy.ts";` }), ["layers src/worker/main.ts:2"]);
   assertEquals(found({ "src/errors.ts": `import "./options.ts";` }), ["layers src/errors.ts:1"]);
@@ -45,7 +45,7 @@ Deno.test("tidy: an import that turns back is found", () => {
   assertEquals(found({ "src/a.ts": `import "../tests/assert.ts";` }), ["layers src/a.ts:1"]);
 });
 
-Deno.test("tidy: tests, bench, demo and simulator share what is in the harness, and nothing of one another", () => {
+Deno.test("tidy: tests, bench, demo and simulator share only the harness", () => {
   const shared = {
     "scripts/demo.ts": `import "./demo/a.ts";\nimport "./harness/a.ts";`,
     "scripts/bench/scale/a.ts": `import "../figure.ts";\nimport "../../harness/a.ts";`,
@@ -79,7 +79,7 @@ Deno.test("tidy: the core knows only itself and the limits", () => {
   ]);
 });
 
-Deno.test("tidy: in the core the election stands on membership, and membership on messages", () => {
+Deno.test("tidy: in the core, election depends on membership, and membership on messages", () => {
   const files = {
     "src/core/citizen.ts": `import "./election/a.ts";\nimport "./membership/a.ts";\nimport "./ground.ts";`,
     "src/core/election/a.ts": `import "../membership/a.ts";\nimport "../message/a.ts";\nimport "../drop.ts";`,
@@ -98,7 +98,7 @@ Deno.test("tidy: in the core the election stands on membership, and membership o
   }
 });
 
-Deno.test("tidy: what a rule allows, and nobody does any more, is found", () => {
+Deno.test("tidy: an unused allowance in a rule is found", () => {
   const stale = staleRules([
     factsOf({ path: "src/wire/value.ts", text: `import { parse } from "devalue";` }),
     factsOf({ path: "src/metrics/a.ts", text: `import "@opentelemetry/api";` }),
@@ -121,7 +121,7 @@ Deno.test("tidy: what a rule allows, and nobody does any more, is found", () => 
   for (const name of gone) assertEquals(stale.includes(name), true, `${name} is stale`);
 });
 
-Deno.test("tidy: a constant's name means one thing in all that is published", () => {
+Deno.test("tidy: a constant's name has one meaning across published code", () => {
   const files = {
     "src/a.ts": "const MOST = 1;\nconst few = 1;",
     "src/b.ts": "const few = 2;\nexport const MOST = 2;",
@@ -136,7 +136,7 @@ Deno.test("tidy: published code depends on nothing but its packages and node: mo
   assertEquals(found({ "tests/a.ts": `import "@std/assert";` }), []);
 });
 
-Deno.test("tidy: the library never loads what stands on it, which has packages of its own", () => {
+Deno.test("tidy: the library never loads its dependents, which have their own packages", () => {
   assertEquals(found({ "src/democracy.ts": `import type { A } from "./kubernetes/a.ts";` }), [
     "layers src/democracy.ts:1",
   ]);

@@ -46,7 +46,7 @@ Deno.test("/leader is 200 on the leader and 503 elsewhere, whatever the method",
   });
 });
 
-Deno.test("/healthz and /readyz say yes on a member that does not lead, and no on one that is closed", async () => {
+Deno.test("/healthz and /readyz succeed on a follower, and fail on a closed member", async () => {
   await withSidecar({ member: { eligible: false } }, async ({ get, sidecar, democracy }) => {
     assertEquals(await (await get("/healthz")).text(), "ok\n");
     await until("it may vote", () => sidecar.ready);
@@ -66,7 +66,7 @@ Deno.test("/healthz and /readyz say yes on a member that does not lead, and no o
   });
 });
 
-Deno.test("/state and /members tell all that is known", async () => {
+Deno.test("/state and /members report the full state", async () => {
   await withSidecar({}, async ({ get, democracy }) => {
     const state = await (await get("/state")).json();
     assertEquals([state.id, state.cluster, state.source], ["m0", "jobs", democracy.source]);
@@ -84,7 +84,7 @@ Deno.test("/state and /members tell all that is known", async () => {
   });
 });
 
-Deno.test("/state tells what was ignored, and the address that the last of it came from", async () => {
+Deno.test("/state reports ignored input and its last source address", async () => {
   await withSidecar({}, async ({ get, democracy }) => {
     const stranger = createSocket("udp4");
     await new Promise<void>((resolve) => stranger.bind(0, "127.0.0.1", resolve));
@@ -139,7 +139,7 @@ Deno.test("/resign takes a POST with the right bearer token", async () => {
   });
 });
 
-Deno.test("/resign names what keeps the member from leading that it is to go to, and the lead stays", async () => {
+Deno.test("/resign reports why the target cannot lead, and keeps the lead", async () => {
   await withSidecar({ resignToken: "s3cret" }, async ({ get, democracy }) => {
     const headers = { authorization: "Bearer s3cret" };
     const answer = await get("/resign?to=m9", { method: "POST", headers });
@@ -149,14 +149,14 @@ Deno.test("/resign names what keeps the member from leading that it is to go to,
   });
 });
 
-Deno.test("an app may have routes of its own, which come before the answer to every other path", async () => {
+Deno.test("an app's own routes take precedence over the catch-all", async () => {
   await withSidecar({ extend: (app) => void app.get("/ui", () => new Response("page")) }, async ({ get }) => {
     assertEquals(await (await get("/ui")).text(), "page");
     assertEquals(await (await get("/ui/other")).text(), '{"name":"m0"}');
   });
 });
 
-Deno.test("a request for a host name that is not this server's is refused on every path; IP addresses are no names", async () => {
+Deno.test("a foreign host name is refused on every path; IP addresses are exempt", async () => {
   await withSidecar({ hosts: ["app.example", ".svc.cluster.local"], resignToken: "s3cret" }, async ({ address }) => {
     const [host = "", port] = address.split(":");
     const ask = (name: string, path = "/state"): Promise<number> => rawStatus({ host, port: Number(port) }, path, name);
@@ -186,7 +186,7 @@ Deno.test("a request for a host name that is not this server's is refused on eve
   });
 });
 
-Deno.test("every endpoint says nosniff, refusals too", async () => {
+Deno.test("every response sets nosniff, including refusals", async () => {
   await withSidecar({}, async ({ get }) => {
     for (
       const path of ["/", "/leader", "/healthz", "/readyz", "/members", "/state", "/metrics", "/sse", "/resign", "/x"]

@@ -21,7 +21,7 @@ Deno.test("a sidecar stands in named elections, lists them, and answers for each
   });
 });
 
-Deno.test("a named lead is given away over HTTP by whoever has the token, and by nobody else", async () => {
+Deno.test("resigning a named lead over HTTP requires the token", async () => {
   await withSidecar({ elections: ["invoices"], resignToken: "s3cret" }, async ({ get, sidecar, democracy }) => {
     const election = sidecar.standing("invoices")!;
     await until("it leads", () => election.isLeader());
@@ -39,7 +39,7 @@ Deno.test("a named lead is given away over HTTP by whoever has the token, and by
   });
 });
 
-Deno.test("what happens in named elections is told as server-sent events, with the election", async () => {
+Deno.test("changes in named elections are reported as server-sent events, with the election", async () => {
   await withSidecar({ elections: ["invoices"] }, async ({ get, sidecar }) => {
     await until("it leads", () => sidecar.standing("invoices")!.isLeader());
     const { body } = await get("/events", { headers: { "last-event-id": "none" } });

@@ -34,7 +34,7 @@ async function read(response: Response, enough: (events: readonly Event[]) => bo
   return events;
 }
 
-Deno.test("/events tells the state at once, and then each change", async () => {
+Deno.test("/events reports the state at once, and then each change", async () => {
   await withSidecar({}, async ({ get, democracy }) => {
     const first = democracy.token ?? 0;
     const response = await get("/events");
@@ -49,7 +49,7 @@ Deno.test("/events tells the state at once, and then each change", async () => {
   });
 });
 
-Deno.test("/events goes on after Last-Event-ID, and starts anew after one that means nothing", async () => {
+Deno.test("/events resumes after Last-Event-ID, and restarts after an unknown one", async () => {
   await withSidecar({}, async ({ get, democracy }) => {
     const [state] = await read(await get("/events"), (events) => events.length === 1);
     const first = democracy.token;

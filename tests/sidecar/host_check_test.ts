@@ -2,7 +2,7 @@ import { assertEquals, assertThrows } from "@std/assert";
 import { clientOf, PerClient } from "../../src/sidecar/client.ts";
 import { isKnownHost, readHostNames } from "../../src/sidecar/host_check.ts";
 
-Deno.test("host names are read in lower case, and what is none is refused", () => {
+Deno.test("host names are lowercased, and invalid ones are refused", () => {
   assertEquals(readHostNames(["App.Example", ".svc", "*", "_srv.x"]), ["app.example", ".svc", "*", "_srv.x"]);
   for (const wrong of ["", "a:4040", "http://a", "a b", "*.example", "a..b", "-a", "a\n", "x".repeat(300)]) {
     assertThrows(() => readHostNames([wrong]), TypeError, 'The host names of HTTP must be like "app.example"', wrong);
@@ -11,7 +11,7 @@ Deno.test("host names are read in lower case, and what is none is refused", () =
   assertEquals(isKnownHost("anything.at.all", []), false);
 });
 
-Deno.test("a client is its IPv4 address, or what the network gave it of its IPv6 address", () => {
+Deno.test("a client is identified by its IPv4 address or IPv6 prefix", () => {
   const clients: [string | undefined, string][] = [
     ["10.0.0.7", "10.0.0.7"],
     ["::ffff:10.0.0.7", "10.0.0.7"],
@@ -26,7 +26,7 @@ Deno.test("a client is its IPv4 address, or what the network gave it of its IPv6
   for (const [address, client] of clients) assertEquals(clientOf(address), client);
 });
 
-Deno.test("what a client has given back it may have again", () => {
+Deno.test("a client can reuse a slot that it has released", () => {
   const counts = new PerClient(2);
   assertEquals([counts.add("a"), counts.add("a"), counts.add("a"), counts.add("b")], [true, true, false, true]);
   counts.remove("a");

@@ -36,7 +36,7 @@ Deno.test("every path and method is answered as the leader-elector sidecar answe
   });
 });
 
-Deno.test("nobody leads: the name is empty", async () => {
+Deno.test("the name is empty if there is no leader", async () => {
   await withSidecar({ member: { eligible: false } }, async ({ address, get }) => {
     const answer = await exchange(address, "GET / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
     assertEquals([answer.status, answer.body], ["HTTP/1.1 200 OK", '{"name":""}']);
@@ -53,7 +53,7 @@ Deno.test("names are escaped as Go does", () => {
   assertEquals(leaderElectorBody("\\b \\f ü 漢"), '{"name":"\\\\b \\\\f ü 漢"}');
 });
 
-Deno.test("the form of the nais elector leaves out what is empty", () => {
+Deno.test("the nais elector format omits empty fields", () => {
   assertEquals(naisBody("", undefined), "{}");
   assertEquals(
     naisBody("pod-1", new Date("2026-01-02T03:04:05.678Z")),

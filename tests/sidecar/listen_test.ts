@@ -5,7 +5,7 @@ import { sleep } from "../../scripts/harness/waiting.ts";
 
 const ANY = { host: "127.0.0.1", port: 0 } as const;
 
-Deno.test("connections that say nothing do not keep others out for long", async () => {
+Deno.test("idle connections do not lock others out for long", async () => {
   const { address, close } = await listen(() => new Response("ok\n"), ANY);
   const port = Number(address.slice(address.lastIndexOf(":") + 1));
   const idle: Socket[] = [];
@@ -69,7 +69,7 @@ Deno.test({
   },
 });
 
-Deno.test("every answer says that it is what it says", async () => {
+Deno.test("every response sets nosniff", async () => {
   const answers = [new Response("text"), new Response(null, { status: 204 }), Response.json({}, { status: 500 })];
   const { address, close } = await listen(() => answers.pop() ?? new Response(), ANY);
   try {
@@ -83,7 +83,7 @@ Deno.test("every answer says that it is what it says", async () => {
   }
 });
 
-Deno.test("an address that is taken is told, with what to do", async () => {
+Deno.test("an address in use is reported with advice", async () => {
   const { address, close } = await listen(() => new Response(), ANY);
   try {
     const port = Number(address.slice(address.lastIndexOf(":") + 1));

@@ -29,7 +29,7 @@ async function deaf(address: string, path: string, client = 0): Promise<Socket> 
   return socket;
 }
 
-Deno.test("nothing is made for a reader that takes nothing", async () => {
+Deno.test("nothing is produced for a reader that does not read", async () => {
   const streams = new Streams(PATIENT);
   const { feed, made } = flood();
   const reader = streams.open(feed, undefined, "10.0.0.7")?.getReader();
@@ -41,7 +41,7 @@ Deno.test("nothing is made for a reader that takes nothing", async () => {
   streams.close();
 });
 
-Deno.test("there are never more readers than allowed, and room again when one leaves", async () => {
+Deno.test("readers are capped, and one that leaves frees a slot", async () => {
   const streams = new Streams(PATIENT);
   const { feed } = flood();
   const open = [1, 2, 3].map(() => streams.open(feed, undefined, "10.0.0.7"));
@@ -52,7 +52,7 @@ Deno.test("there are never more readers than allowed, and room again when one le
   assertEquals(streams.size, 0);
 });
 
-Deno.test("one client cannot have all readers, and has room again when one of its own leaves", async () => {
+Deno.test("readers are capped per client, and one that leaves frees a slot", async () => {
   const streams = new Streams({ ...PATIENT, readersPerClient: 2 });
   const { feed } = flood();
   const [first, , third] = [1, 2, 3].map(() => streams.open(feed, undefined, "10.0.0.7"));
@@ -68,7 +68,7 @@ Deno.test("one client cannot have all readers, and has room again when one of it
   assertEquals(streams.size, 0);
 });
 
-Deno.test("a connection that does not read costs what the sockets hold, and is let go when patience ends", async () => {
+Deno.test("a connection that does not read costs only its socket buffers, and times out", async () => {
   const streams = new Streams({ readers: 8, readersPerClient: 8, keepAlive: 50, patience: 500 });
   const { feed, made } = flood();
   const { address, close } = await listen(

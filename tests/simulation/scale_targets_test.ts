@@ -23,7 +23,7 @@ Deno.test("at scale: a member of 100 sends no more than 1.5 times as much as one
   assert(large <= 1.5 * small, `${large} against ${small}`);
 });
 
-Deno.test("at scale: half of 100 members notice a crash within 1.5 timeouts, and all do where a fifth is lost", () => {
+Deno.test("at scale: half of 100 members detect a crash within 1.5 timeouts, and all do at 20% loss", () => {
   const { values } = found({ experiment: "crash", amount: 5 });
   assert(median(values.median ?? []) < 1.5 * TIMEOUT, `${values.median}`);
   const lossy = found({ experiment: "crash", loss: 0.2, amount: 3 });
@@ -35,7 +35,7 @@ Deno.test("at scale: all of 100 members agree on a new leader within 3 timeouts"
   assert(greatest(values.agreed ?? []) <= 3 * TIMEOUT, `${values.agreed}`);
 });
 
-Deno.test("at scale: where a third of 100 members crashes at once all of them are removed in twice a timeout", () => {
+Deno.test("at scale: a third of 100 members that crash at once are removed within two timeouts", () => {
   const { values, counts } = found({ experiment: "correlated", amount: 4 });
   assertEquals(values.all?.length, 4);
   assert(greatest(values.all ?? []) <= 2 * TIMEOUT, `${values.all}`);
@@ -49,11 +49,11 @@ Deno.test("at scale: halves of 100 members part in three timeouts, and reunite",
   assert(values.agreed?.every(Number.isFinite), `${values.agreed}`);
 });
 
-Deno.test("at scale: nobody of 100 is removed while a fifth of the datagrams is lost", () => {
+Deno.test("at scale: none of 100 members is removed at 20% loss", () => {
   assertEquals(found({ experiment: "healthy", loss: 0.2, amount: 90 * TIMEOUT }).counts.any, 0);
 });
 
-Deno.test("at scale: slow members make others look dead far less often than by plain SWIM", () => {
+Deno.test("at scale: slow members cause far fewer false positives than in plain SWIM", () => {
   const slow: Partial<Setting> = { experiment: "slow", members: 50, amount: 60 * TIMEOUT };
   const plain = found({ ...slow, lifeguard: false }).counts;
   const careful = found(slow).counts;

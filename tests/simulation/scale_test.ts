@@ -38,7 +38,7 @@ const SETTINGS: readonly Setting[] = [
   { ...SMALL, experiment: "traffic", loss: 0, amount: 10 * TIMEOUT },
 ];
 
-Deno.test("scale: a setting gives the same whenever it is run, here or in a worker", async () => {
+Deno.test("scale: a setting is deterministic, on this thread or in a worker", async () => {
   const here = await runAll(SETTINGS, 1, () => {});
   const heard: Setting[] = [];
   const there = await runAll(SETTINGS, 2, ({ setting }) => heard.push(setting));
@@ -48,12 +48,12 @@ Deno.test("scale: a setting gives the same whenever it is run, here or in a work
   assertEquals(here.map(({ setting }) => setting), [...SETTINGS]);
 });
 
-Deno.test("scale: another seed is another cluster", () => {
+Deno.test("scale: a different seed gives a different cluster", () => {
   const { values } = found(SMALL);
   assert(JSON.stringify(found({ ...SMALL, seed: 2 }).values) !== JSON.stringify(values));
 });
 
-Deno.test("scale: of 100 members all notice a crash, some of them first", () => {
+Deno.test("scale: all 100 members detect a crash, some earlier than others", () => {
   const { values, counts } = found({ ...SMALL, members: 100, loss: 0, amount: 3 });
   const { first = [], median = [], all = [] } = values;
   assertEquals([first.length, median.length, all.length], [3, 3, 3]);
@@ -64,7 +64,7 @@ Deno.test("scale: of 100 members all notice a crash, some of them first", () => 
   assertEquals(counts.observers, 3 * 99);
 });
 
-Deno.test("scale: a third crashes, and 100 members agree on a leader where a quorum is left", () => {
+Deno.test("scale: 100 members agree on a leader after a third crash, if a quorum remains", () => {
   const { values, counts } = found({ ...SMALL, experiment: "correlated", members: 100, loss: 0, amount: 1 });
   assertEquals(values.all?.length, 1);
   assert(values.all?.every(Number.isFinite));
@@ -120,7 +120,7 @@ Deno.test("scale: each false positive is counted, once", () => {
   assertEquals([counts.any, counts.healthy], [12, 12]);
 });
 
-Deno.test("scale: the checkers of every simulation watch", () => {
+Deno.test("scale: the standard simulation checkers run", () => {
   const stuttering: Core<core.MemberState> = {
     ...core,
     step: (citizen, input) =>
@@ -133,7 +133,7 @@ Deno.test("scale: the checkers of every simulation watch", () => {
   assertEquals(lines.at(-1)?.trim(), replayOf(SMALL));
 });
 
-Deno.test("scale: no event in either is no ratio, and none against some is a bound", () => {
+Deno.test("scale: zero events give a lower bound, or no ratio if the baseline is zero too", () => {
   const ratio = (baseline: number, events: number, hours = 1) =>
     ratioOf({ events: baseline, hours: 1 }, { events, hours });
   assertEquals(ratio(100, 2), { least: 50, text: "50.0 x" });
@@ -143,7 +143,7 @@ Deno.test("scale: no event in either is no ratio, and none against some is a bou
   assertEquals(ratio(0, 0), { least: 0, text: "none in either" });
 });
 
-Deno.test("scale: up to nine members all vote, of more seven do, and five must agree", () => {
+Deno.test("scale: up to nine members all vote; beyond that seven do, with a quorum of five", () => {
   const voters = (members: number): number =>
     clusterPlan(members, 1, true).machines.filter(({ voter }) => voter).length;
   assertEquals([1, 9, 10, 1000].map(voters), [1, 9, 7, 7]);

@@ -27,7 +27,7 @@ Deno.test("the seeds vary in size, quorum and treatment", () => {
   assert(plans.some(({ quarantine, timeout }) => quarantine === timeout));
 });
 
-Deno.test("a seed is the same whenever it is run", () => {
+Deno.test("a seed is deterministic", () => {
   const trace = (): string => {
     const lines: string[] = [];
     const line = (time: number, member: string, text: string): void => void lines.push(`${time} ${member} ${text}`);

@@ -2,7 +2,7 @@ import { assertEquals } from "@std/assert";
 import { Random } from "../../scripts/simulate/random.ts";
 import { Timeline } from "../../scripts/simulate/timeline.ts";
 
-Deno.test("timeline: events run by their time, and those of one instant in the order of their planning", () => {
+Deno.test("timeline: events run in time order, and ties in scheduling order", () => {
   const random = new Random(1);
   const timeline = new Timeline();
   const ran: string[] = [];
@@ -21,7 +21,7 @@ Deno.test("timeline: events run by their time, and those of one instant in the o
   assertEquals(ran, planned.map(({ time, order }) => `${time} ${order}`));
 });
 
-Deno.test("timeline: what is planned in the past runs now, and what comes after the end waits", () => {
+Deno.test("timeline: past events run now, and events after the end wait", () => {
   const timeline = new Timeline();
   const ran: number[] = [];
   timeline.runUntil(10);

@@ -25,7 +25,7 @@ Deno.test("both sides of one buffer count together", () => {
   ]);
 });
 
-Deno.test("what was ignored keeps the address that it came from last", () => {
+Deno.test("ignored input is recorded with its last source address", () => {
   const counters = new Counters();
   assertEquals(counters.read().droppedFrom, {});
   const loop = new Counters(counters.buffer);
@@ -37,7 +37,7 @@ Deno.test("what was ignored keeps the address that it came from last", () => {
   assertEquals(counters.read().dropped["bad-seal"], 2);
 });
 
-Deno.test("what was read does not change any more", () => {
+Deno.test("a snapshot does not change", () => {
   const counters = new Counters();
   const before = counters.read();
   counters.dropped("malformed");

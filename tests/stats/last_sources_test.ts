@@ -24,7 +24,7 @@ self.onmessage = ({ data }) => {
   self.postMessage("done");
 };`;
 
-Deno.test("an address that is written while it is read is never half of one and half of another", async () => {
+Deno.test("a concurrent read never sees a torn address", async () => {
   const buffer = new SharedArrayBuffer(LastSources.bytesFor(1));
   const url = URL.createObjectURL(new Blob([WRITER], { type: "application/typescript" }));
   const worker = new Worker(url, { type: "module" });

@@ -30,7 +30,7 @@ Deno.test("a hosts file is read as the system reads it", () => {
   for (const [name, addresses] of Object.entries(table)) assertEquals(addressesIn(HOSTS, name), addresses, name);
 });
 
-Deno.test("search domains and dots are read as resolv.conf(5) has them, the last word counts", () => {
+Deno.test("search domains and ndots follow resolv.conf(5), and the last entry wins", () => {
   assertEquals(searchRulesIn(""), { search: [], ndots: 1 });
   const text =
     "nameserver 10.0.0.1\nsearch a.example\n# search c\nsearch shop.svc.cluster.local svc.cluster.local\noptions ndots:5 timeout:1";
@@ -41,7 +41,7 @@ Deno.test("search domains and dots are read as resolv.conf(5) has them, the last
   assertEquals(searchRulesIn(`search ${"d ".repeat(100)}`).search.length, 16);
 });
 
-Deno.test("a name with enough dots is asked for as it is first, others behind the domains, complete ones alone", () => {
+Deno.test("a name is tried before or after the search domains by ndots, and alone if fully qualified", () => {
   const rules = { search: ["shop.svc", "svc."], ndots: 2 };
   assertEquals(candidatesOf("app", rules), ["app.shop.svc", "app.svc", "app"]);
   assertEquals(candidatesOf("app.default", rules), ["app.default.shop.svc", "app.default.svc", "app.default"]);
@@ -50,7 +50,7 @@ Deno.test("a name with enough dots is asked for as it is first, others behind th
   assertEquals(candidatesOf("app", { search: [], ndots: 1 }), ["app"]);
 });
 
-Deno.test("localhost is this machine, whatever is below it, and nothing else is", () => {
+Deno.test("only localhost and its subdomains count as this machine", () => {
   const names = ["localhost", "LocalHost.", "a.localhost", "localhost.example", "notlocalhost", ""];
   assertEquals(names.map(isLocalhost), [true, true, true, false, false, false]);
 });

@@ -61,14 +61,14 @@ Deno.test("name servers are asked for both families, with the domains that the s
   assertEquals(machine.fallen, []);
 });
 
-Deno.test("what no name server knows, the system is asked for; it may know other sources", async () => {
+Deno.test("a name unknown to the name servers falls back to the system resolver", async () => {
   await using machine = await bench();
   assertEquals(await machine.ask("printer.local"), ["10.0.0.99"]);
   await assertRejects(() => machine.ask("nobody"), Error, "ENOTFOUND nobody");
   assertEquals(machine.fallen, ["printer.local", "nobody"]);
 });
 
-Deno.test("a name server that fails or refuses keeps nobody waiting, and the system has the last word", async () => {
+Deno.test("a failing or refusing name server falls back to the system resolver at once", async () => {
   await using machine = await bench();
   for (const error of [2, 5]) {
     machine.server.error = error;
@@ -80,7 +80,7 @@ Deno.test("a name server that fails or refuses keeps nobody waiting, and the sys
   assertEquals(machine.fallen, ["printer.local", "printer.local"]);
 });
 
-Deno.test("a name server that says nothing is given up, and the system is not asked, which would wait for it", async () => {
+Deno.test("a silent name server times out without a fallback to the system resolver", async () => {
   await using machine = await bench();
   machine.server.isSilent = true;
   const started = performance.now();
@@ -89,7 +89,7 @@ Deno.test("a name server that says nothing is given up, and the system is not as
   assertEquals(machine.fallen, []);
 });
 
-Deno.test("a look-up ends as soon as it is called off", async () => {
+Deno.test("a lookup ends as soon as it is aborted", async () => {
   await using machine = await bench();
   machine.server.isSilent = true;
   const stop = new AbortController();

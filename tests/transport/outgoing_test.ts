@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { type Outgoing, OutgoingPool } from "../../src/transport/outgoing.ts";
 
-Deno.test("outgoing: bytes are used again once the datagram is gone, and not before", () => {
+Deno.test("outgoing: a buffer is reused only after its datagram is sent", () => {
   let failures = 0;
   const pool = new OutgoingPool(() => failures++);
   const [first, second] = [pool.copy(Uint8Array.of(1, 2)), pool.copy(Uint8Array.of(3, 4))];
@@ -16,7 +16,7 @@ Deno.test("outgoing: bytes are used again once the datagram is gone, and not bef
   assert(pool.copy(Uint8Array.of(8, 9)) === second, "those of one that failed do");
 });
 
-Deno.test("outgoing: what is given is a copy", () => {
+Deno.test("outgoing: the bytes are copied", () => {
   const pool = new OutgoingPool(() => {});
   const bytes = Uint8Array.of(1, 2, 3);
   const { bytes: copy } = pool.copy(bytes);
@@ -24,7 +24,7 @@ Deno.test("outgoing: what is given is a copy", () => {
   assertEquals(copy, Uint8Array.of(1, 2, 3));
 });
 
-Deno.test("outgoing: what is kept is bounded, in number and length, and new lengths replace old ones", () => {
+Deno.test("outgoing: pooled buffers are bounded in number and length, and new lengths evict old ones", () => {
   const pool = new OutgoingPool(() => {});
   const copies = (count: number, length: number): Outgoing[] =>
     Array.from({ length: count }, () => pool.copy(new Uint8Array(length)));

@@ -12,7 +12,7 @@ Deno.test("sources: an address has one canonical form, whatever the socket calls
   assertEquals(sources.size, 4);
 });
 
-Deno.test("sources: a flood of them costs a bounded memory", () => {
+Deno.test("sources: memory stays bounded under a flood", () => {
   const sources = new Sources();
   for (let port = 0; port < 65_536; port += 3) {
     assertEquals(sources.of("10.0.0.1", port), `10.0.0.1:${port}`);

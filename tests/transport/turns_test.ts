@@ -3,7 +3,7 @@ import { Turns } from "../../src/transport/turns.ts";
 
 const NEVER = new AbortController().signal;
 
-Deno.test("tasks are run one at a time, in the order in which they came, whatever becomes of them", async () => {
+Deno.test("tasks run one at a time, in order, whatever their outcome", async () => {
   const turns = new Turns();
   const told: string[] = [];
   let running = 0;
@@ -21,7 +21,7 @@ Deno.test("tasks are run one at a time, in the order in which they came, whateve
   assertEquals(told, ["a", "b", "c"]);
 });
 
-Deno.test("who gives up is told at once; what was begun keeps its turn, and what was not is never begun", async () => {
+Deno.test("an abort is reported at once; a started task keeps its turn, and a queued one never starts", async () => {
   const turns = new Turns();
   const first = Promise.withResolvers<string>();
   const stop = new AbortController();

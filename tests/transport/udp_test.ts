@@ -69,7 +69,7 @@ Deno.test("udp: a burst waits in the system's buffer while nobody reads, and a d
   assert(others.every((bytes) => bytes <= 16_384), `a datagram of 150 bytes took ${Math.max(...others)}`);
 });
 
-Deno.test("udp: a datagram that is longer than the default fits where it was said to come", async () => {
+Deno.test("udp: a datagram above the default size fits if so configured", async () => {
   const longest = 60_000;
   const met = Promise.withResolvers<number>();
   const socket = await bindUdp("127.0.0.1:0", { ...SILENT, onDatagram: ({ length }) => met.resolve(length) }, longest);
@@ -121,7 +121,7 @@ Deno.test("udp: without permission the error names the flag", async () => {
   }
 });
 
-Deno.test("udp: more addresses than a socket remembers are sent to all the same", async () => {
+Deno.test("udp: a socket sends to more addresses than it caches", async () => {
   const socket = await bindUdp("127.0.0.1:0", SILENT, PACKET_SIZE);
   for (let port = 20_000; port < 25_000; port++) socket.send(new Uint8Array([1]), `127.0.0.1:${port}`);
   const received = Promise.withResolvers<string>();

@@ -20,7 +20,7 @@ Deno.test("changes: every kind is read as it was written", () => {
   assertEquals(readNews(JSON.stringify({ now: 5, changes: CHANGES })), { now: 5, changes: CHANGES });
 });
 
-Deno.test("changes: what is none is left out, whatever it is", () => {
+Deno.test("changes: invalid changes are skipped", () => {
   const wrong = [
     null,
     7,
@@ -40,7 +40,7 @@ Deno.test("changes: what is none is left out, whatever it is", () => {
   assertEquals(readNews(JSON.stringify({ now: 5, changes: [...wrong, beat] }))?.changes, [beat]);
 });
 
-Deno.test("changes: news that are none are not read", () => {
+Deno.test("changes: invalid news is refused", () => {
   for (const data of ["", "{", "null", "[]", "{}", `{"now":1}`, `{"now":"1","changes":[]}`, `{"now":1,"changes":{}}`]) {
     assertEquals(readNews(data), undefined);
     assertEquals(readStory(data), undefined);
@@ -57,7 +57,7 @@ Deno.test("changes: a story needs its heading", () => {
   assertEquals(read("t"), undefined);
 });
 
-Deno.test("feed: the server's clock is that of the fastest news, until the connection is new", () => {
+Deno.test("feed: the least delayed message sets the server's clock until a reconnect", () => {
   let local = 100;
   const clock = new ServerClock(() => local);
   clock.hear(5000);

@@ -29,7 +29,7 @@ Deno.test("chronicle: a renewed lease takes the place of the one before", () => 
   chronicle.close();
 });
 
-Deno.test("chronicle: what is forgotten leaves behind what is still true", () => {
+Deno.test("chronicle: dropping history preserves the current state", () => {
   const chronicle = new Chronicle(HEADING, () => 0, 10);
   chronicle.tell([{ kind: "phase", at: 1, id: "m1", phase: "up" }, { kind: "phase", at: 2, id: "m1", phase: "down" }]);
   chronicle.tell([lead(3, "m2", 3), { kind: "yield", at: 4, id: "m2" }, lead(5, "m2", 5)]);
@@ -59,7 +59,7 @@ Deno.test("chronicle: strangers that come and go cost bounded memory", () => {
   chronicle.close();
 });
 
-Deno.test("chronicle: a reader is told the story, and then what is new", async () => {
+Deno.test("chronicle: a reader gets the history, and then updates", async () => {
   const chronicle = new Chronicle(HEADING, () => 7);
   chronicle.tell([note(1), note(2)]);
   const response = chronicle.respond("10.0.0.7");
@@ -80,7 +80,7 @@ Deno.test("chronicle: a reader is told the story, and then what is new", async (
   chronicle.close();
 });
 
-Deno.test("chronicle: a reader that slept too long is told the whole story again", async () => {
+Deno.test("chronicle: a reader that falls too far behind gets the whole history again", async () => {
   const chronicle = new Chronicle(HEADING, () => 7, 5);
   const reader = chronicle.respond("10.0.0.7").body?.getReader();
   assertExists(reader);
@@ -93,7 +93,7 @@ Deno.test("chronicle: a reader that slept too long is told the whole story again
   chronicle.close();
 });
 
-Deno.test("chronicle: too many readers are sent away", async () => {
+Deno.test("chronicle: excess readers are refused", async () => {
   const chronicle = new Chronicle(HEADING);
   const responses = Array.from({ length: 65 }, (_, index) => chronicle.respond(`10.0.0.${index % 5}`));
   assertEquals(responses.map(({ status }) => status).filter((status) => status !== 200), [503]);

@@ -16,7 +16,7 @@ function leadOf(index: number): NamedLead {
 
 const THOUSAND = Array.from({ length: 1000 }, (_, index) => leadOf(index));
 
-Deno.test("of a thousand elections the page shows the first hundred, and who leads how many", () => {
+Deno.test("the page shows the first hundred of a thousand elections, and a count per leader", () => {
   const { rows, shares, found } = choose(THOUSAND, "", false);
   assertEquals([rows.length, found], [100, 1000]);
   assertEquals(rows.slice(0, 3).map(({ name }) => name), ["shard-0", "shard-1", "shard-2"]);
@@ -32,7 +32,7 @@ Deno.test("a filter finds elections by their names and their leaders, and the la
   assertEquals(choose(THOUSAND, "nothing of the kind", false).found, 0);
 });
 
-Deno.test("a chronicle keeps the newest of each election, also of those that it forgets otherwise", () => {
+Deno.test("a chronicle keeps each election's newest change, even when it drops history", () => {
   const chronicle = new Chronicle(
     { title: "", detail: "", timeout: 0, exclusive: true, observer: null },
     () => 0,
@@ -49,7 +49,7 @@ Deno.test("a chronicle keeps the newest of each election, also of those that it 
   ]);
 });
 
-Deno.test("a member's page tells of its named elections, and of those that nobody leads any more", async () => {
+Deno.test("a member's page reports its named elections, including leaderless ones", async () => {
   await using democracy = new Democracy({
     ...{ source: "127.0.0.1:0", peers: [], id: "m1", broadcast: false, interval: 50, timeout: 300, logger: quiet },
   });

@@ -15,7 +15,7 @@ import {
 
 const CENTER = { x: 100, y: 100 };
 
-Deno.test("layout: members stand on the ring at equal distances, the first at the top", () => {
+Deno.test("layout: members are evenly spaced on the ring, the first at the top", () => {
   const points = ringPoints(5, CENTER, 50);
   assertEquals(points[0], { x: 100, y: 50 });
   for (const { x, y } of points) assertAlmostEquals(Math.hypot(x - CENTER.x, y - CENTER.y), 50, 0.02);
@@ -26,7 +26,7 @@ Deno.test("layout: members stand on the ring at equal distances, the first at th
   for (const side of sides) assertAlmostEquals(side, sides[0] ?? 0, 0.05);
 });
 
-Deno.test("layout: one member alone stands in the middle, and none nowhere", () => {
+Deno.test("layout: a single member is centered, and an empty ring has no positions", () => {
   assertEquals(ringPoints(1, CENTER, 50), [CENTER]);
   assertEquals(ringPoints(0, CENTER, 50), []);
 });
@@ -37,13 +37,13 @@ Deno.test("layout: sizes follow the rank of weights, whatever their scale", () =
   assertEquals(sizesByWeight([], 10, 20), []);
 });
 
-Deno.test("layout: a time has its place on a line, also outside of what is shown", () => {
+Deno.test("layout: a time maps to a position, even outside the visible range", () => {
   const shown = { from: 100, to: 300 };
   assertEquals([50, 100, 150, 300, 400].map((time) => placeOf(time, shown, 1000)), [-250, 0, 250, 1000, 1500]);
   assertEquals(placeOf(5, { from: 5, to: 5 }, 1000), 0);
 });
 
-Deno.test("layout: bars are cut where the line ends, left out where they are not seen, and never too thin", () => {
+Deno.test("layout: bars are clipped, omitted if invisible, and never too thin", () => {
   const bar = (from: number, to: number): string =>
     barsPath([{ from, to }], { from: 0, to: 100 }, { width: 1000, top: 4, height: 10, least: 2 });
   assertEquals(bar(10, 20), "M100 4h100v10h-100z");
@@ -64,7 +64,7 @@ function track(id: string, ...times: [number, number][]) {
   return { id, beliefs: times.map(([from, to]) => ({ token: from, from, to, until: to })) };
 }
 
-Deno.test("layout: two who lead at once are found, with the time that both did", () => {
+Deno.test("layout: overlapping leaders are found, with the period of overlap", () => {
   const overlaps = overlapsOf([track("a", [0, 10], [30, 40]), track("b", [9, 20]), track("c", [35, 36])], 100);
   assertEquals(overlaps, [
     { from: 9, to: 10, members: ["a", "b"] },
@@ -72,7 +72,7 @@ Deno.test("layout: two who lead at once are found, with the time that both did",
   ]);
 });
 
-Deno.test("layout: who leads right after another, or again, does not overlap", () => {
+Deno.test("layout: consecutive leaderships do not overlap", () => {
   assertEquals(overlapsOf([track("a", [0, 10], [10, 20]), track("b", [20, 30])], 100), []);
 });
 
@@ -90,7 +90,7 @@ Deno.test("layout: marks are round, inside and few", () => {
   }
 });
 
-Deno.test("layout: lengths of time, weights and names are short", () => {
+Deno.test("layout: durations, weights and names are abbreviated", () => {
   assertEquals(
     [-5, 0, 999, 1000, 59_999, 61_000, 7_260_000, 400_000_000].map(formatDuration),
     ["0 ms", "0 ms", "999 ms", "1.0 s", "59 s", "1 min 1 s", "2 h 1 min", "4 d 15 h"],

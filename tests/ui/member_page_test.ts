@@ -28,7 +28,7 @@ async function followUntil(page: MemberPage, holds: (trace: Trace, now: number) 
   }
 }
 
-Deno.test("member page: who leads, its lease and its end are told, also to those who come later", async () => {
+Deno.test("member page: the leader, its lease and its end are reported, even to late readers", async () => {
   const democracy = new Democracy({
     ...{ source: "127.0.0.1:0", peers: [], id: "m1", weight: 3, broadcast: false },
     ...{ interval: 50, timeout: 300 },
@@ -53,7 +53,7 @@ Deno.test("member page: who leads, its lease and its end are told, also to those
   }
 });
 
-Deno.test("member page: a member that comes and one that goes are told", async () => {
+Deno.test("member page: joins and departures are reported", async () => {
   const options = { broadcast: false, interval: 50, timeout: 300, quorum: "none" } as const;
   const one = new Democracy({ ...options, source: "127.0.0.1:0", peers: [], id: "m1", weight: 2 });
   await one.ready;

@@ -63,7 +63,7 @@ Deno.test("demo page: it leads no longer when nobody follows it", () => {
   assertEquals(stage.trace.tracks.get("m1")?.beliefs[0]?.to, 100);
 });
 
-Deno.test("demo page: who follows it a moment longer than another leads makes no two leaders", () => {
+Deno.test("demo page: a briefly lagging follower does not cause two leaders", () => {
   const stage = blockedLeader();
   stage.says("m2", 900, "m2", 8);
   stage.says("m3", 905, "m1");

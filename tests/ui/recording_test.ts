@@ -24,7 +24,7 @@ Deno.test("recording: changes are in the order of time", () => {
   }
 });
 
-Deno.test("recording: whoever was elected believes so from that instant, under its token", () => {
+Deno.test("recording: a belief starts at the election, under its token", () => {
   for (const { outcome, trace } of SEEDS) {
     const elections = trace.notes.filter(({ text }) => text.startsWith("ELECTED,"));
     assertEquals(elections.length, outcome.elections);
@@ -35,7 +35,7 @@ Deno.test("recording: whoever was elected believes so from that instant, under i
   }
 });
 
-Deno.test("recording: where promises held, nobody believed at the same time", () => {
+Deno.test("recording: beliefs do not overlap if the guarantees held", () => {
   for (const { outcome, story, trace } of SEEDS) {
     assertEquals(outcome.failure, undefined);
     if (!story.heading.exclusive) continue;
@@ -43,7 +43,7 @@ Deno.test("recording: where promises held, nobody believed at the same time", ()
   }
 });
 
-Deno.test("recording: who crashed or closed is down, and links that are cut are mended in the end", () => {
+Deno.test("recording: crashed and closed members are down, and cut links eventually heal", () => {
   let cuts = 0;
   let downs = 0;
   for (const { story, trace } of SEEDS) {

@@ -5,7 +5,7 @@ import { ROOT } from "../../scripts/harness/process.ts";
 import { ASSETS } from "../../src/ui/assets.ts";
 import { pageResponse } from "../../src/ui/respond.ts";
 
-Deno.test("page: what is served is what is in src/ui/page (deno task build:ui)", async () => {
+Deno.test("page: the served files match src/ui/page (deno task build:ui)", async () => {
   assert(
     await makeAssets() === await Deno.readTextFile(`${ROOT}/src/ui/assets.ts`),
     "src/ui/assets.ts is not made of what is in src/ui/page: run deno task build:ui",
@@ -22,7 +22,7 @@ Deno.test("page: it is served with its mode, and a policy that lets nothing in f
   }
 });
 
-Deno.test("page: it asks for no file that is not there, and for nothing from elsewhere", async () => {
+Deno.test("page: it requests no missing or external files", async () => {
   const html = await pageResponse("", "member")?.text() ?? "";
   const scripts = Object.values(ASSETS).filter(({ type }) => type.startsWith("text/javascript"));
   const asked = [
@@ -41,7 +41,7 @@ Deno.test("page: no inline script or style, which the policy would refuse", asyn
   assertEquals(html.match(/<style|<script(?![^>]*\ssrc=)|\sstyle=|\son\w+=/g), null);
 });
 
-Deno.test("page: other names are no files, not even those that every object has", () => {
+Deno.test("page: other names are not served, including prototype property names", () => {
   for (const name of ["constructor", "__proto__", "../deno.json", "page.htm", "/"]) {
     assertEquals(pageResponse(name, "member"), undefined);
   }

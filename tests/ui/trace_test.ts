@@ -29,7 +29,7 @@ const STORY: readonly Change[] = [
   lead(1300, "m2", 8, 1300, 2300),
 ];
 
-Deno.test("trace: who leads at a time, and how long the lease had", () => {
+Deno.test("trace: the leader and its remaining lease are known for a given time", () => {
   const trace = traceOf(...STORY);
   const seen = [50, 100, 150, 200, 249, 250, 1299, 1300].map((at) => {
     const { leader } = trace.sceneAt(at);
@@ -47,7 +47,7 @@ Deno.test("trace: who leads at a time, and how long the lease had", () => {
   ]);
 });
 
-Deno.test("trace: two who lead at once are both named, and since when there are two", () => {
+Deno.test("trace: overlapping leaders are both named, with the start of the overlap", () => {
   const scene = traceOf(member("m1"), member("m2"), lead(100, "m1", 7, 100, 1100), lead(300, "m2", 9, 300, 1300))
     .sceneAt(400);
   assertEquals(headlineOf(scene, "simulated"), {
@@ -61,7 +61,7 @@ Deno.test("trace: two who lead at once are both named, and since when there are 
   assertEquals(announcementOf(scene), "m2 and m1 lead at once.");
 });
 
-Deno.test("trace: since when nobody leads", () => {
+Deno.test("trace: a leaderless period has a start time", () => {
   const trace = traceOf(...STORY);
   assertEquals(trace.sceneAt(50).vacantSince, 0);
   assertEquals(trace.sceneAt(150).vacantSince, undefined);
@@ -89,12 +89,12 @@ Deno.test("trace: a lease that only the leader knows holds until something else 
   assertEquals(trace.sceneAt(900).leader, undefined);
 });
 
-Deno.test("trace: of two who believe that they lead, the one with the newer token is named", () => {
+Deno.test("trace: the newer token decides between two apparent leaders", () => {
   const trace = traceOf(member("m1"), member("m2"), lead(0, "m1", 7, 0, 100), lead(50, "m2", 8, 50, 150));
   assertEquals(trace.sceneAt(60).leader?.track.id, "m2");
 });
 
-Deno.test("trace: links are lost and found, each direction for itself", () => {
+Deno.test("trace: links fail and recover per direction", () => {
   const link = (at: number, id: string, to: string, cut: boolean): Change => ({ kind: "link", at, id, to, cut });
   const trace = traceOf(
     link(10, "m1", "m2", true),
@@ -106,7 +106,7 @@ Deno.test("trace: links are lost and found, each direction for itself", () => {
   assertEquals(lines, [[], ["m1 → m2"], ["m1 – m2"], ["m2 → m1"], ["m2 → m1", "m3 → m1"]]);
 });
 
-Deno.test("trace: a member that was replaced long ago is shown no more, one that is down is", () => {
+Deno.test("trace: a long-replaced member is hidden, and one that is down is shown", () => {
   const trace = traceOf(
     member("old"),
     member("m1"),
@@ -118,12 +118,12 @@ Deno.test("trace: a member that was replaced long ago is shown no more, one that
   assertEquals(ids(3_600_000), ["m1"]);
 });
 
-Deno.test("trace: members stand in the order that people count in", () => {
+Deno.test("trace: members are in natural sort order", () => {
   const trace = traceOf(member("m10"), member("m2"), member("m1"));
   assertEquals(trace.members(0).map(({ id }) => id), ["m1", "m2", "m10"]);
 });
 
-Deno.test("trace: memory is bounded, whatever is told", () => {
+Deno.test("trace: memory is bounded for any input", () => {
   const trace = new Trace();
   for (let time = 0; time < 60_000; time++) {
     trace.apply(lead(time, "m1", time, time, time + 1));
@@ -149,7 +149,7 @@ Deno.test("words: the headline says who leads since when, or that nobody does", 
   assertEquals(headlineOf(new Trace().sceneAt(5), "simulated").detail, "No member is known");
 });
 
-Deno.test("words: what is read out has no times in it, and changes only with what it tells", () => {
+Deno.test("words: the screen reader text has no times, and changes only with the state", () => {
   const trace = traceOf(...STORY);
   assertEquals(announcementOf(trace.sceneAt(120)), announcementOf(trace.sceneAt(240)));
   assertEquals(announcementOf(trace.sceneAt(240)), "m1 leads.");

@@ -72,7 +72,7 @@ Deno.test("silencing a view reaches attached views, of the default election and 
   }
 });
 
-Deno.test("attach refuses what is no handle", () => {
+Deno.test("attach refuses an invalid handle", () => {
   const handle = new SharedView().share();
   assertThrows(() => attach(undefined as never), TypeError, "must come from share()");
   assertThrows(() => attach({ ...handle, format: "democracy-view/0" }), TypeError, "this version");

@@ -106,7 +106,7 @@ const flat = fc.integer({ min: 1, max: 40 }).chain((size) => {
   return fc.array(entry, { minLength: size, maxLength: size });
 });
 
-Deno.test("whatever refers to whatever: what is read can be walked to its end, and sent again", () => {
+Deno.test("any decoded reference graph can be traversed and sent again", () => {
   const seen = { read: 0, refused: 0 };
   fc.assert(
     fc.property(flat, (entries) => {
@@ -140,7 +140,7 @@ function large(next: () => number): string {
   return `[${[...entries, '"end"']}]`.slice(0, LIMITS.messageBytes);
 }
 
-Deno.test("whatever refers to whatever, as much as a message can hold, costs a bounded time", () => {
+Deno.test("any reference graph that fits a message takes bounded time", () => {
   const yardstick = costOf(20, () => JSON.parse(YARDSTICK));
   const seed = Math.floor(Math.random() * 2 ** 31);
   const next = random(seed);

@@ -27,7 +27,7 @@ function shuffle<T>(values: readonly T[], seed: number): T[] {
   return values.map((value) => ({ value, key: next() })).sort((a, b) => a.key - b.key).map(({ value }) => value);
 }
 
-Deno.test("a message in any order of its pieces, some of them twice, arrives once", () => {
+Deno.test("a message arrives once despite reordered and duplicate fragments", () => {
   const value = fc.uint8Array({ maxLength: 5000, size: "max" });
   fc.assert(
     fc.property(
@@ -49,7 +49,7 @@ Deno.test("a message in any order of its pieces, some of them twice, arrives onc
   );
 });
 
-Deno.test("pieces fit the room and the largest message fits their count", () => {
+Deno.test("fragments fit the size limit, and the largest message fits the count limit", () => {
   fc.assert(
     fc.property(fc.nat(LIMITS.messageBytes), fc.integer({ min: LEAST_ROOM, max: 65_000 }), (size, room) => {
       const pieces = fragment(message(size), 0, room);
@@ -66,7 +66,7 @@ Deno.test("pieces fit the room and the largest message fits their count", () => 
   );
 });
 
-Deno.test("a message that lost a piece is lost whole, and its memory comes back", () => {
+Deno.test("a message that lost a fragment is dropped, and its memory is freed", () => {
   const reassembler = new Reassembler();
   const pieces = fragment(message(4000), 1, ROOM);
   for (const piece of pieces.slice(1)) assertEquals(reason(reassembler.add(ALICE, piece, 1000)), "incomplete");
@@ -77,14 +77,14 @@ Deno.test("a message that lost a piece is lost whole, and its memory comes back"
   assertEquals(reason(reassembler.add(ALICE, nth(pieces, 0), 7000)), "incomplete");
 });
 
-Deno.test("old messages go without anybody asking when new ones come", () => {
+Deno.test("old messages expire when new ones arrive", () => {
   const reassembler = new Reassembler();
   reassembler.add(ALICE, nth(fragment(message(4000), 1, ROOM), 0), 0);
   reassembler.add(BOB, nth(fragment(message(10), 1, ROOM), 0), LIMITS.reassemblyAge);
   assertEquals([reassembler.bytes, reassembler.senders], [0, 1]);
 });
 
-Deno.test("pieces of two senders, and of two messages, do not mix", () => {
+Deno.test("fragments of different senders or messages do not mix", () => {
   const reassembler = new Reassembler();
   const one = fragment(message(700, 1), 1, ROOM);
   const two = fragment(message(700, 2), 2, ROOM);
@@ -100,7 +100,7 @@ Deno.test("pieces of two senders, and of two messages, do not mix", () => {
   assertEquals(outcomes.map((outcome) => outcome.kind === "complete" && outcome.message.value[0]), [3, 1, 2]);
 });
 
-Deno.test("a piece that contradicts the first of its message is dropped, and harms nothing", () => {
+Deno.test("a fragment that contradicts its message's first one is dropped harmlessly", () => {
   const reassembler = new Reassembler();
   const pieces = fragment(message(700), 1, ROOM);
   reassembler.add(ALICE, nth(pieces, 0), 0);
@@ -135,7 +135,7 @@ Deno.test("a complete message shares no memory with the datagrams it came in", (
   assert(outcome.kind === "complete" && outcome.message.value.buffer.byteLength === 2);
 });
 
-Deno.test("one sender holds a bounded number of messages and bytes: its oldest goes", () => {
+Deno.test("messages and bytes are bounded per sender, and the oldest is evicted", () => {
   const reassembler = new Reassembler();
   const small = (number: number): DataFragment[] => fragment(message(700, number), number, ROOM);
   for (let number = 0; number <= LIMITS.reassembliesPerSender; number++) {
@@ -150,7 +150,7 @@ Deno.test("one sender holds a bounded number of messages and bytes: its oldest g
   }
 });
 
-Deno.test("invented senders and messages meet a bound in count and in bytes", () => {
+Deno.test("forged senders and messages are bounded in count and bytes", () => {
   const reassembler = new Reassembler();
   const large = nth(fragment(message(LIMITS.messageBytes), 0, ROOM), 0);
   const most = BOUNDS.maxConfiguredPeers + LIMITS.strangers;
@@ -163,7 +163,7 @@ Deno.test("invented senders and messages meet a bound in count and in bytes", ()
   assertEquals(reason(reassembler.add(ALICE, nth(fragment(message(5), 1, ROOM), 0), 0)), "complete");
 });
 
-Deno.test("what is remembered of complete messages is bounded too", () => {
+Deno.test("the record of completed messages is bounded", () => {
   const reassembler = new Reassembler();
   const one = (number: number): DataFragment => nth(fragment(message(5), number, ROOM), 0);
   for (let number = 0; number < 300; number++) reassembler.add(ALICE, one(number), 0);
@@ -183,7 +183,7 @@ Deno.test("a sender that left is forgotten", () => {
   assertEquals(reason(reassembler.add(ALICE, nth(pieces, 1), 0)), "incomplete");
 });
 
-Deno.test("hostile pieces in any mixture keep the books right", () => {
+Deno.test("accounting stays correct under any mix of hostile fragments", () => {
   const next = random(42);
   const reassembler = new Reassembler();
   for (let step = 0; step < 50_000; step++) {
@@ -221,7 +221,7 @@ Deno.test("a name or a value out of bounds is the sender's own mistake", () => {
   );
 });
 
-Deno.test("a repeated piece neither completes a message nor delivers it again", () => {
+Deno.test("a duplicate fragment neither completes nor redelivers a message", () => {
   const pieces = fragment({ channel: false, name: "n", value: new Uint8Array(100) }, 1, 60);
   const reassembler = new Reassembler();
   const outcomes = [0, 0, 1, 0, 1].map((index) => reassembler.add(ALICE, pieces[index]!, 0).kind);

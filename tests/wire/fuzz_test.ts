@@ -34,7 +34,7 @@ function tally(receiver: Wire, speaker: Wire, drops: Map<WireDrop | "opened", nu
   assert(again.ok, "what was opened can be sealed and opened again");
 }
 
-Deno.test("150 000 mutated and random datagrams without seal: none throws, all are counted", () => {
+Deno.test("150 000 mutated and random unsealed datagrams: none throws, all are counted", () => {
   const next = random(SEED);
   const alice = createWire({ cluster: CLUSTER, boot: ALICE, secrets: [] });
   const bob = createWire({ cluster: CLUSTER, boot: BOB, secrets: [] });
@@ -61,7 +61,7 @@ Deno.test("150 000 mutated and random datagrams without seal: none throws, all a
   assertGreater(drops.get("opened") ?? 0, 1000, "some mutations are valid, or the fields were never reached");
 });
 
-Deno.test("60 000 mutated and random datagrams with seal: none throws, forged ones open never", () => {
+Deno.test("60 000 mutated and random sealed datagrams: none throws, no forgery opens", () => {
   const next = random(SEED + 1);
   const secrets = ["a secret", "another"];
   const alice = createWire({ cluster: CLUSTER, boot: ALICE, secrets });

@@ -14,7 +14,7 @@ Deno.test("a text is found by its bytes, wherever they are, and nothing else is"
   }
 });
 
-Deno.test("what is kept does not change with the bytes that it was read from", () => {
+Deno.test("an interned string does not change with its source bytes", () => {
   const interned = new Interned();
   const bytes = Buffer.from("alice");
   interned.keep(bytes, 0, 5, "alice");
@@ -23,7 +23,7 @@ Deno.test("what is kept does not change with the bytes that it was read from", (
   assertEquals(interned.find(encoder.encode("alice"), 0, 5), "alice");
 });
 
-Deno.test("texts of one hash displace each other, and are never taken for one another", () => {
+Deno.test("strings with the same hash evict each other, and are never confused", () => {
   const interned = new Interned();
   const texts = Array.from({ length: 200_000 }, (_, index) => `text ${index}`);
   let found = 0;

@@ -10,7 +10,7 @@ Deno.test("scratch: a part has the same view each time, which shows what is writ
   assertEquals([scratch.view(3, 8).length, scratch.view(0, 7).length, scratch.view(7, 7).length], [5, 7, 0]);
 });
 
-Deno.test("scratch: all parts are what they are called, however many and however long", () => {
+Deno.test("scratch: parts are correct for any count and length", () => {
   const scratch = new Scratch(65_507);
   for (let start = 0; start < 60; start++) {
     for (const end of [60, 2047, 2048, 2049, 65_507, ...Array.from({ length: 20 }, (_, index) => 1000 + index)]) {

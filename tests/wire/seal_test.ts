@@ -14,7 +14,7 @@ const always = (): boolean => true;
 const reason = (opened: Opened): string => opened.ok ? "opened" : opened.reason;
 const HEADER = 5 + 1 + CLUSTER.length + 8 + 8 + 6;
 
-Deno.test("every sealed payload comes back as it was, once", () => {
+Deno.test("every sealed payload round-trips, once", () => {
   const secret = fc.string({ minLength: 1 });
   fc.assert(
     fc.property(boot, boot, secret, payload, (from, own, key, sent) => {
@@ -28,7 +28,7 @@ Deno.test("every sealed payload comes back as it was, once", () => {
   );
 });
 
-Deno.test("the sealed bytes of version 2.0 stay what they are", () => {
+Deno.test("the sealed encoding of version 2.0 is stable", () => {
   const datagram = Buffer.from(wire(ALICE, "a secret").seal(BOB, { kind: "leave", nonce: 10, idle: false })).toString(
     "hex",
   );
@@ -85,7 +85,7 @@ Deno.test("no flipped bit of a sealed datagram is ever opened, and none uses up 
   }
 });
 
-Deno.test("a sealed datagram longer than any is dropped, and does not throw", () => {
+Deno.test("an oversized sealed datagram is dropped without throwing", () => {
   const datagram = new Uint8Array(70_000);
   datagram.set(wire(ALICE, "a secret").seal(BOB, PING));
   const bob = wire(BOB, "a secret");
@@ -155,7 +155,7 @@ Deno.test("a window agrees with a set that forgets nothing", () => {
   }));
 });
 
-Deno.test("datagrams may overtake each other and still count once", () => {
+Deno.test("reordered datagrams still count once", () => {
   const alice = wire(ALICE, "s");
   const bob = wire(BOB, "s");
   const datagrams = Array.from({ length: 1000 }, () => alice.seal(BOB, PING).slice()).reverse();
@@ -163,7 +163,7 @@ Deno.test("datagrams may overtake each other and still count once", () => {
   for (const datagram of datagrams) assertEquals(reason(bob.open(datagram)), "replayed");
 });
 
-Deno.test("strangers cost no memory, and members a bounded one", () => {
+Deno.test("strangers use no memory, and members a bounded amount", () => {
   const header = Uint8Array.of(1);
   const bob = new Sealer(CLUSTER, BOB, ["s"]);
   const bootOf = (number: number): string => number.toString(16).padStart(16, "0");

@@ -13,7 +13,7 @@ function trip(value: unknown): unknown {
 
 const decode = (text: string): unknown => decodeValue(new TextEncoder().encode(text));
 
-Deno.test("JSON values and more come back as they were", () => {
+Deno.test("JSON and other values round-trip", () => {
   const any = fc.anything({ withBigInt: true, withDate: true, withMap: true, withSet: true, withSparseArray: true });
   fc.assert(
     fc.property(any, (value) => {
@@ -29,7 +29,7 @@ function hasProtoKey(value: unknown): boolean {
   return fc.stringify(value).includes("__proto__");
 }
 
-Deno.test("cycles, shared parts and special values come back", () => {
+Deno.test("cycles, shared references and special values round-trip", () => {
   const shared = new Date(5);
   const node: Record<string, unknown> = { shared: [shared, shared], holes: [, 1, ,], big: 2n ** 70n };
   node.self = node;
@@ -48,7 +48,7 @@ Deno.test("cycles, shared parts and special values come back", () => {
   assertEquals(Object.keys(error), []);
 });
 
-Deno.test("typed arrays come back with what they show, and nothing else of their memory", () => {
+Deno.test("typed arrays round-trip without the rest of their buffer", () => {
   const pool = new TextEncoder().encode("secret of somebody else, visible, another secret");
   const view = pool.subarray(25, 32);
   const bytes = encodeValue({ view, pooled: Buffer.from("short"), wide: new Float64Array([1, NaN]).subarray(1) });
@@ -62,7 +62,7 @@ Deno.test("typed arrays come back with what they show, and nothing else of their
   assertEquals(trip(new BigUint64Array([2n ** 64n - 1n])), new BigUint64Array([2n ** 64n - 1n]));
 });
 
-Deno.test("what cannot be cloned is refused, with the place where it stands", () => {
+Deno.test("an uncloneable value is refused with its path", () => {
   class Account {}
   const cases: [unknown, string][] = [
     [() => 1, 'Cannot send: "data" must be a value that can be cloned'],
@@ -120,7 +120,7 @@ function doubled(levels: number): unknown {
   return value;
 }
 
-Deno.test("what the receivers would not build is refused when it is sent, with the bound", () => {
+Deno.test("a value over the receivers' limit is refused by the sender, with the limit", () => {
   assertEquals(trip(nested(LIMITS.messageDepth)), nested(LIMITS.messageDepth));
   assertThrows(() => encodeValue(nested(LIMITS.messageDepth + 1)), RangeError, "that deeply: 100 levels are the most");
   assertEquals(trip(doubled(4)), doubled(4));
@@ -138,7 +138,7 @@ Deno.test("what the receivers would not build is refused when it is sent, with t
   assertThrows(() => encodeValue(10n ** 2048n), RangeError, "a BigInt of more than 2048 digits");
 });
 
-Deno.test("a tree whose nodes know their parent, and a ring, are no deeper than they look", () => {
+Deno.test("parent links and cycles add no depth", () => {
   interface Leaf {
     readonly parent: unknown;
     readonly children: unknown[];
@@ -222,7 +222,7 @@ Deno.test("hostile bytes give nothing, and reach no prototype", () => {
   assertEquals(after, before);
 });
 
-Deno.test("names of Object.prototype are plain properties of what comes back", () => {
+Deno.test("Object.prototype names decode as plain properties", () => {
   const back = trip({ constructor: { prototype: { polluted: 1 } }, toString: 5, hasOwnProperty: null });
   assert(typeof back === "object" && back !== null);
   assertEquals(Object.getPrototypeOf(back), Object.prototype);

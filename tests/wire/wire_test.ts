@@ -37,7 +37,7 @@ function reasonOf(datagram: Uint8Array, receiver: Wire = bob): WireDrop | "opene
   return opened.ok ? "opened" : opened.reason;
 }
 
-Deno.test("every payload comes back as it was", () => {
+Deno.test("every payload round-trips", () => {
   fc.assert(
     fc.property(boot, boot, fc.oneof(boot, fc.constant("")), name, payload, (from, own, to, cluster, sent) => {
       fc.pre(from !== own);
@@ -57,7 +57,7 @@ Deno.test("a Buffer at an offset in a larger one is read like any other", () => 
   assertEquals(opened, { ok: true, packet: { from: BOB, cookie: ALICE, payload: PING } });
 });
 
-Deno.test("a duration never gains on its way: remaining is rounded down, age up", () => {
+Deno.test("durations round conservatively: remaining down, age up", () => {
   fc.assert(fc.property(fc.double({ min: 0, max: 3_600_000, noNaN: true }), (duration) => {
     const leading = { term: 1, remaining: duration };
     const ping = alice.seal(BOB, { ...PING, status: { ...PING.status, leading } });
@@ -77,7 +77,7 @@ function field(datagram: Uint8Array, read: (payload: Payload) => number | undefi
   return value;
 }
 
-Deno.test("durations out of range are held at its ends", () => {
+Deno.test("out-of-range durations are clamped", () => {
   const age = (ms: number): number =>
     field(
       alice.seal(BOB, { kind: "vouch", target: "10.0.0.1:1", boot: BOB, age: ms }),
@@ -115,7 +115,7 @@ const GOLDEN: Record<Payload["kind"], string> = {
     "d3c40200000964656d6f637261637900000000000000a1b0b0000000000002070100000000000005000100020000000701020301ebf0ff",
 };
 
-Deno.test("the bytes of version 2.0 stay what they are", () => {
+Deno.test("the encoding of version 2.0 is stable", () => {
   for (const sample of SAMPLES) {
     assertEquals(Buffer.from(alice.seal(BOB, sample)).toString("hex"), GOLDEN[sample.kind], sample.kind);
     const opened = bob.open(Buffer.from(GOLDEN[sample.kind], "hex"));
@@ -123,7 +123,7 @@ Deno.test("the bytes of version 2.0 stay what they are", () => {
   }
 });
 
-Deno.test("the checksum is the one that everybody calls CRC-32", () => {
+Deno.test("the checksum is standard CRC-32", () => {
   assertEquals(crc32(new TextEncoder().encode("123456789")), 0xcbf4_3926);
   fc.assert(fc.property(fc.uint8Array(), (bytes) => assertEquals(crc32(bytes), zlibCrc32(bytes))));
 });
@@ -241,7 +241,7 @@ function piece(index: number, count: number, total: number, length: number): Uin
   });
 }
 
-Deno.test("what a later minor version adds is ignored", () => {
+Deno.test("additions from a later minor version are ignored", () => {
   for (const sample of SAMPLES) {
     const datagram = alice.seal(BOB, sample);
     const longer = splice(datagram, datagram.length - 4, datagram.length, 1, 2, 3, 0, 0, 0, 0);
@@ -255,7 +255,7 @@ Deno.test("what a later minor version adds is ignored", () => {
   assertEquals(reasonOf(withChecksum(ping.slice(0, -1))), "malformed");
 });
 
-Deno.test("what no valid member would say is refused with its name and value", () => {
+Deno.test("an invalid field is refused with its name and value", () => {
   const status = PING.status;
   const cases: [Payload, string][] = [
     [
@@ -292,7 +292,7 @@ Deno.test("a rumor takes at most the room that the core counts for it", () => {
   }));
 });
 
-Deno.test("what the rumors may take, and all the rest of a ping or an ack, make no more than one datagram", () => {
+Deno.test("a ping or ack with a full rumor budget fits one datagram", () => {
   for (const limit of [BOUNDS.minPacketSize, 1200]) {
     for (const secrets of [[], ["secret"]]) {
       const wire = createWire({ cluster: "c".repeat(128), boot: ALICE, secrets });

@@ -4,7 +4,7 @@ import { Backlog } from "../../src/worker/backlog.ts";
 
 const message = (bytes: number) => ({ name: "ciao", channel: false, body: new Uint8Array(bytes) });
 
-Deno.test("what waits for the application's thread is bounded in bytes, small messages too", () => {
+Deno.test("the backlog for the application's thread is bounded in bytes, even with small messages", () => {
   for (const size of [0, 100, LIMITS.messageBytes]) {
     const loop = new Backlog();
     const application = new Backlog(loop.buffer);

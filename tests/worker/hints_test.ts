@@ -18,7 +18,7 @@ function clues(message: Partial<Message> & { readonly kind: string } | undefined
   return { source: "10.0.0.9:7", message: told, self: SELF, members: MEMBERS, cluster: undefined };
 }
 
-Deno.test("a duplicate id is told with both addresses, whoever has it, and whoever tells", () => {
+Deno.test("a duplicate id is always reported with both addresses", () => {
   const ping = (id: string, rumors: readonly AliveRumor[] = []): Clues =>
     clues({ kind: "ping", status: status(id), gossip: { leaderHint: undefined, rumors } });
   const page = clues({ kind: "page", rumors: [rumor("m1")] });

@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { Latch } from "../../src/worker/latch.ts";
 
-Deno.test("a latch that is open lets pass at once, whoever opened it, and one that is shut does not", () => {
+Deno.test("an open latch passes at once, and a closed one does not", () => {
   const near = new Latch();
   const far = new Latch(near.buffer);
   assertEquals(near.wait(1), false);
@@ -11,7 +11,7 @@ Deno.test("a latch that is open lets pass at once, whoever opened it, and one th
   assertEquals([near.wait(1), near.wait(0), near.wait(-5)], [false, false, false]);
 });
 
-Deno.test("who waits at a latch goes on when another thread opens it", async () => {
+Deno.test("a waiter continues when another thread opens the latch", async () => {
   const latch = new Latch();
   const text = `onmessage = ({ data }) => {
     Atomics.store(new Int32Array(data), 0, 1);

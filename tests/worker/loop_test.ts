@@ -92,7 +92,7 @@ Deno.test("a loop binds, leads alone, and leaves nothing", async () => {
   ]);
 });
 
-Deno.test("orders that come before the socket is bound are not lost", async () => {
+Deno.test("commands sent before the socket is bound are not lost", async () => {
   const bench = start();
   bench.port.post({ type: "close" });
   await bench.hears("closed");
@@ -124,7 +124,7 @@ Deno.test("a socket that cannot be bound, and one that breaks", async () => {
   assertEquals(broken.sockets[0]?.closed, true);
 });
 
-Deno.test("what the network sends is counted", async () => {
+Deno.test("incoming traffic is counted", async () => {
   const bench = start();
   lead(bench);
   await bench.hears("elected");
@@ -135,7 +135,7 @@ Deno.test("what the network sends is counted", async () => {
   await bench.hears("closed");
 });
 
-Deno.test("a thread that stamps no more loses the lead, and gets it back", async () => {
+Deno.test("a thread that stops stamping loses the lead, and regains it", async () => {
   const bench = start({ watched: true });
   lead(bench);
   const stamping = setInterval(() => bench.view.stamp(performance.now()), 10);

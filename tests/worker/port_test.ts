@@ -4,7 +4,7 @@ import { until } from "../../scripts/harness/waiting.ts";
 
 const ECHO = new URL("./echo_worker.ts", import.meta.url).href;
 
-Deno.test("messages go to a thread and come back in order; buffers change hands", async () => {
+Deno.test("messages round-trip to a thread in order, and buffers are transferred", async () => {
   const failures: Error[] = [];
   const thread = spawn<unknown, unknown>(ECHO, "echo", (error) => failures.push(error));
   try {

@@ -15,7 +15,7 @@ function look(watch: QuorumWatch, tally: Tally, now: number): string | undefined
   return watch.look(tally, now, now);
 }
 
-Deno.test("a cluster without a quorum is told of after two timeouts, with who is missing", () => {
+Deno.test("a lost quorum is reported after two timeouts, with the missing voters", () => {
   const watch = new QuorumWatch(1000);
   assertEquals(look(watch, SILENT, 10_000), undefined);
   assertEquals(look(watch, SILENT, 11_999), undefined, "some members start later than others");
@@ -25,14 +25,14 @@ Deno.test("a cluster without a quorum is told of after two timeouts, with who is
   );
 });
 
-Deno.test("what lasts is told once, and again after ten minutes", () => {
+Deno.test("a lasting outage is reported once, and again after ten minutes", () => {
   const watch = new QuorumWatch(1000);
   const told: number[] = [];
   for (let now = 0; now <= 1_300_000; now += 500) if (look(watch, SILENT, now) !== undefined) told.push(now);
   assertEquals(told, [2000, 602_000, 1_202_000]);
 });
 
-Deno.test("the next outage is told of anew, and one that ends in time is not", () => {
+Deno.test("a new outage is reported again, and a brief one is not", () => {
   const watch = new QuorumWatch(1000);
   look(watch, SILENT, 0);
   assertEquals(look(watch, SILENT, 2000) === undefined, false, "the first is told");

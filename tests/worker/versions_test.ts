@@ -99,7 +99,7 @@ class Hub {
 const leaderOf = ({ reports }: Member): string | null | undefined =>
   reports.findLast((report) => report.type === "leader")?.leader?.id;
 
-Deno.test("members of two minor versions elect, hand over and talk, whoever is of which", async () => {
+Deno.test("members of two minor versions elect, hand over and exchange messages in either role", async () => {
   const addresses = ["10.0.0.1:1", "10.0.0.2:1", "10.0.0.3:1"];
   for (const upgraded of [[0], [2], [0, 1], [1, 2]]) {
     const { members } = new Hub(addresses, new Set(upgraded.map((index) => addresses[index]!)));

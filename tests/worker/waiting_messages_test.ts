@@ -7,7 +7,7 @@ function message(bytes: number, number: number): readonly DataFragment[] {
   return fragment({ channel: false, name: "ciao", value: new Uint8Array(bytes) }, number, 1000);
 }
 
-Deno.test("what waits for a process is taken in order, once", () => {
+Deno.test("messages queued for a process are taken in order, once", () => {
   const waiting = new WaitingMessages();
   const [first, second] = [message(1500, 1), message(10, 2)];
   assert(waiting.hold("a", first, 1000) && waiting.hold("a", second, 1000) && waiting.hold("b", second, 1000));
@@ -17,7 +17,7 @@ Deno.test("what waits for a process is taken in order, once", () => {
   assertEquals(waiting.bytes, 0);
 });
 
-Deno.test("what waits is bounded in bytes and in time", () => {
+Deno.test("queued messages are bounded in bytes and age", () => {
   const waiting = new WaitingMessages();
   let kept = 0;
   for (let number = 0; number < 100; number++) if (waiting.hold(`${number}`, message(50_000, number), 1000)) kept += 1;

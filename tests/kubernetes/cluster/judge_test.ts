@@ -15,7 +15,7 @@ function verdictOf(...events: readonly PodEvent[]) {
   return judge([...events].sort((one, other) => one.at - other.at), 1000, EXPECTED);
 }
 
-Deno.test("judge: a hand-over within its bounds is no problem, and its gap is told", () => {
+Deno.test("judge: a hand-over within bounds passes, and its gap is reported", () => {
   const { gaps, moves, problems } = verdictOf(
     ...leads("a", 0, 2000),
     { pod: "a", at: 2001, event: "resigned", reason: "closed" },
@@ -24,7 +24,7 @@ Deno.test("judge: a hand-over within its bounds is no problem, and its gap is to
   assertEquals({ gaps, moves, problems }, { gaps: [300], moves: 1, problems: [] });
 });
 
-Deno.test("judge: each breach of what is promised is a problem", () => {
+Deno.test("judge: each violated guarantee is reported", () => {
   const calm = leads("a", 0, 2000);
   const breaches: readonly (readonly [string, readonly PodEvent[]])[] = [
     ["a and b led at the same time, for 500 ms", [...calm, ...leads("b", 1500, 4000)]],

@@ -14,13 +14,13 @@ class Pool {
 }
 `;
 
-Deno.test("a function is replaced, and what takes its place can call it", async () => {
+Deno.test("a function is replaced, and its replacement can call it", async () => {
   const text = edit(TEXT, { of: "ready", instead: "(real, self) => !real(self)" })!;
   const changed = await import(`data:application/typescript,${encodeURIComponent(text)}`);
   assertEquals(changed.ready({ closed: true }), true);
 });
 
-Deno.test("a function does without an operand, an if, or a statement of a method", () => {
+Deno.test("an operand, an if, or a method's statement can be removed", () => {
   const has = (without: string[], of = "ready") => edit(TEXT, { of, without });
   assertEquals(has(["voter"])?.includes("self.alive && true;"), true);
   assertEquals(has(["closed"])?.includes("closed"), false);
@@ -31,7 +31,7 @@ Deno.test("a name is swapped for another in one function only", () => {
   assertEquals(edit(TEXT, { of: "ready", swap: ["alive", "dead"] })?.includes("self.dead && self.voter"), true);
 });
 
-Deno.test("what cannot be planted says so: no such function, no such part, more than one", () => {
+Deno.test("planting reports a missing function, a missing part or an ambiguous match", () => {
   assertEquals(edit(TEXT, { of: "unready", instead: "() => true" }), undefined);
   assertThrows(() => edit(TEXT, { of: "ready", without: ["nobody"] }), Error, "0 parts");
   assertThrows(() => edit(TEXT, { of: "Pool.next", without: ["used", "kept"] }), Error, "0 parts");

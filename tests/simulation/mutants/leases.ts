@@ -35,7 +35,7 @@ export const LEASES: readonly Mutant[] = [
     byTests: "tests/core/candidacy_end_test.ts",
   },
   {
-    bug: "clocks that drift are not allowed for",
+    bug: "clock drift is ignored",
     changes: [{ of: "leaseLength", instead: "(real, timeout) => timeout" }],
     byTests: "tests/core/lease_test.ts",
   },
@@ -52,7 +52,7 @@ export const LEASES: readonly Mutant[] = [
     }],
   },
   {
-    bug: "an answer to the newest request counts, whichever it answers",
+    bug: "any answer counts as an answer to the newest request",
     changes: [{
       of: "takeAnswer",
       instead:
@@ -61,12 +61,12 @@ export const LEASES: readonly Mutant[] = [
     byTests: "tests/core/candidacy_end_test.ts",
   },
   {
-    bug: "a late word of a promise that is over brings it back",
+    bug: "a late answer revives an ended promise",
     changes: [{ of: "noteBacking", without: ["known", "undefined", "word", "sequence"] }],
     byTests: "tests/core/support_test.ts",
   },
   {
-    bug: "a vote of an epoch that is over counts",
+    bug: "a vote from an ended epoch counts",
     changes: [{ of: "isBacked", instead: "(real, self, { granted }, address) => granted.has(address)" }],
   },
   {
@@ -89,7 +89,7 @@ export const LEASES: readonly Mutant[] = [
     }],
   },
   {
-    bug: "more voters known than the cluster is said to have are not counted",
+    bug: "known voters beyond the cluster size are not counted",
     changes: [{
       of: "electorateSize",
       instead:
@@ -98,7 +98,7 @@ export const LEASES: readonly Mutant[] = [
     byTests: "tests/core/electorate_test.ts",
   },
   {
-    bug: "the votes of those that are not listed any more make a quorum of the others",
+    bug: "votes of delisted voters count toward the quorum",
     changes: [{ of: "findCounting", without: ["leaving", "sentAt", "named"] }],
     byTests: "tests/core/electorate_test.ts",
   },
@@ -128,7 +128,7 @@ export const LEASES: readonly Mutant[] = [
     ],
   },
   {
-    bug: "a candidacy that is not elected ends neither with its lease nor with its own vote",
+    bug: "an unelected candidacy outlives both its lease and its own vote",
     changes: [{
       of: "endLapsedLease",
       instead: "(real, self) => self.candidacy?.elected === true ? real(self) : undefined",
@@ -159,12 +159,12 @@ export const LEASES: readonly Mutant[] = [
     byTests: "tests/core/election_test.ts",
   },
   {
-    bug: "terms are not given back",
+    bug: "terms are not released",
     changes: [{ of: "sendRelease", instead: "() => {}" }],
     byTests: "tests/core/support_test.ts",
   },
   {
-    bug: "a term that was given back is told once, heard or not",
+    bug: "a release is never resent",
     changes: [{ of: "repeatReleases", instead: "() => {}" }],
     byTests: "tests/core/election_test.ts",
   },
@@ -187,12 +187,12 @@ export const LEASES: readonly Mutant[] = [
     byTests: "tests/core/leadership_test.ts",
   },
   {
-    bug: "nothing is held back after the lead was handed over uninvited",
+    bug: "no hold-off follows a preemption",
     changes: [{ of: "considerHandOver", without: ["heldBackUntil"] }],
     byTests: "tests/core/preemption_test.ts",
   },
   {
-    bug: "the lead is handed to a heavier member that has just come",
+    bug: "the lead is handed to a heavier member that has just joined",
     changes: [{ of: "considerHandOver", without: ["aliveSince"] }],
     byTests: "tests/core/preemption_test.ts",
   },
@@ -218,7 +218,7 @@ export const LEASES: readonly Mutant[] = [
     byTests: "tests/core/scale_election_test.ts",
   },
   {
-    bug: "nobody passes on who leads",
+    bug: "leader hints are not relayed",
     crowd: true,
     changes: [{ of: "sayLeader", instead: "() => undefined" }],
     byTests: "tests/core/scale_election_test.ts",
@@ -228,7 +228,7 @@ export const LEASES: readonly Mutant[] = [
     changes: [{ of: "openRequest", without: ["delete"] }],
   },
   {
-    bug: "what the process before said of its leading counts for the next",
+    bug: "a new process inherits its predecessor's leader status",
     changes: [{ of: "recordOf", instead: "(real, self, peer) => self.records.get(peer) ?? real(self, peer)" }],
     byTests: "tests/core/leftovers_test.ts",
   },
@@ -238,12 +238,12 @@ export const LEASES: readonly Mutant[] = [
     byTests: "tests/core/leadership_test.ts",
   },
   {
-    bug: "one word on who leads counts again and again",
+    bug: "the same report of a leader counts repeatedly",
     changes: [{ of: "follow", without: ["leading", "beat", "term"] }],
     byTests: "tests/core/scale_election_test.ts",
   },
   {
-    bug: "a leader that is not heard of any more is never forgotten",
+    bug: "a silent leader is never forgotten",
     changes: [{
       of: "review",
       in: "election/review",
@@ -251,7 +251,7 @@ export const LEASES: readonly Mutant[] = [
     }],
   },
   {
-    bug: "a term however far ahead is believed",
+    bug: "a far-future term is accepted",
     changes: [{ of: "isAbsurd", instead: "() => false" }],
     byTests: "tests/core/far_clocks_test.ts",
   },

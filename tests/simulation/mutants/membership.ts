@@ -33,27 +33,27 @@ export const MEMBERSHIP: readonly Mutant[] = [
     byTests: "tests/core/updates_test.ts",
   },
   {
-    bug: "a suspicion that neither a later incarnation nor a sign of life refutes",
+    bug: "neither a later incarnation nor a sign of life refutes a suspicion",
     crowd: true,
     changes: [{ of: "clearSuspicion", instead: "() => {}" }],
   },
   {
-    bug: "a member does not contradict what is said of it",
+    bug: "a member does not refute rumors about itself",
     changes: [{ of: "hearOfSelf", instead: "() => {}" }],
     byTests: "tests/core/updates_test.ts",
   },
   {
-    bug: "a member that is suspected or taken for another does not contradict",
+    bug: "a member does not refute a suspicion or a mistaken identity",
     changes: [{ of: "hearOfSelf", without: ["refute"] }],
     byTests: "tests/core/updates_test.ts",
   },
   {
-    bug: "old rumors that somebody is alive count again",
+    bug: "old alive rumors count again",
     changes: [{ of: "hearAlive", without: ["isOver", "incarnation"] }],
     byTests: "tests/core/updates_test.ts",
   },
   {
-    bug: "an older word comes over a newer one",
+    bug: "an older status overwrites a newer one",
     changes: [{
       of: "learn",
       instead: "(real, self, peer, ...word) => { peer.beat = -1; return real(self, peer, ...word); }",
@@ -61,14 +61,14 @@ export const MEMBERSHIP: readonly Mutant[] = [
     byTests: "tests/core/leftovers_test.ts",
   },
   {
-    bug: "a peer that falls silent is not looked for",
+    bug: "a silent peer is not probed",
     changes: [{
       of: "isDue",
       instead: "(real, self, peer, wanted) => peer.lastSign < 0 && real(self, peer, wanted)",
     }],
     byTests: "tests/core/membership_test.ts",
   },
-  { bug: "a process that is new at an address is not met", changes: [{ of: "markAlive", instead: "() => {}" }] },
+  { bug: "a new process at an address is not admitted", changes: [{ of: "markAlive", instead: "() => {}" }] },
   {
     bug: "a new process at an address is added before the old one was removed",
     changes: [
@@ -78,22 +78,22 @@ export const MEMBERSHIP: readonly Mutant[] = [
     ],
   },
   {
-    bug: "what the process before was pinged with brings the next one in",
+    bug: "a ping to the previous process admits the next one",
     changes: [{ of: "markAlive", without: ["pings", "clear"] }],
     byTests: "tests/core/leftovers_test.ts",
   },
   {
-    bug: "the beat of the process before is kept for the next",
+    bug: "a new process inherits its predecessor's beat",
     changes: [{ of: "markAlive", without: ["peer", "beat"] }],
     byTests: "tests/core/leftovers_test.ts",
   },
   {
-    bug: "how often the process before was told who votes is kept for the next",
+    bug: "a new process inherits its predecessor's count of voter lists sent",
     changes: [{ of: "markAlive", without: ["votersTold"] }],
     byTests: "tests/core/leftovers_test.ts",
   },
   {
-    bug: "a death is not told",
+    bug: "a death is not reported",
     changes: [{ of: "markDead", instead: "(real, self, peer) => { peer.alive = false; }" }],
   },
   {
@@ -135,7 +135,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     byTests: "tests/core/leftovers_test.ts",
   },
   {
-    bug: "what a probe was not told is kept for the next",
+    bug: "a reused probe keeps its nack count",
     changes: [{ of: "PendingProbes.begin", without: ["probe", "nacks"] }],
     byTests: "tests/core/leftovers_test.ts",
   },
@@ -145,12 +145,12 @@ export const MEMBERSHIP: readonly Mutant[] = [
     byTests: "tests/core/probing_test.ts",
   },
   {
-    bug: "whoever shows no cookie is heard",
+    bug: "a sender without a cookie is accepted",
     changes: [{ of: "isVerified", instead: "(real, peer, from) => peer.alive && peer.boot === from" }],
     byTests: "tests/core/forged_test.ts",
   },
   {
-    bug: "an ack that nobody asked for lets a process in",
+    bug: "an unsolicited ack admits a process",
     changes: [{
       of: "takeAck",
       in: "membership/reception",
@@ -160,12 +160,12 @@ export const MEMBERSHIP: readonly Mutant[] = [
     byTests: "tests/core/leftovers_test.ts",
   },
   {
-    bug: "somebody else's farewell is taken",
+    bug: "a farewell from another sender is accepted",
     changes: [{ of: "takeFarewell", without: ["expectedOf"] }],
     byTests: "tests/core/forged_test.ts",
   },
   {
-    bug: "a process that has left is met again",
+    bug: "a departed process is readmitted",
     changes: [{ of: "findSender", without: ["departed"] }],
     byTests: "tests/core/replacement_test.ts",
   },

@@ -41,7 +41,7 @@ export const NAMED: readonly Mutant[] = [
     byTests: "tests/core/disagreement_test.ts",
   },
   {
-    bug: "a candidate with quite another list of voters gets votes",
+    bug: "a candidate with a very different voter list gets votes",
     changes: [{ of: "votersApart", instead: "() => 0" }],
     byTests: "tests/core/disagreement_test.ts",
   },
@@ -50,7 +50,7 @@ export const NAMED: readonly Mutant[] = [
     changes: [{ of: "isGranted", instead: "(real, self, bid, address) => bid.granted.has(address)" }],
   },
   {
-    bug: "terms of named elections are given back to nobody",
+    bug: "terms of named elections are never released",
     changes: [{ of: "tellSurrendered", instead: "() => {}" }],
   },
   { bug: "a candidate of a named election never gives up", changes: [{ of: "endExhausted", instead: "() => {}" }] },
@@ -59,9 +59,9 @@ export const NAMED: readonly Mutant[] = [
     changes: [{ of: "forgetGone", instead: "() => {}" }],
     byTests: "tests/core/named_test.ts",
   },
-  { bug: "what is missing of a roll is never asked for", changes: [{ of: "askForMore", instead: "() => {}" }] },
+  { bug: "missing parts of a roll are never requested", changes: [{ of: "askForMore", instead: "() => {}" }] },
   {
-    bug: "of two leaders of a named election neither gives way",
+    bug: "neither of two leaders of a named election yields",
     changes: [{ of: "settleDuels", instead: "() => {}" }],
     byTests: "tests/core/roll_order_test.ts",
   },
@@ -72,7 +72,7 @@ export const NAMED: readonly Mutant[] = [
   },
   { bug: "named leases that have lapsed are not ended", changes: [{ of: "endLapsedLeases", instead: "() => {}" }] },
   {
-    bug: "rolls are not told",
+    bug: "rolls are not sent",
     changes: [{ of: "tellChanges", instead: "() => {}" }],
     byTests: "tests/core/roll_order_test.ts",
   },

@@ -8,7 +8,7 @@ import type { Mutant } from "./mutant.ts";
 
 export const VOTES: readonly Mutant[] = [
   {
-    bug: "anybody gets its vote again as if it were in office",
+    bug: "any candidate regains a vote as if it were in office",
     changes: [{
       of: "refusalOf",
       instead: "(real, self, peer, from, known, claim) => real(self, peer, from, known, { ...claim, inOffice: true })",
@@ -44,12 +44,12 @@ export const VOTES: readonly Mutant[] = [
     byTests: "tests/core/support_test.ts",
   },
   {
-    bug: "what was claimed before a term was given back is granted when it comes late",
+    bug: "a late claim for a released term is granted",
     changes: [{ of: "noteEnd", instead: "() => {}" }],
     byTests: "tests/core/support_test.ts",
   },
   {
-    bug: "another process gets the vote under the term that it was given for before",
+    bug: "another process gets the vote under an already granted term",
     changes: [{
       of: "promise",
       instead:
@@ -73,7 +73,7 @@ export const VOTES: readonly Mutant[] = [
     byTests: "tests/core/vote_guards_test.ts",
   },
   {
-    bug: "anybody gives a vote back",
+    bug: "any member can release a vote",
     changes: [{
       of: "release",
       instead:
@@ -88,13 +88,13 @@ export const VOTES: readonly Mutant[] = [
     }],
   },
   {
-    bug: "whoever votes for itself does not look who has the vote",
+    bug: "a self-vote skips the check for the current holder",
     changes: [{ of: "voteForSelf", without: ["isHeld", "isReleasedTo"] }],
     byTests: "tests/core/vote_guards_test.ts",
   },
   { bug: "a voter that restarts votes at once", changes: [{ of: "isQuarantined", instead: "() => false" }] },
   {
-    bug: "the quarantine is as long as the own timeout",
+    bug: "the quarantine lasts only the member's own timeout",
     changes: [{ of: "quarantineOf", instead: "(real, { timeout }) => timeout" }],
     byTests: "tests/core/vote_guards_test.ts",
   },
@@ -117,7 +117,7 @@ export const VOTES: readonly Mutant[] = [
     bug: "a member calls itself idle while it leads",
     changes: [{ of: "isIdle", instead: "(real, self) => self.candidacy !== undefined || real(self)" }],
   },
-  { bug: "whoever is asked is idle", changes: [{ of: "isIdle", instead: "() => true" }] },
+  { bug: "every member reports itself idle", changes: [{ of: "isIdle", instead: "() => true" }] },
   {
     bug: "a voter is idle though somebody may lead by its vote",
     changes: [{ of: "isIdle", without: ["elections", "expiresAt"] }],
@@ -133,7 +133,7 @@ export const VOTES: readonly Mutant[] = [
     byTests: "tests/core/support_test.ts",
   },
   {
-    bug: "a request that comes twice makes the promise longer",
+    bug: "a duplicate request extends the promise",
     changes: [{
       of: "support",
       instead:
@@ -142,7 +142,7 @@ export const VOTES: readonly Mutant[] = [
     byTests: "tests/core/support_test.ts",
   },
   {
-    bug: "support ends before it was promised to",
+    bug: "support ends earlier than promised",
     changes: [{
       of: "support",
       instead:
@@ -179,12 +179,12 @@ export const VOTES: readonly Mutant[] = [
     byTests: "tests/core/voter_test.ts",
   },
   {
-    bug: "a voter answers for good what it owes only once",
+    bug: "a voter repeats an owed answer forever",
     changes: [{ of: "owedAnswer", without: ["known", "owesAnswer"] }],
     byTests: "tests/core/support_test.ts",
   },
   {
-    bug: "what was asked for before is carried out when it comes late",
+    bug: "an outdated request is processed when it arrives late",
     changes: [{
       of: "support",
       instead:
