@@ -5,6 +5,8 @@
  */
 
 import { fileURLToPath } from "node:url";
+import config from "../deno.json" with { type: "json" };
+import { missingTags } from "./tidy/docstrings.ts";
 import { factsOf, type SourceText } from "./tidy/facts.ts";
 import { staleRules } from "./tidy/layers.ts";
 import { type Finding, inspect } from "./tidy/rules.ts";
@@ -33,7 +35,7 @@ async function main(): Promise<void> {
     ...{ path: "scripts/tidy/layers.ts", line: 1, rule: "stale", fatal: true },
     message: `${name} is allowed, or named, and not there`,
   }));
-  const findings = [...inspect(facts), ...wings, ...stale];
+  const findings = [...inspect(facts), ...wings, ...stale, ...missingTags(files, Object.values(config.exports))];
   for (const { path, line, rule, message, fatal } of findings) {
     console.log(`${fatal ? "error" : "advice"} ${path}:${line} ${rule}: ${message}`);
   }

@@ -24,11 +24,15 @@ export interface SpreadHandlers {
   /**
    * Called when this member gets the shard. It may return at once, or run until the signal aborts. If it throws before the signal
    * aborts, the shard is stopped and goes to another member.
+   *
+   * @param shard The name, the fencing token, and a signal that aborts when the shard has to move.
    */
   start(shard: Shard): unknown;
   /**
    * Called once for each `start`, as soon as the signal aborts or `start` throws; `start` may still be running. A hand-over waits
    * for both to end, for `patience` at most. A lease that expires cannot wait.
+   *
+   * @param shard The shard that `start` received.
    */
   stop?(shard: Shard): unknown;
 }

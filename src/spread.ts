@@ -60,6 +60,11 @@ export class Spread {
   /**
    * Use {@linkcode Democracy.spread}.
    *
+   * @param names The shard names.
+   * @param handlers What runs for each owned shard.
+   * @param options The validated options.
+   * @param member The member that stands for the shards.
+   * @throws {TypeError | RangeError} If a name or handler is invalid.
    * @ignore
    */
   constructor(

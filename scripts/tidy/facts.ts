@@ -139,7 +139,8 @@ export function factsOf({ path, text }: SourceText): Facts {
   const lineAt = (position: number): number => file.getLineAndCharacterOfPosition(position).line + 1;
   const facts: Collected = {
     path,
-    lines: text.trimEnd().split("\n").length,
+    // Examples in docstrings are tests. The size limit must not be a reason to leave them out.
+    lines: text.replace(/^ *\* ```ts\n[^]*?^ *\* ```\n/gmu, "").trimEnd().split("\n").length,
     imports: [],
     functions: [],
     names: [],

@@ -7,6 +7,7 @@
 
 import ts from "typescript";
 import type { SourceText } from "./facts.ts";
+import { programOf } from "./program.ts";
 
 /** A write to another wing's state. */
 export interface Trespass {
@@ -41,38 +42,8 @@ const WRITERS = /^(Object|Reflect)\.(assign|set|defineProperty|defineProperties|
 /** Both wings hold the ground, and both may write it. */
 const SHARED = "/src/core/ground.ts";
 
-/** TypeScript's own declarations, parsed once. Without them, the items of a collection have no type. */
-const libraries = new Map<string, ts.SourceFile | undefined>();
-
 function wingOf(node: ts.Node | undefined): Wing | undefined {
   return WINGS.find((wing) => node?.getSourceFile().fileName.startsWith(`/src/core/${wing}/`));
-}
-
-function programOf(files: readonly SourceText[]): ts.Program {
-  const texts = new Map(files.map(({ path, text }) => [`/${path}`, text]));
-  const options: ts.CompilerOptions = {
-    target: ts.ScriptTarget.ESNext,
-    module: ts.ModuleKind.ESNext,
-    moduleResolution: ts.ModuleResolutionKind.Bundler,
-    allowImportingTsExtensions: true,
-    noEmit: true,
-    lib: ["lib.esnext.d.ts"],
-    types: [],
-    strict: true,
-  };
-  const disk = ts.createCompilerHost(options);
-  return ts.createProgram([...texts.keys()], options, {
-    ...disk,
-    fileExists: (path) => texts.has(path),
-    directoryExists: undefined,
-    getCurrentDirectory: () => "/",
-    getSourceFile: (path, version) => {
-      const text = texts.get(path);
-      if (text !== undefined) return ts.createSourceFile(path, text, version, true);
-      if (!libraries.has(path)) libraries.set(path, disk.getSourceFile(path, version));
-      return libraries.get(path);
-    },
-  });
 }
 
 /** The wing that owns an object: the one that declares its type, or else the one that holds it. */

@@ -18,7 +18,7 @@ import type { Sidecar, SidecarElection } from "./sidecar.ts";
 
 /** Options for {@linkcode createApp}. */
 export interface AppOptions {
-  /** Who knows it may `POST /resign`, `/cordon` and `/uncordon`; without it nobody may. */
+  /** The bearer token for `POST /resign`, `/cordon` and `/uncordon`. Without one, they are disabled. */
   readonly resignToken?: string;
   /** Allowed host names in addition to IP addresses and `localhost`. See `readHostNames`. */
   readonly hosts?: readonly string[];

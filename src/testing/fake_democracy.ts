@@ -167,12 +167,25 @@ export class FakeDemocracy extends Democracy {
     });
   }
 
-  /** As {@linkcode Democracy.election}, but `settle` takes no time. */
+  /**
+   * As {@linkcode Democracy.election}.
+   *
+   * @param name The election's name.
+   * @param options Election options. `settle` takes no time.
+   * @returns The election.
+   */
   override election(name: string, options: ElectionOptions = {}): NamedElection {
     return super.election(name, { ...options, settle: 0 });
   }
 
-  /** As {@linkcode Democracy.spread}, but `settle` takes no time. */
+  /**
+   * As {@linkcode Democracy.spread}.
+   *
+   * @param names The shard names.
+   * @param handlers Called for each shard that this member owns.
+   * @param options Spread options. `settle` takes no time.
+   * @returns A handle for the shards.
+   */
   override spread(names: Iterable<string>, handlers: SpreadHandlers, options: SpreadOptions = {}): Spread {
     return super.spread(names, handlers, { ...options, settle: 0 });
   }

@@ -77,7 +77,11 @@ export class MemoryNetwork {
   readonly #options = new WeakMap<Democracy, Options>();
   #lastPort = 0;
 
-  /** Use {@linkcode memoryNetwork}. */
+  /**
+   * Use {@linkcode memoryNetwork}.
+   *
+   * @param seed Determines every random choice.
+   */
   constructor(seed: number) {
     this.#clock = new VirtualClock(seed);
     this.#switchboard = new Switchboard(this.#clock);
@@ -129,6 +133,7 @@ export class MemoryNetwork {
    * Lets time pass.
    *
    * @param ms Virtual ms.
+   * @throws {RangeError} If `ms` is negative or too large.
    */
   async advance(ms: number): Promise<void> {
     await this.#clock.run(checkRange("ms", ms, 0, LONGEST_SPAN), () => false);
@@ -202,6 +207,7 @@ export class MemoryNetwork {
    * its `whileLeading` rejects.
    *
    * @param member A member of this network. If it has ended, nothing happens.
+   * @throws If the member does not belong to this network.
    */
   async crash(member: Democracy): Promise<void> {
     this.#optionsOf(member);
