@@ -83,7 +83,7 @@ const FIRST_FILES: readonly string[] = [
   "tests/simulation/",
   "tests/registry/",
   "tests/wire/",
-  "tests/core/scale_election_test.ts",
+  "tests/sweeps/",
 ];
 
 /** Whether `path` is that file, or in that folder. */

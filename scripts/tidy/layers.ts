@@ -87,11 +87,12 @@ function coreProblem(path: string, target: string): string | undefined {
 /** Matches an area of the scripts or tests. Shared code belongs in `scripts/harness/` or directly in `tests/`. */
 const ROOM = /^(?:scripts\/(?:bench|demo|kubernetes|simulate|test|tidy)(?=\/|\.ts$)|tests\/[^/]+(?=\/))/;
 
-/** The script areas that each other area may import. `tests/scripts/` needs no entry. */
+/** The other areas that each area may import. `tests/scripts/` needs no entry. */
 const ABOUT: Readonly<Record<string, readonly string[]>> = {
   "scripts/test": ["scripts/kubernetes"],
   "tests/kubernetes": ["scripts/kubernetes"],
   "tests/simulation": ["scripts/simulate"],
+  "tests/sweeps": ["tests/core"],
   "tests/ui": ["scripts/demo", "scripts/simulate"],
 };
 

@@ -71,7 +71,7 @@ export const GUARDS: readonly Mutant[] = [
   {
     bug: "an heir names its predecessor by the term alone",
     changes: [{ of: "isReleasedTo", without: ["succeeds", "boot"] }],
-    byTests: "tests/core/forgotten_promises_test.ts",
+    byTests: "tests/sweeps/forgotten_promises_test.ts",
   },
   {
     bug: "a leader grants an heir the term that it still holds",

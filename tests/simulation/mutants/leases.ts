@@ -215,13 +215,13 @@ export const LEASES: readonly Mutant[] = [
       { of: "findTurns", instead: "(real, self, wanted) => real(self, { ...wanted, voters: false })" },
       { of: "owesVote", instead: "(real, self, candidacy, peer) => !candidacy.elected && real(self, candidacy, peer)" },
     ],
-    byTests: "tests/core/scale_election_test.ts",
+    byTests: "tests/sweeps/scale_election_test.ts",
   },
   {
     bug: "leader hints are not relayed",
     crowd: true,
     changes: [{ of: "sayLeader", instead: "() => undefined" }],
-    byTests: "tests/core/scale_election_test.ts",
+    byTests: "tests/sweeps/scale_election_test.ts",
   },
   {
     bug: "send times are never pruned",
@@ -240,7 +240,7 @@ export const LEASES: readonly Mutant[] = [
   {
     bug: "the same report of a leader counts repeatedly",
     changes: [{ of: "follow", without: ["leading", "beat", "term"] }],
-    byTests: "tests/core/scale_election_test.ts",
+    byTests: "tests/sweeps/scale_election_test.ts",
   },
   {
     bug: "a silent leader is never forgotten",

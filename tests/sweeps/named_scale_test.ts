@@ -1,8 +1,8 @@
 /** Tests ten thousand elections over one membership of three. */
 
 import { assert, assertEquals } from "@std/assert";
-import { Crowd } from "./crowd.ts";
-import { INTERVAL, TIMEOUT } from "./harness.ts";
+import { Crowd } from "../core/crowd.ts";
+import { INTERVAL, TIMEOUT } from "../core/harness.ts";
 
 /** The number of candidacies per member that can wait for votes concurrently. */
 const AT_ONCE = 200;

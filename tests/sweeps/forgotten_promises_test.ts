@@ -1,8 +1,8 @@
 /** Tests restarted members, which have forgotten their promises. No later input may produce two leaders at once. */
 
 import { assert, assertEquals, assertGreater } from "@std/assert";
-import { Cluster } from "./cluster.ts";
-import { EPOCH } from "./harness.ts";
+import { Cluster } from "../core/cluster.ts";
+import { EPOCH } from "../core/harness.ts";
 
 const [INTERVAL, TIMEOUT] = [200, 1000];
 

@@ -5,7 +5,7 @@
 
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { nextRandom } from "../../src/core/random.ts";
-import { Cluster } from "./cluster.ts";
+import { Cluster } from "../core/cluster.ts";
 
 const INTERVAL = 200;
 /** Maximum time without a leader, in timeouts. */

@@ -4,8 +4,18 @@ import { assert, assertEquals } from "@std/assert";
 import { leaderOf } from "../../src/core/citizen.ts";
 import { gossipIntervals } from "../../src/core/membership/swim.ts";
 import type { MemberConfig } from "../../src/core/input.ts";
-import { Cluster } from "./cluster.ts";
-import { addressOf, claimOf, INTERVAL, ofKind, type Puppet, puppetOf, Solo, statusOf, TIMEOUT } from "./harness.ts";
+import { Cluster } from "../core/cluster.ts";
+import {
+  addressOf,
+  claimOf,
+  INTERVAL,
+  ofKind,
+  type Puppet,
+  puppetOf,
+  Solo,
+  statusOf,
+  TIMEOUT,
+} from "../core/harness.ts";
 
 const MEMBERS = 14;
 const VOTERS = [1, 2, 3, 4, 5, 6, 7];

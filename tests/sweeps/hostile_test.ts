@@ -9,7 +9,7 @@ import type { InputEvent } from "../../src/core/input.ts";
 import { expectedOf } from "../../src/core/membership/membership.ts";
 import type { Message, Rumor } from "../../src/core/message/message.ts";
 import { LIMITS } from "../../src/limits.ts";
-import { addressOf, bootOf, claimOf, INTERVAL, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";
+import { addressOf, bootOf, claimOf, INTERVAL, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "../core/harness.ts";
 
 const RUNS = 150;
 
