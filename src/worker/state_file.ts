@@ -5,8 +5,18 @@
  * @module
  */
 
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { dirname, sep, win32 } from "node:path";
+import {
+  closeSync,
+  fsyncSync,
+  lstatSync,
+  openSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  renameSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, resolve, sep, win32 } from "node:path";
 import type { SavedState, Storage } from "../core/saved_state.ts";
 import { describe, PermissionError, StateError } from "../errors.ts";
 import type { Settings } from "../options.ts";
@@ -65,7 +75,7 @@ export class StateFile implements Storage {
     }
     const text = withHeader(`${JSON.stringify({ ...this.#owner, saved })}\n`);
     try {
-      replaceFile(this.#path, text);
+      replaceFile(linkTarget(this.#path), text);
     } catch (error) {
       throw this.#explain(error);
     }
@@ -119,6 +129,12 @@ function ownerName({ member, cluster }: StateOwner): string {
 
 function withHeader(body: string): string {
   return `${FORMAT} ${crc32(new TextEncoder().encode(body)).toString(16)}\n${body}`;
+}
+
+/** Follows symbolic links, dangling ones too. A rename would replace the link, and leave outdated votes in its target. */
+function linkTarget(path: string): string {
+  if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return path;
+  return linkTarget(resolve(realpathSync(dirname(path)), readlinkSync(path)));
 }
 
 function replaceFile(path: string, text: string): void {

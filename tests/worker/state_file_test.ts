@@ -36,6 +36,16 @@ test("the next process finds the last complete write", (path) => {
   assertEquals(new StateFile(path, NEXT).saved, STATE, "the state after a crash during a write");
 });
 
+test("a symbolic link is written through, so a link that is made anew finds the latest votes", (path) => {
+  const link = `${path}-link`;
+  for (const term of [7, 8]) {
+    Deno.symlinkSync("state", link, { type: "file" });
+    new StateFile(link, OWNER).save({ ...STATE, term });
+    Deno.removeSync(link);
+    assertEquals(new StateFile(path, NEXT).saved?.term, term, "the term in the link's target");
+  }
+});
+
 test("every truncation and every changed byte is refused, and the file is left alone", (path) => {
   new StateFile(path, OWNER).save(STATE);
   const whole = Deno.readFileSync(path);
