@@ -1,9 +1,9 @@
 import { assert, assertEquals } from "@std/assert";
-import { leaderOf, peersOf } from "../../src/core/citizen.ts";
+import { createMember, leaderOf, peersOf, step } from "../../src/core/citizen.ts";
 import type { ContestTerms, MemberConfig } from "../../src/core/input.ts";
 import type { Message } from "../../src/core/message/message.ts";
 import { Cluster } from "./cluster.ts";
-import { configOf } from "./harness.ts";
+import { configOf, EPOCH } from "./harness.ts";
 
 const { interval, timeout } = configOf(1);
 const json = (url: string): string => JSON.stringify({ url });
@@ -128,4 +128,16 @@ Deno.test("update: an ineligible member keeps a shard until the application give
   assertEquals(cluster.leadersOf("job"), [1]);
   cluster.command(1, { kind: "resign", election: "job" });
   awaitJob(cluster, 2, interval);
+});
+
+Deno.test('an update does not elect a member with quorum "none" before it knows its peers', () => {
+  const member = createMember(configOf(1, { quorum: "none" }), { now: 0, wall: EPOCH });
+  const later = { now: timeout, wall: EPOCH + timeout };
+  step(member, { kind: "tick", now: timeout - 1, wall: later.wall - 1 });
+  step(member, { kind: "update", weight: 7, ...later });
+  const end = { now: later.now + interval, wall: later.wall + interval };
+  step(member, { kind: "tick", ...end });
+  assertEquals(leaderOf(member), undefined, "the leader before discovery has answered");
+  step(member, { kind: "peers", addresses: [], clusterSize: 1, ...end });
+  assertEquals(leaderOf(member)?.id, "m1", "the leader afterwards");
 });

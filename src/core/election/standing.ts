@@ -119,6 +119,8 @@ function isVacant(self: Election): boolean {
 /** Whether a quorum of voters, including this member, can vote and has recently confirmed hearing this member. */
 export function reachesQuorum(self: Election): boolean {
   const { ground: { now, config }, membership: { electorate, voters: { items } } } = self;
+  // Until discovery has answered, a member hears nobody. Even with quorum "none" it must not lead then.
+  if (electorate.size === Infinity) return false;
   const own = electorate.votes ? 1 : 0;
   let [named, all] = [own, own];
   for (let place = 0; place < items.length; place++) {
