@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { LIMITS } from "../../src/limits.ts";
 import { Threshold } from "../../src/worker/threshold.ts";
-import { bootOf, claimOf, EPOCH, messages, ofKind, puppetOf, Solo, TIMEOUT, voteFor } from "./harness.ts";
+import { bootOf, claimOf, EPOCH, messages, ofKind, puppetOf, Solo, statusOf, TIMEOUT, voteFor } from "./harness.ts";
 import { alive } from "./rumors.ts";
 
 Deno.test("a stranger's release raises no term", () => {
@@ -61,4 +61,30 @@ Deno.test("a flood in one voter's name locks out no other voter", () => {
     messages(solo.ping(puppet, undefined, { to: "" }), "ack").length > 0,
   ]);
   assertEquals(served, [[false, false], [true, true]], "m3 alone should get a key derived, and a greeting");
+});
+
+Deno.test("a stranger cannot flood the application with updates, and its last change still arrives", () => {
+  const [member, stranger] = [puppetOf(2), puppetOf(50)];
+  const solo = new Solo([member], { eligible: false });
+  for (const puppet of [member, stranger]) solo.introduce(puppet);
+  const announce = (): unknown[] => {
+    const effects = solo.packet(stranger, {
+      ...{ kind: "ack", nonce: 0, cookie: "", answer: undefined, gossip: undefined, voters: undefined },
+      status: { ...statusOf(stranger), hasMetadata: true },
+      metadata: JSON.stringify({ version: stranger.incarnation }),
+    });
+    return ofKind(effects, "updated").map(({ member }) => member.metadata?.version);
+  };
+  for (let count = 0; count < LIMITS.entries.atOnce + 5; count++) {
+    stranger.incarnation++;
+    announce();
+  }
+  for (const puppet of [stranger, member]) {
+    puppet.weight++;
+    solo.ping(puppet);
+  }
+  const beyond = ofKind(solo.log, "updated").slice(LIMITS.entries.atOnce).map(({ member }) => member.id);
+  assertEquals(beyond, ["m2"], "beyond the limit, m1 should report configured members only");
+  solo.pause(1000 / LIMITS.entries.perSecond);
+  assertEquals(announce(), [stranger.incarnation], "m1 should take the stranger's latest metadata");
 });

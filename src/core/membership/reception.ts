@@ -290,12 +290,24 @@ function admit(self: Membership, peer: Peer, from: Boot, message: Ack): void {
 function learn(self: Membership, peer: Peer, status: Status, metadata: AliveRumor["metadata"]): boolean {
   if (status.beat <= peer.beat) return false;
   peer.beat = status.beat;
+  if (!mayChange(self, peer, status, metadata)) {
+    drop(self.ground, "flooded");
+    return true;
+  }
   const hasNewMetadata = storeMetadata(peer, status.incarnation, metadata);
   update(self, peer, status, hasNewMetadata);
   renew(self, peer, status.incarnation);
   if (hasNewMetadata) spreadMetadata(self, peer);
   if (metadata === null && lacksMetadata(peer)) askForMetadata(self, peer);
   return true;
+}
+
+/** Limits the `updated` events that strangers cause. A later heartbeat brings a refused change again. */
+function mayChange(self: Membership, peer: Peer, status: Status, metadata: AliveRumor["metadata"]): boolean {
+  if (isCredible(self, peer)) return true;
+  const isSame = status.weight === peer.weight && status.eligible === peer.eligible &&
+    (metadata ?? peer.metadata) === peer.metadata;
+  return isSame || takeToken(self.greetings.updates, LIMITS.entries, self.ground.now);
 }
 
 /** Applies the rumors from a verified peer and returns its leader hint for the election. */

@@ -148,6 +148,8 @@ export interface Membership {
     readonly others: Bucket;
     /** Rate limit for admitting unlisted processes that presented their cookie. */
     readonly entries: Bucket;
+    /** How often they may change their weight, eligibility or metadata. */
+    readonly updates: Bucket;
   };
   readonly heard: Mutable<Heard>;
   /** Until this time the member is new, and pings absent voters even if it does not vote. */
@@ -197,6 +199,7 @@ export function createMembership(ground: Ground): Membership {
       configured: fullBucket(LIMITS.greetings, now),
       others: fullBucket(LIMITS.greetings, now),
       entries: fullBucket(LIMITS.entries, now),
+      updates: fullBucket(LIMITS.entries, now),
     },
     heard: {
       ...{ peer: unknownPeer(""), from: "", message: { kind: "leave", nonce: 0, idle: false } },
