@@ -147,8 +147,9 @@ export class NamedElection extends TypedEvents implements Election {
    * @returns A promise that resolves once the member has withdrawn.
    */
   withdraw(): Promise<void> {
+    const withdrawn = this.#withdraw();
     this.#owner.forget();
-    return this.#withdraw();
+    return withdrawn;
   }
 
   /**

@@ -105,9 +105,10 @@ export class NamedSeats {
   async #withdraw(election: string, seat: Seat, over: AbortController): Promise<void> {
     if (over.signal.aborted) return;
     const { self, requests } = this.#owner;
-    this.#seats.delete(election);
     over.abort(new ClosedError(`Cannot lead: ${self.id} has withdrawn from ${describe(election)}`));
     seat.quit("requested");
+    // Abort listeners have run by now. Had one entered this election again, the withdrawal would end the new seat.
+    this.#seats.delete(election);
     await requests.open((request) => this.#host.post({ type: "withdraw", election, request }));
     seat.lose("requested");
     seat.known = null;

@@ -4,6 +4,7 @@ import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { ClosedError, type Democracy, type Spread } from "../mod.ts";
 import { agreed, quiet, withCluster } from "../scripts/harness/members.ts";
 import { until } from "../scripts/harness/waiting.ts";
+import { memoryNetwork } from "../src/testing/mod.ts";
 
 /** No lease ends while a test runs: a lead that moves was handed over. Without a quorum there is no quarantine to wait for. */
 const STEADY = { interval: 20, timeout: 60_000, quorum: "none", isolation: "none" } as const;
@@ -142,4 +143,14 @@ Deno.test("a withdrawn election ends its work, and cannot disturb the next one o
     await serving;
     await assertRejects(() => old.lead(() => {}), ClosedError, "withdrawn");
   });
+});
+
+Deno.test("an election can be entered again though its work looked it up during withdraw()", async () => {
+  await using network = memoryNetwork();
+  const member = network.cluster(1)[0]!;
+  const old = member.election("job");
+  void old.lead(({ signal }) => new Promise((end) => signal.onabort = () => end(member.election("job"))));
+  await network.until(() => old.isLeader());
+  await old.withdraw();
+  await network.until(() => member.election("job").isLeader());
 });

@@ -7,7 +7,7 @@
 
 import { LIMITS } from "../limits.ts";
 import { LeaseClock } from "./lease_clock.ts";
-import { Seqlock } from "./seqlock.ts";
+import { ATTEMPTS, Seqlock } from "./seqlock.ts";
 import { Silence } from "./silence.ts";
 import { VIEW_FORMAT, type ViewHandle } from "./view_handle.ts";
 
@@ -100,12 +100,19 @@ export class NamedView {
 
   /** Whether the lease holds at this instant, by both clocks. */
   isLeader(): boolean {
-    if (this.#silence.isOn || !this.#isFresh()) return false;
+    for (let attempt = 0; attempt < ATTEMPTS && !this.#silence.isOn; attempt++) {
+      const holds = this.#holds();
+      // If the cell has changed, the lead has ended or moved, and the lease that was read says nothing about it.
+      if (this.#cell.version === this.#leadVersion) return holds;
+    }
+    return false;
+  }
+
+  #holds(): boolean {
+    if (!this.#isFresh()) return false;
     const [leading, , , generation] = this.#lead;
     const [taken, deadline, wallDeadline] = this.#lease;
-    if (leading !== 1 || taken !== generation || !this.#clock.isBefore(deadline!, wallDeadline!)) return false;
-    // Recheck the cell. The lease may have been renewed for other elections after this leadership ended.
-    return this.#cell.version === this.#leadVersion;
+    return leading === 1 && taken === generation && this.#clock.isBefore(deadline!, wallDeadline!);
   }
 
   /** Returns what another thread needs to read this view. */

@@ -15,7 +15,7 @@ const VERSION_WORD = 0;
 const SLOTS = 2;
 const HIGH = 2 ** 32;
 /** Maximum read attempts. An attempt fails only if a write completes during it. */
-const ATTEMPTS = 64;
+export const ATTEMPTS = 64;
 
 /** Integers that change together. */
 export class Seqlock {

@@ -70,6 +70,8 @@ export class Work {
   readonly #waiting = new Set<() => void>();
   /** When the settle delay ends for this token. */
   #settles = { token: 0, at: Infinity };
+  /** Whether the last report said that the member leads. */
+  #isInOffice = false;
 
   constructor(office: Office, context: WorkContext) {
     this.#office = office;
@@ -111,11 +113,13 @@ export class Work {
   begin(token: number): void {
     const { settle = 0 } = this.#context;
     if (settle > 0) this.#settles = { token, at: this.#context.clock.now() + settle };
+    this.#isInOffice = true;
     this.#wake();
   }
 
   /** Aborts all work, except the work that runs under the token `spared`. */
   end(reason: ResignReason, spared?: number): void {
+    this.#isInOffice = false;
     this.#tasks.end(reason, spared);
     this.#wake();
   }
@@ -139,12 +143,13 @@ export class Work {
     signal: AbortSignal | undefined,
   ): Promise<void> {
     const startedAt = this.#context.clock.now();
+    let hasLapsed = false;
     try {
-      await this.#run(work, token, signal);
+      await this.#run(work, token, signal, () => hasLapsed = true);
       waits.reset();
     } catch (error) {
       // Aborted work may throw, which is not a failure.
-      if (this.#office.token() === token && signal?.aborted !== true) {
+      if (!hasLapsed && this.#office.token() === token && signal?.aborted !== true) {
         // Reset the backoff after a long successful run.
         if (this.#context.clock.now() - startedAt >= longest) waits.reset();
         const ms = Math.ceil(waits.next());
@@ -157,12 +162,23 @@ export class Work {
     }
     while (this.#office.token() === token && !this.#context.over.aborted) {
       if (signal?.aborted === true) return await this.#giveAway(token, "requested");
+      // The lease was renewed after the work had been stopped for its end.
+      if (hasLapsed) return;
       await this.#change(signal);
     }
   }
 
-  #run<Result>(work: LeadWork<Result>, token: number, signal: AbortSignal | undefined): Promise<Result> {
-    const holds = (): boolean => this.#office.token() === token;
+  #run<Result>(
+    work: LeadWork<Result>,
+    token: number,
+    signal: AbortSignal | undefined,
+    onLapse?: () => void,
+  ): Promise<Result> {
+    const holds = (): boolean => {
+      if (this.#office.token() === token) return true;
+      onLapse?.();
+      return false;
+    };
     return this.#tasks.run(work, token, { signal, holds, period: this.#context.period });
   }
 
@@ -176,7 +192,9 @@ export class Work {
       this.#context.over.throwIfAborted();
       signal?.throwIfAborted();
       const token = this.#office.token();
-      const wait = token === null ? Infinity : this.#settlesIn(token);
+      // A lease that seems over may be renewed at the last moment, and no report says so.
+      const nextLook = this.#isInOffice ? this.#context.period : Infinity;
+      const wait = token === null ? nextLook : this.#settlesIn(token);
       if (token !== null && wait <= 0) return token;
       const cancel = wait === Infinity ? undefined : this.#context.clock.after(wait, () => this.#wake());
       await this.#change(signal);

@@ -203,3 +203,27 @@ Deno.test("whileLeading: an invalid function or back-off is refused at once", as
     await assertRejects(() => work.whileLeading(() => {}, { backoff }), RangeError, message);
   }
 });
+
+Deno.test("lead: work begins though the lease seemed over when the election was reported", async () => {
+  const stage = new Stage();
+  const led = stage.work.lead(({ token }) => token);
+  stage.work.begin(7);
+  await settled();
+  stage.token = 7;
+  assertEquals(await led, 7);
+});
+
+Deno.test("whileLeading: work begins again when a lease that seemed over was renewed at the last moment", async () => {
+  const stage = new Stage();
+  let runs = 0;
+  const serving = stage.work.whileLeading(async (lead) => {
+    if (++runs === 2) return stage.close();
+    stage.token = null;
+    await untilAborted(lead);
+    stage.token = 7;
+    throw lead.signal.reason;
+  });
+  await stage.elect(7);
+  await serving;
+  assertEquals([runs, stage.given], [2, []]);
+});

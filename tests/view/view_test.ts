@@ -1,5 +1,6 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
+import { LeaseClock } from "../../src/leadership/lease_clock.ts";
 import { NamedView, SharedLeases } from "../../src/leadership/named_view.ts";
 import { SharedView } from "../../src/leadership/shared_view.ts";
 import { GuestClock } from "../../src/view/guest_clock.ts";
@@ -78,3 +79,20 @@ Deno.test("attach refuses an invalid handle", () => {
   assertThrows(() => attach({ ...handle, format: "democracy-view/0" }), TypeError, "this version");
   assertThrows(() => attach(JSON.parse(JSON.stringify(handle))), TypeError, "lost its shared memory");
 });
+
+for (const leading of [true, false]) {
+  Deno.test(`a named view follows a lead that ${leading ? "moves to another lease" : "ends"} while it is read`, () => {
+    const first = { leading: true, term: 7, slot: 0, generation: 1, deadline: Infinity, wallDeadline: Infinity };
+    const second = { ...first, leading, slot: 1, generation: 2 };
+    const leases = new SharedLeases();
+    for (const lease of [first, second]) leases.publish(lease);
+    const loop = new NamedView(leases);
+    loop.publish(first);
+    const writes = [second];
+    const wall = (): number => {
+      for (const lead of writes.splice(0)) loop.publish(lead);
+      return 0;
+    };
+    assertEquals(new NamedView(leases, loop.buffer, new LeaseClock({ ...SYSTEM_CLOCK, wall })).isLeader(), leading);
+  });
+}

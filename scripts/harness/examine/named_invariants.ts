@@ -64,9 +64,9 @@ function isBacked({ asking }: Election, { granted }: Bid, address: string): bool
 /** Independently recomputes the lease deadline that these voters allow. */
 function mostOf({ asking, membership, ground: { config } }: Election, { voters, kept }: SharedLease): number {
   const sent = (address: string): readonly SendTime[] => {
-    const isKept = kept.has(address) && membership.peers.get(address)?.leaving === true;
-    if (isKept && asking.newest !== undefined) return [asking.newest];
     const known = asking.backings.get(address);
+    const isKept = known !== undefined && kept.has(known.boot) && membership.peers.get(address)?.leaving === true;
+    if (isKept && asking.newest !== undefined) return [asking.newest];
     return known === undefined ? [] : [known.sentAt];
   };
   const counted = voters.filter((address) =>

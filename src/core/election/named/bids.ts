@@ -69,7 +69,7 @@ export function voteForOwn(self: Election, own: Support, promise: PromiseId, isA
   for (const made of [...all]) {
     if (isGranted(self, made, config.address)) continue;
     if (voteForSelf(self, own, claimOf(made))) made.granted.set(config.address, promise);
-    leanAnew(self, made);
+    reviewBid(self, made);
   }
   countAll(self);
 }
@@ -97,11 +97,10 @@ export function countAnswer(
     }
   }
   for (const vote of votes) if (vote.election !== "") countVote(self, peer, promise, vote, touched);
-  for (const made of touched) if (named.bids.has(made)) leanAnew(self, made);
+  for (const made of touched) if (named.bids.has(made)) reviewBid(self, made);
   for (const lease of named.leases) {
     if (lease !== undefined && (touched.size > 0 || lease.voters.includes(address))) review(self, lease);
   }
-  endGroundless(self, touched);
 }
 
 function countVote(
@@ -159,12 +158,11 @@ function standHigher(self: Election, made: Bid): void {
 export function recount(self: Election): void {
   const { named } = self;
   if (named.bids.size === 0) return;
-  for (const made of named.bids) leanAnew(self, made);
+  for (const made of named.bids) reviewBid(self, made);
   for (const { address } of self.membership.voters.items) {
     for (const made of named.bids) if (!isGranted(self, made, address)) owe(self, address, made);
   }
   countAll(self);
-  endGroundless(self, new Set(named.bids));
 }
 
 function countAll(self: Election): void {
@@ -175,8 +173,7 @@ function countAll(self: Election): void {
 function review(self: Election, lease: SharedLease): void {
   if (countLease(self, lease)) {
     for (const made of [...lease.newcomers]) {
-      if (made.elected) tellLease(self, made, lease);
-      else if (isOutdated(self, made)) abandon(self, made);
+      if (isOutdated(self, made)) abandon(self, made);
       else takeOffice(self, made, lease);
     }
     lease.newcomers.clear();
@@ -185,13 +182,18 @@ function review(self: Election, lease: SharedLease): void {
   for (const made of [...lease.bids]) if (made.elected) vacate(self, made, "lease-expired", undefined);
 }
 
-/** Steps down from elected bids that no longer have a quorum. */
-function endGroundless(self: Election, among: ReadonlySet<Bid>): void {
-  for (const made of among) {
-    if (made.elected && made.lease === undefined && self.named.bids.has(made)) {
-      vacate(self, made, "lease-expired", undefined);
-    }
-  }
+/**
+ * Finds the lease of a bid whose votes have changed. A lead moves or ends at once, because other threads read the view between
+ * two effects: its old lease may be renewed next, or lose its slot.
+ */
+function reviewBid(self: Election, made: Bid): void {
+  leanAnew(self, made);
+  const { lease, elected } = made;
+  if (!elected) return;
+  // Only a new lease is counted here. An older one may still have leads that are about to leave it.
+  if (lease !== undefined && (lease.deadline > self.ground.now || countLease(self, lease))) {
+    tellLease(self, made, lease);
+  } else vacate(self, made, "lease-expired", undefined);
 }
 
 /** Points the election's view at the lease that holds its deadline. */

@@ -19,7 +19,7 @@ export function leanAnew(self: Election, bid: Bid): void {
   leave(self, bid);
   bid.lease = lease;
   lease?.bids.add(bid);
-  lease?.newcomers.add(bid);
+  if (!bid.elected) lease?.newcomers.add(bid);
 }
 
 /** Detaches the bid from its lease. */
@@ -57,7 +57,7 @@ export function keepVotes(self: Election, address: string, from: Boot): void {
   const known = backingOf(self, address);
   const length = leaseLength(config.timeout, config.drift);
   if (known?.boot !== from || now >= known.sentAt.now + length || wall >= known.sentAt.wall + length) return;
-  for (const lease of leases) if (lease?.voters.includes(address) === true) lease.kept.add(address);
+  for (const lease of leases) if (lease?.voters.includes(address) === true) lease.kept.add(from);
 }
 
 /** Whether a voter's vote for the bid is backed by its current promise. */
@@ -124,7 +124,7 @@ function countedFrom(self: Election, { voters, kept }: SharedLease): SendTime | 
   for (const address of voters) {
     const [known, counts] = [backingOf(self, address), countsAs(self, address)];
     if (known === undefined || counts === undefined) continue;
-    const isKept = counts === "leaving" && kept.has(address);
+    const isKept = counts === "leaving" && kept.has(known.boot);
     const sentAt = isKept ? self.asking.newest ?? known.sentAt : known.sentAt;
     all.push(sentAt);
     if (counts === "named") named.push(sentAt);

@@ -63,10 +63,10 @@ export interface SharedLease {
   /** The voters' addresses, sorted. */
   readonly voters: readonly string[];
   readonly bids: Set<Bid>;
-  /** Bids added since the lease was last counted. Tracking them avoids per-election work in steady state. */
+  /** Bids that are not elected yet. Tracking them avoids per-election work in steady state. */
   readonly newcomers: Set<Bid>;
-  /** Addresses of voters that left while their votes were in force. No other candidate can get those votes. */
-  readonly kept: Set<string>;
+  /** Processes that left while their votes were in force. No other candidate can get those votes. */
+  readonly kept: Set<Boot>;
   deadline: number;
   wallDeadline: number;
 }

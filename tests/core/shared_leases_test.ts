@@ -1,0 +1,78 @@
+/** Leases that named elections share. Another thread may read the view between any two effects of a step. */
+
+import { assert, assertEquals } from "@std/assert";
+import { NamedViews } from "../../scripts/harness/named_views.ts";
+import { addressOf, bootOf, INTERVAL, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";
+
+/** A candidate in the elections "a" and "b". Its voters grant only when the test says so. */
+class Candidate {
+  readonly voters: Puppet[];
+  readonly solo: Solo;
+
+  constructor(voters: readonly number[]) {
+    this.voters = voters.map((n) => puppetOf(n, { eligible: false }));
+    this.solo = new Solo(this.voters);
+    this.solo.advance(0);
+    for (const election of ["a", "b"]) this.solo.input({ kind: "enter", election, byWeight: true, rebalances: false });
+    while (this.solo.state.election.named.bids.size < 2 && this.solo.now < TIMEOUT) this.solo.advance(1);
+  }
+
+  /** Answers the newest request. */
+  answer(voter: Puppet, granted: readonly string[], refused: readonly string[] = []): void {
+    const { asking, named } = this.solo.state.election;
+    const votes = [...granted, ...refused].map((election) => ({
+      election,
+      term: named.contests.get(election)!.bid!.term,
+      refusal: refused.includes(election) ? "held" as const : undefined,
+      limit: 0,
+    }));
+    this.solo.ack(voter, 0, { sequence: Math.max(...asking.sent.keys()), epoch: voter.epoch, votes });
+  }
+
+  /** Whether the view shows a lead that lasts `ms` longer, after each effect so far. */
+  readings(election: string, ms = 0): boolean[] {
+    const views = new NamedViews();
+    return this.solo.log.map((effect) => {
+      views.take(effect);
+      return views.termAt(election, this.solo.now + ms, this.solo.wall + ms) !== undefined;
+    });
+  }
+}
+
+Deno.test("a lead stays in the view while it moves to another lease, and its old slot is reused", () => {
+  const candidate = new Candidate([2, 3]);
+  candidate.answer(candidate.voters[0]!, ["a"]);
+  candidate.answer(candidate.voters[1]!, ["a", "b"]);
+  const readings = candidate.readings("a");
+  assertEquals(new Set(readings.slice(readings.indexOf(true))), new Set([true]));
+});
+
+Deno.test("a lead that has lost a vote never shows the renewal that other leads get from that voter", () => {
+  const candidate = new Candidate([2, 3]);
+  const voter = candidate.voters[0]!;
+  candidate.answer(voter, ["a", "b"]);
+  candidate.solo.advance(2 * INTERVAL);
+  voter.epoch += 1;
+  candidate.answer(voter, ["b"], ["a"]);
+  const outlastsFirstLease = (election: string) => candidate.readings(election, TIMEOUT - 2 * INTERVAL).includes(true);
+  assertEquals(["a", "b"].filter(outlastsFirstLease), ["b"]);
+});
+
+Deno.test("the farewell of a voter's earlier process does not keep the votes of its next one", () => {
+  const candidate = new Candidate([2, 3, 4, 5]);
+  const { solo } = candidate;
+  const [restarted, ...loyal] = candidate.voters.slice(0, 3) as [Puppet, Puppet, Puppet];
+  for (const voter of [restarted, ...loyal]) candidate.answer(voter, ["a", "b"]);
+  solo.leave(restarted);
+  Object.assign(restarted, { boot: bootOf(0x102), incarnation: 2 });
+  solo.introduce(restarted);
+  solo.advance(INTERVAL);
+  candidate.answer(restarted, ["a", "b"]);
+  solo.input({ kind: "peers", addresses: [3, 4, 5, 6].map(addressOf), clusterSize: 5 });
+  assert(candidate.readings("a").at(-1), "the lead survives the restart and the new list");
+  for (let ms = 0; ms < TIMEOUT; ms += INTERVAL) {
+    solo.advance(INTERVAL);
+    for (const voter of loyal) candidate.answer(voter, []);
+  }
+  assert(!candidate.readings("a").at(-1), "the lead ends with the promise of the restarted voter");
+});
