@@ -87,15 +87,18 @@ class DefaultLogger implements Journal {
 
   isFallback(): boolean {
     if (inspectLogger(CATEGORY).source !== "unconfigured") return false;
-    return ![this.#target, getLogger(["logtape", "meta"])].some(mayHaveSink);
+    return ![this.#target, getLogger(["logtape", "meta"])].some((logger) => mayHaveSink(logger, "fatal"));
   }
 
   #log(level: Level, message: string, details: readonly unknown[]): void {
+    const isTrouble = level === "warn" || level === "error";
+    // A hand-over logs hundreds of events, and isFallback() is slow.
+    if (!isTrouble && !mayHaveSink(this.#target, level)) return;
     if (!this.isFallback()) {
       const names = details.map((_, index) => `detail${index + 1}`);
       const properties = Object.fromEntries(names.map((name, index) => [name, details[index]]));
       this.#target[level](template(escapeUnprintable(message), names), properties);
-    } else if (level === "warn" || level === "error") {
+    } else if (isTrouble) {
       console[level](`democracy: ${inWords(message, details)}`);
     }
   }
@@ -106,8 +109,8 @@ class DefaultLogger implements Journal {
  * mark loggers as configured, but they always give the meta logger a sink. Versions before 2.0 do not expose sinks at
  * all.
  */
-function mayHaveSink(logger: Partial<LogTapeLogger>): boolean {
-  return logger.isEnabledFor?.("fatal") ?? true;
+function mayHaveSink(logger: Partial<LogTapeLogger>, level: "debug" | "info" | "fatal"): boolean {
+  return logger.isEnabledFor?.(level) ?? true;
 }
 
 /**

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { onAbort } from "./base/abort.ts";
 import { endsWithin } from "./base/within.ts";
 import type { LeaderInfo, MemberInfo } from "./core/effect.ts";
 import { ClosedError, describe } from "./errors.ts";
@@ -83,18 +82,20 @@ export class NamedSeats {
   /** Stands in an election whose name is free. `target` receives its events. */
   enter(election: string, { settle, ...terms }: ElectionTerms, target: EventTarget, shard?: ShardWork): NamedSeat {
     const owner = this.#owner;
-    const over = new AbortController();
-    const callOff = onAbort(owner.over, () => over.abort(owner.over.reason));
+    let isWithdrawn = false;
     const view = new NamedView(this.#host.leases, undefined, new LeaseClock(owner.clock));
     const seat = new Seat({ election, settle }, view, target, {
       ...owner,
-      over: over.signal,
-      isLeaving: () => over.signal.aborted || owner.isLeaving(),
+      isLeaving: () => isWithdrawn || owner.isLeaving(),
       warn: (message, error) => owner.warn(`${election}: ${message}`, error),
     });
     seat.known = this.#leaders.get(election) ?? null;
-    let withdrawal: Promise<void> | undefined;
-    const withdraw = (): Promise<void> => withdrawal ??= this.#withdraw(election, seat, over).then(callOff);
+    let withdrawal = Promise.resolve();
+    const withdraw = (): Promise<void> => {
+      if (isWithdrawn || owner.over.aborted) return withdrawal;
+      isWithdrawn = true;
+      return withdrawal = this.#withdraw(election, seat);
+    };
     const named = { seat, shard, withdraw };
     this.#seats.set(election, named);
     this.#host.post({ type: "enter", election, view: view.buffer, ...terms });
@@ -102,10 +103,9 @@ export class NamedSeats {
     return named;
   }
 
-  async #withdraw(election: string, seat: Seat, over: AbortController): Promise<void> {
-    if (over.signal.aborted) return;
+  async #withdraw(election: string, seat: Seat): Promise<void> {
     const { self, requests } = this.#owner;
-    over.abort(new ClosedError(`Cannot lead: ${self.id} has withdrawn from ${describe(election)}`));
+    seat.work.withdraw(new ClosedError(`Cannot lead: ${self.id} has withdrawn from ${describe(election)}`));
     seat.quit("requested");
     // Abort listeners have run by now. Had one entered this election again, the withdrawal would end the new seat.
     this.#seats.delete(election);

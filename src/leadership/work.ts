@@ -72,6 +72,7 @@ export class Work {
   #settles = { token: 0, at: Infinity };
   /** Whether the last report said that the member leads. */
   #isInOffice = false;
+  #withdrawal: ClosedError | undefined;
 
   constructor(office: Office, context: WorkContext) {
     this.#office = office;
@@ -114,6 +115,12 @@ export class Work {
     const { settle = 0 } = this.#context;
     if (settle > 0) this.#settles = { token, at: this.#context.clock.now() + settle };
     this.#isInOffice = true;
+    this.#wake();
+  }
+
+  /** Ends all waits for leadership with this error, now and later. */
+  withdraw(error: ClosedError): void {
+    this.#withdrawal = error;
     this.#wake();
   }
 
@@ -189,6 +196,7 @@ export class Work {
   /** Resolves with the token as soon as this member leads. */
   async #elected(signal: AbortSignal | undefined): Promise<number> {
     for (;;) {
+      if (this.#withdrawal !== undefined) throw this.#withdrawal;
       this.#context.over.throwIfAborted();
       signal?.throwIfAborted();
       const token = this.#office.token();
