@@ -172,7 +172,7 @@ function wordsOf(detail: unknown): string {
     // A wrapping error often quotes its cause.
     if (!words.some((said) => said.includes(error.message))) words.push(text);
   }
-  return words.join(", because of ");
+  return words.join(", caused by ");
 }
 
 /** Whether a value implements {@linkcode Logger}. */

@@ -71,12 +71,14 @@ export class NamedSeats {
     const taken = elections.find((election) => this.#seats.has(election));
     if (taken !== undefined) {
       throw new TypeError(
-        `This member stands in the election ${describe(taken)} already: shards and elections need names of their own`,
+        `This member is already a candidate in the election ${
+          describe(taken)
+        }: shards and elections need distinct names`,
       );
     }
     const count = this.#seats.size + elections.length;
     if (count <= LIMITS.elections) return;
-    throw new RangeError(`A member stands in ${LIMITS.elections} named elections at most, got ${count}`);
+    throw new RangeError(`A member can be a candidate in at most ${LIMITS.elections} named elections, got ${count}`);
   }
 
   /** Stands in an election whose name is free. `target` receives its events. */

@@ -137,7 +137,7 @@ test("a member without a quorum says so, once", async () => {
   await sleep(QUICK.timeout);
   const silent = others.map((address) => `${address} (never heard)`).join(", ");
   assertEquals(warnings.length, 1, warnings.join("\n"));
-  const expected = `1 of 3 voters answers, 2 are needed; silent: ${silent}. Look whether`;
+  const expected = `1 of 3 voters answers, 2 are needed; silent: ${silent}. Check that`;
   assertEquals(warnings[0]?.includes(expected), true, warnings[0]);
   assertEquals(democracy.leader(), null);
 });
@@ -154,7 +154,7 @@ test("nobody has to look at ready", async () => {
 test("a worker that is not there is a WorkerError", async () => {
   await using democracy = single({ workerUrl: new URL("./no_such_worker.ts", import.meta.url) });
   const error = await assertRejects(() => democracy.ready, WorkerError, "no_such_worker.ts");
-  const remedy = `"workerUrl" must lead to a module that is 'import "@polis/democracy/worker";'`;
+  const remedy = `"workerUrl" must point to a module that contains 'import "@polis/democracy/worker";'`;
   assertEquals(error.message.includes(remedy), true, `it says what to do: ${error.message}`);
 });
 
@@ -270,7 +270,7 @@ Deno.test("duplicate ids and mismatched secrets are reported", async () => {
   await using _two = new Democracy({ ...shared, source: second, id: "same", logger });
   await until("it warns", () => warnings.length > 0);
   assertEquals(warnings, [
-    `Datagrams of others are ignored (duplicate-id): the member at ${first} has the "id" "same", and so has this member, ` +
+    `Ignoring incoming datagrams (duplicate-id): the member at ${first} has the "id" "same", and so does this member, ` +
     `at ${second}; it must be unique`,
   ]);
 });

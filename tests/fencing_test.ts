@@ -106,7 +106,7 @@ Deno.test("fencing must be able to mint", () => {
   assertThrows(
     () => new Democracy({ ...options, fencing: wrong as { mint(): Promise<number> } }),
     TypeError,
-    'Cannot join: "fencing" must be an object with a method mint',
+    'Cannot join: "fencing" must be an object with a mint method',
   );
 });
 

@@ -104,7 +104,7 @@ Deno.test("without a configured LogTape warnings and errors go to the console, a
     logger.error("failed", { id: "m1", tokens: [1n] }, "and so on");
   });
   assertEquals(printed, [
-    "warn: democracy: 100 %d {braces}: Error: why, because of RangeError: the cable is 5 % too short",
+    "warn: democracy: 100 %d {braces}: Error: why, caused by RangeError: the cable is 5 % too short",
     "error: democracy: failed: { id: 'm1', tokens: [ 1n ] }, and so on",
   ]);
 });
@@ -135,7 +135,7 @@ Deno.test("a logger that prints messages alone, as those of @std/log do, loses n
     "DEBUG plain",
     "INFO added: { id: 'm1', weight: 3 }",
     "WARN Cannot resolve: Error: why",
-    "ERROR The election failed: Error: one, because of TypeError: two",
+    "ERROR The election failed: Error: one, caused by TypeError: two",
   ]);
 });
 

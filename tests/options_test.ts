@@ -179,7 +179,7 @@ Deno.test("an unknown option is refused, with the one that was probably meant", 
     [
       { frobnicate: 1 },
       TypeError,
-      'unknown option "frobnicate"; known are source, peers, voters, advertise, id, weight, interval, timeout, quorum, ' +
+      'unknown option "frobnicate"; expected one of source, peers, voters, advertise, id, weight, interval, timeout, quorum, ' +
       "clusterSize, cluster, secret, metadata, eligible, preempt, quarantine, state, stallTimeout, channels, maxPacketSize, broadcast, isolation, " +
       "workerUrl, settle, fencing, signal, handOverOnExit, signals, logger",
     ],
@@ -190,8 +190,8 @@ Deno.test("invalid local addresses are refused", () => {
   const like = "must be an address like 10.0.0.7:12345 or [fd00::7]:12345";
   const notName = "must be an IP address and a port, not a host name, because one socket has one address";
   const wildcard = (source: string) =>
-    `"advertise" must be set to the address that others reach this member at, because "source" (${source}) is every ` +
-    "address of the machine and none that a peer could send to";
+    `"advertise" must be set to the address that others reach this member at, because "source" (${source}) is a ` +
+    "wildcard, which peers cannot send to";
   refused([
     [{ source: "" }, TypeError, `"source" ${like}, got an empty string`],
     [{ source: "10.0.0.7" }, TypeError, '"source" must end with a port, like 10.0.0.7:12345, got "10.0.0.7"'],
@@ -203,7 +203,7 @@ Deno.test("invalid local addresses are refused", () => {
     [
       { source: "224.0.0.1:80" },
       TypeError,
-      '"source" must be the address of one machine, not of a group, got "224.0.0.1:80"',
+      '"source" must be the address of one machine, not a multicast or broadcast address, got "224.0.0.1:80"',
     ],
     [{ source: "0.0.0.0:80" }, TypeError, wildcard("0.0.0.0:80")],
     [{ source: "[::]:0" }, TypeError, wildcard("[::]:0")],
@@ -258,19 +258,19 @@ Deno.test("invalid peers are refused", () => {
 Deno.test("a cluster size or quorum under which two could lead, or nobody, is refused", () => {
   const half = (size: number) =>
     `"quorum" must be more than half of "clusterSize" (${size}), or two sides of a partition could each elect a leader; ` +
-    'if that is what you want, "none" says so';
+    'if that is what you want, use "none"';
   const live =
-    '"clusterSize" or "voters" must be set when "peers" is a discovery, because whoever is found right now is no measure ' +
-    'of a majority: in a partition each side would find itself complete and elect a leader; or set "quorum" to "none"';
+    '"clusterSize" or "voters" must be set when "peers" is a discovery, because counting the visible members is unsafe: ' +
+    'each side of a partition would consider itself complete and elect a leader; or set "quorum" to "none"';
   refused([
-    [{ clusterSize: 2 }, RangeError, '"clusterSize" must be at least 3, as many as "peers" and self are, got 2'],
+    [{ clusterSize: 2 }, RangeError, '"clusterSize" must be at least 3, counting "peers" and this member, got 2'],
     [{ clusterSize: 0 }, RangeError, '"clusterSize" must be a whole number from 1 to 1025, got 0'],
     [{ clusterSize: 3.5 }, RangeError, '"clusterSize" must be a whole number from 1 to 1025, got 3.5'],
     [{ clusterSize: "3" }, TypeError, '"clusterSize" must be a whole number, got "3"'],
     [
       { peers: ["a:1", "b:1", "c:1"], clusterSize: 2 },
       RangeError,
-      '"clusterSize" must be at least 3, as many as "peers" and self are, got 2',
+      '"clusterSize" must be at least 3, counting "peers" and this member, got 2',
     ],
     [{ quorum: "all" }, TypeError, '"quorum" must be "majority", "none" or a number, got "all"'],
     [{ quorum: null }, TypeError, '"quorum" must be "majority", "none" or a number, got null'],
@@ -291,7 +291,7 @@ Deno.test("an invalid identity is refused", () => {
     [{ id: 7 }, TypeError, '"id" must be a string, got 7'],
     [{ id: null }, TypeError, '"id" must be a string, got null'],
     [{ id: "ä".repeat(65) }, RangeError, '"id" must be at most 128 bytes long, got 130 bytes'],
-    [{ id: "a\ud800" }, TypeError, '"id" must be well-formed text, without half characters, got "a\\ud800"'],
+    [{ id: "a\ud800" }, TypeError, '"id" must be well-formed text, without lone surrogates, got "a\\ud800"'],
     [{ weight: "1" }, TypeError, '"weight" must be a number, got "1"'],
     [{ weight: null }, TypeError, '"weight" must be a number, got null'],
     [{ weight: 1n }, TypeError, '"weight" must be a number, got 1n'],
@@ -306,7 +306,7 @@ Deno.test("an invalid identity is refused", () => {
 
 Deno.test("inconsistent durations are refused", () => {
   const relation = (interval: number) =>
-    `"timeout" must be at least 3 times "interval" (${interval}), so that a lost datagram costs nothing`;
+    `"timeout" must be at least 3 times "interval" (${interval}), so that a lease survives a lost datagram`;
   refused([
     [{ interval: 9 }, RangeError, '"interval" must be a number from 10 to 1200000 ms, got 9'],
     [{ interval: -1 }, RangeError, '"interval" must be a number from 10 to 1200000 ms, got -1'],

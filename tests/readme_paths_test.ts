@@ -42,7 +42,7 @@ Deno.test("the README has a row for every option, and none for another", () => {
   try {
     resolveOptions(JSON.parse('{"zzzzzzzzzzzzzzzz": 1}'));
   } catch (error) {
-    known = /known are (.*)$/u.exec(String(error))?.[1] ?? "";
+    known = /expected one of (.*)$/u.exec(String(error))?.[1] ?? "";
   }
   const rows = chapter("Options").matchAll(/^\| `(\w+)`/gmu);
   assertEquals([...rows].map(([, name]) => name).sort(), known.split(", ").sort());

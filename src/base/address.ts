@@ -57,7 +57,7 @@ export function parseAddress(text: unknown, rules: AddressRules): Address {
   const got = `got ${describe(text)}`;
   if (text.length > LONGEST_ADDRESS) throw fail(`must be at most ${LONGEST_ADDRESS} characters long, ${got}`);
   if (text === "") throw fail(`must be ${SHAPE}, got an empty string`);
-  if (/[,;]/u.test(text)) throw fail(`must be one address, and of several each a string of its own, ${got}`);
+  if (/[,;]/u.test(text)) throw fail(`must be one address (use a separate string for each), ${got}`);
   if (/\s/u.test(text)) throw fail(`must not contain white space, ${got}`);
   if (/^[a-z][a-z0-9+.-]*:\/\//iu.test(text) || text.includes("/")) {
     throw fail(`must be ${SHAPE}, without a protocol or path, ${got}`);

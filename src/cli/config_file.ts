@@ -36,7 +36,9 @@ function parseConfig(text: string, path: string): unknown {
 function problemOf(name: string, value: unknown, names: readonly string[]): string | undefined {
   if (!names.includes(name)) {
     const closest = closestTo(name, names);
-    return `is no setting; ${closest === undefined ? `known are ${names.join(", ")}` : `did you mean "${closest}"?`}`;
+    return `is not a setting; ${
+      closest === undefined ? `expected one of ${names.join(", ")}` : `did you mean "${closest}"?`
+    }`;
   }
   // `secret: #abc` must not silently mean "no secret".
   if (value === null) return `(${name}) has no value; remove it, or quote a value that begins with # or &`;

@@ -22,7 +22,7 @@ export async function exec(command: readonly string[], values: Values, environme
   if (command[0] === "") throw new UsageError('Cannot run a command without a name, got ""');
   if (values.preempt !== undefined && values.preempt !== false) {
     throw new UsageError(
-      "Cannot run a command with preempt: the lead is then handed over while the command still runs",
+      "Cannot run a command with preempt: the lead would be handed over while the command still runs",
     );
   }
   if (values.quorum === "none") complain('with quorum "none" each side of a partition runs the command');
@@ -77,6 +77,6 @@ function stallTimeoutOf(given: unknown, timeout: number): unknown {
   if (typeof given !== "number" || given >= least) return given;
   throw new UsageError(
     `Cannot run a command: "stallTimeout" must be at least twice "timeout" (${timeout}), so that a member that hangs ` +
-      `has lost its command before it gives the lead away, got ${given}`,
+      `stops its command before it resigns, got ${given}`,
   );
 }

@@ -7,8 +7,8 @@
 const PEERS = "10.0.0.7:12345,10.0.0.8:12345,10.0.0.9:12345";
 
 const cordonHelp = (command: string): string => `
-A cordoned member goes on voting. It stays cordoned until "uncordon", or until it restarts.
-Ends with 0, with 1 when the sidecar refuses, and with 69 when no member answers.
+A cordoned member keeps voting. It stays cordoned until "uncordon", or until it restarts.
+Exits with 0 on success, 1 if the sidecar refuses, and 69 if no member answers.
 
 Examples:
   democracy ${command} --config /etc/democracy.yaml
@@ -24,8 +24,8 @@ Examples:
   democracy status
   democracy manifests --name app --image registry.example/app:1 | kubectl apply -f -
 
-Each option may also be a variable of the environment, or stand in a YAML or JSON file named by --config: --cluster-size 3
-is DEMOCRACY_CLUSTER_SIZE=3, or "clusterSize: 3". Flags come before variables, and these before the file.`,
+You can also set each option in an environment variable, or in a YAML or JSON file named by --config: --cluster-size 3
+is DEMOCRACY_CLUSTER_SIZE=3, or "clusterSize: 3". Flags override variables, and variables override the file.`,
   join: `
 Examples:
   democracy join --source 10.0.0.7:12345 --peers ${PEERS}
@@ -33,21 +33,21 @@ Examples:
   democracy join --config member.yaml --format json | jq 'select(.type == "elected")'`,
   exec: `
 The command gets the fencing token as DEMOCRACY_TOKEN. When the lead is lost the command's process group gets SIGTERM and,
-after the grace period, SIGKILL, before the lease could belong to another; then this waits to lead again. It ends with the
-command's own exit code, with 128 and the number of the signal that ended it, or with 75 after a loss with --once.
+after the grace period, SIGKILL, before the lease could pass to another member. This member then waits to lead again.
+Exits with the command's exit code, 128 plus the number of the signal that ended it, or 75 if the lead is lost with --once.
 
 Examples:
   democracy exec --source 10.0.0.7:12345 --peers ${PEERS} -- ./migrate.sh --all
   democracy exec --config member.yaml --interval 1s --timeout 10s --grace 3s -- node scheduler.js`,
   sidecar: `
-Endpoints: / (as the leader-elector sidecar), /leader, /elections, /elections/NAME/leader, /healthz, /readyz, /members, /state, /events, /sse, /metrics, and
-POST /resign, /cordon and /uncordon with --resign-token, and a page to watch at /ui/ with --ui.
+Endpoints: / (like the leader-elector sidecar), /leader, /elections, /elections/NAME/leader, /healthz, /readyz, /members, /state, /events, /sse, /metrics, and
+POST /resign, /cordon and /uncordon with --resign-token, and a status page at /ui/ with --ui.
 
 Examples:
   democracy sidecar --source 10.0.0.7:12345 --peers ${PEERS}
   democracy sidecar --election=jobs --id=pod-1 --http=0.0.0.0:4040 --ttl=10s --service=jobs`,
   status: `
-Ends with 0 when a leader is known, with 3 when none is, and with 69 when no member answers.
+Exits with 0 if a leader is known, 3 if none is, and 69 if no member answers.
 
 Examples:
   democracy status
@@ -55,8 +55,8 @@ Examples:
   cordon: cordonHelp("cordon"),
   uncordon: cordonHelp("uncordon"),
   manifests: `
-Prints a ServiceAccount, the least Role that will do, a headless Service, the workload, a PodDisruptionBudget and a
-NetworkPolicy, checked against Kubernetes' own schemas. From npm it needs the package kubernetes-models beside this one.
+Prints a ServiceAccount, a minimal Role, a headless Service, the workload, a PodDisruptionBudget and a
+NetworkPolicy, checked against Kubernetes' own schemas. With npm, also install the package kubernetes-models.
 
 Examples:
   democracy manifests --name app --image registry.example/app:1 --lease | kubectl apply -f -

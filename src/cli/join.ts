@@ -80,7 +80,7 @@ async function openDoor(address: HttpAddress): Promise<Door> {
       });
       answer = (request, client) => app.fetch(request, { client });
       complain(`serving http://${listening.address}`);
-      if (page !== undefined) complain(`a page to watch is at http://${listening.address}/ui/`);
+      if (page !== undefined) complain(`a status page is at http://${listening.address}/ui/`);
     },
     close(): Promise<void> {
       for (const end of endings) end();

@@ -36,7 +36,7 @@ const NAMESPACE: NameRule = { pattern: /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/u, longe
 const SUBDOMAIN: NameRule = {
   pattern: /^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$/u,
   longest: 253,
-  words: `${LETTERS}, with dots between`,
+  words: `${LETTERS}, optionally separated by dots`,
 };
 
 /** The largest cluster that the library supports. */
@@ -49,7 +49,7 @@ export async function printManifests(values: Values): Promise<number> {
   const { output, format = "yaml" } = values;
   if ((format === "kustomize") !== (output !== undefined)) {
     throw new UsageError(
-      "--format kustomize and --output go together: it is several files, and they are written into that folder",
+      "--format kustomize and --output go together: the files of the base are written to that folder",
     );
   }
   if (typeof output === "string") await writeKustomization(options, output);
@@ -127,8 +127,8 @@ function votersOf(given: unknown, replicas: number, workload: string): number | 
   throw new UsageError(
     `A Deployment could never start: of ${replicas} replicas ${
       voters ?? CHOSEN
-    } would vote, those of the lowest ordinals, and ` +
-      `its pods have none; take --workload statefulset, or --voters ${replicas}, so that all vote`,
+    } would vote, chosen by lowest ordinal, but ` +
+      `its pods have no ordinals; use --workload statefulset, or --voters ${replicas}, so that all vote`,
   );
 }
 
@@ -184,8 +184,8 @@ async function load(): Promise<typeof import("../manifests/mod.ts")> {
   } catch (error) {
     if (!isMissing(error)) throw error;
     throw new UsageError(
-      'Cannot write manifests without the npm package "kubernetes-models", which only this command needs and which does ' +
-        "not come with it, being four times as large: npm install kubernetes-models, or\n" +
+      'Cannot write manifests without the npm package "kubernetes-models". Only this command needs it, so it is ' +
+        "not installed by default. Run npm install kubernetes-models@4, or\n" +
         "  npx -p @polis/democracy -p kubernetes-models@4 democracy manifests ...",
       { cause: error },
     );

@@ -107,7 +107,7 @@ function readPace({ interval, timeout, ttl }: Values): Values {
 function readSecrets({ secret, secretFile }: Values): Values {
   if (secretFile === undefined) return secret === undefined ? {} : { secret };
   if (secret !== undefined) {
-    throw new UsageError("Cannot join with both secret and secretFile: put all secrets into the file, one a line");
+    throw new UsageError("Cannot join with both secret and secretFile: put all secrets into the file, one per line");
   }
   return { secret: secretsOfFile(String(secretFile)) };
 }
@@ -118,14 +118,14 @@ async function readPeers(values: Values, environment: Environment): Promise<Valu
   if (peers === undefined) return inPod;
   const [first, ...others] = Array.isArray(peers) ? peers : [peers];
   if (typeof first !== "string" || !first.startsWith("dns:")) return { ...inPod, peers };
-  if (others.length > 0) throw new UsageError('A name of all peers, "dns:...", must stand alone among the peers');
+  if (others.length > 0) throw new UsageError('A "dns:..." entry must be the only entry in "peers"');
   return { ...inPod, peers: await dnsDiscovery(first) };
 }
 
 async function dnsDiscovery(text: string): Promise<Discovery> {
   const [, host, digits] = /^dns:([^:]+)(?::(\d{1,5}))?$/u.exec(text) ?? [];
   if (host === undefined) {
-    throw new UsageError(`A name of all peers must be like dns:app.default.svc:12345, got ${JSON.stringify(text)}`);
+    throw new UsageError(`A "dns:..." entry must look like dns:app.default.svc:12345, got ${JSON.stringify(text)}`);
   }
   const { dnsPeers } = await import("../discovery/dns_peers.ts");
   return dnsPeers({ host, ...(digits === undefined ? {} : { port: Number(digits) }) });

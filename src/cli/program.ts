@@ -66,7 +66,7 @@ function build(environment: Environment, start: Start): Command {
   addManifests(program, environment, start);
   complete(program);
   program.commands.find((command) => command.name() === "complete")?.description(
-    "prints what a shell needs to complete",
+    "prints a shell completion script",
   )
     .showHelpAfterError('Try "democracy complete --help".').addHelpText("after", HELP.complete);
   return program;
@@ -78,8 +78,8 @@ function add(program: Command, name: Exclude<keyof typeof HELP, "program">, desc
 }
 
 function addJoining(program: Command, environment: Environment, start: Start): void {
-  const joins = add(program, "join", "takes part in an election, and prints what happens");
-  const sidecar = add(program, "sidecar", "takes part, and serves HTTP for other programs on this machine");
+  const joins = add(program, "join", "joins an election and prints its events");
+  const sidecar = add(program, "sidecar", "joins an election and serves HTTP for other programs on this machine");
   const settings = [...MEMBER_SETTINGS, ...SIDECAR_SETTINGS];
   for (const [command, serves] of [[joins, false], [sidecar, true]] as const) {
     for (const option of optionsOf(settings)) command.addOption(option);
@@ -94,8 +94,8 @@ function addJoining(program: Command, environment: Environment, start: Start): v
 }
 
 function addExec(program: Command, environment: Environment, start: Start): void {
-  const command = add(program, "exec", "runs a command while this member leads, and never otherwise")
-    .addArgument(new Argument("<command...>", "the command and its arguments; best after --"))
+  const command = add(program, "exec", "runs a command only while this member leads")
+    .addArgument(new Argument("<command...>", "the command and its arguments; put them after --"))
     .passThroughOptions();
   const settings = [...MEMBER_SETTINGS, ...EXEC_SETTINGS];
   for (const option of optionsOf(settings)) command.addOption(option);
@@ -145,7 +145,7 @@ function addCordon(program: Command, environment: Environment, start: Start): vo
 }
 
 function addManifests(program: Command, environment: Environment, start: Start): void {
-  const command = add(program, "manifests", "prints what an application with an election needs in Kubernetes");
+  const command = add(program, "manifests", "prints Kubernetes manifests for an application with an election");
   for (const option of optionsOf(MANIFEST_SETTINGS)) command.addOption(option);
   command.action((flags) =>
     start(async () => {

@@ -35,7 +35,7 @@ export function report(democracy: Democracy, format: Format, say: (line: string)
     },
     elected: ({ id, token }) => tell("elected", { id, token }, `this member leads with token ${token}`),
     resigned: ({ id, token, reason }) => {
-      tell("resigned", { id, token, reason }, `this member leads no longer: ${reason} (token ${token})`);
+      tell("resigned", { id, token, reason }, `this member no longer leads: ${reason} (token ${token})`);
     },
     error: (error) => tell("error", { message: error.message }, error.message),
   });

@@ -61,57 +61,67 @@ export const MEMBER_SETTINGS = [
   {
     name: "peers",
     value: "<list>",
-    help: "addresses of all members, host:port, with commas between; or dns:<host>:<port>, a name of all of them",
+    help: "comma-separated host:port of all members; or dns:<host>:<port>, one name for all of them",
     parse: parseList,
   },
   {
     name: "voters",
     value: "<list>",
-    help: "addresses of those that vote; default: all of up to 9 members, 7 of more",
+    help: "addresses of the voters; default: all members up to 9, otherwise 7",
     parse: parseList,
   },
-  { name: "advertise", value: "<address>", help: "address told to others when the source is a wildcard" },
+  {
+    name: "advertise",
+    value: "<address>",
+    help: "address that other members use; required if the source is a wildcard",
+  },
   { name: "id", value: "<name>", help: "name of this member; random unless set" },
-  { name: "weight", value: "<number>", help: "the heaviest is elected; random unless set", parse: parseNumber },
-  { name: "interval", value: "<duration>", help: "between heartbeats; default 200ms", parse: parseDuration },
+  { name: "weight", value: "<number>", help: "the highest weight wins; random unless set", parse: parseNumber },
+  { name: "interval", value: "<duration>", help: "time between heartbeats; default 200ms", parse: parseDuration },
   { name: "timeout", value: "<duration>", help: "length of a lease; default 1s", parse: parseDuration },
   { name: "quorum", value: "<quorum>", help: "majority (default), none, or a number", parse: parseQuorum },
-  { name: "clusterSize", value: "<number>", help: "number of voters; default: the peers", parse: parseNumber },
+  {
+    name: "clusterSize",
+    value: "<number>",
+    help: "number of voters; default: the number of members",
+    parse: parseNumber,
+  },
   { name: "check", value: "<command|url>", help: "lead only while this shell command or GET request succeeds" },
-  { name: "checkInterval", value: "<duration>", help: "between two checks; default 1s", parse: parseDuration },
-  { name: "checkTimeout", value: "<duration>", help: "a slower check fails; default 5s", parse: parseDuration },
+  { name: "checkInterval", value: "<duration>", help: "time between checks; default 1s", parse: parseDuration },
+  { name: "checkTimeout", value: "<duration>", help: "time limit of a check; default 5s", parse: parseDuration },
   { name: "cluster", value: "<name>", help: "name of the election; default democracy" },
-  { name: "election", value: "<name>", help: "the same, as the leader-elector sidecar has it" },
+  { name: "election", value: "<name>", help: "alias of --cluster, for compatibility with leader-elector" },
   {
     name: "secret",
     value: "<secret>",
-    help: "seals datagrams; several, for rotation, one a line. Others can see flags: prefer the variable or a file",
+    help:
+      "encrypts datagrams; to rotate, give one per line. Other users can see flags, so prefer the variable or a file",
     parse: parseSecrets,
   },
   {
     name: "secretFile",
     value: "<file>",
-    help: "file with the secret; several, for rotation, one a line. Changes apply without a restart",
+    help: "file with the secret; to rotate, give one per line. Changes apply without a restart",
   },
   { name: "metadata", value: "<json>", help: "JSON object that all members see; at most 512 bytes", parse: parseJson },
   { name: "eligible", value: "[boolean]", help: "false: votes, but never leads", parse: parseBoolean },
   {
     name: "preempt",
     value: "[duration]",
-    help: "hands the lead to a heavier member, once that was healthy for a timeout, or for so long",
+    help: "hands over to a member with a higher weight once it has been healthy for this long, or for one timeout",
     parse: parsePreempt,
   },
   {
     name: "quarantine",
     value: "<duration>",
-    help: "how long a member that started withholds its vote, or until-idle; default: the timeout",
+    help: "how long a member withholds its vote after it starts, or until-idle; default: the timeout",
     parse: parseQuarantine,
   },
   { name: "state", value: "<file>", help: "keeps votes and terms, so that a restart needs no quarantine" },
   {
     name: "stallTimeout",
     value: "<duration>",
-    help: "how long the program may hang before it gives the lead away; default 10s",
+    help: "how long the program may hang before it resigns; default 10s",
     parse: parseDuration,
   },
   { name: "channels", value: "<list>", help: "channels to subscribe to", parse: parseList },
@@ -124,7 +134,7 @@ export const MEMBER_SETTINGS = [
     parse: parseDuration,
   },
   { name: "isolation", value: "<where>", help: "where the election runs; default worker", choices: ["worker", "none"] },
-  { name: "service", value: "<name>", help: "in a pod: the headless Service to find the peers by; sets source and id" },
+  { name: "service", value: "<name>", help: "in a pod: the headless Service that lists the peers; sets source and id" },
   { name: "port", value: "<port>", help: "in a pod: the UDP port of every member; default 12345", parse: parseNumber },
   {
     name: "discovery",
@@ -132,7 +142,7 @@ export const MEMBER_SETTINGS = [
     help: "in a pod: EndpointSlices (default), Endpoints, or DNS, which needs no permission",
     choices: ["api", "endpoints", "dns"],
   },
-  { name: "lease", value: "<name>", help: "in a pod: the Lease by which the API server mints the tokens" },
+  { name: "lease", value: "<name>", help: "in a pod: the Lease on which the API server mints the tokens" },
 ] as const satisfies readonly Setting<Spoken | Indirect>[];
 
 /** Compile-time check that every option has a setting. */
@@ -143,19 +153,19 @@ export const SIDECAR_SETTINGS: readonly Setting[] = [
   {
     name: "format",
     value: "<format>",
-    help: "of what happens; default: text on a terminal, json in a pipe",
+    help: "output format; default: text on a terminal, json in a pipe",
     choices: ["text", "json"],
   },
   {
     name: "http",
     value: "<address>",
-    help: "where to serve; default 127.0.0.1:4040, :4040 for all interfaces",
+    help: "HTTP address to listen on; default 127.0.0.1:4040, :4040 for all interfaces",
     parse: parseAddress,
   },
   {
     name: "httpHosts",
     value: "<list>",
-    help: "host names that HTTP is asked by, beside IP addresses and localhost; .example for all below it, or *",
+    help: "allowed Host headers besides IP addresses and localhost; .example for its subdomains, or * for any",
     parse: parseList,
   },
   {
@@ -167,30 +177,40 @@ export const SIDECAR_SETTINGS: readonly Setting[] = [
   {
     name: "elections",
     value: "<list>",
-    help: "named elections to stand in, beside the default one; at /elections",
+    help: "named elections to join besides the default one; listed at /elections",
     parse: parseList,
   },
-  { name: "ui", value: "[boolean]", help: "serves a page to watch the election, at /ui/", parse: parseBoolean },
+  { name: "ui", value: "[boolean]", help: "serves a status page at /ui/", parse: parseBoolean },
   { name: "ttl", value: "<duration>", help: "sets timeout, and interval to a fifth of it", parse: parseDuration },
-  { name: "electionNamespace", value: "<name>", help: "understood for leader-elector's sake; means nothing here" },
+  { name: "electionNamespace", value: "<name>", help: "ignored; accepted for compatibility with leader-elector" },
   {
     name: "useClusterCredentials",
     value: "[boolean]",
-    help: "understood for leader-elector's sake; means nothing here",
+    help: "ignored; accepted for compatibility with leader-elector",
     parse: parseBoolean,
   },
 ];
 
 /** Settings of `democracy exec`. */
 export const EXEC_SETTINGS: readonly Setting[] = [
-  { name: "grace", value: "<duration>", help: "between SIGTERM and SIGKILL on loss of the lead", parse: parseDuration },
-  { name: "once", value: "[boolean]", help: "end with 75 when the lead is lost", parse: parseBoolean },
+  {
+    name: "grace",
+    value: "<duration>",
+    help: "time between SIGTERM and SIGKILL when the lead is lost",
+    parse: parseDuration,
+  },
+  { name: "once", value: "[boolean]", help: "exit with 75 when the lead is lost", parse: parseBoolean },
 ];
 
 /** Settings of `democracy status`. */
 export const STATUS_SETTINGS: readonly Setting[] = [
-  { name: "http", value: "<address>", help: "where the member serves; the same as the argument", parse: parseAddress },
-  { name: "json", value: "[boolean]", help: "prints what the member answers", parse: parseBoolean },
+  {
+    name: "http",
+    value: "<address>",
+    help: "the member's HTTP address; the same as the argument",
+    parse: parseAddress,
+  },
+  { name: "json", value: "[boolean]", help: "prints the member's response as JSON", parse: parseBoolean },
 ];
 
 /** How a member is cordoned. */
@@ -201,24 +221,24 @@ export const CORDON_SETTINGS: readonly Setting[] = [
 
 /** Settings of `democracy manifests`. */
 export const MANIFEST_SETTINGS: readonly Setting[] = [
-  { name: "name", value: "<name>", help: "of every object; required" },
-  { name: "image", value: "<image>", help: "of the application; required" },
+  { name: "name", value: "<name>", help: "name of every object; required" },
+  { name: "image", value: "<image>", help: "image of the application; required" },
   {
     name: "sidecar",
     value: "<image>",
-    help: "of a sidecar that takes part in the election, where the application itself does not",
+    help: "image of a sidecar that joins the election on behalf of the application",
   },
-  { name: "namespace", value: "<name>", help: "of every object; default: left to whoever applies them" },
-  { name: "replicas", value: "<number>", help: "how many pods there are; default 3", parse: parseNumber },
+  { name: "namespace", value: "<name>", help: "namespace of every object; default: chosen when you apply them" },
+  { name: "replicas", value: "<number>", help: "number of pods; default 3", parse: parseNumber },
   {
     name: "voters",
     value: "<number>",
-    help: "how many of them vote; default: all of up to 9, 7 of more",
+    help: "number of pods that vote; default: all up to 9, otherwise 7",
     parse: parseNumber,
   },
-  { name: "interval", value: "<duration>", help: "between heartbeats; default 200ms", parse: parseDuration },
+  { name: "interval", value: "<duration>", help: "time between heartbeats; default 200ms", parse: parseDuration },
   { name: "timeout", value: "<duration>", help: "length of a lease; default 1s", parse: parseDuration },
-  { name: "port", value: "<port>", help: "UDP, of the election; default 12345", parse: parseNumber },
+  { name: "port", value: "<port>", help: "UDP port of the election; default 12345", parse: parseNumber },
   { name: "workload", value: "<kind>", help: "default statefulset", choices: ["statefulset", "deployment"] },
   {
     name: "discovery",
@@ -229,25 +249,25 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
   {
     name: "lease",
     value: "[name]",
-    help: "lets the API server mint the tokens, on a Lease of this name; without one, of the application's",
+    help: "lets the API server mint the tokens, on a Lease of this name; the name defaults to --name",
     parse: parseLease,
   },
   {
     name: "secretName",
     value: "<name>",
-    help: 'of a Secret that is there already, and whose key "secret" seals the datagrams; several, one a line',
+    help: 'existing Secret whose key "secret" encrypts the datagrams; to rotate, give one per line',
   },
   {
     name: "probePort",
     value: "<port>",
-    help: "TCP, answers probes, whoever leads; default 4040",
+    help: "TCP port on which every pod answers probes; default 4040",
     parse: parseNumber,
   },
-  { name: "probePath", value: "<path>", help: "answers with 200 while the process is well; default /healthz" },
+  { name: "probePath", value: "<path>", help: "path that returns 200 while the process is healthy; default /healthz" },
   {
     name: "readyPath",
     value: "<path>",
-    help: "answers with 200 while the member has joined and may vote; default /readyz",
+    help: "path that returns 200 while the member has joined and may vote; default /readyz",
   },
   {
     name: "format",
@@ -294,7 +314,7 @@ export function flagOf(name: string): string {
 
 /** Converts settings to Commander options. */
 export function optionsOf(settings: readonly Setting[]): Option[] {
-  const config = new Option("--config <file>", `YAML or JSON file with any of these (env DEMOCRACY_CONFIG)`);
+  const config = new Option("--config <file>", `YAML or JSON file with any of these options (env DEMOCRACY_CONFIG)`);
   return [
     config,
     ...settings.map(({ name, value, help, choices, parse }) => {
@@ -322,7 +342,7 @@ export function misspeltVariables(environment: Environment): readonly string[] {
   return others.flatMap((name) => {
     const parts = known.map((each) => each.slice("DEMOCRACY_".length));
     const meant = closestTo(name.slice("DEMOCRACY_".length), parts);
-    return meant === undefined ? [] : [`${name} is no setting; did you mean DEMOCRACY_${meant}?`];
+    return meant === undefined ? [] : [`${name} is not a setting; did you mean DEMOCRACY_${meant}?`];
   });
 }
 

@@ -31,7 +31,7 @@ function voting(quorum: SidecarState["quorum"] | undefined): string[] {
   const absent = voters.filter(({ state }) => state !== "votes").map(({ source, state, since, until, reason }) => {
     const facts = [
       reason === null ? state : `${state}: ${reason}`,
-      until === null ? `since ${since ?? "its start: it was never heard"}` : `until ${until} at most`,
+      until === null ? `since ${since ?? "startup (never heard from)"}` : `until ${until} at the latest`,
     ];
     return `- ${source}  ${facts.join(", ")}`;
   });
@@ -63,7 +63,7 @@ function named(elections: SidecarState["elections"] | undefined): string[] {
 function describe({ id, cluster, source, leading, token, remaining, leader, members, quorum }: SidecarState): string[] {
   const own = leading ? `leads with token ${token}, ${remaining} ms of its lease are left` : "does not lead";
   const lead = leader === null
-    ? "nobody is known to lead"
+    ? "no known leader"
     : `${leader.id} at ${leader.source} leads, token ${leader.token}, known since ${leader.since}`;
   const widest = (pick: (member: typeof members[number]) => string): number =>
     Math.max(...members.map((member) => pick(member).length));

@@ -41,7 +41,7 @@ export function parseBoolean(value: unknown, label: string): boolean {
 /** Parses a string. In a file it may need quotes. */
 export function parseText(value: unknown, label: string): string {
   if (typeof value === "string") return value;
-  throw wrong(label, "text, in quotes where it looks like something else", value);
+  throw wrong(label, "text, in quotes if it looks like another type", value);
 }
 
 /** Parses an address. In a file, a bare port is a number. */
@@ -58,7 +58,7 @@ export function parseList(value: unknown, label: string): string[] {
 /** Parses a secret. Error messages never include the value. */
 export function parseSecret(value: unknown, label: string): string {
   if (typeof value === "string") return value;
-  throw new UsageError(`${label} must be text, in quotes where it looks like something else`);
+  throw new UsageError(`${label} must be text, in quotes if it looks like another type`);
 }
 
 /** Parses secrets, one per line or as a list from a file. A secret may contain any character except a newline. */

@@ -96,7 +96,7 @@ class DnsPeers implements Discovery {
   constructor(options: DnsPeersOptions) {
     for (const name of Object.keys(options)) {
       if (!DNS_OPTIONS.includes(name)) {
-        throw new TypeError(`Unknown option ${describe(name)}; known are ${DNS_OPTIONS.join(", ")}`);
+        throw new TypeError(`Unknown option ${describe(name)}; expected one of ${DNS_OPTIONS.join(", ")}`);
       }
     }
     const { host, port, refresh = DNS_REFRESH, resolver = systemNames } = options;

@@ -92,7 +92,7 @@ async function* until(
 function readUpdate(update: DiscoveryUpdate, options: FollowOptions): Voters | undefined {
   const { logger } = options;
   const refuse = (why: string): undefined => {
-    logger.error(`Ignoring an update of the discovery: ${why}`);
+    logger.error(`Ignoring an update from discovery: ${why}`);
     return undefined;
   };
   const { peers, clusterSize = options.clusterSize } = update;
@@ -122,7 +122,7 @@ function readAddresses(values: readonly unknown[], what: string, logger: Logger)
     const address = typeof value === "string" ? canonicalAddress(value) : undefined;
     if (address !== undefined) addresses.add(address);
     else {logger.error(
-        `Ignoring a ${what} of the discovery: it must be an IP address and a port, got ${describe(value)}`,
+        `Ignoring a ${what} from discovery: it must be an IP address and a port, got ${describe(value)}`,
       );}
   }
   return [...addresses];

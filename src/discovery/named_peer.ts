@@ -70,7 +70,7 @@ export class NamedPeer {
     if (isSelf && !this.#toldOfSelf) {
       this.#toldOfSelf = true;
       logger.info(
-        `Peer "${this.entry}" is this member, ${source}: its name stands for ${hosts.join(", ")}, of this machine`,
+        `Peer "${this.entry}" is this member, ${source}: its name resolves to ${hosts.join(", ")} on this machine`,
       );
     }
     return isSelf;
@@ -86,7 +86,7 @@ export class NamedPeer {
     this.review(now, surroundings);
     if (!this.hasChoice || this.#warnedOfMany) return;
     this.#warnedOfMany = true;
-    logger.warn(`Peer "${this.entry}" has ${found.length} IP addresses, but is one member: taking ${this.#found}`);
+    logger.warn(`Peer "${this.entry}" has ${found.length} IP addresses, but is one member: using ${this.#found}`);
   }
 
   /**

@@ -139,7 +139,7 @@ export class StaticPeers implements Discovery {
       name.failures++;
       if (name.failures > 1) return;
       const rest = name.found === undefined ? "is not known yet" : `is kept at ${name.found}`;
-      surroundings.logger.warn(`Cannot resolve peer "${entry}": it ${rest}, and is looked up again`, error);
+      surroundings.logger.warn(`Cannot resolve peer "${entry}": it ${rest}, and will be looked up again`, error);
     }
   }
 

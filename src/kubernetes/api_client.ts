@@ -83,7 +83,7 @@ export class ApiClient {
       const { statusCode: status = 0 } = response;
       if (status < 200 || status > 299) throw errorOfAnswer(status, text, response.headers["retry-after"]);
       const body = parseObject(text);
-      if (body === undefined) throw new Error(`The API server answered ${describe(text)}, which is no JSON object`);
+      if (body === undefined) throw new Error(`The API server answered ${describe(text)}, which is not a JSON object`);
       return body;
     } catch (error) {
       throw limit.signal.aborted ? limit.signal.reason : error;
@@ -109,7 +109,7 @@ export class ApiClient {
       }
       for await (const line of linesOf(response, API_LIMITS.lineBytes, () => limit.extend(silence))) {
         const event = parseObject(line);
-        if (event === undefined) throw new Error(`The API server sent ${describe(line)}, which is no event`);
+        if (event === undefined) throw new Error(`The API server sent ${describe(line)}, which is not an event`);
         yield event;
       }
     } catch (error) {
@@ -185,7 +185,7 @@ function serverOf(given: string | undefined, variables: Environment): URL {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = "443" } = variables;
   if (!host) {
     throw new TypeError(
-      "Cannot find the API server: KUBERNETES_SERVICE_HOST is not set, so this is no pod of Kubernetes; " +
+      "Cannot find the API server: KUBERNETES_SERVICE_HOST is not set, so this is not a Kubernetes pod; " +
         'set "server" and "serviceAccount", or find the peers by DNS',
     );
   }
@@ -232,7 +232,7 @@ function limited(outer: AbortSignal, ms: number): Limit {
       clearTimeout(timer);
       callOff();
       // Close the connection if the response was not fully read.
-      controller.abort(new Error("The request is over"));
+      controller.abort(new Error("The request has ended"));
     },
   };
 }

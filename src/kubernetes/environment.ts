@@ -99,7 +99,7 @@ export function ordinalOf(name: string): number | undefined {
 export function checkName(label: string, value: unknown): string {
   if (typeof value !== "string" || value.length > 253 || !/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/u.test(value)) {
     throw new TypeError(
-      `"${label}" must be a name of Kubernetes, lower-case letters, digits, "-" and ".", got ${describe(value)}`,
+      `"${label}" must be a Kubernetes name of lower-case letters, digits, "-" and ".", got ${describe(value)}`,
     );
   }
   return value;

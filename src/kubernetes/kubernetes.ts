@@ -167,7 +167,7 @@ const ANY = 1;
 export function kubernetes(options: KubernetesOptions = {}): KubernetesMember {
   for (const name of Object.keys(options)) {
     if (!KUBERNETES_OPTIONS.includes(name)) {
-      throw new TypeError(`Unknown option ${describe(name)}; known are ${KUBERNETES_OPTIONS.join(", ")}`);
+      throw new TypeError(`Unknown option ${describe(name)}; expected one of ${KUBERNETES_OPTIONS.join(", ")}`);
     }
   }
   const variables = options.environment ?? environment();
@@ -209,12 +209,14 @@ function readService(options: KubernetesOptions, variables: Environment): string
 function readSecret(variables: Environment): string | readonly (string | null)[] | undefined {
   const { DEMOCRACY_SECRET: text, DEMOCRACY_SECRET_FILE: path } = variables;
   if (text && path) {
-    throw new TypeError("Cannot join: of DEMOCRACY_SECRET and DEMOCRACY_SECRET_FILE only one may be set");
+    throw new TypeError("Cannot join: only one of DEMOCRACY_SECRET and DEMOCRACY_SECRET_FILE may be set");
   }
   if (!text && !path) return undefined;
   const secrets = path ? secretsOfFile(path) : secretsIn(text ?? "");
   const [first, ...others] = secrets;
-  if (first === undefined) throw new TypeError("Cannot join: DEMOCRACY_SECRET must have a secret, one a line");
+  if (first === undefined) {
+    throw new TypeError("Cannot join: DEMOCRACY_SECRET must contain at least one secret, one per line");
+  }
   return others.length === 0 && first !== null ? first : secrets;
 }
 
@@ -284,9 +286,9 @@ function readClusterSize(options: KubernetesOptions, variables: Environment): nu
   const tells = (discovery ?? (variables["DEMOCRACY_DISCOVERY"] || "api")) !== "dns";
   if (given !== undefined || (tells && typeof quorum !== "number")) return undefined;
   throw new TypeError(
-    'Cannot join: "clusterSize", or CLUSTER_SIZE, must be set to the number of replicas, because the pods that are there right ' +
-      "now are no measure of a majority: cut off from the others, each part would count itself, find itself complete and " +
-      'elect a leader of its own; or set "quorum" to "none", which allows just that',
+    'Cannot join: "clusterSize", or CLUSTER_SIZE, must be set to the number of replicas, because counting ' +
+      "the visible pods is unsafe: each side of a partition would consider itself complete and " +
+      'elect a leader of its own; or set "quorum" to "none", which allows that',
   );
 }
 
@@ -310,8 +312,8 @@ function readVoters(
   if (ordinalOf(pod.name) === undefined) {
     const all = replicas === undefined ? "leave it out" : `set "voters", or DEMOCRACY_VOTERS, to ${replicas}`;
     throw new TypeError(
-      `Cannot join: ${replicas === undefined ? "" : `of ${replicas} replicas `}${given ?? CHOSEN} vote, those of the ` +
-        `lowest ordinals, and pod "${pod.name}" has none; run them as a StatefulSet, or ${all}, so that all vote`,
+      `Cannot join: ${replicas === undefined ? "" : `of ${replicas} replicas `}${given ?? CHOSEN} vote, chosen by ` +
+        `lowest ordinal, but pod "${pod.name}" has no ordinal; run them as a StatefulSet, or ${all}, so that all vote`,
     );
   }
   return given ?? CHOSEN;

@@ -93,7 +93,7 @@ class LeaseFencing implements Fencing {
   constructor(options: KubernetesLeaseOptions) {
     for (const name of Object.keys(options)) {
       if (!LEASE_OPTIONS.includes(name)) {
-        throw new TypeError(`Unknown option ${describe(name)}; known are ${LEASE_OPTIONS.join(", ")}`);
+        throw new TypeError(`Unknown option ${describe(name)}; expected one of ${LEASE_OPTIONS.join(", ")}`);
       }
     }
     this.#name = checkName("name", options.name);
@@ -213,7 +213,7 @@ function explain(error: unknown, name: string): unknown {
   return new PermissionError(
     `Cannot mint a token: the API server forbids it (${error.message}); bind the pods' service account to a Role with the ` +
       `rule { apiGroups: ["coordination.k8s.io"], resources: ["leases"], resourceNames: ["${name}"], verbs: ["get", "update"] }, ` +
-      `and make the Lease "${name}", as "democracy manifests" does, or allow "create" of leases, too`,
+      `and create the Lease "${name}", as "democracy manifests" does, or also allow "create" on leases`,
     { cause: error },
   );
 }

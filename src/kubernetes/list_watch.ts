@@ -94,19 +94,21 @@ function waitAfter(error: unknown, options: ListWatchOptions, state: State, back
   if (problem instanceof DiscoveryError && state.objects === undefined) throw problem;
   options.onStale?.(true);
   if (hasStatus(error, 410)) {
-    logger.debug(`The API server has forgotten where the watch of ${what} was: listing again`);
+    logger.debug(`The watch of ${what} has expired: listing again`);
     state.version = undefined;
     return backoff.failures === 0 ? backoff.next() / 10 : backoff.next();
   }
   if (hasStatus(error, 400)) state.version = undefined;
-  if (backoff.failures === 0) logger.warn(`Cannot follow ${what}: keeping what is known, and trying again`, problem);
+  if (backoff.failures === 0) {
+    logger.warn(`Cannot follow ${what}: keeping the last known state, and trying again`, problem);
+  }
   return backoff.next(hasStatus(error, 429, 503) ? Math.min(error.retryAfter, API_LIMITS.longestRetryAfter) : 0);
 }
 
 function refusal(error: ApiError, { what, remedy }: ListWatchOptions): DiscoveryError {
   const why = error.status === 403
     ? `the API server forbids it (${error.message}); ${remedy}`
-    : `this API server does not know them (${error.message}); clusters before 1.21 need endpointsPeers`;
+    : `this API server does not support them (${error.message}); clusters before 1.21 need endpointsPeers`;
   return new DiscoveryError(`Cannot follow ${what}: ${why}`, { cause: error });
 }
 

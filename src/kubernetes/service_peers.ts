@@ -135,7 +135,7 @@ class ServicePeers implements Discovery {
   constructor(options: ServicePeersOptions, kind: Kind) {
     for (const name of Object.keys(options)) {
       if (!SERVICE_OPTIONS.includes(name)) {
-        throw new TypeError(`Unknown option ${describe(name)}; known are ${SERVICE_OPTIONS.join(", ")}`);
+        throw new TypeError(`Unknown option ${describe(name)}; expected one of ${SERVICE_OPTIONS.join(", ")}`);
       }
     }
     checkName("service", options.service);
@@ -164,7 +164,7 @@ class ServicePeers implements Discovery {
       const found = this.#kind.read(objects.values(), this.#rules);
       const peers = choose(found, context, what);
       if (peers.length === 0 && before !== undefined && before !== "") {
-        logger.warn(`The ${what} name nobody, though this pod runs: keeping the peers known so far`);
+        logger.warn(`The ${what} list no pods, although this pod is running: keeping the peers known so far`);
         continue;
       }
       const { voters } = this.#options;
@@ -202,7 +202,7 @@ function votersOf(peers: readonly string[], { names }: Found, count: number): re
     const ordinal = name === undefined ? undefined : ordinalOf(name);
     if (ordinal === undefined) {
       throw new DiscoveryError(
-        `Cannot tell the voters: "voters" needs the pods of a StatefulSet, whose names end in an ordinal, got ${
+        `Cannot determine the voters: "voters" needs the pods of a StatefulSet, whose names end in an ordinal, got ${
           describe(name)
         } at ${peer}`,
       );
@@ -215,7 +215,7 @@ function votersOf(peers: readonly string[], { names }: Found, count: number): re
 function choose(found: Found, { source, logger }: DiscoveryContext, what: string): readonly string[] {
   const [own, other] = source.startsWith("[") ? ["ipv6", "ipv4"] as const : ["ipv4", "ipv6"] as const;
   if (found[own].size === 0 && found[other].size > 0) {
-    logger.warn(`The ${what} have addresses of ${other} only, and the own address is ${source}`);
+    logger.warn(`The ${what} have addresses of ${other} only, but this member's address is ${source}`);
   }
   return [...found[own]].sort();
 }

@@ -22,8 +22,8 @@ export class SizedByService implements Discovery {
     for await (const update of this.#peers.watch(context)) {
       if (update.clusterSize === undefined && !told) {
         context.logger.error(
-          `Nobody can be elected: neither CLUSTER_SIZE nor the label "${CLUSTER_SIZE}" of Service "${this.#service}" tells how ` +
-            "many replicas there are to be, and the pods that are there right now are no measure of a majority",
+          `Nobody can be elected: neither CLUSTER_SIZE nor the label "${CLUSTER_SIZE}" of Service "${this.#service}" gives the ` +
+            "number of replicas, and counting the visible pods is unsafe",
         );
       }
       told = update.clusterSize === undefined;

@@ -71,17 +71,17 @@ const NAMED = 10;
 /** Explains why no leader is elected. `now` is in Unix ms. */
 export function reasonOf(tally: Tally, now: number): string {
   const { needed, size, voters, isQuorum, candidates } = tally;
-  if (needed === null || size === null) return "Nobody can be elected: the discovery has not told yet who votes";
+  if (needed === null || size === null) return "Nobody can be elected: discovery has not reported the voters yet";
   if (!isQuorum) return unreachableText(tally, needed, size, now);
   const voting = voters.filter(({ state }) => state === "votes").length;
   if (voting < needed) {
-    const waiting = list(voters, "quarantined", ({ until }) => `for ${secondsOf((until ?? now) - now)} more at most`);
+    const waiting = list(voters, "quarantined", ({ until }) => `for up to ${secondsOf((until ?? now) - now)} more`);
     return `Nobody can be elected yet: ${voting} of ${size} voters ${voting === 1 ? "votes" : "vote"}, ${needed} ${
       needed === 1 ? "is" : "are"
-    } needed; in quarantine after their start: ${waiting}`;
+    } needed; in quarantine after starting: ${waiting}`;
   }
   if (candidates === 0) {
-    return 'Nobody stands: each member that is here is set not to be "eligible", has just resigned, hangs, or is closing';
+    return 'There is no candidate: every reachable member is not "eligible", has just resigned, is stalled, or is closing';
   }
   return "An election is under way";
 }
@@ -100,7 +100,7 @@ function unreachableText({ reachable, voters }: Tally, needed: number, size: num
   return `Nobody can be elected: ${reachable} of ${size} voters ${answers}, ${needed} are needed; ${
     missing.join("; ")
   }. ` +
-    'Look whether they run, have the same "cluster" and "secret", list this member, and get UDP from here and back';
+    'Check that they are running, have the same "cluster" and "secret", and list this member, and that UDP passes both ways';
 }
 
 function list(voters: readonly VoterInfo[], state: VoterInfo["state"], detail: (voter: VoterInfo) => string): string {

@@ -116,7 +116,7 @@ export class Seat {
   /** A status message while the member is elected but waiting for its token, otherwise undefined. */
   get minting(): string | undefined {
     const term = this.#minting?.term;
-    return term === undefined ? undefined : `This member is elected, and waits for the token of its term ${term}`;
+    return term === undefined ? undefined : `This member was elected and is waiting for the token for term ${term}`;
   }
 
   /** Resigns if the member leads. */

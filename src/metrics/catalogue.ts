@@ -95,7 +95,7 @@ export const NUMBERS: readonly NumberMetric[] = [
     name: "democracy.token",
     kind: "gauge",
     unit: "{token}",
-    description: "Fencing token of the leader that this member knows; absent while it knows none",
+    description: "Fencing token of the leader known to this member; absent if no leader is known",
     read({ democracy }): NumberPoint[] {
       const leader = democracy.leader();
       return leader === null ? [] : alone(leader.token);
@@ -128,7 +128,7 @@ export const NUMBERS: readonly NumberMetric[] = [
     name: "democracy.election.leading",
     kind: "gauge",
     unit: "{leader}",
-    description: "1 while this member leads that named election, else 0; for the first 100 by name that it knows of",
+    description: "1 while this member leads that named election, else 0; covers the first 100 known elections by name",
     read: ({ democracy }) =>
       Object.entries(democracy.elections()).sort(([left], [right]) => left < right ? -1 : 1).slice(0, MOST_ELECTIONS)
         .map(([name, leader]) => ({
@@ -140,7 +140,7 @@ export const NUMBERS: readonly NumberMetric[] = [
     name: "democracy.members",
     kind: "sum",
     unit: "{member}",
-    description: "Members that are alive as this member knows, self included, by state",
+    description: "Live members known to this member, including itself, by state",
     read({ democracy }): NumberPoint[] {
       const nodes = Object.values(democracy.nodes());
       return (["leader", "citizen"] as const).map((state) => ({
@@ -160,7 +160,7 @@ export const NUMBERS: readonly NumberMetric[] = [
     name: "democracy.network.packets",
     kind: "counter",
     unit: "{packet}",
-    description: "Datagrams sent and received, also those that were ignored",
+    description: "Datagrams sent and received, including ignored ones",
     read({ democracy }): NumberPoint[] {
       const { sent, received } = democracy.stats();
       return byDirection(sent, received);
@@ -191,7 +191,7 @@ export const DURATIONS: readonly DurationsMetric[] = [
     name: "democracy.tick.lateness",
     kind: "histogram",
     unit: "s",
-    description: "How late timers fired, in the thread of the election and in the application's",
+    description: "How late timers fired, on the election thread and the application thread",
     read({ democracy }): DurationsPoint[] {
       const { workerLateness, mainLateness } = democracy.stats();
       return [

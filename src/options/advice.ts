@@ -16,8 +16,8 @@ export function adviceOn({ secrets = [] }: { readonly secrets?: Secrets }): read
   const advice: string[] = [];
   if (secrets.some((secret) => secret !== null && encoder.encode(secret).length < BOUNDS.wiseSecretBytes)) {
     advice.push(
-      `"secret" has fewer than ${BOUNDS.wiseSecretBytes} bytes: whoever reads one datagram can guess it at leisure; take a ` +
-        'random one, as "openssl rand -base64 32" makes it',
+      `"secret" has fewer than ${BOUNDS.wiseSecretBytes} bytes: anyone who captures a datagram can guess it offline; generate a ` +
+        'random one with "openssl rand -base64 32"',
     );
   }
   if (secrets.includes(null)) {

@@ -52,7 +52,7 @@ export function checkBoolean(name: string, value: unknown): boolean {
 export function checkText(name: string, value: unknown, maxBytes: number): string {
   if (typeof value !== "string") throw wrongType(name, "a string", value);
   if (value === "") throw new TypeError(`Cannot join: "${name}" must not be empty`);
-  if (/\p{Surrogate}/u.test(value)) throw wrongType(name, "well-formed text, without half characters", value);
+  if (/\p{Surrogate}/u.test(value)) throw wrongType(name, "well-formed text, without lone surrogates", value);
   if (!isPrintable(value)) throw wrongType(name, "text without control and format characters", value);
   const { length } = encoder.encode(value);
   if (length > maxBytes) {
@@ -76,7 +76,7 @@ export function checkKnown(options: object, known: readonly string[]): void {
   for (const name of Object.keys(options)) {
     if (known.includes(name)) continue;
     const closest = closestTo(name, known);
-    const hint = closest === undefined ? `known are ${known.join(", ")}` : `did you mean "${closest}"?`;
+    const hint = closest === undefined ? `expected one of ${known.join(", ")}` : `did you mean "${closest}"?`;
     throw new TypeError(`Cannot join: unknown option ${describe(name)}; ${hint}`);
   }
 }

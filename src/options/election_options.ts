@@ -59,7 +59,7 @@ export function checkElectionName(name: unknown): string {
   if (typeof name !== "string") throw new TypeError(`The name of an election must be a string, got ${describe(name)}`);
   if (name === "" || !isPrintable(name)) {
     throw new TypeError(
-      `The name of an election must not be empty, nor have control or format characters, got ${describe(name)}`,
+      `The name of an election must not be empty or contain control or format characters, got ${describe(name)}`,
     );
   }
   const { length } = encoder.encode(name);

@@ -56,7 +56,7 @@ function withAdvertise(source: Address, options: AddressOptions): OwnAddresses {
     if (isWildcard(source)) {
       throw new TypeError(
         `Cannot join: "advertise" must be set to the address that others reach this member at, because "source" ` +
-          `(${formatAddress(source)}) is every address of the machine and none that a peer could send to`,
+          `(${formatAddress(source)}) is a wildcard, which peers cannot send to`,
       );
     }
     return { source, advertise: source };
@@ -79,7 +79,7 @@ function parseIp(value: unknown, label: string): Address {
     throw wrongType(label, "an IP address and a port, not a host name, because one socket has one address", value);
   }
   if (!isWildcard(address) && !isUnicast(address)) {
-    throw wrongType(label, "the address of one machine, not of a group", value);
+    throw wrongType(label, "the address of one machine, not a multicast or broadcast address", value);
   }
   return address;
 }
@@ -123,8 +123,8 @@ export function readElectorate(options: ElectorateOptions, own: OwnAddresses): E
   if (!isList(peers)) {
     if (given === undefined && quorum !== "none") {
       throw new TypeError(
-        'Cannot join: "clusterSize" or "voters" must be set when "peers" is a discovery, because whoever is found right ' +
-          "now is no measure of a majority: in a partition each side would find itself complete and elect a leader; or " +
+        'Cannot join: "clusterSize" or "voters" must be set when "peers" is a discovery, because counting the visible ' +
+          "members is unsafe: each side of a partition would consider itself complete and elect a leader; or " +
           `set "quorum" to "none"`,
       );
     }
@@ -134,7 +134,7 @@ export function readElectorate(options: ElectorateOptions, own: OwnAddresses): E
   // With quorum "none" a member needs only its own vote.
   if (given === undefined && most > ALL_VOTE && quorum !== "none") return withChosenVoters(peers, quorum, own);
   if (given !== undefined && given < least) {
-    throw outOfRange("clusterSize", `at least ${least}, as many as "peers" and self are`, given);
+    throw outOfRange("clusterSize", `at least ${least}, counting "peers" and this member`, given);
   }
   const clusterSize = checkQuorum(quorum, given ?? most);
   // A user who sets `clusterSize` manages it manually, so the automatic voter rules must not apply.
@@ -162,7 +162,7 @@ function withVoters(peers: Discovery | readonly Address[], value: unknown, { giv
   const voters = [...new Set(addresses.map(formatAddress))];
   if (voters.length === 0) throw outOfRange("voters", "at least one address, or nobody could ever be elected", []);
   if (given !== undefined && given < voters.length) {
-    throw outOfRange("clusterSize", `at least ${voters.length}, as many as "voters" are`, given);
+    throw outOfRange("clusterSize", `at least ${voters.length}, the number of "voters"`, given);
   }
   const clusterSize = checkQuorum(quorum, given ?? voters.length);
   const found = isList(peers) ? new StaticPeers(peers.map(formatAddress)) : peers;
@@ -180,7 +180,7 @@ function withChosenVoters(
   if (named !== undefined) {
     const isSelfPerhaps = countVoters(peers, advertise).least <= ALL_VOTE;
     throw new TypeError(
-      `Cannot join: "voters" must be set, because of more than ${ALL_VOTE} members only ${CHOSEN} vote by default, those ` +
+      `Cannot join: "voters" must be set, because with more than ${ALL_VOTE} members only ${CHOSEN} vote by default, those ` +
         `with the first IP addresses, and "peers" has host names, got ${JSON.stringify(formatAddress(named))}` +
         (isSelfPerhaps ? `; or, if one of the names is this member's own, set "clusterSize" to ${ALL_VOTE}` : ""),
     );
@@ -231,7 +231,7 @@ function checkQuorum(quorum: "majority" | "none" | number, clusterSize: number):
     throw outOfRange(
       "quorum",
       `more than half of "clusterSize" (${clusterSize}), or two sides of a partition could each elect a leader; if ` +
-        'that is what you want, "none" says so',
+        'that is what you want, use "none"',
       quorum,
     );
   }

@@ -78,7 +78,7 @@ export function readDurations(given: { readonly [Name in DurationOption]?: unkno
   if (timeout < minIntervalsPerTimeout * interval) {
     throw outOfRange(
       "timeout",
-      `at least ${minIntervalsPerTimeout} times "interval" (${interval}), so that a lost datagram costs nothing`,
+      `at least ${minIntervalsPerTimeout} times "interval" (${interval}), so that a lease survives a lost datagram`,
       timeout,
     );
   }
@@ -97,7 +97,7 @@ function readQuarantine(value: unknown, timeout: number): number | "until-idle" 
   if (quarantine < timeout) {
     throw outOfRange(
       "quarantine",
-      `at least "timeout" (${timeout}), for as long as a forgotten promise may last`,
+      `at least "timeout" (${timeout}), to outlast any vote cast before a restart`,
       value,
     );
   }
@@ -212,7 +212,7 @@ export function readSignal(value: unknown): AbortSignal | undefined {
 /** Reads `signals`. */
 export function readSignals(value: unknown): readonly NodeJS.Signals[] {
   if (value === undefined) return [];
-  if (!Array.isArray(value)) throw wrongType("signals", "an array of names of signals", value);
+  if (!Array.isArray(value)) throw wrongType("signals", "an array of signal names", value);
   const names = Array.from(value, (name: unknown, index) => {
     if (!isSignal(name)) throw wrongType(`signals[${index}]`, "a signal that can be caught, like SIGTERM", name);
     return name;
@@ -234,7 +234,7 @@ export function readLogger(value: unknown): Logger {
 /** Reads `fencing`. */
 export function readFencing(fencing: unknown): Fencing | undefined {
   if (fencing === undefined || isFencing(fencing)) return fencing;
-  throw wrongType("fencing", "an object with a method mint", fencing);
+  throw wrongType("fencing", "an object with a mint method", fencing);
 }
 
 function isFencing(value: unknown): value is Fencing {

@@ -43,6 +43,6 @@ export function secretsOfFile(path: string): (string | null)[] {
     throw new TypeError(`Cannot read the secret file ${path}: ${code}`, { cause: error });
   }
   const secrets = secretsIn(text);
-  if (secrets.length === 0) throw new TypeError(`The secret file ${path} has no secret: it must have one a line`);
+  if (secrets.length === 0) throw new TypeError(`The secret file ${path} has no secret: it must contain one per line`);
   return secrets;
 }

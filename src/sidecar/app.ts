@@ -62,7 +62,7 @@ export function createApp(sidecar: Sidecar, options: AppOptions = {}): SidecarAp
   app.get("/elections", () => json(sidecar.elections()));
   app.all("/elections/:name/leader", ({ req }) => leaderOf(sidecar.election(req.param("name"))));
   app.all("/elections/:name/resign", ({ req }) => resignFrom(sidecar, req, options.resignToken));
-  app.get("/healthz", () => check(sidecar.alive, "the election's loop does not move"));
+  app.get("/healthz", () => check(sidecar.alive, "the election loop is stalled"));
   app.get("/readyz", () => check(sidecar.ready && sidecar.alive, sidecar.unready));
   app.get("/members", () => json(sidecar.state().members));
   app.get("/state", () => json(sidecar.state()));
@@ -87,7 +87,7 @@ function leaderOf({ leading, token, leader }: Omit<SidecarElection, "name">): Re
 
 function resignFrom(sidecar: Sidecar, req: HonoRequest, token: string | undefined): Promise<Response> | Response {
   const election = sidecar.standing(req.param("name") ?? "");
-  if (election === undefined) return json({ error: "This member does not stand in that election" }, 404);
+  if (election === undefined) return json({ error: "This member is not a candidate in that election" }, 404);
   return resign(election, req, token);
 }
 
@@ -127,10 +127,10 @@ function authorize(action: string, req: HonoRequest, token: string | undefined):
   if (token === undefined) {
     return json({ error: `${action} is off: start the sidecar with "--resign-token", or DEMOCRACY_RESIGN_TOKEN` }, 403);
   }
-  if (req.method !== "POST") return json({ error: `${action} takes a POST` }, 405, { allow: "POST" });
+  if (req.method !== "POST") return json({ error: `${action} requires a POST` }, 405, { allow: "POST" });
   const given = /^Bearer +(\S+) *$/iu.exec(req.header("authorization") ?? "")?.[1];
   if (given !== undefined && isSame(given, token)) return undefined;
-  return json({ error: `${action} takes the right bearer token` }, 401, { "www-authenticate": "Bearer" });
+  return json({ error: `${action} requires a valid bearer token` }, 401, { "www-authenticate": "Bearer" });
 }
 
 /** Compares in constant time, even if the lengths differ. */
@@ -141,7 +141,7 @@ function isSame(one: string, other: string): boolean {
 
 function notFrom(): Response {
   return text(
-    "Not by this name: set --http-hosts, or DEMOCRACY_HTTP_HOSTS, to the host names that this is asked by\n",
+    "Host not allowed: add this host name to --http-hosts or DEMOCRACY_HTTP_HOSTS\n",
     "text/plain; charset=utf-8",
     403,
   );

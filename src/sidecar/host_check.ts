@@ -26,7 +26,7 @@ export function readHostNames(names: readonly string[]): readonly string[] {
     const lower = name.toLowerCase();
     if (lower.length <= 253 && NAME.test(lower)) return lower;
     throw new TypeError(
-      `The host names of HTTP must be like "app.example", ".example" for all below it, or "*", got ${describe(name)}`,
+      `An HTTP host name must look like "app.example", ".example" for its subdomains, or "*", got ${describe(name)}`,
     );
   });
 }

@@ -73,7 +73,7 @@ async function close(server: ReturnType<typeof createAdaptorServer>): Promise<vo
 
 function explain(error: Error, address: HttpAddress): Error {
   const reason = "code" in error && error.code === "EADDRINUSE"
-    ? 'something else listens there; choose another with "--http"'
+    ? 'the address is in use; choose another with "--http"'
     : error.message;
   return new Error(`Cannot serve HTTP on ${formatHttpAddress(address)}: ${reason}`, { cause: error });
 }

@@ -127,8 +127,10 @@ export class Sidecar {
 
   /** Explains why the member is not ready. */
   get unready(): string {
-    if (this.#ending) return "the member ends, and votes as long as the others need its vote";
-    return this.#joined ? "the member does not vote yet, or no quorum counts it in" : "the member has not joined";
+    if (this.#ending) return "the member is shutting down, and keeps voting while the others need its vote";
+    return this.#joined
+      ? "the member does not vote yet, or no quorum has acknowledged it"
+      : "the member has not joined";
   }
 
   /** Marks the member as shutting down. */

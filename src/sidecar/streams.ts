@@ -141,7 +141,7 @@ class Reader {
   /** Ends the connection with an error. A normal close would wait for the reader, possibly forever. */
   drop(): void {
     this.#gone();
-    const error = new Error(`A reader of events took nothing for ${Math.round(this.idle() / 1000)} s`);
+    const error = new Error(`An event stream client read nothing for ${Math.round(this.idle() / 1000)} s`);
     // The server logs stream errors. Drop the stack to keep that to one line.
     error.stack = String(error);
     this.#controller?.error(error);

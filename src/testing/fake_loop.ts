@@ -174,7 +174,7 @@ export class FakeLoop {
     const member = id === this.#self.id ? this.#self : this.#peers.get(id);
     if (member === undefined) return "no such peer was added";
     if (!member.eligible) return "it is not eligible";
-    if (member === this.#self && !this.#views.has(election)) return `it does not stand in ${describe(election)}`;
+    if (member === this.#self && !this.#views.has(election)) return `it is not a candidate in ${describe(election)}`;
     return undefined;
   }
 

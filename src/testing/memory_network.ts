@@ -121,7 +121,7 @@ export class MemoryNetwork {
     for (const list of ["peers", "voters"] as const) {
       if (Array.isArray(options[list])) { for (const entry of options[list]) checkIp(list, entry); }
     }
-    if (this.#members.has(address)) throw new AddressInUseError(`Cannot bind ${address}: a member runs there`);
+    if (this.#members.has(address)) throw new AddressInUseError(`Cannot bind ${address}: another member is using it`);
     const filled: Options = { id: address, weight: this.#clock.jitter(), broadcast: false, logger: NO_LOG, ...options };
     const member = new Democracy(onPlatform(filled, { clock: this.#clock, start: () => this.#start(address) }));
     this.#members.set(address, member);
@@ -151,7 +151,9 @@ export class MemoryNetwork {
     const within = checkRange("within", options.within ?? 60_000, 0, LONGEST_SPAN);
     const seen = await this.#clock.run(within, () => {
       const result = look();
-      if (result instanceof Promise) throw new TypeError('Cannot wait: "look" must be synchronous, got a promise');
+      if (result instanceof Promise) {
+        throw new TypeError("Cannot wait: the condition must be synchronous, got a promise");
+      }
       return result;
     });
     if (seen) return seen;
@@ -213,7 +215,7 @@ export class MemoryNetwork {
     this.#optionsOf(member);
     await turn();
     if (this.#members.get(member.source) !== member) return;
-    this.#switchboard.fail(member.source, new Error("The test crashed this member"));
+    this.#switchboard.fail(member.source, new Error("The test crashed this member, so its whileLeading() rejects"));
     await turn();
   }
 

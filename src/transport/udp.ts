@@ -209,7 +209,7 @@ function explain(error: unknown, source: string): Error {
   }
   if (code === "EADDRINUSE") {
     return new AddressInUseError(
-      `Cannot bind ${source}: another socket has it; stop that process or give "source" another port`,
+      `Cannot bind ${source}: the address is in use; stop the process that uses it or give "source" another port`,
       options,
     );
   }
@@ -222,7 +222,7 @@ function explain(error: unknown, source: string): Error {
   }
   if (code === "EACCES" || code === "EPERM") {
     return new PermissionError(
-      `Cannot bind ${source}: the system does not permit it; ports below 1024 need a privilege, take a higher one`,
+      `Cannot bind ${source}: the system does not permit it; ports below 1024 need privileges, so use a higher one`,
       options,
     );
   }

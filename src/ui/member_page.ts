@@ -62,7 +62,7 @@ export class MemberPage {
     this.#stopListening = onEach(democracy, {
       added: ({ id }) => this.#note(id, "is heard", "plain"),
       updated: () => this.#look(),
-      removed: ({ id }) => this.#note(id, "is not heard any more", "bad"),
+      removed: ({ id }) => this.#note(id, "is no longer reachable", "bad"),
       leader: (leader) => this.#change(leader),
       elected: ({ id, token }) => this.#note(id, `was elected, token ${token}`, "good"),
       resigned: ({ id, reason }) => this.#note(id, `resigned: ${reason}`, "bad"),

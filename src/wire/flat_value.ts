@@ -58,11 +58,11 @@ export function faultOf(flat: unknown): string | undefined {
 }
 
 const MALFORMED = "is malformed";
-const TOO_DEEP = `must not be nested that deeply: ${LIMITS.messageDepth} levels are the most`;
+const TOO_DEEP = `must not be nested that deeply: the limit is ${LIMITS.messageDepth} levels`;
 const TOO_MANY =
-  `must not hold more than ${LIMITS.messageNodes} values, holes included, and shared ones counted wherever they stand`;
+  `must not hold more than ${LIMITS.messageNodes} values, holes included, and shared ones counted each time they appear`;
 const TOO_LONG =
-  `must not be longer than ${LIMITS.messageText} characters when what is shared is written out each time`;
+  `must not be longer than ${LIMITS.messageText} characters with shared values counted each time they appear`;
 const TOO_MANY_KEYS = `must not hold more than ${LIMITS.messageKeys} entries of Maps and Sets`;
 const TOO_MANY_DIGITS = `must not hold a BigInt of more than ${LIMITS.messageDigits} digits`;
 

@@ -91,7 +91,9 @@ export class Sealer {
 
   /** Returns the next sequence number. Throws a RangeError after 2^48 datagrams. */
   nextSequence(): number {
-    if (this.#sequence > MAX_SEQUENCE) throw new RangeError("Cannot seal: a boot may seal 2^48 datagrams, and did");
+    if (this.#sequence > MAX_SEQUENCE) {
+      throw new RangeError("Cannot seal: this run has reached the limit of 2^48 datagrams");
+    }
     return this.#sequence++;
   }
 

@@ -113,7 +113,7 @@ function whyNot(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const culprit = "value" in error ? error.value : undefined;
   const kind = typeof culprit === "object" && culprit !== null ? defaultStringifyOperations.tagOf(culprit) : "";
-  return UNSENT.test(kind) ? `a ${kind} is not sent, but its text could be` : error.message;
+  return UNSENT.test(kind) ? `a ${kind} cannot be sent; convert it to a string` : error.message;
 }
 
 function escape(half: string): string {

@@ -13,7 +13,7 @@
  */
 export function workerEntry(): string {
   const { url }: { readonly url?: string } = import.meta;
-  if (url === undefined) throw new Error("CommonJS does not know where it is");
+  if (url === undefined) throw new Error("the module URL is not available in CommonJS");
   return new URL(`./main${url.slice(url.lastIndexOf("."))}`, url).href;
 }
 

@@ -11,15 +11,14 @@ import type { DropReason } from "../stats/counters.ts";
 /** Drop reasons that usually indicate a misconfiguration rather than an attack, each with what to check. */
 export const HINTS = {
   "duplicate-id": 'another member has the same "id", which must be unique',
-  "other-cluster": 'it belongs to another "cluster"',
+  "other-cluster": 'it belongs to a different "cluster"',
   "bad-seal":
-    'another member has another "secret", or a larger "maxPacketSize", for which this one cuts its datagrams off',
+    'another member has a different "secret", or a larger "maxPacketSize", so this member truncates its datagrams',
   unsealed: 'another member has no "secret"',
   sealed: 'another member has a "secret", and this one has none',
-  impostor: "a process names an address, or goes by a boot, that is another member's",
-  elsewhere:
-    "a process that is in no list names another address than the one it writes from; it can join only if it is " +
-    'reached at the address it names: give that as "advertise"',
+  impostor: "a process claims the address or boot id of another member",
+  elsewhere: "an unlisted process advertises an address other than the one it sends from; it can join only if it is " +
+    'reachable at the advertised address, so check its "advertise"',
 } as const satisfies Partial<Record<DropReason, string>>;
 
 /** A reason with a hint. */
@@ -58,10 +57,12 @@ export function hintOf(reason: Suspicious, clues: Clues): string {
   if (one !== undefined && other !== undefined) {
     const isSelf = other.source === clues.self.source;
     const whose = isSelf ? `this member, at ${other.source}` : `the member at ${other.source}`;
-    return `the member at ${one.source} has the "id" ${JSON.stringify(one.id)}, and so has ${whose}; it must be unique`;
+    return `the member at ${one.source} has the "id" ${
+      JSON.stringify(one.id)
+    }, and so does ${whose}; it must be unique`;
   }
   if (reason === "other-cluster" && clues.cluster !== undefined) {
-    return `the process at ${clues.source} is of the "cluster" ${JSON.stringify(clues.cluster)}`;
+    return `the process at ${clues.source} belongs to the "cluster" ${JSON.stringify(clues.cluster)}`;
   }
   return clues.source === undefined ? hint : `${hint}; the last datagram of that kind came from ${clues.source}`;
 }

@@ -235,7 +235,7 @@ function explain(error: Error, url: string | undefined, given: boolean): Error {
     );
   }
   const remedy = given
-    ? `"workerUrl" must lead to a module that is 'import "@polis/democracy/worker";', in a form that this runtime can load`
-    : `where a bundler has left it behind, ${REMEDY}`;
-  return new WorkerError(`Cannot run ${name}: ${message}; ${remedy}; or take isolation: "none"`, { cause: error });
+    ? `"workerUrl" must point to a module that contains 'import "@polis/democracy/worker";', in a form that this runtime can load`
+    : `if a bundler left it out, ${REMEDY}`;
+  return new WorkerError(`Cannot run ${name}: ${message}; ${remedy}; or use isolation: "none"`, { cause: error });
 }

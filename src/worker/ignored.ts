@@ -8,14 +8,14 @@ import type { DropReason } from "../stats/counters.ts";
 
 /** Drop reasons that make a voter unusable. Each text completes the sentence "it is ignored: ...". */
 const REASONS: Readonly<Partial<Record<DropReason, string>>> = {
-  "bad-version": "it speaks another version of the protocol",
-  "other-cluster": 'it has another "cluster"',
+  "bad-version": "it speaks a different protocol version",
+  "other-cluster": 'it has a different "cluster"',
   "unsealed": 'it has no "secret"',
   "sealed": 'it has a "secret", and this member has none',
-  "bad-seal": 'it has another "secret"',
-  "foreign": "it is of another cluster of the same name",
+  "bad-seal": 'it has a different "secret"',
+  "foreign": "it belongs to another cluster with the same name",
   "duplicate-id": 'another member has the same "id"',
-  "impostor": "it names the address of another member, or goes by its boot",
+  "impostor": "it claims the address or boot id of another member",
 };
 
 /** A problem with one voter. */

@@ -29,37 +29,37 @@ export function mismatchText({ what, member, value }: Mismatch, { cluster, timeo
         "one of the two clocks is wrong";
     case "longer-timeout":
       return `${other} has a "timeout" of ${value} ms, which is longer than this member's ${timeout} ms, and gets only leases of the shorter one: ` +
-        "give all members the same";
+        "give all members the same value";
     case "shorter-timeout":
-      return `${other} has a "timeout" of ${value} ms, which is shorter than this member's ${timeout} ms, and grants no longer lease: ` +
-        "give all members the same";
+      return `${other} has a "timeout" of ${value} ms, which is shorter than this member's ${timeout} ms, and limits leases to that length: ` +
+        "give all members the same value";
     case "unlisted":
-      return `${other} takes itself for a voter, and is none in the lists of this member: its votes do not count here; ` +
+      return `${other} considers itself a voter, but this member does not list it as one: its votes do not count here; ` +
         "give all members the same lists";
     case "own-unlisted":
-      return `${other} does not take this member for a voter: its vote does not count there; give all members the same lists`;
+      return `${other} does not list this member as a voter: its vote does not count there; give all members the same lists`;
     case "other-voters":
       return `${other} has a list of voters that differs from this member's by ${
         votersOf(value)
       }, and gets no new vote: ` +
         "add or remove one voter at a time";
     case "too-many-elections":
-      return `${other} remembers votes of this member in ${value} elections, and in no more: it cannot lead in others; use fewer elections`;
+      return `${other} has reached its limit of ${value} elections for this member, which cannot lead any more of them; use fewer elections`;
     case "foreign":
-      return `${other} belongs to another cluster, which is called ${JSON.stringify(cluster)}, too, and shares ${
+      return `${other} belongs to another cluster, which is also called ${JSON.stringify(cluster)}, and shares ${
         votersOf(value)
       } ` +
-        'with this member: it is ignored; give each cluster its own "cluster", and better a "secret", or the same lists if it is one';
+        'with this member: it is ignored; give each cluster its own "cluster" and preferably a "secret", or use the same lists if they are one cluster';
   }
 }
 
 /** Explanations of why another process ignores this member, by reason. `cluster` is this member's cluster. */
 const NOTICES: Readonly<Record<NoticeReason, (notice: Notice, cluster: string) => string>> = {
   "other-cluster": (notice, cluster) =>
-    `its "cluster" is ${JSON.stringify(notice.cluster)}, and that of this member ${JSON.stringify(cluster)}`,
+    `its "cluster" is ${JSON.stringify(notice.cluster)}, but this member's is ${JSON.stringify(cluster)}`,
   "unsealed": () => 'it has a "secret", and this member has none',
   "sealed": () => 'it has no "secret", and this member has one',
-  "bad-seal": () => 'it has another "secret", or a smaller "maxPacketSize", than this member',
+  "bad-seal": () => 'it has a different "secret", or a smaller "maxPacketSize", than this member',
 };
 
 /** Formats a warning that another process ignores this member. `source` is the `ip:port` that sent the notice. */

@@ -54,7 +54,7 @@ function spawnWebWorker<Sent, Received>(
     event.preventDefault();
     fail(new Error(event.message, { cause: event.error }));
   };
-  worker.onmessageerror = (): void => fail(new Error("A message of the worker cannot be read"));
+  worker.onmessageerror = (): void => fail(new Error("A message from the worker cannot be read"));
   return {
     post: (message, transfer = []) => worker.postMessage(message, [...transfer]),
     receive(handler): void {
@@ -108,7 +108,7 @@ function spawnNodeThread<Sent, Received>(
 export function parentPort<Sent, Received>(): Port<Sent, Received> {
   if (isDeno) return webParent();
   const parent = threads.parentPort;
-  if (parent === null) throw new Error("This module is the entry of a worker, and was imported elsewhere");
+  if (parent === null) throw new Error("This module is a worker entry point, but was imported outside a worker");
   return {
     post: (message, transfer: readonly NodeTransferable[] = []) => parent.postMessage(message, [...transfer]),
     receive: (handler) => void parent.on("message", handler),
@@ -118,7 +118,7 @@ export function parentPort<Sent, Received>(): Port<Sent, Received> {
 function webParent<Sent, Received>(): Port<Sent, Received> {
   const scope: unknown = globalThis;
   if (!isWorkerScope<Received>(scope)) {
-    throw new Error("This module is the entry of a worker, and was imported elsewhere");
+    throw new Error("This module is a worker entry point, but was imported outside a worker");
   }
   return {
     post: (message, transfer = []) => scope.postMessage(message, [...transfer]),

@@ -43,7 +43,7 @@ export class Warnings {
   dropped(reason: DropReason, source: string | undefined, clues: () => Clues, now: number): void {
     this.#ignored.dropped(reason, source, now);
     if (!isSuspicious(reason) || !this.#outages.isNews(`${reason} ${source ?? ""}`, now)) return;
-    this.#say(`Datagrams of others are ignored (${reason}): ${hintOf(reason, clues())}`);
+    this.#say(`Ignoring incoming datagrams (${reason}): ${hintOf(reason, clues())}`);
   }
 
   /** Warns of a mismatch between two members. */
@@ -74,6 +74,6 @@ export class Warnings {
   /** Warns that peers reported this member as dead or departed. */
   refuted(left: boolean, now: number): void {
     if (!this.#outages.isNews("refuted", now)) return;
-    this.#say(`Others said that this member ${left ? "has left" : "is dead"}; it has contradicted`);
+    this.#say(`Peers reported that this member ${left ? "has left" : "is dead"}; it has refuted the report`);
   }
 }

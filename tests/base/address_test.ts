@@ -42,7 +42,7 @@ Deno.test("an address has one canonical form, after RFC 5952", () => {
 
 const SHAPE = "must be an address like 10.0.0.7:12345 or [fd00::7]:12345";
 const IPV4 = "must have an IPv4 address of four numbers from 0 to 255 without leading zeros";
-const ONE = "must be one address, and of several each a string of its own";
+const ONE = "must be one address (use a separate string for each)";
 const BRACKETS = "must have brackets around an IPv6 address, like [fd00::7]:12345";
 const HOST = "must have an IP address or a host name before its port";
 const IN_BRACKETS = "must have an IPv6 address in its brackets";

@@ -29,7 +29,7 @@ Deno.test("usage errors exit with 2, and suggest a fix", async () => {
     [["join", ...ALONE, "--interval", "400"], '"timeout" must be at least 3 times "interval" (400)'],
     [["join", ...ALONE, "--format", "xml"], "Allowed choices are text, json."],
     [["join", ...ALONE, "--config", "/none/such"], "Cannot read the configuration /none/such"],
-    [["sidecar", ...ALONE, "--http", "nowhere"], 'must be like "127.0.0.1:4040", got "nowhere"'],
+    [["sidecar", ...ALONE, "--http", "nowhere"], 'must look like "127.0.0.1:4040", got "nowhere"'],
     [["manifests", "--name", "App"], "--name must be a letter and then"],
     [["complete", "tcsh"], "Allowed choices are zsh, bash, fish, powershell."],
     [["exec", ...ALONE], "missing required argument 'command'"],
@@ -149,7 +149,7 @@ Deno.test("an address in use is reported once, with exit code 1", async () => {
     const http = /serving http:\/\/(\S+)/u.exec(first.stderr)?.[1] ?? "";
     const served = await runCli(["sidecar", ...ALONE, "--http", http]);
     assertEquals([served.code, served.stdout], [1, ""], "nobody was elected");
-    assertStringIncludes(served.stderr, `Cannot serve HTTP on ${http}: something else listens there`);
+    assertStringIncludes(served.stderr, `Cannot serve HTTP on ${http}: the address is in use`);
     first.signal("SIGTERM");
     await first.ended;
   } finally {

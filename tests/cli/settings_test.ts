@@ -71,10 +71,10 @@ Deno.test("an invalid file is reported with its name and the problem", async () 
   const types: readonly (readonly [string, string])[] = [
     ["ui: 1", "ui in CONFIG must be true or false, got 1"],
     ["ttl: [1]", "ttl in CONFIG must be a duration"],
-    ["id: 5", "id in CONFIG must be text, in quotes where it looks like something else, got 5"],
+    ["id: 5", "id in CONFIG must be text, in quotes if it looks like another type, got 5"],
     ["peers: [a:1, 5]", "peers in CONFIG must be text"],
     ["format: xml", 'format in CONFIG must be one of text, json, got "xml"'],
-    ["resignToken: 12345", "resignToken in CONFIG must be text, in quotes where it looks like something else"],
+    ["resignToken: 12345", "resignToken in CONFIG must be text, in quotes if it looks like another type"],
   ];
   for (const [content, message] of types) {
     await withFile(content, async (config) => {
@@ -152,8 +152,8 @@ Deno.test("the flag and the variable follow from the name", () => {
 
 Deno.test("a misspelled variable is reported, and unrelated ones are ignored", () => {
   assertEquals(misspeltVariables({ DEMOCRACY_INTERVALL: "5", DEMOCRACY_PEER: "", DEMOCRACY_INTERVAL: "5" }), [
-    "DEMOCRACY_INTERVALL is no setting; did you mean DEMOCRACY_INTERVAL?",
-    "DEMOCRACY_PEER is no setting; did you mean DEMOCRACY_PEERS?",
+    "DEMOCRACY_INTERVALL is not a setting; did you mean DEMOCRACY_INTERVAL?",
+    "DEMOCRACY_PEER is not a setting; did you mean DEMOCRACY_PEERS?",
   ]);
   const others = ["DEMOCRACY_TOKEN", "DEMOCRACY_SERVICE_HOST", "DEMOCRACY_PORT_12345_UDP_ADDR", "OTHER_INTERVALL"];
   assertEquals(misspeltVariables(Object.fromEntries(others.map((name) => [name, "1"]))), []);

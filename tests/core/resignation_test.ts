@@ -52,7 +52,7 @@ Deno.test("the reason why a member cannot take the lead is reported", () => {
   const cluster = village({ eligible: false });
   const obstacles = (id: string): string => obstacleTo(cluster.state(1), id) ?? "none";
   assertEquals(obstacles("m1"), "it is this member itself");
-  assertEquals(obstacles("m9"), "no member of that id is alive");
+  assertEquals(obstacles("m9"), "no member with that id is alive");
   assertEquals(obstacles("m3"), "it is not eligible");
   cluster.crash(2);
   cluster.start(2);

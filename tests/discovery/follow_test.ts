@@ -67,15 +67,15 @@ Deno.test("invalid input is logged and skipped", async () => {
   assertEquals(voters, [{ addresses: ["10.0.0.8:1"], clusterSize: 3 }]);
   const size = '"clusterSize" must be a whole number from 1 to 1025';
   assertEquals(errors, [
-    'Ignoring an update of the discovery: "peers" must be an array, got "10.0.0.8:1"',
-    'Ignoring a peer of the discovery: it must be an IP address and a port, got "web-1:1"',
-    "Ignoring a peer of the discovery: it must be an IP address and a port, got 5",
-    "Ignoring a peer of the discovery: it must be an IP address and a port, got null",
-    'Ignoring a peer of the discovery: it must be an IP address and a port, got "10.0.0.9:0"',
-    `Ignoring an update of the discovery: ${size}, got 0`,
-    `Ignoring an update of the discovery: ${size}, got Infinity`,
-    `Ignoring an update of the discovery: ${size}, got "3"`,
-    "Ignoring an update of the discovery: it must have at most 1024 peers, got 1025",
+    'Ignoring an update from discovery: "peers" must be an array, got "10.0.0.8:1"',
+    'Ignoring a peer from discovery: it must be an IP address and a port, got "web-1:1"',
+    "Ignoring a peer from discovery: it must be an IP address and a port, got 5",
+    "Ignoring a peer from discovery: it must be an IP address and a port, got null",
+    'Ignoring a peer from discovery: it must be an IP address and a port, got "10.0.0.9:0"',
+    `Ignoring an update from discovery: ${size}, got 0`,
+    `Ignoring an update from discovery: ${size}, got Infinity`,
+    `Ignoring an update from discovery: ${size}, got "3"`,
+    "Ignoring an update from discovery: it must have at most 1024 peers, got 1025",
   ]);
 });
 
@@ -104,11 +104,11 @@ Deno.test("an update with invalid voters is logged and skipped", async () => {
   ));
   assertEquals(voters, [{ addresses: peers, voters: peers, clusterSize: 3 }]);
   assertEquals(errors, [
-    'Ignoring an update of the discovery: "voters" must be an array, got "10.0.0.8:1"',
-    'Ignoring an update of the discovery: "voters" must be an array, got null',
-    'Ignoring an update of the discovery: "voters" must be among "peers", got "10.0.0.9:1"',
-    'Ignoring a voter of the discovery: it must be an IP address and a port, got "web-1:1"',
-    "Ignoring a voter of the discovery: it must be an IP address and a port, got 5",
+    'Ignoring an update from discovery: "voters" must be an array, got "10.0.0.8:1"',
+    'Ignoring an update from discovery: "voters" must be an array, got null',
+    'Ignoring an update from discovery: "voters" must be among "peers", got "10.0.0.9:1"',
+    'Ignoring a voter from discovery: it must be an IP address and a port, got "web-1:1"',
+    "Ignoring a voter from discovery: it must be an IP address and a port, got 5",
   ]);
 });
 

@@ -105,7 +105,7 @@ Deno.test("a name that does not resolve yet is tried again, logged once, and fou
   const next = watched.next();
   await names.askedOften(6);
   assertEquals(watched.log.warnings(), [
-    'warn Cannot resolve peer "web-2:1": it is not known yet, and is looked up again',
+    'warn Cannot resolve peer "web-2:1": it is not known yet, and will be looked up again',
   ]);
   names.records.set("web-2", ["10.0.0.9"]);
   assertEquals(await next, { peers: ["10.0.0.8:1", "10.0.0.9:1"], clusterSize: 3 });
@@ -132,7 +132,7 @@ Deno.test("an address that was found is kept while the name does not resolve", a
   const next = watched.next();
   await names.askedOften(names.asked.length + 4);
   assertEquals(watched.log.warnings(), [
-    'warn Cannot resolve peer "web-1:1": it is kept at 10.0.0.8:1, and is looked up again',
+    'warn Cannot resolve peer "web-1:1": it is kept at 10.0.0.8:1, and will be looked up again',
   ]);
   names.records.set("web-1", []);
   await names.askedOften(names.asked.length + 3);
@@ -170,7 +170,7 @@ Deno.test("one of several addresses is chosen, and kept while the name resolves 
   await watched.next();
   assertEquals((await watched.next())?.peers, ["10.0.0.9:1"]);
   assertEquals(watched.log.warnings(), [
-    'warn Peer "web:1" has 2 IP addresses, but is one member: taking 10.0.0.9:1',
+    'warn Peer "web:1" has 2 IP addresses, but is one member: using 10.0.0.9:1',
   ]);
   const next = watched.next();
   names.records.set("web", ["10.0.0.8", "10.0.0.9"]);

@@ -92,7 +92,11 @@ Deno.test("a lead is handed to a named member only if it stands in that election
     let leader: Democracy | undefined;
     await until("somebody leads", () => (leader = leadersOf(members.slice(0, 2), "jobs")[0]) !== undefined);
     await sleep(2 * QUICK.timeout);
-    await assertRejects(() => leader!.election("jobs").resign({ to: "m2" }), Error, "does not stand there");
+    await assertRejects(
+      () => leader!.election("jobs").resign({ to: "m2" }),
+      Error,
+      "is not a candidate in that election",
+    );
     assert(leader!.election("jobs").isLeader(), "it goes on");
     const other = members.find((member) => member !== leader && member.id !== "m2");
     await leader!.election("jobs").resign({ to: other!.id });

@@ -142,7 +142,7 @@ Deno.test("a leader refutes a departure forged with the secret, and reports it",
       .bind();
     try {
       const { boot } = await insider.join(sourceOf(leader));
-      const isContradicted = (): boolean => warnings.some((text) => text.includes("has contradicted"));
+      const isContradicted = (): boolean => warnings.some((text) => text.includes("has refuted the report"));
       const tell = async (member: Democracy): Promise<void> => {
         const { cookie } = await insider.join(sourceOf(member));
         await until("it is taken in", () => Object.hasOwn(member.nodes(), "insider"));
@@ -178,8 +178,8 @@ Deno.test("a mismatched cluster, secret or timeout is reported on both sides, wi
       /"strangers [^"]* a"/,
     ]],
     ["secret", [{ secret: "the one secret, 16" }, { secret: "another secret, 16" }], [
-      /another "secret"/,
-      /another "secret"/,
+      /a different "secret"/,
+      /a different "secret"/,
     ]],
     ["no secret", [{ secret: "the one secret, 16" }, {}], [/no "secret"|has none/, /a "secret"/]],
     ["timeout", [{ timeout: 2000 }, {}], [/"timeout" of 1000 ms/, /"timeout" of 2000 ms/]],

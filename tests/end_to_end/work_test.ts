@@ -61,7 +61,7 @@ Deno.test("the lead goes to the named member, and stays if that member cannot le
     await assertRejects(
       () => leader.resign({ to: "nobody" }),
       HandOverError,
-      '"nobody": no member of that id is alive',
+      '"nobody": no member with that id is alive',
     );
     const wrong: unknown = 5;
     await assertRejects(() => leader.resign({ to: wrong as string }), TypeError, "got 5");

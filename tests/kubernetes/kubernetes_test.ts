@@ -56,7 +56,7 @@ Deno.test("kubernetes reads one secret or several, from a variable or a file", a
     const both = { ...ENVIRONMENT, DEMOCRACY_SECRET: "hunter2", DEMOCRACY_SECRET_FILE: path };
     assertEquals(
       fails({ environment: both }),
-      "Cannot join: of DEMOCRACY_SECRET and DEMOCRACY_SECRET_FILE only one may be set",
+      "Cannot join: only one of DEMOCRACY_SECRET and DEMOCRACY_SECRET_FILE may be set",
     );
     await Deno.writeTextFile(path, " \n");
     const empty = { ...ENVIRONMENT, DEMOCRACY_SECRET_FILE: path };
@@ -83,7 +83,7 @@ Deno.test("kubernetes requires the cluster size, and explains why a live count i
   const message = fails({ environment: { ...ENVIRONMENT, CLUSTER_SIZE: "", DEMOCRACY_DISCOVERY: "dns" } });
   assertMatch(
     message,
-    /"clusterSize", or CLUSTER_SIZE, must be set.*each part would count itself.*elect a leader of its own/,
+    /"clusterSize", or CLUSTER_SIZE, must be set.*each side of a partition.*elect a leader of its own/,
   );
   assertMatch(
     fails({ environment: { ...ENVIRONMENT, CLUSTER_SIZE: "three" } }),
@@ -156,7 +156,7 @@ Deno.test("kubernetes says what is wrong", () => {
   );
   assertMatch(fails({ environment: { ...ENVIRONMENT, POD_IP: "host" } }), /POD_IP must be an IP address, got "host"/);
   const outside = assertThrows(() => kubernetes({ environment: ENVIRONMENT }), TypeError);
-  assertMatch(outside.message, /KUBERNETES_SERVICE_HOST is not set, so this is no pod/);
+  assertMatch(outside.message, /KUBERNETES_SERVICE_HOST is not set, so this is not a Kubernetes pod/);
 });
 
 Deno.test("podIdentity names the missing field, with the YAML that adds it", () => {

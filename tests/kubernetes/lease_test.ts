@@ -150,7 +150,10 @@ Deno.test("kubernetesLease says which permission is missing, and forgives a serv
 
 Deno.test("kubernetesLease refuses wrong options early", () => {
   const server = "https://127.0.0.1:1";
-  assertMatch(assertThrows(() => kubernetesLease({ name: "App", server }), TypeError).message, /"name" must be a name/);
+  assertMatch(
+    assertThrows(() => kubernetesLease({ name: "App", server }), TypeError).message,
+    /"name" must be a Kubernetes name/,
+  );
   assertMatch(
     assertThrows(() => kubernetesLease({ name: "app", server, patience: 5 }), RangeError).message,
     /"patience" must be from 100 to 3600000 ms, got 5/,

@@ -98,7 +98,7 @@ Deno.test("kubernetesPeers keeps the peers while the API server fails, and says 
   await seen.until(() => seen.stale.at(-1) === false);
   assertEquals(seen.stale[0], true, "what was said last may be out of date");
   assertEquals(seen.messages("warn").length, 1);
-  assertMatch(seen.messages("warn")[0] ?? "", /keeping what is known, and trying again/);
+  assertMatch(seen.messages("warn")[0] ?? "", /keeping the last known state, and trying again/);
   assertEquals(seen.error, undefined);
 });
 
@@ -158,7 +158,9 @@ Deno.test("kubernetesPeers takes addresses of its own family, and keeps them whe
   assertEquals(await six.update(0), ["[fd00::1]:7"]);
   await watched(api, 2);
   api.delete(`${SLICES}/app-x`);
-  await four.until(() => four.messages("warn").some((message) => /names? nobody, though this pod runs/.test(message)));
+  await four.until(() =>
+    four.messages("warn").some((message) => /list no pods, although this pod is running/.test(message))
+  );
   assertEquals(four.updates.length, 1);
 });
 
@@ -181,8 +183,8 @@ Deno.test("endpointsPeers follows the Endpoints object of the Service", async ()
 Deno.test("kubernetesPeers refuses wrong options early", () => {
   const fine = { service: "app", port: 7, server: "https://127.0.0.1:1" };
   const wrong: readonly [object, typeof TypeError | typeof RangeError, RegExp][] = [
-    [{ service: "../secrets" }, TypeError, /"service" must be a name of Kubernetes.*got "\.\.\/secrets"/],
-    [{ namespace: "a/b" }, TypeError, /"namespace" must be a name/],
+    [{ service: "../secrets" }, TypeError, /"service" must be a Kubernetes name.*got "\.\.\/secrets"/],
+    [{ namespace: "a/b" }, TypeError, /"namespace" must be a Kubernetes name/],
     [{ port: 0 }, RangeError, /"port" must be a port from 1 to 65535, got 0/],
     [{ port: "7" }, TypeError, /"port" must be a port number, got "7"/],
     [{ including: "all" }, TypeError, /"including" must be "running", "serving" or "ready", got "all"/],

@@ -100,10 +100,10 @@ Deno.test("DNS discovery names voters by ordinal", () => {
 Deno.test("a Deployment's pods have no ordinals, so all must vote", () => {
   assertEquals(member({ ...DEPLOYMENT, CLUSTER_SIZE: "9" }).clusterSize, 9);
   assertEquals(member({ ...DEPLOYMENT, CLUSTER_SIZE: "12", DEMOCRACY_VOTERS: "12" }).clusterSize, 12);
-  const pod = 'pod "app-6d4cf56db6-x2x4z" has none; run them as a StatefulSet';
+  const pod = 'pod "app-6d4cf56db6-x2x4z" has no ordinal; run them as a StatefulSet';
   assertEquals(
     fails({ ...DEPLOYMENT, CLUSTER_SIZE: "12" }),
-    `Cannot join: of 12 replicas 7 vote, those of the lowest ordinals, and ${pod}, or set "voters", or ` +
+    `Cannot join: of 12 replicas 7 vote, chosen by lowest ordinal, but ${pod}, or set "voters", or ` +
       "DEMOCRACY_VOTERS, to 12, so that all vote",
   );
   assertMatch(fails({ ...DEPLOYMENT, CLUSTER_SIZE: "5", DEMOCRACY_VOTERS: "3" }), /of 5 replicas 3 vote/);
@@ -114,7 +114,7 @@ Deno.test("plain democracy selects no voters, but requested voters must still be
   assertEquals(clusterSize, 12);
   assertMatch(
     fails(DEPLOYMENT, { quorum: "none", voters: 3 }),
-    /^Cannot join: 3 vote, those of the lowest ordinals, and pod .* has none; .*, or leave it out, so that all vote$/,
+    /^Cannot join: 3 vote, chosen by lowest ordinal, but pod .* has no ordinal; .*, or leave it out, so that all vote$/,
   );
 });
 

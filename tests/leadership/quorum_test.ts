@@ -26,16 +26,16 @@ Deno.test("each kind of silent voter is listed with its known state", () => {
     tally([
       { self: true },
       { source: "10.0.0.8:1", state: "silent", since: null },
-      { source: "10.0.0.9:1", state: "ignored", reason: 'it has another "cluster"' },
+      { source: "10.0.0.9:1", state: "ignored", reason: 'it has a different "cluster"' },
       { source: "10.0.0.10:1", state: "one-way" },
       { source: "beta:1", state: "unresolved", id: null },
     ], { needed: 3 }),
     NOW,
   );
   assertEquals(
-    why.split(". Look")[0],
+    why.split(". Check")[0],
     "Nobody can be elected: 1 of 5 voters answers, 3 are needed; silent: 10.0.0.8:1 (never heard); " +
-      'ignored: 10.0.0.9:1 (it has another "cluster"); heard, but they do not hear this member: 10.0.0.10:1; ' +
+      'ignored: 10.0.0.9:1 (it has a different "cluster"); heard, but they do not hear this member: 10.0.0.10:1; ' +
       "host names without an address: beta:1 (for 5 s)",
   );
 });
@@ -55,16 +55,16 @@ Deno.test("a quorum in quarantine says how long it lasts", () => {
   );
   assertEquals(
     why,
-    "Nobody can be elected yet: 1 of 2 voters votes, 2 are needed; in quarantine after their start: 10.0.0.8:1 (for 2 s more at most)",
+    "Nobody can be elected yet: 1 of 2 voters votes, 2 are needed; in quarantine after starting: 10.0.0.8:1 (for up to 2 s more)",
   );
 });
 
 Deno.test("a quorum reports whether it has an eligible candidate", () => {
   const voters = [{ state: "votes" as const }, { state: "votes" as const }];
-  assertMatch(reasonOf(tally(voters, { isQuorum: true, candidates: 0 }), NOW), /^Nobody stands: /);
+  assertMatch(reasonOf(tally(voters, { isQuorum: true, candidates: 0 }), NOW), /^There is no candidate: /);
   assertEquals(reasonOf(tally(voters, { isQuorum: true }), NOW), "An election is under way");
 });
 
 Deno.test("the voters are not known yet", () => {
-  assertMatch(reasonOf(NO_TALLY, NOW), /the discovery has not told/);
+  assertMatch(reasonOf(NO_TALLY, NOW), /discovery has not reported/);
 });

@@ -30,7 +30,7 @@ Deno.test("invalid preempt and quarantine values are refused", () => {
     [
       { quarantine: 999 },
       RangeError,
-      '"quarantine" must be at least "timeout" (1000), for as long as a forgotten promise may last, got 999',
+      '"quarantine" must be at least "timeout" (1000), to outlast any vote cast before a restart, got 999',
     ],
     [{ quarantine: NaN }, RangeError, '"quarantine" must be a number from 0 to 3600000 ms, got NaN'],
   ];

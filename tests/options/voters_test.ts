@@ -223,14 +223,14 @@ Deno.test("a size or quorum that does not fit the voters is refused", () => {
   const peers = list(12);
   const half = (size: number): string =>
     `"quorum" must be more than half of "clusterSize" (${size}), or two sides of a partition could each elect a leader; ` +
-    'if that is what you want, "none" says so';
+    'if that is what you want, use "none"';
   const most = (size: number): string =>
     `"quorum" must be at most "clusterSize" (${size}), or nobody could ever be elected`;
   refused([
     [
       { peers, voters: list(3), clusterSize: 2 },
       RangeError,
-      '"clusterSize" must be at least 3, as many as "voters" are, got 2',
+      '"clusterSize" must be at least 3, the number of "voters", got 2',
     ],
     [{ peers, voters: list(4), quorum: 2 }, RangeError, `${half(4)}, got 2`],
     [{ peers, voters: list(4), quorum: 5 }, RangeError, `${most(4)}, got 5`],
@@ -240,7 +240,8 @@ Deno.test("a size or quorum that does not fit the voters is refused", () => {
 });
 
 Deno.test("more than nine peers with a host name among them are refused, because addresses choose the voters", () => {
-  const why = '"voters" must be set, because of more than 9 members only 7 vote by default, those with the first IP ' +
+  const why =
+    '"voters" must be set, because with more than 9 members only 7 vote by default, those with the first IP ' +
     'addresses, and "peers" has host names';
   const perhaps = `; or, if one of the names is this member's own, set "clusterSize" to 9`;
   refused([

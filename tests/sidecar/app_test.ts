@@ -56,7 +56,7 @@ Deno.test("/healthz and /readyz succeed on a follower, and fail on a closed memb
     const answer = await get("/readyz");
     assertEquals([answer.status, await answer.text()], [
       503,
-      "the member ends, and votes as long as the others need its vote\n",
+      "the member is shutting down, and keeps voting while the others need its vote\n",
     ]);
   });
   await withSidecar({}, async ({ get, democracy, sidecar }) => {
@@ -144,7 +144,7 @@ Deno.test("/resign reports why the target cannot lead, and keeps the lead", asyn
     const headers = { authorization: "Bearer s3cret" };
     const answer = await get("/resign?to=m9", { method: "POST", headers });
     const { error } = await answer.json();
-    assertEquals([answer.status, error], [409, 'Cannot hand the lead to "m9": no member of that id is alive']);
+    assertEquals([answer.status, error], [409, 'Cannot hand the lead to "m9": no member with that id is alive']);
     assert(democracy.isLeader());
   });
 });

@@ -5,7 +5,7 @@ import { isKnownHost, readHostNames } from "../../src/sidecar/host_check.ts";
 Deno.test("host names are lowercased, and invalid ones are refused", () => {
   assertEquals(readHostNames(["App.Example", ".svc", "*", "_srv.x"]), ["app.example", ".svc", "*", "_srv.x"]);
   for (const wrong of ["", "a:4040", "http://a", "a b", "*.example", "a..b", "-a", "a\n", "x".repeat(300)]) {
-    assertThrows(() => readHostNames([wrong]), TypeError, 'The host names of HTTP must be like "app.example"', wrong);
+    assertThrows(() => readHostNames([wrong]), TypeError, 'An HTTP host name must look like "app.example"', wrong);
   }
   assertEquals(isKnownHost("anything.at.all", ["*"]), true);
   assertEquals(isKnownHost("anything.at.all", []), false);

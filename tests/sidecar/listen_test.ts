@@ -88,7 +88,7 @@ Deno.test("an address in use is reported with advice", async () => {
   try {
     const port = Number(address.slice(address.lastIndexOf(":") + 1));
     const error = await assertRejects(() => listen(() => new Response(), { host: ANY.host, port }), Error);
-    assertMatch(error.message, /^Cannot serve HTTP on 127\.0\.0\.1:\d+: something else listens there; choose another/u);
+    assertMatch(error.message, /^Cannot serve HTTP on 127\.0\.0\.1:\d+: the address is in use; choose another/u);
   } finally {
     await close();
   }

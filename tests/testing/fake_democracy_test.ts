@@ -91,7 +91,7 @@ Deno.test("named elections and shards are decided one by one, without settling",
   await fake.elect({ election: "b" });
   assertEquals([fake.isLeader(), invoices.isLeader()], [false, true]);
   await invoices.withdraw();
-  await assertRejects(() => fake.elect({ election: "invoices" }), RangeError, "does not stand");
+  await assertRejects(() => fake.elect({ election: "invoices" }), RangeError, "is not a candidate");
   await fake.close();
   assertEquals(log, ["invoices", "+b", "-b"]);
 });

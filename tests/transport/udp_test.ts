@@ -84,7 +84,7 @@ Deno.test("udp: errors say what to do", async () => {
   const used = await assertRejects(() => bindUdp(socket.address, SILENT, PACKET_SIZE), AddressInUseError);
   assertEquals(
     used.message,
-    `Cannot bind ${socket.address}: another socket has it; stop that process or give "source" another port`,
+    `Cannot bind ${socket.address}: the address is in use; stop the process that uses it or give "source" another port`,
   );
   assertEquals((used.cause as { code?: string }).code, "EADDRINUSE");
   await socket.close();

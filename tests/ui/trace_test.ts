@@ -85,7 +85,7 @@ Deno.test("trace: a lease that only the leader knows holds until something else 
   const scene = trace.sceneAt(500);
   assertEquals([scene.leader?.track.id, scene.leader?.remaining], ["m1", undefined]);
   const heading = { title: "", detail: "", timeout: 1000, exclusive: true, observer: "m2" };
-  assertEquals(leaseOf(scene, heading).text, "How long the lease runs is known to the leader alone");
+  assertEquals(leaseOf(scene, heading).text, "Only the leader knows how long its lease lasts");
   assertEquals(trace.sceneAt(900).leader, undefined);
 });
 

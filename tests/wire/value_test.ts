@@ -73,10 +73,13 @@ Deno.test("an uncloneable value is refused with its path", () => {
     [{ [Symbol("key")]: 1 }, '"data"'],
     [JSON.parse('{"__proto__": 1}'), '"data"'],
     [new WeakMap(), '"data"'],
-    [/(a+)+$/, 'Cannot send: "data" must be a value that can be cloned: a RegExp is not sent, but its text could be'],
+    [
+      /(a+)+$/,
+      'Cannot send: "data" must be a value that can be cloned: a RegExp cannot be sent; convert it to a string',
+    ],
     [{ found: [1, new Map([["by", /a/gi]])] }, '"data.found[1].get("by")"'],
-    [{ link: new URL("https://example.org") }, '"data.link" must be a value that can be cloned: a URL is not sent'],
-    [[new URLSearchParams("a=1")], '"data[0]" must be a value that can be cloned: a URLSearchParams is not sent'],
+    [{ link: new URL("https://example.org") }, '"data.link" must be a value that can be cloned: a URL cannot be sent'],
+    [[new URLSearchParams("a=1")], '"data[0]" must be a value that can be cloned: a URLSearchParams cannot be sent'],
     [
       { when: { [Symbol.toStringTag]: "Temporal.Instant" } },
       '"data.when" must be a value that can be cloned: a Temporal',
@@ -122,14 +125,14 @@ function doubled(levels: number): unknown {
 
 Deno.test("a value over the receivers' limit is refused by the sender, with the limit", () => {
   assertEquals(trip(nested(LIMITS.messageDepth)), nested(LIMITS.messageDepth));
-  assertThrows(() => encodeValue(nested(LIMITS.messageDepth + 1)), RangeError, "that deeply: 100 levels are the most");
+  assertThrows(() => encodeValue(nested(LIMITS.messageDepth + 1)), RangeError, "that deeply: the limit is 100 levels");
   assertEquals(trip(doubled(4)), doubled(4));
   assertThrows(() => encodeValue(doubled(5)), RangeError, 'Cannot send: "data" must not hold more than 32768 values');
   const long = "x".repeat(30_000);
   assertEquals(trip([long, long]), [long, long]);
-  assertThrows(() => encodeValue(new Array(35).fill(long)), RangeError, "1048576 characters when what is shared");
+  assertThrows(() => encodeValue(new Array(35).fill(long)), RangeError, "1048576 characters with shared values");
   const bytes = new Uint8Array(30_000);
-  assertThrows(() => encodeValue(new Array(27).fill(bytes)), RangeError, "1048576 characters when what is shared");
+  assertThrows(() => encodeValue(new Array(27).fill(bytes)), RangeError, "1048576 characters with shared values");
   const keys = Array.from({ length: LIMITS.messageKeys + 1 }, (_, index) => index);
   assertEquals(trip(new Set(keys.slice(1))), new Set(keys.slice(1)));
   assertThrows(() => encodeValue(new Set(keys)), RangeError, "1024 entries of Maps and Sets");

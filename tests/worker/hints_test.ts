@@ -24,15 +24,15 @@ Deno.test("a duplicate id is always reported with both addresses", () => {
   const page = clues({ kind: "page", rumors: [rumor("m1")] });
   assertEquals(
     hintOf("duplicate-id", ping("m0")),
-    'the member at 10.0.0.9:7 has the "id" "m0", and so has this member, at 10.0.0.7:1; it must be unique',
+    'the member at 10.0.0.9:7 has the "id" "m0", and so does this member, at 10.0.0.7:1; it must be unique',
   );
   assertEquals(
     hintOf("duplicate-id", ping("m1")),
-    'the member at 10.0.0.9:7 has the "id" "m1", and so has the member at 10.0.0.8:1; it must be unique',
+    'the member at 10.0.0.9:7 has the "id" "m1", and so does the member at 10.0.0.8:1; it must be unique',
   );
   assertEquals(
     hintOf("duplicate-id", ping("m2", [rumor("m3"), rumor("m0")])),
-    'the member at 10.0.0.99:1 has the "id" "m0", and so has this member, at 10.0.0.7:1; it must be unique',
+    'the member at 10.0.0.99:1 has the "id" "m0", and so does this member, at 10.0.0.7:1; it must be unique',
   );
   assertStringIncludes(hintOf("duplicate-id", page), "10.0.0.99:1");
   assertStringIncludes(hintOf("duplicate-id", page), "10.0.0.8:1");

@@ -21,7 +21,7 @@ Deno.test("a lost quorum is reported after two timeouts, with the missing voters
   assertEquals(look(watch, SILENT, 11_999), undefined, "some members start later than others");
   assertMatch(
     look(watch, SILENT, 12_000) ?? "",
-    /: 1 of 3 voters answers, 2 are needed; silent: 10\.0\.0\.8:12345 \(never heard\), 10\.0\.0\.9:12345 \(for 11 s\); not known yet: the addresses of 1\. Look whether /,
+    /: 1 of 3 voters answers, 2 are needed; silent: 10\.0\.0\.8:12345 \(never heard\), 10\.0\.0\.9:12345 \(for 11 s\); not known yet: the addresses of 1\. Check that /,
   );
 });
 

@@ -46,8 +46,8 @@ export const LOST = 75;
 const NOT_FOUND = 127;
 const NOT_RUNNABLE = 126;
 const WHY: Readonly<Record<string, string>> = {
-  ENOENT: "there is no such program, neither at that path nor in PATH",
-  EACCES: "it may not be executed",
+  ENOENT: "there is no such program at that path or in PATH",
+  EACCES: "it is not executable",
 };
 
 /** Runs the command each time this member leads, until the command exits on its own. Resolves with the exit code. */
@@ -131,7 +131,7 @@ class Run {
     clearInterval(watch);
     lost.removeEventListener("abort", kill);
     this.#guarded = undefined;
-    if (outcome.kind === "lost" && this.#stoppedBy === undefined) tell(`Lost the lead of token ${token}`);
+    if (outcome.kind === "lost" && this.#stoppedBy === undefined) tell(`Lost the lead (token ${token})`);
     return outcome;
   }
 

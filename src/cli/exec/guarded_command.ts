@@ -55,7 +55,11 @@ export class GuardedCommand {
       this.#child.on("error", (error) => {
         // Only spawn failures matter here. A guard that did start emits `exit`.
         if (this.#child.pid !== undefined) return;
-        this.#said ??= { kind: "failed", code: undefined, message: `Its guard does not start: ${error.message}` };
+        this.#said ??= {
+          kind: "failed",
+          code: undefined,
+          message: `Its guard process failed to start: ${error.message}`,
+        };
         resolve();
       });
     });

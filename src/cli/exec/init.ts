@@ -42,7 +42,7 @@ export function yieldToInit(tell: (message: string) => void): void {
   const execve: unknown = Reflect.get(process, "execve");
   if (isExecve(execve) && isExecutable(SHELL)) Reflect.apply(execve, process, [SHELL, initArguments(), process.env]);
   tell(
-    "This is process 1, and cannot wait for processes that lose their parent: they stay as zombies. Start the container " +
+    "This is process 1, and cannot reap orphaned processes, so they remain as zombies. Start the container " +
       "with an init (docker run --init, or shareProcessNamespace: true in a pod), or with Node 22.15 or newer and /bin/sh",
   );
 }

@@ -45,14 +45,14 @@ export function timingOf(
   const given = `with "timeout" ${timeout} and "interval" ${interval}`;
   if (room <= 0) {
     throw new RangeError(
-      `Cannot run a command: there is no time to end it before the lease could belong to another ${given}; ` +
+      `Cannot run a command: there is no time to end it before the lease could pass to another member ${given}; ` +
         "choose a longer timeout, or a shorter interval",
     );
   }
   if (grace !== undefined && !(grace >= 0 && grace <= room)) {
     throw new RangeError(
       `Cannot run a command: "grace" must be from 0 to ${room} ms ${given}, so that SIGKILL comes before the lease ` +
-        `could belong to another, got ${grace}; a longer timeout leaves more`,
+        `could pass to another member, got ${grace}; a longer timeout allows more`,
     );
   }
   return { grace: grace ?? Math.floor(room / 2), margin, period: Math.min(LONGEST_PERIOD, interval / 4) };

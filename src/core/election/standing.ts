@@ -99,10 +99,10 @@ export function obstacleTo(self: Election, id: string): string | undefined {
   const { membership, ground: { config } } = self;
   if (id === config.id) return "it is this member itself";
   const peer = membership.byId.get(id);
-  if (peer === undefined) return "no member of that id is alive";
+  if (peer === undefined) return "no member with that id is alive";
   if (!peer.eligible) return "it is not eligible";
   if (!isTrusted(membership, peer)) return "it is not in the list of members";
-  if (!rivals(self).includes(peer)) return "it is suspected to be gone";
+  if (!rivals(self).includes(peer)) return "it is suspected to have failed";
   return isReady(self, peer) ? undefined : "it has just started, and does not vote yet";
 }
 

@@ -34,18 +34,18 @@ const CONTROLS: readonly Control[] = [
     now: ({ phase }) => ({ deed: "block", label: "Block", possible: phase === "up" }),
   },
   {
-    hint: "Blocks the main thread for 5 s: longer than stallTimeout, and the lead is given away",
+    hint: "Blocks the main thread for 5 s: longer than stallTimeout, and a leader resigns",
     now: ({ phase }) => ({ deed: "hang", label: "Hang", possible: phase === "up" }),
   },
   {
-    hint: "Stops the whole process, or lets it go on",
+    hint: "Pauses or resumes the whole process",
     now: ({ phase }) =>
       phase === "paused"
         ? { deed: "resume", label: "Resume", possible: true }
         : { deed: "pause", label: "Pause", possible: phase === "up" || phase === "blocked" },
   },
   {
-    hint: "Parts it from all that are not cut off, or lets it reach them again",
+    hint: "Disconnects it from all members that are not cut off, or reconnects it",
     now: ({ track }) =>
       track.apart
         ? { deed: "rejoin", label: "Rejoin", possible: true }

@@ -82,7 +82,7 @@ export function leaseOf(
 ): { readonly share: number; readonly text: string } {
   if (leader === undefined) return { share: 0, text: "No lease" };
   const { remaining } = leader;
-  if (remaining === undefined) return { share: 1, text: "How long the lease runs is known to the leader alone" };
+  if (remaining === undefined) return { share: 1, text: "Only the leader knows how long its lease lasts" };
   const share = timeout > 0 ? Math.min(1, remaining / timeout) : 1;
   const whose = leaders.length > 1 ? ` of ${leader.track.id}` : "";
   return { share, text: `Lease${whose}: ${formatDuration(remaining)} left` };

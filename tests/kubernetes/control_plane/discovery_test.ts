@@ -61,7 +61,9 @@ async function follows({ plane, starter, runtime, namespace }: Scene): Promise<v
     await putSlice(plane, namespace, sliceOf("app-y", [{ ...B, ip: "10.1.0.9" }]));
     await pod.nextPeers("10.1.0.9:12345");
     await deleteSlice(plane, namespace, "app-y");
-    await pod.next(({ log, message }) => log === "warn" && /name nobody, though this pod runs/.test(String(message)));
+    await pod.next(({ log, message }) =>
+      log === "warn" && /list no pods, although this pod is running/.test(String(message))
+    );
   } finally {
     await Promise.all([pod.stop(), six.stop(), mount.remove()]);
   }
@@ -114,7 +116,7 @@ async function survivesOutage({ plane, starter, runtime, namespace }: Scene): Pr
     await pod.nextPeers(a, b);
     await plane.stopApiServer();
     const warning = await pod.next(({ log }) => log === "warn");
-    assertMatch(String(warning.message), /keeping what is known, and trying again/);
+    assertMatch(String(warning.message), /keeping the last known state, and trying again/);
     await plane.startApiServer();
     await putSlice(plane, namespace, sliceOf("app-x", [A, B, C]));
     await pod.nextPeers(a, b, c);
@@ -143,7 +145,7 @@ async function listsAgainAfter410({ plane, starter, runtime, namespace }: Scene)
     await plane.startApiServer();
     await putSlice(plane, namespace, sliceOf("app-z", [C]));
     proxy.heal();
-    await pod.next(({ log, message }) => log === "debug" && /has forgotten/.test(String(message)));
+    await pod.next(({ log, message }) => log === "debug" && /has expired: listing again/.test(String(message)));
     await pod.nextPeers(a, c);
   } finally {
     await Promise.all([pod.stop(), mount.remove()]);

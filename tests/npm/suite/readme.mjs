@@ -56,7 +56,7 @@ it("the README's first program: one of three works, and another after it", async
     const before = Math.max(...programs.flatMap(({ tokens }) => tokens));
     await until(() => rest.find(({ tokens }) => tokens.filter((each) => each > before).length >= 2), "another to work");
     // On a busy machine a member may respond late and log a warning about it.
-    for (const { stderr } of rest) assert.equal(stderr.replaceAll(/^democracy: Others said .*\n/gm, ""), "");
+    for (const { stderr } of rest) assert.equal(stderr.replaceAll(/^democracy: Peers reported .*\n/gm, ""), "");
   } finally {
     await Promise.all(programs.map((program) => program.kill()));
   }

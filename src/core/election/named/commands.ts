@@ -66,8 +66,8 @@ export function obstacleIn(self: Election, election: ElectionName, id: string): 
   if (contest === undefined || heirOf(self, contest, rankedRivals(self), id) !== undefined) return undefined;
   if (id === self.ground.config.id) return "it is this member itself";
   return self.membership.byId.has(id)
-    ? "it does not stand there, or is not ready to lead"
-    : "no member of that id is alive";
+    ? "it is not a candidate in that election, or is not ready to lead"
+    : "no member with that id is alive";
 }
 
 /**
