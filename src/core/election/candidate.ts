@@ -24,7 +24,7 @@ import { isAbsurd, setLeader } from "./leader.ts";
 import { leaseFrom, leaseLength, type SendTime } from "./lease.ts";
 import { countAnswer, voteForOwn } from "./named/bids.ts";
 import { sendClaims } from "./named/claims.ts";
-import { askingTime, isOutdated, LONGEST_WAIT, RETRY, WALL_GRAIN } from "./patience.ts";
+import { askingTime, backoffAfter, isOutdated, RETRY, WALL_GRAIN } from "./patience.ts";
 import { sendRelease } from "./releases.ts";
 import type { PromiseId } from "./promise_id.ts";
 import { type Candidacy, type Election, isQuorum, quorum, type Support } from "./state.ts";
@@ -234,7 +234,7 @@ export function abandon(self: Election): void {
   const answered = candidacy.answered.size - candidacy.distant.size + (electorate.votes ? 1 : 0);
   const isAnswered = isQuorum(self, answered, answered);
   endCandidacy(self, candidacy, { successor: undefined, unanswered: !isAnswered });
-  const wait = isAnswered ? RETRY * config.interval : Math.min(2 ** self.failures, LONGEST_WAIT) * config.timeout;
+  const wait = isAnswered ? RETRY * config.interval : backoffAfter(self, self.failures);
   if (!isAnswered) self.failures += 1;
   self.standNotBefore = now + wait * (isAnswered ? nextRandom(random) : 0.5 + nextRandom(random) / 2);
 }

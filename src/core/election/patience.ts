@@ -15,13 +15,21 @@ const ASKING_TRIPS = 1.5;
 /** Intervals within which a candidate retries after rivals blocked it. */
 export const RETRY = 2;
 /** Maximum backoff after unanswered candidacies, in timeouts. */
-export const LONGEST_WAIT = 32;
+const LONGEST_WAIT = 32;
+/** Maximum backoff after the first unanswered candidacy, in intervals. A short pause of the machine can cause one. */
+const LONGEST_FIRST_WAIT = 30;
 /** Timeouts that a member stands aside after resigning on request. */
 export const RETIREMENT = 2;
 /**
  * Tolerance in ms. The wall clock counts whole ms, so it may reach the end of a lease before the monotonic clock does.
  */
 export const WALL_GRAIN = 2;
+
+/** Returns the backoff in ms after an unanswered candidacy that followed `failures` others. */
+export function backoffAfter({ ground: { config: { interval, timeout } } }: Election, failures: number): number {
+  if (failures === 0) return Math.min(timeout, LONGEST_FIRST_WAIT * interval);
+  return Math.min(2 ** failures, LONGEST_WAIT) * timeout;
+}
 
 /** ms that a candidate asks for a quorum before it makes way. */
 export function askingTime({ ground: { config }, membership }: Election): number {

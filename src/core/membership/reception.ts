@@ -222,15 +222,17 @@ function mayEnter(self: Membership, peer: Peer | undefined, from: Boot): boolean
 
 function takeFarewell(self: Membership, packet: Packet, message: Release | Leave): Heard | undefined {
   const { from, cookie } = packet;
-  const peer = self.byBoot.get(from) ?? self.departed.get(from);
+  let peer = self.byBoot.get(from) ?? self.departed.get(from);
+  // The rumor of a leave may overtake it and remove its sender, but only the leave itself frees the votes.
+  if (message.kind === "leave") peer ??= self.voters.items.find(({ boot }) => boot === from);
   if (peer === undefined || cookie !== expectedOf(self, peer.address, from, peer)) {
     return drop(self.ground, "bad-cookie");
   }
   ack(self, peer, from, message.nonce);
   if (message.kind === "leave") {
-    if (!peer.alive || peer.boot !== from) return undefined;
+    if (peer.boot !== from || peer.departed === from) return undefined;
     depart(self, peer, message.idle);
-    declareDead(self, peer);
+    if (peer.alive) declareDead(self, peer);
   }
   return result(self, peer, from, message, false, undefined, false);
 }

@@ -13,7 +13,7 @@ import { nextRandom } from "../../random.ts";
 import { backingOf } from "../asking.ts";
 import { isAbsurd } from "../leader.ts";
 import { leaseLength } from "../lease.ts";
-import { askingTime, isOutdated, LONGEST_WAIT, RETRY, turnOf, WALL_GRAIN } from "../patience.ts";
+import { askingTime, backoffAfter, isOutdated, RETRY, turnOf, WALL_GRAIN } from "../patience.ts";
 import { sendReleases } from "../releases.ts";
 import type { PromiseId } from "../promise_id.ts";
 import { type Election, isQuorum, type Support } from "../state.ts";
@@ -244,13 +244,13 @@ export function vacate(
  * Abandons a bid that missed the quorum. Retries soon if rivals held the votes, and backs off exponentially otherwise.
  */
 export function abandon(self: Election, made: Bid): void {
-  const { membership: { electorate }, ground: { config, now, random } } = self;
+  const { membership: { electorate }, ground: { now, random } } = self;
   const { contest } = made;
   const answered = made.answered.size + (electorate.votes ? 1 : 0);
   const isAnswered = isQuorum(self, answered, answered);
   if (!isAnswered) adjustWindow(self, made);
   end(self, made, undefined, false);
-  const wait = isAnswered ? RETRY * turnOf(self) : Math.min(2 ** contest.failures, LONGEST_WAIT) * config.timeout;
+  const wait = isAnswered ? RETRY * turnOf(self) : backoffAfter(self, contest.failures);
   if (!isAnswered) contest.failures += 1;
   contest.notBefore = now + wait * (isAnswered ? nextRandom(random) : 0.5 + nextRandom(random) / 2);
 }
