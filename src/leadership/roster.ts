@@ -35,8 +35,13 @@ export interface NodeInfo {
 export type Self = Mutable<Pick<NodeInfo, "id" | "source" | "weight" | "eligible" | "voter" | "metadata">>;
 
 /** The leader with the present metadata of `member`, if they are the same. */
-export function refreshed(leader: LeaderInfo, { id, metadata }: Pick<MemberInfo, "id" | "metadata">): LeaderInfo {
-  return leader.id === id ? { id, source: leader.source, token: leader.token, ...(metadata && { metadata }) } : leader;
+export function refreshed(
+  leader: LeaderInfo,
+  { id, source, metadata }: Pick<MemberInfo, "id" | "source" | "metadata">,
+): LeaderInfo {
+  // A leader can be removed before its lease ends, and anybody may then take its id.
+  if (leader.id !== id || leader.source !== source) return leader;
+  return { id, source, token: leader.token, ...(metadata && { metadata }) };
 }
 
 /** The members of one cluster, seen by one of them. */
