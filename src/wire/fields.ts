@@ -9,4 +9,4 @@
  * compile. The literal is unused and optimized away. Unlike a table of per-field functions, it creates no garbage per
  * datagram.
  */
-export type Steps<Part> = { readonly [Name in keyof Part]: unknown };
+export type Steps<Part> = { readonly [Name in keyof Part]-?: unknown };
