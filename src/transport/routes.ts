@@ -6,6 +6,7 @@
 
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
+import { BlockList } from "node:net";
 import { type Address, canonicalHost } from "../base/address.ts";
 import { localInterfaces } from "./interfaces.ts";
 import { release } from "./udp.ts";
@@ -25,10 +26,8 @@ export async function routeFrom(target: Address): Promise<string | undefined> {
 }
 
 /** Deno does not really connect UDP sockets, so it has only the interfaces to go by. */
-async function inSubnetOf({ kind, host }: Address): Promise<string | undefined> {
+function inSubnetOf({ kind, host }: Address): string | undefined {
   if (kind === "name") return undefined;
-  // Loaded on demand: most processes never get here.
-  const { BlockList } = await import("node:net");
   const found = localInterfaces().find(({ address, cidr, family }) => {
     if (cidr === null || family.toLowerCase() !== kind) return false;
     const subnet = new BlockList();
