@@ -1,5 +1,4 @@
 // The examples of the documentation that need no other package.
-import "./examples/cluster.test.mjs";
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { once } from "node:events";
@@ -7,8 +6,11 @@ import { it } from "node:test";
 import { promisify } from "node:util";
 import { ClosedError, Democracy } from "@polis/democracy";
 import { FakeDemocracy } from "@polis/democracy/testing";
-import { operate } from "./examples/operator.mjs";
-import { createApp } from "./examples/server.mjs";
+import { importExample } from "./support.mjs";
+
+await importExample("cluster.test.mjs");
+const { operate } = await importExample("operator.mjs");
+const { createApp } = await importExample("server.mjs");
 
 it("the fake is a Democracy, and throws the library's errors", async () => {
   const fake = new FakeDemocracy();

@@ -88,3 +88,8 @@ export class MemberProcess {
     return ended;
   }
 }
+
+/** Imports an example that was extracted from the documentation. It exists only beside the installed package. */
+export function importExample(file) {
+  return import(new URL(`./examples/${file}`, import.meta.url).href);
+}

@@ -7,9 +7,10 @@ import { join, relative } from "node:path";
 import { it } from "node:test";
 import { promisify } from "node:util";
 import { memoryNetwork } from "@polis/democracy/testing";
-import { consume } from "./examples/consume.mjs";
-import { schedule } from "./examples/schedule.mjs";
-import { until } from "./support.mjs";
+import { importExample, until } from "./support.mjs";
+
+const { consume } = await importExample("consume.mjs");
+const { schedule } = await importExample("schedule.mjs");
 
 const EXAMPLES = join(import.meta.dirname, "examples");
 

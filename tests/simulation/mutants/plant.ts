@@ -75,6 +75,7 @@ async function denoWith(
 /** Runs the simulator with the changes planted. Returns the first failure, or null if there is none. */
 export async function simulateWith(changes: readonly Change[], search: Search): Promise<Finding | null> {
   const { ok, stdout, stderr } = await denoWith(changes, "run", [
+    "--quiet",
     import.meta.resolve("./search.ts"),
     JSON.stringify(search),
   ]);
