@@ -88,7 +88,8 @@ export async function simulateWith(changes: readonly Change[], search: Search): 
  * itself is broken, because that would fail any test.
  */
 export async function failingTest(changes: readonly Change[], tests: string): Promise<string | undefined> {
-  const { ok, stdout, stderr } = await denoWith(changes, "test", ["--fail-fast", "--reporter=dot", tests]);
+  const flags = ["--fail-fast", "--reporter=dot", `--preload=${import.meta.resolve("./repeatable.ts")}`];
+  const { ok, stdout, stderr } = await denoWith(changes, "test", [...flags, tests]);
   if (ok) return undefined;
   const failed = /^.+? => \.\/tests\/\S+?(?=:\d+:\d+$)/mu.exec(stdout)?.[0];
   const thrownAt = /^error: (?:Reference|Type)Error.*?^\s+at ([^\n]*)/msu.exec(stdout)?.[1];
