@@ -16,6 +16,11 @@ import { OTHERS, testNpm } from "./test_npm.ts";
 /** Tests that start Kubernetes servers. They run sequentially. */
 const SERVERS = "tests/kubernetes";
 
+/** Floods run alone: the sender needs one processor, and the member another to drain its socket. */
+function isFlood(file: string): boolean {
+  return file.endsWith("flood_test.ts");
+}
+
 async function tellAll(): Promise<void> {
   console.log("test:all needs more than Deno and npm for some tests:");
   for (const line of await tellNeeds(REST.flatMap(({ need }) => need ?? []))) console.log(line);
@@ -41,9 +46,13 @@ const STEPS: readonly Step[] = [
   {
     name: "long tests",
     async run() {
-      const files = (await testFiles()).filter((file) => isRest(file) && !isIn(file, SERVERS));
+      const files = (await testFiles()).filter((file) => isRest(file) && !isIn(file, SERVERS) && !isFlood(file));
       return await testFilesInLanes(files, { types: false });
     },
+  },
+  {
+    name: "floods",
+    run: async () => await testFilesInLanes((await testFiles()).filter(isFlood), { types: false }),
   },
   {
     name: "control plane, and kubelets by request",
