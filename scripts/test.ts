@@ -9,7 +9,7 @@ import { resolve } from "node:path";
 import { capture, NPM_IMPORTS, print, ROOT } from "./harness/process.ts";
 import { closingLine, sum, type Tally } from "./tally.ts";
 import { runDenoTests } from "./test/deno_tests.ts";
-import { isRest, isTimed, modulesIn, patienceFor, REST, testFiles } from "./test/groups.ts";
+import { isIn, isRest, isTimed, modulesIn, patienceFor, REST, testFiles } from "./test/groups.ts";
 import { type Job, type Lanes, runJobs } from "./test/pool.ts";
 import { PATIENCE, type TestRun } from "./test/watched.ts";
 
@@ -45,17 +45,19 @@ function jobOf(file: string, lanes: Lanes): Job<TestRun> {
   };
 }
 
-const TYPES: Job<TestRun> = {
-  name: "types",
-  timed: false,
-  async run(): Promise<TestRun> {
-    const args = ["check", NPM_IMPORTS, "mod.ts", "src", "tests", "scripts"];
-    const { ok, stdout, stderr, timedOut } = await capture(Deno.execPath(), args, { timeout: PATIENCE.start });
-    if (ok) return NO_RUN;
-    print(stdout + stderr);
-    return { tally: { passed: 0, failed: 1 }, failures: [`types${timedOut ? `, after ${PATIENCE.start} ms` : ""}`] };
-  },
-};
+function typeCheck(paths: readonly string[]): Job<TestRun> {
+  return {
+    name: "types",
+    timed: false,
+    async run(): Promise<TestRun> {
+      const args = ["check", NPM_IMPORTS, ...paths];
+      const { ok, stdout, stderr, timedOut } = await capture(Deno.execPath(), args, { timeout: PATIENCE.start });
+      if (ok) return NO_RUN;
+      print(stdout + stderr);
+      return { tally: { passed: 0, failed: 1 }, failures: [`types${timedOut ? `, after ${PATIENCE.start} ms` : ""}`] };
+    },
+  };
+}
 
 let fetched: Promise<void> | undefined;
 
@@ -72,13 +74,16 @@ function fetchAll(): Promise<void> {
 /** Runs test files concurrently and lists the failures at the end. */
 export async function testFilesInLanes(
   files: readonly string[],
-  { types }: { readonly types: boolean },
+  typeChecked: readonly string[] = [],
 ): Promise<Tally> {
   await fetchAll();
   // The quick tests that use the real clock mostly wait, so two of them share a processor. The long ones keep it busy.
   const timed = files.some(isRest) ? 1 : 2;
   const lanes = { all: navigator.hardwareConcurrency + timed - 1, timed };
-  const jobs = [...(types ? [TYPES] : []), ...files.map((file) => jobOf(file, lanes))];
+  const jobs = [
+    ...(typeChecked.length > 0 ? [typeCheck(typeChecked)] : []),
+    ...files.map((file) => jobOf(file, lanes)),
+  ];
   const runs = await runJobs(jobs, lanes);
   tellFailures(runs.flatMap(({ failures }) => failures));
   return sum(runs.map(({ tally }) => tally));
@@ -87,7 +92,7 @@ export async function testFilesInLanes(
 /** Runs the tests required for every change. Set `types` to false if types are already checked. */
 export async function quickTests({ types = true }: { readonly types?: boolean } = {}): Promise<Tally> {
   const files = (await testFiles()).filter((file) => !isRest(file));
-  const tally = await testFilesInLanes(files, { types });
+  const tally = await testFilesInLanes(files, types ? ["mod.ts", "src", "tests", "scripts"] : []);
   console.log(`\nLeft to "deno task test:all":\n${REST.map(({ path, why }) => `  ${path}: ${why}`).join("\n")}`);
   return tally;
 }
@@ -103,9 +108,13 @@ async function exists(path: string): Promise<boolean> {
 
 async function main(args: string[]): Promise<Tally> {
   if (args.length === 0) return await quickTests();
+  const all = await testFiles();
+  const chosen = all.filter((file) => args.some((place) => isIn(file, place)));
+  const isOnlyTests = args.every((place) => chosen.some((file) => isIn(file, place)));
+  if (isOnlyTests && chosen.length > 1 && !chosen.some(isRest)) return await testFilesInLanes(chosen, chosen);
   const named = await Promise.all(args.map(exists));
   if (named.includes(true)) return await denoTest(args);
-  return await denoTest([...args, ...(await testFiles()).filter((file) => !isRest(file))]);
+  return await denoTest([...args, ...all.filter((file) => !isRest(file))]);
 }
 
 if (import.meta.main) {

@@ -47,19 +47,19 @@ const STEPS: readonly Step[] = [
     name: "long tests",
     async run() {
       const files = (await testFiles()).filter((file) => isRest(file) && !isIn(file, SERVERS) && !isFlood(file));
-      return await testFilesInLanes(files, { types: false });
+      return await testFilesInLanes(files);
     },
   },
   {
     name: "floods",
-    run: async () => await testFilesInLanes((await testFiles()).filter(isFlood), { types: false }),
+    run: async () => await testFilesInLanes((await testFiles()).filter(isFlood)),
   },
   {
     name: "control plane, and kubelets by request",
     async run() {
       await prepareControlPlane();
       const files = (await testFiles()).filter((file) => isRest(file) && isIn(file, SERVERS));
-      return await testFilesInLanes(files, { types: false });
+      return await testFilesInLanes(files);
     },
   },
   { name: "npm package in other Nodes and in Bun", run: () => testNpm({ here: false, others: OTHERS }) },

@@ -28,6 +28,8 @@ export const REST: readonly Rest[] = [
     why: "seeds, walks, or the core's tests for each of the bugs that are planted",
   },
   { path: "tests/simulation/disks_test.ts", why: "seeds and walks in which members have disks" },
+  { path: "tests/sweeps/liveness_test.ts", why: "hundreds of topologies of one-way cuts" },
+  { path: "tests/sweeps/named_scale_test.ts", why: "ten thousand elections" },
   { path: "tests/simulation/long_sweep_test.ts", why: "800 more seeds" },
   { path: "tests/simulation/scale_targets_test.ts", why: "clusters of 100 members" },
   { path: "tests/simulation/scale_test.ts", why: "clusters of 100 members" },

@@ -189,12 +189,12 @@ export const LEASES: readonly Mutant[] = [
   {
     bug: "no hold-off follows a preemption",
     changes: [{ of: "considerHandOver", without: ["heldBackUntil"] }],
-    byTests: "tests/core/preemption_test.ts",
+    byTests: "tests/sweeps/preemption_test.ts",
   },
   {
     bug: "the lead is handed to a heavier member that has just joined",
     changes: [{ of: "considerHandOver", without: ["aliveSince"] }],
-    byTests: "tests/core/preemption_test.ts",
+    byTests: "tests/sweeps/preemption_test.ts",
   },
   { bug: "nobody stands", changes: [{ of: "considerStanding", instead: "() => {}" }] },
   {

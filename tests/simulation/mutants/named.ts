@@ -57,7 +57,7 @@ export const NAMED: readonly Mutant[] = [
   {
     bug: "a member that is gone still leads named elections",
     changes: [{ of: "forgetGone", instead: "() => {}" }],
-    byTests: "tests/core/named_test.ts",
+    byTests: "tests/sweeps/named_test.ts",
   },
   { bug: "missing parts of a roll are never requested", changes: [{ of: "askForMore", instead: "() => {}" }] },
   {

@@ -1,8 +1,8 @@
 /** Named elections: one membership, any number of leaders. */
 
 import { assert, assertEquals } from "@std/assert";
-import { Cluster } from "./cluster.ts";
-import { INTERVAL, puppetOf, Solo, TIMEOUT } from "./harness.ts";
+import { Cluster } from "../core/cluster.ts";
+import { INTERVAL, puppetOf, Solo, TIMEOUT } from "../core/harness.ts";
 
 const SPREAD = { byWeight: false, rebalances: true };
 

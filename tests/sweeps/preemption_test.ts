@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { Offices } from "../../src/core/election/offices.ts";
 import { LIMITS } from "../../src/limits.ts";
-import { Cluster } from "./cluster.ts";
+import { Cluster } from "../core/cluster.ts";
 
 const [INTERVAL, TIMEOUT] = [200, 1000];
 const COMMON = { interval: INTERVAL, timeout: TIMEOUT, quarantine: TIMEOUT };

@@ -4,8 +4,8 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import type { Rumor } from "../../src/core/message/message.ts";
 import { LIMITS } from "../../src/limits.ts";
-import { addressOf, bootOf, EPOCH, INTERVAL, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";
-import { alive, dead, suspect } from "./rumors.ts";
+import { addressOf, bootOf, EPOCH, INTERVAL, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "../core/harness.ts";
+import { alive, dead, suspect } from "../core/rumors.ts";
 
 /** Creates m1 with a secret and with peers m2 and m3. m3 sends the rumors. */
 function village(overrides = {}): { solo: Solo; teller: Puppet } {
