@@ -4,97 +4,114 @@
  * @module
  */
 
-import { ROOT } from "../harness/process.ts";
+import { removeLeftovers } from "../harness/leftovers.ts";
+import { capture, ROOT } from "../harness/process.ts";
+import { table } from "../harness/table.ts";
+import { sleep } from "../harness/waiting.ts";
 import { readWanted } from "../wanted.ts";
-import { type Contender, UnavailableContenderError } from "./peers/contender.ts";
-import { CONTENDERS } from "./peers/contenders.ts";
-import { chartOf, type Row, tableOf } from "./peers/report.ts";
-import { type Effort, type Outcome, play } from "./peers/scenes.ts";
+import { cells, COLUMNS } from "./figure.ts";
+import { parsePeersArguments, PEERS_USAGE, type PeersArguments } from "./peers/arguments.ts";
+import { labelOf, UnavailableContenderError } from "./peers/contender.ts";
+import { Election } from "./peers/election.ts";
+import { emptyOutcome, type Row } from "./peers/outcome.ts";
+import { chartOf, tableOf } from "./peers/report.ts";
+import { play } from "./peers/scenes.ts";
+import { measureSteady, settle } from "./peers/steady.ts";
+import { targetsOf } from "./peers/targets.ts";
 
 const OUT = `${ROOT}/tmp/bench_peers`;
-/** Rounds per contender. Rounds are interleaved because machine load varies. */
-const ROUNDS = 2;
 
-const FULL: Effort = { starts: 3, crashes: 6, stops: 5, pauses: 3, warmUp: 10_000, steady: 15_000 };
-const BRIEF: Effort = { starts: 1, crashes: 2, stops: 2, pauses: 1, warmUp: 2_000, steady: 3_000 };
+/** `rounds` lists the samples per turn: the machine's load varies, so each system gets several turns. Times are in ms. */
+const FULL = { rounds: [5, 5], warmUp: 30_000, windows: 10 };
+const BRIEF = { rounds: [3], warmUp: 5_000, windows: 3 };
+const WINDOW = 3_000;
 
-/** The help text. */
-export const PEERS_USAGE = `Usage: deno task bench --peers [--quick] [--only TEXT]...
+const SMALL = 3;
+const LARGE = 10;
+/** A large cluster with a shorter interval, in ms, would take the CPU from the clusters beside it. */
+const LARGE_INTERVAL = 100;
 
-Three members of each system, in processes of their own, are started, crashed, stopped in good order, paused and left alone. Takes
-about half an hour; with --quick, about six minutes. Systems whose program is not here are skipped: redis-server, etcd, initdb
-(Postgres) and go are looked for, npm brings the rest. As root on Linux each system has a network namespace of its own, and its
-packets are counted. The picture is tmp/bench_peers/peers.svg.
+/** Runs the scenes, and carries on if a system is missing or fails. */
+class Comparison {
+  failed = false;
+  readonly #wanted: PeersArguments;
+  readonly #effort: typeof FULL;
 
-  --quick      fewer samples
-  --only TEXT  only those whose name contains this; may be given again`;
+  constructor(wanted: PeersArguments) {
+    this.#wanted = wanted;
+    this.#effort = wanted.quick ? BRIEF : FULL;
+  }
 
-interface PeersArguments {
-  readonly help: boolean;
-  readonly quick: boolean;
-  readonly only: readonly string[];
-}
+  async run(): Promise<Row[]> {
+    const { sizes, contenders, scenes } = this.#wanted;
+    const all: Row[] = [];
+    for (const members of sizes ?? [SMALL, LARGE]) {
+      const steadyOnly = sizes === undefined && members === LARGE;
+      const rows = contenders.filter(({ interval }) => !steadyOnly || interval >= LARGE_INTERVAL)
+        .map((contender) => ({ contender, members, outcome: emptyOutcome() }));
+      if (!steadyOnly) await this.#inTurns(rows);
+      if (scenes.includes("steady")) await this.#sideBySide(rows);
+      all.push(...rows);
+    }
+    return all.filter(({ outcome }) => Object.values(outcome).some((values) => values.length > 0));
+  }
 
-/** Parses the arguments. Throws a RangeError if they are invalid. */
-export function parsePeersArguments(args: readonly string[]): PeersArguments {
-  const only: string[] = [];
-  let [help, quick] = [false, false];
-  for (let index = 0; index < args.length; index++) {
-    const [name = "", joined] = (args[index] ?? "").split(/=(.*)/s);
-    if (name === "--help" || name === "-h") help = true;
-    else if (name === "--quick") quick = true;
-    else if (name === "--only") {
-      const text = joined ?? args[++index];
-      if (!CONTENDERS.some((contender) => text !== undefined && contender.name.includes(text))) {
-        const names = CONTENDERS.map((contender) => contender.name).join(", ");
-        throw new RangeError(`Cannot compare: "--only" must be a part of one of ${names}, got "${text ?? ""}"`);
-      }
-      only.push(text ?? "");
-    } else {
-      throw new RangeError(`Cannot compare: unknown argument "${args[index]}"`);
+  async #inTurns(rows: readonly Row[]): Promise<void> {
+    const scenes = this.#wanted.scenes.filter((scene) => scene !== "steady");
+    if (scenes.length === 0) return;
+    const turns = this.#effort.rounds.flatMap((samples) => rows.map((row) => ({ row, samples }))).values();
+    await Promise.all(Array.from({ length: this.#wanted.jobs }, async () => {
+      for (const { row, samples } of turns) await this.#attempt(row, "played", () => play(row, scenes, samples));
+    }));
+  }
+
+  async #sideBySide(rows: readonly Row[]): Promise<void> {
+    if (Deno.build.os !== "linux") return console.log("steady: skipped: it reads /proc, which needs Linux");
+    await using stack = new AsyncDisposableStack();
+    const measures: (() => Promise<void>)[] = [];
+    for (const row of rows) {
+      await this.#attempt(row, "started", async () => {
+        const election = stack.use(await Election.open(row.contender, row.members));
+        await settle(election);
+        const measure = () => measureSteady(election, this.#effort.windows, WINDOW, row.outcome);
+        measures.push(() => this.#attempt(row, "measured", measure));
+      });
+    }
+    if (measures.length > 0) await sleep(this.#effort.warmUp);
+    await Promise.all(measures.map((measure) => measure()));
+  }
+
+  async #attempt({ contender, members }: Row, done: string, step: () => Promise<void>): Promise<void> {
+    const name = `${labelOf(contender)}, ${members} members`;
+    try {
+      await step();
+      console.log(`${name}: ${done}`);
+    } catch (error) {
+      const skipped = error instanceof UnavailableContenderError;
+      this.failed ||= !skipped;
+      console.log(`${name}: ${skipped ? "skipped" : "FAILED"}: ${error instanceof Error ? error.message : error}`);
     }
   }
-  return { help, quick, only };
-}
-
-function together(one: Outcome, other: Outcome): Outcome {
-  const names = Object.keys(one) as (keyof Outcome)[];
-  return Object.fromEntries(names.map((name) => [name, [...one[name], ...other[name]]])) as unknown as Outcome;
-}
-
-async function playAll(contenders: readonly Contender[], { quick }: PeersArguments): Promise<Row[]> {
-  const rows = new Map<Contender, Row>();
-  for (let round = 0; round < (quick ? 1 : ROUNDS); round++) {
-    for (const contender of contenders) {
-      const name = `${contender.name} ${contender.interval}/${contender.timeout}`;
-      try {
-        const outcome = await play(contender, quick ? BRIEF : FULL);
-        const before = rows.get(contender)?.outcome;
-        rows.set(contender, { contender, outcome: before === undefined ? outcome : together(before, outcome) });
-        console.log(`${name}: played`);
-      } catch (error) {
-        const what = error instanceof UnavailableContenderError ? "skipped" : "FAILED";
-        console.log(`${name}: ${what}: ${error instanceof Error ? error.message : error}`);
-      }
-    }
-  }
-  return contenders.flatMap((contender) => rows.get(contender) ?? []);
 }
 
 /** Runs the comparison and resolves with the exit code. */
 export async function benchPeers(args: readonly string[]): Promise<number> {
   const wanted = readWanted(parsePeersArguments, args, PEERS_USAGE);
   if (typeof wanted === "number") return wanted;
-  const contenders = CONTENDERS.filter(({ name }) =>
-    wanted.only.length === 0 || wanted.only.some((text) => name.includes(text))
-  );
-  const rows = await playAll(contenders, wanted);
+  await removeLeftovers();
+  const comparison = new Comparison(wanted);
+  const rows = await comparison.run();
   if (rows.length === 0) return 1;
   await Deno.mkdir(OUT, { recursive: true });
   await Deno.writeTextFile(`${OUT}/peers.svg`, `${chartOf(rows)}\n`);
   await Deno.writeTextFile(`${OUT}/peers.json`, `${JSON.stringify(rows, undefined, 2)}\n`);
   console.log(`\n${tableOf(rows).join("\n")}\n`);
-  for (const { contender: { name, remark } } of rows) if (remark !== undefined) console.log(`${name}: ${remark}`);
-  console.log(`${navigator.hardwareConcurrency} cores, Deno ${Deno.version.deno}; ${OUT}/peers.svg`);
-  return 0;
+  for (const { name, remark } of new Set(rows.map(({ contender }) => contender))) {
+    if (remark !== undefined) console.log(`${name}: ${remark}`);
+  }
+  const targets = targetsOf(rows);
+  if (targets.length > 0) console.log(`\n${table(COLUMNS, targets.map(cells)).join("\n")}\n`);
+  const node = (await capture("node", ["--version"])).stdout.trim();
+  console.log(`${navigator.hardwareConcurrency} cores, Node ${node}, Deno ${Deno.version.deno}; ${OUT}/peers.svg`);
+  return comparison.failed || targets.some(({ met }) => met === false) ? 1 : 0;
 }

@@ -19,3 +19,8 @@ export function median(values: readonly number[]): number {
 export function greatest(values: readonly number[]): number {
   return percentile(values, 1);
 }
+
+/** The arithmetic mean. */
+export function mean(values: readonly number[]): number {
+  return values.reduce((sum, value) => sum + value, 0) / values.length;
+}

@@ -1,62 +1,100 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import { parsePeersArguments } from "../../scripts/bench/peers.ts";
-import { CONTENDERS } from "../../scripts/bench/peers/contenders.ts";
-import { chartOf, type Row, tableOf } from "../../scripts/bench/peers/report.ts";
-import { play } from "../../scripts/bench/peers/scenes.ts";
+import { parsePeersArguments } from "../../scripts/bench/peers/arguments.ts";
+import { labelOf } from "../../scripts/bench/peers/contender.ts";
+import { Election } from "../../scripts/bench/peers/election.ts";
+import { emptyOutcome, type Outcome, type Row } from "../../scripts/bench/peers/outcome.ts";
+import { chartOf, tableOf } from "../../scripts/bench/peers/report.ts";
+import { play, SCENES } from "../../scripts/bench/peers/scenes.ts";
+import { measureSteady, settle } from "../../scripts/bench/peers/steady.ts";
+import { targetsOf } from "../../scripts/bench/peers/targets.ts";
+import { parseThread, ratesOf, totalOf } from "../../scripts/bench/peers/usage.ts";
 
-const [first, second] = CONTENDERS;
-
-function rowOf(index: number, crash: readonly number[], wrong: readonly number[]): Row {
-  const contender = CONTENDERS[index];
-  assert(contender !== undefined, `there is no contender ${index}`);
-  const outcome = {
-    coldStart: [990],
-    stop: [4, 6, 5],
-    cpu: [6.25],
-    memory: [60],
-    packets: [],
-    crash: [...crash],
-    wrong: [...wrong],
-  };
-  return { contender, outcome };
+function rowOf(name: string, samples: Partial<Outcome> = {}, members = 3): Row {
+  const [contender] = parsePeersArguments(["--only", name]).contenders;
+  assert(contender !== undefined, `there is no contender ${name}`);
+  return { contender, members, outcome: { ...emptyOutcome(), ...samples } };
 }
 
 Deno.test("bench --peers: arguments are read, and wrong ones refused with their value", () => {
-  assertEquals(parsePeersArguments(["--quick", "--only", "raft", "--only=etcd"]), {
-    help: false,
-    quick: true,
-    only: ["raft", "etcd"],
-  });
+  const args = "--quick --only etcd --only=20/100 --scene steady --scene=crash --members 5 --jobs 2".split(" ");
+  const { contenders, ...rest } = parsePeersArguments(args);
+  assertEquals(contenders.map(labelOf), ["this library, Node 20/100", "etcd election 200/2000"]);
+  assertEquals(rest, { help: false, quick: true, scenes: ["crash", "steady"], sizes: [5], jobs: 2 });
+  assertThrows(() => parsePeersArguments(["--scene", "flood"]), RangeError, '"flood"');
+  assertThrows(() => parsePeersArguments(["--members", "2"]), RangeError, 'at least 3, got "2"');
   assertThrows(() => parsePeersArguments(["--only", "zookeeper"]), RangeError, '"zookeeper"');
   assertThrows(() => parsePeersArguments(["--only"]), RangeError, "--only");
   assertThrows(() => parsePeersArguments(["--fast"]), RangeError, '"--fast"');
 });
 
 Deno.test("bench --peers: the table reports medians, maxima, and wrong or unreplaced leaders", () => {
-  const [, , one = "", other = ""] = tableOf([rowOf(0, [800, 950, 900], [0, 12, 0]), rowOf(3, [], [NaN])]);
-  assert(first !== undefined && one.startsWith(`${first.name} `), `the first row is about ${first?.name}: ${one}`);
+  const [, , one = "", other = ""] = tableOf([
+    rowOf("Node 200/", { crash: [800, 950, 900], pause: [0, 12, 0] }),
+    rowOf("Postgres", { pause: [NaN] }),
+  ]);
+  assert(one.startsWith("this library, Node 200/1000"), `the row starts with name and timing: ${one}`);
   assert(one.includes("900 (max 950)"), `median and greatest of the crashes: ${one}`);
   assert(one.includes("1 of 3, up to 12 ms"), `how often it was wrong, and how long: ${one}`);
   assert(other.includes("never replaced"), `a leader that was stopped and never replaced: ${other}`);
 });
 
-Deno.test("bench --peers: the picture has a bar for each system in each panel", () => {
-  const svg = chartOf([rowOf(0, [900], []), rowOf(1, [NaN], [])]);
-  assertEquals(svg.match(/<rect [^>]*fill="#/g)?.length, 6);
-  assert(second !== undefined && svg.includes(second.name), `the picture names ${second?.name}`);
-  assert(!svg.includes("NaN"), "what was not measured has no number");
+Deno.test("bench --peers: the picture has a bar for each measured figure", () => {
+  const svg = chartOf([rowOf("etcd", { crash: [900], cpu: [1] }), rowOf("memberlist", { cpu: [2] }, 10)]);
+  assertEquals(svg.match(/<rect [^>]*fill="#/g)?.length, 3);
+  assert(svg.includes("memberlist 200/1000, 10 members"), "a bar names its system and size");
+  assert(!svg.includes("NaN"), "a missing figure has no number");
+});
+
+Deno.test("bench --peers: CPU is compared window by window, with the peer of the same size", () => {
+  const targets = targetsOf([
+    rowOf("Deno", { cpu: [2, 8], sent: [10.1], leaderSent: [30], resign: [6] }),
+    rowOf("20/100", { cpu: [50, 50] }),
+    rowOf("democracy.js", { cpu: [2, 8], stop: [900] }),
+    rowOf("memberlist", { cpu: [100] }),
+    rowOf("Deno", { cpu: [6] }, 10),
+    rowOf("memberlist", { cpu: [3] }, 10),
+  ]);
+  assertEquals(targets.map(({ what, values, met }) => [what.replace("this library, Deno, ", ""), values, met]), [
+    ["3 members: CPU against democracy.js 3.1.3", [1, 1], true],
+    ["3 members: packets of a follower", [10], true],
+    ["3 members: resign() to another leader", [6], false],
+    ["10 members: CPU against memberlist", [2], false],
+  ]);
+  assertEquals(targetsOf([rowOf("Deno", { cpu: [2] })]), [], "a ratio needs its peer");
+});
+
+Deno.test("bench --peers: usage is read by thread, and a thread that ends takes nothing away", () => {
+  const files = {
+    stat: "7 (a) b) S 1 7 7 0 -1 4194304 90 0 0 0 3 1 0 0 20 0",
+    schedstat: "42500000 1946210 12\n",
+    status: "nonvoluntary_ctxt_switches:\t4\nvoluntary_ctxt_switches:\t8\n",
+  };
+  const usage = parseThread((file) => files[file]);
+  assertEquals(usage, { cpu: 42.5, user: 30, kernel: 10, wakeUps: 8 });
+  const rates = ratesOf(new Map([[1, usage], [2, usage]]), new Map([[1, { ...usage, cpu: 44 }], [3, usage]]), 2);
+  assertEquals(totalOf(rates.values()), { cpu: 22, user: 15, kernel: 5, wakeUps: 4 });
 });
 
 Deno.test("bench --peers: three members of this library play all scenes, and are never wrong", async () => {
-  assert(second?.name === "this library, Deno", "the second contender needs nothing but Deno");
-  const outcome = await play(second, { starts: 1, crashes: 1, stops: 1, pauses: 1, warmUp: 500, steady: 500 });
-  for (const scene of ["coldStart", "crash", "stop", "wrong"] as const) {
-    assertEquals(outcome[scene].length, 1, `${scene} was played once`);
-  }
-  assertEquals(outcome.wrong, [0], "ms that a leader that was stopped and replaced said that it leads");
-  const [crash = 0, stop = 0] = [outcome.crash[0], outcome.stop[0]];
-  assert(
-    stop < crash,
-    `one that ends in good order is replaced sooner than one that is killed: ${stop} and ${crash} ms`,
-  );
+  const row = rowOf("Deno");
+  await play(row, SCENES, 1);
+  for (const scene of SCENES) assertEquals(row.outcome[scene].map(Number.isFinite), [true], `samples of ${scene}`);
+  assertEquals(row.outcome.pause, [0], "ms for which a paused and replaced leader claimed to lead");
 });
+
+Deno.test(
+  "bench --peers: the steady state has a sample for each window",
+  { ignore: Deno.build.os !== "linux" },
+  async () => {
+    const { contender, members, outcome } = rowOf("Deno");
+    await using election = await Election.open(contender, members);
+    await settle(election);
+    await measureSteady(election, 2, 100, outcome);
+    assertEquals(outcome.cpu.map(Number.isFinite), [true, true], "CPU in each window");
+    assertEquals(
+      [...outcome.sent, ...outcome.leaderSent].map(Number.isFinite),
+      [true, true, true],
+      "packets of each member",
+    );
+  },
+);

@@ -1,5 +1,5 @@
 /**
- * The interface of a benchmarked system that elects one of three processes.
+ * The interface of a benchmarked system that elects one of several processes.
  *
  * @module
  */
@@ -41,4 +41,9 @@ export interface Contender {
    * @throws {UnavailableContenderError} If this machine lacks a prerequisite.
    */
   prepare(stand: Stand): Promise<(index: number) => Program>;
+}
+
+/** Returns a contender's name and timing, which identify it. */
+export function labelOf({ name, interval, timeout }: Contender): string {
+  return `${name} ${interval}/${timeout}`;
 }

@@ -17,6 +17,9 @@ const PEER_PACKAGES = ["democracy@3.1.3", "redlock@5.0.0-beta.2", "ioredis@^5", 
 /** Postgres refuses to run as root. */
 const NOBODY = 65_534;
 
+/** The names of this library's contenders start with this. */
+export const OURS = "this library";
+
 const DEFAULT = { interval: 200, timeout: 1000 };
 const QUICK = { interval: 20, timeout: 100 };
 
@@ -63,7 +66,7 @@ function inNode(kind: string, settings: object): Program {
 
 function ours(timing: { readonly interval: number; readonly timeout: number }, runtime: "Node" | "Deno"): Contender {
   return {
-    name: `this library, ${runtime}`,
+    name: `${OURS}, ${runtime}`,
     ...timing,
     async prepare({ ports }) {
       if (runtime === "Node") {
@@ -80,7 +83,8 @@ function ours(timing: { readonly interval: number; readonly timeout: number }, r
   };
 }
 
-const DEMOCRACY: Contender = {
+/** The package that this library succeeds. */
+export const DEMOCRACY: Contender = {
   name: "democracy.js 3.1.3",
   ...DEFAULT,
   remark: "a stop is resign() and the end of the process: it cannot be closed",
@@ -173,7 +177,7 @@ function inGo(program: "raft" | "memberlist", settings: object): Contender["prep
 
 const RAFT: Contender = {
   name: "hashicorp/raft, default",
-  interval: 500,
+  interval: 100,
   timeout: 1000,
   remark: "nothing on a disk",
   prepare: inGo("raft", { default: true }),
@@ -187,7 +191,8 @@ const QUICK_RAFT: Contender = {
   prepare: inGo("raft", { timeout: 50 }),
 };
 
-const MEMBERLIST: Contender = {
+/** HashiCorp's implementation of SWIM and Lifeguard. */
+export const MEMBERLIST: Contender = {
   name: "memberlist",
   ...DEFAULT,
   remark: "elects nobody: the first that is alive counts, on either side of a cut",

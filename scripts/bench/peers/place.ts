@@ -4,10 +4,9 @@
  * @module
  */
 
+import { ownName } from "../../harness/leftovers.ts";
 import { capture, mustRun } from "../../harness/process.ts";
 import type { Program } from "./contender.ts";
-
-let made = 0;
 
 /** A private network namespace, or the host network. */
 export class Place {
@@ -20,7 +19,7 @@ export class Place {
   /** Creates a network namespace if running as root on Linux with `ip` installed. */
   static async make(): Promise<Place> {
     if (Deno.build.os !== "linux" || Deno.uid() !== 0) return new Place(undefined);
-    const name = `democracy-peers-${Deno.pid}-${made++}`;
+    const name = `${ownName()}_peers`;
     const { ok } = await capture("ip", ["netns", "add", name]);
     if (!ok) return new Place(undefined);
     const place = new Place(name);
@@ -39,12 +38,10 @@ export class Place {
     return { program: "ip", args: ["netns", "exec", this.#name, program, ...args] };
   }
 
-  /** Returns the packets sent so far, or undefined on the shared host network. */
-  async packets(): Promise<number | undefined> {
+  /** Returns the packets sent so far, or undefined on the shared host network. `pid` is any process on this network. */
+  packets(pid: number): number | undefined {
     if (this.#name === undefined) return undefined;
-    const { stdout } = await capture("ip", ["-n", this.#name, "-s", "-j", "link", "show", "dev", "lo"]);
-    const [{ stats64 }] = JSON.parse(stdout);
-    return stats64.tx.packets;
+    return Number(/^\s*lo:\s*\d+\s+(\d+)/mu.exec(Deno.readTextFileSync(`/proc/${pid}/net/dev`))?.[1]);
   }
 
   async remove(): Promise<void> {

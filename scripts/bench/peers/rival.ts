@@ -17,8 +17,14 @@ export interface Answer {
   readonly woke: boolean;
 }
 
-/** Startup timeout in ms, sized for a busy machine. */
-const START = 30_000;
+/** A member's view of its cluster. */
+export interface Status {
+  /** Packets sent since it started. */
+  readonly sent: number;
+}
+
+/** Time allowed for starting or replying, in ms, sized for a busy machine. */
+const PATIENCE = 30_000;
 /** Graceful shutdown timeout in ms. */
 const FAREWELL = 10_000;
 /** Characters of stderr to keep. */
@@ -31,7 +37,9 @@ export class Rival {
   readonly pid: number;
   /** In chronological order. */
   readonly answers: Answer[] = [];
-  #isReady = false;
+  readonly #replies: unknown[] = [];
+  /** Undefined until it has started. */
+  #offers: readonly string[] | undefined;
   #hasEnded = false;
   readonly #child: Deno.ChildProcess;
   readonly #stdin: WritableStreamDefaultWriter<Uint8Array<ArrayBuffer>>;
@@ -60,8 +68,8 @@ export class Rival {
 
   /** Resolves once it has joined the election. */
   async started(): Promise<void> {
-    await until("a member has started", () => this.#isReady || this.#hasEnded, START);
-    if (!this.#isReady) throw new Error(`A member ended before it took part: ${this.#complaint.trim()}`);
+    await until("a member has started", () => this.#offers !== undefined || this.#hasEnded, PATIENCE);
+    if (this.#offers === undefined) throw new Error(`A member ended before it took part: ${this.#complaint.trim()}`);
   }
 
   /** Stops polling, so that the process runs only the election. */
@@ -69,11 +77,19 @@ export class Rival {
     await this.#stdin.write(encoder.encode("rest\n"));
   }
 
-  /** Requests a graceful stop without waiting for it. Returns the request time in Unix ms. */
-  async stop(): Promise<number> {
-    const at = Date.now();
-    await this.#stdin.write(encoder.encode("stop\n"));
-    return at;
+  /** Whether its system supports an optional command. */
+  offers(command: "resign" | "status"): boolean {
+    return this.#offers?.includes(command) === true;
+  }
+
+  /** Makes it stop gracefully or resign. Resolves with the time at which it began, in Unix ms. */
+  async call(command: "stop" | "resign"): Promise<number> {
+    return await this.#ask(command) as number;
+  }
+
+  /** Asks for its view of the cluster. */
+  async status(): Promise<Status> {
+    return await this.#ask("status") as Status;
   }
 
   /** Sends a signal and returns the time in Unix ms. */
@@ -97,10 +113,18 @@ export class Rival {
     await this.gone();
   }
 
+  async #ask(command: string): Promise<unknown> {
+    await this.#stdin.write(encoder.encode(`${command}\n`));
+    await until(`a member answers "${command}"`, () => this.#replies.length > 0 || this.#hasEnded, PATIENCE);
+    if (this.#replies.length === 0) throw new Error(`A member ended during "${command}": ${this.#complaint.trim()}`);
+    return this.#replies.shift();
+  }
+
   async #readAnswers(): Promise<void> {
     for await (const line of readLines(this.#child.stdout)) {
       const told = JSON.parse(line);
-      if (told.ready === true) this.#isReady = true;
+      if (told.ready === true) this.#offers = told.offers ?? [];
+      else if ("reply" in told) this.#replies.push(told.reply);
       else this.answers.push({ at: told.at, leads: told.leads, woke: told.woke });
     }
   }

@@ -4,29 +4,76 @@
  * @module
  */
 
-/** A process's resource usage so far. */
-export interface ProcessUsage {
-  /** CPU time of all threads, in ms. */
+/** A thread's usage. Times are in ms. */
+export interface ThreadUsage {
+  /** Exact time on a CPU. */
   readonly cpu: number;
-  /** Resident memory in MiB. */
-  readonly memory: number;
+  /** The kernel only samples these two, so use them for their ratio. */
+  readonly user: number;
+  readonly kernel: number;
+  /** Voluntary context switches. */
+  readonly wakeUps: number;
 }
+
+/** Usage by thread id. The main thread has the id of the process. */
+export type Threads = ReadonlyMap<number, ThreadUsage>;
 
 /** Length of a `/proc/PID/stat` tick in ms. It is 100 Hz on every Linux that runs Deno or Node. */
 const TICK = 10;
+const UNUSED: ThreadUsage = { cpu: 0, user: 0, kernel: 0, wakeUps: 0 };
 
-/** Reads a process's usage. Returns undefined if `/proc` is unavailable. */
-export async function usageOf(pid: number): Promise<ProcessUsage | undefined> {
-  try {
-    const stat = await Deno.readTextFile(`/proc/${pid}/stat`);
-    const status = await Deno.readTextFile(`/proc/${pid}/status`);
-    // The name of the program, in parentheses, may have spaces.
-    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-    const [user, system] = [Number(fields[11]), Number(fields[12])];
-    const kibibytes = Number(/^VmRSS:\s+(\d+)/mu.exec(status)?.[1]);
-    return { cpu: (user + system) * TICK, memory: kibibytes / 1024 };
-  } catch (error) {
-    if (error instanceof Deno.errors.NotFound) return undefined;
-    throw error;
+/** Parses the files in `/proc/PID/task/TID`. */
+export function parseThread(read: (file: "stat" | "schedstat" | "status") => string): ThreadUsage {
+  const stat = read("stat");
+  // The name of the program, in parentheses, may have spaces.
+  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  return {
+    cpu: parseInt(read("schedstat")) / 1e6,
+    user: Number(fields[11]) * TICK,
+    kernel: Number(fields[12]) * TICK,
+    wakeUps: Number(/^voluntary_ctxt_switches:\s+(\d+)/mu.exec(read("status"))?.[1]),
+  };
+}
+
+/** Reads the usage of each thread since it started. */
+export function threadsOf(pid: number): Threads {
+  const threads = new Map<number, ThreadUsage>();
+  for (const { name } of Deno.readDirSync(`/proc/${pid}/task`)) {
+    try {
+      threads.set(Number(name), parseThread((file) => Deno.readTextFileSync(`/proc/${pid}/task/${name}/${file}`)));
+    } catch (error) {
+      // Any thread but the main one may have ended since it was listed.
+      if (Number(name) === pid) throw error;
+    }
   }
+  return threads;
+}
+
+/** Reads the resident memory in MiB. */
+export function memoryOf(pid: number): number {
+  return Number(/^VmRSS:\s+(\d+)/mu.exec(Deno.readTextFileSync(`/proc/${pid}/status`))?.[1]) / 1024;
+}
+
+function byField(value: (field: keyof ThreadUsage) => number): ThreadUsage {
+  return { cpu: value("cpu"), user: value("user"), kernel: value("kernel"), wakeUps: value("wakeUps") };
+}
+
+/** Returns each thread's usage per second between two readings. Threads that ended in between are left out. */
+export function ratesOf(before: Threads, after: Threads, seconds: number): Threads {
+  return new Map(
+    [...after].map((
+      [id, usage],
+    ) => [id, byField((field) => (usage[field] - (before.get(id) ?? UNUSED)[field]) / seconds)]),
+  );
+}
+
+/** Adds up the usage of several threads. */
+export function totalOf(threads: Iterable<ThreadUsage>): ThreadUsage {
+  return [...threads].reduce((sum, usage) => byField((field) => sum[field] + usage[field]), UNUSED);
+}
+
+/** Starts measuring a process. The returned function gives its usage per second since this call. */
+export function meter(pid: number): () => Threads {
+  const [before, begun] = [threadsOf(pid), performance.now()];
+  return () => ratesOf(before, threadsOf(pid), (performance.now() - begun) / 1000);
 }

@@ -1,6 +1,7 @@
 /**
  * Runs one member of any system: `member.mjs KIND SETTINGS`. It polls for leadership every millisecond and prints each
  * change as a JSON line. It reads commands from stdin: `rest` stops polling, and `stop` shuts down gracefully.
+ * Some systems also offer `resign` and `status`.
  */
 
 import { createRequire } from "node:module";
@@ -19,24 +20,28 @@ function tell(line) {
   process.stdout.write(`${JSON.stringify(line)}\n`);
 }
 
-const { leads, stop } = await join(settings, load);
+const member = await join(settings, load);
 let [last, before] = [undefined, Date.now()];
 
 function ask() {
   const at = Date.now();
   const woke = at - before > ASLEEP;
   before = at;
-  const answer = leads();
+  const answer = member.leads();
   if (answer !== last || woke) tell({ at, leads: answer, woke });
   last = answer;
 }
 
 const asking = setInterval(ask, 1);
-tell({ ready: true });
+member.onChange?.(ask);
+tell({ ready: true, offers: Object.keys(member) });
 
 createInterface({ input: process.stdin }).on("line", async (line) => {
   if (line === "rest") return clearInterval(asking);
-  await stop();
+  if (line === "status") return tell({ reply: member.status() });
+  const at = Date.now();
+  await member[line]();
   ask();
-  process.exit(0);
+  tell({ reply: at });
+  if (line === "stop") process.exit(0);
 }).on("close", () => process.exit(0));

@@ -9,5 +9,14 @@ export async function join({ index, ports, interval, timeout, module }) {
     ...{ interval, timeout },
   });
   await democracy.ready;
-  return { leads: () => democracy.isLeader(), stop: () => democracy.close() };
+  return {
+    leads: () => democracy.isLeader(),
+    onChange(listener) {
+      democracy.on("elected", listener);
+      democracy.on("resigned", listener);
+    },
+    stop: () => democracy.close(),
+    resign: () => democracy.resign(),
+    status: () => ({ sent: democracy.stats().sent }),
+  };
 }

@@ -47,7 +47,9 @@ func Run(leads func() bool, stop func()) {
 			case "rest":
 				sampling <- false
 			case "stop":
+				at := time.Now().UnixMilli()
 				stop()
+				fmt.Printf("{\"reply\":%d}\n", at)
 				os.Exit(0)
 			}
 		}

@@ -1,0 +1,78 @@
+/**
+ * The command line of `deno task bench --peers`.
+ *
+ * @module
+ */
+
+import { type Contender, labelOf } from "./contender.ts";
+import { CONTENDERS } from "./contenders.ts";
+import { type Scene, SCENES } from "./scenes.ts";
+
+const ALL_SCENES = [...SCENES, "steady"] as const;
+
+/** The help text. */
+export const PEERS_USAGE =
+  `Usage: deno task bench --peers [--quick] [--only TEXT]... [--scene NAME]... [--members N]... [--jobs N]
+
+Runs each system with one process per member, and takes ten samples of each scene, in about half an hour. The systems take
+turns, except in the steady state, which they run side by side. That scene needs Linux, and root to count all packets.
+A system is skipped if its program is missing: redis-server, etcd, initdb (Postgres) or go. Node is the one on PATH.
+Draws tmp/bench_peers/peers.svg. Exits with 1 if a system fails or a target is missed.
+
+  --quick       three samples, and a short warm-up
+  --only TEXT   only systems whose name and timing contain this, such as "raft" or "Node 200/"
+  --scene NAME  only this scene: ${ALL_SCENES.join(", ")}
+  --members N   the cluster size (3; for the steady state also 10)
+  --jobs N      systems that take their turn at once (1); more would distort times below 100 ms`;
+
+/** Parsed command-line arguments. */
+export interface PeersArguments {
+  readonly help: boolean;
+  readonly quick: boolean;
+  readonly contenders: readonly Contender[];
+  readonly scenes: readonly (Scene | "steady")[];
+  /** Undefined if each scene uses its default sizes. */
+  readonly sizes: readonly number[] | undefined;
+  readonly jobs: number;
+}
+
+function refusal(option: string, expected: string, value: string): RangeError {
+  return new RangeError(`Cannot compare: "${option}" must be ${expected}, got "${value}"`);
+}
+
+function readCount(option: string, value: string, least: number): number {
+  if (/^\d+$/.test(value) && Number(value) >= least) return Number(value);
+  throw refusal(option, `a whole number of at least ${least}`, value);
+}
+
+/** Returns the items whose label contains one of the texts, or all items if there is no text. */
+function select<Item>(option: string, texts: string[], all: readonly Item[], label: (item: Item) => string): Item[] {
+  const unknown = texts.find((text) => text === "" || !all.some((item) => label(item).includes(text)));
+  if (unknown !== undefined) throw refusal(option, `a part of one of ${all.map(label).join("; ")}`, unknown);
+  return all.filter((item) => texts.length === 0 || texts.some((text) => label(item).includes(text)));
+}
+
+/** Parses the arguments. Throws a RangeError if they are invalid. */
+export function parsePeersArguments(args: readonly string[]): PeersArguments {
+  const only: string[] = [];
+  const scenes: string[] = [];
+  const sizes = new Set<number>();
+  let [help, quick, jobs] = [false, false, 1];
+  for (let index = 0; index < args.length; index++) {
+    const [name = "", joined] = (args[index] ?? "").split(/=(.*)/s);
+    const value = (): string => joined ?? args[++index] ?? "";
+    if (name === "--help" || name === "-h") help = true;
+    else if (name === "--quick") quick = true;
+    else if (name === "--only") only.push(value());
+    else if (name === "--scene") scenes.push(value());
+    else if (name === "--members") sizes.add(readCount(name, value(), 3));
+    else if (name === "--jobs") jobs = readCount(name, value(), 1);
+    else throw new RangeError(`Cannot compare: unknown argument "${args[index]}"`);
+  }
+  return {
+    ...{ help, quick, jobs },
+    contenders: select("--only", only, CONTENDERS, labelOf),
+    scenes: select("--scene", scenes, ALL_SCENES, String),
+    sizes: sizes.size === 0 ? undefined : [...sizes],
+  };
+}

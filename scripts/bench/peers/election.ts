@@ -1,0 +1,115 @@
+/**
+ * A running cluster of one contender.
+ *
+ * @module
+ */
+
+import { freeAddresses } from "../../harness/addresses.ts";
+import { sleep, until } from "../../harness/waiting.ts";
+import type { Contender, Program } from "./contender.ts";
+import { Place } from "./place.ts";
+import { type Answer, Rival } from "./rival.ts";
+
+/** Time allowed for agreeing on a leader, in ms. */
+export const AGREEMENT = 60_000;
+/** How long a member must be the only leader to count as agreement, in ms. */
+const CALM = 200;
+/** Time allowed for a server to start and to stop, in ms. */
+const SERVER = { start: 1000, stop: 5000 };
+
+function startServer({ program, args }: Program): AsyncDisposable {
+  const server = new Deno.Command(program, { args: [...args], stdin: "null", stdout: "null", stderr: "null" }).spawn();
+  return {
+    async [Symbol.asyncDispose]() {
+      const limit = setTimeout(() => server.kill("SIGKILL"), SERVER.stop);
+      await server[Symbol.asyncDispose]();
+      clearTimeout(limit);
+    },
+  };
+}
+
+/** The members of a contender, and the servers they need. */
+export class Election {
+  readonly rivals: Rival[] = [];
+  readonly place: Place;
+  readonly #size: number;
+  readonly #launch: (index: number) => Program;
+  readonly #resources: AsyncDisposableStack;
+
+  private constructor(size: number, launch: (index: number) => Program, place: Place, resources: AsyncDisposableStack) {
+    this.#size = size;
+    this.#launch = launch;
+    this.place = place;
+    this.#resources = resources;
+  }
+
+  /**
+   * Sets up the network and the servers, without starting a member.
+   *
+   * @throws {UnavailableContenderError} If this machine lacks a prerequisite.
+   */
+  static async open(contender: Contender, size: number): Promise<Election> {
+    await using resources = new AsyncDisposableStack();
+    const place = resources.adopt(await Place.make(), (place) => place.remove());
+    const folder = await Deno.makeTempDir({ prefix: "democracy_peers_" });
+    resources.defer(() => Deno.remove(folder, { recursive: true }));
+    const launch = await contender.prepare({
+      ports: (await freeAddresses(size)).map((address) => Number(address.split(":")[1])),
+      folder,
+      async serve(program) {
+        resources.use(startServer(place.within(program)));
+        await sleep(SERVER.start);
+      },
+    });
+    return new Election(size, launch, place, resources.move());
+  }
+
+  async startAll(): Promise<void> {
+    for (let index = 0; index < this.#size; index++) this.#spawn(index);
+    await Promise.all(this.rivals.map((rival) => rival.started()));
+  }
+
+  /** Restarts a member and waits until it has joined. */
+  async restart(rival: Rival): Promise<void> {
+    await rival.end();
+    await this.#spawn(this.rivals.indexOf(rival)).started();
+  }
+
+  /** Waits for a single stable leader. */
+  async agreed(): Promise<Rival> {
+    const end = performance.now() + AGREEMENT;
+    while (performance.now() < end) {
+      const [leader, ...more] = this.rivals.filter(({ leads }) => leads);
+      await sleep(CALM);
+      if (leader?.leads === true && more.length === 0) {
+        if (this.rivals.filter(({ leads }) => leads).length === 1) return leader;
+      }
+    }
+    throw new Error(`Nobody led alone for ${AGREEMENT} ms`);
+  }
+
+  /** Returns another member's first report of leading after the given time. */
+  async successor(leader: Rival, after: number, patience = AGREEMENT): Promise<Answer> {
+    let found: Answer | undefined;
+    await until("another leads", () => {
+      const answers = this.rivals.filter((rival) => rival !== leader).flatMap(({ answers }) => answers);
+      found = answers.filter(({ at, leads }) => leads && at >= after).sort((one, other) => one.at - other.at)[0];
+      return found !== undefined;
+    }, patience);
+    return found!;
+  }
+
+  async endAll(): Promise<void> {
+    await Promise.all(this.rivals.map((rival) => rival.end()));
+    this.rivals.length = 0;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.endAll();
+    await this.#resources.disposeAsync();
+  }
+
+  #spawn(index: number): Rival {
+    return this.rivals[index] = new Rival(this.place.within(this.#launch(index)));
+  }
+}

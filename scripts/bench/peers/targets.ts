@@ -1,0 +1,42 @@
+/**
+ * This library's targets in the comparison.
+ *
+ * @module
+ */
+
+import { DEFAULT_TIMING } from "../../harness/stand.ts";
+import { bounded, type Figure } from "../figure.ts";
+import { DEMOCRACY, MEMBERLIST, OURS } from "./contenders.ts";
+import type { Row } from "./outcome.ts";
+
+/** By cluster size: a follower's CPU as a multiple of a peer's, and its packets per second. */
+const COSTS = [
+  { members: 3, peer: DEMOCRACY, cpu: 1.2, packets: 10 },
+  { members: 10, peer: MEMBERLIST, cpu: 1.8, packets: 25 },
+];
+/** In ms. */
+const HAND_OVER = 5;
+
+function* figuresOf({ contender, members, outcome }: Row, rows: readonly Row[]): Generator<Figure> {
+  const figure = (what: string, unit: string, values: number[], median: number): Figure =>
+    bounded({ what: `${contender.name}, ${members} members: ${what}`, unit, values }, { median });
+  const cost = COSTS.find((cost) => cost.members === members);
+  if (cost !== undefined) {
+    const theirs = rows.find((row) => row.contender === cost.peer && row.members === members)?.outcome.cpu ?? [];
+    // Windows with the same index ran at the same time, under the same load.
+    const ratios = outcome.cpu.slice(0, theirs.length).map((cpu, window) => cpu / (theirs[window] ?? NaN));
+    yield figure(`CPU against ${cost.peer.name}`, "x", ratios, cost.cpu);
+    // A count may include one heartbeat more or less, so fractions mean nothing.
+    yield figure("packets of a follower", "/s", outcome.sent.map(Math.round), cost.packets);
+  }
+  yield figure("resign() to another leader", "ms", outcome.resign, HAND_OVER);
+  yield figure("close() to another leader", "ms", outcome.stop, HAND_OVER);
+}
+
+/** Returns the measured figures that have a target. Targets apply to the default timing. */
+export function targetsOf(rows: readonly Row[]): Figure[] {
+  return rows
+    .filter(({ contender }) => contender.name.startsWith(OURS) && contender.interval === DEFAULT_TIMING.interval)
+    .flatMap((row) => [...figuresOf(row, rows)])
+    .filter(({ values }) => values.length > 0);
+}
