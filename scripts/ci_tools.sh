@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Programs that some tests need and skip without: haproxy, promtool (package prometheus), nft, ip, Chromium, Redis. They are no
-# requirement, so nothing here may fail a run or take long; where there is no root or no apt, nothing happens.
+# Installs the programs that some tests skip without. They are optional, so nothing here may fail a run or take long.
+# Without root or apt, the script does nothing.
 set -uo pipefail
 [ "$(id -u)" = 0 ] && command -v apt-get timeout >/dev/null || exit 0
 
-# No dialogues, and no daemons: only the programs are wanted.
+# Ask no questions and start no daemons.
 export DEBIAN_FRONTEND=noninteractive RUNLEVEL=1
 updated=
 
@@ -15,11 +15,12 @@ want() { # PROGRAM PACKAGE
     updated=yes
   fi
   timeout 120 apt-get install -y -qq --no-install-recommends "$2" >/dev/null 2>&1 </dev/null
-  command -v "$1" >/dev/null && echo "tools: installed $2" || echo "tools: there is no $1, its tests are skipped"
+  command -v "$1" >/dev/null && echo "tools: installed $2" || echo "tools: $1 is missing, so its tests are skipped"
 }
 
 want haproxy haproxy
 want promtool prometheus
+want docker-compose docker-compose
 want nft nftables
 want ip iproute2
 want chromium chromium

@@ -80,3 +80,10 @@ export async function readmeCommands(): Promise<string[]> {
   );
   return [...new Set(commands)].filter((command) => command !== "");
 }
+
+/** The documented commands that match. Throws if there is none, so that a test cannot pass without running one. */
+export async function commandsLike(pattern: RegExp): Promise<string[]> {
+  const commands = (await readmeCommands()).filter((command) => pattern.test(command));
+  if (commands.length === 0) throw new Error(`The documentation should have a command like ${pattern}`);
+  return commands;
+}

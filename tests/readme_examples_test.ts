@@ -12,9 +12,9 @@ import { parseArguments as parseDemo } from "../scripts/demo.ts";
 import { capture, ROOT } from "../scripts/harness/process.ts";
 import { parseArguments as parseSimulate } from "../scripts/simulate.ts";
 import { parseScale } from "../scripts/simulate/scale/arguments.ts";
-import { modulesIn } from "../scripts/test/groups.ts";
+import { isIn, modulesIn, testFiles } from "../scripts/test/groups.ts";
 import * as cli from "../src/cli/settings.ts";
-import { type Block, readmeBlock, readmeBlocks, readmeCommands } from "./readme.ts";
+import { type Block, commandsLike, readmeBlock, readmeBlocks, readmeCommands } from "./readme.ts";
 
 /** Commands that a test runs, by how they start. */
 const RUN: Readonly<Record<string, string>> = {
@@ -23,18 +23,29 @@ const RUN: Readonly<Record<string, string>> = {
   "democracy manifests": "tests/cli/readme_test.ts",
   "democracy sidecar": "tests/cli/readme_test.ts",
   "democracy status": "tests/cli/readme_test.ts",
-  "deno check": "scripts/ok.ts",
+  "deno add jsr:@polis/democracy": "tests/registry/registry_test.ts",
+  "npm install @polis/democracy": "tests/readme_tasks_test.ts",
+  "deno check": "tests/readme_tasks_test.ts",
+  "deno task bench --quick --only start": "tests/readme_tasks_test.ts",
+  "deno task build:npm": "tests/readme_tasks_test.ts",
+  "deno task build:ui": "tests/readme_tasks_test.ts",
+  "deno task demo --ui": "tests/readme_tasks_test.ts",
+  "deno task manifests": "tests/readme_tasks_test.ts",
+  "deno task release --dry-run": "tests/readme_tasks_test.ts",
+  "deno task simulate": "tests/readme_tasks_test.ts",
+  "deno task demo": "tests/scripts/demo_test.ts",
+  "deno task ok": ".ci/run",
+  "deno task test": ".ci/run",
+  "deno task tidy": "scripts/ok.ts",
+  "deno run -A scripts/kubernetes/control_plane.ts": "tests/kubernetes/control_plane/script_test.ts",
 };
 
 /** Commands that no test runs as written, and why. */
 const NOT_RUN: Readonly<Record<string, string>> = {
-  "deno task":
-    "most take minutes or run these tests; their arguments are checked here, and tests/scripts runs short forms",
-  "npm install @polis/democracy": "needs the published package; tests/npm installs the tarball",
-  "deno add jsr:@polis/democracy": "needs the published package; tests/registry serves it locally",
+  "deno task bench": "a full benchmark needs minutes on a quiet machine; its parser checks the arguments below",
+  "deno task simulate --scale": "a run of all experiments takes minutes; its parser checks the arguments below",
   "docker build": "needs Docker and base images; tests/npm/suite/image.mjs checks the Dockerfile",
   "kubectl": "needs the reader's cluster; tests/kubernetes uses the API directly",
-  "deno run -A scripts/kubernetes/control_plane.ts": "builds an API server; tests/kubernetes uses the same module",
 };
 
 Deno.test("every command is run by a test, or has a reason why not", async () => {
@@ -80,9 +91,6 @@ const PARSERS: Readonly<Record<string, (args: string[]) => unknown>> = {
     if (args.includes("--scale")) return parseScaleBench(args);
     const rest = args.filter((arg) => arg !== "--peers" && arg !== "--elections");
     return args.includes("--peers") ? parsePeersArguments(rest) : parseBench(rest);
-  },
-  test(args) {
-    for (const path of args.filter((arg) => arg.includes("/"))) Deno.statSync(`${ROOT}/${path}`);
   },
 };
 
@@ -151,11 +159,13 @@ Deno.test("the Deno KV example refuses an older token", async () => {
   assertEquals(stdout, 'A newer leader has written\n{"token":7,"total":1}\n', `token 7 should win: ${stderr}`);
 });
 
-Deno.test("the documented replays of a seed and of a walk succeed", async () => {
-  const replays = (await readmeCommands()).filter((each) => /^deno task simulate .*--seed \d+ --verbose$/u.test(each));
-  assert(replays.length >= 2, `the documentation should replay a seed and a walk, found ${replays}`);
-  for (const command of replays) {
-    const { ok, stdout, stderr } = await capture(Deno.execPath(), command.split(" ").slice(1));
-    assert(ok && stdout !== "", `"${command}" should print a trace and succeed: ${stdout.slice(-500)}${stderr}`);
+Deno.test("CI runs the documented checks, and every test that a documented command selects", async () => {
+  const tasks = /^for task in (.*); do$/mu.exec(await Deno.readTextFile(`${ROOT}/.ci/run`))?.[1];
+  assertEquals(tasks, "ok test:all", ".ci/run should run both tasks, which share all test files between them");
+  const ok = await Deno.readTextFile(`${ROOT}/scripts/ok.ts`);
+  for (const call of ['"task", "tidy"', "quickTests(", "testNpm("]) assert(ok.includes(call), `ok should run ${call}`);
+  const files = await testFiles();
+  for (const command of await commandsLike(/^deno task test tests\//u)) {
+    assert(files.some((file) => isIn(file, command.split(" ")[3]!)), `"${command}" should select a test`);
   }
 });

@@ -11,8 +11,8 @@ export interface Tool {
   readonly program: string;
   /** Arguments that make the program exit with code 0 and have no side effects. */
   readonly probe: readonly string[];
-  /** The name of the Debian package. */
-  readonly debian: string;
+  /** The name of the Debian package, if there is one. */
+  readonly debian?: string;
 }
 
 /** Registers a test that needs a program. If the program is missing, skips the test and adds the reason to its name. */
@@ -22,7 +22,7 @@ export async function toolTest(
   body: (t: Deno.TestContext) => Promise<void>,
 ): Promise<void> {
   if ((await capture(program, probe)).ok) return Deno.test(name, body);
-  const why = `there is no ${program} here: it is in Debian's package ${debian}`;
+  const why = `${program} is not installed${debian === undefined ? "" : `; it is in Debian's package ${debian}`}`;
   console.log(`skipped: ${name}: ${why}`);
   Deno.test({ name: `${name} (skipped: ${why})`, ignore: true, fn: () => {} });
 }

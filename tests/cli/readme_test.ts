@@ -1,10 +1,10 @@
 /** Runs the documented `democracy` commands. Their three machines become one member on loopback. */
 
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assertEquals, assertMatch } from "@std/assert";
 import { freeAddresses } from "../../scripts/harness/addresses.ts";
 import { Command, runCli } from "../../scripts/harness/command.ts";
 import { until } from "../../scripts/harness/waiting.ts";
-import { readmeCommands } from "../readme.ts";
+import { commandsLike } from "../readme.ts";
 
 /** A lease that outlasts a busy machine, without the wait of a cold start. */
 const PATIENT = { DEMOCRACY_TIMEOUT: "30s", DEMOCRACY_QUARANTINE: "until-idle" };
@@ -12,8 +12,7 @@ const PATIENT = { DEMOCRACY_TIMEOUT: "30s", DEMOCRACY_QUARANTINE: "until-idle" }
 /** The arguments of each documented command that matches. */
 async function documented(pattern: RegExp): Promise<string[][]> {
   const [address] = await freeAddresses(1);
-  const commands = (await readmeCommands()).filter((command) => pattern.test(command));
-  assert(commands.length > 0, `the documentation should have a command like ${pattern}`);
+  const commands = await commandsLike(pattern);
   return commands.map((command) => command.replaceAll(/(--source|--peers) \S+/gu, `$1 ${address}`).split(" ").slice(1));
 }
 

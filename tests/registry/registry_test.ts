@@ -1,4 +1,5 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
+import { commandsLike } from "../readme.ts";
 import { type Registry, startRegistry } from "./registry.ts";
 
 const { name, version } = JSON.parse(await Deno.readTextFile(new URL("../../deno.json", import.meta.url)));
@@ -63,12 +64,15 @@ function assertServedWorker(registry: Registry): void {
   assertStringIncludes(registry.asked.join("\n"), `/${name}/${version}/src/worker/main.ts`);
 }
 
-Deno.test("registry: a stranger imports the package from JSR, with --allow-net alone, and again offline", async () => {
+Deno.test("registry: the documented deno add installs the package, which runs with --allow-net alone, and again offline", async () => {
   const registry = await startRegistry();
-  await using outsider = await stranger(`jsr:${name}@${version}`);
+  await using outsider = await stranger(name);
+  const [add] = await commandsLike(/^deno add /u);
   const env = { JSR_URL: registry.url };
   {
     await using _serving = registry;
+    const added = await outsider.deno(add!.split(" ").slice(1), env, []);
+    assertEquals(added.code, 0, `"${add}" should succeed: ${added.stderr}`);
     assertLed(await outsider.deno(RUN, env));
     assertServedWorker(registry);
   }

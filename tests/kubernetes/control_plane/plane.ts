@@ -21,6 +21,9 @@ async function availability() {
 
 const { binaries, why } = await availability();
 
+/** Whether this machine can run a control plane. */
+export const HAS_CONTROL_PLANE: boolean = binaries !== undefined;
+
 /**
  * Registers a test with its own control plane, which is stopped afterwards. If none is available, skips the test and
  * adds the reason to its name.

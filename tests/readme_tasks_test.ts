@@ -1,0 +1,129 @@
+/** Runs the documented tasks, and installs the package as the README says. */
+
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { cpSync } from "node:fs";
+import config from "../deno.json" with { type: "json" };
+import { capture, follow, ROOT, type RunOptions } from "../scripts/harness/process.ts";
+import { until } from "../scripts/harness/waiting.ts";
+import { NPM } from "../scripts/npm/runtimes.ts";
+import { commandsLike } from "./readme.ts";
+import { startNpmRegistry } from "./registry/npm_registry.ts";
+
+const LIMIT = 240_000;
+const PROGRAMS: Readonly<Record<string, string>> = { deno: Deno.execPath(), npm: NPM };
+
+/** Runs a command that must succeed, and returns its output. */
+async function run(command: string, options: RunOptions = {}): Promise<string> {
+  const [program = "", ...args] = command.split(" ");
+  const { ok, stdout, stderr } = await capture(PROGRAMS[program] ?? program, args, { timeout: LIMIT, ...options });
+  assert(ok, `"${command}" should succeed: ${stdout.slice(-2000)}${stderr}`);
+  return stdout;
+}
+
+/** Runs the documented command that matches. */
+async function runDocumented(pattern: RegExp, options?: RunOptions): Promise<string> {
+  const [command] = await commandsLike(pattern);
+  return await run(command!, options);
+}
+
+function temporaryFolder(): Disposable & { readonly cwd: string } {
+  const cwd = Deno.makeTempDirSync({ prefix: "democracy_readme_" });
+  return { cwd, [Symbol.dispose]: () => Deno.removeSync(cwd, { recursive: true }) };
+}
+
+Deno.test("the documented replays print a trace", async () => {
+  for (const command of await commandsLike(/^deno task simulate .*--seed \d+( --verbose)?$/u)) {
+    assertMatch(await run(command), /ELECTED.*^ok: /msu, `"${command}" should show an election and succeed`);
+  }
+});
+
+// The last value of a flag wins, so these two tests shorten a command without removing anything from it.
+Deno.test("the documented sweeps run their first two seeds", async () => {
+  for (const command of await commandsLike(/^deno task simulate(?!.* --(seed|scale)\b)/u)) {
+    assertMatch(await run(`${command} --seeds 2`), /^2 (seeds|walks), .*^all promises held$/msu);
+  }
+});
+
+Deno.test("the documented single experiments run on a small scale", async () => {
+  for (const command of await commandsLike(/^deno task simulate --scale --only (crash|hour)\b/u)) {
+    assertStringIncludes(await run(`${command} --members 5 --crashes 1 --hours 0.001`), "all promises held");
+  }
+});
+
+Deno.test("the documented --ui commands serve the page", async () => {
+  for (const command of await commandsLike(/^deno task .* --ui\b/u)) {
+    let output = "";
+    const task = follow(Deno.execPath(), [...command.split(" ").slice(1), "--port", "0"], {}, (text) => output += text);
+    try {
+      let ended = false;
+      task.ended.then(() => ended = true);
+      await until(`"${command}" serves`, () => ended || output.includes("Ctrl-C"), LIMIT);
+      const [url] = /http:\/\/127\.0\.0\.1:\d+\/$/mu.exec(output) ?? [];
+      assert(url !== undefined, `"${command}" should print its URL: ${output}`);
+      assertStringIncludes(await (await fetch(url)).text(), "<title>");
+    } finally {
+      task.kill();
+      await task.ended;
+    }
+  }
+});
+
+Deno.test("the documented short benchmark prints its figures", async () => {
+  assertMatch(await runDocumented(/^deno task bench --quick --only start$/u), /to ready.*\d/u);
+});
+
+Deno.test("the documented type check passes", async () => {
+  await runDocumented(/^deno check /u);
+});
+
+Deno.test("the manifests task takes the options of the documented command", async () => {
+  const [command] = await commandsLike(/^democracy manifests (?!.*--output)/u);
+  assertMatch(await run(command!.replace("democracy", "deno task")), /^kind: Service$/mu);
+});
+
+/** Installs the package built in `output` into an empty project, and uses its library and its command. */
+async function installFrom(output: string): Promise<void> {
+  await using registry = startNpmRegistry(
+    JSON.parse(await Deno.readTextFile(`${output}/package/package.json`)),
+    await Deno.readFile(`${output}/polis-democracy-${config.version}.tgz`),
+  );
+  using project = temporaryFolder();
+  const files = {
+    "package.json": "{}",
+    ".npmrc": `@polis:registry=${registry.url}\nnoproxy=127.0.0.1\naudit=false\n`,
+    "main.mjs": `import { Democracy } from "@polis/democracy";
+      const democracy = new Democracy({ source: "127.0.0.1:0", peers: [], timeout: 30_000, quarantine: "until-idle" });
+      await democracy.lead(() => console.log("leading"));
+      await democracy.close();`,
+  };
+  for (const [name, text] of Object.entries(files)) await Deno.writeTextFile(`${project.cwd}/${name}`, text);
+  await runDocumented(/^npm install @polis\/democracy$/u, project);
+  assertEquals(await run("node main.mjs", project), "leading\n");
+  assertStringIncludes(await run("npx @polis/democracy --version", project), config.version);
+}
+
+Deno.test("the documented builds work in a copy of the repository", async (t) => {
+  using copy = temporaryFolder();
+  for (const path of new Set(config.publish.include.map((pattern) => pattern.split("/")[0]))) {
+    cpSync(`${ROOT}/${path}`, `${copy.cwd}/${path}`, { recursive: true });
+  }
+  await t.step("build:ui restores the assets", async () => {
+    const [built, committed] = [`${copy.cwd}/src/ui/assets.ts`, `${ROOT}/src/ui/assets.ts`];
+    await Deno.remove(built);
+    await runDocumented(/^deno task build:ui$/u, copy);
+    assert(
+      Deno.readTextFileSync(built) === Deno.readTextFileSync(committed),
+      "the assets should equal the committed ones",
+    );
+  });
+  await t.step("release --dry-run passes once the changelog has a date", async () => {
+    const changelog = `${copy.cwd}/CHANGELOG.md`;
+    await Deno.writeTextFile(changelog, Deno.readTextFileSync(changelog).replace("- unreleased", "- 2026-01-31"));
+    const env = { DEMOCRACY_REPOSITORY: "https://forge.example/polis/democracy" };
+    assertStringIncludes(await runDocumented(/^deno task release --dry-run$/u, { cwd: copy.cwd, env }), "is ready");
+  });
+  await t.step("build:npm makes a package that npm installs from a registry", async () => {
+    await runDocumented(/^deno task build:npm$/u, copy);
+    await installFrom(`${copy.cwd}/npm`);
+  });
+});
