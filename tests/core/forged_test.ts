@@ -103,7 +103,7 @@ Deno.test("an unverified sender's claim gets no vote", () => {
   const thief = puppetOf(66, { id: voter.id, address: voter.address });
   const claim = claimOf(solo.wall);
   solo.ping(thief, claim, ELSEWHERE);
-  assertEquals(solo.state.election.ballot.vote, undefined);
+  assertEquals(solo.state.election.ballot.holder, undefined);
 });
 
 Deno.test("an unverified sender cannot make a candidate yield", () => {

@@ -280,7 +280,7 @@ Deno.test("a vote goes to its requester, even if its gossip puts another process
     gossip: { leaderHint: undefined, rumors: [alive(about, { boot: bootOf(0x200), incarnation: 9, id: "other" })] },
   });
   const granted = messages(effects, "ack").some(({ message }) => message.answer?.votes[0]?.refusal === undefined);
-  assertEquals(solo.state.election.ballot.vote?.boot, granted ? about.boot : undefined);
+  assertEquals(solo.state.election.ballot.holder?.boot, granted ? about.boot : undefined);
 });
 
 Deno.test("a peer that suspects an already removed member is sent the verdict", () => {

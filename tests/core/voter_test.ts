@@ -319,7 +319,7 @@ Deno.test("a restarted member is not fooled by claims meant for its old boot", (
   const solo = voterOf(first, b());
   const claim = claimOf(10);
   solo.ping(first, claim, { to: "00000000000000fe" });
-  assertEquals(solo.state.election.ballot.vote, undefined);
+  assertEquals(solo.state.election.ballot.holder, undefined);
 });
 
 Deno.test("a voter goes on voting for the leader in office after it lost sight of it for longer than a grant", () => {

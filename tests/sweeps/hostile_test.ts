@@ -329,13 +329,14 @@ Deno.test("an unverified sender cannot change the leader, the membership or any 
     fc.property(fc.array(strangersPacket, { maxLength: 80 }), (packets) => {
       const { solo } = community();
       assert(solo.leads);
-      const promised = { ...solo.state.election.ballot.vote };
+      const { ballot } = solo.state.election;
+      const promised = [ballot.holder, ballot.term];
       const seen = solo.state.election.seenTerm;
       const from = solo.log.length;
       for (const packet of packets) solo.input(packet);
       const changes = solo.log.slice(from).filter(({ kind }) => !["send", "dropped"].includes(kind));
       assertEquals(changes, []);
-      assertEquals({ ...solo.state.election.ballot.vote }, promised);
+      assertEquals([ballot.holder, ballot.term], promised);
       assertEquals(solo.state.election.seenTerm, seen);
       solo.advance(3 * TIMEOUT);
       assert(solo.leads);

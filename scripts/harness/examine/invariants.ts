@@ -5,6 +5,7 @@
  */
 
 import type { MemberState } from "../../../src/core/citizen.ts";
+import { isVoteFor } from "../../../src/core/election/ballot.ts";
 import { leaseFrom, leaseLength, quorumOf, type SendTime } from "../../../src/core/election/lease.ts";
 import type { Candidacy, Election } from "../../../src/core/election/state.ts";
 import { isInForce } from "../../../src/core/election/support.ts";
@@ -32,7 +33,7 @@ export function checkInvariants(state: MemberState): void {
 }
 
 function checkCandidacy(self: Election, candidacy: Candidacy): void {
-  const { ballot: { vote }, ground: { config, now, wall } } = self;
+  const { ground: { config, now, wall } } = self;
   const { term, elected, startedAt, deadline, wallDeadline } = candidacy;
   expect(Number.isSafeInteger(term) && term <= self.seenTerm, "the own term is a number, and was seen");
   expect(config.eligible && !self.stalled && !self.closing, "who is stalled, closes or only observes does not stand");
@@ -47,7 +48,7 @@ function checkCandidacy(self: Election, candidacy: Candidacy): void {
   expect(deadline === -Infinity, "who is not elected has no lease");
   expect(now < startedAt + leaseLength(config.timeout, config.drift), "a candidacy does not outlive a lease");
   expect(now >= self.voting.quarantineUntil, "who is in quarantine does not stand");
-  const isOwn = vote?.boot === config.boot && vote.term === term && isInForce(self, self.ballot);
+  const isOwn = isVoteFor(self.ballot, config.boot, term) && isInForce(self, self.ballot);
   // A member that just became a voter has not voted yet.
   const votes = self.membership.electorate.votes && candidacy.granted.has(config.address);
   expect(isOwn || !votes, "a candidate has its own vote");
@@ -96,8 +97,8 @@ function leaseOf(self: Election, candidacy: Candidacy): number {
 }
 
 function checkBallot(self: Election): void {
-  const { ballot, voting: { supports, epoch, floorTerm, quarantineUntil }, ground: { config, now } } = self;
-  const { vote, deferred, promisedTerm } = ballot;
+  const { ballot, voting: { supports, epoch, deferred, floorTerm, quarantineUntil }, ground: { config, now } } = self;
+  const { holder, promisedTerm } = ballot;
   const quarantine = config.quarantine === "until-idle" ? config.timeout : config.quarantine;
   const saved = config.storage?.saved;
   const inherited = saved === undefined ? 0 : Math.max(saved.timeout, saved.quarantine);
@@ -118,14 +119,14 @@ function checkBallot(self: Election): void {
     expect(known.epoch === 0 || !epochs.has(known.epoch), "no epoch is used twice");
     epochs.add(known.epoch);
   }
-  if (vote === undefined) return;
-  expect(Number.isSafeInteger(vote.term) && vote.boot.length === 16, "a vote is kept whole");
-  expect(vote.term <= promisedTerm, "the highest term promised is at least that of the vote");
+  if (holder === undefined) return;
+  expect(Number.isSafeInteger(ballot.term) && holder.boot.length === 16, "a vote is kept whole");
+  expect(ballot.term <= promisedTerm, "the highest term promised is at least that of the vote");
   expect(now >= quarantineUntil || !isInForce(self, ballot), "no vote is in force in quarantine");
 }
 
 function checkLeader(self: Election): void {
-  const { leader, announced, ballot: { vote }, ground: { config, now } } = self;
+  const { leader, announced, ground: { config, now } } = self;
   const isTold = leader?.id === announced?.id && leader?.address === announced?.source &&
     leader?.term === announced?.token;
   expect(isTold, "the application knows the leader that this member knows");
@@ -133,7 +134,7 @@ function checkLeader(self: Election): void {
   expect(self.standsAt === undefined || self.candidacy !== undefined, "who knows a leader does not wait to stand");
   if (leader.boot === config.boot) return expect(self.candidacy?.elected === true, "who follows itself leads");
   expect(self.candidacy?.elected !== true, "who leads follows nobody else");
-  const isPromised = vote?.boot === leader.boot && vote.term === leader.term;
+  const isPromised = isVoteFor(self.ballot, leader.boot, leader.term);
   expect(now < leader.until || (isPromised && isInForce(self, self.ballot)), "a leader that is silent is forgotten");
   expect(leader.until <= now + config.timeout && leader.leaseEnd <= now + config.timeout, "a lease ends in a timeout");
   expect(Number.isSafeInteger(leader.term) && leader.beat >= 0, "a leader's term is a number");

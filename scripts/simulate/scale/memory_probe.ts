@@ -6,18 +6,11 @@
  */
 
 import * as core from "../../../src/core/citizen.ts";
+import { heapUsed } from "../../harness/heap.ts";
 import { Stage } from "./stage.ts";
 
 /** Total members to simulate, across several clusters if needed, so that unrelated garbage averages out. */
 const ENOUGH = 200;
-
-function heapUsed(): number {
-  const collect: unknown = Reflect.get(globalThis, "gc");
-  if (typeof collect !== "function") throw new Error("Cannot measure: run with --v8-flags=--expose-gc");
-  collect();
-  collect();
-  return Deno.memoryUsage().heapUsed;
-}
 
 function probe(members: number): number {
   const clusters = Math.ceil(ENOUGH / members);

@@ -39,7 +39,7 @@ export function stand(self: Election, succeeds: TermId | undefined): void {
   const before = { seenTerm: self.seenTerm, promisedTerm: self.ballot.promisedTerm };
   self.seenTerm = term;
   self.ballot.promisedTerm = term;
-  self.ballot.deferred = undefined;
+  self.voting.deferred = undefined;
   self.readySince = undefined;
   self.standsAt = undefined;
   self.candidacy = {

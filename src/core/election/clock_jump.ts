@@ -18,7 +18,7 @@ const JUMP = 0.5;
  * standing and withholds its vote as if it had just started. Quorum "none" has no promises to keep.
  */
 export function noteClocks(self: Election): void {
-  const { ballot, durability, voting, ground: { config, now, wall } } = self;
+  const { durability, voting, ground: { config, now, wall } } = self;
   const jump = wall - now - self.skew;
   self.skew = wall - now;
   if (config.quorum === "none" || Math.abs(jump) <= JUMP * config.timeout) return;
@@ -30,7 +30,7 @@ export function noteClocks(self: Election): void {
   }
   voting.floorTerm = 0;
   endAllSupport(self);
-  ballot.deferred = undefined;
+  voting.deferred = undefined;
   for (const peer of self.membership.voters.items) recordOf(self, peer).toldIdleAt = -Infinity;
   // A restored machine may hold a lease that has since passed to a peer. A backward jump does not affect a lease.
   if (jump > 0) leaveOffice(self, "suspended", undefined);

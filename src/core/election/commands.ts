@@ -54,13 +54,9 @@ function beginClosing(self: Election): void {
 
 /** Stops making promises. Returns true if, as far as this member remembers, none of its promises is in force. */
 export function endVoting(self: Election): boolean {
-  const { voting: { ballots } } = self;
-  let idle = !isQuarantined(self);
-  for (const ballot of ballots.values()) {
-    ballot.deferred = undefined;
-    idle &&= !isInForce(self, ballot);
-  }
-  return idle;
+  const { voting } = self;
+  voting.deferred = undefined;
+  return !isQuarantined(self) && ![...voting.ballots.values()].some((ballot) => isInForce(self, ballot));
 }
 
 /** Gives up leadership when the application thread stalls. The member may stand again once the thread resumes. */

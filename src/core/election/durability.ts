@@ -14,6 +14,7 @@ import { hashOf } from "../membership/electorate.ts";
 import { electorateSize } from "../membership/state.ts";
 import { DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
 import type { SavedState, SavedVote, Storage } from "../saved_state.ts";
+import type { Holder } from "./ballot.ts";
 import { leadIn } from "./named/bids.ts";
 import { type Durability, type Election, isQuarantined, quorum } from "./state.ts";
 import { forceEnds, isInForce, restoreSupport } from "./support.ts";
@@ -23,7 +24,7 @@ import { restoreVote } from "./voter.ts";
 export function loadState(self: Election, { saved }: Storage): void {
   const { voting, ground: { config, now } } = self;
   const term = saved?.term ?? 0;
-  self.durability = { term, restorable: undefined, saved, samples: [], isStale: true, isUrgent: false };
+  self.durability = { term, restorable: undefined, saved, holders: [], isStale: true, isUrgent: false };
   if (saved === undefined) return;
   self.seenTerm = term;
   voting.forgottenTerm = term;
@@ -42,8 +43,7 @@ export function restoreVotes(self: Election): void {
   durability.restorable = undefined;
   self.voting.quarantineUntil = self.ground.now;
   for (const [election, term, boot] of votes) {
-    restoreSupport(self, boot, self.startedAt + timeout);
-    restoreVote(self, election, { term, boot });
+    restoreVote(self, election, restoreSupport(self, boot, self.startedAt + timeout), term);
   }
 }
 
@@ -63,23 +63,23 @@ export function saveState(self: Election, mayCatchUp: boolean): void {
   }
 }
 
-function hasChanged(self: Election, { isStale, saved, samples }: Durability): boolean {
+function hasChanged(self: Election, { isStale, saved, holders }: Durability): boolean {
   if (isStale || saved?.electorate !== electorateFingerprint(self)) return true;
-  return (saved.quarantine > 0 && !isQuarantined(self)) || samples.some((vote) => forceEnds(self, vote) === -Infinity);
+  return (saved.quarantine > 0 && !isQuarantined(self)) || holders.some((each) => forceEnds(self, each) === -Infinity);
 }
 
 function takeSnapshot(self: Election, durability: Durability): SavedState {
   const { voting, ground: { config, now } } = self;
   const votes: SavedVote[] = [];
-  const samples: Durability["samples"] = [];
+  const holders = new Set<Holder>();
   for (const [election, ballot] of voting.ballots) {
-    const { vote } = ballot;
-    if (vote === undefined || !isInForce(self, ballot)) continue;
-    if (vote.boot === config.boot && !hasWon(self, election)) continue;
-    votes.push([election, vote.term, vote.boot]);
-    if (!samples.some(({ boot, epoch }) => epoch === vote.epoch && boot === vote.boot)) samples.push(vote);
+    const { holder, term } = ballot;
+    if (holder === undefined || !isInForce(self, ballot)) continue;
+    if (holder.boot === config.boot && !hasWon(self, election)) continue;
+    votes.push([election, term, holder.boot]);
+    holders.add(holder);
   }
-  durability.samples = samples;
+  durability.holders = [...holders];
   durability.isStale = durability.isUrgent = false;
   return durability.saved = {
     term: durability.term,

@@ -21,6 +21,7 @@ import {
   type Status,
   type Vote,
 } from "../message/message.ts";
+import { isVoteFor } from "./ballot.ts";
 import { advanceLead, keepVote, leaveOffice, stepBack, takeAnswer } from "./candidate.ts";
 import { completeAnswer } from "./changeover.ts";
 import { followLeader, forgetLeader, isAbsurd, takeLeaderHint } from "./leader.ts";
@@ -31,7 +32,7 @@ import { answerRollCall, noteVersion, takeRoll } from "./named/rolls.ts";
 import { outranks } from "./rank.ts";
 import { remindHolders } from "./reminders.ts";
 import { type Election, recordOf, type Support } from "./state.ts";
-import { answerWith, endSupport, support } from "./support.ts";
+import { answerWith, endSupport, newSupport, support } from "./support.ts";
 import { answerTo, deferClaim, noteEnd, noteWaste, obstacleFor, release, tellTimeout, vote } from "./voter.ts";
 
 /** Handles a received message. Returns an answer if the message requests one. */
@@ -95,9 +96,9 @@ function takeTerms(self: Election, peer: Peer, status: Status): void {
 }
 
 function takeLeading(self: Election, peer: Peer, status: Status, { term }: NonNullable<Status["leading"]>): void {
-  const { candidacy, membership, ballot: { vote }, ground: { config } } = self;
+  const { candidacy, membership, ballot, voting, ground: { config } } = self;
   if (isAbsurd(self, term)) return drop(self.ground, "absurd-term");
-  if (vote?.boot === peer.boot && vote.term === term) vote.inOffice = true;
+  if (isVoteFor(ballot, peer.boot, term)) voting.isUndecided = false;
   recordOf(self, peer).wasted = 0;
   const leads = candidacy?.elected === true;
   if (leads && config.quorum !== "none") return;
@@ -117,10 +118,7 @@ interface Asked {
 }
 
 /** The empty support used to answer a refused request. */
-const NO_SUPPORT: Support = {
-  ...{ epoch: 0, sequence: 0, parts: 0, promisedBy: 0, expiresAt: -Infinity, owesAnswer: false, elections: 0 },
-  restoredUntil: -Infinity,
-};
+const NO_SUPPORT = newSupport();
 
 const NO_CLAIM: Claim = { election: DEFAULT_ELECTION, term: 0, succeeds: undefined, inOffice: false };
 

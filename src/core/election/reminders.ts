@@ -30,16 +30,16 @@ export function remindHolders(self: Election, blocked: readonly ElectionName[]):
   let [room, count] = [config.rumorBytes, 0];
   for (const election of blocked) {
     const ballot = ballots.get(election);
-    if (ballot?.vote === undefined || !isInForce(self, ballot)) continue;
-    const { vote } = ballot;
-    const holder = membership.byBoot.get(vote.boot);
-    if (holder === undefined || vote.epoch !== supports.get(vote.boot)?.epoch) continue;
-    vote.contestedAt ??= now;
-    if (now - vote.contestedAt < config.timeout) continue;
+    if (ballot?.holder === undefined || !isInForce(self, ballot)) continue;
+    const { boot, epoch } = ballot.holder;
+    const holder = membership.byBoot.get(boot);
+    if (holder === undefined || epoch !== supports.get(boot)?.epoch) continue;
+    ballot.contestedAt ??= now;
+    if (now - ballot.contestedAt < config.timeout) continue;
     room -= CLAIM_BYTES + textBytes(election);
     if (room < 0 || ++count > LIMITS.electionsPerMessage) break;
-    vote.contestedAt = now;
-    grants.set(holder, [...grants.get(holder) ?? [], { election, term: vote.term, refusal: undefined, limit: 0 }]);
+    ballot.contestedAt = now;
+    grants.set(holder, [...grants.get(holder) ?? [], { election, term: ballot.term, refusal: undefined, limit: 0 }]);
   }
   for (const [holder, votes] of grants) {
     send(membership, holder, { kind: "votes", answer: answerWith(self, supports.get(holder.boot)!, votes) });

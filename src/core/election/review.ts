@@ -4,6 +4,7 @@
  * @module
  */
 
+import { isVoteFor } from "./ballot.ts";
 import { setLeader } from "./leader.ts";
 import { askForFresh } from "./candidate.ts";
 import { nextBidDue, tellSurrendered } from "./named/bids.ts";
@@ -41,8 +42,7 @@ function isGone({ membership }: Election, { address, boot }: KnownLeader): boole
  * gave it, and this member cannot vote for another candidate until the promise ends.
  */
 function isPromised(self: Election, { boot, term }: KnownLeader): boolean {
-  const { ballot, ballot: { vote } } = self;
-  return vote?.boot === boot && vote.term === term && isInForce(self, ballot);
+  return isVoteFor(self.ballot, boot, term) && isInForce(self, self.ballot);
 }
 
 /** Returns the election's earliest future deadline. */
@@ -51,7 +51,7 @@ export function nextDue(self: Election): number {
   let due = sooner(nextNamedDue(self), voting.quarantineUntil, now);
   if (candidacy?.elected === true) due = sooner(due, candidacy.deadline, now);
   if (leader !== undefined) due = sooner(due, leader.until, now);
-  if (ballot.vote !== undefined) due = sooner(due, forceEnds(self, ballot.vote), now);
+  if (ballot.holder !== undefined) due = sooner(due, forceEnds(self, ballot.holder), now);
   return standsAt === undefined ? due : sooner(due, standsAt, now);
 }
 

@@ -19,6 +19,7 @@ import {
   type Vote,
 } from "../message/message.ts";
 import type { SmallSet } from "../small_set.ts";
+import { type Ballot, type Holder, newBallot } from "./ballot.ts";
 import { quorumOf, type SendTime } from "./lease.ts";
 import { createNamed, type Named } from "./named/state.ts";
 import { Offices } from "./offices.ts";
@@ -45,19 +46,8 @@ export interface Support {
   owesAnswer: boolean;
   /** Number of elections in which that process received the latest vote. */
   elections: number;
-}
-
-/** A granted vote. It stays in force as long as the support of its epoch. */
-export interface GivenVote {
-  readonly term: number;
-  readonly boot: Boot;
-  readonly epoch: number;
-  /** Whether the candidate has since reported leading in this term. */
-  inOffice: boolean;
-  /** Whether the vote has been recorded as wasted. */
-  isWasted: boolean;
-  /** When it first stood in the way of another claim, or its holder was last reminded of it. */
-  contestedAt?: number;
+  /** Shared by the ballots of its newest votes. */
+  holder: Holder | undefined;
 }
 
 /** The newest claim that could not be granted yet. It is answered if the vote becomes free while the claim is fresh. */
@@ -69,16 +59,6 @@ export interface DeferredClaim {
   readonly receivedAt: number;
 }
 
-/** This member's voter state for one election. */
-export interface Ballot {
-  vote: GivenVote | undefined;
-  /** The highest term granted. A new vote needs a higher term unless the candidate is already in office. */
-  promisedTerm: number;
-  /** The newest released term. Claims for it may still be in flight. */
-  ended: TermId | undefined;
-  deferred: DeferredClaim | undefined;
-}
-
 /** This member's voter state. */
 export interface Voting {
   /** Keyed by the supported process. */
@@ -86,6 +66,10 @@ export interface Voting {
   /** The newest epoch across all promises. Epochs are never reused. */
   epoch: number;
   readonly ballots: Map<ElectionName, Ballot>;
+  /** Only the default election defers claims. */
+  deferred: DeferredClaim | undefined;
+  /** Whether the vote in the default election has neither elected its holder nor been recorded as wasted. */
+  isUndecided: boolean;
   /** The highest term promised in any forgotten election. Terms up to it are refused. */
   forgottenTerm: number;
   /** The highest term seen before the quarantine ended. Lower terms are stale. */
@@ -101,8 +85,8 @@ export interface Durability {
   /** What the member found at its start, as long as that can replace the quarantine. */
   restorable: SavedState | undefined;
   saved: SavedState | undefined;
-  /** One saved vote for each promise: the others expire with it. */
-  samples: GivenVote[];
+  /** The holders of the saved votes. */
+  holders: Holder[];
   /** Whether a vote has changed since the last save. */
   isStale: boolean;
   /** Whether this step must save before it has any other effect. */
@@ -290,6 +274,8 @@ export function createElection(membership: Membership): Election {
       supports: new Map(),
       epoch: 0,
       ballots: new Map([[DEFAULT_ELECTION, ballot]]),
+      deferred: undefined,
+      isUndecided: false,
       forgottenTerm: 0,
       floorTerm: 0,
       quarantineUntil: now + quarantineOf(config),
@@ -330,11 +316,6 @@ export function createElection(membership: Membership): Election {
     retiredUntil: -Infinity,
     named: createNamed(),
   };
-}
-
-/** Creates a ballot with no promises. */
-export function newBallot(): Ballot {
-  return { vote: undefined, promisedTerm: 0, ended: undefined, deferred: undefined };
 }
 
 /** Returns how long a member that has forgotten its promises withholds its vote, in ms. */

@@ -8,10 +8,11 @@
 import { NO_VOTES } from "../message/blank.ts";
 import type { Answer, Boot, Request, Vote } from "../message/message.ts";
 import { LIMITS } from "../../limits.ts";
-import type { Ballot, Election, GivenVote, Support } from "./state.ts";
+import type { Ballot, Holder } from "./ballot.ts";
+import type { Election, Support } from "./state.ts";
 
 /** The epoch of votes that were given before a restart. No promise of this process has it. */
-export const RESTORED_EPOCH = -1;
+const RESTORED_EPOCH = -1;
 
 /**
  * Accepts a request from the process `from` and returns the support under which to handle it. Returns undefined if the
@@ -57,10 +58,18 @@ export function endAllSupport(self: Election): void {
 
 /**
  * Keeps the votes that `boot` got before a restart in force `until` then. They are never prolonged, because their holder
- * may have released them already. It claims those again that it still wants.
+ * may have released them already. It claims those again that it still wants. Returns the holder for those votes.
  */
-export function restoreSupport(self: Election, boot: Boot, until: number): void {
-  supportOf(self, boot).restoredUntil = until;
+export function restoreSupport(self: Election, boot: Boot, until: number): Holder {
+  const known = supportOf(self, boot);
+  known.restoredUntil = until;
+  return holderOf(known, boot, RESTORED_EPOCH);
+}
+
+/** Returns the holder that all votes for the supported process `boot` share in this epoch. */
+export function holderOf(known: Support, boot: Boot, epoch: number): Holder {
+  if (known.holder?.epoch !== epoch) known.holder = { boot, epoch };
+  return known.holder;
 }
 
 /** Builds an answer from the support for a process and the votes on its claims. */
@@ -82,19 +91,19 @@ export function owedAnswer(self: Election, to: Boot): Answer | undefined {
   return answerWith(self, known, NO_VOTES);
 }
 
-/** Returns when the vote expires unless its support is renewed, or `-Infinity` if no vote is in force. */
-export function forceEnds({ voting, ground: { now } }: Election, vote: GivenVote | undefined): number {
-  if (vote === undefined) return -Infinity;
-  const known = voting.supports.get(vote.boot);
-  if (vote.epoch === RESTORED_EPOCH) {
+/** Returns when a holder's votes expire unless its support is renewed, or `-Infinity` if they are not in force. */
+export function forceEnds({ voting, ground: { now } }: Election, holder: Holder | undefined): number {
+  if (holder === undefined) return -Infinity;
+  const known = voting.supports.get(holder.boot);
+  if (holder.epoch === RESTORED_EPOCH) {
     return known !== undefined && now < known.restoredUntil ? known.restoredUntil : -Infinity;
   }
-  return known?.epoch === vote.epoch && now < known.expiresAt ? known.expiresAt : -Infinity;
+  return known?.epoch === holder.epoch && now < known.expiresAt ? known.expiresAt : -Infinity;
 }
 
 /** Whether the vote in that ballot is in force. */
-export function isInForce(self: Election, { vote }: Ballot): boolean {
-  return forceEnds(self, vote) !== -Infinity;
+export function isInForce(self: Election, { holder }: Ballot): boolean {
+  return forceEnds(self, holder) !== -Infinity;
 }
 
 /** Epochs follow the wall clock, so a machine restored to an earlier state does not reuse one. */
@@ -102,15 +111,27 @@ function nextEpoch({ voting, ground: { wall } }: Election): number {
   return voting.epoch = Math.max(voting.epoch + 1, Math.min(Math.floor(wall), LIMITS.maxTerm));
 }
 
+/** Creates a support that promises nothing. */
+export function newSupport(): Support {
+  return {
+    epoch: 0,
+    sequence: 0,
+    parts: 0,
+    promisedBy: 0,
+    expiresAt: -Infinity,
+    restoredUntil: -Infinity,
+    owesAnswer: false,
+    elections: 0,
+    holder: undefined,
+  };
+}
+
 function supportOf(self: Election, from: Boot): Support {
   const { supports } = self.voting;
   const known = supports.get(from);
   if (known !== undefined) return known;
   makeRoom(self);
-  const fresh: Support = {
-    ...{ epoch: 0, sequence: 0, parts: 0, promisedBy: 0, expiresAt: -Infinity, owesAnswer: false, elections: 0 },
-    restoredUntil: -Infinity,
-  };
+  const fresh = newSupport();
   supports.set(from, fresh);
   return fresh;
 }

@@ -15,25 +15,19 @@ import {
   type ElectionName,
   type Refusal,
   type Request,
-  type TermId,
   type Vote,
 } from "../message/message.ts";
 import { LIMITS } from "../../limits.ts";
+import { type Ballot, type Holder, isVoteFor, newBallot } from "./ballot.ts";
 import { outranks } from "./rank.ts";
-import {
-  type Ballot,
-  type Election,
-  type GivenVote,
-  isQuarantined,
-  newBallot,
-  type PeerRecord,
-  recordOf,
-  type Support,
-} from "./state.ts";
-import { answerWith, forceEnds, isInForce, RESTORED_EPOCH, support } from "./support.ts";
+import { type Election, isQuarantined, type PeerRecord, recordOf, type Support } from "./state.ts";
+import { answerWith, holderOf, isInForce, support } from "./support.ts";
 
 /** Timeouts after which a wasted vote is forgiven. */
 const FORGIVEN = 10;
+
+/** Stands in for the ballot of an election that is new to this voter. */
+const BLANK: Readonly<Ballot> = newBallot();
 
 /** Whether this member's vote is available. */
 export function isVoteFree(self: Election): boolean {
@@ -98,9 +92,10 @@ export function vote(self: Election, peer: Peer, from: Boot, known: Support, cla
   const refusal = refusalOf(self, peer, from, known, claim);
   if (refusal !== undefined) return answerTo(self, claim, refusal);
   promise(self, from, known, claim);
-  if (claim.election === DEFAULT_ELECTION) recordOf(self, peer).askedAt = -Infinity;
-  const given = ballotOf(self, claim.election)?.vote;
-  if (claim.inOffice && given !== undefined) given.inOffice = true;
+  if (claim.election === DEFAULT_ELECTION) {
+    recordOf(self, peer).askedAt = -Infinity;
+    if (claim.inOffice) self.voting.isUndecided = false;
+  }
   return answerTo(self, claim, undefined);
 }
 
@@ -143,48 +138,56 @@ export function supportSelf(self: Election, sequence: number): Support | undefin
 export function voteForSelf(self: Election, known: Support, claim: Claim): boolean {
   const { boot } = self.ground.config;
   const ballot = ballotOf(self, claim.election);
-  const isHeld = ballot !== undefined && ballot.vote?.boot !== boot && isInForce(self, ballot);
-  if (isHeld && !isReleasedTo(self, ballot.vote, claim)) return false;
+  const isHeld = ballot !== undefined && ballot.holder?.boot !== boot && isInForce(self, ballot);
+  if (isHeld && !isReleasedTo(self, ballot, claim)) return false;
   promise(self, boot, known, claim);
   return true;
 }
 
 /** Grants or renews this member's vote for the process `from`. */
-function promise(self: Election, from: Boot, { epoch }: Support, claim: Claim): void {
+function promise(self: Election, from: Boot, known: Support, claim: Claim): void {
   const { election, term } = claim;
+  const ballot = raisePromise(self, election, term);
+  if (isVoteFor(ballot, from, term) && ballot.holder?.epoch === known.epoch) return;
+  if (ballot === self.ballot) {
+    reviewVote(self, true);
+    self.voting.isUndecided = true;
+  }
+  requireSave(self, ballot, from, claim);
+  setVote(self, ballot, holderOf(known, from, known.epoch), term);
+}
+
+/** Raises the promised term of an election to `term`, and returns its ballot. */
+function raisePromise(self: Election, election: ElectionName, term: number): Ballot {
   const ballot = ballotOf(self, election) ?? addBallot(self, election);
   ballot.promisedTerm = Math.max(ballot.promisedTerm, term);
-  const { vote } = ballot;
-  if (vote?.boot === from && vote.term === term && vote.epoch === epoch) return;
-  if (ballot === self.ballot) reviewVote(self, true);
-  requireSave(self, ballot, from, claim);
-  setVote(self, ballot, { term, boot: from, epoch, inOffice: false, isWasted: false });
+  return ballot;
 }
 
 /** Has a new vote saved before it counts. A vote that is in force was saved when it was first given. */
 function requireSave(self: Election, ballot: Ballot, from: Boot, { term, inOffice }: Claim): void {
   const { durability, ground: { config } } = self;
   if (durability === undefined || (from === config.boot && !inOffice)) return;
-  if (ballot.vote?.boot === from && ballot.vote.term === term && isInForce(self, ballot)) return;
+  if (isVoteFor(ballot, from, term) && isInForce(self, ballot)) return;
   durability.term = Math.max(durability.term, term);
   durability.isUrgent = true;
 }
 
-/** Puts back a vote that was given before a restart. */
-export function restoreVote(self: Election, election: ElectionName, { term, boot }: TermId): void {
-  const ballot = ballotOf(self, election) ?? addBallot(self, election);
-  ballot.promisedTerm = Math.max(ballot.promisedTerm, term);
-  // Whether its holder was elected is unknown, so the vote must not count as wasted.
-  setVote(self, ballot, { term, boot, epoch: RESTORED_EPOCH, inOffice: true, isWasted: false });
+/** Puts back a vote that was given before a restart. Its outcome is unknown, so it never counts as wasted. */
+export function restoreVote(self: Election, election: ElectionName, holder: Holder, term: number): void {
+  setVote(self, raisePromise(self, election, term), holder, term);
 }
 
 /** Sets or clears a ballot's vote, and updates the number of elections in which each process holds a vote. */
-function setVote({ durability, voting: { supports } }: Election, ballot: Ballot, given: GivenVote | undefined): void {
-  const before = ballot.vote && supports.get(ballot.vote.boot);
+function setVote(self: Election, ballot: Ballot, holder: Holder | undefined, term = 0): void {
+  const { durability, voting: { supports } } = self;
+  const before = ballot.holder && supports.get(ballot.holder.boot);
   if (before !== undefined) before.elections -= 1;
-  ballot.vote = given;
+  ballot.holder = holder;
+  ballot.term = term;
+  ballot.contestedAt = undefined;
   if (durability !== undefined) durability.isStale = true;
-  const after = given && supports.get(given.boot);
+  const after = holder && supports.get(holder.boot);
   if (after !== undefined) after.elections += 1;
 }
 
@@ -213,11 +216,11 @@ function forget(self: Election): void {
 
 /** Records a wasted vote against its holder if the vote expired or is being replaced without having elected it. */
 export function reviewVote(self: Election, isReplaced: boolean): void {
-  const { ballot: { vote }, membership: { byBoot } } = self;
-  if (vote === undefined || vote.isWasted || vote.inOffice) return;
+  const { ballot: { holder }, voting, membership: { byBoot } } = self;
+  if (holder === undefined || !voting.isUndecided) return;
   if (!isReplaced && isInForce(self, self.ballot)) return;
-  vote.isWasted = true;
-  const peer = byBoot.get(vote.boot);
+  voting.isUndecided = false;
+  const peer = byBoot.get(holder.boot);
   if (peer !== undefined) noteWaste(self, recordOf(self, peer));
 }
 
@@ -256,20 +259,19 @@ function refusalOf(self: Election, peer: Peer, from: Boot, known: Support, claim
   const record = recordOf(self, peer);
   const isDefault = claim.election === DEFAULT_ELECTION;
   if (isDefault) noteAsking(self, record);
-  const ballot = ballotOf(self, claim.election);
-  const given = ballot?.vote;
-  const promisedTerm = ballot?.promisedTerm ?? 0;
-  if (ballot?.ended?.boot === from && term <= ballot.ended.term) return "stale-term";
-  const isHeld = forceEnds(self, given) !== -Infinity;
-  if (isHeld && given?.boot === from && given.term === term) return undefined;
-  if (isHeld && given?.boot !== from && !isReleasedTo(self, given, claim)) {
+  const ballot = ballotOf(self, claim.election) ?? BLANK;
+  const { holder, promisedTerm } = ballot;
+  if (ballot.endedBy === from && term <= ballot.endedTerm) return "stale-term";
+  const isHeld = isInForce(self, ballot);
+  if (isHeld && isVoteFor(ballot, from, term)) return undefined;
+  if (isHeld && holder?.boot !== from && !isReleasedTo(self, ballot, claim)) {
     // Two candidates waiting for each other's vote would block until they time out. Make the one that wasted votes give
     // up.
     const isInTheWay = isDefault && self.candidacy?.elected === false && isWasteful(self, record);
     return isInTheWay && !inOffice && term <= promisedTerm ? "stale-term" : "held";
   }
-  if (!isDefault && given?.boot !== from && known.elections >= LIMITS.elections) return "too-many";
-  if (given?.boot === from && term < given.term) return "stale-term";
+  if (!isDefault && holder?.boot !== from && known.elections >= LIMITS.elections) return "too-many";
+  if (holder?.boot === from && term < ballot.term) return "stale-term";
   // Grant again to the holder of a lease for this term. No other candidate can have been elected since.
   if (inOffice) return undefined;
   if (term <= promisedTerm || term < floorTerm) return "stale-term";
@@ -279,8 +281,7 @@ function refusalOf(self: Election, peer: Peer, from: Boot, known: Support, claim
 
 /** Records that this member stands with `term`, whether or not it votes. It grants no lower term from now on. */
 export function noteStood(self: Election, election: ElectionName, term: number): void {
-  const ballot = ballotOf(self, election) ?? addBallot(self, election);
-  ballot.promisedTerm = Math.max(ballot.promisedTerm, term);
+  raisePromise(self, election, term);
 }
 
 /** Records that a process released a term, so that late claims for it are refused. */
@@ -290,7 +291,9 @@ export function noteEnd(self: Election, from: Boot, election: ElectionName, term
   const ballot = ballotOf(self, election) ?? (isCrowded(self) ? undefined : addBallot(self, election));
   if (ballot === undefined) return;
   ballot.promisedTerm = Math.max(ballot.promisedTerm, term);
-  if (ballot.ended?.boot !== from || ballot.ended.term < term) ballot.ended = { boot: from, term };
+  if (ballot.endedBy === from && ballot.endedTerm >= term) return;
+  ballot.endedBy = from;
+  ballot.endedTerm = term;
 }
 
 /** Whether the ballot table has no room for a new election. */
@@ -302,23 +305,23 @@ function isCrowded({ voting: { ballots } }: Election): boolean {
 export function release(self: Election, from: Boot, election: ElectionName, term: number): void {
   const ballot = ballotOf(self, election);
   if (ballot === undefined) return;
-  if (ballot.vote?.boot === from && ballot.vote.term <= term) setVote(self, ballot, undefined);
-  if (ballot.deferred?.boot === from && ballot.deferred.claim.term <= term) ballot.deferred = undefined;
+  if (ballot.holder?.boot === from && ballot.term <= term) setVote(self, ballot, undefined);
+  const { voting, voting: { deferred } } = self;
+  if (ballot === self.ballot && deferred?.boot === from && deferred.claim.term <= term) voting.deferred = undefined;
 }
 
 /** Stores a claim that may be granted soon. Prefers the heavier candidate, then the newer claim. */
 export function deferClaim(self: Election, peer: Peer, from: Boot, claim: Claim, nonce: number): void {
   // A candidate in a named election retries soon enough.
   if (claim.election !== DEFAULT_ELECTION) return;
-  const { ballot } = self;
-  const { deferred } = ballot;
+  const { voting, voting: { deferred } } = self;
   const kept = deferred === undefined ? undefined : self.membership.byBoot.get(deferred.boot);
   const fresh = deferred !== undefined && self.ground.now - deferred.receivedAt <= self.ground.config.interval;
   if (fresh && kept !== undefined && kept !== peer && outranks(kept, peer)) return;
   // Copy the claim, because the next packet overwrites it.
   const { succeeds } = claim;
   const copy = { ...claim, succeeds: succeeds && { ...succeeds } };
-  ballot.deferred = { address: peer.address, boot: from, claim: copy, nonce, receivedAt: self.ground.now };
+  voting.deferred = { address: peer.address, boot: from, claim: copy, nonce, receivedAt: self.ground.now };
 }
 
 /**
@@ -326,15 +329,15 @@ export function deferClaim(self: Election, peer: Peer, from: Boot, claim: Claim,
  * candidate has sent a newer one, or has given up.
  */
 export function reviewDeferred(self: Election): void {
-  const { ballot, ballot: { deferred }, voting } = self;
+  const { voting, voting: { deferred } } = self;
   if (deferred === undefined) return;
   const peer = self.membership.peers.get(deferred.address);
   const known = voting.supports.get(deferred.boot);
   const stale = self.ground.now - deferred.receivedAt > self.ground.config.interval;
   if (stale || peer === undefined || known === undefined || self.ground.now >= known.expiresAt) {
-    ballot.deferred = undefined;
+    voting.deferred = undefined;
   } else if (isVoteFree(self) && self.candidacy === undefined) {
-    ballot.deferred = undefined;
+    voting.deferred = undefined;
     // The lease that the candidate held when it sent the claim may have ended.
     const answer = vote(self, peer, deferred.boot, known, { ...deferred.claim, inOffice: false });
     ack(self.membership, peer, deferred.boot, deferred.nonce).answer = answerWith(self, known, [answer]);
@@ -344,10 +347,10 @@ export function reviewDeferred(self: Election): void {
 /** Whether the claim succeeds the term that holds the vote. False if this member itself still holds that term. */
 function isReleasedTo(
   { candidacy, named, ground: { config } }: Election,
-  given: GivenVote | undefined,
+  { holder, term }: Ballot,
   { election, succeeds }: Claim,
 ): boolean {
-  if (succeeds === undefined || succeeds.term !== given?.term || succeeds.boot !== given.boot) return false;
+  if (succeeds === undefined || succeeds.term !== term || succeeds.boot !== holder?.boot) return false;
   const own = election === DEFAULT_ELECTION ? candidacy : named.contests.get(election)?.bid;
-  return given.boot !== config.boot || own?.term !== given.term;
+  return holder?.boot !== config.boot || own?.term !== term;
 }

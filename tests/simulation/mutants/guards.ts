@@ -24,12 +24,12 @@ export const GUARDS: readonly Mutant[] = [
   },
   {
     bug: "an older vote replaces a newer one of the same process",
-    changes: [{ of: "refusalOf", without: ["given", "boot", "from", "term", "stale-term"] }],
+    changes: [{ of: "refusalOf", without: ["holder", "boot", "from", "term", "stale-term"] }],
     byTests: "tests/core/vote_guards_test.ts",
   },
   {
     bug: "a release of an older term frees a newer vote",
-    changes: [{ of: "release", without: ["vote", "term"] }],
+    changes: [{ of: "release", without: ["ballot", "term"] }],
     byTests: "tests/core/vote_guards_test.ts",
   },
   {
@@ -37,7 +37,7 @@ export const GUARDS: readonly Mutant[] = [
     changes: [{
       of: "forceEnds",
       instead:
-        "(real, self, vote) => real(self, vote && { ...vote, epoch: self.voting.supports.get(vote.boot)?.epoch })",
+        "(real, self, holder) => real(self, holder && { ...holder, epoch: self.voting.supports.get(holder.boot)?.epoch })",
     }],
     byTests: "tests/core/support_test.ts",
   },

@@ -53,14 +53,14 @@ export const VOTES: readonly Mutant[] = [
     changes: [{
       of: "promise",
       instead:
-        "(real, self, from, known, claim) => { const ballot = self.voting.ballots.get(claim.election); if (ballot?.vote) ballot.vote = { ...ballot.vote, boot: from, epoch: known.epoch }; else real(self, from, known, claim); }",
+        "(real, self, from, known, claim) => { const ballot = self.voting.ballots.get(claim.election); if (ballot?.holder) ballot.holder = { boot: from, epoch: known.epoch }; else real(self, from, known, claim); }",
     }],
   },
   {
     bug: "an heir takes the vote of any term",
     changes: [{
       of: "isReleasedTo",
-      instead: "(real, self, given, { succeeds }) => given !== undefined && succeeds !== undefined",
+      instead: "(real, self, { holder }, { succeeds }) => holder !== undefined && succeeds !== undefined",
     }],
     byTests: "tests/core/voter_test.ts",
   },
@@ -68,7 +68,7 @@ export const VOTES: readonly Mutant[] = [
     bug: "a member gives its own term's vote to an heir before it has left office",
     changes: [{
       of: "isReleasedTo",
-      instead: "(real, self, given, { succeeds }) => given?.boot === self.ground.config.boot",
+      instead: "(real, self, { holder }, { succeeds }) => holder?.boot === self.ground.config.boot",
     }],
     byTests: "tests/core/vote_guards_test.ts",
   },
@@ -77,7 +77,7 @@ export const VOTES: readonly Mutant[] = [
     changes: [{
       of: "release",
       instead:
-        "(real, self, from, election) => real(self, self.voting.ballots.get(election)?.vote?.boot ?? from, election, Infinity)",
+        "(real, self, from, election) => real(self, self.voting.ballots.get(election)?.holder?.boot ?? from, election, Infinity)",
     }],
   },
   {

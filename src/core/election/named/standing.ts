@@ -112,7 +112,7 @@ function standingAt(self: Election, contest: Contest, others: readonly Rival[], 
   const rank = isHeirKnown && self.membership.byBoot.has(heir.boot) ? Math.max(before, 1) : before;
   // Wait while a peer holds this member's vote. Standing would obstruct candidates that have their own.
   const ballot = voting.ballots.get(election);
-  const freeAt = ballot?.vote?.boot === config.boot ? -Infinity : forceEnds(self, ballot?.vote);
+  const freeAt = ballot?.holder?.boot === config.boot ? -Infinity : forceEnds(self, ballot?.holder);
   // The top-ranked member may have many elections to stand in, and it handles them in batches.
   const crowd = rank > 0 ? self.named.open.size / self.named.window : 0;
   const inTurn = Math.max(openSince, readySince) + (waitOf(rank, contest.lot) + crowd) * turnOf(self);

@@ -1,0 +1,38 @@
+/** Prints the bytes that a voter keeps for an election, without its name. Needs `--expose-gc`. */
+
+import { heapUsed } from "../../scripts/harness/heap.ts";
+import { remindHolders } from "../../src/core/election/reminders.ts";
+import { support } from "../../src/core/election/support.ts";
+import { noteEnd, vote } from "../../src/core/election/voter.ts";
+import { bootOf, EPOCH, puppetOf, Solo } from "../core/harness.ts";
+
+/** With the default election, this many make a map double its table. An entry never costs more. */
+const ELECTIONS = 8192;
+const VOTERS = 8;
+const names = Array.from({ length: ELECTIONS }, (_, index) => `job-${index}`);
+
+/** Creates a voter whose ballots are as full as they get: released once, granted again, and contested. */
+function busyVoter(): Solo {
+  const candidate = puppetOf(2);
+  const solo = new Solo([candidate], { eligible: false });
+  // Real times have fractions, which take more room than small integers.
+  solo.pause(0.5);
+  solo.introduce(candidate);
+  const { election: self } = solo.state;
+  const peer = self.membership.byBoot.get(candidate.boot)!;
+  const known = support(self, peer.boot, { sequence: 1, part: 0 })!;
+  const predecessor = bootOf(3);
+  for (const [index, election] of names.entries()) {
+    noteEnd(self, predecessor, election, EPOCH + index);
+    const claim = { election, term: EPOCH + index + 1, succeeds: undefined, inOffice: false };
+    const { refusal } = vote(self, peer, peer.boot, known, claim);
+    if (refusal !== undefined) throw new Error(`Expected a vote in ${election}, got ${refusal}`);
+    remindHolders(self, [election]);
+  }
+  return solo;
+}
+
+const voters = Array.from({ length: VOTERS }, busyVoter);
+const full = heapUsed();
+voters.length = 0;
+console.log(JSON.stringify((full - heapUsed()) / (VOTERS * names.length)));
