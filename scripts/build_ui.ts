@@ -18,9 +18,9 @@ const TYPES: Readonly<Record<string, string>> = {
   svg: "image/svg+xml",
 };
 
-const HEAD = `// deno-fmt-ignore-file -- made by a program, for programs
+const HEAD = `// deno-fmt-ignore-file -- generated code
 /**
- * The files of the page. Made by \`deno task build:ui\` of what is in \`page/\`: change it there.
+ * The files of the page. \`deno task build:ui\` generates this module from \`page/\`. Do not edit it.
  *
  * @module
  */
@@ -58,7 +58,7 @@ export async function makeAssets(): Promise<string> {
     const served = isScript ? name.replace(/ts$/, "js") : name;
     const body = isScript ? compile(name, source) : source;
     const type = TYPES[served.replace(/^.*\./, "")];
-    if (type === undefined) throw new TypeError(`Cannot build the page: "${name}" is of no known type`);
+    if (type === undefined) throw new TypeError(`Cannot build the page: "${name}" has an unknown file type`);
     // Skip type-only modules.
     if (isScript && /^\s*(export \{\};)?\s*$/.test(body)) continue;
     text += `  ${JSON.stringify(served)}: {\n    type: ${JSON.stringify(type)},\n    body:\n      ${

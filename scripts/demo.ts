@@ -16,11 +16,11 @@ import { DEFAULT_PORT } from "./harness/serve_page.ts";
 const USAGE = `Usage: deno task demo [--nodes N] [--ui [--port P]]
 
 Starts N processes (3 to 9, default 3) that elect a leader over UDP on 127.0.0.1, and then crashes, blocks,
-pauses and retires the leader. Takes about half a minute; ends with 0 if everything held, with 1 if not.
+pauses and retires the leader. Takes about half a minute. Exits with 1 if a check fails.
 
-  --nodes N   how many members
-  --ui        serves a page instead, with buttons to crash, block, pause and part the members; until Ctrl-C
-  --port P    where the page is, on 127.0.0.1; default ${DEFAULT_PORT}, 0 for any
+  --nodes N   number of members
+  --ui        serves a page instead, with buttons to crash, block, pause and partition the members; until Ctrl-C
+  --port P    the page's port on 127.0.0.1; default ${DEFAULT_PORT}, 0 for any
   --help      this text`;
 
 const NODES = { least: 3, most: 9 };
@@ -40,7 +40,7 @@ export interface Arguments {
 function wholeNumber(name: string, value: string | undefined, { least, most }: typeof NODES, why: string): number {
   if (value === undefined || !/^\d+$/.test(value) || Number(value) < least || Number(value) > most) {
     const range = `from ${least}${why} to ${most}`;
-    throw new RangeError(`Cannot play: "${name}" must be a whole number ${range}, got ${value ?? "nothing"}`);
+    throw new RangeError(`Cannot run the demo: "${name}" must be a whole number ${range}, got ${value ?? "nothing"}`);
   }
   return Number(value);
 }
@@ -58,13 +58,13 @@ export function parseArguments(args: readonly string[]): Arguments | "help" {
       continue;
     }
     if (name !== "--nodes" && name !== "--port") {
-      throw new RangeError(`Cannot play: unknown argument "${args[index]}"`);
+      throw new RangeError(`Cannot run the demo: unknown argument "${args[index]}"`);
     }
     const value = joined ?? args[++index];
-    if (name === "--nodes") nodes = wholeNumber(name, value, NODES, ", so that a majority outlives a crash,");
+    if (name === "--nodes") nodes = wholeNumber(name, value, NODES, ", so that a majority survives a crash,");
     else port = wholeNumber(name, value, { least: 0, most: 65_535 }, "");
   }
-  if (!ui && port !== undefined) throw new RangeError(`Cannot play: "--port" is the page's, and needs "--ui"`);
+  if (!ui && port !== undefined) throw new RangeError(`Cannot run the demo: "--port" needs "--ui"`);
   return ui ? { nodes, page: port ?? DEFAULT_PORT } : { nodes };
 }
 
@@ -79,7 +79,7 @@ export function summary(outcomes: ReadonlyMap<string, Outcome>): string[] {
     doubled.toFixed(1),
     checks.every(({ ok }) => ok) ? "yes" : "NO",
   ]);
-  return table(["act", "leader", "failover ms", "counted from", "isLeader() after", "two led, ms", "held"], rows);
+  return table(["act", "leader", "failover ms", "counted from", "isLeader() after", "overlap ms", "held"], rows);
 }
 
 function report(screen: Screen, outcome: Outcome): void {
@@ -87,11 +87,11 @@ function report(screen: Screen, outcome: Outcome): void {
   const result = failover === undefined
     ? `${before} still leads.`
     : `${after} leads, ${failover.toFixed(1)} ms after ${since}.`;
-  const answer = firstAnswer === undefined ? "" : ` isLeader() at the first instruction after: ${firstAnswer}.`;
+  const answer = firstAnswer === undefined ? "" : ` First isLeader() after the pause: ${firstAnswer}.`;
   screen.print(
     `   ${screen.style("bold", result)}${answer}`,
-    `   Two processes believed that they led: ${screen.style("bold", `${doubled.toFixed(1)} ms`)}` +
-      screen.style("dim", ` (${samples} answers, ${longestGap.toFixed(1)} ms between two at most)`),
+    `   Time with two leaders: ${screen.style("bold", `${doubled.toFixed(1)} ms`)}` +
+      screen.style("dim", ` (${samples} samples, at most ${longestGap.toFixed(1)} ms apart)`),
   );
   for (const { what, ok } of checks) {
     screen.print(`   ${ok ? screen.style("green", "held  ") : screen.style("red", "BROKEN")} ${what}`);
@@ -132,11 +132,11 @@ async function perform(count: number, screen: Screen): Promise<boolean> {
     screen.print(
       screen.style(
         "bold",
-        `${count} processes, a heartbeat each ${interval} ms, a lease of ${timeout} ms, UDP on 127.0.0.1`,
+        `${count} processes, a heartbeat every ${interval} ms, a lease of ${timeout} ms, UDP on 127.0.0.1`,
       ),
       `pids: ${cluster.members.map(({ pid }) => pid).join(" ")}`,
-      "Nobody is told who leads: each process is asked isLeader() about every ms, at its first instruction after",
-      "a pause, too. Times are of one clock for all processes.",
+      "Each process samples its own isLeader() about once per ms, and immediately after a pause.",
+      "All processes share one clock.",
       "",
     );
     await cluster.joinAll();
@@ -147,9 +147,9 @@ async function perform(count: number, screen: Screen): Promise<boolean> {
     const ended = await cluster.end();
     const held = [...outcomes.values()].every(({ checks }) => checks.every(({ ok }) => ok));
     screen.print(...summary(outcomes), "");
-    if (!ended) screen.print(screen.style("red", "A process did not end by itself."));
+    if (!ended) screen.print(screen.style("red", "A process had to be killed."));
     screen.print(
-      held && ended ? screen.style("green", "Everything held.") : screen.style("red", "Not everything held."),
+      held && ended ? screen.style("green", "Everything held.") : screen.style("red", "Some checks failed."),
     );
     return held && ended;
   } finally {

@@ -1,5 +1,5 @@
 /**
- * `deno task ok`: everything that must hold before a change is done.
+ * `deno task ok`: runs every check that a change must pass.
  *
  * @module
  */
@@ -33,11 +33,11 @@ const STEPS: readonly Step[] = [
   deno("types", "check", NPM_IMPORTS, "mod.ts", "src", "tests", "scripts"),
   deno("tidy", "task", "tidy"),
   // Other packages document their own types.
-  deno("docs of what is public", "doc", "--lint", "--no-npm", NPM_IMPORTS, ...await entries()),
+  deno("public API docs", "doc", "--lint", "--no-npm", NPM_IMPORTS, ...await entries()),
   { name: "docs", run: () => denoTest(["--doc", "mod.ts", "src", "README.md"]) },
   { name: "tests", run: () => quickTests({ types: false }) },
-  deno("publish, a dry run", "publish", "--dry-run", "--allow-dirty"),
-  { name: "npm package in the Node at hand", run: () => testNpm({ here: true, others: [] }) },
+  deno("publish dry run", "publish", "--dry-run", "--allow-dirty"),
+  { name: "npm package in the local Node", run: () => testNpm({ here: true, others: [] }) },
 ];
 
 if (import.meta.main) Deno.exit(await runSteps(STEPS));

@@ -52,7 +52,7 @@ async function release({ dryRun, tag }: Wanted): Promise<number> {
   if (!published.ok) obstacles.push(`"deno publish --dry-run" failed:\n${published.stderr}`);
   for (const obstacle of obstacles) console.error(`release: ${obstacle}`);
   if (obstacles.length > 0) {
-    console.error(`release: cannot release ${wanted.version}: ${obstacles.length} to mend`);
+    console.error(`release: cannot release ${wanted.version}: ${obstacles.length} to fix`);
     return 1;
   }
   console.log(`release: ${wanted.version} from ${wanted.repository} is ready`);

@@ -1,14 +1,5 @@
 /**
- * Runs clusters in virtual time, with faults by seed, and checks every promise at every instant.
- *
- *     deno task simulate --seeds 1000 [--from 0] [--workers 2]
- *     deno task simulate --seed 42 [--verbose]
- *     deno task simulate --seed 42 --ui [--port 4041]
- *     deno task simulate --explore --seeds 10000 [--from 0]
- *     deno task simulate --explore --seed 42 [--verbose]
- *     deno task simulate --scale [--help]
- *
- * In seeds and walks from 1000000 on, members keep their votes on disks (the option `state`).
+ * `deno task simulate`: runs clusters in virtual time with seeded faults, and checks every promise after every event.
  *
  * @module
  */
@@ -26,8 +17,22 @@ import { runWithWorkers } from "./simulate/workers.ts";
 import type { WorldPlan } from "./simulate/world_plan.ts";
 import { DEFAULT_PORT } from "./harness/serve_page.ts";
 
-const USAGE =
-  "Usage: deno task simulate [--explore] --seeds N [--from S] [--workers W] | [--explore] --seed S [--verbose] | --seed S --ui [--port P] | --scale [--help] | --help";
+const USAGE = `Usage: deno task simulate [--explore] [--seeds N] [--from S] [--workers W]
+       deno task simulate [--explore] --seed S [--verbose]
+       deno task simulate --seed S --ui [--port P]
+       deno task simulate --scale [--help]
+
+Simulates clusters with random faults in virtual time. Exits with 1 if a promise is broken.
+
+  --seeds N     number of seeds to run (500)
+  --from S      first seed (0); from 1000000 on, members keep their votes on disk
+  --workers W   number of threads (1)
+  --explore     runs short walks that target rare cases
+  --seed S      replays one seed and prints its trace
+  --verbose     adds every datagram to the trace
+  --ui          replays the seed in the browser
+  --port P      the page's port on 127.0.0.1 (${DEFAULT_PORT})
+  --scale       runs experiments with large clusters`;
 
 interface Options {
   seeds: number;
@@ -74,7 +79,7 @@ export function parseArguments(args: readonly string[]): Options {
     throw new RangeError(`Cannot simulate: "--ui" shows one seed, and needs "--seed"\n${USAGE}`);
   }
   if (options.ui && options.explore) {
-    throw new RangeError(`Cannot simulate: "--ui" shows a seed of the sweep, and no walk\n${USAGE}`);
+    throw new RangeError(`Cannot simulate: "--ui" cannot be combined with "--explore"\n${USAGE}`);
   }
   return options;
 }
@@ -162,10 +167,14 @@ function print(totals: Totals, seconds: number, explore: boolean): void {
   console.log(
     `\n${totals.seeds} ${explore ? "walks" : "seeds"}, ${hours.toFixed(2)} simulated hours in ${seconds.toFixed(1)} s`,
   );
-  console.log(`${speed.toFixed(0)} simulated seconds a second, ${(totals.steps / seconds).toFixed(0)} steps a second`);
+  console.log(
+    `${speed.toFixed(0)} simulated seconds per second, ${(totals.steps / seconds).toFixed(0)} steps per second`,
+  );
   console.log(`${totals.elections} elections, ${totals.handovers} of them by hand-over`);
-  console.log(`${totals.forgotten} tokens that did not grow because nobody could remember (the documented limit)`);
-  console.log(`${totals.worst.toFixed(2)} timeouts without a leader at most while somebody could be elected`);
+  console.log(
+    `${totals.forgotten} tokens that did not grow because the voters had lost their state (the documented limit)`,
+  );
+  console.log(`${totals.worst.toFixed(2)} timeouts was the longest avoidable time without a leader`);
   const faults = Object.entries(totals.faults).sort(([a], [b]) => a < b ? -1 : 1);
   for (const [kind, count] of faults) console.log(`  ${kind.padEnd(18)}${count}`);
   console.log(totals.failures.length === 0 ? "all promises held" : `${totals.failures.length} seeds FAILED:`);

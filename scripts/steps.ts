@@ -41,7 +41,7 @@ export async function runSteps(steps: readonly Step[]): Promise<number> {
     if (tally.failed > 0) broken.push(step.name);
   }
   const total = sum(tallies);
-  const verdict = broken.length === 0 ? "All is well" : `To mend: ${broken.join(", ")}`;
+  const verdict = broken.length === 0 ? "All steps passed" : `Failed steps: ${broken.join(", ")}`;
   console.log(`\n${verdict}, after ${((performance.now() - started) / 1000).toFixed(0)} s`);
   console.log(closingLine(total));
   return total.failed === 0 ? 0 : 1;

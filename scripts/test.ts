@@ -66,7 +66,7 @@ function fetchAll(): Promise<void> {
   fetched ??= (async () => {
     const modules = await Array.fromAsync(modulesIn("src", "tests", "scripts"));
     const { ok, stderr } = await capture(Deno.execPath(), ["cache", NPM_IMPORTS, "mod.ts", ...modules]);
-    if (!ok) console.log(`Not all that the tests import could be fetched:\n${stderr}`);
+    if (!ok) console.log(`Cannot fetch all dependencies of the tests:\n${stderr}`);
   })();
   return fetched;
 }

@@ -33,14 +33,14 @@ async function main(): Promise<void> {
   const facts = files.map(factsOf);
   const stale = staleRules(facts).map((name): Finding => ({
     ...{ path: "scripts/tidy/layers.ts", line: 1, rule: "stale", fatal: true },
-    message: `${name} is allowed, or named, and not there`,
+    message: `the rules name ${name}, which does not exist`,
   }));
   const findings = [...inspect(facts), ...wings, ...stale, ...missingTags(files, Object.values(config.exports))];
   for (const { path, line, rule, message, fatal } of findings) {
     console.log(`${fatal ? "error" : "advice"} ${path}:${line} ${rule}: ${message}`);
   }
   const errors = findings.filter(({ fatal }) => fatal).length;
-  console.log(`tidy: ${files.length} files in ${fileURLToPath(ROOT)}, ${errors} to mend`);
+  console.log(`tidy: ${files.length} files in ${fileURLToPath(ROOT)}, ${errors} to fix`);
   Deno.exit(errors === 0 ? 0 : 1);
 }
 

@@ -49,8 +49,8 @@ import { encodeValue } from "./wire/value.ts";
  */
 export class Democracy extends TypedEvents implements Election {
   /**
-   * Resolves when the socket is bound. Rejects with an AddressInUseError, BindError, SourceError, PermissionError or
-   * WorkerError when the member cannot start, and with a ClosedError when it is closed before.
+   * Resolves when the socket is bound. Rejects with an AddressInUseError, BindError, SourceError, PermissionError,
+   * StateError or WorkerError when the member cannot start, and with a ClosedError when it is closed first.
    */
   readonly ready: Promise<void>;
   readonly #member: LocalMember;
@@ -316,9 +316,10 @@ export class Democracy extends TypedEvents implements Election {
    *
    * With `eligible: false`, `isLeader()` is false when the call returns, and each shard moves once its `stop` has ended.
    *
-   * @param options What changes; the rest stays.
+   * @param options The options to change. Omitted options keep their values.
    * @returns Resolves when the changes are in force here and, with `eligible: false`, all leads are given up.
-   * @throws TypeError Or RangeError if an option is wrong, and then nothing changes; ClosedError after `close()`.
+   * @throws {TypeError | RangeError} If an option is invalid. Nothing changes in that case.
+   * @throws {ClosedError} If the member is closed.
    *
    * @example
    * ```ts

@@ -131,7 +131,7 @@ export class LocalMember {
     this.named.checkFree(elections);
   }
 
-  /** Whether the member is over, or has begun to close. */
+  /** Whether the member has ended or begun to close. */
   isLeaving(): boolean {
     return this.#over.signal.aborted || this.#closing !== undefined;
   }

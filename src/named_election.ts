@@ -106,20 +106,21 @@ export class NamedElection extends TypedEvents implements Election {
   /**
    * Waits until this member leads, and then runs `work` once; see {@linkcode Democracy.lead}.
    *
-   * @param work Is given the fencing token, and a signal that aborts when the lead is lost.
-   * @param options `signal` ends the waiting, and aborts the signal of `work`.
-   * @returns What `work` returns.
-   * @throws ClosedError When the member closes or withdraws before it leads; what `work` throws.
+   * @param work Receives the fencing token, and a signal that aborts when the lead is lost.
+   * @param options `signal` cancels the wait, and aborts the signal of `work`.
+   * @returns The result of `work`.
+   * @throws {ClosedError} If the member closes or withdraws before it leads.
+   * @throws Any error from `work`.
    */
   lead<Result>(work: LeadWork<Result>, options?: { readonly signal?: AbortSignal }): Promise<Result> {
     return this.#seat.work.lead(work, options);
   }
 
   /**
-   * Runs `work` at every new lead; see {@linkcode Democracy.whileLeading}.
+   * Runs `work` each time this member becomes leader; see {@linkcode Democracy.whileLeading}.
    *
-   * @param work As `lead` has it.
-   * @param options `signal` ends it as closing does.
+   * @param work Receives the fencing token and a signal that aborts when leadership is lost.
+   * @param options `signal` stops the loop. `backoff` sets the delay after a failure.
    * @returns Resolves when the member closes or withdraws, or `signal` aborts, once `work` has ended.
    */
   whileLeading(work: LeadWork<unknown>, options?: WhileLeadingOptions): Promise<void> {

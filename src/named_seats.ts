@@ -61,7 +61,6 @@ export class NamedSeats {
     return this.#seats.get(election);
   }
 
-  /** All seats. */
   all(): NamedSeat[] {
     return [...this.#seats.values()];
   }
@@ -109,7 +108,7 @@ export class NamedSeats {
     const { self, requests } = this.#owner;
     seat.work.withdraw(new ClosedError(`Cannot lead: ${self.id} has withdrawn from ${describe(election)}`));
     seat.quit("requested");
-    // Abort listeners have run by now. Had one entered this election again, the withdrawal would end the new seat.
+    // Abort listeners have run by now. If one had entered this election again, the withdrawal would end the new seat.
     this.#seats.delete(election);
     await requests.open((request) => this.#host.post({ type: "withdraw", election, request }));
     seat.lose("requested");
@@ -134,7 +133,7 @@ export class NamedSeats {
     else this.#leaders.set(election, leader);
   }
 
-  /** Takes over the new metadata of a member wherever it leads. */
+  /** Updates a member's metadata in every election that it leads. */
   refreshLeaders(member: MemberInfo): void {
     for (const [election, leader] of this.#leaders) this.#leaders.set(election, refreshed(leader, member));
   }
@@ -152,7 +151,7 @@ export class NamedSeats {
     return leader?.id === this.#owner.self.id ? null : leader;
   }
 
-  /** Who leads each known election, by name. The record has no prototype. */
+  /** Returns the leader of each known election, by name. The record has no prototype. */
   leaders(): Record<string, LeaderInfo | null> {
     const leaders: Record<string, LeaderInfo | null> = Object.create(null);
     for (const name of [...this.#leaders.keys(), ...this.#seats.keys()]) leaders[name] ??= this.leaderOf(name);

@@ -28,11 +28,11 @@ import {
 import { readMetadata } from "./options/metadata.ts";
 import type { Secrets } from "./wire/wire.ts";
 
-/** How a member takes part. Durations are ms, sizes are bytes. Only `peers` is required. */
+/** A member's configuration. Durations are in ms and sizes in bytes. Only `peers` is required. */
 export interface Options {
   /**
-   * The address to bind, and to be known by unless `advertise` says otherwise: `10.0.0.7:12345`, or
-   * `[fd00::7]:12345` for IPv6. Port 0 lets the system choose one. A host name is resolved once, at the start.
+   * The address to bind, which is also the default for `advertise`: `10.0.0.7:12345`, or `[fd00::7]:12345` for IPv6.
+   * Port 0 lets the system choose one. A host name is resolved once, at the start.
    *
    * @default The one entry of `peers` that is this machine. If none or several are, `ready` rejects with a SourceError.
    */
@@ -104,8 +104,11 @@ export interface Options {
    */
   cluster?: string;
   /**
-   * Seals every datagram: the first secret seals, all of up to 8 open, for rotation. Unsealed unless set. One of fewer than
-   * 16 bytes is warned of. `null` in a list stands for unsealed datagrams, to roll out a first secret.
+   * Encrypts and authenticates every datagram. For rotation, give up to 8 secrets: the first encrypts, and all can
+   * decrypt. A secret under 16 bytes causes a warning. In a list, `null` stands for unencrypted datagrams, which lets
+   * you roll out a first secret.
+   *
+   * @default No encryption
    */
   secret?: string | readonly (string | null)[];
   /**
@@ -257,7 +260,10 @@ export interface ResolvedOptions {
   readonly settings: Settings;
   /** A static list or the user's discovery. */
   readonly discovery: Discovery;
-  /** Set if the own address has yet to be found. `source` in the settings is empty until then, as is a default `advertise`. */
+  /**
+   * Set if this member's address has yet to be found. `source` in the settings is empty until then, as is a default
+   * `advertise`.
+   */
   readonly search: SourceSearch | undefined;
   readonly fencing: Fencing | undefined;
   /** The settle delay in ms. */

@@ -19,7 +19,7 @@ export interface Shard {
   readonly signal: AbortSignal;
 }
 
-/** What the application does with its shards. */
+/** The application's handlers for its shards. */
 export interface SpreadHandlers {
   /**
    * Called when this member gets the shard. It may return at once, or run until the signal aborts. If it throws before the signal
@@ -37,17 +37,17 @@ export interface SpreadHandlers {
   stop?(shard: Shard): unknown;
 }
 
-/** What the shards of one spread have in common. */
+/** The context shared by the shards of one spread. */
 export interface ShardContext {
   readonly handlers: SpreadHandlers;
-  /** ms that a hand-over waits for the handlers. */
+  /** How long a hand-over waits for the handlers, in ms. */
   readonly patience: number;
   readonly clock: Clock;
   enter(name: string, work: ShardWork): NamedSeat;
   warn(message: string, error: unknown): void;
 }
 
-/** Stands for one shard until it leaves. */
+/** This member's candidacy for one shard, and the work that runs under it. */
 export class ShardRunner implements ShardWork {
   readonly #name: string;
   readonly #context: ShardContext;
@@ -110,7 +110,7 @@ export class ShardRunner implements ShardWork {
     const stop = (): Promise<unknown> =>
       attempt(() => handlers.stop?.(shard)).catch((error) => warn(`The shard "${name}" failed to stop`, error));
     const started = attempt(() => handlers.start(shard)).catch((error) => {
-      // Work that is told to stop may say so by throwing.
+      // Aborted work may throw, which is not a failure.
       if (!signal.aborted) throw error;
     });
     try {

@@ -61,7 +61,7 @@ export class Spread {
    * Use {@linkcode Democracy.spread}.
    *
    * @param names The shard names.
-   * @param handlers What runs for each owned shard.
+   * @param handlers Called for each owned shard.
    * @param options The validated options.
    * @param member The member that stands for the shards.
    * @throws {TypeError | RangeError} If a name or handler is invalid.
@@ -105,13 +105,13 @@ export class Spread {
   }
 
   /**
-   * From now on there are these shards. Those that are no more are given up, as `stop` has it.
+   * Replaces the list of shards. Removed shards are stopped and handed over.
    *
-   * @param names All of them.
-   * @returns Resolves when those that are no more have ended here.
-   * @throws TypeError If a name is invalid or taken. Nothing changes when it throws.
-   * @throws RangeError If a name is too long, or there are too many.
-   * @throws ClosedError If the spread or its member is closed.
+   * @param names The complete new list.
+   * @returns A promise that resolves once the removed shards have stopped on this member.
+   * @throws {TypeError} If a name is invalid or taken. Nothing changes when it throws.
+   * @throws {RangeError} If a name is too long, or there are too many.
+   * @throws {ClosedError} If the spread or its member is closed.
    */
   async update(names: Iterable<string>): Promise<void> {
     if (this.#isClosed) throw new ClosedError("Cannot update the shards: the spread was closed");

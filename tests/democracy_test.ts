@@ -63,7 +63,7 @@ for (const isolation of ["worker", "none"] as const) {
     await assertRejects(() => democracy.lead(() => {}), ClosedError, "Cannot lead: a was closed");
   });
 
-  test(`isolation ${isolation}: a port in use is told by ready and by the event`, async () => {
+  test(`isolation ${isolation}: a port in use is reported by ready and by the event`, async () => {
     const socket = createSocket("udp4");
     await new Promise<void>((resolve) => socket.bind(0, "127.0.0.1", resolve));
     try {
@@ -81,7 +81,7 @@ for (const isolation of ["worker", "none"] as const) {
     }
   });
 
-  test(`isolation ${isolation}: who closes at once is closed`, async () => {
+  test(`isolation ${isolation}: a member can close right after construction`, async () => {
     const democracy = single({ isolation });
     const closed = democracy.close();
     await assertRejects(() => democracy.ready, ClosedError);
@@ -107,12 +107,12 @@ test("an address that no interface has is a BindError", async () => {
   await assertRejects(() => democracy.ready, BindError, "192.0.2.1:12345");
 });
 
-test("the user's own mistakes are thrown at once", () => {
+test("invalid arguments throw synchronously", () => {
   assertThrows(() => single({ source: "nonsense" }), TypeError, "source");
   assertThrows(() => single({ timeout: 100 }), RangeError, "timeout");
 });
 
-test("who listens to what nobody sends by a slip is told so, and who has names of his own is not", async () => {
+test("a misspelled event name causes a warning, and a custom name does not", async () => {
   const warnings: string[] = [];
   await using democracy = single({
     logger: { ...quiet, warn: (message: string): void => void warnings.push(message) },
@@ -142,7 +142,7 @@ test("a member without a quorum says so, once", async () => {
   assertEquals(democracy.leader(), null);
 });
 
-test("nobody has to look at ready", async () => {
+test("an ignored ready causes no unhandled rejection", async () => {
   const [source = ""] = await freeAddresses(1);
   await using first = single({ source });
   await first.ready;
@@ -151,11 +151,11 @@ test("nobody has to look at ready", async () => {
   await assertRejects(() => second.ready, AddressInUseError);
 });
 
-test("a worker that is not there is a WorkerError", async () => {
+test("a missing worker causes a WorkerError", async () => {
   await using democracy = single({ workerUrl: new URL("./no_such_worker.ts", import.meta.url) });
   const error = await assertRejects(() => democracy.ready, WorkerError, "no_such_worker.ts");
   const remedy = `"workerUrl" must point to a module that contains 'import "@polis/democracy/worker";'`;
-  assertEquals(error.message.includes(remedy), true, `it says what to do: ${error.message}`);
+  assertEquals(error.message.includes(remedy), true, `the error should name a remedy: ${error.message}`);
 });
 
 test("a worker that dies takes the lead with it, and is reported", async () => {

@@ -143,7 +143,7 @@ Deno.test("a token far ahead of the term is reported, and leaves the term unchan
   ]);
   assertEquals(gate.pass({ ...leads, deadline: 2 }), [{ ...leads, term: 9000, deadline: 2 }], "a renewal");
   assertEquals(gate.named(own).token, 9000);
-  assertEquals(gate.named({ ...own, id: "b" }).token, 7, "another's term is its token");
+  assertEquals(gate.named({ ...own, id: "b" }).token, 7, "a peer's token should be its term");
   const resigned = { kind: "resigned", id: "a", token: 7, reason: "requested" } as const;
   assertEquals(gate.pass(resigned), [{ ...resigned, token: 9000 }]);
 });

@@ -218,7 +218,7 @@ Deno.test("any kind of error listener receives the error, and the console stays 
     const handler = (): void => {};
     democracy.on("error", handler).off("error", handler);
   });
-  assertEquals(silenced.length, 1, "a listener that is gone hears nothing");
+  assertEquals(silenced.length, 1, "a removed listener should not be called");
 });
 
 Deno.test("a failed start is logged even if there is a listener", async () => {

@@ -47,7 +47,7 @@ const POOLED = ["Status", "Ping", "Ack", "Request", "Answer", "Gossip", "LeaderH
 
 type Duty = "filled" | "pooled" | "measured" | "written" | "read";
 
-/** What must happen to each field of a part. */
+/** Returns the operations that must handle each field of a part. */
 function dutiesOf(part: string): Duty[] {
   const duties: Duty[] = ["filled", "written", "read"];
   if (POOLED.includes(part)) duties.push("pooled");

@@ -22,7 +22,7 @@ Deno.test("every project file that the README names exists", async () => {
   assert(paths.size > 5, `only ${paths.size} paths were found`);
   const missing: string[] = [];
   for (const path of paths) await Deno.stat(new URL(path, ROOT)).catch(() => missing.push(path));
-  assertEquals(missing, [], "these paths of the README lead nowhere");
+  assertEquals(missing, [], "these documented paths do not exist");
 });
 
 Deno.test("each guarantee cites its evidence, and guarantees and limits take at most sixty lines", () => {

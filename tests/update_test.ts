@@ -3,7 +3,7 @@ import { ClosedError, Democracy, type MemberInfo, type UpdateOptions } from "../
 import { agreed, QUICK, quiet, withCluster } from "../scripts/harness/members.ts";
 import { until } from "../scripts/harness/waiting.ts";
 
-/** A lease that no busy machine ends, and no wait for it at the start. */
+/** A lease that outlasts a busy machine, without the wait of a cold start. */
 const STEADY = { timeout: 60_000, quarantine: "until-idle", isolation: "none" } as const;
 /** One candidate, so that no split vote has to wait for that lease. */
 const steady = (index: number) => ({ ...STEADY, eligible: index === 0 });
@@ -80,10 +80,10 @@ Deno.test("update: an ineligible member hands over at once, and its shards only 
       const updated = leader.update({ eligible: false });
       assert(!leader.isLeader(), "isLeader() is false when update() returns");
       await until("the other leads", () => other.isLeader() && other.nodes()[leader.id]?.eligible === false);
-      assertEquals(shards.owned(), ["shard"], "what the first member holds while `stop` runs");
+      assertEquals(shards.owned(), ["shard"], "the first member's leads while `stop` runs");
       stopped.resolve();
       await updated;
-      assertEquals(shards.owned(), [], "what it holds once update() has resolved");
+      assertEquals(shards.owned(), [], "its leads after update() has resolved");
       await until("the shard runs again", () => log.length === 3);
       assertEquals(log, ["first starts", "first stops", "second starts"]);
     } finally {

@@ -14,7 +14,7 @@ concurrency:
 
 jobs:
   ok:
-    name: everything that must hold
+    name: all checks
     runs-on: ubuntu-latest
     timeout-minutes: 40
     steps:

@@ -1,6 +1,6 @@
 name: Release
 
-# A tag `v1.2.3` publishes version 1.2.3 to both registries. Both know this workflow by its identity: there is no secret.
+# A tag `v1.2.3` publishes version 1.2.3 to both registries. Both use trusted publishing, so no token is stored.
 on:
   push:
     tags: ["v*"]
@@ -10,7 +10,7 @@ permissions:
 
 jobs:
   check:
-    name: the tag is the version, and all holds
+    name: check the tag and run all checks
     runs-on: ubuntu-latest
     timeout-minutes: 40
     steps:
@@ -54,6 +54,6 @@ jobs:
         with:
           deno-version: v2.x
       - run: deno task release --tag "$GITHUB_REF_NAME"
-      # A trusted publisher needs an npm of 11.5.1 or newer.
+      # Trusted publishing needs npm 11.5.1 or newer.
       - run: npm install --global npm@^11.5.1
       - run: npm publish --provenance --access public ./npm/package

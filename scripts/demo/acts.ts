@@ -71,20 +71,23 @@ async function observe(
   const record = await cluster.record();
   const first = record.beliefs.filter(({ member }) => member !== leader.id).map(({ from }) => from).sort()[0];
   const { ms, pairs } = record.contradiction;
-  const checks: Check[] = [{ what: "no two processes believed that they led", ok: pairs === 0 }];
+  const checks: Check[] = [{ what: "no two processes led at once", ok: pairs === 0 }];
   const newToken = successor.status?.token ?? 0;
   if (since === undefined) {
-    checks.push({ what: "the leader and its token stay", ok: successor.id === leader.id && newToken === token });
+    checks.push({
+      what: "the leader and its token are unchanged",
+      ok: successor.id === leader.id && newToken === token,
+    });
   } else {
     checks.push({ what: "the token has grown", ok: newToken > token });
     checks.push({
-      what: `another leads within ${within} ms`,
+      what: `another member leads within ${within} ms`,
       ok: first !== undefined && first - at <= within,
     });
   }
   if (firstAnswer !== undefined) {
     const truth = since === undefined;
-    checks.push({ what: `isLeader() is ${truth} at the first instruction after`, ok: firstAnswer === truth });
+    checks.push({ what: `isLeader() is ${truth} immediately after the pause`, ok: firstAnswer === truth });
   }
   return {
     before: leader.id,
@@ -121,8 +124,8 @@ export function acts({ interval, timeout, stallTimeout }: Cluster["settings"]): 
     {
       name: "crash",
       story: [
-        "The leader is killed (SIGKILL): it cannot say goodbye.",
-        `Its lease of ${timeout} ms runs out on the voters' clocks, and only then do they give their votes to another.`,
+        "The leader is killed (SIGKILL), so it cannot hand over.",
+        `The voters wait for its lease of ${timeout} ms to expire, and then elect another member.`,
       ],
       play: (cluster) =>
         observe(cluster, { since: "the kill", within: 2 * timeout }, async (_, leader) => {
@@ -135,8 +138,8 @@ export function acts({ interval, timeout, stallTimeout }: Cluster["settings"]): 
     {
       name: "short block",
       story: [
-        `The leader's main thread is blocked for ${short} ms, more than its lease of ${timeout} ms, as by a long computation.`,
-        "Elections run in a worker of their own, so nothing happens: nobody is replaced for being busy.",
+        `The leader's main thread blocks for ${short} ms, as in a long computation. Its lease lasts only ${timeout} ms.`,
+        "The election runs in a worker thread, so a busy leader stays in office.",
       ],
       play: (cluster) =>
         observe(cluster, { within: 0 }, async (_, leader) => {
@@ -147,8 +150,8 @@ export function acts({ interval, timeout, stallTimeout }: Cluster["settings"]): 
     {
       name: "long block",
       story: [
-        `Now it is blocked for ${long} ms, longer than stallTimeout (${stallTimeout} ms): an application that hangs must not lead for ever.`,
-        "Its worker gives the lead away; when the main thread wakes up, its first question is answered truthfully.",
+        `Now it blocks for ${long} ms, longer than stallTimeout (${stallTimeout} ms). A hung application must not keep the lead.`,
+        "Its worker hands over. When the main thread wakes, its first isLeader() call returns false.",
       ],
       play: (cluster) =>
         observe(cluster, { since: "the block", within: stallTimeout + 2 * timeout }, async (_, leader) => {
@@ -159,18 +162,16 @@ export function acts({ interval, timeout, stallTimeout }: Cluster["settings"]): 
     {
       name: "pause",
       story: [
-        `The leader's whole process is stopped (SIGSTOP) for ${
-          3 * timeout
-        } ms and continued (SIGCONT), as by a virtual machine that moves.`,
-        "It could not know that it was replaced. Its lease is a time on its clock, so it knows at its first instruction.",
+        `The leader's whole process is paused (SIGSTOP) for ${3 * timeout} ms, like a migrating virtual machine.`,
+        "It gets no news of its replacement. But isLeader() checks the lease against the clock, so it is false at once.",
       ],
       play: (cluster) => observe(cluster, { since: "SIGSTOP", within: 2 * timeout }, pause),
     },
     {
       name: "resign",
       story: [
-        "The leader resigns, as before a deployment. It stops believing first, then names its successor and frees the votes.",
-        `Nobody waits for a lease, nor for an interval (${interval} ms): a round trip or two is enough.`,
+        "The leader resigns, as before a deployment. It stops leading first, then names its successor and frees the votes.",
+        `The hand-over takes a round trip or two. It waits for neither the lease nor the next heartbeat (${interval} ms).`,
       ],
       play: (cluster) =>
         observe(cluster, { since: "resign()", within: timeout }, (_, leader) => leader.ask({ name: "resign" })),

@@ -13,7 +13,7 @@ export const BLOCKS = { block: 1500, hang: 5000 } as const;
 
 const DONE: Readonly<Record<Deed, string>> = {
   crash: "is killed (SIGKILL)",
-  start: "is started anew",
+  start: "is restarted",
   block: `main thread is blocked for ${BLOCKS.block} ms`,
   hang: `main thread is blocked for ${BLOCKS.hang} ms`,
   pause: "is stopped (SIGSTOP)",

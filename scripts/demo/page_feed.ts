@@ -104,7 +104,7 @@ export class PageFeed {
     }
     told.belief = undefined;
     const at = Math.max(belief.from, Math.min(belief.at, ...rivals.map((rival) => rival.at)));
-    return [{ kind: "yield", at, id }, { kind: "note", at, id, text: "leads no more", tone: "bad" }];
+    return [{ kind: "yield", at, id }, { kind: "note", at, id, text: "no longer leads", tone: "bad" }];
   }
 
   #cuts(at: number, passes: (from: number, to: number) => boolean): Change[] {
@@ -147,7 +147,7 @@ function leads(id: string, told: Told, { at, token, remaining }: MemberStatus): 
   const changes: Change[] = [];
   if (belief !== undefined && belief.token !== token) {
     // End at the last positive report. The state between reports is unknown.
-    changes.push({ kind: "yield", at: belief.at, id }, { kind: "note", at, id, text: "leads no more", tone: "bad" });
+    changes.push({ kind: "yield", at: belief.at, id }, { kind: "note", at, id, text: "no longer leads", tone: "bad" });
     told.belief = undefined;
   }
   if (token === null) return changes;
@@ -167,7 +167,7 @@ function peers(id: string, told: Told, { at, members }: MemberStatus): Change[] 
   told.heard = heard;
   const changes: Change[] = [];
   if (lost.length > 0) {
-    changes.push({ kind: "note", at, id, text: `does not hear ${lost.join(" ")} any more`, tone: "bad" });
+    changes.push({ kind: "note", at, id, text: `no longer hears ${lost.join(" ")}`, tone: "bad" });
   }
   if (found.length > 0 && !first) {
     changes.push({ kind: "note", at, id, text: `hears ${found.join(" ")}`, tone: "plain" });

@@ -37,7 +37,7 @@ class Performance {
     this.#cluster = cluster;
     this.#relay = relay;
     const { interval, timeout, stallTimeout, count } = cluster.settings;
-    const detail = `${count} processes on this machine, a heartbeat each ${interval} ms, ` +
+    const detail = `${count} processes on this machine, a heartbeat every ${interval} ms, ` +
       `a lease of ${timeout} ms, stallTimeout ${stallTimeout} ms`;
     this.#chronicle = new Chronicle(
       { title: "Democracy: the demo", detail, timeout, exclusive: true, observer: null },

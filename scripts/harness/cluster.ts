@@ -21,11 +21,11 @@ export interface ClusterSettings extends
     "interval" | "timeout" | "quarantine" | "stallTimeout" | "quorum" | "sampleEvery" | "statusEvery"
   > {
   readonly count: number;
-  /** The directory of the members' state files; they have none unless given. */
+  /** The directory for the members' state files. By default they have none. */
   readonly stateFolder?: string;
-  /** The addresses that members bind; free ones on loopback unless given. */
+  /** The addresses that members bind. Defaults to free ones on loopback. */
   readonly sources?: readonly string[];
-  /** How to start the member with this index; in Deno unless given. */
+  /** Returns how to start the member with this index. Defaults to Deno. */
   readonly launch?: (index: number) => Launch;
   /** Maps the members' bound addresses to the relay addresses that peers send to. */
   readonly relay?: (bound: readonly string[]) => Promise<readonly string[]>;
@@ -110,7 +110,7 @@ export class Cluster {
   /** Waits until a member other than `former` leads; resolves to it. */
   async successor(former: MemberProcess, ms = AGREEMENT): Promise<MemberProcess> {
     let leader: MemberProcess | undefined;
-    await until(`another member than ${former.id} leads`, () => {
+    await until(`a member other than ${former.id} leads`, () => {
       leader = this.leader();
       return leader !== undefined && leader.id !== former.id;
     }, ms);
@@ -157,11 +157,11 @@ export class Cluster {
     await this.join(this.#spawn(index));
   }
 
-  /** Lets a member join that is not in the cluster. */
+  /** Adds a member that is not currently in the cluster. */
   async join(member: MemberProcess): Promise<Answers["join"]> {
     const index = this.members.indexOf(member);
     const source = this.sources[index];
-    if (source === undefined) throw new RangeError(`${member.id} is no member of this cluster`);
+    if (source === undefined) throw new RangeError(`${member.id} is not a member of this cluster`);
     const { interval, timeout, quarantine, stallTimeout, quorum, sampleEvery, statusEvery } = this.settings;
     const settings: JoinSettings = {
       id: member.id,

@@ -20,7 +20,7 @@ export interface JoinSettings {
   readonly timeout: number;
   /** A duration in ms, or "until-idle". Defaults to `timeout`. */
   readonly quarantine?: number | "until-idle" | undefined;
-  /** The path of a state file; none unless given. */
+  /** The path of the state file, if any. */
   readonly state?: string | undefined;
   readonly stallTimeout: number;
   /** Defaults to a majority. */

@@ -9,7 +9,7 @@ import { type PageMode, pageResponse } from "../../src/ui/respond.ts";
 /** The default port. */
 export const DEFAULT_PORT = 4041;
 
-/** A server. */
+/** A running page server. */
 export interface PageServer {
   readonly url: string;
   close(): Promise<void>;
@@ -30,7 +30,7 @@ export function servePage(mode: PageMode, port: number, answer: Answer): PageSer
     const { pathname } = new URL(request.url);
     const origin = request.headers.get("origin");
     if (request.headers.get("host") !== host || (origin !== null && origin !== `http://${host}`)) {
-      return new Response("Not from here\n", { status: 403 });
+      return new Response("Forbidden host or origin\n", { status: 403 });
     }
     const name = pathname.slice(1);
     const page = request.method === "GET" ? pageResponse(name, mode) : undefined;

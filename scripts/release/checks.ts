@@ -39,9 +39,9 @@ export function obstaclesOf(candidate: Candidate): readonly string[] {
   }
   if (repository === undefined) {
     found.push(
-      `nobody knows where the sources are: git needs a remote "origin" on the web, or ${REPOSITORY_VARIABLE} a URL`,
+      `the repository URL is unknown: add a git remote "origin" on the web, or set ${REPOSITORY_VARIABLE}`,
     );
   }
-  if (changes.length > 0) found.push(`all must be committed, and this is not: ${changes.join(", ")}`);
+  if (changes.length > 0) found.push(`these files have uncommitted changes: ${changes.join(", ")}`);
   return found;
 }

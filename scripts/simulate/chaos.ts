@@ -162,7 +162,7 @@ function troubleLinks<MemberState>(scene: Scene<MemberState>): void {
       const other = random.pick(machines.filter(({ index }) => network.isCut(one.index, index)).concat(one));
       if (other === one) return;
       network.restore(one.index, other.index);
-      return world.fault("link heal", one.plan.name, `mended to ${other.plan.name}`);
+      return world.fault("link heal", one.plan.name, `link restored to ${other.plan.name}`);
     }
     case "pair":
       return cut(scene, [one], [random.pick(machines)], duration, random.chance(0.4));
@@ -189,7 +189,7 @@ function troubleLinks<MemberState>(scene: Scene<MemberState>): void {
     case "heal":
       network.heal();
       network.setWeather(plan.fair);
-      return world.fault("heal", "network", "all links are mended");
+      return world.fault("heal", "network", "all links are restored");
   }
 }
 

@@ -23,7 +23,7 @@ export class Disks {
   readonly #disks: (Disk | undefined)[];
   readonly #faultRate: number;
 
-  /** In some seeds only a part of the machines has a disk. */
+  /** In some seeds, only some machines have a disk. */
   constructor(seed: number, machines: number) {
     const random = this.#random = new Random(seed ^ 0xd15c);
     const share = random.pick([1, 1, 1, 0.6]);

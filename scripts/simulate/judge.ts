@@ -97,7 +97,7 @@ export class Judge<MemberState> {
   /** Checks an effect other than a send. */
   effect(machine: Machine<MemberState>, effect: Effect, time: number): void {
     const told = this.#told[machine.index];
-    if (told === undefined) throw new Failure(time, "events", `${machine.plan.name} speaks after "closed"`);
+    if (told === undefined) throw new Failure(time, "events", `${machine.plan.name} emits an effect after "closed"`);
     if ("election" in effect && effect.election !== undefined) return this.named.effect(machine, effect, time);
     switch (effect.kind) {
       case "view":
@@ -178,7 +178,7 @@ export class Judge<MemberState> {
     const name = `${leader.plan.name} ${leader.view.term}`;
     for (const machine of this.machines) {
       if (!machine.alive) continue;
-      if (machine.closing) throw new Failure(time, "convergence", `${machine.plan.name} does not come to close`);
+      if (machine.closing) throw new Failure(time, "convergence", `${machine.plan.name} does not finish closing`);
       const known = machine.leader();
       const text = known === undefined ? "nobody" : `${known.id} ${known.token}`;
       if (text !== name) {
@@ -195,11 +195,15 @@ export class Judge<MemberState> {
       const present = new Map(this.#told[machine.index]?.present);
       for (const other of running) {
         if (other !== machine && !present.delete(other.boot)) {
-          throw new Failure(time, "membership", `${machine.plan.name} misses ${other.plan.name}, which runs`);
+          throw new Failure(
+            time,
+            "membership",
+            `${machine.plan.name} does not list ${other.plan.name}, which is running`,
+          );
         }
       }
       for (const source of present.values()) {
-        throw new Failure(time, "membership", `${machine.plan.name} still has who ran at ${source}`);
+        throw new Failure(time, "membership", `${machine.plan.name} still lists the dead process at ${source}`);
       }
     }
   }
@@ -250,7 +254,7 @@ export class Judge<MemberState> {
     this.removals++;
     const source = told.present.get(boot);
     if (source === undefined) {
-      throw new Failure(time, "events", `${machine.plan.name} removed ${id}, which was not there`);
+      throw new Failure(time, "events", `${machine.plan.name} removed ${id}, which it had not added`);
     }
     told.present.delete(boot);
     told.removed.add(boot);

@@ -101,11 +101,13 @@ export class Ledger<MemberState> {
       }`;
       const voters = this.#voters(election, next);
       for (const voter of this.#voters(election, before)) {
-        if (voters.has(voter)) throw new Failure(next.at, "token", `${detail}, and a voter knew`);
+        if (voters.has(voter)) {
+          throw new Failure(next.at, "token", `${detail}, although a voter remembered the earlier term`);
+        }
       }
       // Clock skew cannot excuse a token that was created earlier. Its candidate should have given up long ago.
       const gap = next.mintedAt - before.mintedAt;
-      if (gap < 0) throw new Failure(next.at, "token", `${detail}, and is the older one`);
+      if (gap < 0) throw new Failure(next.at, "token", `${detail}, and its candidacy began earlier`);
       // Wall clocks also drift between samples.
       const spread = this.#spread.high - this.#spread.low + this.#drift * next.at;
       if (spread < gap) throw new Failure(next.at, "token", `${detail}, though wall clocks agree`);

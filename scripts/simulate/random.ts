@@ -65,7 +65,7 @@ export class Random {
   /** One of the items. */
   pick<T>(items: readonly T[]): T {
     const item = items[Math.floor(this.unit() * items.length)];
-    if (item === undefined) throw new RangeError("Cannot pick from nothing");
+    if (item === undefined) throw new RangeError("Cannot pick from an empty list");
     return item;
   }
 

@@ -72,7 +72,7 @@ function beginAnew<MemberState>(scene: Scene<MemberState>, within: number): void
   const voters = enrolment.isAll ? named : random.shuffle(named).slice(0, random.whole(1, named.length));
   enrolment.change({ named, voters, timeout: anyTimeout(scene) });
   enrolment.settlesAt = world.now + within + AFTERWARDS * plan.timeout;
-  world.fault("anew", "rollout", `all stop, and begin anew as ${named.length}, of which ${voters.length} vote`);
+  world.fault("anew", "rollout", `all stop, and restart as ${named.length} members, of which ${voters.length} vote`);
   for (const machine of world.machines) later(scene, random.between(0, within), () => world.start(machine));
 }
 

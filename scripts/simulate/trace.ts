@@ -35,17 +35,17 @@ export function describeMessage(message: Message): string {
     case "nack":
       return `does not hear ${message.target} either`;
     case "pull":
-      return `asks for who is behind "${message.after}"`;
+      return `asks for the members after "${message.after}"`;
     case "metadata-query":
       return "asks for metadata";
     case "page":
-      return `tells of ${message.rumors.length} behind "${message.after}"`;
+      return `lists ${message.rumors.length} members after "${message.after}"`;
     case "claims":
       return describeRequest(message.request).join(", ");
     case "votes":
       return describeAnswer(message.answer).join(", ");
     case "roll-call":
-      return `asks for what has changed since ${message.known}`;
+      return `asks for changes since ${message.known}`;
     case "roll":
       return `stands in ${
         message.entries.filter(({ stands }) => stands).length

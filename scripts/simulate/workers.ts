@@ -43,7 +43,7 @@ function runShare(share: Share, done: (outcome: Outcome) => void): Promise<void>
     };
     worker.onerror = (event): void => {
       event.preventDefault();
-      reject(new Error(`A worker of the sweep broke down: ${event.message}`));
+      reject(new Error(`A worker of the sweep crashed: ${event.message}`));
     };
     worker.postMessage(share);
   }).finally(() => worker.terminate());

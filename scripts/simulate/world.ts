@@ -1,5 +1,5 @@
 /**
- * A cluster of simulated machines on a simulated network, and everything that may be done to them.
+ * A simulated cluster and network, with operations that inject faults.
  *
  * @module
  */

@@ -21,7 +21,7 @@ export interface WorldPlan {
   readonly quarantine?: number | "until-idle";
   /** An optional external token far ahead of all clocks. Terms are consecutive from there. */
   readonly base?: number;
-  /** Whether members keep their votes on disks; they do not unless set. */
+  /** Whether members keep their votes on disk. Defaults to false. */
   readonly disks?: boolean;
   readonly weather: Weather;
   /** Datagrams buffered for a stopped machine. The rest are dropped. */

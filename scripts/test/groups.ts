@@ -25,7 +25,7 @@ const BUILDING: Patience = { test: 3_600_000, start: 3_600_000 };
 export const REST: readonly Rest[] = [
   {
     path: "tests/simulation/mutants_test.ts",
-    why: "seeds, walks, or the core's tests for each of the bugs that are planted",
+    why: "runs seeds, walks or tests for each planted bug",
   },
   { path: "tests/simulation/disks_test.ts", why: "seeds and walks in which members have disks" },
   { path: "tests/sweeps/liveness_test.ts", why: "hundreds of topologies of one-way cuts" },
@@ -35,7 +35,7 @@ export const REST: readonly Rest[] = [
   { path: "tests/simulation/scale_test.ts", why: "clusters of 100 members" },
   { path: "tests/end_to_end/flood_test.ts", why: "a flood of forged datagrams, which takes a processor" },
   { path: "tests/readme_tasks_test.ts", why: "runs the documented tasks, and builds and installs the package" },
-  { path: "tests/scripts/release_test.ts", why: "builds actionlint where there is Go" },
+  { path: "tests/scripts/release_test.ts", why: "builds actionlint if Go is installed" },
   { path: "tests/end_to_end/long_flood_test.ts", why: "half a minute of forged datagrams, six times" },
   { path: "tests/end_to_end/fuzz_test.ts", why: "400 000 datagrams over real sockets" },
   { path: "tests/scripts/bench_peers_test.ts", why: "processes that are killed and stopped" },

@@ -23,7 +23,7 @@ export const NAMESPACES: Need = {
   what: "Linux, root, ip (iproute2) and nft (nftables)",
   async find() {
     if (Deno.build.os !== "linux") return skip(`this is ${Deno.build.os}`);
-    if (Deno.uid() !== 0) return skip("this is not root");
+    if (Deno.uid() !== 0) return skip("the user is not root");
     const missing: string[] = [];
     for (const [program, flag] of [["ip", "-V"], ["nft", "-v"]] as const) {
       if (!(await capture(program, [flag])).ok) missing.push(program);
@@ -35,11 +35,11 @@ export const NAMESPACES: Need = {
 /** A real API server. */
 export const CONTROL_PLANE: Need = {
   tests: "Kubernetes' API server",
-  what: "etcd and kube-apiserver, or Debian's package of the one and Go for the other",
+  what: "etcd (or its Debian package) and kube-apiserver (or Go to build it)",
   async find() {
     try {
       const missing = await whatIsMissing();
-      return here(missing.length === 0 ? "nothing has to be made" : `first ${missing.join(", and ")}`);
+      return here(missing.length === 0 ? "nothing has to be built" : `first ${missing.join(", and ")}`);
     } catch (error) {
       if (error instanceof UnavailableError) return skip(error.message.split("\n")[0] ?? "");
       throw error;

@@ -7,7 +7,7 @@
 /** A unit of work. */
 export interface Job<Result> {
   readonly name: string;
-  /** Whether it must not overlap with other timing-sensitive jobs. */
+  /** Whether it depends on the real clock. */
   readonly timed: boolean;
   /** `lane` counts from 0. */
   run(lane: number): Promise<Result>;

@@ -44,7 +44,7 @@ const gone: Tally[] = [];
 function soFar(): string {
   const places = [...going].map((live) => `  ${placeIn(live)}\n`).join("");
   const total = sum([...gone, ...[...going].map(({ tally }) => tally)]);
-  return `\nENDED from outside, at\n${places}so far ${closingLine(total)}\n`;
+  return `\nINTERRUPTED at\n${places}so far ${closingLine(total)}\n`;
 }
 
 /** Describes a run's current position. */
@@ -75,7 +75,7 @@ export async function watch(
     const now = performance.now();
     const seconds = Math.round((now - since) / 1000);
     if (now - since > (live.file === undefined ? patience.start : patience.test)) {
-      hung ??= `${placeIn(live)}: gave no sign for ${seconds} s`;
+      hung ??= `${placeIn(live)}: made no progress for ${seconds} s`;
       child.kill();
     } else if (now - told > MINUTE) {
       told = now;

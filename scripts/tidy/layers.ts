@@ -81,7 +81,7 @@ function coreProblem(path: string, target: string): string | undefined {
   const [from, to] = [floorOf(path), floorOf(target)];
   // Effects contain messages.
   const isGround = from === CORE_FLOORS.length && target.startsWith("src/core/message/");
-  return to >= from || isGround ? undefined : `imports ${target}: that lies on a floor above`;
+  return to >= from || isGround ? undefined : `imports ${target}: that file is in a higher layer`;
 }
 
 /** Matches an area of the scripts or tests. Shared code belongs in `scripts/harness/` or directly in `tests/`. */
@@ -106,7 +106,7 @@ function roomProblem(path: string, target: string): string | undefined {
   if (room === undefined || own === undefined || room === own) return undefined;
   if (own === "tests/scripts" && room.startsWith("scripts/")) return undefined;
   if (ABOUT[own]?.includes(room)) return undefined;
-  return `imports ${target}: what ${own} shares with ${room} belongs to scripts/harness`;
+  return `imports ${target}: move code that ${own} shares with ${room} to scripts/harness`;
 }
 
 /** The path of an imported file of this repository; undefined for anything else. */
@@ -118,12 +118,12 @@ export function targetOf(path: string, specifier: string): string | undefined {
 function layerProblem(path: string, imported: Import, target: string): string | undefined {
   if (!isPublished(target)) return `published code imports ${target}, which is not published`;
   if (path.startsWith("src/core/") && !target.startsWith("src/core/") && target !== "src/limits.ts") {
-    return `the core imports ${target}: it may know nothing but itself and src/limits.ts`;
+    return `the core imports ${target}: it may import only itself and src/limits.ts`;
   }
   const core = target === "src/limits.ts" ? undefined : coreProblem(path, target);
   if (core !== undefined) return core;
   if (companionOf(target) !== undefined && companionOf(path) === undefined) {
-    return `imports ${target}: the library never loads what stands on it`;
+    return `imports ${target}: the library never loads its companions`;
   }
   const from = layerOf(path);
   const to = layerOf(target);
@@ -132,7 +132,7 @@ function layerProblem(path: string, imported: Import, target: string): string | 
 }
 
 function packageProblem(path: string, specifier: string): string | undefined {
-  if (path.startsWith("src/core/")) return `the core imports "${specifier}": it may know nothing but itself`;
+  if (path.startsWith("src/core/")) return `the core imports "${specifier}": it may import only itself`;
   if (specifier.startsWith("node:")) return undefined;
   const allowed = [...DEPENDENCIES, ...COMPANIONS[companionOf(path) ?? ""] ?? []];
   if (allowed.some((name) => specifier === name || specifier.startsWith(`${name}/`))) return undefined;

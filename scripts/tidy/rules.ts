@@ -67,21 +67,21 @@ function runtime(file: Facts): Finding[] {
       file,
       mark,
       "runtime",
-      `uses ${mark.name}: only src/transport, and port, exit and signals of src/worker, know the runtime`,
+      `uses ${mark.name}: only src/transport, and port, exit and signals of src/worker, may detect the runtime`,
     )
   );
 }
 
 function quiet(file: Facts): Finding[] {
   return file.members.filter(({ name }) => name.startsWith("console.")).map((mark) =>
-    finding(file, mark, "no-console", `uses ${mark.name}: the library speaks through its logger`)
+    finding(file, mark, "no-console", `uses ${mark.name}: the library must use its logger`)
   );
 }
 
 function finished(file: Facts): Finding[] {
   return [
     ...file.comments.filter(({ name }) => UNFINISHED.test(name))
-      .map((mark) => finding(file, mark, "finished", "a comment puts work off")),
+      .map((mark) => finding(file, mark, "finished", "a comment marks unfinished work")),
     ...file.comments.filter(({ name }) => SILENCED.test(name) || (isPublished(file.path) && EXPECTED.test(name)))
       .map((mark) => finding(file, mark, "typed", "a comment silences the type checker")),
     ...file.anyCasts.map((mark) => finding(file, mark, "typed", "casts to any")),
@@ -118,7 +118,7 @@ function sharedNames(files: readonly Facts[]): Finding[] {
     file.constants.flatMap((mark) => {
       const known = first.get(mark.name);
       first.set(mark.name, known ?? file.path);
-      return known === undefined ? [] : [finding(file, mark, "names", `${mark.name} is another thing in ${known}`)];
+      return known === undefined ? [] : [finding(file, mark, "names", `${mark.name} is also declared in ${known}`)];
     })
   );
 }

@@ -136,7 +136,7 @@ function escapes(checker: ts.TypeChecker, node: ts.Expression, owner: Wing): boo
   });
 }
 
-/** What a node does to the state of a wing that it is not in. */
+/** Describes how a node changes or exposes another wing's state. */
 function* offencesOf(checker: ts.TypeChecker, node: ts.Node): Generator<string> {
   const isForeign = (owner: Wing | undefined): owner is Wing => owner !== undefined && owner !== wingOf(node);
   const changed = changedBy(checker, node);

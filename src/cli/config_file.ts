@@ -32,7 +32,7 @@ function parseConfig(text: string, path: string): unknown {
   }
 }
 
-/** What is wrong with one entry of the file, if anything. */
+/** Returns the problem with one entry of the file, if any. */
 function problemOf(name: string, value: unknown, names: readonly string[]): string | undefined {
   if (!names.includes(name)) {
     const closest = closestTo(name, names);

@@ -10,7 +10,7 @@ import type { Democracy } from "../democracy.ts";
 import { secretsOfFile } from "../options/secret_text.ts";
 import { complain, complainOf } from "./terminal.ts";
 
-/** ms between two reads. Polling also notices the swapped symlinks of a Kubernetes volume. */
+/** The polling interval in ms. Polling also notices the swapped symlinks of a Kubernetes volume. */
 const POLL = 500;
 
 /** Applies each change of the file for as long as the process runs. `initial` is what the member started with. */
@@ -22,7 +22,7 @@ export function followSecretFile(path: string, initial: unknown, democracy: Demo
   setInterval(() => {
     const secret = readOrError(path);
     const content = secret instanceof Error ? secret.message : JSON.stringify(secret);
-    // Two equal reads, so that a half-written file is not applied.
+    // Require two equal reads, so that a half-written file is not applied.
     const isStable = content === previous;
     previous = content;
     if (!isStable || content === handled) return;

@@ -213,7 +213,7 @@ export const STATUS_SETTINGS: readonly Setting[] = [
   { name: "json", value: "[boolean]", help: "prints the member's response as JSON", parse: parseBoolean },
 ];
 
-/** How a member is cordoned. */
+/** Settings of `democracy cordon` and `democracy uncordon`. */
 export const CORDON_SETTINGS: readonly Setting[] = [
   ...STATUS_SETTINGS.filter(({ name }) => name === "http"),
   { name: "resignToken", value: "<token>", help: "the sidecar's bearer token; required", parse: parseSecret },

@@ -9,10 +9,12 @@ import { complain } from "./terminal.ts";
 
 /** The exit code when no sidecar answers: `EX_UNAVAILABLE` of sysexits.h. */
 export const UNAVAILABLE = 69;
-/** ms. */
+/** The request timeout in ms. */
 const ANSWER_TIME = 5000;
 
-/** The JSON answer of the sidecar at that address, by default the usual one. If there is none, prints why and returns undefined. */
+/**
+ * Fetches JSON from the sidecar at the given or default address. On failure, prints the reason and returns undefined.
+ */
 export async function askSidecar<Answer>(
   address: unknown,
   path: string,

@@ -13,7 +13,7 @@ import { canBind, routeFrom } from "../transport/routes.ts";
 import { isLoopback } from "./own_addresses.ts";
 import type { Resolve } from "./static_peers.ts";
 
-/** Where to look for the own address. */
+/** The candidates for this member's address. */
 export interface SourceSearch {
   /** The host name in `source`. Without one, the member is one of `peers`. */
   readonly name: Address | undefined;
@@ -21,7 +21,7 @@ export interface SourceSearch {
   readonly peers: readonly Address[] | undefined;
 }
 
-/** What the search asks of the machine. */
+/** The network queries that the search needs. */
 export interface LocalNetwork {
   /** The addresses of its interfaces; empty if they cannot be listed. */
   hosts(): ReadonlySet<string>;
@@ -35,7 +35,7 @@ const THIS_MACHINE: LocalNetwork = { hosts: localHosts, resolve: systemNames.add
 /** One entry, compared with this machine. */
 interface Comparison {
   readonly entry: Address;
-  /** What it resolves to. */
+  /** The entry's resolved addresses. */
   readonly addresses: readonly Address[];
   /** The address to bind, if the entry is this machine. */
   readonly own: Address | undefined;

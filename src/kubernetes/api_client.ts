@@ -1,8 +1,7 @@
 /**
  * A minimal Kubernetes API client for discovery and leases. It supports JSON requests and watches.
  *
- * The official `@kubernetes/client-node` would add 68 packages and 71 MB for these two operations. See the README for
- * the figures.
+ * The official `@kubernetes/client-node` would add 68 packages and 71 MB for these two operations.
  *
  * @module
  */

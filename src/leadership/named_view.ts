@@ -93,7 +93,7 @@ export class NamedView {
     this.#cell.write(leading ? 1 : 0, term, slot, generation);
   }
 
-  /** The application's side: from now on no thread believes in a leadership, until told otherwise. */
+  /** Sets or lifts the application's veto. While it is set, no thread sees this member as the leader. */
   silence(silenced: boolean): void {
     this.#silence.isOn = silenced;
   }

@@ -27,14 +27,14 @@ export interface NodeInfo {
   readonly leader: boolean;
   /** Whether it is the local member. */
   readonly self: boolean;
-  /** What its application published with the option `metadata` or with `update()`; absent if nothing. */
+  /** The metadata that the member published with the `metadata` option or `update()`, if any. */
   readonly metadata?: Metadata;
 }
 
 /** The local member's own attributes. */
 export type Self = Mutable<Pick<NodeInfo, "id" | "source" | "weight" | "eligible" | "voter" | "metadata">>;
 
-/** The leader with the present metadata of `member`, if they are the same. */
+/** Returns the leader, with updated metadata if `member` is the leader. */
 export function refreshed(
   leader: LeaderInfo,
   { id, source, metadata }: Pick<MemberInfo, "id" | "source" | "metadata">,

@@ -64,7 +64,7 @@ export class SharedView {
     return Number(Atomics.load(this.#stamp, 0)) / 1000;
   }
 
-  /** The application's side: from now on no thread believes in a leadership, until told otherwise. */
+  /** Sets or lifts the application's veto. While it is set, no thread sees this member as the leader. */
   silence(silenced: boolean): void {
     this.#silence.isOn = silenced;
   }

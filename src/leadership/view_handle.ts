@@ -1,5 +1,5 @@
 /**
- * What carries an election's view to another thread.
+ * The handle that carries an election's view to another thread.
  *
  * @module
  */

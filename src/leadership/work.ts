@@ -169,7 +169,7 @@ export class Work {
     }
     while (this.#office.token() === token && !this.#context.over.aborted) {
       if (signal?.aborted === true) return await this.#giveAway(token, "requested");
-      // The lease was renewed after the work had been stopped for its end.
+      // The work stopped because the lease seemed to have expired, but a renewal arrived afterwards.
       if (hasLapsed) return;
       await this.#change(signal);
     }

@@ -38,7 +38,7 @@ export function readOwnAddresses(options: AddressOptions): OwnAddresses {
 function amongPeers(options: AddressOptions): OwnAddresses {
   if (options.advertise !== undefined) throw wrongType("source", 'set together with "advertise"', undefined);
   const peers = distinctPeers(options.peers) ?? [];
-  // The voters count the same whichever peer this member is.
+  // The number of voters is the same whichever peer this member turns out to be.
   const source = peers.find(({ kind }) => kind !== "name") ?? peers[0];
   if (source === undefined) {
     throw wrongType("source", 'set unless "peers" is a list with this machine in it', undefined);

@@ -11,7 +11,7 @@ import { checkBoolean, wrongType } from "./checks.ts";
 import { readSeal, readWeight } from "./fields.ts";
 import { readMetadata } from "./metadata.ts";
 
-/** What `update()` changes. An option that is left out keeps its value. */
+/** The options that `update()` can change. An omitted option keeps its value. */
 export interface UpdateOptions {
   /** Any finite number. A leader stays in office unless `preempt`, or `rebalance` of a named election, moves the lead. */
   readonly weight?: number;
@@ -19,7 +19,10 @@ export interface UpdateOptions {
   readonly eligible?: boolean;
   /** Replaces the metadata as a whole; `null` removes it. */
   readonly metadata?: Metadata | null;
-  /** Replaces the secrets of this member only. The first seals, all open; `null` in a list stands for unsealed datagrams. */
+  /**
+   * Replaces the secrets of this member only. The first encrypts, and all can decrypt. `null` in a list stands for
+   * unsealed datagrams.
+   */
   readonly secret?: string | readonly (string | null)[];
 }
 

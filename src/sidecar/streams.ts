@@ -50,7 +50,6 @@ export class Streams {
     this.#timer.unref();
   }
 
-  /** The current number of readers. */
   get size(): number {
     return this.#readers.size;
   }

@@ -22,7 +22,7 @@ import { randomBoot } from "../worker/random_boot.ts";
 import { FakeLoop, STOPPED_CLOCK } from "./fake_loop.ts";
 import { turn } from "./turn.ts";
 
-/** The options of a member that mean something to a fake. `id` defaults to `"self"`, `weight` to 1. */
+/** The options of a member that apply to a fake. `id` defaults to `"self"`, `weight` to 1. */
 export type FakeOptions = Partial<
   Pick<
     Options,
@@ -30,7 +30,7 @@ export type FakeOptions = Partial<
   >
 >;
 
-/** What a test may say about a peer. By default it is an eligible voter of weight 1 at a made-up address. */
+/** The attributes of a fake peer. By default it is an eligible voter of weight 1 at a made-up address. */
 export type FakePeer = Partial<Omit<MemberInfo, "id" | "boot">>;
 
 const FAKE_PORT = 12_345;
@@ -84,7 +84,10 @@ export class FakeDemocracy extends Democracy {
     };
   }
 
-  /** What the application has passed to `send` and `publish`, oldest first. `channel` is true for `publish`. */
+  /**
+   * The messages that the application has passed to `send` and `publish`, oldest first. `channel` is true for
+   * `publish`.
+   */
   get sent(): { name: string; data: unknown; channel: boolean }[] {
     return this.#loop().sent.map(({ name, body, channel }) => ({ name, data: decodeValue(body)?.value, channel }));
   }
@@ -119,7 +122,7 @@ export class FakeDemocracy extends Democracy {
    * Adds a peer and raises `added`.
    *
    * @param id The peer's name.
-   * @param peer What differs from the defaults.
+   * @param peer The attributes that differ from the defaults.
    * @throws {RangeError} If a member has that id already.
    */
   addPeer(id: string, peer: FakePeer = {}): Promise<void> {
@@ -134,7 +137,7 @@ export class FakeDemocracy extends Democracy {
    * Changes a peer as its own `update()` would, and raises `updated`. A peer that is no longer eligible loses its leads.
    *
    * @param id The peer's name.
-   * @param changes What changes; the rest stays.
+   * @param changes The attributes to change. The others keep their values.
    * @throws {TypeError | RangeError} If there is no such peer, or a change is invalid.
    */
   updatePeer(id: string, changes: Omit<UpdateOptions, "secret">): Promise<void> {

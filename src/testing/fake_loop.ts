@@ -27,7 +27,7 @@ type Command<Type> = Extract<LoopCommand, { type: Type }>;
 
 /** The cluster as one fake member sees it. */
 export class FakeLoop {
-  /** What the application has sent or published. */
+  /** The messages that the application has sent or published. */
   readonly sent: EncodedMessage[] = [];
   readonly #port: Port<LoopReport, LoopCommand>;
   readonly #lease: { slot: number; generation: number; deadline: number; wallDeadline: number };

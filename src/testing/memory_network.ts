@@ -44,7 +44,8 @@ const LONGEST_SPAN = 2 ** 31 - 1;
  * Creates a network in memory with a clock of its own. Its members run the real protocol, without sockets or workers.
  * Time passes only in `advance`, in `until`, and while a member closes.
  *
- * @param options The conditions at the start, and the `seed` of all chance (default 1). The same seed gives the same run.
+ * @param options The conditions at the start, and the `seed` for all random choices (default 1). The same seed gives
+ * the same run.
  * @returns A network without members.
  * @throws {TypeError | RangeError} If an option is invalid.
  *
@@ -93,7 +94,8 @@ export class MemoryNetwork {
   }
 
   /**
-   * Starts members that list each other as peers. By default they are `member-0`, `member-1`, ..., the first the heaviest.
+   * Starts members that list each other as peers. By default they are `member-0`, `member-1`, ..., and the first is the
+   * heaviest.
    *
    * @param size The number of members.
    * @param options Options for all members, or a function of a member's index.
@@ -172,7 +174,7 @@ export class MemoryNetwork {
   /**
    * Changes the delay or the loss from now on.
    *
-   * @param conditions What is left out stays as it is.
+   * @param conditions The conditions to change. The others keep their values.
    * @throws {TypeError | RangeError} If a value is invalid. Nothing changes then.
    */
   set(conditions: Conditions): void {

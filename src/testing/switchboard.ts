@@ -9,7 +9,7 @@ import type { Datagram, DatagramHandlers } from "../transport/datagram.ts";
 
 /** Connects sockets by their addresses. */
 export class Switchboard {
-  /** The shortest and the longest way of a datagram, in ms. */
+  /** The minimum and maximum delay of a datagram, in ms. */
   delay: readonly [number, number] = [1, 1];
   /** The share of datagrams that are lost. */
   loss = 0;

@@ -1,5 +1,5 @@
 /**
- * Questions to the kernel about addresses and routes. They send nothing.
+ * Queries the kernel about addresses and routes, without sending anything.
  *
  * @module
  */

@@ -53,7 +53,6 @@ export class Chronicle {
     this.#capacity = capacity;
   }
 
-  /** The number of readers. */
   get readers(): number {
     return this.#streams.size;
   }

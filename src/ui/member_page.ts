@@ -22,7 +22,7 @@ export interface MemberPageOptions {
   readonly timeout: number;
 }
 
-/** ms between two looks at what has no event: the lease, heartbeats. */
+/** The polling interval for the lease and heartbeats, which have no events, in ms. */
 const LOOK = 250;
 
 type Note = Extract<Change, { kind: "note" }>;

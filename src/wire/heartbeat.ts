@@ -31,7 +31,7 @@ const REQUEST = 256;
 /** A nonzero roll version is present. */
 const ROLL = 512;
 const HAS_METADATA = 4096;
-/** Of an ack. */
+/** Acks only. */
 const METADATA = 8192;
 const COMMON_FLAGS = STATUS_ELIGIBLE | IDLE | LEADING | ANSWER | GOSSIP | VOTING | VOTERS | ROLL | HAS_METADATA;
 const ACK_FLAGS = COMMON_FLAGS | METADATA;

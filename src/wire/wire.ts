@@ -29,7 +29,10 @@ import { isNotice, type Notice, type NoticeReason, readNotice, readOrigin, write
 import { Scratch } from "./scratch.ts";
 import { Sealer } from "./seal.ts";
 
-/** The first secret seals, all open. `null` stands for unsealed datagrams, which are checksummed and readable; so does an empty list. */
+/**
+ * The first secret seals, and any of them can open. `null` stands for unsealed datagrams, which are checksummed and
+ * readable; so does an empty list.
+ */
 export type Secrets = readonly (string | null)[];
 
 /** Whether a member with these secrets accepts sealed datagrams only. */

@@ -6,7 +6,7 @@
 
 import type { Clock } from "../base/clock.ts";
 
-/** A timer that would fire early by more than this part of an interval is set again. */
+/** A timer that would fire early by more than this fraction of an interval is set again. */
 const TIMER_SLACK = 8;
 
 /** A timer that is cheap to move. Times are ms on the monotonic clock. */

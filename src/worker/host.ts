@@ -65,7 +65,7 @@ export class Host {
   readonly #handlers: HostHandlers;
   readonly #thread: Thread<LoopCommand, LoopReport>;
   readonly #stamps: ReturnType<typeof setInterval> | undefined;
-  /** Aborts the search for the own address, while there is one. */
+  /** Aborts a pending search for this member's address. */
   #search: AbortController | undefined;
   #bound = false;
   #over = false;

@@ -8,7 +8,7 @@ import type { Clock } from "../base/clock.ts";
 import type { Thread } from "./port.ts";
 import type { LoopCommand, LoopReport } from "./protocol.ts";
 
-/** What a member runs on in place of the machine. */
+/** A replacement for the real clock and loop. */
 export interface Platform {
   readonly clock: Clock;
   /** Starts the member's loop on this thread. */

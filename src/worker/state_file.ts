@@ -25,7 +25,7 @@ import { crc32 } from "../wire/checksum.ts";
 /** The process that writes a state file. */
 export interface StateOwner {
   readonly cluster: string;
-  /** What names the member across restarts: its id, or its configured address if the id is random. */
+  /** Identifies the member across restarts: its id, or its configured address if the id is random. */
   readonly member: string;
   readonly address: string;
   readonly boot: string;

@@ -16,7 +16,7 @@ Deno.test("delays double up to the maximum, with jitter over their upper half", 
 
 Deno.test("a requested delay is honored even above the maximum", () => {
   const backoff = new Backoff(100, 1000);
-  assert(backoff.next(5000) === 5000, "the server knows best");
+  assert(backoff.next(5000) === 5000, "the server's retry delay should win");
   backoff.reset();
-  assert(backoff.next() <= 100, "it begins anew after it worked");
+  assert(backoff.next() <= 100, "a success should reset the delay");
 });

@@ -20,7 +20,7 @@ Deno.test("the courier sends nothing while a process of the group is left", asyn
     command.kill("SIGKILL");
     await Promise.all([waiting, exited]);
     await until("the peer receives a datagram", () => received.length > 0);
-    assertEquals(received, ["in time"], "what the peer received");
+    assertEquals(received, ["in time"], "the datagram that the peer received");
   } finally {
     await once(peer.close(), "close");
   }

@@ -128,7 +128,11 @@ Deno.test("a member that a page lists as dead is only probed", () => {
   assertEquals(solo.state.membership.suspects.size, 0);
   const pings = messages(solo.advance(INTERVAL), "ping").filter(({ address }) => address === other.address);
   const rumor = pings[0]?.message.gossip?.rumors[0];
-  assertEquals([rumor?.kind, rumor?.boot], ["dead", other.boot], "it hears that somebody has it for dead");
+  assertEquals(
+    [rumor?.kind, rumor?.boot],
+    ["dead", other.boot],
+    "the member should learn that a peer considers it dead",
+  );
   other.incarnation += 1;
   solo.ping(other);
   const told = messages(solo.advance(INTERVAL), "ping").filter(({ address }) => address === other.address);
@@ -196,7 +200,11 @@ Deno.test("after a partition of twelve everybody sees everybody again, and follo
   const healed = cluster.now;
   cluster.run(20 * TIMEOUT);
   assertEquals(present(cluster), ALL);
-  assertEquals(cluster.since(healed).filter((what) => what.startsWith("removed")), [], "nobody is lost again");
+  assertEquals(
+    cluster.since(healed).filter((what) => what.startsWith("removed")),
+    [],
+    "no member should be removed again",
+  );
 });
 
 Deno.test("twelve strangers with a secret and one seed peer each find each other", () => {

@@ -34,7 +34,7 @@ Deno.test("the least transmitted rumors come first", () => {
   mill.spread(dead(3));
   assertEquals(told(mill.take(LEAST_RUMOR_BYTES, 9)), "dead 3");
   assertEquals(told(mill.take(2 * LEAST_RUMOR_BYTES, 9)), "dead 1, dead 2");
-  assertEquals(told(mill.take(LEAST_RUMOR_BYTES, 9)), "dead 3", "it was told once, the others twice");
+  assertEquals(told(mill.take(LEAST_RUMOR_BYTES, 9)), "dead 3", "one rumor was sent once, the others twice");
 });
 
 Deno.test("a rumor is transmitted up to the limit", () => {

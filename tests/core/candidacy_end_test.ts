@@ -1,4 +1,4 @@
-/** What ends a candidacy, in the default election and in a named one. */
+/** Tests how a candidacy ends, in the default election and in a named one. */
 
 import { assert, assertEquals } from "@std/assert";
 import { release } from "../../src/core/election/voter.ts";

@@ -12,7 +12,11 @@ Deno.test("a voter whose wall clock jumps withholds its vote for a timeout, and 
     assertEquals(solo.claim(first, claimOf(10)), "granted");
     solo.advance(INTERVAL);
     solo.skew += jump;
-    assertEquals(solo.claim(first, claimOf(10, 2)), "quarantined", `not even renewed after a jump by ${jump} ms`);
+    assertEquals(
+      solo.claim(first, claimOf(10, 2)),
+      "quarantined",
+      `the vote should not be renewed after a jump of ${jump} ms`,
+    );
     assertEquals(solo.claim(second, claimOf(11)), "quarantined");
     solo.advance(TIMEOUT - 1);
     assertEquals(solo.claim(second, claimOf(11, 2)), "quarantined", `a ms too early after a jump by ${jump} ms`);
@@ -52,7 +56,7 @@ Deno.test("a candidate whose wall clock jumps gives up: its vote may be somebody
   for (const jump of JUMPS) {
     const solo = new Solo([puppetOf(2), puppetOf(3)], { weight: 9, quarantine: TIMEOUT });
     solo.advance(TIMEOUT + INTERVAL);
-    assert(solo.state.election.candidacy !== undefined, "it stands, and nobody grants");
+    assert(solo.state.election.candidacy !== undefined, "the member should stand without getting a vote");
     solo.skew += jump;
     solo.input({ kind: "tick" });
     assertEquals(solo.state.election.candidacy, undefined, `after a jump by ${jump} ms`);
@@ -69,8 +73,12 @@ Deno.test("a clock jump invalidates idle reports and deferred claims", () => {
   assertEquals(solo.claim(second, claimOf(11)), "held", "it waits for the vote");
   solo.skew += TIMEOUT;
   const answers = solo.release(first, 10);
-  assertEquals(voteIn(answers, claimOf(11)), undefined, "what waited is not granted when the vote becomes free");
-  assertEquals(solo.claim(second, claimOf(12)), "quarantined", "nobody has said since that it is idle");
+  assertEquals(
+    voteIn(answers, claimOf(11)),
+    undefined,
+    "the deferred claim should not be granted when the vote becomes free",
+  );
+  assertEquals(solo.claim(second, claimOf(12)), "quarantined", "no voter has reported being idle since the jump");
   solo.advance(TIMEOUT);
   second.highestTerm = 50;
   assertEquals(solo.claim(second, claimOf(13)), "granted");
@@ -83,7 +91,7 @@ Deno.test("a leader whose clock jumped back does not count its own vote until it
   assert(solo.leads, "one vote beside its own is enough");
   solo.skew -= TIMEOUT;
   solo.input({ kind: "tick" });
-  assert(solo.leads, "what it has been granted holds");
+  assert(solo.leads, "the votes that the member received should stay valid");
   solo.advance(TIMEOUT);
   assert(!solo.leads, "its own vote was not renewed");
 });

@@ -14,7 +14,10 @@ Deno.test("a farewell is repeated until it is acknowledged, then the member is c
   solo.ack(first, leaves[0]!.message.nonce);
   const again = messages(solo.advance(INTERVAL / 2), "leave");
   assert(again.length > 0);
-  assert(again.every(({ message }) => message.nonce === leaves[1]!.message.nonce), "only to whom it may be lost");
+  assert(
+    again.every(({ message }) => message.nonce === leaves[1]!.message.nonce),
+    "only peers that may have missed the message should get it again",
+  );
   const done = solo.ack(second, leaves[1]!.message.nonce);
   assertEquals(kinds(done), ["closed"]);
   const after = kinds(solo.advance(10 * TIMEOUT));

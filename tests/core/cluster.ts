@@ -33,7 +33,7 @@ export interface Happening {
 /** Members m1 to mN on a network with a 1 ms delay. */
 export class Cluster {
   readonly happenings: Happening[] = [];
-  /** What members have saved, oldest first, by number. A member with `storage` starts from its last entry. */
+  /** The saved states by member number, oldest first. A member with `storage` starts from its last entry. */
   readonly saves = new Map<number, SavedState[]>();
   readonly tokens: number[] = [];
   now = 0;
@@ -161,7 +161,7 @@ export class Cluster {
       next.run();
       if (this.leaders.length > most) throw new Error(this.#inVain(`at most ${most} leads`));
     }
-    throw new Error(`steps without end at ${this.now}`);
+    throw new Error(`endless steps at ${this.now}`);
   }
 
   /** Runs until `condition` holds, for at most `ms`. Returns the elapsed time in ms. */

@@ -29,12 +29,12 @@ function electionsIn(event: InputEvent): number {
   return message.kind === "release" ? message.terms.length : 0;
 }
 
-/** Members on a network without loss: no step is examined, which would look at each election. */
+/** Members on a lossless network. Steps skip the invariant checks, which would visit every election. */
 export class Crowd {
   now = 0;
-  /** ms that a datagram travels. */
+  /** The delay of a datagram, in ms. */
   delay = 1;
-  /** ms that a member needs for each claim, vote or release that it reads, and for each effect. */
+  /** A member's processing time per claim, vote, release and effect, in ms. */
   cost = 0;
   readonly sent = new Map<string, number>();
   /** How often each election got another leader. */
@@ -69,7 +69,7 @@ export class Crowd {
     }
   }
 
-  /** How many each member leads. */
+  /** The number of elections that each member leads. */
   get shares(): number[] {
     return this.#running.map((running) => running?.views.ledAt(this.now, EPOCH + this.now).length ?? 0);
   }
@@ -92,7 +92,7 @@ export class Crowd {
     }
   }
 
-  /** One ms of a member. */
+  /** Runs a member for one ms. */
   #work(index: number, running: Running): void {
     const { inbox, state } = running;
     const isFree = (): boolean => running.busyUntil < this.now + 1;
@@ -101,7 +101,7 @@ export class Crowd {
     if (wakeAt(state) <= this.now) this.#step(index, { kind: "tick" });
   }
 
-  /** The ms until so many are led. */
+  /** Returns the ms until this many elections have a leader. */
   runUntilLed(elections: number, ms: number): number {
     const begun = this.now;
     while (this.led < elections) {

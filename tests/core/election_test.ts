@@ -158,9 +158,13 @@ Deno.test("a candidate rises above what a voter may have forgotten, and believes
     const voter = solo.puppets.find(({ address }) => address === ping.address)!;
     const limit = Math.min(claim.term + ahead, Number.MAX_SAFE_INTEGER);
     const effects = solo.ack(voter, ping.message.nonce, voteFor(claim, "forgotten", limit));
-    assertEquals(solo.state.election.seenTerm >= limit, isBelieved, `a term ${ahead} above the own one`);
+    assertEquals(solo.state.election.seenTerm >= limit, isBelieved, `a term ${ahead} above the member's own`);
     const isDropped = effects.some((effect) => effect.kind === "dropped" && effect.reason === "absurd-term");
-    assertEquals(isDropped, !isBelieved, `what is ${ahead} above the own term should be counted as such or taken`);
+    assertEquals(
+      isDropped,
+      !isBelieved,
+      `a term ${ahead} above the member's own should be either counted as absurd or accepted`,
+    );
   }
 });
 
@@ -268,7 +272,7 @@ Deno.test("the survivors elect a leader after any minority crashes", () => {
   assertEquals(cluster.leaders, ["m3"]);
   cluster.crash(4);
   cluster.run(3 * TIMEOUT);
-  assertEquals(cluster.leaders, [], "two of five are no quorum");
+  assertEquals(cluster.leaders, [], "two of five votes should not be a quorum");
   cluster.start(1);
   cluster.run(3 * TIMEOUT);
   assertEquals(cluster.leaders, ["m1"]);

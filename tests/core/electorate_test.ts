@@ -34,12 +34,12 @@ Deno.test("an address taken over by another cluster is excluded, and each cluste
   );
   const told = cluster.mismatches.map(({ by, what, member, value }) => `${by}: ${member.id} ${what} ${value}`);
   const expected = ["m1: m3 foreign 1", "m2: m3 foreign 1", "m3: m1 foreign 1", "m3: m2 foreign 1"];
-  assertEquals([...new Set(told)].sort(), expected, "both sides say so");
+  assertEquals([...new Set(told)].sort(), expected, "both sides should report the mismatch");
   const from = cluster.now;
   const sent: string[] = [];
   cluster.onSend = (a, b, { kind }) => a <= 2 && b === 3 && sent.push(`${a} ${kind}`);
   cluster.run(50 * TIMEOUT, 2);
-  assertEquals(sent, [], "it is sent nothing");
+  assertEquals(sent, [], "the foreign process should be sent nothing");
   assertEquals(cluster.since(from), [], "and changes nothing");
   cluster.crash(2);
   cluster.run(2 * TIMEOUT, 2);
@@ -90,7 +90,7 @@ Deno.test("a member with stale discovery does not treat its peers' replacements 
   const cluster = replaced(true);
   assertEquals(foreign(cluster), []);
   assertEquals(ids(cluster, 1), ["m4", "m5"]);
-  assertEquals(cluster.leaders, ["m4"], "m1 votes for nobody that it cannot know to be a voter");
+  assertEquals(cluster.leaders, ["m4"], "m1 should vote only for known voters");
   assertEquals(leaderOf(cluster.state(1)), undefined, "nor follows one");
   const from = cluster.now;
   cluster.reconfigure(1, {}, [1, 4, 5]);
@@ -144,13 +144,13 @@ Deno.test("a process belongs to another cluster if it shares less than half of t
     ["a follower of the same voters", stranger, listOf([1, 2, 3], true), true],
     ["a follower of more voters", stranger, listOf([1, 2, 3, 4, 5, 6, 7], true), true],
     ["a new voter, not listed yet", stranger, listOf([1, 2, 3, 9], true), true],
-    ["one that tells nothing", stranger, undefined, true],
-    ["one that has too many voters to tell", stranger, { listsReceiver: false, isMany: true, hashes: [] }, true],
-    ["one that shares half", stranger, listOf([1, 9], true), true],
-    ["one that shares a third", stranger, listOf([1, 8, 9], true), false],
-    ["one that shares nothing", stranger, listOf([7, 8, 9], false), false],
-    ["a named one that shares a third, and does not know this member", named, listOf([3, 8, 9], false), false],
-    ["a named one that shares a third, and knows this member", named, listOf([3, 8, 9], true), true],
+    ["a peer that sends no list", stranger, undefined, true],
+    ["a peer with too many voters to list", stranger, { listsReceiver: false, isMany: true, hashes: [] }, true],
+    ["a peer that shares half of the voters", stranger, listOf([1, 9], true), true],
+    ["a peer that shares a third of the voters", stranger, listOf([1, 8, 9], true), false],
+    ["a peer that shares no voter", stranger, listOf([7, 8, 9], false), false],
+    ["a listed peer that shares a third, and does not know this member", named, listOf([3, 8, 9], false), false],
+    ["a listed peer that shares a third, and knows this member", named, listOf([3, 8, 9], true), true],
   ];
   for (const [what, puppet, voters, expected] of table) {
     assertEquals(meet(puppet, voters).ids.includes(puppet.id), expected, what);
@@ -214,7 +214,7 @@ Deno.test("a smaller number of voters counts a timeout later, a greater one at o
   solo.advance(TIMEOUT / 2);
   resize(3);
   solo.advance(TIMEOUT - 1);
-  assertEquals(size(), { named: 7, all: 7 }, "the greatest of the numbers before");
+  assertEquals(size(), { named: 7, all: 7 }, "the largest earlier size should apply");
   solo.advance(1);
   assertEquals(size(), { named: 3, all: 3 });
 });

@@ -49,7 +49,7 @@ const LEAKS: Readonly<Record<string, typeof step>> = {
   "a status of another step": steps(([first]) => {
     if (first !== undefined) Object.assign(first.status, { beat: first.status.beat - 1 });
   }),
-  "a lease that is told to be longer": steps(([first]) => {
+  "an overstated lease": steps(([first]) => {
     if (first?.status.leading !== undefined) Object.assign(first.status.leading, { remaining: 1e6 });
   }),
   "a leader that calls itself idle": steps(([first]) => {
@@ -101,24 +101,27 @@ Deno.test("a step's input and output messages are poisoned afterwards", () => {
   assertEquals([told.nonce, told.status.beat, told.status.id], [NaN, NaN, "spoilt"]);
   takeStep(noting, state, tickOf(solo));
   for (const { nonce, status } of pingsIn(said)) assertEquals([nonce, status.beat], [NaN, NaN]);
-  for (const { nonce, status } of pingsIn(kept)) assert(nonce > 0 && status.beat > 0, "what is kept stays as it was");
+  for (const { nonce, status } of pingsIn(kept)) {
+    assert(nonce > 0 && status.beat > 0, "a retained message should stay unchanged");
+  }
 });
 
 /** Ways to corrupt a valid state, keyed by the invariant they break. */
 const TAMPERED: Readonly<Record<string, (state: MemberState) => void>> = {
-  "who is alive is found by its boot": ({ membership }) => membership.byBoot.delete([...membership.byBoot.keys()][0]!),
-  "voters are those that count": ({ membership: { voters } }) => voters.delete(voters.items[0]!),
-  "each that is alive and credible has its turn": ({ membership: { orders, voters } }) =>
+  "a live peer is indexed by boot": ({ membership }) => membership.byBoot.delete([...membership.byBoot.keys()][0]!),
+  "voter flags match": ({ membership: { voters } }) => voters.delete(voters.items[0]!),
+  "every live credible peer is in the probe order": ({ membership: { orders, voters } }) =>
     orders.credible.delete(voters.items[0]!),
-  "others are told of all voters": ({ membership: { electorate } }) =>
+  "the advertised voter list has the right length": ({ membership: { electorate } }) =>
     Object.assign(electorate, { told: { isMany: false, hashes: [1] } }),
   "the lease is no longer than what a quorum has granted": ({ election: { candidacy } }) => candidacy!.deadline += 1,
-  "who leads knows that it does": ({ election }) => {
+  "a leader knows itself as the leader": ({ election }) => {
     election.leader = undefined;
     election.announced = undefined;
   },
-  "who is stalled, closes or only observes does not stand": ({ election }) => election.stalled = true,
-  "a promise lasts a timeout": ({ election: { voting } }) => [...voting.supports.values()][0]!.expiresAt += 1e6,
+  "a stalled, closing or ineligible member does not stand": ({ election }) => election.stalled = true,
+  "a promise lasts at most one timeout": ({ election: { voting } }) =>
+    [...voting.supports.values()][0]!.expiresAt += 1e6,
   "no vote is in force in quarantine": ({ election: { voting }, ground }) => voting.quarantineUntil = ground.now + 1,
   "requests are forgotten after a timeout": ({ election: { asking } }) => {
     const { sent, sequence } = asking;

@@ -25,7 +25,11 @@ Deno.test("a member whose clock is years ahead is warned, does not lead, and doe
     cluster.run(4 * TIMEOUT);
   }
   for (const token of cluster.tokens) assertLess(token, EPOCH + cluster.now + TIMEOUT);
-  assertEquals(cluster.state(3).election.leader?.id, cluster.leaders[0], "it follows like any other");
+  assertEquals(
+    cluster.state(3).election.leader?.id,
+    cluster.leaders[0],
+    "the member should follow the leader like any other",
+  );
 });
 
 Deno.test("a member whose clock is years ahead votes, and both sides learn why it does not lead", () => {

@@ -170,8 +170,8 @@ Deno.test("replaying a dead leader's messages keeps neither its membership, its 
     solo.advance(50);
     if (repeat === TIMEOUT / 50) solo.accuse(other, leader);
   }
-  assertEquals(solo.leader, undefined, "it is still followed");
-  assertEquals(solo.ids, ["m3"], "it still counts as alive");
+  assertEquals(solo.leader, undefined, "the leader should still be followed");
+  assertEquals(solo.ids, ["m3"], "the peer should still count as alive");
   assertEquals(solo.claim(other, claimOf(11)), "granted");
 });
 

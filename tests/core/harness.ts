@@ -228,7 +228,7 @@ export class Solo {
     const until = this.now + ms;
     const effects: Effect[] = [];
     for (let ticks = 0; wakeAt(this.state) <= until; ticks++) {
-      if (ticks > 100_000) throw new Error(`ticks without end at ${this.now}`);
+      if (ticks > 100_000) throw new Error(`endless ticks at ${this.now}`);
       this.now = Math.max(this.now, wakeAt(this.state));
       effects.push(...this.input({ kind: "tick" }));
     }

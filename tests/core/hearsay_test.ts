@@ -44,7 +44,7 @@ Deno.test("a member rumored to have left is probed, and stays if it answers", ()
     about.answers = answers;
     assertEquals(changes(solo.tell(teller, dead(about, true))), []);
     const asked = messages(solo.advance(INTERVAL), "ping").filter(({ address }) => address === about.address);
-    assert(asked.length > 0, "m2 was to be asked");
+    assert(asked.length > 0, "m2 should be pinged");
     assertEquals(changes(solo.advance(2 * INTERVAL)), answers ? [] : ["removed m2"]);
     assertEquals(solo.state.membership.suspects.size, 0);
   }

@@ -162,7 +162,7 @@ Deno.test("a machine that slept while its monotonic clock stood still gives the 
   for (const wake of ["tick", "packet"] as const) {
     const solo = leaderOf(2);
     solo.skew += TIMEOUT;
-    assertEquals(solo.leads, false, "the view says so by itself");
+    assertEquals(solo.leads, false, "the view should expire without a tick");
     const effects = wake === "tick" ? solo.input({ kind: "tick" }) : solo.ping(solo.puppets[0]!);
     assertEquals(told(effects).slice(0, 3), ["view none", "resigned suspended", "leader none"]);
   }
@@ -200,7 +200,7 @@ Deno.test("a grant for an obsolete term is released", () => {
   const { nonce, term, sequence } = lastClaim(solo, first);
   silence(solo);
   solo.advance(2 * TIMEOUT);
-  assert(solo.state.election.candidacy?.term !== term, "it has given up, and said so");
+  assert(solo.state.election.candidacy?.term !== term, "the member should have given up and announced it");
   solo.introduce(first);
   const effects = [...solo.ack(first, nonce, voteFor(claimOf(term, sequence))), ...solo.advance(INTERVAL)];
   assert(
@@ -230,7 +230,7 @@ Deno.test("added voters raise the quorum, and cut short a lease that lacks it", 
 
   const two = leaderOf(1);
   const cut = two.input({ kind: "peers", addresses, clusterSize: 5 });
-  assertEquals(told(cut).slice(0, 2), ["view none", "resigned lease-expired"], "two of five have");
+  assertEquals(told(cut).slice(0, 2), ["view none", "resigned lease-expired"], "only two of five have granted");
 });
 
 Deno.test("the quorum depends on the number of voters, not on how many are known", () => {
@@ -279,7 +279,7 @@ Deno.test("a term raised from outside is overtaken by a new leadership, and by e
   const [{ token }] = ofKind(solo.log, "elected") as unknown as [{ token: number }];
   solo.input({ kind: "advance-term", term: token - 1 });
   assert(solo.leads);
-  assertEquals(ofKind(solo.log, "elected").length, 1, "it is above already");
+  assertEquals(ofKind(solo.log, "elected").length, 1, "the term is already higher");
   solo.input({ kind: "advance-term", term: token + 1000 });
   solo.advance(INTERVAL);
   assert(solo.leads);

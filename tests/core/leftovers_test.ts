@@ -45,7 +45,7 @@ Deno.test("a reused probe keeps no earlier state", () => {
   Object.assign(used, { asked: 3, nacks: 2 });
   probes.end(first);
   probes.begin(second, 20);
-  assert(second.probe === used, "the probe is used again");
+  assert(second.probe === used, "the probe should be reused");
   assertEquals(second.probe, { startedAt: 20, asked: undefined, nacks: 0 });
 });
 
@@ -74,7 +74,7 @@ Deno.test("a new process at an address always receives the voter list", () => {
     messages(effects, "ping").filter(({ message }) => message.voters !== undefined).length;
   assertEquals(tellings(solo.advance(5 * INTERVAL)), 0, "the process knows the list by now");
   restart(solo, puppet);
-  assert(tellings(solo.advance(5 * INTERVAL)) > 0, "the next process is told the list");
+  assert(tellings(solo.advance(5 * INTERVAL)) > 0, "the next process should get the list");
 });
 
 Deno.test("a new process does not inherit its predecessor's voter or leader status", () => {
@@ -92,9 +92,9 @@ Deno.test("a vote does not rely on a replacement voter's promise, even in the sa
   const sentAt = { now: 0, wall: 0 };
   candidacy.granted.set(address, { boot, epoch: 5 });
   election.asking.backings.set(address, { boot, epoch: 5, sequence: 1, sentAt });
-  assert(isBacked(election, candidacy, address), "the vote leans on the promise of that process");
+  assert(isBacked(election, candidacy, address), "the vote should rely on the promise of that process");
   election.asking.backings.set(address, { boot: bootOf(0x200), epoch: 5, sequence: 2, sentAt });
-  assert(!isBacked(election, candidacy, address), "the promise is another process's");
+  assert(!isBacked(election, candidacy, address), "the promise belongs to another process");
 });
 
 Deno.test("a member's older status does not overwrite a newer one", () => {
@@ -103,7 +103,7 @@ Deno.test("a member's older status does not overwrite a newer one", () => {
   solo.ping(puppet);
   assertEquals(peer.weight, 8);
   solo.ping({ ...puppet, beat: puppet.beat - 1, weight: 3 });
-  assertEquals(peer.weight, 8, "the word that is as old as the newest");
+  assertEquals(peer.weight, 8, "a report with the same beat as the newest");
 });
 
 Deno.test("an ack without a recent ping does not bring a member back", () => {
@@ -139,9 +139,11 @@ Deno.test("a burst of death rumors removes no member without a probe", () => {
   const asked = new Set<string>();
   for (const effect of log) {
     if (effect.kind === "send" && effect.message.kind === "ping") asked.add(effect.address);
-    if (effect.kind === "removed") assert(asked.has(effect.member.source), `${effect.member.id} was to be asked first`);
+    if (effect.kind === "removed") {
+      assert(asked.has(effect.member.source), `${effect.member.id} should be pinged before its removal`);
+    }
   }
-  assertEquals(ofKind(log, "removed").length, rest.length, "those that do not answer are removed");
+  assertEquals(ofKind(log, "removed").length, rest.length, "silent peers should be removed");
 });
 
 Deno.test("a restarted member is heard at once, though its beat starts again", () => {

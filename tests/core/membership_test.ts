@@ -22,12 +22,16 @@ Deno.test("a peer counts only after it has echoed its cookie", () => {
   assertEquals(solo.ids, []);
   const [ack] = messages(hello, "ack");
   assert(ack !== undefined && ack.message.cookie !== "");
-  assertEquals(ack.address, peer.address, "it is told at its address");
+  assertEquals(ack.address, peer.address, "the cookie should go to the advertised address");
   assertEquals(reasons(solo.ack(peer, 7, undefined, { to: "" })), ["bad-cookie"], "nothing is shown");
-  assertEquals(reasons(solo.ack(peer, 7, undefined, { to: bootOf(99) })), ["bad-cookie"], "something else is shown");
+  assertEquals(
+    reasons(solo.ack(peer, 7, undefined, { to: bootOf(99) })),
+    ["bad-cookie"],
+    "the sender presents a wrong cookie",
+  );
   const another = puppetOf(2, { boot: bootOf(98) });
   const stolen = { to: ack.message.cookie };
-  assertEquals(reasons(solo.ack(another, 7, undefined, stolen)), ["bad-cookie"], "another boot shows it");
+  assertEquals(reasons(solo.ack(another, 7, undefined, stolen)), ["bad-cookie"], "another boot presents the cookie");
   assertEquals(changes(solo.ack(peer, 7)), ["added m2"]);
   assertEquals(solo.ids, ["m2"]);
 });
@@ -75,12 +79,12 @@ Deno.test("a stranger that advertises another address joins if it is reachable t
   const stranger = puppetOf(9);
   const source = addressOf(10);
   const effects = solo.ping(stranger, undefined, { to: "", source });
-  assertEquals(reasons(effects), ["elsewhere"], "it may be out of reach, which is to be told");
+  assertEquals(reasons(effects), ["elsewhere"], "the sender may be unreachable, which should be reported");
   assertEquals(messages(effects, "ack").map(({ address }) => address), [stranger.address]);
   assertEquals(
     changes(solo.ack(stranger, 7, undefined, { source, to: solo.config.boot })),
     ["added m9"],
-    "it has read what was sent there",
+    "the sender has proved that it receives at that address",
   );
   const own = solo.ping(puppetOf(8, { address: solo.config.address }), undefined, { to: "" });
   assertEquals(reasons(own), ["impostor"], "own address");
@@ -295,7 +299,7 @@ Deno.test("discovery adds voters and drops them once they are silent", () => {
   assertEquals(solo.state.membership.peers.get(goes.address)?.voter, false);
   solo.advance(20 * TIMEOUT);
   assertEquals(solo.state.membership.peers.has(goes.address), false);
-  assertEquals(solo.state.membership.peers.size, 2, "own address is no peer");
+  assertEquals(solo.state.membership.peers.size, 2, "the member's own address should not be a peer");
 });
 
 Deno.test("a stranger that discovery names becomes a voter, and a voter it never saw is forgotten at once", () => {
@@ -346,7 +350,11 @@ Deno.test("a voter is recognized by its cookie when its source address changes",
   solo.advance(TIMEOUT / 2);
   const moved = { source: "10.9.9.9:1234", to: solo.config.boot };
   const [ack] = messages(solo.ask(peer, moved), "ack");
-  assertEquals([ack?.address, ack?.message.cookie], [peer.address, ""], "it is answered, where it is known to be");
+  assertEquals(
+    [ack?.address, ack?.message.cookie],
+    [peer.address, ""],
+    "the answer should go to the peer's known address",
+  );
   assertEquals(changes(solo.advance(TIMEOUT - 1)), [], "it counts as a sign of life");
 });
 

@@ -5,7 +5,7 @@ import { INTERVAL, messages, ofKind, puppetOf, Solo, TIMEOUT } from "./harness.t
 Deno.test("without a quorum one member alone leads", () => {
   const solo = new Solo([puppetOf(2, { answers: false }), puppetOf(3, { answers: false })], { quorum: "none" });
   solo.advance(TIMEOUT - 1);
-  assertEquals(solo.leads, false, "others may be on their way");
+  assertEquals(solo.leads, false, "other members may still be starting");
   solo.advance(2);
   assert(solo.leads);
   solo.advance(10 * TIMEOUT);
@@ -85,7 +85,7 @@ Deno.test("a lighter leader gives way to a heavier, and does not stand while tha
   solo.advance(2 * TIMEOUT);
   assert(solo.leads);
   solo.introduce(rival);
-  assert(solo.leads, "it does not lead, it is only heavier");
+  assert(solo.leads, "the peer is heavier, but does not lead");
   rival.leading = { term: 1, remaining: 400 };
   const effects = solo.ping(rival);
   assertEquals(ofKind(effects, "resigned").map(({ reason }) => reason), ["outweighed"]);

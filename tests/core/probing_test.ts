@@ -263,5 +263,5 @@ Deno.test("an unlisted member is neither asked nor trusted about others", () => 
   solo.advance(INTERVAL / 2 + 1);
   assert(known(solo, first).suspicion !== undefined);
   solo.packet(stranger, { kind: "vouch", target: first.address, boot: first.boot, age: 0 });
-  assert(known(solo, first).suspicion !== undefined, "it would keep the dead for ever");
+  assert(known(solo, first).suspicion !== undefined, "dead peers would otherwise stay listed forever");
 });

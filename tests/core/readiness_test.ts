@@ -70,7 +70,7 @@ Deno.test("a voter that others do not list yet is not ready, whatever it hears",
   cluster.run(2 * TIMEOUT);
   assertEquals(isReady(cluster, 4), false, "a quorum lists it, but not the leader");
   cluster.run(60 * TIMEOUT);
-  assertEquals(isReady(cluster, 4), false, "the leader is waited for");
+  assertEquals(isReady(cluster, 4), false, "the member should wait for the leader");
   cluster.reconfigure(1, {}, [1, 2, 3, 4]);
   cluster.tell(1);
   cluster.run(TIMEOUT);
@@ -102,7 +102,7 @@ Deno.test("a gracefully closing member keeps voting until its replacement can vo
     cluster.run(INTERVAL);
     const before = cluster.happenings.length;
     cluster.command(2, { kind: "close", graceful });
-    assertEquals(isReady(cluster, 2), false, "says so at once");
+    assertEquals(isReady(cluster, 2), false, "the member should report the change at once");
     cluster.run(INTERVAL / 2);
     assertEquals(isClosed(cluster, 2), !graceful);
     cluster.run(TIMEOUT + INTERVAL);
@@ -143,7 +143,7 @@ Deno.test("a graceful close waits only if its vote is needed, and for at most tw
   cluster.run(3 * TIMEOUT);
   cluster.command(1, { kind: "close", graceful: true });
   cluster.run(3 * INTERVAL);
-  assert(isClosed(cluster, 1), "nobody is there that could use its vote");
+  assert(isClosed(cluster, 1), "no remaining peer needs the member's vote");
 });
 
 Deno.test("a graceful close does not wait if all members close, or on a second close", () => {

@@ -8,7 +8,7 @@ Deno.test("elections get leaders at the first try though a round trip takes six 
   const crowd = new Crowd(10, 3, 3, { timeout: 3 * TIMEOUT, quarantine: 4 * TIMEOUT });
   crowd.delay = 3 * INTERVAL;
   crowd.runUntilLed(10, 10 * TIMEOUT);
-  assertEquals(crowd.sent.get("release"), undefined, "nobody gave a candidacy up");
+  assertEquals(crowd.sent.get("release"), undefined, "no member should abandon a candidacy");
 });
 
 Deno.test("machines that need longer than a lease for a burst of claims elect all leaders, and keep them", () => {

@@ -48,7 +48,7 @@ Deno.test("a new process at an address is not assumed to hear this member or to 
   peer!.voting = false;
   solo.introduce(peer!);
   solo.advance(INTERVAL);
-  assertEquals(claims(solo), 0, "what the process before said and showed is not its word");
+  assertEquals(claims(solo), 0, "reports from the previous process should not count for the new one");
 });
 
 Deno.test("the lead is handed to a voter that votes, rather than to a heavier one that is quarantined", () => {
@@ -81,7 +81,7 @@ Deno.test("a member yields to a heavier candidate only if it will vote for it", 
   const { candidacy } = solo.state.election;
   assert(candidacy !== undefined, "it stands, because the heavier one does not");
   assertEquals(solo.claim(heavy, claimOf(candidacy.term - 1)), "held", "the term is too old");
-  assertEquals(solo.state.election.candidacy?.term, candidacy.term, "making way would be the end of both");
+  assertEquals(solo.state.election.candidacy?.term, candidacy.term, "yielding would end both candidacies");
   assertEquals(solo.claim(heavy, { ...claimOf(candidacy.term + 1), lease: 2 * TIMEOUT }), "longer-lease");
   assertEquals(solo.state.election.candidacy?.term, candidacy.term, "its lease is longer than any promise");
   assertEquals(solo.claim(heavy, claimOf(candidacy.term + 1)), "granted");
@@ -92,7 +92,7 @@ Deno.test("a candidate whose votes were wasted comes after others, and each time
   const [first, second] = followers({}, {}) as [Puppet, Puppet];
   const solo = new Solo([first, second], { eligible: false });
   for (const puppet of solo.puppets) solo.introduce(puppet);
-  assertEquals(solo.claim(first, claimOf(10)), "granted", "it has wasted nothing yet");
+  assertEquals(solo.claim(first, claimOf(10)), "granted", "the candidate has wasted no vote yet");
   solo.release(first, 10, undefined, { unanswered: true });
   for (const [term, wait] of [[11, 1], [12, 2], [13, 4]] as const) {
     assertEquals(solo.claim(first, claimOf(term)), "held", `term ${term} waits`);
@@ -103,10 +103,10 @@ Deno.test("a candidate whose votes were wasted comes after others, and each time
     solo.release(first, term, undefined, { unanswered: true });
   }
   assertEquals(solo.claim(first, claimOf(20)), "held");
-  assertEquals(solo.claim(second, claimOf(21)), "granted", "another one is granted at once");
+  assertEquals(solo.claim(second, claimOf(21)), "granted", "another candidate should get the vote at once");
   solo.release(second, 21);
   solo.advance(11 * TIMEOUT);
-  assertEquals(solo.claim(first, claimOf(30)), "granted", "after ten timeouts it is forgiven");
+  assertEquals(solo.claim(first, claimOf(30)), "granted", "wasted votes should be forgiven after ten timeouts");
 });
 
 Deno.test("a candidate whose votes were wasted waits while somebody else has the vote, too", () => {
@@ -116,7 +116,7 @@ Deno.test("a candidate whose votes were wasted waits while somebody else has the
   assertEquals(solo.claim(first, claimOf(10)), "granted");
   solo.release(first, 10, undefined, { unanswered: true });
   assertEquals(solo.claim(second, claimOf(11)), "granted");
-  assertEquals(solo.claim(first, claimOf(12)), "held", "the vote is another's");
+  assertEquals(solo.claim(first, claimOf(12)), "held", "another candidate holds the vote");
   solo.advance(INTERVAL);
   solo.release(second, 11);
   assertEquals(solo.claim(first, claimOf(12, 2)), "granted", "it has asked for an interval");
@@ -133,9 +133,9 @@ Deno.test("the heavier of two deadlocked candidates gives up once it has wasted 
   assertEquals(
     solo.claim(heavy, claimOf(candidacy.term - 1)),
     "stale-term",
-    "the heavier one hears that it asks in vain",
+    "the heavier candidate should be refused",
   );
-  assertEquals(solo.state.election.candidacy?.term, candidacy.term, "the lighter one goes on");
+  assertEquals(solo.state.election.candidacy?.term, candidacy.term, "the lighter candidate should continue");
 });
 
 Deno.test("a vote that runs out is wasted unless its candidate was in office; so is one that is not answered any more", () => {
@@ -144,7 +144,7 @@ Deno.test("a vote that runs out is wasted unless its candidate was in office; so
   for (const puppet of solo.puppets) solo.introduce(puppet);
   assertEquals(solo.claim(first, claimOf(10)), "granted");
   solo.advance(TIMEOUT + 1);
-  assertEquals(solo.claim(first, claimOf(11)), "held", "nobody was elected by it");
+  assertEquals(solo.claim(first, claimOf(11)), "held", "the vote elected nobody");
   second.leading = { term: 12, remaining: 400 };
   assertEquals(solo.claim(second, claimOf(12)), "granted");
   second.leading = undefined;
@@ -161,5 +161,5 @@ Deno.test("a previous process's release does not apply to the current one", () =
   Object.assign(peer, { boot: bootOf(77), beat: 0, incarnation: 2 });
   solo.introduce(peer);
   solo.release(before, 100);
-  assertEquals(solo.claim(peer, claimOf(50)), "granted", "the release of term 100 was another's");
+  assertEquals(solo.claim(peer, claimOf(50)), "granted", "another process released term 100");
 });

@@ -30,13 +30,13 @@ Deno.test("greetings to strangers are rate-limited, and the number that join is 
     .filter((effects) => messages(effects, "ack").length > 0);
   assertEquals(greeted.length, atOnce);
   assertEquals(reasons(solo.ping(stranger(2), undefined, { to: "" })), ["flooded"]);
-  assertEquals(solo.state.membership.peers.size, 0, "nothing is remembered of those that were greeted");
+  assertEquals(solo.state.membership.peers.size, 0, "a greeting should leave no state behind");
   const other = new Solo([], { clusterSize: 1 });
   for (let n = 0; n < LIMITS.strangers; n++) other.introduce(stranger(n + 2));
   assertEquals(other.ids.length, LIMITS.strangers);
   other.pause(INTERVAL);
   assertEquals(reasons(other.ping(stranger(2000), undefined, { to: "" })), ["too-many-members"]);
-  assertEquals(other.ids.length, LIMITS.strangers, "those that were there stay");
+  assertEquals(other.ids.length, LIMITS.strangers, "existing peers should stay");
 });
 
 Deno.test("a stranger's probe sends nobody a datagram, and leaves room for those of members", () => {

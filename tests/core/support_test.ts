@@ -86,7 +86,7 @@ Deno.test("rule 1: a request after support has lapsed starts another epoch, in w
   solo.advance(TIMEOUT);
   const after = answerIn(ask(solo, first));
   assertEquals([before?.votes.length, after?.votes], [1, []]);
-  assert(after!.epoch > before!.epoch, "an epoch of its own");
+  assert(after!.epoch > before!.epoch, "the promise should have its own epoch");
   assertEquals(solo.claim(second, claimOf(11)), "granted", "the vote is void, though its holder is supported");
 });
 
@@ -124,7 +124,7 @@ Deno.test("rule 2: a lease holder regains a vote below the term promised to a lo
   assertEquals(answerIn(ask(solo, leader, { claims: [claiming(10)] }))?.votes[0]?.refusal, "stale-term");
   assertEquals(answerIn(ask(solo, leader, { claims: [claiming(10, office)] }))?.votes[0]?.refusal, undefined);
   solo.advance(TIMEOUT);
-  assertEquals(solo.claim(loser, claimOf(20)), "stale-term", "what was promised does not fall");
+  assertEquals(solo.claim(loser, claimOf(20)), "stale-term", "the promised term should not decrease");
 });
 
 Deno.test("rule 4: neither another list nor a removal ends a vote", () => {
@@ -225,7 +225,7 @@ Deno.test("rule 9: a vote stops counting when its voter reports another epoch, u
   first.grants = false;
   const [last] = requestsTo(solo.advance(INTERVAL), first).slice(-1);
   solo.ack(first, 0, { sequence: last!.sequence, epoch: first.epoch + 1, votes: [] });
-  assertEquals(solo.leads, false, "the support of another epoch is no vote");
+  assertEquals(solo.leads, false, "support from another epoch should not count as a vote");
   assertEquals(ofKind(solo.log, "resigned").map(({ reason }) => reason), ["lease-expired"]);
 });
 

@@ -30,24 +30,28 @@ function stateOf(suspicion: Suspicion | undefined): string {
 Deno.test("the rumor with the later incarnation wins, and the worse one on a tie", () => {
   const at = (incarnation: number): Subject => ({ ...puppetOf(2), incarnation });
   const table: [string, Rumor[], string][] = [
-    ["alive of the same incarnation", [alive(puppetOf(2), { incarnation: 5, weight: 9 })], "alive 5"],
-    ["alive of a later one", [alive(puppetOf(2), { incarnation: 6 })], "alive 6"],
-    ["suspect of an earlier one", [suspect(at(4))], "alive 5"],
-    ["suspect of the same one", [suspect(at(5))], "suspect 5"],
-    ["suspect of a later one", [suspect(at(7))], "suspect 7"],
-    ["suspect, and alive of the same one", [suspect(at(6)), alive(puppetOf(2), { incarnation: 6 })], "suspect 6"],
-    ["suspect, and alive of a later one", [suspect(at(6)), alive(puppetOf(2), { incarnation: 7 })], "alive 7"],
-    ["dead of an earlier one", [dead(at(4))], "alive 5"],
-    ["dead of the same one", [dead(at(5))], "convicted 5"],
+    ["alive in the same incarnation", [alive(puppetOf(2), { incarnation: 5, weight: 9 })], "alive 5"],
+    ["alive in a later incarnation", [alive(puppetOf(2), { incarnation: 6 })], "alive 6"],
+    ["suspect in an earlier incarnation", [suspect(at(4))], "alive 5"],
+    ["suspect in the same incarnation", [suspect(at(5))], "suspect 5"],
+    ["suspect in a later incarnation", [suspect(at(7))], "suspect 7"],
+    [
+      "suspect, then alive in the same incarnation",
+      [suspect(at(6)), alive(puppetOf(2), { incarnation: 6 })],
+      "suspect 6",
+    ],
+    ["suspect, then alive in a later incarnation", [suspect(at(6)), alive(puppetOf(2), { incarnation: 7 })], "alive 7"],
+    ["dead in an earlier incarnation", [dead(at(4))], "alive 5"],
+    ["dead in the same incarnation", [dead(at(5))], "convicted 5"],
     ["dead after suspect", [suspect(at(5)), dead(at(5))], "convicted 5"],
     ["suspect after dead", [dead(at(5)), suspect(at(5))], "convicted 5"],
-    ["dead, and alive of a later one", [dead(at(5)), alive(puppetOf(2), { incarnation: 6 })], "alive 6"],
-    ["dead, and suspect of a later one", [dead(at(5)), suspect(at(6))], "suspect 6"],
+    ["dead, then alive in a later incarnation", [dead(at(5)), alive(puppetOf(2), { incarnation: 6 })], "alive 6"],
+    ["dead, then suspect in a later incarnation", [dead(at(5)), suspect(at(6))], "suspect 6"],
     ["left", [dead(at(5), true)], "said to have left 5"],
     ["left after dead", [dead(at(5)), dead(at(5), true)], "said to have left 5"],
     ["dead after left", [dead(at(5), true), dead(at(5))], "said to have left 5"],
-    ["left, and alive of a later one", [dead(at(5), true), alive(puppetOf(2), { incarnation: 9 })], "alive 9"],
-    ["left of an earlier one", [dead(at(4), true)], "alive 5"],
+    ["left, then alive in a later incarnation", [dead(at(5), true), alive(puppetOf(2), { incarnation: 9 })], "alive 9"],
+    ["left in an earlier incarnation", [dead(at(4), true)], "alive 5"],
   ];
   for (const [name, rumors, expected] of table) {
     const { solo, about, teller } = village();
@@ -107,7 +111,7 @@ Deno.test("a member first learned by gossip is assumed alive, and pinged", () =>
   assertEquals(changes(solo.tell(teller, alive(news))), ["added m60"]);
   const pings = messages(solo.advance(INTERVAL), "ping").filter(({ address }) => address === news.address);
   assert(pings.length > 0);
-  assertEquals(pings[0]!.message.gossip, undefined, "it has not proved to be there");
+  assertEquals(pings[0]!.message.gossip, undefined, "the peer has not been verified");
 });
 
 Deno.test("a member refutes a suspicion or verdict with a later incarnation", () => {
@@ -197,7 +201,11 @@ Deno.test("listed members are remembered forever, and others for twenty timeouts
   solo.advance(TIMEOUT);
   assertEquals(solo.state.membership.peers.has(stranger.address), false, `${solo.now - removed} ms`);
   solo.advance(20 * TIMEOUT);
-  assertEquals(changes(solo.tell(teller, alive(about))), [], "it is remembered in what incarnation it was removed");
+  assertEquals(
+    changes(solo.tell(teller, alive(about))),
+    [],
+    "the member should remember the incarnation of the removal",
+  );
   assertEquals(changes(solo.tell(teller, alive(puppetOf(2, { boot: bootOf(0x200), incarnation: 99 })))), ["added m2"]);
 });
 
@@ -226,7 +234,7 @@ Deno.test("a process with a lower incarnation than its predecessor stays, and is
   about.answers = false;
   const young = puppetOf(2, { boot: bootOf(0x200), incarnation: 40, answers: false });
   assertEquals(changes(solo.introduce(young)), ["removed m2", "added m2"]);
-  assertEquals(changes(solo.tell(teller, alive(about, { incarnation: 50 }))), [], "the one before is news no more");
+  assertEquals(changes(solo.tell(teller, alive(about, { incarnation: 50 }))), [], "the earlier rumor is outdated");
   const [ping] = messages(solo.advance(INTERVAL), "ping").filter(({ address }) => address === young.address);
   const { address, boot } = young;
   assertEquals(ping?.message.gossip?.rumors[0], { kind: "dead", address, boot, incarnation: 50, left: false });
@@ -290,7 +298,7 @@ Deno.test("a peer that suspects an already removed member is sent the verdict", 
   solo.advance(20 * INTERVAL);
   assertEquals(solo.state.membership.broadcasts.size, 0);
   solo.tell(teller, suspect({ ...about, incarnation: about.incarnation + 1 }));
-  assertEquals(solo.state.membership.broadcasts.size, 0, "of a later incarnation nothing is known");
+  assertEquals(solo.state.membership.broadcasts.size, 0, "nothing is known about a later incarnation");
   solo.tell(teller, suspect(about));
   const [ping] = messages(solo.advance(INTERVAL), "ping").filter(({ address }) => address === teller.address);
   const told = ping?.message.gossip?.rumors.find(({ address }) => address === about.address);

@@ -47,17 +47,17 @@ Deno.test("a voter refuses by rule", () => {
       ["b", claimOf(10), "stale-term", 1],
     ],
     "a lower term is stale": [["a", claimOf(10), "granted"], ["a", claimOf(9), "stale-term"]],
-    "the holder may claim anew under a higher term": [
+    "the holder may claim again under a higher term": [
       ["a", claimOf(10), "granted"],
       ["a", claimOf(11), "granted", 400],
       ["b", claimOf(12), "held", 400],
     ],
-    "who is no voter gets no vote": [["stranger", claimOf(10), "not-a-voter"], ["a", claimOf(1), "granted"]],
+    "an unlisted candidate gets no vote": [["stranger", claimOf(10), "not-a-voter"], ["a", claimOf(1), "granted"]],
     "a lease longer than the promise is refused": [
       ["a", { ...claimOf(10), lease: TIMEOUT + 0.001 }, "longer-lease"],
       ["b", { ...claimOf(10), lease: TIMEOUT - 1 }, "granted"],
     ],
-    "an expired grant is nobody's": [["a", claimOf(10), "granted"], ["b", claimOf(11), "granted", TIMEOUT]],
+    "an expired grant frees the vote": [["a", claimOf(10), "granted"], ["b", claimOf(11), "granted", TIMEOUT]],
     "a term of 0 is never granted": [["a", claimOf(0), "stale-term"]],
     "the term named as released goes to the successor": [
       ["a", claimOf(10), "granted"],
@@ -69,7 +69,7 @@ Deno.test("a voter refuses by rule", () => {
       ["b", claimOf(11, 1, { term: 10, boot: bootOf(3) }), "held"],
       ["b", claimOf(11, 1, { term: 10, boot: bootOf(1) }), "held"],
     ],
-    "another term than the grant's is not released": [
+    "releasing a different term does not free the grant": [
       ["a", claimOf(10), "granted"],
       ["b", claimOf(11, 1, { ...released, term: 9 }), "held"],
       ["b", claimOf(12), "held"],
@@ -178,7 +178,7 @@ Deno.test("the quarantine ends early only once all other voters have told this b
   const solo = voterOf(first, second);
   second.idle = true;
   solo.ping(second, undefined, { to: "00000000000000ff" });
-  assertEquals(solo.claim(first, claimOf(10, 1)), "quarantined", "it told another boot");
+  assertEquals(solo.claim(first, claimOf(10, 1)), "quarantined", "the voter reported to another boot");
   solo.ping(second);
   assertEquals(solo.claim(first, claimOf(10, 2)), "granted");
 });

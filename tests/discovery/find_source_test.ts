@@ -38,7 +38,7 @@ Deno.test("source: it is found however names resolve", async () => {
   const own = ["10.0.0.2", "172.17.0.1", "fd00::2"];
   const cases: Record<string, Record<string, string[]>> = {
     "the others do not resolve yet": { beta: NAMES.beta },
-    "the own name is loopback": { ...NAMES, beta: ["127.0.1.1"] },
+    "this machine's name is loopback": { ...NAMES, beta: ["127.0.1.1"] },
     "it has several addresses": { ...NAMES, beta: ["fd00::2", "127.0.1.1", "10.0.0.2"] },
     "another machine has the same bridge": { ...NAMES, alpha: ["172.17.0.1", "10.0.0.1"] },
   };

@@ -124,7 +124,7 @@ Deno.test("a discovery that throws is started again", async () => {
   };
   const { voters, errors, stale } = await follow(discovery);
   assertEquals(voters.map(({ addresses }) => addresses), [["10.0.0.2:1"], ["10.0.0.3:1"]]);
-  assertEquals(stale, [true, false, true, false], "what was said last is out of date until it says something again");
+  assertEquals(stale, [true, false, true, false], "the last update should count as stale until the next one");
   assertEquals(errors, new Array(2).fill("Cannot discover peers: trying again, with the peers known so far"));
 });
 

@@ -281,14 +281,14 @@ Deno.test("the responding address is chosen, and kept while it responds", async 
   while (turns.length < 4) turns.push((await watched.next())?.peers[0] ?? "");
   assertEquals(turns, ["10.1.0.8:1", "10.2.0.8:1", "10.3.0.8:1", "10.1.0.8:1"]);
   alive.add("10.3.0.8:1");
-  await updated(watched, "the one is taken that answers", isAt("10.3.0.8:1"));
+  await updated(watched, "the responding address is chosen", isAt("10.3.0.8:1"));
   // Neither reordered DNS answers nor a second responsive address should change the choice.
   names.records.set("web-1", ["10.2.0.8", "10.3.0.8", "10.1.0.8"]);
   alive.add("10.2.0.8:1");
   const asked = names.asked.length;
   await names.askedOften(asked + 12);
   alive.delete("10.3.0.8:1");
-  await updated(watched, "another is taken that answers", isAt("10.2.0.8:1"));
+  await updated(watched, "another responding address is chosen", isAt("10.2.0.8:1"));
   assertEquals(watched.log.warnings().length, 1);
 });
 

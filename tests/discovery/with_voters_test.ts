@@ -101,7 +101,7 @@ Deno.test("the result is stale while either source is stale", async () => {
   peers?.onStale?.(true);
   voters?.onStale?.(true);
   peers?.onStale?.(false);
-  assertEquals(told.at(-1), true, "the voters still are");
+  assertEquals(told.at(-1), true, "the voters should still be stale");
   voters?.onStale?.(false);
   assertEquals(told.at(-1), false);
 });

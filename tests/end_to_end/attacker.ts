@@ -21,7 +21,6 @@ export interface Persona {
 
 const UNSET = { request: undefined, answer: undefined, gossip: undefined, voters: undefined } as const;
 
-/** One attacker. */
 export class Attacker {
   readonly persona: Persona;
   readonly heard: Packet[] = [];
@@ -82,7 +81,7 @@ export class Attacker {
   /** Joins the process at `address` as a peer, if that process accepts strangers. */
   async join(address: string): Promise<{ readonly boot: Boot; readonly cookie: string }> {
     const boot = await this.bootOf(address);
-    await until(`${address} tells what to show`, () => this.#cookies.has(boot));
+    await until(`${address} issues a cookie`, () => this.#cookies.has(boot));
     const cookie = this.#cookies.get(boot)!;
     const ack: Ack = {
       ...{ kind: "ack", metadata: undefined, nonce: 0, cookie: this.persona.boot, status: this.status() },

@@ -119,7 +119,7 @@ Deno.test("the BroadcastChannel carries each change, and answers late queries", 
     await withCluster({ broadcast: name }, async (members) => {
       const leader = await agreed(members);
       await until(
-        "the posts are there",
+        "the posts have arrived",
         () =>
           posts.some(({ type, id, term }) => type === "elected" && id === leader.id && term === leader.token) &&
           posts.filter(({ type, id }) => type === "leader" && id === leader.id).length >= 3 &&

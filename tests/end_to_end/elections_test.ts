@@ -39,9 +39,9 @@ for (const isolation of ["worker", "none"] as const) {
       const led = NAMES.filter((name) => first!.election(name).isLeader());
       const closing = first!.close();
       await closing;
-      assertEquals(NAMES.filter((name) => first!.election(name).isLeader()), [], "who has closed leads nothing");
+      assertEquals(NAMES.filter((name) => first!.election(name).isLeader()), [], "a closed member should lead nothing");
       await until(
-        "the others lead what it led",
+        "the others take over its elections",
         () => led.every((name) => leadersOf(members.slice(1), name).length === 1),
       );
     });
@@ -66,7 +66,7 @@ Deno.test("an election is one object for one name until it withdraws, and a memb
     assertEquals([invoices.isLeader(), invoices.token], [false, null]);
     await until("another leads", () => leadersOf([second!, third!], "invoices").length === 1);
     assertEquals(heard, [["elected", "m0", true], ["resigned", "requested", false]]);
-    assert(first!.election("invoices") !== invoices, "a new object stands anew");
+    assert(first!.election("invoices") !== invoices, "a new object should enter the election again");
   });
 });
 
@@ -166,7 +166,7 @@ Deno.test("shards are spread, move when members come and go, and are never start
     const all = (): boolean => plant.running.size === NAMES.length;
     const [first, second, third] = members;
     const spreads = [plant.spread(first!, NAMES), plant.spread(second!, NAMES)];
-    await until("two members have all", all);
+    await until("two members own all shards", all);
     const late = plant.spread(third!, NAMES);
     await until("the third has its share", () => late.owned().length > 0 && all(), 20_000);
     await until(
@@ -174,13 +174,16 @@ Deno.test("shards are spread, move when members come and go, and are never start
       () => NAMES.every((name) => spreads.every((spread) => spread.owner(name)?.id === plant.running.get(name))),
     );
     await first!.close();
-    await until("the others have all", () => all() && ![...plant.running.values()].includes("m0"));
+    await until("the others own all shards", () => all() && ![...plant.running.values()].includes("m0"));
     assertEquals(plant.doubled, []);
     await spreads[1]!.update(NAMES.slice(0, 6));
     await late.update(NAMES.slice(0, 6));
     await until("half of them are left", () => plant.running.size === 6);
     await late.close();
-    await until("one has all that are left", () => spreads[1]!.owned().length === 6 && plant.running.size === 6);
+    await until(
+      "one member owns all remaining shards",
+      () => spreads[1]!.owned().length === 6 && plant.running.size === 6,
+    );
     assertEquals(plant.doubled, []);
   });
 });

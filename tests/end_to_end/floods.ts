@@ -55,8 +55,8 @@ export async function withstand({ secrets, ports, ms, targets }: Case): Promise<
         assertGreater(sent, 0);
       }
       const [ours = [], theirs = []] = [changes(flooded).slice(before[0]), changes(peaceful).slice(before[1])];
-      if (theirs.length > 0) return console.log(`Inconclusive: a cluster at peace changed, too: ${theirs.join(", ")}`);
-      assertEquals(ours, [], "the flood was to change nothing");
+      if (theirs.length > 0) return console.log(`Inconclusive: the control cluster changed too: ${theirs.join(", ")}`);
+      assertEquals(ours, [], "the flood should change nothing");
     });
   });
 }

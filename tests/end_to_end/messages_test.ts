@@ -134,7 +134,7 @@ Deno.test("messages for a thread that is blocked are kept up to a bound in bytes
       block(30);
     }
     const { backlog } = receiver.stats().dropped;
-    await until("what was kept has come", () => heard > 0);
+    await until("the queued messages have arrived", () => heard > 0);
     await sleep(500);
     assert(backlog > 0, `${heard} of 110 messages came, and none was dropped`);
     assert(heard * bytes <= LIMITS.backlogBytes, `${heard} messages of ${bytes} bytes were kept`);

@@ -30,7 +30,7 @@ Deno.test("quorum() says who is missing and why nobody leads, from a member that
     assertEquals([alone.quorum().needed, alone.quorum().reachable], [2, 1]);
     const { why, voters } = alone.quorum();
     assert(why?.includes(`1 of 3 voters answers, 2 are needed; silent: ${other} (never heard)`), `told ${why}`);
-    assertEquals(voters.map(({ since }) => since === null), [false, true, true], "it knows of itself only");
+    assertEquals(voters.map(({ since }) => since === null), [false, true, true], "the member should know only itself");
 
     const stranger = join(other, { secret: "a secret that only this member has" });
     try {
@@ -50,7 +50,7 @@ Deno.test("quorum() says who is missing and why nobody leads, from a member that
       const { quorum } = new Sidecar({ democracy: alone, cluster: "jobs", timeout: QUICK.timeout }).state();
       assertEquals([quorum.needed, quorum.reachable, quorum.voters.length, quorum.why], [2, 2, 3, null]);
       const since = quorum.voters[0]?.since ?? "";
-      assertEquals(new Date(since).toISOString(), since, "the sidecar tells times in ISO 8601");
+      assertEquals(new Date(since).toISOString(), since, "the sidecar should report times in ISO 8601");
     } finally {
       await second.close();
     }

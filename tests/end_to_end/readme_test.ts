@@ -7,7 +7,7 @@ import { until } from "../../scripts/harness/waiting.ts";
 const IMPORT_MAP = fileURLToPath(new URL("../npm_only.import_map.json", import.meta.url));
 
 /**
- * Runs the README's first program in a separate process, with the permissions that the README lists for local sources.
+ * Runs the README's first program in a separate process, with the documented permissions for local sources.
  */
 class Program {
   stdout = "";
@@ -91,11 +91,15 @@ Deno.test("the README's first program runs as written: one of three works, then 
       60_000,
     );
     for (const [index, { stdout }] of programs.entries()) {
-      assertEquals(stdout.split("\n", 1), [`I am here, at ${addresses[index]}`], "each says where it is, first");
+      assertEquals(
+        stdout.split("\n", 1),
+        [`I am here, at ${addresses[index]}`],
+        "each process should print its address first",
+      );
     }
     for (const { tokens, stderr } of rest) {
       assertEquals(tokens, [...tokens].sort((a, b) => a - b), "tokens grow");
-      assertEquals(stderr, "", "a program that works has nothing to complain of");
+      assertEquals(stderr, "", "a healthy program should print no warning");
     }
     assertGreater(Math.max(...rest.flatMap(({ tokens }) => tokens)), token);
     const next = rest.find(({ tokens }) => tokens.some((each) => each > before));

@@ -58,7 +58,7 @@ Deno.test("a spoofed message is dropped, and displaces nothing", async () => {
     }
     await until("all were dropped", () => dropped([other], "bad-cookie") >= 128);
     for (let number = 0; number < 10; number++) victim.send("pay", number);
-    await until("all that was sent has come", () => got.length >= 10);
+    await until("all sent datagrams have arrived", () => got.length >= 10);
     assertEquals(got, [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
     assertEquals(dropped([other], "duplicate-fragment"), 0);
   });
@@ -145,7 +145,7 @@ Deno.test("a leader refutes a departure forged with the secret, and reports it",
       const isContradicted = (): boolean => warnings.some((text) => text.includes("has refuted the report"));
       const tell = async (member: Democracy): Promise<void> => {
         const { cookie } = await insider.join(sourceOf(member));
-        await until("it is taken in", () => Object.hasOwn(member.nodes(), "insider"));
+        await until("the stranger is admitted", () => Object.hasOwn(member.nodes(), "insider"));
         for (const incarnation of [Date.now() + 60_000, 2 ** 51]) {
           for (const left of [true, false]) {
             const rumors: Rumor[] = [{ kind: "dead", address: sourceOf(leader), boot, incarnation, left }];
@@ -159,7 +159,7 @@ Deno.test("a leader refutes a departure forged with the secret, and reports it",
         for (const member of members) if (member !== leader) await tell(member);
         await sleep(SLOW.interval);
       }
-      assert(isContradicted(), "the leader says that it was said to have left");
+      assert(isContradicted(), "the leader reports the rumor that it has left");
       await sleep(2 * SLOW.timeout);
       assertEquals(events, []);
       assert(leader.isLeader());
@@ -202,8 +202,8 @@ Deno.test("a mismatched cluster, secret or timeout is reported on both sides, wi
       await sleep(SLOW.timeout);
       patterns.forEach((pattern, index) => assertMatch(warnings[index]!.join("\n"), pattern, what));
       for (const each of warnings) {
-        assertEquals(each.length, new Set(each).size, `${what}: each is said once: ${each.join("\n")}`);
-        assert(!each.join().includes("the one secret"), "a secret is not told");
+        assertEquals(each.length, new Set(each).size, `${what}: each warning should appear once: ${each.join("\n")}`);
+        assert(!each.join().includes("the one secret"), "no warning should reveal a secret");
       }
     } finally {
       await Promise.all(members.map((member) => member.close()));

@@ -18,7 +18,7 @@ Deno.test("a leader whose work fails hands over, and the job is done elsewhere",
     works.forEach((work) => void work.catch(() => {}));
     await assertRejects(() => works[members.indexOf(first)] ?? Promise.resolve(), Error, "no database here");
     assertEquals(first.isLeader(), false);
-    await until("another has done it", () => done.length > 0);
+    await until("another member has done the work", () => done.length > 0);
     assertEquals(reasons[0], "failed");
   });
 });

@@ -47,7 +47,6 @@ export class Proxy {
     this.#cut = false;
   }
 
-  /** Stops the proxy. */
   async close(): Promise<void> {
     this.cut();
     await new Promise((resolve) => this.#server.close(resolve));

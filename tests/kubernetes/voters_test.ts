@@ -59,7 +59,11 @@ Deno.test("up to nine replicas all vote; beyond that the lowest seven ordinals v
   const many = { ...POD, CLUSTER_SIZE: "12" };
   assertEquals(member(many, { quorum: "majority" }).quorum, 5);
   for (const quorum of [4, 7, "none"] as const) assertEquals(member(many, { quorum }).quorum, quorum);
-  assertEquals(member({ ...many, DEMOCRACY_VOTERS: "7" }).quorum, undefined, "who says how many vote gets a majority");
+  assertEquals(
+    member({ ...many, DEMOCRACY_VOTERS: "7" }).quorum,
+    undefined,
+    "an explicit voter count should use a simple majority",
+  );
 });
 
 Deno.test("a StatefulSet of four or more pods may grow to any number: any two quorums share a voter", () => {
@@ -149,7 +153,7 @@ for (const kind of ["api", "endpoints"] as const) {
     put(api, { "app-10": "10.0.0.1", "app-1": "10.0.0.2", "app-2": "10.0.0.3" });
     await using seen = new Watcher(make({ service: "app", port: 7, voters: 2, ...api.options }));
     assertEquals(await seen.update(0), ["10.0.0.1:7", "10.0.0.2:7", "10.0.0.3:7"]);
-    assertEquals(seen.voters[0], [["10.0.0.2:7"], 2], "app-0 is yet to come, and counts");
+    assertEquals(seen.voters[0], [["10.0.0.2:7"], 2], "app-0 should count before it exists");
     await api.until(() => api.requests("watch").length > 0);
     put(api, { "app-10": "10.0.0.1", "app-1": "10.0.0.2", "app-0": "10.0.0.3" });
     await seen.update(1);

@@ -36,7 +36,7 @@ Deno.test("listeners follow EventTarget semantics: capture, once, signal, object
   events.addEventListener("a", listener, true);
   events.addEventListener("a", listener, { capture: true, once: true });
   events.removeEventListener("a", listener);
-  assert(events.hearsOf("a"), "the capturing one is another");
+  assert(events.hearsOf("a"), "a capturing listener should count separately");
   events.dispatchEvent(event("a"));
   events.dispatchEvent(event("a"));
   assertEquals(heard, 2, "a second call with the same listener changes nothing");

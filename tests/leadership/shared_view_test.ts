@@ -50,7 +50,7 @@ Deno.test("a lease runs out while nobody writes, in a busy loop too", () => {
   assertEquals(view.isLeader(), false);
   view.publish(lease(40));
   busy(60);
-  assertEquals(view.isLeader(), false, "after a pause the first call knows");
+  assertEquals(view.isLeader(), false, "the first call after a pause should see the expired lease");
 });
 
 Deno.test("deadlines may be infinite, negative or in the far future", () => {

@@ -1,4 +1,4 @@
-# What Prometheus saw, and which of the README's alerts must follow: `promtool test rules` plays it.
+# Scenarios for `promtool test rules`: input series, and the alerts of src/metrics/README.md that they must fire.
 rule_files: [democracy.rules.yaml]
 evaluation_interval: 15s
 tests:
@@ -47,14 +47,14 @@ tests:
       - { eval_time: 18m, alertname: DemocracyElectionThreadLate }
       - { eval_time: 18m, alertname: DemocracyForgedDatagrams }
 
-  - name: the leader is gone with its machine, and two are too few of five
+  - name: the leader's machine dies, and two of five members have no quorum
     interval: 15s
     input_series:
       - { series: 'up{job="democracy", instance="a"}', values: "1x8 0x40" }
       - { series: 'democracy_leading{democracy_cluster="jobs", instance="a"}', values: "1x8 stale" }
       - { series: 'democracy_leading{democracy_cluster="jobs", instance="b"}', values: "0x48" }
     alert_rule_test:
-      # A crash that is healed within half a minute is nobody's business.
+      # An outage of under half a minute fires no alert.
       - { eval_time: 2m30s, alertname: DemocracyNoLeader }
       - eval_time: 5m
         alertname: DemocracyNoLeader
@@ -67,7 +67,7 @@ tests:
           - exp_labels: { severity: warning, job: democracy, instance: a }
             exp_annotations: { summary: "a does not answer" }
 
-  - name: a hand-over is seen as two for one scrape, and then there are two for ever
+  - name: a hand-over shows two leaders for one scrape, and later two leaders persist
     interval: 15s
     input_series:
       - { series: 'democracy_leading{democracy_cluster="jobs", instance="a"}', values: "1x4 1 0x8 1x20" }
@@ -121,7 +121,7 @@ tests:
           - exp_labels: { severity: warning, democracy_cluster: jobs }
             exp_annotations: { summary: "jobs: members do not see the same peers" }
 
-  - name: an application hangs for seconds once a minute, a processor is away as often
+  - name: an application thread and an election thread each stall once a minute
     interval: 15s
     input_series:
       - series: 'democracy_tick_lateness_seconds_count{democracy_thread="main", instance="a"}'
@@ -144,7 +144,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, democracy_thread: worker, instance: b }
             exp_annotations:
-              summary: "b: the election's thread gets no processor, and may lose its lease for that"
+              summary: "b: the election's thread is starved of CPU and may lose its lease"
 
   - name: somebody sends datagrams that are sealed with another secret
     interval: 15s

@@ -11,7 +11,7 @@ const PROMTOOL: Tool = { program: "promtool", probe: ["--version"], debian: "pro
 
 const STORIES = `${ROOT}/tests/metrics/alert_stories.yaml`;
 
-/** Runs `test` in a directory with the README's files, under their documented names, and the alert test cases. */
+/** Runs `test` in a directory with the documented files, under their documented names, and the alert test cases. */
 async function withFiles(test: (folder: string) => Promise<void>): Promise<void> {
   const folder = await Deno.makeTempDir({ prefix: "democracy_promtool_" });
   try {
@@ -30,14 +30,14 @@ async function promtool(cwd: string, ...args: readonly string[]): Promise<string
   return stdout;
 }
 
-await toolTest(PROMTOOL, "promtool accepts the README's configuration and rules", async () => {
+await toolTest(PROMTOOL, "promtool accepts the documented configuration and rules", async () => {
   await withFiles(async (folder) => {
     await promtool(folder, "check", "config", "prometheus.yaml");
     await promtool(folder, "check", "rules", "--lint=all", "--lint-fatal", "democracy.rules.yaml");
   });
 });
 
-await toolTest(PROMTOOL, "promtool fires each of the README's alerts when it should, and else none", async () => {
+await toolTest(PROMTOOL, "promtool fires each of the documented alerts when it should, and else none", async () => {
   await withFiles(async (folder) => {
     await promtool(folder, "test", "rules", "alert_stories.yaml");
   });
@@ -68,7 +68,7 @@ interface Stories {
   }[];
 }
 
-Deno.test("the README's alerts query exported metrics, and each has a scenario", async () => {
+Deno.test("the documented alerts query exported metrics, and each has a scenario", async () => {
   const { groups: [group] } = parse(await readmeBlock("yaml", "groups:")) as Rules;
   assert(group !== undefined);
   const { tests } = parse(await Deno.readTextFile(STORIES)) as Stories;

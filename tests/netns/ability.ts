@@ -35,6 +35,6 @@ export async function reasonAgainst(): Promise<string | undefined> {
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
     // The reason appears in test names, so it must be the same on every run.
-    return `this machine does not let them be made: ${withoutOwnNames(message).split("\n")[0]}`;
+    return `this machine cannot create namespaces: ${withoutOwnNames(message).split("\n")[0]}`;
   }
 }

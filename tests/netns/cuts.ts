@@ -62,7 +62,7 @@ async function starAroundLightest(stage: Stage): Promise<Outcome> {
     struck: { at, id: leader.id },
     healing,
     usually(record: ClusterRecord): void {
-      assertEquals(last.id, center.id, "who leads in the end");
+      assertEquals(last.id, center.id, "the final leader");
       assertEquals(countHappenings(record, "elected"), 1, "elections");
     },
   };

@@ -56,7 +56,7 @@ async function displace(stage: Stage, blow: Blow): Promise<Outcome> {
     usually(record: ClusterRecord): void {
       if (blow.lossy) return;
       assertNoRemovals(record, others);
-      assertEquals(last.id, successor.id, "who leads in the end");
+      assertEquals(last.id, successor.id, "the final leader");
       assertEquals(countHappenings(record, "elected"), 1, "elections");
     },
   };

@@ -130,7 +130,7 @@ const tentativeAddress: Body = async (runtimes) => {
       for (const isolation of ["worker", "none"] as const) {
         const address = `fd00:77::${index + 1}${isolation === "none" ? 1 : 0}`;
         await eth0("add", `${address}/64`);
-        assert((await eth0("show")).includes("tentative"), "the address is to be tentative");
+        assert((await eth0("show")).includes("tentative"), "the address should be tentative");
         const actor = new Actor(network, "alpha", runtime, {
           options: { source: `[${address}]:${PORT}`, peers: [], isolation },
         });
@@ -170,9 +170,9 @@ const impatience: Body = async (runtimes) => {
 };
 
 const CASES: Readonly<Record<string, Body>> = {
-  "the own name stands for 127.0.1.1, as Debian has it, and nobody is counted twice": debianHosts,
-  "of the two addresses of each name, the dead one first, the one is taken that answers": twoAddresses,
-  "a name server that says nothing keeps neither the application waiting nor its process from ending": silentNames,
+  "a host name that maps to 127.0.1.1, as on Debian, is not counted twice": debianHosts,
+  "a member skips a name's dead address and uses the one that responds": twoAddresses,
+  "a silent name server delays neither the application nor its exit": silentNames,
   "an IPv6 address that is still tentative is bound as soon as it can be": tentativeAddress,
   "close() does not wait for an address that is still tentative": impatience,
 };

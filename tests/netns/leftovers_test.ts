@@ -31,7 +31,10 @@ async function removesWhatIsLeft(): Promise<void> {
     assertEquals((await stranded.status).signal, "SIGKILL");
     const { stdout } = await capture("ip", ["netns", "list"]);
     assert(!stdout.includes(leftover), stdout);
-    assert((await capture("ip", [...network.enter("one").slice(1), "true"])).ok, "one that is in use was removed");
+    assert(
+      (await capture("ip", [...network.enter("one").slice(1), "true"])).ok,
+      "a namespace in use should not be removed",
+    );
   } finally {
     await network.remove();
     await capture("ip", ["netns", "delete", leftover]);

@@ -24,7 +24,7 @@ async function splitInTwo(stage: Stage): Promise<Outcome> {
     leaders: `${stage.name(leader)}, ${stage.name(second)}`,
     struck: { at, id: leader.id },
     healing,
-    remark: "quorum: none; two leaders are what it is for",
+    remark: "quorum: none; two leaders are expected",
     always(record: ClusterRecord): void {
       assertGreater(record.contradiction.ms, TIMING.timeout, "ms for which both sides had a leader");
       assertEquals(last.id, stage.cluster.members.find(({ id }) => [leader.id, second.id].includes(id))?.id);

@@ -112,8 +112,8 @@ export function summary(reports: readonly Report[]): string {
   const stall = Math.max(0, ...reports.map((report) => report.stall));
   return [
     ...table(COLUMNS, reports.map(({ row }) => row)),
-    `doubts: times at which a leader answered that it does not lead, and then again that it does`,
-    `${answers} answers of isLeader(), ${stall.toFixed(1)} ms between two of one member at most`,
+    `doubts: how often a leader's isLeader() was briefly false`,
+    `${answers} samples of isLeader(), at most ${stall.toFixed(1)} ms apart per member`,
   ].join("\n");
 }
 

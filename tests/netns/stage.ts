@@ -44,7 +44,6 @@ export class Stage {
     this.#runtimes = runtimes;
   }
 
-  /** Starts the members. */
   static async set(
     network: Network,
     runtimes: Runtimes,
@@ -145,7 +144,6 @@ export class Stage {
     return `${member.id} ${this.#runtimes.of(this.cluster.members.findIndex(({ id }) => id === member.id))}`;
   }
 
-  /** Stops the members. */
   async clear(): Promise<void> {
     await this.cluster.end();
   }

@@ -49,7 +49,7 @@ Deno.test("neither order nor duplicates change the voter set", () => {
   const expected = chosenVoters(members);
   assertEquals(chosenVoters(members.toReversed()), expected);
   assertEquals(chosenVoters([...members.slice(5), ...members, ...members.slice(0, 3)]), expected);
-  assertEquals(chosenVoters([...list(9), ...list(9)]), list(9), "nine that were written twice are nine");
+  assertEquals(chosenVoters([...list(9), ...list(9)]), list(9), "nine addresses listed twice should count as nine");
 });
 
 Deno.test("addresses sort by code unit, IPv6 after IPv4", () => {
@@ -102,16 +102,24 @@ Deno.test("the quorum is a majority for up to eight members, and six for nine", 
     const { voters, settings } = await electorate({ source: list(1)[0]!, peers: list(size) });
     assertEquals([voters, settings.clusterSize, settings.quorum], [undefined, size, quorum]);
   }
-  assertEquals((await electorate({ peers: list(8), clusterSize: 9 })).settings.quorum, "majority", "so the user says");
-  assertEquals((await electorate({ peers: list(8), quorum: 5 })).settings.quorum, 5, "so the user says");
+  assertEquals(
+    (await electorate({ peers: list(8), clusterSize: 9 })).settings.quorum,
+    "majority",
+    "the user's setting should win",
+  );
+  assertEquals((await electorate({ peers: list(8), quorum: 5 })).settings.quorum, 5, "the user's setting should win");
 });
 
 Deno.test("with nine members all vote", async () => {
   const { voters, peers, settings } = await electorate({ peers: list(8) });
   assertEquals([voters, peers.length, settings.clusterSize], [undefined, 8, 9]);
-  assertEquals((await electorate({ peers: [...list(8), SOURCE] })).settings.clusterSize, 9, "the own address is one");
+  assertEquals(
+    (await electorate({ peers: [...list(8), SOURCE] })).settings.clusterSize,
+    9,
+    "the member's own address should count",
+  );
   const twice = await electorate({ peers: [...list(8), ...list(8), SOURCE] });
-  assertEquals([twice.voters, twice.settings.clusterSize], [undefined, 9], "duplicates are no members");
+  assertEquals([twice.voters, twice.settings.clusterSize], [undefined, 9], "duplicates should not count");
 });
 
 Deno.test("ten members agree on seven voters and a quorum of five", async () => {

@@ -100,7 +100,7 @@ Deno.test("build:npm: the repository URL is derived from any form of git remote"
     assertEquals(repositoryPage(remote), undefined, remote);
   }
   const { homepage, repository, bugs } = { homepage: "", repository: {}, bugs: {}, ...manifestOf(CONFIG, undefined) };
-  assertEquals<unknown>([homepage, repository, bugs], ["", {}, {}], "nothing is said of a place that nobody knows");
+  assertEquals<unknown>([homepage, repository, bugs], ["", {}, {}], "the manifest should omit an unknown repository");
 });
 
 Deno.test("build:npm: optional packages are optional peers, and inlined ones are not dependencies", () => {

@@ -27,7 +27,7 @@ Deno.test("release: each problem is reported with its value", () => {
     [{ changelog: "## [1.2.3] - unreleased" }, /a date like 2026-01-31, got "unreleased"/],
     [{ changelog: "## [1x2x3] - 2026-01-31" }, /must have a section/],
     [{ repository: undefined }, /DEMOCRACY_REPOSITORY/],
-    [{ changes: ["mod.ts"] }, /not: mod\.ts/],
+    [{ changes: ["mod.ts"] }, /uncommitted changes: mod\.ts/],
   ];
   for (const [changes, expected] of wrong) {
     const [obstacle, ...others] = obstaclesOf({ ...READY, ...changes });
@@ -43,7 +43,7 @@ Deno.test("release: the task reports what is missing, and exits with 1", async (
   const { code, stderr } = await capture(Deno.execPath(), args, { env });
   assertEquals(code, 1, stderr);
   assertMatch(stderr, /^release: the tag must be "v\d+\.\d+\.\d+", got "v0\.0\.0"$/m);
-  assertMatch(stderr, /^release: nobody knows where the sources are/m);
+  assertMatch(stderr, /^release: the repository URL is unknown/m);
 });
 
 async function workflow(name: string): Promise<Record<string, { readonly [key: string]: unknown }>> {

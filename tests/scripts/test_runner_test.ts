@@ -43,7 +43,7 @@ Deno.test("live report: only tests that begin or end are progress", () => {
   assertEquals(live.take("running 2 tests from ./a_test.ts\n"), true);
   assertEquals(live.take("one ..."), true);
   assertEquals(live.take("\n------- output -------\nnoise\n"), false);
-  assertEquals(live.take("noise ... ok (1ms)\n"), false, "what a test prints is no sign of life");
+  assertEquals(live.take("noise ... ok (1ms)\n"), false, "a test's output should not count as progress");
   assertEquals(live.take("----- output end -----\none ... ok (1ms)\n"), true);
   assertEquals(live.running, undefined);
 });
@@ -96,11 +96,11 @@ Deno.test("runner: a hanging test is named and cleaned up, and earlier passes ar
   assertEquals(run.tally, { passed: 1, failed: 2 }, text);
   assertEquals(run.failures.length, 2, text);
   assertMatch(run.failures[0] ?? "", /some_test\.ts: fails$/);
-  assertMatch(run.failures[1] ?? "", /some_test\.ts: hangs > in a step: gave no sign for \d+ s$/);
+  assertMatch(run.failures[1] ?? "", /some_test\.ts: hangs > in a step: made no progress for \d+ s$/);
   assertMatch(text, /^KILLED: .*hangs > in a step/m);
   const pid = /child (\d+)/.exec(text)?.[1];
   assert(pid !== undefined, text);
-  await until("what the test has started is gone", () => !isThere(Number(pid)));
+  await until("the test's child process has exited", () => !isThere(Number(pid)));
 });
 
 Deno.test("runner: output is not progress, and a file that never starts is named", async () => {
@@ -109,7 +109,7 @@ Deno.test("runner: output is not progress, and a file that never starts is named
     { test: 120_000, start: 3000 },
   );
   assertEquals(run.tally, { passed: 0, failed: 1 }, text);
-  assertMatch(run.failures[0] ?? "", /before the first test: gave no sign/);
+  assertMatch(run.failures[0] ?? "", /before the first test: made no progress/);
 });
 
 Deno.test("runner: a process that exits mid-test fails, and the test is named", async () => {
@@ -117,7 +117,7 @@ Deno.test("runner: a process that exits mid-test fails, and the test is named", 
     `import process from "node:process";
     Deno.test("passes", () => {});
     Deno.test("ends it all", async () => {
-      // What has passed is told by another thread of Deno, which has to come to it first.
+      // Give Deno's reporter thread time to print the earlier results.
       await new Promise((resolve) => setTimeout(resolve, 500));
       process.kill(process.pid, "SIGKILL");
     });`,
@@ -148,7 +148,7 @@ Deno.test("runner: a terminated run reports its current test and the results so 
       if (/lasts \.\.\.$/.test(text)) child.kill("SIGTERM");
     }
     assertEquals((await child.status).code, 143, text);
-    assertMatch(text, /ENDED from outside, at\n.*some_test\.ts: lasts\nso far 1 passed, 0 failed\n$/);
+    assertMatch(text, /INTERRUPTED at\n.*some_test\.ts: lasts\nso far 1 passed, 0 failed\n$/);
   } finally {
     await Deno.remove(folder, { recursive: true });
   }
@@ -220,7 +220,7 @@ await toolTest(
         patience: { test: 4000, start: 120_000 },
         write: (part) => text += part,
       });
-      assertMatch(hung ?? "", /^some\.mjs: .*hangs: gave no sign for \d+ s$/, text);
+      assertMatch(hung ?? "", /^some\.mjs: .*hangs: made no progress for \d+ s$/, text);
       assertEquals(live.tally, { passed: 1, failed: 1 }, text);
       assertMatch(live.failures.join(), /some\.mjs: .*fails$/, text);
       assertStringIncludes(text, "skipped: for a reason");
@@ -236,7 +236,7 @@ Deno.test("groups: every test file runs on each change or in test:all, and every
   assertEquals(
     listed.filter((file) => !files.includes(file)),
     [],
-    "files that Deno takes for tests, and no run would find",
+    "test files that no task would run",
   );
   assertEquals(new Set(files).size, files.length);
   for (const place of [...REST.map(({ path }) => path), ...TIMED]) {
@@ -298,12 +298,12 @@ Deno.test("pool: timed jobs keep to their lanes, others fill the rest, and resul
 
 Deno.test("needs: each is reported with its effect on the tests", async () => {
   const lines = await tellNeeds([
-    { tests: "first", what: "root", find: () => Promise.resolve({ skipped: true, told: "this is not root" }) },
-    { tests: "second", what: "Go", find: () => Promise.resolve({ skipped: false, told: "nothing has to be made" }) },
+    { tests: "first", what: "root", find: () => Promise.resolve({ skipped: true, told: "the user is not root" }) },
+    { tests: "second", what: "Go", find: () => Promise.resolve({ skipped: false, told: "nothing has to be built" }) },
   ]);
   assertEquals(lines, [
-    "  first: SKIPPED, this is not root\n    needs root",
-    "  second: run, nothing has to be made\n    needs Go",
+    "  first: SKIPPED, the user is not root\n    needs root",
+    "  second: run, nothing has to be built\n    needs Go",
   ]);
   const real = await tellNeeds(REST.flatMap(({ need }) => need ?? []));
   for (const line of real) assertMatch(line, /: (run|SKIPPED), .+\n {4}needs .+/);

@@ -61,7 +61,7 @@ Deno.test("/healthz and /readyz succeed on a follower, and fail on a closed memb
   });
   await withSidecar({}, async ({ get, democracy, sidecar }) => {
     await democracy.close();
-    await until("its loop is seen to stand still", () => !sidecar.alive);
+    await until("the sidecar detects the stalled loop", () => !sidecar.alive);
     assertEquals([await statusOf(get("/healthz")), await statusOf(get("/readyz"))], [503, 503]);
   });
 });

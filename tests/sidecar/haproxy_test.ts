@@ -26,7 +26,7 @@ async function eventually<Value>(what: string, look: () => Promise<Value | undef
   for (;;) {
     const seen = await look();
     if (seen !== undefined) return seen;
-    if (performance.now() > end) throw new Error(`Waited ${SERVING_TIME} ms in vain for ${what}`);
+    if (performance.now() > end) throw new Error(`Timed out after ${SERVING_TIME} ms waiting for ${what}`);
     await sleep(50);
   }
 }
@@ -48,7 +48,7 @@ async function startMachines(): Promise<Machine[]> {
   }));
 }
 
-/** The README's configuration with the machines of this test. */
+/** The documented configuration with the machines of this test. */
 async function configurationFor(machines: readonly Machine[], frontend: number): Promise<string> {
   let text = (await readmeBlock("haproxy", "defaults\n")).replace("bind :8000", `bind 127.0.0.1:${frontend}`);
   for (const [index, { http, application }] of machines.entries()) {
@@ -70,7 +70,7 @@ async function leaderOf({ http }: Machine): Promise<string | undefined> {
   return leader?.id;
 }
 
-await toolTest(HAPROXY, "haproxy accepts both of the README's configurations", async () => {
+await toolTest(HAPROXY, "haproxy accepts both of the documented configurations", async () => {
   const folder = await Deno.makeTempDir({ prefix: "democracy_haproxy_" });
   try {
     const first = await readmeBlock("haproxy", "defaults\n");

@@ -61,7 +61,7 @@ Deno.test({
         isRoom = await isServed(again);
         again.destroy();
       }
-      assertEquals(isRoom, true, "what the client has given back it may have again");
+      assertEquals(isRoom, true, "the client can reuse the connections that it closed");
     } finally {
       for (const socket of greedy) socket.destroy();
       await close();

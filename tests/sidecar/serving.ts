@@ -44,7 +44,9 @@ export async function withSidecar(
   const listening = await listen((request, client) => fetch(request, { client }), { host: "127.0.0.1", port: 0 });
   const { address } = listening;
   try {
-    if (member?.eligible !== false) await until("it leads, and was told so", () => told && democracy.isLeader());
+    if (member?.eligible !== false) {
+      await until("the member leads and has emitted its events", () => told && democracy.isLeader());
+    }
     await test({
       democracy,
       sidecar,

@@ -60,7 +60,11 @@ Deno.test("readers are capped per client, and one that leaves frees a slot", asy
   const other = streams.open(feed, undefined, "10.0.0.8");
   assertEquals(streams.size, 3);
   await other?.cancel();
-  assertEquals(streams.open(feed, undefined, "10.0.0.7"), undefined, "what another gives back is not its own");
+  assertEquals(
+    streams.open(feed, undefined, "10.0.0.7"),
+    undefined,
+    "a slot that another client frees should not raise this client's limit",
+  );
   await first?.cancel();
   streams.open(feed, undefined, "10.0.0.7");
   assertEquals(streams.size, 2);
@@ -84,7 +88,7 @@ Deno.test("a connection that does not read costs only its socket buffers, and ti
       await sleep(200);
     }
     assertLess(made() / sockets.length, 50_000, "kilobytes for each connection");
-    await until("they are let go", () => streams.size === 0);
+    await until("the stalled readers are disconnected", () => streams.size === 0);
   } finally {
     for (const socket of sockets) socket.destroy();
     streams.close();
@@ -97,7 +101,7 @@ Deno.test("many readers that do not read, and many changes: memory stays bounded
     const sockets: Socket[] = [];
     try {
       for (let count = 0; count < 300; count++) sockets.push(await deaf(address, "/events", count % CLIENTS));
-      await until("as many read as may", () => sidecar.readers === Math.min(256, CLIENTS * 64));
+      await until("the reader limit is reached", () => sidecar.readers === Math.min(256, CLIENTS * 64));
       const refused = await get("/events");
       assertEquals([refused.status, refused.headers.get("retry-after")], [503, "5"]);
       await refused.body?.cancel();

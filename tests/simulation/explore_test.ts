@@ -59,7 +59,7 @@ Deno.test(`every promise holds in walks ${FIRST} to ${FIRST + WALKS - 1}`, () =>
     for (const [kind, count] of Object.entries(outcome.faults)) made.set(kind, (made.get(kind) ?? 0) + count);
   }
   assert(elections > WALKS, `${elections} elections in ${WALKS} walks`);
-  assert(worst > 0, "somebody could have been elected, and was not for a while: the checker looked");
+  assert(worst > 0, "the liveness checker should have seen an avoidable vacancy");
   for (
     const kind of ["links", "sides", "crash", "shorter list", "shorter timeout", "resign", "advance-term", "close"]
   ) {

@@ -86,7 +86,7 @@ Deno.test("scale: traffic is counted by role, and in bytes", () => {
   const sent = roles.reduce((sum, role) => sum + members(role) * (counts[`${role} messages`] ?? 0), 0);
   assertEquals(roles.reduce((sum, role) => sum + members(role), 0), 20);
   assert(Math.abs(sent / 20 - (counts.messages ?? 0)) < 1e-6);
-  assert((counts["other messages"] ?? 0) >= 1, "each member says something in each interval");
+  assert((counts["other messages"] ?? 0) >= 1, "each member should send something in each interval");
   const size = (counts.bytes ?? 0) / (counts.messages ?? 0);
   assert(20 < size && size < 1200, `${size} bytes a message`);
   const kinds = Object.entries(counts).filter(([name]) => name.startsWith("kind "));

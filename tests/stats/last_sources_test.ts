@@ -40,7 +40,7 @@ Deno.test("a concurrent read never sees a torn address", async () => {
   }
   worker.terminate();
   URL.revokeObjectURL(url);
-  assert(done, "the writer was to come to its end");
+  assert(done, "the writer should have finished");
   assertEquals([...seen].filter((source) => ![undefined, "1.1.1.1:1", LONGEST_SOURCE].includes(source)), []);
   assertEquals(reader.get(0), LONGEST_SOURCE);
 });

@@ -109,7 +109,11 @@ Deno.test("voters that restart with a shorter timeout withhold their votes for t
     return overlap(cluster, 6000);
   };
   assertEquals(restart(5000), 0);
-  assertGreater(restart(500), 1000, "without being told they do not know: the README says so");
+  assertGreater(
+    restart(500),
+    1000,
+    "without the old timeout as quarantine, leaders should overlap, as the README warns",
+  );
 });
 
 Deno.test("voters that a live list no longer names do not help a leader beside one of the new list", () => {

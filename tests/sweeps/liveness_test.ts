@@ -161,5 +161,5 @@ Deno.test("flapping links and restarting peers do not keep a member with a quoru
     vacancies.push(longest);
     assertLess(longest, BOUND, `seed ${seed}: nobody led for ${longest} timeouts`);
   }
-  assert(vacancies.some((longest) => longest > 0.5), "the links did no harm at all");
+  assert(vacancies.some((longest) => longest > 0.5), "the faulty links should have had some effect");
 });

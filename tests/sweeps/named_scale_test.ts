@@ -17,7 +17,11 @@ Deno.test("in steady state a thousand elections cost as many messages as one", (
     return crowd.sent;
   });
   const others = ["claims", "votes", "roll", "roll-call", "release"];
-  assertEquals(others.map((kind) => thousand!.get(kind) ?? 0), [0, 0, 0, 0, 0], "nothing is said of single elections");
+  assertEquals(
+    others.map((kind) => thousand!.get(kind) ?? 0),
+    [0, 0, 0, 0, 0],
+    "steady traffic should not mention individual elections",
+  );
   assertEquals(thousand!.get("ping"), one!.get("ping"), "as many pings");
   assertEquals(thousand!.get("ack"), one!.get("ack"), "as many acks: answers ride on heartbeats");
 });
@@ -32,13 +36,13 @@ Deno.test("ten thousand elections are led soon, evenly, and again after a crash 
   );
   crowd.run(40 * TIMEOUT);
   const [most, least] = [Math.max(...crowd.shares), Math.min(...crowd.shares)];
-  assert(most <= 1.25 * 10_000 / 3, `the fullest leads 1.25 times the mean at most, got ${crowd.shares}`);
+  assert(most <= 1.25 * 10_000 / 3, `the busiest member should lead at most 1.25 times the mean, got ${crowd.shares}`);
   assert(least > 0 && crowd.led === 10_000, `all are led, got ${crowd.shares}`);
   const [lost] = crowd.shares;
   crowd.crash(0);
   const ms = crowd.runUntilLed(10_000, 20 * TIMEOUT);
   const bound = TIMEOUT + 2 * INTERVAL + (lost! / AT_ONCE) * INTERVAL;
-  assert(ms <= bound, `all that one led are led again within ${bound} ms, got ${ms} ms`);
+  assert(ms <= bound, `the crashed member's elections should have new leaders within ${bound} ms, got ${ms} ms`);
 });
 
 Deno.test("a member that closes with two hundred leads hands them over within a few round trips", () => {

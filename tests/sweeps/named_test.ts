@@ -65,7 +65,11 @@ Deno.test("a returning member regains the leads it ranks first for, and no lead 
   cluster.start(1);
   enterAll(cluster, names, [1]);
   cluster.run(10 * TIMEOUT);
-  assertEquals(names.map((name) => cluster.leadersOf(name)[0]), before, "everything is where it was");
+  assertEquals(
+    names.map((name) => cluster.leadersOf(name)[0]),
+    before,
+    "every lead should be back with its former holder",
+  );
   const moves = cluster.happenings.filter((event) => event.at >= at && event.what.startsWith("elected"));
   assertEquals(moves.length, before.filter((leader) => leader === 1).length, "no lead moved more than once");
 });

@@ -20,7 +20,7 @@ Deno.test("a heavier member takes over only with preempt, and only after the del
     const cluster = clusterOf(after);
     cluster.start(1, 2);
     cluster.run(2 * TIMEOUT);
-    assertEquals(cluster.leaders, ["m2"], "the heaviest that is there");
+    assertEquals(cluster.leaders, ["m2"], "the heaviest running member should lead");
     const from = cluster.now;
     cluster.start(3);
     cluster.run(after - INTERVAL);
@@ -94,7 +94,7 @@ Deno.test("a member's hold-off doubles with each short tenure, up to 64 timeouts
   offices.begin(HEAVY, now);
   offices.end(now + 10 * TIMEOUT);
   offices.begin(LIGHT, now + 11 * TIMEOUT);
-  assertEquals(offices.heldBackUntil(HEAVY), -Infinity, "ten timeouts in office make up for all");
+  assertEquals(offices.heldBackUntil(HEAVY), -Infinity, "ten timeouts in office should clear earlier failures");
 });
 
 Deno.test("a member is held back under its id and under its address, and by its own failures only", () => {
@@ -106,7 +106,7 @@ Deno.test("a member is held back under its id and under its address, and by its 
   assertEquals(offices.heldBackUntil({ ...HEAVY, id: "another" }), 100 + 2 * TIMEOUT);
   assertEquals(offices.heldBackUntil({ id: "another", address: "10.0.0.9:1", weight: 9 }), -Infinity);
   offices.begin(HEAVY, 300);
-  assertEquals(offices.heldBackUntil(LIGHT), -Infinity, "one that made way for a heavier one has not failed");
+  assertEquals(offices.heldBackUntil(LIGHT), -Infinity, "yielding to a heavier member should not count as a failure");
 });
 
 Deno.test("a member that was offered the lead and did not take it has failed", () => {
@@ -119,7 +119,7 @@ Deno.test("a member that was offered the lead and did not take it has failed", (
   offices.offer(HEAVY);
   offices.end(60 * TIMEOUT);
   offices.begin(HEAVY, 60 * TIMEOUT);
-  assertEquals(offices.heldBackUntil(HEAVY), 53 * TIMEOUT, "one that takes it has not failed again");
+  assertEquals(offices.heldBackUntil(HEAVY), 53 * TIMEOUT, "accepting the offer should not count as another failure");
 });
 
 Deno.test("a crash is a failure even with a heavier successor; yielding after a long tenure is forgiven", () => {
@@ -137,7 +137,7 @@ Deno.test("a crash is a failure even with a heavier successor; yielding after a 
   forgiven.offer(HEAVY);
   forgiven.end(110 * timeout);
   forgiven.begin(HEAVY, 110 * timeout + 1);
-  assertEquals(forgiven.heldBackUntil(middle), -Infinity, "a hundred timeouts in office make up for all");
+  assertEquals(forgiven.heldBackUntil(middle), -Infinity, "a hundred timeouts in office should clear earlier failures");
 });
 
 Deno.test("a leader that goes on under another term has not failed", () => {

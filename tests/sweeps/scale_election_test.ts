@@ -78,7 +78,7 @@ Deno.test("the heaviest leads although it does not vote, and everybody follows i
   assert(follow(cluster, "m14", [...VOTERS, ...OTHERS]));
   const from = cluster.now;
   cluster.run(20 * TIMEOUT);
-  assertEquals(cluster.since(from), [], "and so it stays");
+  assertEquals(cluster.since(from), [], "the result should be stable");
 });
 
 Deno.test("a non-voter waits as long as voters do to learn the membership", () => {
@@ -258,12 +258,12 @@ Deno.test("a leader hint is accepted only if it is new and names a possible lead
     });
     return solo.leader;
   };
-  assertEquals(tell({ boot: "00000000000000ff" }), undefined, "who is not known");
+  assertEquals(tell({ boot: "00000000000000ff" }), undefined, "an unknown member");
   assertEquals(tell({ term: 2 ** 53 - 1 }), undefined, "an absurd term");
   assertEquals(tell({}), "m2");
   solo.advance(400);
   assertEquals(solo.leader, undefined);
-  assertEquals(tell({}), undefined, "the same word again");
+  assertEquals(tell({}), undefined, "a repeated hint");
   assertEquals(tell({ beat: 4 }), undefined, "an older word");
   assertEquals(tell({ term: 9, beat: 9 }), undefined, "an older term");
   assertEquals(tell({ beat: 6 }), "m2");

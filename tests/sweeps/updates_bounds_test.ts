@@ -26,7 +26,7 @@ Deno.test("strangers learned by gossip are bounded, and so are the rumors about 
   for (let n = 100; n < 100 + 2 * LIMITS.strangers; n++) solo.tell(teller, dead(at(n), true));
   solo.advance(2 * TIMEOUT);
   solo.tell(teller, alive(puppetOf(9)));
-  assert(solo.ids.includes("m9"), "one that is gone makes room");
+  assert(solo.ids.includes("m9"), "a dead member should make room");
   assert(solo.state.membership.peers.size <= 2 + LIMITS.strangers);
   solo.advance(80 * TIMEOUT);
   assertEquals(solo.state.membership.peers.size, 2);

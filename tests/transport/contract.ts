@@ -135,7 +135,7 @@ function delivery(bind: Bind, test: Register): void {
 }
 
 function sending(bind: Bind, test: Register): void {
-  test("what cannot be sent is counted, and nothing is thrown", () =>
+  test("an unsendable datagram is counted and does not throw", () =>
     with2(bind, LOOPBACK, async (a, b) => {
       const bad = ["", "nonsense", "127.0.0.1", "127.0.0.1:0", "127.0.0.1:65536", "127.0.0.1:x", "localhost:80"];
       const all = [...bad, "[::1]:80", "[nonsense]:80", "256.0.0.1:80", "__proto__:80"];
@@ -147,7 +147,7 @@ function sending(bind: Bind, test: Register): void {
       assertEquals(b.received.map(({ bytes }) => bytes[0]).filter((value) => value !== 2), []);
     }));
 
-  test("what was sent may be changed afterwards, and many may be on their way at once", () =>
+  test("a buffer can be reused after send, with many datagrams in flight", () =>
     with2(bind, LOOPBACK, async (a, b) => {
       const bytes = new Uint8Array(100);
       const send = (): void => {
@@ -195,7 +195,7 @@ function binding(bind: Bind, test: Register): void {
     assertEquals(error.code, "bind");
   });
 
-  test("what is no address cannot be bound", async () => {
+  test("an invalid address cannot be bound", async () => {
     for (const source of ["", "127.0.0.1", "localhost:0", "::1:0"]) {
       assertInstanceOf(await Mailbox.open(bind, source).catch((error: unknown) => error), TypeError, source);
     }

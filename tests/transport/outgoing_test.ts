@@ -13,7 +13,7 @@ Deno.test("outgoing: a buffer is reused only after its datagram is sent", () => 
   second.sent(new Error("no route"));
   assertEquals(failures, 1);
   assertEquals(pool.copy(Uint8Array.of(7)).bytes, Uint8Array.of(7), "bytes of another length do not fit");
-  assert(pool.copy(Uint8Array.of(8, 9)) === second, "those of one that failed do");
+  assert(pool.copy(Uint8Array.of(8, 9)) === second, "the buffer of a failed send should be reused");
 });
 
 Deno.test("outgoing: the bytes are copied", () => {
@@ -32,7 +32,7 @@ Deno.test("outgoing: pooled buffers are bounded in number and length, and new le
   assert(pool.size > 0 && pool.size <= 64, `${pool.size}`);
   const { size } = pool;
   for (const { sent } of copies(10, 60_000)) sent(null);
-  assertEquals(pool.size, size, "long ones are not kept");
+  assertEquals(pool.size, size, "long buffers should not be pooled");
   for (let length = 200; length < 400; length++) for (const { sent } of copies(1, length)) sent(null);
   assert(pool.size <= 64, `${pool.size}`);
   const [last] = copies(1, 399);

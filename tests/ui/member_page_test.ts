@@ -15,7 +15,7 @@ async function followUntil(page: MemberPage, holds: (trace: Trace, now: number) 
   try {
     for (;;) {
       const { value, done } = await reader.read();
-      if (done) throw new Error("What was waited for was not told in time");
+      if (done) throw new Error("The expected change did not arrive in time");
       const [, event, data = ""] = /^event: (\w+)\ndata: (.*)\n\n$/.exec(new TextDecoder().decode(value)) ?? [];
       const news = event === "story" ? readStory(data) : readNews(data);
       if (event === "story") trace = new Trace();

@@ -8,7 +8,7 @@ import { pageResponse } from "../../src/ui/respond.ts";
 Deno.test("page: the served files match src/ui/page (deno task build:ui)", async () => {
   assert(
     await makeAssets() === await Deno.readTextFile(`${ROOT}/src/ui/assets.ts`),
-    "src/ui/assets.ts is not made of what is in src/ui/page: run deno task build:ui",
+    "src/ui/assets.ts is out of date: run deno task build:ui",
   );
 });
 

@@ -48,7 +48,7 @@ const EXPENSIVE: Readonly<Record<string, string>> = {
   "a chain": `[${Array.from({ length: 9000 }, (_, i) => `[${i + 1}]`)},5]`,
   "brackets": "[".repeat(LIMITS.messageBytes),
   "braces": filled('{"a":', "", "1"),
-  "a date that is none": filled("1 ", '[["Date","', '"]]'),
+  "an invalid date": filled("1 ", '[["Date","', '"]]'),
   "numbers that V8 hashes alike, in a Set": `[["Set",${Array.from({ length: 4000 }, (_, i) => i + 1)}],${
     Array.from({ length: 4000 }, (_, i) => i * 16_384)
   }]`,
@@ -119,7 +119,7 @@ Deno.test("any decoded reference graph can be traversed and sent again", () => {
     }),
     { numRuns: 3000 },
   );
-  assert(seen.read > 100 && seen.refused > 100, `it was to try both: ${JSON.stringify(seen)}`);
+  assert(seen.read > 100 && seen.refused > 100, `the test should cover both outcomes: ${JSON.stringify(seen)}`);
 });
 
 /** Fills a message with entries that reference each other at random, either forward only or in any direction. */

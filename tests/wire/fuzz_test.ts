@@ -31,7 +31,7 @@ function tally(receiver: Wire, speaker: Wire, drops: Map<WireDrop | "opened", nu
   drops.set(reason, (drops.get(reason) ?? 0) + 1);
   if (!opened.ok) return;
   const again = receiver.open(speaker.seal(opened.packet.cookie, opened.packet.payload));
-  assert(again.ok, "what was opened can be sealed and opened again");
+  assert(again.ok, "an opened payload should survive another round trip");
 }
 
 Deno.test("150 000 mutated and random unsealed datagrams: none throws, all are counted", () => {

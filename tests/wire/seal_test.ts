@@ -182,7 +182,7 @@ Deno.test("strangers use no memory, and members a bounded amount", () => {
   }
   assertEquals(bob.senders, LIMITS.replayWindows);
   const replay = first.seal(0, header, header);
-  assertEquals(bob.open(ALICE, 0, replay, 1, always), "replayed", "a sender that is heard is not the one forgotten");
+  assertEquals(bob.open(ALICE, 0, replay, 1, always), "replayed", "an active sender should not be evicted");
 });
 
 Deno.test("sealing needs a secret", () => {

@@ -14,8 +14,8 @@ Deno.test("the backlog for the application's thread is bounded in bytes, even wi
     assert(waiting >= 60, `only ${waiting} messages of ${size} bytes may wait`);
     assert(application.bytes <= LIMITS.backlogBytes);
     application.taken(message(size));
-    assert(loop.admits(message(size)), "what was taken makes room");
-    assert(!loop.admits(message(size)), "for as much as it was");
+    assert(loop.admits(message(size)), "consuming a message should free room");
+    assert(!loop.admits(message(size)), "the freed room should equal the message's size");
     for (let taken = 0; taken < waiting; taken++) application.taken(message(size));
     assertEquals(loop.bytes, 0);
   }

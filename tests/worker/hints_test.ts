@@ -50,9 +50,9 @@ Deno.test("every other hint names where the datagram came from", () => {
   );
 });
 
-Deno.test("the alert of the README covers every reason that is an attack or a mistake, and each with a hint", async () => {
+Deno.test("the documented alert covers every reason that is an attack or a mistake, and each with a hint", async () => {
   const rules = await readmeBlock("yaml", "groups:\n");
   const [, reasons = ""] = /alert: DemocracyForgedDatagrams[^]*?democracy_reason=~"([^"]+)"/u.exec(rules) ?? [];
   assertEquals(new Set(reasons.split("|")), new Set(SUSPICIOUS));
-  for (const reason of Object.keys(HINTS)) assert(SUSPICIOUS.includes(reason), `the alert is to cover ${reason}`);
+  for (const reason of Object.keys(HINTS)) assert(SUSPICIOUS.includes(reason), `the alert should cover ${reason}`);
 });

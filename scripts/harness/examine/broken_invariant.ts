@@ -11,5 +11,5 @@ export class BrokenInvariant extends Error {
 
 /** Throws unless `holds` is true. `what` describes the invariant. */
 export function expect(holds: boolean, what: string): void {
-  if (!holds) throw new BrokenInvariant(`not so: ${what}`);
+  if (!holds) throw new BrokenInvariant(`invariant violated: ${what}`);
 }

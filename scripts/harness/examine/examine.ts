@@ -47,16 +47,16 @@ function checkEffects(state: MemberState, effects: readonly Effect[]): void {
     if (effect.kind !== "send") continue;
     const { message } = effect;
     const field = malformed(message);
-    expect(field === undefined, `a ${message.kind} says something of its ${field}`);
+    expect(field === undefined, `a ${message.kind} has a valid ${field}`);
     if (message.kind !== "ping" && message.kind !== "ack") continue;
     checkStatus(state, message.status);
     if (message.kind === "ack" || message.request === undefined) continue;
     const { sequence, claims } = message.request;
     const { candidacy, asking, membership: { peers } } = state.election;
     expect(peers.get(effect.address)?.voter === true, "only voters are asked for their votes");
-    expect(sequence <= asking.sequence, "a request has a number of its own");
+    expect(sequence <= asking.sequence, "each request has a unique sequence number");
     for (const { term } of claims) {
-      expect(candidacy === undefined || term <= candidacy.term, "a claim is that of the candidacy");
+      expect(candidacy === undefined || term <= candidacy.term, "a claim matches the candidacy");
     }
   }
 }
@@ -64,16 +64,19 @@ function checkEffects(state: MemberState, effects: readonly Effect[]): void {
 /** Checks that a sent status matches the member's state at the end of the step. */
 function checkStatus({ beat, membership, election, ground: { config, now } }: MemberState, status: Status): void {
   const { candidacy, ballot, voting } = election;
-  expect(status.beat === beat && status.incarnation === membership.incarnation, "each status has its number");
-  expect(status.id === config.id && status.address === config.address, "a status is the member's own");
+  expect(status.beat === beat && status.incarnation === membership.incarnation, "each status has its own beat");
+  expect(status.id === config.id && status.address === config.address, "a status identifies its sender");
   expect(status.weight === config.weight, "a status has the member's weight");
-  expect(status.highestTerm === election.seenTerm, "a status tells the highest term");
+  expect(status.highestTerm === election.seenTerm, "a status reports the highest term");
   const votes = membership.electorate.votes && now >= voting.quarantineUntil;
-  expect(status.voting === votes, "a status tells whether the member votes");
-  expect(status.leading?.term === (candidacy?.elected ? candidacy.term : undefined), "a status tells of the lead");
+  expect(status.voting === votes, "a status reports whether the member votes");
+  expect(
+    status.leading?.term === (candidacy?.elected ? candidacy.term : undefined),
+    "a status reports the current leadership",
+  );
   const isBound = candidacy !== undefined || isInForce(election, ballot);
-  expect(!(status.idle && isBound), "who stands, leads or has promised something is not idle");
+  expect(!(status.idle && isBound), "a member with a candidacy, a lead or a promise is not idle");
   if (candidacy?.elected && status.leading !== undefined) {
-    expect(status.leading.remaining <= candidacy.deadline - now, "no lease is told to be longer than it is");
+    expect(status.leading.remaining <= candidacy.deadline - now, "a status never overstates the lease");
   }
 }

@@ -35,19 +35,22 @@ export function checkInvariants(state: MemberState): void {
 function checkCandidacy(self: Election, candidacy: Candidacy): void {
   const { ground: { config, now, wall } } = self;
   const { term, elected, startedAt, deadline, wallDeadline } = candidacy;
-  expect(Number.isSafeInteger(term) && term <= self.seenTerm, "the own term is a number, and was seen");
-  expect(config.eligible && !self.stalled && !self.closing, "who is stalled, closes or only observes does not stand");
+  expect(
+    Number.isSafeInteger(term) && term <= self.seenTerm,
+    "a candidacy's term is an integer, and at most the highest term seen",
+  );
+  expect(config.eligible && !self.stalled && !self.closing, "a stalled, closing or ineligible member does not stand");
   checkAsking(self);
   if (elected) {
-    expect(now < deadline && wall < wallDeadline, "a lease that has lapsed is over");
+    expect(now < deadline && wall < wallDeadline, "a leader's lease has not expired");
     expect(deadline <= leaseOf(self, candidacy), "the lease is no longer than what a quorum has granted");
     const { leader } = self;
-    expect(leader?.boot === config.boot && leader.term === term, "who leads knows that it does");
+    expect(leader?.boot === config.boot && leader.term === term, "a leader knows itself as the leader");
     return;
   }
-  expect(deadline === -Infinity, "who is not elected has no lease");
+  expect(deadline === -Infinity, "an unelected candidate has no lease");
   expect(now < startedAt + leaseLength(config.timeout, config.drift), "a candidacy does not outlive a lease");
-  expect(now >= self.voting.quarantineUntil, "who is in quarantine does not stand");
+  expect(now >= self.voting.quarantineUntil, "a quarantined member does not stand");
   const isOwn = isVoteFor(self.ballot, config.boot, term) && isInForce(self, self.ballot);
   // A member that just became a voter has not voted yet.
   const votes = self.membership.electorate.votes && candidacy.granted.has(config.address);
@@ -63,7 +66,7 @@ function checkAsking({ asking: { sent, sequence, backings }, ground: { now, conf
     break;
   }
   for (const { sentAt, sequence: answered, epoch } of backings.values()) {
-    expect(sentAt.now <= now && answered <= sequence && epoch > 0, "promises are not of the future");
+    expect(sentAt.now <= now && answered <= sequence && epoch > 0, "a promise answers a request that was already sent");
   }
 }
 
@@ -104,23 +107,26 @@ function checkBallot(self: Election): void {
   const inherited = saved === undefined ? 0 : Math.max(saved.timeout, saved.quarantine);
   expect(
     quarantineUntil <= Math.max(now + quarantine, self.startedAt + inherited),
-    "a quarantine is no longer than it was said to be",
+    "a quarantine lasts no longer than configured or saved",
   );
-  expect(promisedTerm >= 0 && floorTerm >= 0, "terms are numbers");
+  expect(promisedTerm >= 0 && floorTerm >= 0, "promised terms are not negative");
   if (deferred !== undefined) {
     const { claim: { term, inOffice }, receivedAt } = deferred;
-    expect(Number.isSafeInteger(term) && typeof inOffice === "boolean", "a deferred claim is kept as it was");
-    expect(receivedAt <= now, "a deferred claim is not of the future");
+    expect(Number.isSafeInteger(term) && typeof inOffice === "boolean", "a deferred claim is intact");
+    expect(receivedAt <= now, "a deferred claim was received in the past");
   }
   const epochs = new Set<number>();
   for (const known of supports.values()) {
-    expect(known.expiresAt <= now + config.timeout, "a promise lasts a timeout");
-    expect(known.epoch <= epoch && known.promisedBy <= known.sequence, "a promise has an epoch, and a request");
+    expect(known.expiresAt <= now + config.timeout, "a promise lasts at most one timeout");
+    expect(
+      known.epoch <= epoch && known.promisedBy <= known.sequence,
+      "a promise belongs to a known epoch and request",
+    );
     expect(known.epoch === 0 || !epochs.has(known.epoch), "no epoch is used twice");
     epochs.add(known.epoch);
   }
   if (holder === undefined) return;
-  expect(Number.isSafeInteger(ballot.term) && holder.boot.length === 16, "a vote is kept whole");
+  expect(Number.isSafeInteger(ballot.term) && holder.boot.length === 16, "a vote has a valid term and boot");
   expect(ballot.term <= promisedTerm, "the highest term promised is at least that of the vote");
   expect(now >= quarantineUntil || !isInForce(self, ballot), "no vote is in force in quarantine");
 }
@@ -131,12 +137,20 @@ function checkLeader(self: Election): void {
     leader?.term === announced?.token;
   expect(isTold, "the application knows the leader that this member knows");
   if (leader === undefined) return;
-  expect(self.standsAt === undefined || self.candidacy !== undefined, "who knows a leader does not wait to stand");
-  if (leader.boot === config.boot) return expect(self.candidacy?.elected === true, "who follows itself leads");
-  expect(self.candidacy?.elected !== true, "who leads follows nobody else");
+  expect(
+    self.standsAt === undefined || self.candidacy !== undefined,
+    "a member that knows a leader does not wait to stand",
+  );
+  if (leader.boot === config.boot) {
+    return expect(self.candidacy?.elected === true, "a member that follows itself is elected");
+  }
+  expect(self.candidacy?.elected !== true, "a leader follows no other member");
   const isPromised = isVoteFor(self.ballot, leader.boot, leader.term);
   expect(now < leader.until || (isPromised && isInForce(self, self.ballot)), "a leader that is silent is forgotten");
-  expect(leader.until <= now + config.timeout && leader.leaseEnd <= now + config.timeout, "a lease ends in a timeout");
+  expect(
+    leader.until <= now + config.timeout && leader.leaseEnd <= now + config.timeout,
+    "a lease ends within one timeout",
+  );
   expect(Number.isSafeInteger(leader.term) && leader.beat >= 0, "a leader's term is a number");
   const peer = self.membership.byBoot.get(leader.boot);
   const record = peer && self.records.get(peer);
@@ -146,16 +160,16 @@ function checkLeader(self: Election): void {
 
 function checkRest(self: Election): void {
   const { releases, membership: { peers }, ground: { now } } = self;
-  expect(self.seenTerm >= 0 && self.seenTerm <= LIMITS.maxTerm, "the highest term seen is a number");
-  expect(self.asking.lastAt <= now && Number.isFinite(self.skew), "times are numbers");
+  expect(self.seenTerm >= 0 && self.seenTerm <= LIMITS.maxTerm, "the highest term seen is in range");
+  expect(self.asking.lastAt <= now && Number.isFinite(self.skew), "the last request time and the clock skew are valid");
   const ofDefault = releases.filter(({ message }) => message.terms.some(({ election }) => election === ""));
   const told = new Set(ofDefault.map(({ peer, boot }) => [peer.address, boot].join()));
-  expect(told.size === ofDefault.length, "each is told of one release in the default election");
+  expect(told.size === ofDefault.length, "a peer has at most one pending release in the default election");
   for (const peer of peers.values()) {
     const record = self.records.get(peer);
     if (record === undefined) continue;
-    expect(record.endedTerm >= 0 && record.wasted >= 0, "what is known of a peer are numbers");
-    expect(record.toldIdleAt <= now && record.wastedAt <= now, "what is known of a peer is not of the future");
-    expect(record.asksSince <= now && record.askedAt <= now, "nothing was asked for in the future");
+    expect(record.endedTerm >= 0 && record.wasted >= 0, "a peer's ended term and wasted votes are not negative");
+    expect(record.toldIdleAt <= now && record.wastedAt <= now, "a peer's record has no future times");
+    expect(record.asksSince <= now && record.askedAt <= now, "a peer's claims have no future times");
   }
 }

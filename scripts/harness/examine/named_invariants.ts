@@ -24,19 +24,19 @@ export function checkNamed(self: Election): void {
   }
   expect(
     candidates === named.candidates && candidates <= LIMITS.candidacies,
-    "candidacies are counted, and not too many",
+    "the count of candidacies is correct and within its limit",
   );
-  expect(named.bids.size === 0 || !stalled, "who must not lead does not stand");
+  expect(named.bids.size === 0 || !stalled, "a member that may not lead does not stand");
   for (const { election, bid, openSince } of named.contests.values()) {
     const lead = named.leads.get(election);
     expect((lead === undefined) === (openSince !== undefined), "an election that nobody leads is vacant");
     const isOpen = openSince !== undefined && bid === undefined;
-    expect(named.open.has(named.contests.get(election)!) === isOpen, "what is vacant may be stood for");
+    expect(named.open.has(named.contests.get(election)!) === isOpen, "a vacant election is open for a bid");
   }
   for (const [slot, lease] of named.leases.entries()) {
     if (lease === undefined) continue;
-    expect(lease.slot === slot && lease.bids.size > 0, "a lease that nobody leans on is forgotten");
-    for (const made of lease.bids) expect(made.lease === lease, "a lease knows who leans on it");
+    expect(lease.slot === slot && lease.bids.size > 0, "an unused lease is freed");
+    for (const made of lease.bids) expect(made.lease === lease, "a lease lists the bids that use it");
   }
 }
 
@@ -44,14 +44,14 @@ function checkBid(self: Election, made: Bid): void {
   const { named, ground: { now, wall } } = self;
   const { contest, election, term, elected, lease } = made;
   expect(contest.bid === made && named.contests.get(election) === contest, "a bid belongs to its election");
-  expect(term <= Math.max(named.seenTerm, self.seenTerm), "the own term was seen");
+  expect(term <= Math.max(named.seenTerm, self.seenTerm), "a bid's term is at most the highest term seen");
   for (const address of lease?.voters ?? []) {
-    expect(isBacked(self, made, address), "a lease counts nobody who has not granted the bid in this epoch");
+    expect(isBacked(self, made, address), "a lease counts only voters that granted the bid in their current epoch");
   }
   if (!elected) return;
   expect(
     lease !== undefined && now < lease.deadline && wall < lease.wallDeadline,
-    "a named lease that has lapsed is over",
+    "a named leader's lease has not expired",
   );
   expect(lease!.deadline <= mostOf(self, lease!), "a named lease is no longer than what a quorum has granted");
 }

@@ -88,7 +88,7 @@ function changeLinks<MemberState>({ world, random }: Walk<MemberState>): void {
       cut.push(`${from.plan.name}>${to.plan.name}`);
     }
   }
-  world.fault("links", "network", cut.length === 0 ? "all links carry" : `cut are ${cut.join(" ")}`);
+  world.fault("links", "network", cut.length === 0 ? "all links work" : `cut links: ${cut.join(" ")}`);
 }
 
 /** Moves one member across a partition, possibly restarting it with empty state. */

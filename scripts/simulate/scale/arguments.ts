@@ -44,24 +44,22 @@ export const USAGE =
                                      [--crashes K] [--disasters K] [--member-hours H] [--hours H]
                                      [--workers W] [--json FILE]
 
-Simulates large clusters with the default interval and timeout (200 and 1000 ms), and measures them; the checkers of every
-simulation watch all the time. With and without Lifeguard in one run; what plain SWIM does again and again is watched for
-less time. Ends with 0 if all targets were met, with 1 if not.
+Measures simulated large clusters with the default interval and timeout (200 and 1000 ms), under the usual checks.
+Compares Lifeguard with plain SWIM, and ends a run early once it has seen enough false removals.
+Exits with 0 if all targets are met, and with 1 otherwise.
 
-  --only NAME        only this experiment; may be given again:
+  --only NAME        runs one experiment; repeatable:
 ${EXPERIMENTS.map(({ name, about }) => `                     ${name.padEnd(12)}${firstClause(about)}`).join("\n")}
   --members N,N      sizes of the clusters (${FULL.members}; traffic: ${FULL.sizes})
-  --loss P,P         per cent of the datagrams that are lost (${
-    FULL.losses.map((loss) => loss * 100)
-  }), where that varies
-  --seed S           everything follows from it (${FULL.seed})
+  --loss P,P         packet loss in percent (${FULL.losses.map((loss) => loss * 100)}), in experiments that vary it
+  --seed S           seed for all random choices (${FULL.seed})
   --crashes K        crashes in each setting of "crash" and "leader" (${FULL.crashes})
   --disasters K      disasters in each setting of "correlated" and "partition" (${FULL.disasters})
   --member-hours H   how long each setting of "healthy" and "slow" is watched (${FULL.memberHours})
-  --hours H          how long "hour" is (${FULL.hours})
-  --quick            small clusters and few repetitions, unless told otherwise
+  --hours H          duration of "hour" (${FULL.hours})
+  --quick            defaults to small clusters and few repetitions
   --workers W        settings that run at the same time (cores of this machine, at most 4)
-  --json FILE        writes all samples there
+  --json FILE        writes all samples to FILE
   --help             this text`;
 
 function firstClause(about: string): string {

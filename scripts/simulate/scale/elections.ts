@@ -111,7 +111,7 @@ export const ELECTIONS: Experiment = {
         },
         // With only a hundred elections, random variation dominates.
         ...amount < 1000 ? [] : [{
-          what: `${scene}: the fullest member leads at most 1.25 times the mean`,
+          what: `${scene}: the busiest member leads at most 1.25 times the mean`,
           measured: most.toFixed(2),
           met: most <= 1.25,
         }],

@@ -148,7 +148,7 @@ function duration(memberHours: number): (members: number) => number {
 /** False positives without slow members. */
 export const HEALTHY: Experiment = {
   name: "healthy",
-  about: "everybody runs, datagrams are lost: each removal is a false positive",
+  about: "packet loss without crashes: each removal is a false positive",
   settings: (extent) => grid("healthy", extent, [true, false], duration(extent.memberHours)),
   run: (core, setting) => watchFor(core, setting, 0),
   table: (outcomes) => tableOf(outcomes, [["any", "FP"]]),
@@ -184,7 +184,7 @@ export const SLOW: Experiment = {
 /** The long run. */
 export const HOUR_LONG: Experiment = {
   name: "hour",
-  about: `${LONG.members} members at ${LONG.loss * 100} % loss for long: nobody may be removed`,
+  about: `${LONG.members} members at ${LONG.loss * 100} % loss in a long run: nobody may be removed`,
   settings: ({ hours, seed }) => [
     { ...LONG, experiment: "hour", lifeguard: true, seed, amount: hours * HOUR },
   ],
@@ -192,7 +192,7 @@ export const HOUR_LONG: Experiment = {
   table: (outcomes) => tableOf(outcomes, [["any", "FP"]]),
   targets: (outcomes) =>
     outcomes.map((outcome) => ({
-      what: `nobody healthy is removed, ${LONG.members} members, ${LONG.loss * 100} % loss, ` +
+      what: `no healthy member is removed, ${LONG.members} members, ${LONG.loss * 100} % loss, ` +
         `${Number((outcome.setting.amount / HOUR).toFixed(3))} h`,
       measured: `${counted(outcome, "any")} removals`,
       met: counted(outcome, "any") === 0,

@@ -20,7 +20,7 @@ const TARGET = { members: 1000, timeouts: 3 };
 
 function depose<MemberState>(stage: Stage<MemberState>): { readonly elected: number; readonly agreed: number } {
   if (!stage.runUntil(() => stage.agreement() !== undefined, LIMIT * TIMEOUT)) {
-    throw new Failure(stage.now, "convergence", "no leader on whom all agree");
+    throw new Failure(stage.now, "convergence", "the members do not agree on a leader");
   }
   stage.runToAnyMoment();
   const leader = stage.agreement()?.leader;

@@ -85,9 +85,8 @@ function run<MemberState>(core: Core<MemberState>, setting: Setting): Run {
 /** The partition experiment. */
 export const PARTITION: Experiment = {
   name: "partition",
-  about:
-    "halves that do not hear each other, until they have removed each other; times in multiples of the timeout: until " +
-    "then, and from the healing until all see all, and until all follow one leader",
+  about: "the cluster splits in half, then heals; times in multiples of the timeout until the halves have removed " +
+    "each other, and from healing until all see each other and follow one leader",
   settings: (extent) => grid("partition", { ...extent, losses: [0] }, [true], () => extent.disasters),
   run,
   table: (outcomes) => ({

@@ -55,7 +55,7 @@ function runInWorker(
     };
     worker.onerror = (event): void => {
       event.preventDefault();
-      reject(new Error(`A worker broke down: ${event.message}`));
+      reject(new Error(`A worker crashed: ${event.message}`));
     };
     proceed();
   }).finally(() => worker.terminate());

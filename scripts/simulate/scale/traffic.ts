@@ -43,7 +43,7 @@ class RoleCount {
 function run<MemberState>(core: Core<MemberState>, setting: Setting): Run {
   const stage = new Stage(core, setting);
   const leader = stage.agreement()?.leader;
-  if (leader === undefined) throw new Failure(stage.now, "convergence", "no leader on whom all agree");
+  if (leader === undefined) throw new Failure(stage.now, "convergence", "the members do not agree on a leader");
   const roleOf = stage.machines.map(({ index, plan }): Role =>
     index === leader.index ? "leader" : plan.voter ? "voter" : "other"
   );
@@ -90,7 +90,7 @@ function targets(outcomes: readonly Success[]): Target[] {
 /** The steady-state traffic experiment. */
 export const TRAFFIC: Experiment = {
   name: "traffic",
-  about: "nothing happens; sent per member and interval, bytes by the wire format without a secret",
+  about: "steady state; traffic sent per member and interval, encoded without a secret",
   settings: ({ sizes, seed }) =>
     grid("traffic", { members: sizes, losses: [0], seed }, [true], (members) => members < 200 ? 20_000 : 10_000),
   run,

@@ -10,7 +10,7 @@ import type { Options } from "../../options.ts";
 import type { UpdateOptions } from "../../options/update.ts";
 import type { HealthCheck } from "./health_check.ts";
 
-/** It is eligible while the check passes and the operator allows it, so a check and a cordon never undo each other. */
+/** A member that is eligible only while its check passes and it is not cordoned. Neither overrides the other. */
 export class CheckedDemocracy extends Democracy {
   /** Ends the work after a failed check, before the lead moves. */
   drain: () => Promise<unknown> | undefined = () => undefined;
@@ -19,11 +19,11 @@ export class CheckedDemocracy extends Democracy {
   /** Undefined before the first result. */
   #passes: boolean | undefined;
 
-  /** `tell` hears each change of the result. */
+  /** Calls `tell` whenever the result changes. */
   constructor(options: Options, check: HealthCheck, tell: (message: string) => void) {
     super({ ...options, eligible: false });
     this.#isAllowed = options.eligible ?? true;
-    // Only a member that has ended rejects, and its owner reports that.
+    // This rejects only if the member has ended, which its owner reports.
     this.#watch(check, tell).catch(() => {});
   }
 

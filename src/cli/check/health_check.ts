@@ -11,7 +11,7 @@ import type { Environment, Values } from "../settings.ts";
 import { UsageError } from "../usage_error.ts";
 import { type Probe, probeOf } from "./probe.ts";
 
-/** A check that runs again and again. */
+/** A periodic health check. */
 export interface HealthCheck {
   /** The pause between two runs, in ms. */
   readonly interval: number;

@@ -40,7 +40,7 @@ async function runCheck(command: string, environment: Environment, signal: Abort
     try {
       if (child.pid !== undefined) process.kill(hasGroups ? -child.pid : child.pid, "SIGKILL");
     } catch {
-      // It has just ended.
+      // The process has already exited.
     }
   };
   const [code, endedBy] = await once(child, "exit").finally(onAbort(signal, kill));

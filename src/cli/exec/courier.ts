@@ -17,9 +17,9 @@ import { scriptArguments } from "./script_arguments.ts";
 
 /** The argument that makes the guard's entry run the courier. */
 export const COURIER = "courier";
-/** Carries the errand. Other users could read an argument, and send the leave too early. */
+/** The variable that carries the errand. Other users could read an argument and send the leave too early. */
 export const ERRAND_VARIABLE = "DEMOCRACY_COURIER_ERRAND";
-/** ms between two looks at the process group. */
+/** The polling interval for the process group, in ms. */
 const POLL_PERIOD = 5;
 
 /** Starts the courier's process from the guard's `entry`. Never throws. */

@@ -13,7 +13,7 @@ import { guardEntry } from "./guard_entry.ts";
 import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";
 import { scriptArguments } from "./script_arguments.ts";
 
-/** What the member answers when the guard asks for the lease. */
+/** The member's reply to the guard's lease query. */
 export type Renewal = Omit<Extract<GuardCommand, { type: "lease" }>, "type" | "at" | "wall">;
 
 /** How a run ended. */

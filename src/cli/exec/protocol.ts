@@ -39,7 +39,7 @@ export type GuardCommand =
     readonly wall: number;
     readonly remaining: number;
     readonly token: number;
-    /** What to send if the member dies. */
+    /** The leave message to send if the member dies. */
     readonly leave: PreparedLeave;
   };
 
@@ -51,11 +51,11 @@ export interface Assignment {
   readonly timing: Timing;
 }
 
-/** What a courier is started with. */
+/** The courier's startup parameters. */
 export interface Errand {
   /** The process group of the guard and the command. */
   readonly group: number;
-  /** ms after which the lease is over anyway. */
+  /** The time until the lease expires anyway, in ms. */
   readonly patience: number;
   readonly leave: PreparedLeave;
 }

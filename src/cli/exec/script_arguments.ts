@@ -1,5 +1,5 @@
 /**
- * Running a module of this library in a process of its own.
+ * Runs a module of this library in a separate process.
  *
  * @module
  */

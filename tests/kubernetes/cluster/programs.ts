@@ -36,7 +36,7 @@ export type Programs = Readonly<Record<"etcd" | "kube-apiserver" | (typeof BUILT
 /** Throws an `UnavailableError` if this machine cannot run a cluster even with all programs built. */
 export async function refuseCluster(): Promise<void> {
   if (Deno.build.os !== "linux") throw new UnavailableError(`kubelet runs on Linux, this is ${Deno.build.os}`);
-  if (Deno.uid() !== 0) throw new UnavailableError("this is not root");
+  if (Deno.uid() !== 0) throw new UnavailableError("the user is not root");
   for (const [program, name] of Object.entries(INSTALLED)) {
     if (await onPath(program) === undefined) throw new UnavailableError(`there is no ${program}; ${name} has it`);
   }

@@ -24,7 +24,7 @@ async function leaders(plane: ControlPlane, namespace: string): Promise<readonly
   return items.map(({ metadata }) => metadata.name);
 }
 
-planeTest("the README's recipe labels the pod of the leader, and no other", async (plane, t) => {
+planeTest("the documented recipe labels the pod of the leader, and no other", async (plane, t) => {
   const starter = await PodStarter.make();
   const folder = await Deno.makeTempDir({ prefix: "democracy_recipe_" });
   try {
@@ -48,14 +48,14 @@ planeTest("the README's recipe labels the pod of the leader, and no other", asyn
           POD_NAMESPACE: namespace,
         });
         let labelled = await leaders(plane, namespace);
-        assertEquals(labelled, ["app-1"], "a leader whose machine was lost has the label still");
+        assertEquals(labelled, ["app-1"], "a leader whose machine died still has the label");
         const asking = (async (): Promise<void> => {
           while (labelled.join() !== "app-0") labelled = await leaders(plane, namespace);
         })();
-        await until("the pod of the new leader has the label alone", () => labelled.join() === "app-0", 20_000);
+        await until("only the new leader's pod has the label", () => labelled.join() === "app-0", 20_000);
         await asking;
         await pod.stop();
-        assertEquals(await leaders(plane, namespace), [], "who ends takes it off");
+        assertEquals(await leaders(plane, namespace), [], "a closing leader removes its label");
         await mount.remove();
       });
     }

@@ -211,9 +211,9 @@ planeTest("members with nothing but their environment", async (plane, t) => {
   const mount = await makePodAccess(plane, NAMESPACE, [SLICES, LEASES]);
   const shop = new Shop(plane, starter, mount);
   try {
-    await t.step("one is elected, and the Lease tells who", () => electsOne(plane, shop));
+    await t.step("one pod is elected, and the Lease names it", () => electsOne(plane, shop));
     await t.step(`${STEADY_SECONDS} s without any write to the API server`, () => writesNothing(plane, shop));
-    await t.step("the API server away: the leader leads on", () => keepsTheLead(plane, shop));
+    await t.step("the leader stays while the API server is down", () => keepsTheLead(plane, shop));
     await t.step("a rolling update moves the lead once for each leader that ends", () => rolls(plane, shop));
   } finally {
     await shop.stopAll();

@@ -118,7 +118,6 @@ export class Mount {
     await Deno.rename(`${this.folder}/token.new`, `${this.folder}/token`);
   }
 
-  /** Removes the folder. */
   async remove(): Promise<void> {
     await Deno.remove(this.folder, { recursive: true });
   }

@@ -44,7 +44,7 @@ const tasks = {
     await new Promise((resolve) => stop.signal.addEventListener("abort", resolve));
   },
 
-  /** Leads a cluster of one and labels the leader with the README's recipe. */
+  /** Leads a cluster of one and labels the leader with the documented recipe. */
   async label({ recipe }) {
     const { labelLeader } = await import(recipe);
     const democracy = new library.Democracy({ source: "127.0.0.1:0", peers: [], isolation: "none", logger });

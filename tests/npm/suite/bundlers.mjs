@@ -63,7 +63,7 @@ async function has(path) {
 
 describe("bundlers", () => {
   for (const [format, extension] of [["esm", "mjs"], ["cjs", "cjs"]]) {
-    it(`esbuild, ${format}: one file, which has the worker in it`, TIMEOUT, async () => {
+    it(`esbuild, ${format}: one file with the worker embedded`, TIMEOUT, async () => {
       const { build } = require("esbuild");
       const folder = await output();
       const outfile = join(folder, `app.${extension}`);
@@ -82,7 +82,7 @@ describe("bundlers", () => {
     });
   }
 
-  it("esbuild: a second entry is the worker, for whoever wants it in a file", TIMEOUT, async () => {
+  it("esbuild: a second entry point puts the worker in its own file", TIMEOUT, async () => {
     const { build } = require("esbuild");
     const folder = await output();
     const entryPoints = { app: await source("esbuild_two.mjs"), worker: "@polis/democracy/worker" };
@@ -155,7 +155,7 @@ describe("bundlers", () => {
   }
 
   for (const noExternal of [true, undefined]) {
-    it(`Vite (SSR), ${noExternal ? "with all in one" : "which leaves packages where they are"}`, TIMEOUT, async () => {
+    it(`Vite (SSR), ${noExternal ? "with packages bundled" : "with external packages"}`, TIMEOUT, async () => {
       const { build } = await import(join(here, "node_modules/vite/dist/node/index.js"));
       const folder = noExternal ? await output() : join(here, "dist_vite");
       await build({
@@ -172,7 +172,7 @@ describe("bundlers", () => {
   }
 
   const bun = join(here, "node_modules/bun/bin/bun.exe");
-  it("bun build, for Bun and for Node, and as a program of its own", TIMEOUT, async (test) => {
+  it("bun build, for Bun and for Node, and as an executable", TIMEOUT, async (test) => {
     const there = await run(bun, ["--version"], here).catch((error) => error);
     if (there instanceof Error) return test.skip(`there is no Bun: ${there.message}`);
     const entry = await source("bun.mjs");
@@ -200,7 +200,7 @@ describe("bundlers", () => {
     await assertLeads(folder, "deno.js", [DENO, "run", "--quiet", "--allow-all", "--no-prompt"]);
   });
 
-  it("deno bundle, of the sources as JSR has them: with one line more", {
+  it("deno bundle, of the JSR sources, with workerUrl", {
     ...TIMEOUT,
     skip: DENO === undefined && "there is no Deno",
   }, async () => {
@@ -244,7 +244,7 @@ describe("bundlers", () => {
   });
 
   for (const [format, extension] of [["esm", "mjs"], ["cjs", "cjs"]]) {
-    it(`the sources, bundled without a word about the worker, say what to do, ${format}`, TIMEOUT, async () => {
+    it(`sources bundled without the worker report the remedy, ${format}`, TIMEOUT, async () => {
       const { build } = require("esbuild");
       const folder = await output();
       const outfile = join(folder, `app.${extension}`);

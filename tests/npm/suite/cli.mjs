@@ -84,7 +84,7 @@ test("--check takes a URL or a command", async () => {
   }
 });
 
-test("the program explains itself, and mistakes end with 2", async () => {
+test("the program prints help, and usage errors exit with 2", async () => {
   const help = new Command(["--help"]);
   await help.endsWith(0);
   assert.match(help.stdout, /democracy exec/);
@@ -160,14 +160,14 @@ const NAMESPACE = ["--pid", "--fork", "--mount-proc", "--kill-child"];
 
 /** Returns the reason why a program cannot run as PID 1 here, or undefined if it can. */
 function reasonAgainstInit() {
-  if (process.platform !== "linux") return "namespaces of processes are Linux's";
+  if (process.platform !== "linux") return "PID namespaces need Linux";
   const { status, stderr } = spawnSync("unshare", [...NAMESPACE, "true"], { encoding: "utf8" });
-  return status === 0 ? undefined : `this machine does not let them be made: ${stderr?.trim() || "no unshare"}`;
+  return status === 0 ? undefined : `this machine cannot create PID namespaces: ${stderr?.trim() || "no unshare"}`;
 }
 
 const notInit = reasonAgainstInit();
 
-test("exec as process 1 waits for orphans, or says that it cannot and what can be done", {
+test("exec as PID 1 reaps orphans, or warns and suggests a remedy", {
   skip: notInit ?? false,
 }, async () => {
   const script = `trap "echo got TERM; exit 5" TERM; trap "echo got INT" INT

@@ -27,7 +27,7 @@ describe("election", () => {
   for (const isolation of ["worker", "none"]) {
     it(`elects one of three, isolation "${isolation}"`, async () => {
       const members = await cluster(3, { isolation });
-      const leader = await until(() => agreedLeader(members), "one leader that all name");
+      const leader = await until(() => agreedLeader(members), "all to agree on one leader");
       const others = members.filter((member) => member !== leader);
       assert.ok(Number.isSafeInteger(leader.token) && leader.token > 0, String(leader.token));
       assert.deepEqual(others.map((member) => [member.isLeader(), member.token]), [[false, null], [false, null]]);
@@ -109,7 +109,7 @@ describe("election", () => {
     if (ran !== undefined) assert.deepEqual(ran, [leader.token, false]);
   });
 
-  it("tells other threads by BroadcastChannel, and answers who comes late", async () => {
+  it("notifies other threads by BroadcastChannel, and answers their queries", async () => {
     const name = `npm-broadcast-${process.pid}`;
     const channel = new BroadcastChannel(name);
     const seen = [];
@@ -129,7 +129,7 @@ describe("election", () => {
     }
   });
 
-  it("refuses bad options by what is wrong with them", () => {
+  it("refuses invalid options with a reason", () => {
     assert.throws(() => new Democracy({ source: "127.0.0.1:1", peers: [], interval: 200, timeout: 300 }), {
       name: "RangeError",
       message: /timeout.*300/,

@@ -95,7 +95,7 @@ for (const { name, start, skip } of RUNTIMES) {
       });
       after(() => trio.kill());
       for (const [way, { code, says }] of Object.entries(ENDINGS)) {
-        it(`${way} hands over as close() does, and stays what it was`, async () => {
+        it(`${way} hands over as close() does, and keeps its exit status`, async () => {
           const gaps = await trio.gaps(way);
           for (const { end, stderr } of gaps) {
             assert.deepEqual(end, { code, signal: null });
@@ -122,7 +122,7 @@ for (const { name, start, skip } of RUNTIMES) {
     };
 
     for (const signal of ["SIGTERM", "SIGINT"]) {
-      it(`${signal} closes, and then ends as it would have`, async () => {
+      it(`${signal} closes the member, and then ends the process`, async () => {
         const alone = await member({ signals: ["SIGTERM", "SIGINT"] });
         alone.child.kill(signal);
         assert.deepEqual(await alone.exited, { code: null, signal });
@@ -131,7 +131,7 @@ for (const { name, start, skip } of RUNTIMES) {
       });
     }
 
-    it("ends as it would have in process 1, too", { skip: spaceless() }, async () => {
+    it("a signal also ends the process as PID 1", { skip: spaceless() }, async () => {
       const { program = process.execPath, args = [], env } = start;
       const alone = await member({ signals: ["SIGTERM"] }, {
         ...{ program: "unshare", args: ["--pid", "--fork", "--kill-child", program, ...args], env },
@@ -147,5 +147,5 @@ for (const { name, start, skip } of RUNTIMES) {
 /** Returns the reason why a program cannot run as PID 1 here, or false if it can. */
 function spaceless() {
   const { status } = spawnSync("unshare", ["--pid", "--fork", "true"]);
-  return status === 0 ? false : "no namespace of processes can be made";
+  return status === 0 ? false : "this machine cannot create PID namespaces";
 }

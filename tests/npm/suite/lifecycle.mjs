@@ -64,7 +64,7 @@ describe("lifecycle", () => {
     }
   });
 
-  it("many that wait for the lead, and many names, are no leak that Node would warn of", async () => {
+  it("many waiters and many names cause no leak warning in Node", async () => {
     const warnings = [];
     const warned = (warning) => warnings.push(String(warning));
     process.on("warning", warned);
@@ -108,7 +108,7 @@ describe("lifecycle", () => {
     skip: DENO === undefined && "no Deno was given",
   }, async () => {
     const members = start(await freeAddresses(3), [{}, DENO_MEMBER, DENO_MEMBER]);
-    const first = await until(() => agreed(members), "one leader that all name");
+    const first = await until(() => agreed(members), "all to agree on one leader");
     const leading = members.find((member) => member.last("elected"));
     leading.ask("resign");
     await until(() => agreed(members) !== undefined && agreed(members) !== first, "another leader");
@@ -121,7 +121,7 @@ describe("lifecycle", () => {
     const seen = tokens(members);
     assert.equal(new Set(seen).size, seen.length, `a token was given twice: ${seen}`);
     members.forEach((member) => member.ask("status"));
-    await until(() => members.every((member) => member.last("status")), "their word on who leads");
+    await until(() => members.every((member) => member.last("status")), "their reports of the leader");
     assert.equal(members.filter((member) => member.last("status").leading).length, 1);
     await closeAll(members);
   });

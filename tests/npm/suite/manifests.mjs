@@ -34,19 +34,19 @@ for (const major of [4, 5]) {
   });
 }
 
-test("where it is not installed, the program says so and how to get it", async () => {
+test("a missing kubernetes-models is reported with the command that installs it", async () => {
   const { code, stdout, stderr } = await run(".", ...ARGS);
   assert.deepEqual([code, stdout], [2, ""]);
   assert.match(stderr, /npx -p @polis\/democracy -p kubernetes-models@4 democracy manifests/);
 });
 
-test("wrong settings are told before that", async () => {
+test("invalid settings are reported before a missing package", async () => {
   const { code, stderr } = await run(".", "manifests", "--name", "App");
   assert.equal(code, 2);
   assert.match(stderr, /--name must be .* got "App"/);
 });
 
-test("shells are told what can be completed", async () => {
+test("the program prints shell completions", async () => {
   const { code, stdout } = await run(".", "complete", "--", "manifests", "--workload", "");
   assert.equal(code, 0);
   assert.match(stdout, /^statefulset\b/);

@@ -90,7 +90,7 @@ describe("package", () => {
     assert.equal(manifest.type, "module");
   });
 
-  it("gives each entry one file and its types, and conditions in an order in which all are looked at", async () => {
+  it("gives each entry one file and its types, with export conditions in a valid order", async () => {
     for (const [entry, target] of Object.entries(manifest.exports)) {
       if (entry === "./package.json") continue;
       assert.deepEqual(Object.keys(target), ["types", "import", "default"], entry);
@@ -106,7 +106,7 @@ describe("package", () => {
     assert.deepEqual(brokenLinks(paths, (path) => readFileSync(join(root, path), "utf8")), []);
   });
 
-  it("has no source in it, neither of the library nor of the page, and the licenses of what it has taken in", async () => {
+  it("ships the licenses of inlined packages, and no source files", async () => {
     assert.deepEqual((await files(/\.(ts|css|html|svg)$/)).filter((name) => !name.endsWith(".d.ts")), []);
     for (const name of await files(/\.map$/)) {
       assert.equal(JSON.parse(await readFile(join(root, name), "utf8")).sourcesContent, undefined, name);
@@ -129,7 +129,7 @@ describe("package", () => {
     }
   });
 
-  it("leads a stack trace to the line of the source", {
+  it("maps stack traces to source lines", {
     skip: "Bun" in globalThis ? "Bun reads no source maps of packages" : false,
   }, async () => {
     const program = `import { Democracy } from "@polis/democracy"; new Democracy({ source: 5 });`;
@@ -139,7 +139,7 @@ describe("package", () => {
     assert.match(stderr, /^ {4}at resolveOptions \(.*src[\\/]options\.ts:\d+:\d+\)$/m);
   });
 
-  it("elects where the program is text on Node's command line: the worker inherits no flags that it cannot stand", async () => {
+  it("elects under node --eval, because the worker inherits no invalid flags", async () => {
     const program = `import { Democracy } from "@polis/democracy";
       const democracy = new Democracy({ source: "127.0.0.1:0", peers: [], broadcast: false });
       console.log(await democracy.lead(() => "led"));

@@ -42,7 +42,7 @@ export async function until(look, what) {
     if (seen) return seen;
     await sleep(10);
   }
-  throw new Error(`Waited ${PATIENCE} ms in vain for ${what}`);
+  throw new Error(`Timed out after ${PATIENCE} ms waiting for ${what}`);
 }
 
 /** Returns the only leader if all members agree on it, or undefined otherwise. */

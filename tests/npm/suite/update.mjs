@@ -11,10 +11,10 @@ import { agreedLeader, freeAddresses, until } from "./support.mjs";
 
 const README = new URL("./node_modules/@polis/democracy/README.md", import.meta.url);
 const logger = { debug() {}, info() {}, warn() {}, error() {} };
-/** A lease that no busy machine ends, and no wait for it at the start. */
+/** A lease that outlasts a busy machine, without the wait of a cold start. */
 const STEADY = { interval: 50, timeout: 60_000, quarantine: "until-idle", broadcast: false, logger };
 
-it("update() tells metadata, rotates the secret, and hands over", async () => {
+it("update() publishes metadata, rotates the secret, and hands over", async () => {
   const peers = await freeAddresses(2);
   const members = peers.map((source, index) =>
     new Democracy({ ...STEADY, source, peers, secret: "old", eligible: index === 0 })

@@ -44,7 +44,7 @@ export function blockUntil(look, what) {
     const seen = look();
     if (seen) return seen;
   }
-  throw new Error(`Waited ${PATIENCE} ms in vain for ${what}`);
+  throw new Error(`Timed out after ${PATIENCE} ms waiting for ${what}`);
 }
 
 if (!isMainThread) {

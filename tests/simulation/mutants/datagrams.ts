@@ -1,5 +1,5 @@
 /**
- * Bugs of datagrams: the seal, the replay window, fragments and addresses.
+ * Bugs in datagrams: the seal, the replay window, fragments and addresses.
  *
  * @module
  */

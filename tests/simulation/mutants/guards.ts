@@ -1,5 +1,5 @@
 /**
- * Bugs of voters that show only when messages are late, a process leaves, or a table is full.
+ * Bugs in voters that show only when messages are late, a process leaves, or a table is full.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Bugs of rolls, which say who stands in which election and who leads it.
+ * Bugs in rolls, which list the elections that each member stands in and leads.
  *
  * @module
  */

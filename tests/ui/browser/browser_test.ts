@@ -114,7 +114,7 @@ browserTest("the demo can cut off, pause and resign, and shows it", async (brows
   }
 });
 
-browserTest("a recorded seed is played by keyboard, and shows who believed what", async (browser) => {
+browserTest("a recorded seed is played by keyboard, and shows each member's view", async (browser) => {
   const { story } = recordSeed(7);
   const server = serveStory(story, 0);
   try {
