@@ -8,18 +8,26 @@ import { LOSS, PARTITION } from "./bench/bad_network.ts";
 import { CALL, START } from "./bench/calls.ts";
 import { STEADY } from "./bench/cost.ts";
 import { ELECTIONS, MANY_LEADS } from "./bench/elections.ts";
-import { COLD_START, CRASH, HAND_OVER } from "./bench/failover.ts";
+import { COLD_START, CRASH, FALSE_FAILOVERS, FAST_CRASH, HAND_OVER } from "./bench/failover.ts";
 import { cells, COLUMNS, type Figure, type Section } from "./bench/figure.ts";
 import { median, percentile } from "./harness/statistics.ts";
 import { BLOCK, STOP } from "./bench/pauses.ts";
 import { benchPeers } from "./bench/peers.ts";
+import { PROCESSES } from "./bench/processes.ts";
+import { QUOTAS } from "./bench/quotas.ts";
 import { benchScale } from "./bench/scale.ts";
 import { STATE } from "./bench/state.ts";
+import { THREADS } from "./bench/threads.ts";
+import { UnavailableError } from "./bench/unavailable.ts";
 import { table } from "./harness/table.ts";
 import { readWanted } from "./wanted.ts";
 
+/** These need much time, memory or quiet, so they run only if `--only` names them. */
+const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS, QUOTAS, PROCESSES, THREADS];
+
 const SECTIONS: readonly Section[] = [
   ...[CALL, START, COLD_START, HAND_OVER, CRASH, STATE, BLOCK, STOP, PARTITION, LOSS, STEADY, ELECTIONS, MANY_LEADS],
+  ...ON_REQUEST,
 ];
 
 const NAMES = SECTIONS.map(({ name }) => name);
@@ -29,11 +37,12 @@ const USAGE = `Usage: deno task bench [--quick] [--only NAME]... [--json FILE]
        deno task bench --peers [--help]
        deno task bench --elections [--quick]
 
-Measures everything on 127.0.0.1 with processes of their own, in about fifteen minutes. Ends with 0 if all that is to be reached
+Measures on 127.0.0.1 with processes of their own, in about fifteen minutes. Ends with 0 if all that is to be reached
 was reached, with 1 if not.
 
   --quick       fewer samples and shorter times, about five minutes
   --only NAME   only this: ${NAMES.join(", ")}; may be given again
+                These run only when named: ${ON_REQUEST.map(({ name }) => name).join(", ")}
   --json FILE   writes the raw values there
   --help        this text`;
 
@@ -89,7 +98,7 @@ async function measure({ quick, only, json }: BenchArguments): Promise<boolean> 
   const broken: string[] = [];
   console.log(`Deno ${Deno.version.deno}, ${navigator.hardwareConcurrency} cores, loopback${quick ? ", quick" : ""}`);
   for (const { name, about, run } of SECTIONS) {
-    if (only.length > 0 && !only.includes(name)) continue;
+    if (only.length > 0 ? !only.includes(name) : ON_REQUEST.some((section) => section.name === name)) continue;
     const begun = performance.now();
     console.log(`\n${name}: ${about}`);
     try {
@@ -100,6 +109,10 @@ async function measure({ quick, only, json }: BenchArguments): Promise<boolean> 
         );
       }
     } catch (error) {
+      if (error instanceof UnavailableError) {
+        console.log(`  skipped: ${error.message}`);
+        continue;
+      }
       broken.push(name);
       console.log(`  FAILED: ${error instanceof Error ? error.stack : error}`);
     }

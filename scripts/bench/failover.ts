@@ -4,14 +4,24 @@
  * @module
  */
 
+import { percentile } from "../harness/statistics.ts";
 import { sleep } from "../harness/waiting.ts";
-import { bounded, type Figure, type Section, zero } from "./figure.ts";
-import { DEFAULT_TIMING, displace, named, QUICK_TIMING, type Timing, withProcesses } from "../harness/stand.ts";
+import { bounded, digits, type Figure, type Section, zero } from "./figure.ts";
+import {
+  countHappenings,
+  DEFAULT_TIMING,
+  displace,
+  FAST_TIMING,
+  named,
+  QUICK_TIMING,
+  type Timing,
+  withProcesses,
+} from "../harness/stand.ts";
 
 async function* crashes(
   timing: Timing,
   times: number,
-  bounds: { median: number; p99?: number },
+  bounds: Parameters<typeof bounded>[1],
 ): AsyncGenerator<Figure> {
   const failovers: number[] = [];
   const doubled: number[] = [];
@@ -25,7 +35,11 @@ async function* crashes(
       await cluster.restart(leader);
     }
   });
-  yield bounded({ what: `crash (SIGKILL) to new leader, ${named(timing)}`, unit: "ms", values: failovers }, bounds);
+  const note = `p95 ${digits(percentile(failovers, 0.95))} ms`;
+  yield bounded(
+    { what: `crash (SIGKILL) to new leader, ${named(timing)}`, unit: "ms", values: failovers, note },
+    bounds,
+  );
   yield zero(`  two members answering true, ${named(timing)}`, "ms", doubled);
 }
 
@@ -37,6 +51,33 @@ export const CRASH: Section = {
     const times = quick ? 5 : 30;
     yield* crashes(DEFAULT_TIMING, times, { median: 1100, p99: 1500 });
     yield* crashes(QUICK_TIMING, times, { median: 300 });
+  },
+};
+
+/** The gain from a very short lease. */
+export const FAST_CRASH: Section = {
+  name: "fast-crash",
+  about: `3 processes, ${named(FAST_TIMING)}; the leader's is killed 50 times (quick: 10)`,
+  run: (quick) => crashes(FAST_TIMING, quick ? 10 : 50, { p95: 150 }),
+};
+
+/** The price of a very short lease. */
+export const FALSE_FAILOVERS: Section = {
+  name: "false-failovers",
+  about: `3 processes, ${named(FAST_TIMING)}, left alone for 10 minutes (quick: 1)`,
+  async *run(quick): AsyncGenerator<Figure> {
+    const minutes = quick ? 1 : 10;
+    const record = await withProcesses({ ...FAST_TIMING, sampleEvery: 0 }, async (cluster) => {
+      await cluster.joinAll();
+      await cluster.settled();
+      await cluster.watch();
+      await sleep(minutes * 60_000);
+      return await cluster.record();
+    });
+    for (const [name, event] of [["failovers", "resigned"], ["removals", "removed"]] as const) {
+      const what = `false ${name} in ${minutes} min, ${named(FAST_TIMING)}`;
+      yield bounded({ what, unit: "times", values: [countHappenings(record, event)] }, {});
+    }
   },
 };
 

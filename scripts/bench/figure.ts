@@ -29,14 +29,15 @@ export interface Section {
   run(quick: boolean): AsyncIterable<Figure>;
 }
 
-/** A figure whose median, p99 or greatest value may not exceed a bound; each bound is optional. */
+/** A figure whose median, p95, p99 or greatest value may not exceed a bound; each bound is optional. */
 export function bounded(
   figure: Pick<Figure, "what" | "unit" | "values" | "note">,
-  bounds: { readonly median?: number; readonly p99?: number; readonly most?: number },
+  bounds: { readonly median?: number; readonly p95?: number; readonly p99?: number; readonly most?: number },
 ): Figure {
   const { values, unit } = figure;
   const checks: [string, number | undefined, number][] = [
     ["median", bounds.median, median(values)],
+    ["p95", bounds.p95, percentile(values, 0.95)],
     ["p99", bounds.p99, percentile(values, 0.99)],
     ["max", bounds.most, greatest(values)],
   ];

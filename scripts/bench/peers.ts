@@ -11,13 +11,14 @@ import { sleep } from "../harness/waiting.ts";
 import { readWanted } from "../wanted.ts";
 import { cells, COLUMNS } from "./figure.ts";
 import { parsePeersArguments, PEERS_USAGE, type PeersArguments } from "./peers/arguments.ts";
-import { labelOf, UnavailableContenderError } from "./peers/contender.ts";
+import { labelOf } from "./peers/contender.ts";
 import { Election } from "./peers/election.ts";
 import { emptyOutcome, type Row } from "./peers/outcome.ts";
 import { chartOf, tableOf } from "./peers/report.ts";
 import { play } from "./peers/scenes.ts";
 import { measureSteady, settle } from "./peers/steady.ts";
 import { targetsOf } from "./peers/targets.ts";
+import { UnavailableError } from "./unavailable.ts";
 
 const OUT = `${ROOT}/tmp/bench_peers`;
 
@@ -87,7 +88,7 @@ class Comparison {
       await step();
       console.log(`${name}: ${done}`);
     } catch (error) {
-      const skipped = error instanceof UnavailableContenderError;
+      const skipped = error instanceof UnavailableError;
       this.failed ||= !skipped;
       console.log(`${name}: ${skipped ? "skipped" : "FAILED"}: ${error instanceof Error ? error.message : error}`);
     }

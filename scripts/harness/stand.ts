@@ -18,6 +18,8 @@ export interface Timing {
 export const DEFAULT_TIMING: Timing = { interval: 200, timeout: 1000 };
 /** A faster timing. */
 export const QUICK_TIMING: Timing = { interval: 50, timeout: 250 };
+/** The fastest timing that the documentation recommends. */
+export const FAST_TIMING: Timing = { interval: 20, timeout: 100 };
 
 /** Formats a timing for a figure's label. */
 export function named({ interval, timeout }: Timing): string {
@@ -81,7 +83,7 @@ export async function pause(cluster: Cluster, leader: MemberProcess): Promise<{ 
 }
 
 /** Counts the recorded events of a type. */
-export function countHappenings(record: ClusterRecord, type: "elected" | "removed"): number {
+export function countHappenings(record: ClusterRecord, type: "elected" | "resigned" | "removed"): number {
   return [...record.members.values()].reduce(
     (total, { happenings }) => total + happenings.filter((happening) => happening.type === type).length,
     0,

@@ -65,14 +65,13 @@ Deno.test("bench --peers: CPU is compared window by window, with the peer of the
 
 Deno.test("bench --peers: usage is read by thread, and a thread that ends takes nothing away", () => {
   const files = {
-    stat: "7 (a) b) S 1 7 7 0 -1 4194304 90 0 0 0 3 1 0 0 20 0",
     schedstat: "42500000 1946210 12\n",
     status: "nonvoluntary_ctxt_switches:\t4\nvoluntary_ctxt_switches:\t8\n",
   };
   const usage = parseThread((file) => files[file]);
-  assertEquals(usage, { cpu: 42.5, user: 30, kernel: 10, wakeUps: 8 });
+  assertEquals(usage, { cpu: 42.5, wakeUps: 8 });
   const rates = ratesOf(new Map([[1, usage], [2, usage]]), new Map([[1, { ...usage, cpu: 44 }], [3, usage]]), 2);
-  assertEquals(totalOf(rates.values()), { cpu: 22, user: 15, kernel: 5, wakeUps: 4 });
+  assertEquals(totalOf(rates.values()), { cpu: 22, wakeUps: 4 });
 });
 
 Deno.test("bench --peers: three members of this library play all scenes, and are never wrong", async () => {

@@ -4,11 +4,6 @@
  * @module
  */
 
-/** A contender cannot run on this machine. */
-export class UnavailableContenderError extends Error {
-  override name = "UnavailableContenderError";
-}
-
 /** A program and its arguments. */
 export interface Program {
   readonly program: string;
@@ -38,7 +33,7 @@ export interface Contender {
   /**
    * Sets up the members' dependencies. Returns a function that maps a member's index to its command.
    *
-   * @throws {UnavailableContenderError} If this machine lacks a prerequisite.
+   * @throws {UnavailableError} If this machine lacks a prerequisite.
    */
   prepare(stand: Stand): Promise<(index: number) => Program>;
 }

@@ -7,8 +7,10 @@
 import { pathToFileURL } from "node:url";
 import { buildNpm } from "../../build_npm.ts";
 import { capture, mustRun, NPM_IMPORTS, ROOT } from "../../harness/process.ts";
+import { DEFAULT_TIMING, FAST_TIMING, type Timing } from "../../harness/stand.ts";
 import { INSTALL, NPM } from "../../npm/runtimes.ts";
-import { type Contender, type Program, type Stand, UnavailableContenderError } from "./contender.ts";
+import { UnavailableError } from "../unavailable.ts";
+import type { Contender, Program, Stand } from "./contender.ts";
 
 const MEMBER = `${ROOT}/scripts/bench/peers/members/member.mjs`;
 /** Cache directory for shared installs and builds. */
@@ -20,9 +22,6 @@ const NOBODY = 65_534;
 /** The names of this library's contenders start with this. */
 export const OURS = "this library";
 
-const DEFAULT = { interval: 200, timeout: 1000 };
-const QUICK = { interval: 20, timeout: 100 };
-
 /** Memoizes an async function. */
 function once<Result>(make: () => Promise<Result>): () => Promise<Result> {
   let made: Promise<Result> | undefined;
@@ -32,7 +31,7 @@ function once<Result>(make: () => Promise<Result>): () => Promise<Result> {
 const packages = once(async () => {
   await Deno.mkdir(KEPT, { recursive: true });
   const { ok, stderr } = await capture(NPM, [...INSTALL, "--ignore-scripts", "--prefix", KEPT, ...PEER_PACKAGES]);
-  if (!ok) throw new UnavailableContenderError(`npm could not install it: ${stderr.trim()}`);
+  if (!ok) throw new UnavailableError(`npm could not install it: ${stderr.trim()}`);
   return `${KEPT}/package.json`;
 });
 
@@ -44,11 +43,11 @@ const ownPackage = once(async () => {
 });
 
 const goPrograms = once(async () => {
-  if (!await isThere("go")) throw new UnavailableContenderError("there is no Go");
+  if (!await isThere("go")) throw new UnavailableError("there is no Go");
   const args = ["build", "-o", `${KEPT}/`, "./raft", "./memberlist"];
   await Deno.mkdir(KEPT, { recursive: true });
   const { ok, stderr } = await capture("go", args, { cwd: `${ROOT}/scripts/bench/peers/go` });
-  if (!ok) throw new UnavailableContenderError(`Go could not build it: ${stderr.trim()}`);
+  if (!ok) throw new UnavailableError(`Go could not build it: ${stderr.trim()}`);
   return KEPT;
 });
 
@@ -57,46 +56,56 @@ async function isThere(program: string): Promise<boolean> {
 }
 
 async function wantProgram(program: string): Promise<void> {
-  if (!await isThere(program)) throw new UnavailableContenderError(`there is no ${program}`);
+  if (!await isThere(program)) throw new UnavailableError(`there is no ${program}`);
 }
 
 function inNode(kind: string, settings: object): Program {
   return { program: "node", args: [MEMBER, kind, JSON.stringify(settings)] };
 }
 
-function ours(timing: { readonly interval: number; readonly timeout: number }, runtime: "Node" | "Deno"): Contender {
+function inDeno(kind: string, settings: object): Program {
+  const flags = ["--quiet", "--no-check", "--allow-all", NPM_IMPORTS];
+  return { program: Deno.execPath(), args: ["run", ...flags, MEMBER, kind, JSON.stringify(settings)] };
+}
+
+const RUNTIMES = { Node: inNode, Deno: inDeno };
+
+/** This library: the npm package in Node, or the sources in Deno. `resting` members never poll `isLeader()`. */
+export function ours(settings: Timing & { readonly resting?: boolean }, runtime: keyof typeof RUNTIMES): Contender {
   return {
     name: `${OURS}, ${runtime}`,
-    ...timing,
+    ...settings,
     async prepare({ ports }) {
-      if (runtime === "Node") {
-        const module = await ownPackage();
-        return (index) => inNode("ours", { index, ports, ...timing, module });
-      }
-      const module = pathToFileURL(`${ROOT}/mod.ts`).href;
-      const args = ["run", "--quiet", "--no-check", "--allow-all", NPM_IMPORTS, MEMBER, "ours"];
-      return (index) => ({
-        program: Deno.execPath(),
-        args: [...args, JSON.stringify({ index, ports, ...timing, module })],
-      });
+      const module = runtime === "Node" ? await ownPackage() : pathToFileURL(`${ROOT}/mod.ts`).href;
+      return (index) => RUNTIMES[runtime]("ours", { index, ports, ...settings, module });
     },
+  };
+}
+
+/** A worker that only wakes once per interval and exchanges `rate` datagrams per second. */
+export function bareWorker(rate: number, runtime: keyof typeof RUNTIMES): Contender {
+  const settings = { ...DEFAULT_TIMING, rate, resting: true };
+  return {
+    name: `bare worker, ${rate} datagrams/s, ${runtime}`,
+    ...DEFAULT_TIMING,
+    prepare: ({ ports }) => Promise.resolve((index) => RUNTIMES[runtime]("bare", { index, ports, ...settings })),
   };
 }
 
 /** The package that this library succeeds. */
 export const DEMOCRACY: Contender = {
   name: "democracy.js 3.1.3",
-  ...DEFAULT,
+  ...DEFAULT_TIMING,
   remark: "a stop is resign() and the end of the process: it cannot be closed",
   async prepare({ ports }) {
     const installed = await packages();
-    return (index) => inNode("democracy", { index, ports, ...DEFAULT, packages: installed });
+    return (index) => inNode("democracy", { index, ports, ...DEFAULT_TIMING, packages: installed });
   },
 };
 
 const REDLOCK: Contender = {
   name: "redlock, one Redis",
-  ...DEFAULT,
+  ...DEFAULT_TIMING,
   remark: "asks once an interval; the lock lasts a timeout",
   async prepare({ ports: [port], folder, serve }) {
     await wantProgram("redis-server");
@@ -105,7 +114,7 @@ const REDLOCK: Contender = {
       program: "redis-server",
       args: ["--port", String(port), "--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", folder],
     });
-    return (index) => inNode("redlock", { index, port, ...DEFAULT, packages: installed });
+    return (index) => inNode("redlock", { index, port, ...DEFAULT_TIMING, packages: installed });
   },
 };
 
@@ -114,7 +123,7 @@ const ETCD_TIMEOUT = 2000;
 
 const ETCD: Contender = {
   name: "etcd election",
-  interval: DEFAULT.interval,
+  interval: DEFAULT_TIMING.interval,
   timeout: ETCD_TIMEOUT,
   async prepare({ ports: [client, peer], folder, serve }) {
     await wantProgram("etcd");
@@ -158,13 +167,13 @@ async function servePostgres({ ports: [port], folder, serve }: Stand): Promise<v
 
 const POSTGRES: Contender = {
   name: "Postgres advisory lock",
-  ...DEFAULT,
+  ...DEFAULT_TIMING,
   remark: "asks once an interval; a session that is silent keeps the lock: TCP keep-alive ends it after two hours",
   async prepare(stand) {
     await wantProgram("initdb");
     const installed = await packages();
     await servePostgres(stand);
-    return (index) => inNode("postgres", { index, port: stand.ports[0], ...DEFAULT, packages: installed });
+    return (index) => inNode("postgres", { index, port: stand.ports[0], ...DEFAULT_TIMING, packages: installed });
   },
 };
 
@@ -194,16 +203,16 @@ const QUICK_RAFT: Contender = {
 /** HashiCorp's implementation of SWIM and Lifeguard. */
 export const MEMBERLIST: Contender = {
   name: "memberlist",
-  ...DEFAULT,
+  ...DEFAULT_TIMING,
   remark: "elects nobody: the first that is alive counts, on either side of a cut",
-  prepare: inGo("memberlist", { interval: DEFAULT.interval }),
+  prepare: inGo("memberlist", { interval: DEFAULT_TIMING.interval }),
 };
 
 /** All contenders, in table order. */
 export const CONTENDERS: readonly Contender[] = [
-  ours(DEFAULT, "Node"),
-  ours(DEFAULT, "Deno"),
-  ours(QUICK, "Node"),
+  ours(DEFAULT_TIMING, "Node"),
+  ours(DEFAULT_TIMING, "Deno"),
+  ours(FAST_TIMING, "Node"),
   DEMOCRACY,
   REDLOCK,
   ETCD,

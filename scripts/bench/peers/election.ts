@@ -46,7 +46,7 @@ export class Election {
   /**
    * Sets up the network and the servers, without starting a member.
    *
-   * @throws {UnavailableContenderError} If this machine lacks a prerequisite.
+   * @throws {UnavailableError} If this machine lacks a prerequisite.
    */
   static async open(contender: Contender, size: number): Promise<Election> {
     await using resources = new AsyncDisposableStack();
@@ -64,9 +64,10 @@ export class Election {
     return new Election(size, launch, place, resources.move());
   }
 
-  async startAll(): Promise<void> {
+  /** Starts all members at once, and waits up to `patience` ms for each. */
+  async startAll(patience?: number): Promise<void> {
     for (let index = 0; index < this.#size; index++) this.#spawn(index);
-    await Promise.all(this.rivals.map((rival) => rival.started()));
+    for (const rival of this.rivals) await rival.started(patience);
   }
 
   /** Restarts a member and waits until it has joined. */

@@ -19,6 +19,11 @@ export interface Answer {
 
 /** A member's view of its cluster. */
 export interface Status {
+  readonly leader: string | null;
+  /** Live members, including itself. */
+  readonly members: number;
+  /** Peers removed since it started. */
+  readonly removed: number;
   /** Packets sent since it started. */
   readonly sent: number;
 }
@@ -67,8 +72,8 @@ export class Rival {
   }
 
   /** Resolves once it has joined the election. */
-  async started(): Promise<void> {
-    await until("a member has started", () => this.#offers !== undefined || this.#hasEnded, PATIENCE);
+  async started(patience = PATIENCE): Promise<void> {
+    await until("a member has started", () => this.#offers !== undefined || this.#hasEnded, patience);
     if (this.#offers === undefined) throw new Error(`A member ended before it took part: ${this.#complaint.trim()}`);
   }
 

@@ -84,7 +84,7 @@ const PLAYS = { start, crash, stop, resign, pause };
 /**
  * Plays each scene `samples` times in a new cluster, and adds the results to the row.
  *
- * @throws {UnavailableContenderError} If this machine lacks a prerequisite.
+ * @throws {UnavailableError} If this machine lacks a prerequisite.
  */
 export async function play(
   { contender, members, outcome }: Row,

@@ -4,13 +4,10 @@
  * @module
  */
 
-/** A thread's usage. Times are in ms. */
+/** A thread's usage. */
 export interface ThreadUsage {
-  /** Exact time on a CPU. */
+  /** Exact time on a CPU, in ms. */
   readonly cpu: number;
-  /** The kernel only samples these two, so use them for their ratio. */
-  readonly user: number;
-  readonly kernel: number;
   /** Voluntary context switches. */
   readonly wakeUps: number;
 }
@@ -18,19 +15,12 @@ export interface ThreadUsage {
 /** Usage by thread id. The main thread has the id of the process. */
 export type Threads = ReadonlyMap<number, ThreadUsage>;
 
-/** Length of a `/proc/PID/stat` tick in ms. It is 100 Hz on every Linux that runs Deno or Node. */
-const TICK = 10;
-const UNUSED: ThreadUsage = { cpu: 0, user: 0, kernel: 0, wakeUps: 0 };
+const UNUSED: ThreadUsage = { cpu: 0, wakeUps: 0 };
 
 /** Parses the files in `/proc/PID/task/TID`. */
-export function parseThread(read: (file: "stat" | "schedstat" | "status") => string): ThreadUsage {
-  const stat = read("stat");
-  // The name of the program, in parentheses, may have spaces.
-  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+export function parseThread(read: (file: "schedstat" | "status") => string): ThreadUsage {
   return {
     cpu: parseInt(read("schedstat")) / 1e6,
-    user: Number(fields[11]) * TICK,
-    kernel: Number(fields[12]) * TICK,
     wakeUps: Number(/^voluntary_ctxt_switches:\s+(\d+)/mu.exec(read("status"))?.[1]),
   };
 }
@@ -55,7 +45,7 @@ export function memoryOf(pid: number): number {
 }
 
 function byField(value: (field: keyof ThreadUsage) => number): ThreadUsage {
-  return { cpu: value("cpu"), user: value("user"), kernel: value("kernel"), wakeUps: value("wakeUps") };
+  return { cpu: value("cpu"), wakeUps: value("wakeUps") };
 }
 
 /** Returns each thread's usage per second between two readings. Threads that ended in between are left out. */

@@ -32,7 +32,8 @@ function ask() {
   last = answer;
 }
 
-const asking = setInterval(ask, 1);
+const asking = settings.resting ? undefined : setInterval(ask, 1);
+ask();
 member.onChange?.(ask);
 tell({ ready: true, offers: Object.keys(member) });
 

@@ -8,6 +8,8 @@ export async function join({ index, ports, interval, timeout, module }) {
     cluster: "peers",
     ...{ interval, timeout },
   });
+  let removed = 0;
+  democracy.on("removed", () => removed++);
   await democracy.ready;
   return {
     leads: () => democracy.isLeader(),
@@ -17,6 +19,11 @@ export async function join({ index, ports, interval, timeout, module }) {
     },
     stop: () => democracy.close(),
     resign: () => democracy.resign(),
-    status: () => ({ sent: democracy.stats().sent }),
+    status: () => ({
+      leader: democracy.leader()?.id ?? null,
+      members: Object.keys(democracy.nodes()).length,
+      removed,
+      sent: democracy.stats().sent,
+    }),
   };
 }
