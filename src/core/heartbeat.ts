@@ -14,7 +14,7 @@ import { repeatReleases } from "./election/releases.ts";
 import { remindOfVacancies } from "./election/reminders.ts";
 import { isAboutToStand } from "./election/standing.ts";
 import { isEligible, isQuarantined } from "./election/state.ts";
-import { owedAnswer } from "./election/support.ts";
+import { owedAnswer, owesAnswerTo } from "./election/support.ts";
 import { pullIfDue } from "./membership/anti_entropy.ts";
 import { reviewElectorate } from "./membership/electorate.ts";
 import { tellEligible } from "./membership/gossip.ts";
@@ -25,6 +25,7 @@ import { answerTime } from "./membership/round_trip.ts";
 import { ping } from "./membership/sending.ts";
 import { lookUpCondemned } from "./membership/suspicion.ts";
 import { findRepeats, findTurns, renewBudget } from "./membership/turns.ts";
+import { untilNextBeat } from "./rhythm.ts";
 import type { MemberState } from "./state.ts";
 
 /** Ping rounds per interval for peers that owe an answer. */
@@ -50,7 +51,12 @@ export function heartbeat(self: MemberState): void {
   if (eligible !== membership.toldEligible) tellEligible(membership, eligible);
   // Check that a quorum is reachable before standing.
   const voters = stands(self) || isAboutToStand(election);
-  findTurns(membership, { voters, absent: membership.electorate.votes && isQuarantined(election) });
+  findTurns(membership, {
+    voters,
+    absent: membership.electorate.votes && isQuarantined(election),
+    fullPace: !follows(self),
+    isClose: (peer) => isClose(self, peer),
+  });
   round(self, true);
   pullIfDue(membership);
 }
@@ -139,12 +145,12 @@ function owesVotes(self: MemberState): boolean {
   return false;
 }
 
-/**
- * Returns the ms until the next heartbeat. Members align heartbeats to multiples of the interval on the wall clock, so
- * one wakeup serves both sending and receiving. Wakeups are the main cost of heartbeats. A wrong wall clock loses only
- * this optimization.
- */
-function untilNextBeat({ ground: { wall, config: { interval } } }: MemberState): number {
-  const wait = interval - wall % interval;
-  return wait < interval / 2 ? wait + interval : wait;
+/** Whether a peer leads, and news of it arrives in time. */
+function follows({ election: { leader }, ground: { now, config } }: MemberState): boolean {
+  return leader !== undefined && leader.boot !== config.boot && leader.until - now > config.timeout / 2;
+}
+
+/** Whether the election needs a ping to this peer in every interval: it leads, or waits for this member's support. */
+function isClose({ election }: MemberState, { boot }: Peer): boolean {
+  return boot === election.leader?.boot || owesAnswerTo(election, boot);
 }

@@ -5,12 +5,16 @@
  */
 
 import { drop } from "./drop.ts";
+import { roundTripOf } from "./election/asking.ts";
 import { respond } from "./election/reception.ts";
 import { acknowledgeRelease } from "./election/releases.ts";
+import { deferAnswer } from "./election/support.ts";
 import type { InputEvent } from "./input.ts";
+import { recordRoundTrip } from "./membership/membership.ts";
 import { take } from "./membership/reception.ts";
 import { ack, send } from "./membership/sending.ts";
 import { type Ack, type Boot, UNKNOWN_BOOT } from "./message/message.ts";
+import { takeCue } from "./rhythm.ts";
 import type { Farewell, MemberState } from "./state.ts";
 
 type Packet = Extract<InputEvent, { kind: "packet" }>;
@@ -30,6 +34,11 @@ export function receive(self: MemberState, packet: Packet): void {
   if (message.kind === "claims") {
     if (answer !== undefined) send(membership, heard.peer, { kind: "votes", answer });
     return;
+  }
+  if (message.kind === "ping" && heard.isNews) {
+    const trip = message.answer !== undefined && heard.peer.voter ? roundTripOf(election, message.answer) : undefined;
+    if (trip !== undefined) recordRoundTrip(membership, trip);
+    if (takeCue(self, heard.peer) && answer !== undefined && deferAnswer(election, from, answer)) return;
   }
   if (heard.wantsAck) ack(membership, heard.peer, from, message.kind === "ping" ? message.nonce : 0).answer = answer;
 }

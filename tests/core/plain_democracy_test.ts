@@ -40,7 +40,8 @@ Deno.test("each side of a partition has a leader; the lighter resigns when they 
   cluster.heal();
   cluster.run(2 * TIMEOUT, 2);
   assertEquals(cluster.leaders, ["m1"]);
-  const told = cluster.since(from, "m3").filter((what) => !what.startsWith("added"));
+  // m3 raises its own term if it hears of m1's from m2 before it meets m1.
+  const told = cluster.since(from, "m3").filter((what) => !what.startsWith("added") && what !== "leader m3");
   assertEquals(told.slice(0, 3), ["resigned outweighed", "leader none", "leader m1"]);
   assertEquals(told.filter((what) => !what.startsWith("leader")).length, 1);
   assertEquals(cluster.since(from, "m1").filter((what) => what.startsWith("resigned")), []);

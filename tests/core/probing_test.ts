@@ -58,7 +58,7 @@ Deno.test("an answer ends the repetition, and the others are left alone", () => 
 });
 
 Deno.test("at half an interval three others are asked, once", () => {
-  const { solo, first, rest } = community(6);
+  const { solo, first, rest } = community(4);
   first.answers = false;
   assertEquals(messages(solo.advance(BEGINS + INTERVAL / 2 - 1), "probe"), []);
   const asked = messages(solo.advance(1), "probe");

@@ -279,7 +279,7 @@ Deno.test("rule 12: a release to a previous process is not resent to the current
   const solo = new Solo([first, second], { weight: 5, voters: [first, second] });
   solo.introduce(second);
   solo.advance(INTERVAL);
-  solo.input({ kind: "resign" });
+  solo.input({ kind: "resign", to: first.id });
   assert(solo.state.election.releases.some(({ peer }) => peer.address === second.address));
   solo.introduce(puppetOf(3, { boot: "00000000000000bb", incarnation: 2 }));
   solo.advance(INTERVAL);

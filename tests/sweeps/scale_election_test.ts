@@ -229,7 +229,8 @@ Deno.test("a closing member notifies the voters and some others, and the rest le
   cluster.command(40, { kind: "close" });
   assert(VOTERS.every((n) => told.has(n)), `told ${[...told]}`);
   assert(told.size <= VOTERS.length + 10, `${told.size} are told`);
-  const within = (gossipIntervals(members - 1) + 2) * INTERVAL;
+  // Gossip starts with the next heartbeat, and a peer that is rumored to have left gets two intervals to refute.
+  const within = (1 + gossipIntervals(members - 1) + 2) * INTERVAL;
   const gone = (): number => cluster.happenings.filter(({ at, what }) => at >= from && what === "removed m40").length;
   cluster.runUntil(() => gone() === members - 1, within);
   cluster.run(4 * TIMEOUT);

@@ -7,7 +7,7 @@
 import { nameOf, type Peer } from "../membership/peer.ts";
 import { isMeshed } from "../membership/state.ts";
 import { NO_CLAIMS } from "../message/blank.ts";
-import type { Claim, Request } from "../message/message.ts";
+import type { Answer, Claim, Request } from "../message/message.ts";
 import { leaseLength, type SendTime } from "./lease.ts";
 import type { PromiseId } from "./promise_id.ts";
 import { type Backing, type Candidacy, type Election, recordOf } from "./state.ts";
@@ -32,6 +32,16 @@ export function openRequest(self: Election): SendTime {
     asking.sent.delete(sequence);
   }
   return sentAt;
+}
+
+/** Returns the round-trip time of an answer to the leader, in ms. Answers to other members may have waited for a heartbeat. */
+export function roundTripOf(
+  { asking, candidacy, ground: { now, config } }: Election,
+  { sequence }: Answer,
+): number | undefined {
+  const sentAt = asking.sent.get(sequence)?.now;
+  if (candidacy?.elected !== true || sentAt === undefined || sentAt < candidacy.startedAt) return undefined;
+  return Math.max(0, now - sentAt - leaseLength(config.timeout - asking.lease, config.drift));
 }
 
 /** The longest lease in ms that all live voters grant. */

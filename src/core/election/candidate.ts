@@ -358,9 +358,9 @@ function endCandidacy(
   self.candidacy = undefined;
   if (!candidacy.elected && candidacy.distant.size > 0) forgetTerm(self, candidacy);
   release(self, self.ground.config.boot, election, term);
-  const told = audience(self.membership);
   const heir = successor === undefined ? undefined : self.membership.byBoot.get(successor);
-  if (heir !== undefined) told.add(heir);
+  // The successor has the most to do, so it hears first.
+  const told = new Set([...heir === undefined ? [] : [heir], ...audience(self.membership)]);
   // Release every requested vote. A grant whose answer was lost would otherwise last as long as the support.
   for (const peer of claimed.items) told.add(peer);
   for (const peer of told) sendRelease(self, peer, { election, term, ...end });

@@ -9,15 +9,15 @@ import { advanceLead, leaveOffice, stand, stepBack } from "./candidate.ts";
 import type { Resignation } from "../input.ts";
 import { giveUpAll, giveUpUnasked } from "./named/commands.ts";
 import { RETIREMENT } from "./patience.ts";
-import { findSuccessor } from "./standing.ts";
 import { type Election, isQuarantined } from "./state.ts";
+import { handOver } from "./succession.ts";
 import { isInForce } from "./support.ts";
 
 /** Hands leadership to a peer and stands aside for a while. Does nothing if this member is not the leader. */
 export function resign(self: Election, { reason = "requested", to, aside = 0 }: Resignation): void {
   if (self.candidacy?.elected !== true) return;
   self.retiredUntil = self.ground.now + Math.max(aside, RETIREMENT * self.ground.config.timeout);
-  leaveOffice(self, reason, findSuccessor(self, to));
+  handOver(self, reason, to);
 }
 
 /**
@@ -46,9 +46,8 @@ export function stepDown(self: Election): void {
 }
 
 function beginClosing(self: Election): void {
-  const successor = findSuccessor(self);
   self.closing = true;
-  leaveOffice(self, "closed", successor);
+  handOver(self, "closed");
   stepBack(self);
 }
 
@@ -63,14 +62,14 @@ export function endVoting(self: Election): boolean {
 export function setStalled(self: Election, stalled: boolean): void {
   self.stalled = stalled;
   if (!stalled) return;
-  leaveOffice(self, "stalled", findSuccessor(self));
+  handOver(self, "stalled");
   stepBack(self);
   giveUpAll(self, "stalled");
 }
 
 /** Hands over and ends all candidacies, because the member is no longer eligible. */
 export function standDown(self: Election): void {
-  leaveOffice(self, "requested", findSuccessor(self));
+  handOver(self, "requested");
   stepBack(self);
   giveUpUnasked(self, "requested");
 }

@@ -7,7 +7,7 @@
 
 import { hashOf } from "../membership/electorate.ts";
 import type { Peer } from "../membership/peer.ts";
-import { OF_LATE } from "../membership/sending.ts";
+import { ofLate } from "../membership/pace.ts";
 import { type Election, isQuarantined, isQuorum, recordOf } from "./state.ts";
 
 /**
@@ -53,10 +53,10 @@ function isJoined(self: Election): boolean {
 }
 
 /** Whether a voter hears this member and, if this member votes, lists it as a voter as far as is known. */
-function countsThis({ ground: { now, config }, membership: { electorate } }: Election, peer: Peer): boolean {
-  if (!peer.alive || now - peer.lastHeardBy > OF_LATE * config.interval) return false;
+function countsThis({ ground: { now, config }, membership }: Election, peer: Peer): boolean {
+  if (!peer.alive || now - peer.lastHeardBy > ofLate(membership)) return false;
   const { voterList } = peer;
-  if (!electorate.votes || voterList === undefined) return true;
+  if (!membership.electorate.votes || voterList === undefined) return true;
   return voterList.listsReceiver && (voterList.isMany || voterList.hashes.includes(hashOf(config.address)));
 }
 

@@ -201,7 +201,7 @@ function takeReleased(
   }
   // A release from an earlier process at this address does not apply to the current one.
   const record = recordOf(self, peer);
-  if (peer.boot !== from || term <= record.endedTerm) return;
+  if (peer.boot !== from || (term <= record.endedTerm && !namesSecond(self, term, successor))) return;
   record.endedTerm = term;
   if (unanswered) noteWaste(self, record);
   forgetLeader(self, from, term);
@@ -211,4 +211,9 @@ function takeReleased(
   const heir = membership.byBoot.get(successor);
   if (config.preemptAfter !== undefined && heir !== undefined && outranks(heir, peer)) self.offices.offer(heir);
   self.successor = { boot: successor, released: { term, boot: from }, until: now + config.interval };
+}
+
+/** Whether a repeated release names this member in place of a successor that has not stood. */
+function namesSecond({ successor, seenTerm, ground: { config } }: Election, term: number, named?: Boot): boolean {
+  return named === config.boot && successor?.released.term === term && successor.boot !== named && seenTerm <= term;
 }

@@ -13,6 +13,7 @@ import { considerNamed } from "./named/standing.ts";
 import { reviewReadiness } from "./readiness.ts";
 import { considerStanding } from "./standing.ts";
 import type { Election, KnownLeader } from "./state.ts";
+import { reviewSuccession } from "./succession.ts";
 import { forceEnds, isInForce } from "./support.ts";
 import { reviewDeferred, reviewQuarantine, reviewVote } from "./voter.ts";
 
@@ -24,6 +25,7 @@ export function review(self: Election, anew: boolean): void {
   reviewVote(self, false);
   reviewQuarantine(self);
   reviewDeferred(self);
+  reviewSuccession(self);
   considerStanding(self, anew);
   considerNamed(self);
   askForFresh(self);
@@ -47,11 +49,12 @@ function isPromised(self: Election, { boot, term }: KnownLeader): boolean {
 
 /** Returns the election's earliest future deadline. */
 export function nextDue(self: Election): number {
-  const { ballot, voting, candidacy, leader, standsAt, ground: { now } } = self;
+  const { ballot, voting, candidacy, leader, successor, standsAt, ground: { now } } = self;
   let due = sooner(nextNamedDue(self), voting.quarantineUntil, now);
   if (candidacy?.elected === true) due = sooner(due, candidacy.deadline, now);
   if (leader !== undefined) due = sooner(due, leader.until, now);
   if (ballot.holder !== undefined) due = sooner(due, forceEnds(self, ballot.holder), now);
+  if (successor?.answerDue !== undefined) due = sooner(due, successor.answerDue, now);
   return standsAt === undefined ? due : sooner(due, standsAt, now);
 }
 

@@ -6,7 +6,7 @@
  */
 
 import type { Peer } from "../membership/peer.ts";
-import { OF_LATE } from "../membership/sending.ts";
+import { ofLate } from "../membership/pace.ts";
 import { isTrusted } from "../membership/state.ts";
 import { gossipIntervals } from "../membership/swim.ts";
 import { nextRandom } from "../random.ts";
@@ -118,14 +118,14 @@ function isVacant(self: Election): boolean {
 
 /** Whether a quorum of voters, including this member, can vote and has recently confirmed hearing this member. */
 export function reachesQuorum(self: Election): boolean {
-  const { ground: { now, config }, membership: { electorate, voters: { items } } } = self;
+  const { ground: { now }, membership: { electorate, voters: { items } } } = self;
   // Until discovery has answered, a member hears nobody. Even with quorum "none" it must not lead then.
   if (electorate.size === Infinity) return false;
   const own = electorate.votes ? 1 : 0;
   let [named, all] = [own, own];
   for (let place = 0; place < items.length; place++) {
     const peer = items[place]!;
-    const hears = peer.alive && now - peer.lastHeardBy <= OF_LATE * config.interval;
+    const hears = peer.alive && now - peer.lastHeardBy <= ofLate(self.membership);
     if (!hears || !recordOf(self, peer).voting) continue;
     all += 1;
     if (!peer.leaving) named += 1;

@@ -245,8 +245,8 @@ export interface Election {
   failures: number;
   /** When the quorum became unreachable. Undefined while it is reachable. */
   outOfReachSince: number | undefined;
-  /** The successor named by a leader that released its term. It ranks first until `until`. */
-  successor: { readonly boot: Boot; readonly released: TermId; readonly until: number } | undefined;
+  /** The successor named by a leader that released its term. It ranks first until `until`. See `succession.ts`. */
+  successor: { readonly boot: Boot; readonly released: TermId; readonly until: number; answerDue?: number } | undefined;
   readonly offices: Offices;
   readonly startedAt: number;
   stalled: boolean;

@@ -83,6 +83,19 @@ export function answerWith({ ground }: Election, { promisedBy, epoch }: Support,
   return answer;
 }
 
+/** Leaves an answer to the next heartbeat if it only renews support. Returns whether it did. */
+export function deferAnswer({ voting }: Election, to: Boot, { epoch, votes }: Answer): boolean {
+  const known = voting.supports.get(to);
+  if (known?.epoch !== epoch || votes.length > 0) return false;
+  known.owesAnswer = true;
+  return true;
+}
+
+/** Whether an answer to this process waits for a heartbeat. */
+export function owesAnswerTo({ voting }: Election, to: Boot): boolean {
+  return voting.supports.get(to)?.owesAnswer === true;
+}
+
 /** Takes the answer to piggyback on a heartbeat to this process, if any. */
 export function owedAnswer(self: Election, to: Boot): Answer | undefined {
   const known = self.voting.supports.get(to);

@@ -34,6 +34,8 @@ export interface VoterTurnout {
 export interface Turnout {
   /** Whether enough voters respond to elect a leader. */
   readonly isQuorum: boolean;
+  /** Whether a leader is known and every voter votes. */
+  readonly isSettled: boolean;
   /** Number of votes needed. */
   readonly needed: number;
   /** Number of voters. Infinity until it is known. */
@@ -60,11 +62,13 @@ export function turnoutOf(self: Election): Turnout {
     others.push(turnout);
   }
   const rivals = [...byBoot.values()].filter((peer) => peer.eligible && isTrusted(membership, peer));
+  const voters = [...own, ...others];
   return {
     isQuorum: isQuorum(self, named, all),
+    isSettled: self.leader !== undefined && voters.every(({ attendance }) => attendance === "votes"),
     needed: quorum(self).named,
     size: electorateSize(membership).named,
-    voters: [...own, ...others],
+    voters,
     candidates: rivals.length + (isEligible(self) ? 1 : 0),
   };
 }

@@ -150,11 +150,15 @@ export function matchAck(self: Membership, peer: Peer, nonce: number): boolean {
   const oldest = self.ground.now - self.ground.config.timeout;
   const ping = peer.pings.find(nonce);
   if (ping === undefined || ping.sentAt < oldest) return false;
-  const ms = self.ground.now - ping.sentAt;
+  recordRoundTrip(self, self.ground.now - ping.sentAt);
   peer.pings.free(ping);
+  return true;
+}
+
+/** Adds a round-trip time, in ms, to the estimate and to the statistics. */
+export function recordRoundTrip(self: Membership, ms: number): void {
   noteRoundTrip(self.roundTrips, ms);
   self.ground.effects.push(self.ground.pool.roundTrip(ms));
-  return true;
 }
 
 /** The data needed to mark a peer alive, taken from its status or from a rumor. */

@@ -7,6 +7,7 @@
 
 import { probeTimeout } from "./swim.ts";
 import { drop } from "../drop.ts";
+import { paceOf } from "./pace.ts";
 import type { Peer, PendingProbe } from "./peer.ts";
 import { type Boot, type Nack, NO_COOKIE, type Probe, type Vouch } from "../message/message.ts";
 import { sample } from "../random.ts";
@@ -16,8 +17,8 @@ import { changeLocalHealth, clearSuspicion, suspect } from "./suspicion.ts";
 import { LIMITS } from "../../limits.ts";
 
 /**
- * A sign of life within this fraction of an interval before a ping counts as its answer, because crossing pings need no
- * ack.
+ * A sign of life shortly before a ping counts as its answer, because crossing pings need no ack. This is how shortly,
+ * as a fraction of the time between two pings.
  */
 const FRESH = 0.75;
 /** Delay before an indirect probe, and before a helper sends a nack, as fractions of the interval. */
@@ -177,7 +178,7 @@ function noteLife(self: Membership, peer: Peer): void {
 }
 
 function isFresh(self: Membership, peer: Peer, startedAt: number): boolean {
-  return peer.lastSign >= startedAt - FRESH * self.ground.config.interval;
+  return peer.lastSign >= startedAt - FRESH * paceOf(self) * self.ground.config.interval;
 }
 
 function failsAt(self: Membership, { startedAt }: PendingProbe): number {

@@ -39,6 +39,7 @@ import {
   update,
 } from "./membership.ts";
 import { lacksMetadata, metadataIn, storeMetadata } from "./metadata.ts";
+import { paceOf } from "./pace.ts";
 import type { Peer } from "./peer.ts";
 import { acceptNack, acceptVouch, answerProbe, noteSign } from "./probing.ts";
 import { ack, askForMetadata, challenge, cookieTo, showCookie, tellMetadata, tellVoters } from "./sending.ts";
@@ -131,7 +132,7 @@ function takePing(self: Membership, packet: Packet, message: Ping): Heard | unde
 function isMutual(self: Membership, peer: Peer): boolean {
   const { ground: { now, config: { interval, lifeguard } } } = self;
   if (!lifeguard || !isMesh(orderOf(self, peer).size)) return false;
-  return now - peer.lastPinged > interval * 0.4 && now - peer.lastPing <= interval * 1.6;
+  return now - peer.lastPinged > interval * 0.4 && now - peer.lastPing <= interval * (paceOf(self) + 0.6);
 }
 
 /** Sends a process its cookie at its advertised address, so a spoofing sender never sees it. */

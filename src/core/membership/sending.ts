@@ -19,11 +19,9 @@ import type { Sent } from "../message/pool.ts";
 import { VOTERS_BYTES } from "../message/size.ts";
 import { voterListDue, voterListFor } from "./electorate.ts";
 import { rumorsFor } from "./gossip.ts";
+import { ofLate } from "./pace.ts";
 import type { Peer } from "./peer.ts";
 import { type Membership, nextNonce } from "./state.ts";
-
-/** Intervals within which a peer counts as recently heard. This tolerates one lost heartbeat. */
-export const OF_LATE = 2;
 
 /** The nonce of an unsolicited ack that only presents a cookie. */
 const UNASKED_NONCE = 0;
@@ -42,7 +40,7 @@ export function send({ ground }: Membership, peer: Peer, message: Message): void
 
 /** Pings a peer. A candidate may add its request to the ping that is returned, and a voter its answer. */
 export function ping(self: Membership, peer: Peer): Mutable<Ping> {
-  const { ground: { now, config, effects, pool } } = self;
+  const { ground: { now, effects, pool } } = self;
   const pending = peer.pings.add();
   pending.nonce = nextNonce(self, peer);
   pending.sentAt = now;
@@ -54,7 +52,7 @@ export function ping(self: Membership, peer: Peer): Mutable<Ping> {
   const { message } = sent;
   void ({
     nonce: message.nonce = pending.nonce,
-    hears: message.hears = now - peer.lastHeard <= OF_LATE * config.interval,
+    hears: message.hears = now - peer.lastHeard <= ofLate(self),
     request: message.request = undefined,
     answer: message.answer = undefined,
     gossip: message.gossip = undefined,

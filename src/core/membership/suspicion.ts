@@ -7,6 +7,7 @@
 
 import { MOST_SUSPICIONS, suspicionTimeout, WORST_HEALTH } from "./swim.ts";
 import { deadRumor, spread, suspectRumor } from "./gossip.ts";
+import { paceOf } from "./pace.ts";
 import type { Peer, Suspicion } from "./peer.ts";
 import type { Boot, DeadRumor } from "../message/message.ts";
 import { markDead } from "./membership.ts";
@@ -26,9 +27,12 @@ export function suspect(self: Membership, peer: Peer, incarnation: number, by: B
   peer.incarnation = incarnation;
   const own = by === self.ground.config.boot;
   if (peer.suspicion === undefined || peer.suspicion.incarnation < incarnation) {
-    const since = own ? silentSince(self, peer) : self.ground.now;
-    peer.suspicion = { ...NEW_SUSPICION, incarnation, since, by: new Set() };
+    peer.suspicion = { ...NEW_SUSPICION, incarnation, since: self.ground.now, by: new Set() };
     self.suspects.add(peer);
+  }
+  // Backdate it even if a rumor came first. Peers at the slower pace do not all probe in the same interval.
+  if (own && !peer.suspicion.own) {
+    peer.suspicion = { ...peer.suspicion, since: Math.min(peer.suspicion.since, silentSince(self, peer)) };
   }
   const { suspicion } = peer;
   if (own && !suspicion.own) {
@@ -114,12 +118,13 @@ export function changeLocalHealth(self: Membership, points: number): void {
 }
 
 /**
- * Backdates a suspicion so that a peer heard in every interval is removed one timeout after its last sign of life,
+ * Backdates a suspicion so that a peer heard regularly is removed one timeout after its last sign of life,
  * regardless of ping timing.
  */
-function silentSince({ ground: { config, now } }: Membership, { lastSign }: Peer): number {
+function silentSince(self: Membership, { lastSign }: Peer): number {
+  const { config, now } = self.ground;
   const expected = lastSign + 2 * config.interval;
-  return config.lifeguard && expected <= now && now - expected < config.interval ? expected : now;
+  return config.lifeguard && expected <= now && now - expected < paceOf(self) * config.interval ? expected : now;
 }
 
 /** Removes a peer that is dead or has left, and gossips the removal. */

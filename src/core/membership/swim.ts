@@ -8,6 +8,8 @@
 /** Maximum number of peers for a full mesh, and the peers pinged per interval above that size. */
 const MESH = 9;
 const FANOUT = 5;
+/** Peers pinged per interval in a large cluster that is calm. */
+export const CALM_FANOUT = 2;
 /** Absent peers pinged per interval in a large cluster. */
 const SEARCHES = 2;
 /** Peers rumored dead that are pinged per interval. Each needs a ping before its removal, and many may fail at once. */
@@ -74,7 +76,7 @@ export function budgetOf({ peers, absent, lookups, localHealth }: Crowd): Budget
   };
 }
 
-/** Whether a member pings all of its peers in each interval, so that it hears from each in each interval. */
+/** Whether a member pings all of its peers regularly, and so hears from each of them first-hand. */
 export function isMesh(peers: number): boolean {
   return fanout(peers) === peers;
 }

@@ -4,9 +4,10 @@
  * @module
  */
 
+import { isCalm, isDueWhenCalm } from "./pace.ts";
 import type { Peer } from "./peer.ts";
 import type { Membership } from "./state.ts";
-import { type Budget, budgetOf, fanout } from "./swim.ts";
+import { type Budget, budgetOf, CALM_FANOUT, fanout, isMesh } from "./swim.ts";
 
 /** Timeouts between pings to a process from another cluster, in case it was misclassified. */
 const FOREIGN = 60;
@@ -17,6 +18,10 @@ export interface Wanted {
   readonly voters: boolean;
   /** Whether this member is waiting for absent voters and pings them as often as live ones. */
   readonly absent: boolean;
+  /** Whether to keep the full pace even if the membership is calm. */
+  readonly fullPace: boolean;
+  /** Whether to ping this peer of a full mesh at any pace. */
+  readonly isClose: (peer: Peer) => boolean;
 }
 
 /** Resets the send budget for a new interval. */
@@ -28,7 +33,9 @@ export function renewBudget(self: Membership): void {
 export function findTurns(self: Membership, wanted: Wanted): void {
   const { orders: { credible, strangers, absent }, ground: { random, now }, budget, turns, voters } = self;
   turns.clear();
-  credible.take(budget.turns, random, turns);
+  if (wanted.fullPace || !isCalm(self)) credible.take(budget.turns, random, turns);
+  else if (!isMesh(credible.size)) credible.take(CALM_FANOUT, random, turns);
+  else credible.take(budget.turns, random, turns, (peer) => isDueWhenCalm(self, peer) || wanted.isClose(peer));
   strangers.take(fanout(strangers.size), random, turns);
   if (absent.size > 0) absent.take(budget.searches, random, turns, (peer) => isDue(self, peer, wanted));
   // The voters would be overloaded if every member kept searching for them.

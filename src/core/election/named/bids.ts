@@ -64,6 +64,7 @@ export function owe({ named: { owed } }: Election, address: string, made: Bid): 
  */
 export function voteForOwn(self: Election, own: Support, promise: PromiseId, isAnother: boolean): void {
   const { named: { bids, fresh }, ground: { config } } = self;
+  if (bids.size === 0) return;
   // `fresh` is empty in steady state, so nothing is scanned.
   const all = isAnother ? bids : fresh;
   for (const made of [...all]) {

@@ -1,0 +1,42 @@
+/**
+ * The slower pace of a calm cluster. Many members together notice a crash as soon as a few do, even if each pings less.
+ * Any news brings back the full pace.
+ *
+ * @module
+ */
+
+import type { Peer } from "./peer.ts";
+import type { Membership } from "./state.ts";
+import { isMesh } from "./swim.ts";
+
+/** The fewest peers that allow the slower pace. */
+const MANY = 5;
+/** The shortest timeout that allows it, in intervals. A probe and a suspicion must fit in after two silent intervals. */
+const LONG_TIMEOUT = 5;
+/** Intervals after which a peer is due at every second heartbeat. Heartbeats are not evenly spaced. */
+const SECOND_BEAT = 1.5;
+
+/** Whether the cluster's size and timing allow the slower pace. */
+function maySlow({ orders: { credible }, ground: { config } }: Membership): boolean {
+  return credible.size >= MANY && config.lifeguard && config.timeout >= LONG_TIMEOUT * config.interval;
+}
+
+/** Whether the membership can do with fewer pings: it has no rumors to spread and misses no answers. */
+export function isCalm(self: Membership): boolean {
+  return maySlow(self) && self.broadcasts.size === 0 && self.suspects.size === 0 && self.localHealth === 0;
+}
+
+/** Returns how many intervals may pass between two pings from a healthy peer of a full mesh. */
+export function paceOf(self: Membership): 1 | 2 {
+  return maySlow(self) && isMesh(self.orders.credible.size) ? 2 : 1;
+}
+
+/** Returns the ms within which a peer counts as recently heard. This leaves an interval to make up for a lost ping. */
+export function ofLate(self: Membership): number {
+  return (paceOf(self) + 1) * self.ground.config.interval;
+}
+
+/** Whether a peer of a calm mesh is due for a ping, because the last heartbeat skipped it or its own ping is missing. */
+export function isDueWhenCalm({ ground: { now, config } }: Membership, { lastPing, lastSign }: Peer): boolean {
+  return now - Math.min(lastPing, lastSign) > SECOND_BEAT * config.interval;
+}

@@ -1,0 +1,42 @@
+/**
+ * The timing of heartbeats. Wake-ups are their main cost, so all members send at about the same moment. In a full mesh
+ * the leader's ping is the cue, and the follower's heartbeat doubles as its ack. Elsewhere the wall clock is the cue.
+ *
+ * @module
+ */
+
+import type { Peer } from "./membership/peer.ts";
+import { isMeshed } from "./membership/state.ts";
+import type { MemberState } from "./state.ts";
+
+/**
+ * The part of an interval that a follower waits for a late cue. A follower that is out of step falls behind by this much
+ * in each interval, until it meets the cue.
+ */
+const GRACE = 1 / 8;
+/** The most that a heartbeat is brought forward, in intervals. */
+const EARLY = 1 / 2;
+
+/** Returns the ms from this heartbeat to the next. A wrong wall clock only costs wake-ups. */
+export function untilNextBeat(self: MemberState): number {
+  const { now, wall, config: { interval } } = self.ground;
+  const leader = cueingLeader(self);
+  if (leader !== undefined && now - leader.lastPinged < interval) return (1 + GRACE) * interval;
+  const wait = interval - wall % interval;
+  return wait < EARLY * interval ? wait + interval : wait;
+}
+
+/** Brings the next heartbeat forward to now if a ping from `peer` is its cue. Returns whether it was. */
+export function takeCue(self: MemberState, peer: Peer): boolean {
+  const { now, config } = self.ground;
+  if (self.nextHeartbeat - now > EARLY * config.interval || peer !== cueingLeader(self)) return false;
+  self.nextHeartbeat = Math.min(self.nextHeartbeat, now);
+  return true;
+}
+
+/** Returns the leader if it is a peer that pings this member in every interval. */
+function cueingLeader({ membership, election: { leader }, ground: { config } }: MemberState): Peer | undefined {
+  return leader !== undefined && config.lifeguard && isMeshed(membership)
+    ? membership.byBoot.get(leader.boot)
+    : undefined;
+}
