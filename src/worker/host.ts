@@ -48,7 +48,7 @@ export interface HostHandlers {
 }
 
 /** Maximum time between two stamps, in ms. A short `stallTimeout` lowers it to a tenth of that timeout. */
-const STAMP_PERIOD = 250;
+const STAMP_PERIOD = 1000;
 /** Maximum time for the loop to announce its leave, and the grace period after that, in ms. */
 const LONGEST_FAREWELL = 10_000;
 const CLOSE_GRACE = 1000;

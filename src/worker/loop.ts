@@ -100,6 +100,8 @@ export class Loop {
   readonly #mayDerive = (): boolean => this.#threshold.admits(this.#source ?? "", this.#clock.now());
   /** The core must receive its peers before any other input. */
   #hasPeers = false;
+  /** A settled turnout is not counted again before this time, unless a command or an event comes first. */
+  #turnoutAt = -Infinity;
   #stalled = false;
   #over = false;
 
@@ -114,7 +116,7 @@ export class Loop {
     this.#port = port;
     this.#socket = socket;
     this.#clock = clock;
-    this.#alarm = new Alarm(clock, settings.interval, (lateness) => this.#tick(lateness));
+    this.#alarm = new Alarm(clock, (lateness) => this.#tick(lateness));
     this.#view = new SharedView(start.view);
     this.#counters = new Counters(start.counters);
     this.#latch = new Latch(start.latch);
@@ -203,6 +205,10 @@ export class Loop {
     this.#read(bytes, source);
     this.#source = undefined;
     this.#message = undefined;
+    if (!this.#hasPeers) return;
+    // The leader's ping makes a heartbeat due at once, and a timer would cost another wake-up.
+    if (wakeAt(this.#member) === this.#packet.now) this.#tick(this.#clock.now() - this.#packet.now);
+    else this.#schedule();
   }
 
   /** Ends the loop with an error. */
@@ -247,17 +253,27 @@ export class Loop {
 
   #tick(lateness: number): void {
     this.#counters.workerLateness.add(lateness);
-    this.#run({ kind: "tick" });
-    if (this.#watched) this.#watch();
     const now = this.#clock.now();
+    const wall = this.#clock.wall();
+    this.#step({ kind: "tick", now, wall });
+    if (this.#over) return;
+    if (this.#watched) this.#watch();
     this.#exchange.expire(now);
     if (this.#preparesLeave) this.#port.post({ type: "prepared-leave", leave: prepareLeave(this.#member, this.#wire) });
-    if (this.#hasPeers) this.#warnings.turnout(turnoutOf(this.#member), now, this.#clock.wall());
+    if (this.#hasPeers && now >= this.#turnoutAt) this.#reviewTurnout(now, wall);
+    this.#schedule();
+  }
+
+  #reviewTurnout(now: number, wall: number): void {
+    const turnout = turnoutOf(this.#member);
+    this.#warnings.turnout(turnout, now, wall);
+    if (turnout.isSettled) this.#turnoutAt = now + this.#settings.timeout;
   }
 
   #watch(): void {
-    const now = this.#clock.now();
+    // Read the stamp first. A stamp that is newer than `now` would make the offset too large, and so prolong leases.
     const stamped = this.#view.stamped();
+    const now = this.#clock.now();
     this.#offset.observe(stamped, now);
     const stalled = this.#offset.translate(now) - stamped > this.#settings.stallTimeout;
     if (stalled === this.#stalled) return;
@@ -266,7 +282,9 @@ export class Loop {
   }
 
   #run(event: InputEvent): void {
+    this.#turnoutAt = -Infinity;
     this.#step({ ...event, now: this.#clock.now(), wall: this.#clock.wall() });
+    this.#schedule();
   }
 
   #step(input: Input): void {
@@ -280,7 +298,6 @@ export class Loop {
         else for (const passed of gate.pass(effect)) this.#perform(passed);
       }
       if (this.#handingOver) this.#reviewHandOver();
-      this.#schedule();
     } catch (error) {
       this.fail(error);
     }
@@ -326,10 +343,9 @@ export class Loop {
         return this.#counters.roundTrips.add(effect.ms);
       case "closed":
         return this.#end({ type: "closed" });
-      case "removed":
-        this.#messenger.forget(effect.member.boot);
-        return this.#announcer.tell(effect);
       default:
+        if (effect.kind === "removed") this.#messenger.forget(effect.member.boot);
+        this.#turnoutAt = -Infinity;
         return this.#announcer.tell(effect);
     }
   }
@@ -346,7 +362,8 @@ export class Loop {
 
   #show(leadership: Leadership): void {
     this.#announcer.note(leadership);
-    this.#view.publish({ ...leadership, deadline: this.#offset.translate(leadership.deadline) });
+    const { leading, term, deadline, wallDeadline } = leadership;
+    this.#view.publish({ leading, term, deadline: this.#offset.translate(deadline), wallDeadline });
   }
 
   #send(address: string, cookie: Cookie, payload: Payload): void {
