@@ -27,7 +27,6 @@ export class Switchboard {
     this.#sockets.set(address, handlers);
     return {
       address,
-      unsent: 0,
       send: (bytes, to) => this.#send(new Uint8Array(bytes), address, to),
       close: () => Promise.resolve(void this.#sockets.delete(address)),
     };

@@ -19,9 +19,7 @@ export interface DatagramHandlers {
 export interface Datagram {
   /** The bound address as a canonical `ip:port`. If port 0 was requested, this has the assigned port. */
   readonly address: string;
-  /** Number of datagrams not sent because of a missing route, a full buffer, a closed socket or a bad address. */
-  readonly unsent: number;
-  /** Sends one datagram, or counts it in {@linkcode unsent}: never throws. `bytes` may be changed afterwards. */
+  /** Sends one datagram, or drops it if it cannot be sent. Never throws. `bytes` may be changed afterwards. */
   send(bytes: Uint8Array, to: string): void;
   /** Closes the socket. No handler is called after the promise resolves. Safe to call more than once. */
   close(): Promise<void>;

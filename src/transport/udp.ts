@@ -4,6 +4,7 @@
  * @module
  */
 
+import { Buffer } from "node:buffer";
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import process from "node:process";
 import { canonicalHost, parseAddress } from "../base/address.ts";
@@ -12,7 +13,6 @@ import { LIMITS } from "../limits.ts";
 import { sleep } from "../base/sleep.ts";
 import type { Datagram, DatagramHandlers } from "./datagram.ts";
 import { localHosts } from "./interfaces.ts";
-import { type Outgoing, OutgoingPool } from "./outgoing.ts";
 import { canonicalSource, Sources } from "./sources.ts";
 import { remember } from "../base/remembered.ts";
 
@@ -98,7 +98,6 @@ const SEND_ATTEMPTS = 12;
 
 class UdpDatagram implements Datagram {
   readonly address: string;
-  unsent = 0;
   readonly #socket: Socket;
   readonly #ipv6: boolean;
   /**
@@ -106,7 +105,6 @@ class UdpDatagram implements Datagram {
    */
   readonly #targets = new Map<string, Target>();
   readonly #sources = new Sources();
-  readonly #outgoing = new OutgoingPool(() => this.unsent++);
   #closed: Promise<void> | undefined;
 
   constructor(socket: Socket, ipv6: boolean, handlers: DatagramHandlers) {
@@ -118,25 +116,14 @@ class UdpDatagram implements Datagram {
       if (this.#closed === undefined) handlers.onDatagram(message, this.#sources.of(remote.address, remote.port));
     });
     socket.on("error", (error: Error & { readonly code?: string }) => {
-      if (this.#closed !== undefined) return;
-      if (UNDELIVERED.has(error.code ?? "")) this.unsent++;
-      else handlers.onError(error);
+      if (this.#closed === undefined && !UNDELIVERED.has(error.code ?? "")) handlers.onError(error);
     });
   }
 
   send(bytes: Uint8Array, to: string): void {
     const target = this.#targets.get(to) ?? this.#learn(to);
-    if (target === undefined || this.#closed !== undefined) {
-      this.unsent++;
-      return;
-    }
-    try {
-      const outgoing = this.#outgoing.copy(bytes);
-      if (BLAMES_NEXT_SEND) this.#sendWithRetries(outgoing, target, SEND_ATTEMPTS);
-      else this.#socket.send(outgoing.bytes, target.port, target.host, outgoing.sent);
-    } catch {
-      this.unsent++;
-    }
+    // The system may read the datagram after this call has returned, so it gets a copy.
+    if (target !== undefined && this.#closed === undefined) this.#send(Buffer.from(bytes), target, SEND_ATTEMPTS);
   }
 
   close(): Promise<void> {
@@ -148,15 +135,16 @@ class UdpDatagram implements Datagram {
     return this.#closed;
   }
 
-  #sendWithRetries(outgoing: Outgoing, target: Target, attempts: number): void {
-    this.#socket.send(outgoing.bytes, target.port, target.host, (error: NodeJS.ErrnoException | null) => {
-      if (attempts === 1 || !UNDELIVERED.has(error?.code ?? "")) return outgoing.sent(error);
-      try {
-        this.#sendWithRetries(outgoing, target, attempts - 1);
-      } catch {
-        outgoing.sent(error);
-      }
-    });
+  #send(datagram: Uint8Array, target: Target, attempts: number): void {
+    try {
+      // A callback would add a tenth to a member's CPU time in Node.
+      if (!BLAMES_NEXT_SEND) return this.#socket.send(datagram, target.port, target.host);
+      this.#socket.send(datagram, target.port, target.host, (error: NodeJS.ErrnoException | null) => {
+        if (attempts > 1 && UNDELIVERED.has(error?.code ?? "")) this.#send(datagram, target, attempts - 1);
+      });
+    } catch {
+      // The protocol treats it like any other lost datagram.
+    }
   }
 
   #learn(to: string): Target | undefined {

@@ -135,7 +135,7 @@ function delivery(bind: Bind, test: Register): void {
 }
 
 function sending(bind: Bind, test: Register): void {
-  test("an unsendable datagram is counted and does not throw", () =>
+  test("a datagram that cannot be sent is dropped, and nothing is thrown", () =>
     with2(bind, LOOPBACK, async (a, b) => {
       const bad = ["", "nonsense", "127.0.0.1", "127.0.0.1:0", "127.0.0.1:65536", "127.0.0.1:x", "localhost:80"];
       const all = [...bad, "[::1]:80", "[nonsense]:80", "256.0.0.1:80", "__proto__:80"];
@@ -143,7 +143,6 @@ function sending(bind: Bind, test: Register): void {
       a.socket.send(new Uint8Array(65_508), b.socket.address);
       a.socket.send(new Uint8Array([2]), b.socket.address);
       await b.until(1, () => a.socket.send(new Uint8Array([2]), b.socket.address));
-      assertEquals(a.socket.unsent, all.length + 1);
       assertEquals(b.received.map(({ bytes }) => bytes[0]).filter((value) => value !== 2), []);
     }));
 
@@ -209,7 +208,6 @@ function binding(bind: Bind, test: Register): void {
       const before = b.received.length;
       await b.socket.close();
       b.socket.send(new Uint8Array([2]), a.socket.address);
-      assertEquals(b.socket.unsent, 1);
       for (let count = 0; count < 5; count++) a.socket.send(new Uint8Array([1]), b.socket.address);
       await new Promise((resolve) => setTimeout(resolve, 20));
       assertEquals([b.received.length, a.received.length], [before, 0]);

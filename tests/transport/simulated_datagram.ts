@@ -53,7 +53,6 @@ interface Wiring {
 
 class SimulatedDatagram implements Datagram {
   readonly address: string;
-  unsent = 0;
   readonly #handlers: DatagramHandlers;
   readonly #wiring: Wiring;
   #closed = false;
@@ -72,8 +71,8 @@ class SimulatedDatagram implements Datagram {
     const target = canonicalAddress(to);
     const family = this.address.startsWith("[") ? "ipv6" : "ipv4";
     const kind = canonicalHost(to.slice(0, to.lastIndexOf(":")).replace(/^\[|\]$/g, ""))?.kind;
-    if (this.#closed || target === undefined || kind !== family || bytes.length > LARGEST_DATAGRAM) this.unsent++;
-    else this.#wiring.deliver(bytes, target);
+    if (this.#closed || target === undefined || kind !== family || bytes.length > LARGEST_DATAGRAM) return;
+    this.#wiring.deliver(bytes, target);
   }
 
   close(): Promise<void> {

@@ -31,7 +31,6 @@ Deno.test("udp: a socket on [::] speaks IPv4 too, under canonical IPv4 addresses
   await met.promise;
   clearInterval(timer);
   assertEquals(heard, { dual: plain.address, plain: `127.0.0.1:${port}` });
-  assertEquals(dual.unsent, 0);
   await Promise.all([plain.close(), dual.close()]);
 });
 

@@ -1,4 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
+import { type Clock, SYSTEM_CLOCK } from "../../src/base/clock.ts";
+import { LeaseClock } from "../../src/leadership/lease_clock.ts";
 import { Counters } from "../../src/stats/counters.ts";
 import { SharedLeases } from "../../src/leadership/named_view.ts";
 import { SharedView } from "../../src/leadership/shared_view.ts";
@@ -22,7 +24,7 @@ interface Bench {
 }
 
 /** Starts a loop on this thread with a stub socket. */
-function start(options: { readonly watched?: boolean; readonly bind?: Bind } = {}): Bench {
+function start(options: { readonly watched?: boolean; readonly bind?: Bind; readonly clock?: Clock } = {}): Bench {
   const [port, far] = localPorts<LoopCommand, LoopReport>();
   const reports: LoopReport[] = [];
   const sockets: Bench["sockets"] = [];
@@ -32,7 +34,6 @@ function start(options: { readonly watched?: boolean; readonly bind?: Bind } = {
     sockets.push(socket);
     return Promise.resolve({
       address,
-      unsent: 0,
       send: () => {},
       close: () => {
         socket.closed = true;
@@ -40,7 +41,7 @@ function start(options: { readonly watched?: boolean; readonly bind?: Bind } = {
       },
     });
   };
-  serve(far, options.bind ?? bind);
+  serve(far, options.bind ?? bind, options.clock);
   const view = new SharedView();
   const counters = new Counters();
   const { settings } = resolveOptions({
@@ -163,4 +164,26 @@ Deno.test("a loop that was blocked for longer than its lease does not lead, and 
   assert((bench.view.term() ?? 0) > before);
   bench.port.post({ type: "close" });
   await bench.hears("closed");
+});
+
+Deno.test("a stamp that arrives while the loop is preempted does not prolong later leases", async () => {
+  let [skipped, preemptions] = [0, 0];
+  const time = { ...SYSTEM_CLOCK, now: () => performance.now() + skipped, wall: () => Date.now() + skipped };
+  const preemptedNow = (): number => {
+    const reading = time.now();
+    if (preemptions-- > 0) skipped += 100;
+    bench.view.stamp(time.now());
+    return reading;
+  };
+  const bench = start({ watched: true, clock: { ...time, now: preemptedNow } });
+  lead(bench);
+  await bench.hears("elected");
+  preemptions = 20;
+  // A wall clock that stands still leaves only the monotonic deadline.
+  const view = new SharedView(bench.view.buffer, new LeaseClock({ ...time, wall: () => 0 }));
+  await until("the loop leads after the preemptions", () => preemptions < -20 && view.isLeader());
+  const remaining = view.remaining();
+  bench.port.post({ type: "close" });
+  await bench.hears("closed");
+  assert(remaining <= 200, `the lease should end within the timeout of 200 ms, but has ${remaining} ms left`);
 });

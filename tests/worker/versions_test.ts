@@ -77,7 +77,7 @@ class Hub {
         this.#handlers.delete(address);
         return Promise.resolve();
       };
-      return Promise.resolve({ address, unsent: 0, send, close });
+      return Promise.resolve({ address, send, close });
     };
     serve(far, bind);
     const [view, counters] = [new SharedView(), new Counters()];

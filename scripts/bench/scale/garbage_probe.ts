@@ -12,7 +12,6 @@ import type { Effect } from "../../../src/core/effect.ts";
 import type { Input } from "../../../src/core/input.ts";
 import type { Mutable } from "../../../src/core/message/blank.ts";
 import { chosenVoters } from "../../../src/options/chosen_voters.ts";
-import { type Outgoing, OutgoingPool } from "../../../src/transport/outgoing.ts";
 import { createWire, type Wire } from "../../../src/wire/wire.ts";
 import { median } from "../../harness/statistics.ts";
 import { DEFAULT_TIMING } from "../../harness/stand.ts";
@@ -29,7 +28,6 @@ const RUMOR_BYTES = 900;
 interface Node {
   readonly address: string;
   readonly wire: Wire;
-  readonly pool: OutgoingPool;
   readonly state: MemberState;
 }
 
@@ -39,7 +37,9 @@ export class Village {
   /** Datagrams in flight. Slots are reused to minimize the probe's own garbage. */
   readonly #receivers: Node[] = [];
   readonly #senders: Node[] = [];
-  readonly #datagrams: Outgoing[] = [];
+  readonly #datagrams: Uint8Array[] = [];
+  /** The buffers of each slot, by length. */
+  readonly #buffers: Uint8Array[][] = [];
   #waiting = 0;
   readonly #packet: Mutable<Extract<Input, { kind: "packet" }>> = {
     ...{
@@ -89,7 +89,7 @@ export class Village {
     for (let index = 0; index < this.#waiting; index++) {
       const node = this.#receivers[index]!;
       const datagram = this.#datagrams[index]!;
-      const opened = node.wire.open(datagram.bytes);
+      const opened = node.wire.open(datagram);
       if (!opened.ok || opened.packet.payload.kind === "data") {
         throw new Error("Cannot measure: a datagram was dropped");
       }
@@ -99,7 +99,6 @@ export class Village {
       packet.message = opened.packet.payload;
       this.received++;
       this.#carryOut(node, step(node.state, packet));
-      datagram.sent(null);
     }
     this.#waiting = 0;
   }
@@ -109,7 +108,10 @@ export class Village {
       if (effect.kind !== "send") continue;
       this.#receivers[this.#waiting] = this.#byAddress.get(effect.address)!;
       this.#senders[this.#waiting] = sender;
-      this.#datagrams[this.#waiting++] = sender.pool.copy(sender.wire.seal(effect.cookie, effect.message));
+      const bytes = sender.wire.seal(effect.cookie, effect.message);
+      const copy = (this.#buffers[this.#waiting] ??= [])[bytes.length] ??= new Uint8Array(bytes.length);
+      copy.set(bytes);
+      this.#datagrams[this.#waiting++] = copy;
     }
   }
 }
@@ -131,7 +133,7 @@ function newNode(address: string, index: number, secrets: readonly string[]): No
     ...{ rumorBytes: RUMOR_BYTES, seed: index, nonceSeed },
   }, { now: 0, wall: wallAt(0) });
   const wire = createWire({ cluster: "garbage", boot, secrets });
-  return { address, state, wire, pool: new OutgoingPool(() => {}) };
+  return { address, state, wire };
 }
 
 function wallAt(now: number): number {
@@ -193,15 +195,14 @@ async function measureSockets(): Promise<number> {
 
 async function exchange([one, other]: readonly [Socket, Socket], datagrams: number): Promise<void> {
   const heartbeat = new Uint8Array(120);
-  const sent = (): void => {};
   let left = datagrams;
   await new Promise<void>((resolve) => {
     const answer = function (this: Socket, _bytes: Uint8Array, { port, address }: RemoteInfo): void {
-      if (--left > 0) this.send(heartbeat, port, address, sent);
+      if (--left > 0) this.send(heartbeat, port, address);
       else resolve();
     };
     for (const socket of [one, other]) socket.removeAllListeners("message").on("message", answer);
-    one.send(heartbeat, other.address().port, "127.0.0.1", sent);
+    one.send(heartbeat, other.address().port, "127.0.0.1");
   });
 }
 
