@@ -8,6 +8,7 @@ import { NamedViews } from "../../scripts/harness/named_views.ts";
 import { keepMessage } from "../../scripts/harness/keep.ts";
 import { createMember, type MemberState, step, wakeAt } from "../../src/core/citizen.ts";
 import type { InputEvent, MemberConfig } from "../../src/core/input.ts";
+import type { SavedState } from "../../src/core/saved_state.ts";
 import { addressOf, bootOf, configOf, EPOCH } from "./harness.ts";
 
 /** As in a datagram of 1200 bytes. */
@@ -39,6 +40,10 @@ export class Crowd {
   readonly sent = new Map<string, number>();
   /** How often each election got another leader. */
   readonly moves = new Map<string, number>();
+  /** How many leads ended because their lease ran out. */
+  expired = 0;
+  /** The last save of each member. A member with `storage` starts from it. */
+  readonly #saved = new Map<number, SavedState>();
   readonly #elections: number;
   readonly #addresses: readonly string[];
   readonly #running: (Running | undefined)[];
@@ -54,17 +59,19 @@ export class Crowd {
     for (let index = 0; index < started; index++) this.start(index);
   }
 
-  start(index: number): void {
+  /** Starts a new process that stands in so many elections. */
+  start(index: number, elections = this.#elections): void {
     const boot = bootOf(index + 1 + 0x100 * this.#starts++);
     const at = { now: this.now, wall: EPOCH + this.now };
+    const storage = this.#config.storage && { saved: this.#saved.get(index) };
     this.#running[index] = {
-      state: createMember({ ...configOf(index + 1, this.#config), boot }, at),
+      state: createMember({ ...configOf(index + 1, this.#config), boot, storage }, at),
       views: new NamedViews(),
       inbox: [],
       busyUntil: 0,
     };
     this.#step(index, { kind: "peers", addresses: this.#addresses, clusterSize: this.#addresses.length });
-    for (let number = 0; number < this.#elections; number++) {
+    for (let number = 0; number < elections; number++) {
       this.#step(index, { kind: "enter", election: `shard-${number}`, byWeight: false, rebalances: true });
     }
   }
@@ -122,6 +129,8 @@ export class Crowd {
       if (effect.kind === "elected" && effect.election !== undefined) {
         this.moves.set(effect.election, (this.moves.get(effect.election) ?? 0) + 1);
       }
+      if (effect.kind === "resigned" && effect.reason === "lease-expired") this.expired += 1;
+      if (effect.kind === "save") this.#saved.set(index, effect.state);
       if (effect.kind !== "send") continue;
       const { address, cookie, message } = effect;
       this.sent.set(message.kind, (this.sent.get(message.kind) ?? 0) + 1);

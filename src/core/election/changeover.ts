@@ -5,15 +5,32 @@
  * promise still holds, however. So the candidate claims everything again, and holds the answers back until they are
  * complete. That is safe, because the network could delay them just as well.
  *
+ * All of it has to fit into the rest of the old promise. So the candidate does not wait for heartbeats: it asks as soon
+ * as the new process votes, and sends each batch of claims when the one before is answered.
+ *
  * @module
  */
 
 import type { Peer } from "../membership/peer.ts";
+import { ping } from "../membership/sending.ts";
 import type { Answer, Boot } from "../message/message.ts";
-import { backingOf } from "./asking.ts";
+import { backingOf, requestTo } from "./asking.ts";
+import { ask } from "./candidate.ts";
 import { leaseLength } from "./lease.ts";
 import { owe } from "./named/bids.ts";
+import { claimFrom } from "./named/claims.ts";
 import { type Changeover, type Election, recordOf } from "./state.ts";
+
+/** Handles the news that a process has begun to vote. If it replaces a voter of named leads, its answer begins the changeover. */
+export function noteVoting(self: Election, peer: Peer): void {
+  if (self.named.bids.size > 0 && hasOldPromise(self, peer, peer.boot)) askNow(self, peer);
+}
+
+function askNow(self: Election, peer: Peer): void {
+  if (!peer.voter || !ask(self, false)) return;
+  ping(self.membership, peer).request = requestTo(self, peer);
+  claimFrom(self, peer, self.named.owed.get(peer.address) ?? []);
+}
 
 /** The answer to count now, with the votes that were held back for it; undefined while it is held back itself. */
 export function completeAnswer(self: Election, peer: Peer, from: Boot, answer: Answer): Answer | undefined {
@@ -25,7 +42,10 @@ export function completeAnswer(self: Election, peer: Peer, from: Boot, answer: A
   const { changeover } = record;
   if (changeover === undefined) return answer;
   collectVotes(self, peer, changeover, answer);
-  if (mayWait && !hasAllVotes(self, changeover)) return undefined;
+  if (mayWait && !hasAllVotes(self, changeover)) {
+    if (changeover.awaited === undefined && (self.named.owed.get(peer.address)?.size ?? 0) > 0) askNow(self, peer);
+    return undefined;
+  }
   record.changeover = undefined;
   return { ...answer, sequence: changeover.sequence, votes: [...changeover.votes.values()] };
 }
@@ -39,12 +59,13 @@ function hasOldPromise(self: Election, peer: Peer, from: Boot): boolean {
 
 function beginChangeover(self: Election, { address }: Peer, { epoch, sequence }: Answer): Changeover {
   for (const made of self.named.bids) owe(self, address, made);
-  return { epoch, sequence, votes: new Map() };
+  return { epoch, sequence, votes: new Map(), awaited: undefined };
 }
 
 function collectVotes({ candidacy, named }: Election, { address }: Peer, changeover: Changeover, answer: Answer): void {
   changeover.sequence = Math.max(changeover.sequence, answer.sequence);
   for (const vote of answer.votes) {
+    if (vote.election === changeover.awaited) changeover.awaited = undefined;
     const made = named.contests.get(vote.election)?.bid;
     if (made?.term === vote.term) named.owed.get(address)?.delete(made);
     else if (candidacy?.election !== vote.election || candidacy.term !== vote.term) continue;
@@ -52,7 +73,9 @@ function collectVotes({ candidacy, named }: Election, { address }: Peer, changeo
   }
 }
 
-function hasAllVotes({ candidacy, named: { bids } }: Election, { votes }: Changeover): boolean {
+function hasAllVotes({ candidacy, named: { bids, candidates } }: Election, { votes }: Changeover): boolean {
+  // Counting first saves a walk over all bids for each datagram.
+  if (votes.size < bids.size - candidates) return false;
   if (candidacy?.elected === true && !votes.has(candidacy.election)) return false;
   for (const { elected, election } of bids) if (elected && !votes.has(election)) return false;
   return true;

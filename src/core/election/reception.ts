@@ -23,7 +23,7 @@ import {
 } from "../message/message.ts";
 import { isVoteFor } from "./ballot.ts";
 import { advanceLead, keepVote, leaveOffice, stepBack, takeAnswer } from "./candidate.ts";
-import { completeAnswer } from "./changeover.ts";
+import { completeAnswer, noteVoting } from "./changeover.ts";
 import { followLeader, forgetLeader, isAbsurd, takeLeaderHint } from "./leader.ts";
 import { settleDuels } from "./named/duel.ts";
 import { keepVotes } from "./named/leases.ts";
@@ -79,6 +79,7 @@ function hearAnswer(self: Election, peer: Peer, from: Boot, answer: Answer): voi
 
 function takeStatus(self: Election, peer: Peer, status: Status): void {
   const record = recordOf(self, peer);
+  if (status.voting && !record.voting) noteVoting(self, peer);
   record.voting = status.voting;
   if (peer.configured) takeTerms(self, peer, status);
   noteVersion(self, peer, status.roll);

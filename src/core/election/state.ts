@@ -106,6 +106,8 @@ export interface Changeover {
   /** The newest request that it has answered. */
   sequence: number;
   readonly votes: Map<ElectionName, Vote>;
+  /** The last election of the newest batch of claims, until it is answered. */
+  awaited: ElectionName | undefined;
 }
 
 /** This process's requests to the voters, shared by all elections that it stands in or leads. */

@@ -28,4 +28,14 @@ export const DURABILITY: readonly Mutant[] = [
     changes: [{ of: "noteClocks", swap: ["max", "min"] }],
     byTests,
   },
+  {
+    bug: "a leader waits for a heartbeat before it asks a restarted voter",
+    changes: [{ of: "noteVoting", instead: "() => {}" }],
+    byTests: "tests/sweeps/changeover_test.ts",
+  },
+  {
+    bug: "a restarted voter gets only one batch of claims in each round",
+    changes: [{ of: "completeAnswer", without: ["askNow"] }],
+    byTests: "tests/sweeps/changeover_test.ts",
+  },
 ];

@@ -11,7 +11,7 @@ import { send } from "../../membership/sending.ts";
 import type { Claim, Request } from "../../message/message.ts";
 import { CLAIM_BYTES, textBytes } from "../../message/size.ts";
 import { backingOf } from "../asking.ts";
-import type { Election } from "../state.ts";
+import { type Election, recordOf } from "../state.ts";
 import type { Bid } from "./state.ts";
 
 /** The fewest candidacies that may wait at once, however slow the answers are. */
@@ -37,13 +37,15 @@ export function sendClaims(self: Election, isFreshOnly = false): void {
 
 /** Whether the last claim may still wait in the voter's queue: it has answered neither that request nor a later one. */
 function isInFlight(self: Election, peer: Peer, { claimed }: Bid): boolean {
-  const known = backingOf(self, peer.address);
-  if (known !== undefined && known.boot !== peer.boot) return false;
-  return (claimed.get(peer) ?? 0) > (known?.sequence ?? 0);
+  const [known, { changeover }] = [backingOf(self, peer.address), recordOf(self, peer)];
+  if (changeover === undefined && known !== undefined && known.boot !== peer.boot) return false;
+  return (claimed.get(peer) ?? 0) > ((changeover ?? known)?.sequence ?? 0);
 }
 
-function claimFrom(self: Election, peer: Peer, bids: ReadonlySet<Bid>): void {
+/** Sends a voter one batch: as many of these claims as the newest request can carry. */
+export function claimFrom(self: Election, peer: Peer, bids: Iterable<Bid>): void {
   const { ground: { config }, asking } = self;
+  const { changeover } = recordOf(self, peer);
   let [part, room, claims]: [number, number, Claim[]] = [1, config.rumorBytes, []];
   const flush = (): void => {
     const request: Request = { sequence: asking.sequence, part, lease: asking.lease, urgent: true, claims };
@@ -56,6 +58,7 @@ function claimFrom(self: Election, peer: Peer, bids: ReadonlySet<Bid>): void {
     if (claims.length > 0 && (room < bytes || claims.length >= LIMITS.electionsPerMessage)) flush();
     if (part >= LIMITS.requestParts) return;
     made.claimed.set(peer, asking.sequence);
+    if (changeover !== undefined) changeover.awaited = made.election;
     claims.push(claimOf(made));
     room -= bytes;
   }
