@@ -26,7 +26,9 @@ export async function cordon(command: "cordon" | "uncordon", { http, resignToken
     complain(`Cannot ${command}: ${answer.error}`);
     return 1;
   }
-  say(answer.eligible ? `${answer.id} may lead again` : `${answer.id} is cordoned: it votes, but does not lead`);
+  if (answer.eligible) say(`${answer.id} may lead again`);
+  else if (command === "cordon") say(`${answer.id} is cordoned: it votes, but does not lead`);
+  else say(`${answer.id} is uncordoned, but does not lead until its check passes`);
   return 0;
 }
 

@@ -119,7 +119,9 @@ async function setEligible(
     if (!(error instanceof DemocracyError)) throw error;
     return json({ error: error.message }, 409);
   }
-  return json({ id: democracy.id, eligible });
+  const { id } = democracy;
+  // A failing check keeps an uncordoned member ineligible.
+  return json({ id, eligible: democracy.nodes()[id]?.eligible === true });
 }
 
 /** The response that refuses a request to change something; undefined if it is allowed. */

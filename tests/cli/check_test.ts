@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { existsSync } from "node:fs";
-import { Command } from "../../scripts/harness/command.ts";
+import { Command, runCli } from "../../scripts/harness/command.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 import { CheckedDemocracy } from "../../src/cli/check/checked_democracy.ts";
 import { readCheck } from "../../src/cli/check/health_check.ts";
@@ -104,15 +104,21 @@ Deno.test("exec starts its command when the check passes, and lets it clean up w
     }
   }));
 
-Deno.test("the sidecar leads while its URL passes", async () => {
+Deno.test("the sidecar leads while its URL passes, and uncordon says so", async () => {
   let status = 200;
   await using server = serve(() => new Response("", { status }));
   const check = `--check=http://127.0.0.1:${server.addr.port}/`;
-  const command = new Command(["sidecar", ...ALONE, ...OFTEN, "--http=127.0.0.1:0", check]);
+  const token = "--resign-token=sesame";
+  const command = new Command(["sidecar", ...ALONE, ...OFTEN, "--http=127.0.0.1:0", check, token]);
+  const served = (): string | undefined => /serving (\S+)\n/u.exec(command.stderr)?.[1];
   try {
     await until("the sidecar leads", () => command.stdout.includes('"elected"'), PATIENCE);
     status = 500;
     await until("the sidecar resigns", () => command.stdout.includes('"resigned"'), PATIENCE);
+    await until("the sidecar serves", () => served() !== undefined, PATIENCE);
+    const { code, stdout, stderr } = await runCli(["uncordon", served()!, token]);
+    assertEquals(code, 0, stderr);
+    assertStringIncludes(stdout, "is uncordoned, but does not lead until its check passes");
     command.signal("SIGINT");
     assertEquals((await command.ended).code, 0, command.stderr);
     assertStringIncludes(command.stderr, "The check fails (status 500)");

@@ -38,7 +38,8 @@ Deno.test("a sidecar without --source is reconfigured while it runs", async (t) 
       assertStringIncludes((await runCli(["cordon", served()!], token)).stdout, "one is cordoned");
       const { leading, members } = await get("/state");
       assertEquals([leading, members[0].eligible], [false, false], "leading and eligible after cordon");
-      assertEquals((await runCli(["uncordon", served()!], token)).code, 0);
+      const { code, stdout } = await runCli(["uncordon", served()!], token);
+      assertEquals([code, stdout], [0, "one may lead again\n"]);
       await until("it leads again", () => count("elected") === 2 && count("updated") === 2);
     });
 
