@@ -148,6 +148,16 @@ Deno.test("a token far ahead of the term is reported, and leaves the term unchan
   assertEquals(gate.pass(resigned), [{ ...resigned, token: 9000 }]);
 });
 
+Deno.test("a leader that resigns before its raised term has a token reports its last token", () => {
+  const gate = new MintGate("a", () => {});
+  const leads = { kind: "view", leading: true, term: 7, deadline: 1, wallDeadline: 1 } as const;
+  gate.pass(leads);
+  gate.minted(7, 9000);
+  gate.pass({ ...leads, term: 8 });
+  const resigned = { kind: "resigned", id: "a", token: 8, reason: "requested" } as const;
+  assertEquals(gate.pass(resigned), [{ ...resigned, token: 9000 }]);
+});
+
 Deno.test("a token years ahead fences without inflating the cluster's terms", async () => {
   const tokens: number[] = [];
   let next = Date.now() + 40 * 365 * 86_400_000;

@@ -48,7 +48,8 @@ export class MintGate {
       case "resigned": {
         const untold = this.#held.some(({ kind }) => kind === "elected");
         this.#held = this.#held.filter(({ kind }) => kind !== "elected");
-        return untold ? [] : [this.#withToken(effect)];
+        // With quorum "none" the term may have been raised since its token was minted.
+        return untold ? [] : [{ ...effect, token: this.#token }];
       }
       default:
         return [effect];
@@ -108,7 +109,6 @@ export class MintGate {
       case "lead":
         return effect.term === term ? { ...effect, term: token } : effect;
       case "elected":
-      case "resigned":
         return effect.token === term ? { ...effect, token } : effect;
       case "leader":
         return { ...effect, leader: effect.leader && this.named(effect.leader) };
