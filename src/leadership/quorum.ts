@@ -97,7 +97,7 @@ function unreachableText({ reachable, voters }: Tally, needed: number, size: num
     ["not known yet", unknown > 0 ? `the addresses of ${unknown}` : ""],
   ].filter(([, names]) => names !== "").map((parts) => parts.join(": "));
   const answers = reachable === 1 ? "answers" : "answer";
-  return `Nobody can be elected: ${reachable} of ${size} voters ${answers}, ${needed} are needed; ${
+  return `This member has no quorum: ${reachable} of ${size} voters ${answers}, ${needed} are needed; ${
     missing.join("; ")
   }. ` +
     'Check that they are running, have the same "cluster" and "secret", and list this member, and that UDP passes both ways';

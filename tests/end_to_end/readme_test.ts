@@ -108,7 +108,7 @@ Deno.test("the README's first program runs as written: one of three works, then 
     await until("the last one says why it does nothing", () => last?.stderr !== "", 60_000);
     assertMatch(
       last?.stderr ?? "",
-      /^democracy: Nobody can be elected: 1 of 3 voters answers, 2 are needed; silent: 127/m,
+      /^democracy: This member has no quorum: 1 of 3 voters answers, 2 are needed; silent: 127/m,
     );
   });
 });

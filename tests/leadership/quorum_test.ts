@@ -34,7 +34,7 @@ Deno.test("each kind of silent voter is listed with its known state", () => {
   );
   assertEquals(
     why.split(". Check")[0],
-    "Nobody can be elected: 1 of 5 voters answers, 3 are needed; silent: 10.0.0.8:1 (never heard); " +
+    "This member has no quorum: 1 of 5 voters answers, 3 are needed; silent: 10.0.0.8:1 (never heard); " +
       'ignored: 10.0.0.9:1 (it has a different "cluster"); heard, but they do not hear this member: 10.0.0.10:1; ' +
       "host names without an address: beta:1 (for 5 s)",
   );
