@@ -5,6 +5,7 @@
  */
 
 import { onAbort } from "./base/abort.ts";
+import { WatchedPromise } from "./base/watched_promise.ts";
 import type { MemberInfo } from "./core/effect.ts";
 import { metadataField, parseMetadata } from "./core/message/metadata.ts";
 import { findSource } from "./discovery/find_source.ts";
@@ -42,7 +43,7 @@ export interface Listener {
 /** A member, its loop, and the work that depends on its lead. */
 export class LocalMember {
   /** Resolves when the socket is bound. */
-  readonly ready: Promise<void>;
+  readonly ready: WatchedPromise<void>;
   readonly settings: Settings;
   readonly host: Host;
   readonly roster: Roster;
@@ -92,9 +93,7 @@ export class LocalMember {
     for (const advice of adviceOn(settings)) logger.warn(advice);
     const { id, advertise: source, weight, eligible } = settings;
     this.roster = new Roster({ id, source, weight, eligible, voter: true, ...metadataField(settings.metadata) });
-    this.ready = new Promise((resolve, reject) => this.#settle = { resolve, reject });
-    // Avoid an unhandled rejection. The `error` event and the log report the same failure.
-    this.ready.catch(() => {});
+    this.ready = new WatchedPromise((resolve, reject) => this.#settle = { resolve, reject });
     const start = { workerUrl, fenced: fencing !== undefined, platform };
     this.host = new Host(settings, { ...start, findSource: search && ((signal) => findSource(search, signal)) }, {
       onReport: (news) => this.#hear(news),
@@ -344,8 +343,8 @@ export class LocalMember {
 
   #emit<Name extends keyof LifecycleEvents>(name: Name, detail: LifecycleEvents[Name]): void {
     if (name !== "error") this.#logger.info(name, detail);
-    // Fall back to the console only for errors that have no listener.
-    else if (!this.#logger.isFallback() || !this.#listener.hears(name)) {
+    // Fall back to the console only for errors that reach the application in no other way.
+    else if (!this.#logger.isFallback() || !(this.#listener.hears(name) || (!this.#joined && this.ready.isAwaited))) {
       this.#logger.error("The election failed on this machine", detail);
     }
     emit(this.#listener.target, name, detail);

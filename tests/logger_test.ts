@@ -205,6 +205,11 @@ Deno.test("a failed start is reported once on the console if nothing else would 
   assertEquals(line.includes("\n"), false, line);
 });
 
+Deno.test("a failed start is not printed if the application waits for ready, but is if it only reads it", async () => {
+  assertEquals(await failToStart(({ ready }) => void Promise.allSettled([ready])), []);
+  assertEquals((await failToStart(({ ready }) => void ready)).length, 1, "lines printed if nobody waits");
+});
+
 Deno.test("any kind of error listener receives the error, and the console stays silent", async () => {
   const heard: unknown[] = [];
   const listen: Record<string, (democracy: Democracy) => void> = {

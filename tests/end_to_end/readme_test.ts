@@ -119,7 +119,7 @@ Deno.test("the README's first program exits with an error if its address is in u
     const second = new Program(`${folder}/invoices.mjs`, addresses[0] ?? "");
     const { code } = await second.ended;
     assertEquals([code, second.stdout], [1, ""], second.stderr);
-    assertMatch(second.stderr, /^democracy: The election failed on this machine: AddressInUseError: Cannot bind/m);
+    assertEquals(second.stderr.match(/^democracy: .*/gm), null, "only the runtime should print the error");
     assertMatch(second.stderr, /^error: .*AddressInUseError/m);
   });
 });

@@ -1,0 +1,30 @@
+/**
+ * A promise that knows whether anybody waits for it.
+ *
+ * @module
+ */
+
+/** Its rejection is never unhandled, so its owner must report a failure that nobody waits for. */
+export class WatchedPromise<Value> extends Promise<Value> {
+  /** Derived promises are ordinary ones. */
+  static override get [Symbol.species](): PromiseConstructor {
+    return Promise;
+  }
+
+  /** Whether it was awaited, or given a handler. */
+  isAwaited = false;
+
+  constructor(executor: (resolve: (value: Value) => void, reject: (error: Error) => void) => void) {
+    super(executor);
+    super.then(undefined, () => {});
+  }
+
+  // `await` skips `then` only for ordinary promises.
+  override then<Fulfilled = Value, Rejected = never>(
+    onFulfilled?: ((value: Value) => Fulfilled | PromiseLike<Fulfilled>) | null,
+    onRejected?: ((reason: unknown) => Rejected | PromiseLike<Rejected>) | null,
+  ): Promise<Fulfilled | Rejected> {
+    this.isAwaited = true;
+    return super.then(onFulfilled, onRejected);
+  }
+}
