@@ -38,7 +38,8 @@ export function keepMessage(message: Message): Message {
   return message;
 }
 
-function keepStatus(status: Status): Status {
+/** Copies the fields of a status, and no others. */
+export function keepStatus(status: Status): Status {
   const { beat, incarnation, id, address, weight, eligible, idle, voting, highestTerm, leading, roll } = status;
   const lead = leading === undefined ? undefined : { term: leading.term, remaining: leading.remaining };
   const { hasMetadata } = status;

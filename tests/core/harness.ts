@@ -4,7 +4,7 @@
  * @module
  */
 
-import { keepMessage } from "../../scripts/harness/keep.ts";
+import { keepMessage, keepStatus } from "../../scripts/harness/keep.ts";
 import { takeStep } from "../../scripts/harness/examine/examine.ts";
 import { createMember, leaderOf, type MemberState, peersOf, step, wakeAt } from "../../src/core/citizen.ts";
 import type { Effect } from "../../src/core/effect.ts";
@@ -111,21 +111,7 @@ export function puppetOf(n: number, overrides: Partial<Puppet> = {}): Puppet {
 
 /** Returns the puppet's current status and advances its beat. */
 export function statusOf(puppet: Puppet): Status {
-  const { incarnation, id, address, weight, eligible, idle, voting, highestTerm, leading, roll } = puppet;
-  return {
-    beat: ++puppet.beat,
-    incarnation,
-    id,
-    address,
-    weight,
-    eligible,
-    idle,
-    voting,
-    highestTerm,
-    leading,
-    roll,
-    hasMetadata: false,
-  };
+  return keepStatus({ ...puppet, beat: ++puppet.beat, hasMetadata: false });
 }
 
 /**

@@ -5,7 +5,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import type { Effect } from "../../src/core/effect.ts";
-import type { Answer, Claim, Ping, Request } from "../../src/core/message/message.ts";
+import type { Answer, Claim, Request } from "../../src/core/message/message.ts";
 import {
   claimOf,
   INTERVAL,
@@ -15,17 +15,10 @@ import {
   puppetOf,
   requestOf,
   Solo,
-  statusOf,
   TIMEOUT,
   voteIn,
 } from "./harness.ts";
-
-/** Creates an ineligible voter that knows the given peers and is out of quarantine. */
-function voterOf(...puppets: Puppet[]): Solo {
-  const solo = new Solo(puppets, { eligible: false });
-  for (const puppet of puppets) solo.introduce(puppet);
-  return solo;
-}
+import { pingWith, voterOf } from "./voters.ts";
 
 /** Creates a leader with two voters that grant every claim. Either one completes the quorum. */
 function leading(): { readonly solo: Solo; readonly first: Puppet; readonly second: Puppet } {
@@ -41,12 +34,8 @@ let nonce = 5_000_000;
 /** Sends a ping with the given request. Defaults to the puppet's next request, with no claims. */
 function ask(solo: Solo, puppet: Puppet, request: Partial<Request> = {}): Effect[] {
   const sequence = request.sequence ?? ++puppet.sequence;
-  const message: Ping = {
-    ...{ kind: "ping", nonce: ++nonce, hears: true, status: statusOf(puppet) },
-    request: { part: 0, lease: TIMEOUT, urgent: true, claims: [], ...request, sequence },
-    ...{ answer: undefined, gossip: undefined, voters: undefined },
-  };
-  return solo.packet(puppet, message);
+  const whole = { part: 0, lease: TIMEOUT, urgent: true, claims: [], ...request, sequence };
+  return solo.packet(puppet, pingWith(puppet, ++nonce, whole));
 }
 
 function claiming(term: number, more: Partial<Claim> = {}): Claim {

@@ -16,14 +16,12 @@ import {
   TIMEOUT,
   voteIn,
 } from "./harness.ts";
+import { voterOf } from "./voters.ts";
 
 /** A member that only votes, and two candidates. */
 function voter(): { solo: Solo; first: Puppet; second: Puppet } {
   const [first, second] = [puppetOf(2), puppetOf(3)];
-  const solo = new Solo([first, second], { eligible: false });
-  solo.introduce(first);
-  solo.introduce(second);
-  return { solo, first, second };
+  return { solo: voterOf(first, second), first, second };
 }
 
 /** Claims a term in a named election. Returns "granted" or the refusal. */

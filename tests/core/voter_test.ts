@@ -11,18 +11,10 @@ import {
   puppetOf,
   requestOf,
   Solo,
-  statusOf,
   TIMEOUT,
   voteIn,
 } from "./harness.ts";
-
-/** Creates an ineligible voter that knows the given peers and is out of quarantine. */
-function voterOf(...puppets: Puppet[]): Solo {
-  const solo = new Solo(puppets, { eligible: false });
-  for (const puppet of puppets) solo.introduce(puppet);
-  assertEquals(solo.state.ground.now, 0);
-  return solo;
-}
+import { pingWith, voterOf } from "./voters.ts";
 
 const a = (): Puppet => puppetOf(2);
 const b = (): Puppet => puppetOf(3);
@@ -335,16 +327,7 @@ Deno.test("a claim that arrives out of order is still answered", () => {
   const [first, second] = [a(), b()];
   const solo = voterOf(first, second);
   const claim = claimOf(10);
-  const overtaken = {
-    kind: "ping",
-    nonce: 5,
-    hears: true,
-    status: statusOf(first),
-    request: requestOf(first, claim),
-    answer: undefined,
-    gossip: undefined,
-    voters: undefined,
-  } as const;
+  const overtaken = pingWith(first, 5, requestOf(first, claim));
   solo.ping(first);
   assertEquals(voteIn(solo.packet(first, overtaken), claim), "granted");
 });
@@ -353,16 +336,7 @@ Deno.test("a duplicate claim gets the same answer, and does not extend the promi
   const [first, second] = [a(), b()];
   const solo = voterOf(first, second);
   const claim = claimOf(10);
-  const ping = {
-    kind: "ping",
-    nonce: 5,
-    hears: true,
-    status: statusOf(first),
-    request: requestOf(first, claim),
-    answer: undefined,
-    gossip: undefined,
-    voters: undefined,
-  } as const;
+  const ping = pingWith(first, 5, requestOf(first, claim));
   solo.packet(first, ping);
   solo.advance(TIMEOUT / 2);
   solo.packet(first, ping);
