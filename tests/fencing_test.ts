@@ -2,6 +2,7 @@ import { assert, assertEquals, assertGreater, assertThrows } from "@std/assert";
 import { Democracy, type Election } from "../mod.ts";
 import type { MintRequest } from "../src/leadership/fencing.ts";
 import type { Effect } from "../src/core/effect.ts";
+import { memoryNetwork } from "../src/testing/mod.ts";
 import { MintGate } from "../src/worker/mint_gate.ts";
 
 const options = {
@@ -99,6 +100,22 @@ Deno.test("a token that arrives after close is discarded", async () => {
   await democracy.close();
   assert(asked?.signal.aborted);
   assertEquals([elected, democracy.isLeader()], [0, false]);
+});
+
+Deno.test("at most eight tokens are minted at a time", async () => {
+  await using network = memoryNetwork();
+  const answer = Promise.withResolvers<void>();
+  let asked = 0;
+  const mint = ({ term }: MintRequest): Promise<number> => {
+    asked += 1;
+    return answer.promise.then(() => term);
+  };
+  const member = network.cluster(1, { fencing: { mint } })[0]!;
+  const elections = Array.from({ length: 20 }, (_, index) => member.election(`job-${index}`));
+  await network.advance(3000);
+  answer.resolve();
+  assertEquals(asked, 8, "the requests before the first answer");
+  await network.until(() => elections.every((election) => election.isLeader()));
 });
 
 Deno.test("fencing must be able to mint", () => {

@@ -4,21 +4,22 @@
  * @module
  */
 
-import { Democracy } from "../../mod.ts";
+import { Democracy, type Election } from "../../mod.ts";
 import { freeAddresses } from "../harness/addresses.ts";
 import { capture } from "../harness/process.ts";
 import { bounded, type Figure, type Section } from "./figure.ts";
 
 const CALLS = 200_000;
+const ELECTIONS = 1000;
 const WARM_UP_ROUNDS = 3;
 
 /** Returns the ns per call for each round. */
-function timeCalls(democracy: Democracy, rounds: number): number[] {
+function timeCalls(election: Pick<Election, "isLeader">, rounds: number): number[] {
   const values: number[] = [];
   for (let round = -WARM_UP_ROUNDS; round < rounds; round++) {
     let yes = 0;
     const begun = performance.now();
-    for (let call = 0; call < CALLS; call++) if (democracy.isLeader()) yes += 1;
+    for (let call = 0; call < CALLS; call++) if (election.isLeader()) yes += 1;
     const took = performance.now() - begun;
     if (yes !== 0 && yes !== CALLS) throw new Error("The lead changed while it was asked for");
     if (round >= 0) values.push(took / CALLS * 1e6);
@@ -40,6 +41,10 @@ export const CALL: Section = {
     await using other = new Democracy({ source, peers: [source, absent], broadcast: false });
     await other.ready;
     yield bounded({ what: "isLeader() of another", unit: "ns", values: timeCalls(other, rounds) }, limit);
+    const named = Array.from({ length: ELECTIONS }, (_, index) => leader.election(`shard-${index}`));
+    await Promise.all(named.map((election) => election.lead(() => {})));
+    const values = timeCalls(named.at(-1)!, rounds);
+    yield bounded({ what: `isLeader() in one of ${ELECTIONS} named elections`, unit: "ns", values }, limit);
   },
 };
 

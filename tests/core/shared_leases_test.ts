@@ -2,19 +2,20 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { NamedViews } from "../../scripts/harness/named_views.ts";
+import { LIMITS } from "../../src/limits.ts";
 import { addressOf, bootOf, INTERVAL, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 
-/** A candidate in the elections "a" and "b". Its voters grant only when the test says so. */
+/** A candidate in named elections. Its voters grant only when the test says so. */
 class Candidate {
   readonly voters: Puppet[];
   readonly solo: Solo;
 
-  constructor(voters: readonly number[]) {
+  constructor(voters: readonly number[], elections = ["a", "b"]) {
     this.voters = voters.map((n) => puppetOf(n, { eligible: false }));
     this.solo = new Solo(this.voters);
     this.solo.advance(0);
-    for (const election of ["a", "b"]) this.solo.input({ kind: "enter", election, byWeight: true, rebalances: false });
-    while (this.solo.state.election.named.bids.size < 2 && this.solo.now < TIMEOUT) this.solo.advance(1);
+    for (const election of elections) this.solo.input({ kind: "enter", election, byWeight: true, rebalances: false });
+    while (this.solo.state.election.named.bids.size < elections.length && this.solo.now < TIMEOUT) this.solo.advance(1);
   }
 
   /** Answers the newest request. */
@@ -75,4 +76,21 @@ Deno.test("the farewell of a voter's earlier process does not keep the votes of 
     for (const voter of loyal) candidate.answer(voter, []);
   }
   assert(!candidate.readings("a").at(-1), "the lead ends with the promise of the restarted voter");
+});
+
+Deno.test("when all slots are taken, a bid uses the lease of a quorum among its voters", () => {
+  // Each name has a 1 for the four of eight voters that grant it.
+  const names = Array.from({ length: 256 }, (_, bits) => bits.toString(2).padStart(8, "0"))
+    .filter((name) => name.replaceAll("0", "") === "1111");
+  const candidate = new Candidate([2, 3, 4, 5, 6, 7, 8, 9], names);
+  const { voters, solo: { state: { election: { named } } } } = candidate;
+  for (const [place, voter] of voters.entries()) candidate.answer(voter, names.filter((name) => name[place] === "1"));
+  const waiting = [...named.bids].filter(({ elected }) => !elected).map(({ election }) => election);
+  assertEquals(waiting.length, names.length - LIMITS.leases, "the bids without a lease");
+  for (const voter of voters) candidate.answer(voter, waiting);
+  assertEquals(
+    [named.candidates, named.bids.size, named.leases.length],
+    [0, names.length, LIMITS.leases],
+    "waiting bids, all bids, leases",
+  );
 });

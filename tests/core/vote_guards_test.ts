@@ -94,6 +94,16 @@ Deno.test("a full voter forgets only free elections, and keeps their highest ter
   assertEquals(claimNamed(solo, second, "free-1", 40, true), "granted", "a leader regains its vote below the floor");
 });
 
+Deno.test("a process that holds the most votes allowed gets no more, and others still do", () => {
+  const { solo, first, second } = voter();
+  assertEquals(claimNamed(solo, first, "one", 10), "granted");
+  solo.state.election.voting.supports.get(first.boot)!.elections += LIMITS.elections - 2;
+  assertEquals(claimNamed(solo, first, "last", 10), "granted");
+  assertEquals(claimNamed(solo, first, "more", 10), "too-many");
+  assertEquals(claimNamed(solo, first, "last", 11), "granted", "a new term takes no more room");
+  assertEquals(claimNamed(solo, second, "more", 10), "granted");
+});
+
 Deno.test("a full voter keeps support that is in force, and the sequence of a live process", () => {
   const { solo, first } = voter();
   const { election } = solo.state;

@@ -187,3 +187,15 @@ Deno.test("shards are spread, move when members come and go, and are never start
     assertEquals(plant.doubled, []);
   });
 });
+
+Deno.test('posts on the BroadcastChannel name their election, and "default" is a name like any other', async () => {
+  const broadcast = `test ${crypto.randomUUID()}`;
+  const channel = new BroadcastChannel(broadcast);
+  const won = new Set<string | null>();
+  channel.onmessage = ({ data }) => data.type === "elected" && won.add(data.election);
+  await withCluster({ broadcast }, async ([member]) => {
+    member!.election("default");
+    await until("two elections are won", () => won.size === 2);
+    assertEquals(won, new Set([null, "default"]));
+  }).finally(() => channel.close());
+});

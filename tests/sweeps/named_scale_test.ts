@@ -1,6 +1,7 @@
 /** Tests ten thousand elections over one membership of three. */
 
 import { assert, assertEquals } from "@std/assert";
+import { Cluster } from "../core/cluster.ts";
 import { Crowd } from "../core/crowd.ts";
 import { INTERVAL, TIMEOUT } from "../core/harness.ts";
 
@@ -24,6 +25,36 @@ Deno.test("in steady state a thousand elections cost as many messages as one", (
   );
   assertEquals(thousand!.get("ping"), one!.get("ping"), "as many pings");
   assertEquals(thousand!.get("ack"), one!.get("ack"), "as many acks: answers ride on heartbeats");
+});
+
+Deno.test("beyond ten members, named elections add at most two messages an interval for each member and voter", () => {
+  const [size, voters, intervals] = [20, [1, 2, 3, 4, 5], 20];
+  const [without, withNamed] = [0, 3].map((leads) => {
+    const cluster = new Cluster(Array.from({ length: size }, () => ({})), { voters });
+    cluster.start();
+    for (let index = 0; index < leads * size; index++) {
+      cluster.command(index % size + 1, { kind: "enter", election: `job-${index}`, byWeight: false, rebalances: true });
+    }
+    cluster.run(5 * TIMEOUT);
+    assertEquals([...cluster.shares.values()], Array(size).fill(leads), "the leads of each member");
+    let sent = 0;
+    cluster.onSend = () => sent += 1;
+    cluster.run(intervals * INTERVAL);
+    return sent / intervals;
+  });
+  const added = (withNamed! - without!) / (size * voters.length);
+  assert(added <= 2, `each member and voter exchange at most two more messages an interval, got ${added}`);
+});
+
+Deno.test("a member has at most two hundred candidacies waiting", () => {
+  const cluster = new Cluster([{}, {}, {}]);
+  cluster.start();
+  cluster.run(TIMEOUT);
+  for (let index = 0; index < AT_ONCE + 50; index++) {
+    cluster.command(1, { kind: "enter", election: `job-${index}`, byWeight: false, rebalances: true });
+  }
+  assertEquals(cluster.state(1).election.named.candidates, AT_ONCE, "the candidacies of m1 before any answer");
+  cluster.runUntil(() => cluster.shares.get(1) === AT_ONCE + 50, TIMEOUT);
 });
 
 Deno.test("ten thousand elections are led soon, evenly, and again after a crash and a hand-over", () => {

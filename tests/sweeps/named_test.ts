@@ -253,3 +253,30 @@ Deno.test("a member that steps down keeps its shards, and wins no others", () =>
   cluster.run(2 * TIMEOUT);
   assertEquals(["led", "plain", "claimed"].map((name) => cluster.leadersOf(name)), [[1], [], []]);
 });
+
+Deno.test("a member that wakes from a suspend gives up all that it led", () => {
+  const names = namesOf(20);
+  const cluster = started(3, names);
+  const [from, led] = [cluster.now, names.filter((name) => cluster.leadersOf(name).includes(1))];
+  assert(led.length > 1, `m1 leads several elections, got ${led}`);
+  cluster.skews.set(1, 10 * TIMEOUT);
+  cluster.command(1, { kind: "tick" });
+  const kept = led.filter((name) => !cluster.since(from, "m1").includes(`resigned suspended ${name}`));
+  assertEquals(kept, [], "the leads that m1 has not given up");
+  cluster.runUntil(() => ledBy(cluster, names) === names.length, 3 * TIMEOUT);
+});
+
+Deno.test("a member that flaps gets its leads back only after ten timeouts", () => {
+  const names = namesOf(10);
+  const cluster = started(3, names);
+  for (let crashes = 0; crashes < 2; crashes++) {
+    cluster.crash(1);
+    cluster.run(3 * TIMEOUT);
+    cluster.start(1);
+    enterAll(cluster, names, [1]);
+    cluster.run(TIMEOUT);
+  }
+  cluster.run(8 * TIMEOUT);
+  assertEquals(cluster.shares.get(1), 0, "the leads of m1, nine timeouts after its return");
+  cluster.runUntil(() => cluster.shares.get(1)! > 0, 2 * TIMEOUT);
+});
