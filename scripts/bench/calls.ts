@@ -9,9 +9,10 @@ import { freeAddresses } from "../harness/addresses.ts";
 import { capture } from "../harness/process.ts";
 import { bounded, type Figure, type Section } from "./figure.ts";
 
-const CALLS = 200_000;
+/** A round is shorter than a time slice, so that other processes do not move the median. */
+const CALLS = 2000;
 const ELECTIONS = 1000;
-const WARM_UP_ROUNDS = 3;
+const WARM_UP_ROUNDS = 300;
 
 /** Returns the ns per call for each round. */
 function timeCalls(election: Pick<Election, "isLeader">, rounds: number): number[] {
@@ -32,7 +33,7 @@ export const CALL: Section = {
   name: "call",
   about: `isLeader() in a loop of ${CALLS} calls, by a member that leads and by one that does not`,
   async *run(quick): AsyncGenerator<Figure> {
-    const rounds = quick ? 10 : 40;
+    const rounds = quick ? 1000 : 4000;
     const [source = "", absent = ""] = await freeAddresses(2);
     await using leader = new Democracy({ source: "127.0.0.1:0", peers: [], broadcast: false });
     await leader.lead(() => {});
