@@ -110,8 +110,9 @@ export class NamedView {
 
   #holds(): boolean {
     if (!this.#isFresh()) return false;
-    const [leading, , , generation] = this.#lead;
-    const [taken, deadline, wallDeadline] = this.#lease;
+    // Array patterns would run an iterator on every call.
+    const { 0: leading, 3: generation } = this.#lead;
+    const { 0: taken, 1: deadline, 2: wallDeadline } = this.#lease;
     return leading === 1 && taken === generation && this.#clock.isBefore(deadline!, wallDeadline!);
   }
 
