@@ -64,10 +64,11 @@ export class Election {
     return new Election(size, launch, place, resources.move());
   }
 
-  /** Starts all members at once, and waits up to `patience` ms for each. */
-  async startAll(patience?: number): Promise<void> {
+  /** Starts all members at once, and waits up to `patience` ms in all. */
+  async startAll(patience = AGREEMENT): Promise<void> {
+    const end = Date.now() + patience;
     for (let index = 0; index < this.#size; index++) this.#spawn(index);
-    for (const rival of this.rivals) await rival.started(patience);
+    for (const rival of this.rivals) await rival.started(Math.max(0, end - Date.now()));
   }
 
   /** Restarts a member and waits until it has joined. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { Conversation } from "../../harness/conversation.ts";
 import { readLines } from "../../harness/lines.ts";
 import { until } from "../../harness/waiting.ts";
 import type { Program } from "./contender.ts";
@@ -42,7 +43,9 @@ export class Rival {
   readonly pid: number;
   /** In chronological order. */
   readonly answers: Answer[] = [];
-  readonly #replies: unknown[] = [];
+  readonly #conversation = new Conversation("A member", (line) => {
+    this.#stdin.write(encoder.encode(`${line}\n`)).catch(() => {});
+  });
   /** Undefined until it has started. */
   #offers: readonly string[] | undefined;
   #hasEnded = false;
@@ -63,6 +66,7 @@ export class Rival {
     const reading = [this.#readAnswers(), this.#readComplaints()];
     this.#over = Promise.all([this.#child.status, ...reading]).then(() => {
       this.#hasEnded = true;
+      this.#conversation.end(new Error(`A member has ended: ${this.#complaint.trim()}`));
     });
   }
 
@@ -79,7 +83,7 @@ export class Rival {
 
   /** Stops polling, so that the process runs only the election. */
   async rest(): Promise<void> {
-    await this.#stdin.write(encoder.encode("rest\n"));
+    await this.#conversation.ask({ name: "rest" }, PATIENCE);
   }
 
   /** Whether its system supports an optional command. */
@@ -89,12 +93,12 @@ export class Rival {
 
   /** Makes it stop gracefully or resign. Resolves with the time at which it began, in Unix ms. */
   async call(command: "stop" | "resign"): Promise<number> {
-    return await this.#ask(command) as number;
+    return await this.#conversation.ask({ name: command }, PATIENCE) as number;
   }
 
   /** Asks for its view of the cluster. */
   async status(): Promise<Status> {
-    return await this.#ask("status") as Status;
+    return await this.#conversation.ask({ name: "status" }, PATIENCE) as Status;
   }
 
   /** Sends a signal and returns the time in Unix ms. */
@@ -118,18 +122,11 @@ export class Rival {
     await this.gone();
   }
 
-  async #ask(command: string): Promise<unknown> {
-    await this.#stdin.write(encoder.encode(`${command}\n`));
-    await until(`a member answers "${command}"`, () => this.#replies.length > 0 || this.#hasEnded, PATIENCE);
-    if (this.#replies.length === 0) throw new Error(`A member ended during "${command}": ${this.#complaint.trim()}`);
-    return this.#replies.shift();
-  }
-
   async #readAnswers(): Promise<void> {
     for await (const line of readLines(this.#child.stdout)) {
       const told = JSON.parse(line);
       if (told.ready === true) this.#offers = told.offers ?? [];
-      else if ("reply" in told) this.#replies.push(told.reply);
+      else if ("reply" in told) this.#conversation.hear(told);
       else this.answers.push({ at: told.at, leads: told.leads, woke: told.woke });
     }
   }

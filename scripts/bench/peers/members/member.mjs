@@ -38,11 +38,12 @@ member.onChange?.(ask);
 tell({ ready: true, offers: Object.keys(member) });
 
 createInterface({ input: process.stdin }).on("line", async (line) => {
-  if (line === "rest") return clearInterval(asking);
-  if (line === "status") return tell({ reply: member.status() });
+  const { seq, name } = JSON.parse(line);
+  if (name === "status") return tell({ reply: seq, answer: member.status() });
   const at = Date.now();
-  await member[line]();
+  if (name === "rest") clearInterval(asking);
+  else await member[name]();
   ask();
-  tell({ reply: at });
-  if (line === "stop") process.exit(0);
+  tell({ reply: seq, answer: at });
+  if (name === "stop") process.exit(0);
 }).on("close", () => process.exit(0));

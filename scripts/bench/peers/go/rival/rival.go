@@ -43,13 +43,19 @@ func Run(leads func() bool, stop func()) {
 	go func() {
 		lines := bufio.NewScanner(os.Stdin)
 		for lines.Scan() {
-			switch lines.Text() {
+			var command struct {
+				Seq  int
+				Name string
+			}
+			if err := json.Unmarshal(lines.Bytes(), &command); err != nil {
+				Fail(err)
+			}
+			fmt.Printf("{\"reply\":%d,\"answer\":%d}\n", command.Seq, time.Now().UnixMilli())
+			switch command.Name {
 			case "rest":
 				sampling <- false
 			case "stop":
-				at := time.Now().UnixMilli()
 				stop()
-				fmt.Printf("{\"reply\":%d}\n", at)
 				os.Exit(0)
 			}
 		}
