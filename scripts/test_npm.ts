@@ -8,18 +8,21 @@
 
 import { buildNpm, OUTPUT } from "./build_npm.ts";
 import { writeExamples } from "../tests/examples.ts";
-import { capture, print, ROOT, show } from "./harness/process.ts";
+import { capture, print, ROOT, type RunOptions, show } from "./harness/process.ts";
 import { INLINED } from "./npm/bundle.ts";
 import { lintPackage } from "./npm/lint.ts";
 import { INSTALL, NPM, type Runtime, runtimes, type WantedRuntimes } from "./npm/runtimes.ts";
 import { closingLine, sum, type Tally, tallyOfJUnit, tallyOfTap, withExit } from "./tally.ts";
 import { LiveReport } from "./test/live_report.ts";
+import { runJobs } from "./test/pool.ts";
 import { brokenRun, placeIn, type TestRun, watch } from "./test/watched.ts";
 
 /** Additional runtimes, by npm version or tag. */
 export const OTHERS: readonly string[] = ["22", "24", "latest", "bun"];
 
+/** The tests for every runtime. They mostly wait, so two files run at a time. The longest comes first. */
 const SUITE = [
+  "endings.mjs",
   "package.mjs",
   "election.mjs",
   "lifecycle.mjs",
@@ -27,12 +30,14 @@ const SUITE = [
   "cli.mjs",
   "manifests.mjs",
   "readme.mjs",
-  "endings.mjs",
   "threads.mjs",
   "examples.mjs",
 ];
 
-/** Slow tests that do not depend on the runtime, so they run only once. */
+/** Like {@linkcode SUITE}, but independent of the runtime. */
+const SUITE_ONCE = ["endings_deno.mjs"];
+
+/** Tests that keep the processors busy and do not depend on the runtime. They run once, and alone. */
 const ONCE = ["types.mjs", "image.mjs"];
 
 /** What bundlers make of the package, and the examples with other packages; minutes, so not for every change. */
@@ -40,9 +45,9 @@ const LONG = ["bundlers.mjs", "third_party.mjs"];
 const THIRD_PARTY = ["vitest@^4", "croner@^11", "bullmq@^6", "ioredis@^5"];
 const BUNDLERS = ["esbuild@^0.28", "rollup@^4", "@rollup/plugin-node-resolve@^16", "vite@^7", "webpack@^5", "bun@1"];
 
-/** Timeouts in ms: per test (Node treats a file as one), and per suite for runtimes that report no progress. */
+/** Timeouts in ms: per test (Node treats a file as one), and per file for runtimes that report no progress. */
 const TEST_LIMIT = 240_000;
-const SUITE_LIMIT = 900_000;
+const FILE_LIMIT = 600_000;
 
 /**
  * Installs the bundlers and the dependencies needed to bundle the sources. A bundler that cannot be installed fails its
@@ -51,13 +56,13 @@ const SUITE_LIMIT = 900_000;
 async function installBundlers(tarball: string, folder: string): Promise<void> {
   const { imports } = JSON.parse(await Deno.readTextFile(`${ROOT}/deno.json`));
   const inlined = INLINED.map((name) => String(imports[name]).replace("npm:", ""));
-  await Deno.mkdir(folder);
   await installInto(folder, [tarball, ...BUNDLERS, ...inlined]);
   // npm may refuse to run the script that fetches the executable.
   await capture("node", ["install.js"], { cwd: `${folder}/node_modules/bun` });
 }
 
 async function installInto(folder: string, packages: readonly string[]): Promise<void> {
+  await Deno.mkdir(folder, { recursive: true });
   const text = JSON.stringify({ name: "consumer", private: true, type: "module" });
   await Deno.writeTextFile(`${folder}/package.json`, text);
   if (!await show(NPM, [...INSTALL, ...packages], { cwd: folder })) {
@@ -76,11 +81,10 @@ async function consumer(tarball: string): Promise<string> {
   await Deno.copyFile(`${ROOT}/scripts/image/Dockerfile`, `${folder}/Dockerfile`);
   await writeExamples(`${folder}/examples`);
   await Deno.copyFile(tarball, `${folder}/democracy.tgz`);
-  await installInto(folder, [tarball, "typescript@^5", "@types/node@^20"]);
-  for (const major of [4, 5]) {
-    await Deno.mkdir(`${folder}/operator${major}`);
-    await installInto(`${folder}/operator${major}`, [tarball, `kubernetes-models@${major}`]);
-  }
+  await Promise.all([
+    installInto(folder, [tarball, "typescript@^5", "@types/node@^20"]),
+    ...[4, 5].map((major) => installInto(`${folder}/operator${major}`, [tarball, `kubernetes-models@${major}`])),
+  ]);
   return folder;
 }
 
@@ -100,33 +104,63 @@ async function readReport(path: string, live: LiveReport, { success, code }: Den
   return { tally: withExit(tallyOfTap(report), success), failures: live.failures };
 }
 
-/** Runs the suite in Node and parses its output live. */
-async function runInNode(node: Runtime, folder: string, files: readonly string[]): Promise<TestRun> {
-  const report = `${folder}/report-${node.version}.tap`;
+/** One test file in one runtime. */
+interface FileRun {
+  readonly program: string;
+  readonly file: string;
+  /** The path for the runtime's report. */
+  readonly report: string;
+  readonly options: RunOptions;
+}
+
+/** Runs a file in Node. Output is buffered because files run concurrently. */
+async function runInNode({ program, file, report, options }: FileRun): Promise<TestRun> {
   const reporters = ["./reporter.mjs", "stdout", "tap", report].map((value, index) =>
     `--test-reporter${index % 2 === 0 ? "" : "-destination"}=${value}`
   );
-  const flags = ["--test", "--test-concurrency=1", `--test-timeout=${TEST_LIMIT}`, ...reporters];
+  const args = ["--test", `--test-timeout=${TEST_LIMIT}`, ...reporters, file];
   const live = new LiveReport();
-  const options = { cwd: folder, env: ENVIRONMENT };
-  const { status, hung } = await watch([node.program, [...flags, ...files], options], live, { write: print });
+  let text = "";
+  const { status, hung } = await watch([program, args, options], live, { write: (part) => text += part });
+  print(text);
   return hung === undefined ? await readReport(report, live, status) : brokenRun(live, hung);
 }
 
-/** Runs the Node suite with Bun's own test runner. */
-async function runInBun(bun: Runtime, folder: string, files: readonly string[]): Promise<TestRun> {
-  const report = `${folder}/report-bun.xml`;
-  const reporters = ["--reporter=junit", `--reporter-outfile=${report}`];
-  const args = ["test", "--timeout", String(TEST_LIMIT), ...reporters, ...files.map((file) => `./${file}`)];
-  const ok = await show(bun.program, args, { cwd: folder, env: ENVIRONMENT, timeout: SUITE_LIMIT });
-  return { tally: withExit(tallyOfJUnit(await Deno.readTextFile(report).catch(() => "")), ok), failures: [] };
+/** Runs a file with Bun's own test runner. */
+async function runInBun({ program, file, report, options }: FileRun): Promise<TestRun> {
+  const args = ["test", "--timeout", String(TEST_LIMIT), "--reporter=junit", `--reporter-outfile=${report}`];
+  const { ok, stdout, stderr } = await capture(program, [...args, `./${file}`], { ...options, timeout: FILE_LIMIT });
+  print(stdout + stderr);
+  const tally = withExit(tallyOfJUnit(await Deno.readTextFile(report).catch(() => "")), ok);
+  return { tally, failures: ok ? [] : [file] };
 }
 
-async function runSuite(runtime: Runtime, folder: string, files: readonly string[]): Promise<Tally> {
+function runFiles(runtime: Runtime, folder: string, files: readonly string[], lanes: number): Promise<TestRun[]> {
+  const { name, program, version } = runtime;
+  const jobs = files.map((file) => ({
+    name: file,
+    timed: true,
+    run(lane: number): Promise<TestRun> {
+      const options = { cwd: folder, env: { ...ENVIRONMENT, POLIS_LANE: `${lane}/${lanes}` } };
+      const report = `${folder}/${file}-${version}.report`;
+      return (name === "Bun" ? runInBun : runInNode)({ program, file, report, options });
+    },
+  }));
+  return runJobs(jobs, { all: lanes, timed: lanes });
+}
+
+/** The files for one runtime, by how they run. */
+interface Files {
+  readonly paired: readonly string[];
+  readonly alone: readonly string[];
+}
+
+async function runSuite(runtime: Runtime, folder: string, { paired, alone }: Files): Promise<Tally> {
   const title = `${runtime.name} ${runtime.version}`;
   console.log(`test:npm: ${title}`);
-  const run = runtime.name === "Bun" ? runInBun : runInNode;
-  const { tally, failures } = await run(runtime, folder, files);
+  const runs = [...await runFiles(runtime, folder, paired, 2), ...await runFiles(runtime, folder, alone, 1)];
+  const tally = sum(runs.map((run) => run.tally));
+  const failures = runs.flatMap((run) => run.failures);
   for (const failure of failures) console.log(`test:npm: ${title}: FAILED: ${failure}`);
   console.log(`test:npm: ${title}: ${closingLine(tally)}`);
   return tally;
@@ -140,14 +174,18 @@ export async function testNpm(wanted: WantedRuntimes): Promise<Tally> {
     const tallies: Tally[] = wanted.here ? [await lintPackage(tarball)] : [];
     const long = wanted.others.length > 0 ? LONG : [];
     if (long.length > 0) {
-      await installBundlers(tarball, `${folder}/bundlers`);
-      await installInto(`${folder}/examples`, THIRD_PARTY);
+      await Promise.all([
+        installBundlers(tarball, `${folder}/bundlers`),
+        installInto(`${folder}/examples`, THIRD_PARTY),
+      ]);
     }
-    let files = wanted.here ? [...SUITE, ...ONCE, ...long] : [...SUITE, ...long];
+    let files: Files = wanted.here
+      ? { paired: [...SUITE_ONCE, ...SUITE], alone: [...ONCE, ...long] }
+      : { paired: SUITE, alone: long };
     const before = tallies.length;
     for await (const runtime of runtimes(wanted, OUTPUT)) {
       tallies.push(await runSuite(runtime, folder, files));
-      files = SUITE;
+      files = { paired: SUITE, alone: [] };
     }
     return tallies.length === before ? { passed: 0, failed: 1 } : sum(tallies);
   } finally {

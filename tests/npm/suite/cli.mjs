@@ -12,7 +12,16 @@ import { instrument, PrometheusText } from "@polis/democracy/metrics";
 import { freeAddresses, until } from "./support.mjs";
 
 const PROGRAM = fileURLToPath(new URL("./node_modules/.bin/democracy", import.meta.url));
-const ALONE = ["--source", "127.0.0.1:0", "--peers=", "--interval", "100ms", "--timeout", "3s"];
+const ALONE = [
+  "--source",
+  "127.0.0.1:0",
+  "--peers=",
+  "--interval",
+  "100ms",
+  "--timeout",
+  "3s",
+  "--quarantine=until-idle",
+];
 
 /** One run of the package's program. */
 class Command {
@@ -72,7 +81,7 @@ test("--check takes a URL or a command", async () => {
   const server = createServer((_, response) => response.end("ok"));
   await once(server.listen(0, "127.0.0.1"), "listening");
   const [healthy, ill] = [`http://127.0.0.1:${server.address().port}/`, "exit 3"].map((check) =>
-    new Command(["join", ...ALONE, "--quarantine=until-idle", "--check-timeout=1m", "--check", check])
+    new Command(["join", ...ALONE, "--check-timeout=1m", "--check", check])
   );
   try {
     await until(() => healthy.stdout.includes('"elected"'), "the healthy member to lead");

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
+import process from "node:process";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
@@ -11,8 +12,12 @@ export const PACE = { interval: 100, timeout: 1500 };
 
 const PATIENCE = 20_000;
 
+/** Files that run side by side share out the ports: a port that one has found free may not be bound yet. */
+const [LANE, LANES] = (process.env.POLIS_LANE ?? "0/1").split("/").map(Number);
+const SHARE = Math.floor(12_000 / LANES);
+
 /** Below the ephemeral port range, so the OS does not assign one of these ports before the test binds it. */
-const PORTS = { first: 20_000, count: 12_000 };
+const PORTS = { first: 20_000 + LANE * SHARE, count: SHARE };
 let nextPort = Math.floor(Math.random() * PORTS.count);
 
 /** Addresses on the loopback interface that were free a moment ago. */
