@@ -3,8 +3,9 @@
  * traces pointing at the source.
  *
  * - `mod.js`: the library and the parts of {@linkcode INLINED} that it uses.
- * - `worker.mjs`: the election thread. It imports only Node built-ins, so a bundler can copy it anywhere. The library
- *   also embeds its source in case a bundler omits it.
+ * - `democracy-worker.mjs`: the election thread. It imports nothing, so a bundler can copy it anywhere. The library
+ *   also embeds it in case a bundler omits it.
+ * - `democracy-worker.cjs`: the same text. Node starts it without the ES module loader, which saves 0.4 MB.
  * - `guard.mjs`: the process between a member and the command of `democracy exec`.
  * - The companion entry points. They import the library's exports from it and share some chunks with each other.
  *
@@ -12,14 +13,19 @@
  */
 
 import { build, type BuildOptions, type OutputFile, type Plugin, stop } from "esbuild";
-import { dirname, resolve } from "node:path";
+import { dirname, parse, resolve } from "node:path";
+import { brotliCompressSync } from "node:zlib";
 import { ROOT } from "../harness/process.ts";
+import { BUILTINS } from "./builtins.ts";
 import { fileOf } from "./manifest.ts";
 
 /** Packages inlined into the bundle. Loading all of LogTape would cost every process 15 ms and 6 MB. */
 export const INLINED: readonly string[] = ["@logtape/logtape", "devalue"];
 
 const GUARD = { file: "guard.mjs", source: "src/cli/exec/guard.ts" };
+const WORKER = fileOf("./worker");
+const STRICT = { js: '"use strict";' };
+const LOCAL_LOOP = "src/worker/local.ts";
 
 const COMMON = {
   absWorkingDir: ROOT,
@@ -35,19 +41,32 @@ const COMMON = {
 } as const satisfies BuildOptions;
 
 /**
+ * A process keeps the text of its modules in memory. The library keeps its names, which applications see in stack
+ * traces. Lines stay short, because Node prints the line of an uncaught error.
+ */
+const LIBRARY = { minifyWhitespace: true, minifySyntax: true, lineLimit: 160 } satisfies BuildOptions;
+const LOOP = { ...LIBRARY, minifyIdentifiers: true, plugins: [BUILTINS] } satisfies BuildOptions;
+
+/**
  * Generates the worker locator. It uses a literal URL that bundlers can detect, and falls back to the embedded source
- * if the file is missing.
+ * if the file is missing. That copy is compressed, because every process holds it and few need it.
  */
 function workerEntryText(worker: string): string {
   return `
+    import { Buffer } from "node:buffer";
     import { existsSync } from "node:fs";
     export function workerEntry() {
       // What a bundler makes of an ES module need not be one.
       if (import.meta.url !== undefined) {
-        const url = new URL("./${fileOf("./worker")}", import.meta.url);
-        if (url.protocol !== "file:" || existsSync(url)) return url.href;
+        const url = new URL("./${WORKER}", import.meta.url);
+        if (url.protocol !== "file:") return url.href;
+        const script = new URL(url.href.replace(/mjs$/, "cjs"));
+        if (!("Deno" in globalThis) && existsSync(script)) return script.href;
+        if (existsSync(url)) return url.href;
       }
-      return "data:text/javascript," + encodeURIComponent(${JSON.stringify(worker)});
+      const { brotliDecompressSync } = process.getBuiltinModule("node:zlib");
+      const text = brotliDecompressSync(Buffer.from("${brotliCompressSync(worker).toString("base64")}", "base64"));
+      return "data:text/javascript," + encodeURIComponent(text);
     }`;
 }
 
@@ -62,7 +81,7 @@ function replacing(texts: Readonly<Record<string, string>>): Plugin {
     name: "replacing",
     setup({ onLoad }) {
       for (const [path, contents] of Object.entries(texts)) {
-        const filter = new RegExp(`/${path.replaceAll(".", "\\.")}$`);
+        const filter = new RegExp(`/${path}$`.replaceAll(".", "\\.").replaceAll("/", "[\\\\/]"));
         onLoad({ filter, namespace: "file" }, () => ({ contents, loader: "js", resolveDir: ROOT }));
       }
     },
@@ -117,15 +136,29 @@ const INLINING: Plugin = {
   },
 };
 
-async function textOf(source: string): Promise<string> {
-  const { outputFiles } = await build({
-    ...COMMON,
-    entryPoints: [source],
-    outdir: ROOT,
-    minify: true,
-    sourcemap: false,
-  });
+/** Bundles a module that runs the loop, and returns its text. */
+async function textOf(source: string, options: BuildOptions): Promise<string> {
+  const { outputFiles } = await build({ ...COMMON, ...LOOP, entryPoints: [source], ...options, write: false });
   return outputFiles[0]?.text ?? "";
+}
+
+/**
+ * Defers the loop of `isolation: "none"` until its first use. esbuild wraps a CommonJS module in a function, which V8
+ * does not compile before it is called. A dynamic import would make Rollup ask for configuration.
+ */
+async function deferringLocalLoop(): Promise<Plugin> {
+  const path = resolve(ROOT, LOCAL_LOOP);
+  const loop = await textOf(path, { format: "cjs", banner: STRICT, sourcemap: "inline", outdir: dirname(path) });
+  return {
+    name: "deferring",
+    setup(build) {
+      replacing({
+        [LOCAL_LOOP]: `export const startLocal = () => require("./local.cjs").startLocal();`,
+        [`${LOCAL_LOOP}.cjs`]: loop,
+      }).setup(build);
+      build.onResolve({ filter: /^\.\/local\.cjs$/ }, () => ({ path: `${path}.cjs` }));
+    },
+  };
 }
 
 /** Rewrites source map paths as if `src` were next to the code, regardless of the package's location. */
@@ -148,7 +181,7 @@ export async function bundle(
   const { ".": library = "", "./worker": worker = "", ...companions } = entries;
   const output = { ...COMMON, nodePaths: [packages], outdir: folder };
   const entriesOfThreads = replacing({
-    "src/worker/entry.ts": workerEntryText(await textOf(worker)),
+    "src/worker/entry.ts": workerEntryText(await textOf(worker, { sourcemap: false })),
     "src/cli/exec/guard_entry.ts": GUARD_ENTRY_TEXT,
   });
   const outExtension = { ".js": ".mjs" };
@@ -156,8 +189,14 @@ export async function bundle(
   const named = Object.entries(companions).map(([entry, source]) => [fileOf(entry).replace(/\.js$/, ""), source]);
   try {
     const built = await Promise.all([
-      build({ ...output, entryPoints: { mod: library }, plugins: [entriesOfThreads, INLINING] }),
-      build({ ...output, entryPoints: { worker, guard: GUARD.source }, outExtension }),
+      build({
+        ...output,
+        entryPoints: { mod: library },
+        ...LIBRARY,
+        plugins: [entriesOfThreads, await deferringLocalLoop(), BUILTINS, INLINING],
+      }),
+      build({ ...output, entryPoints: { [parse(WORKER).name]: worker }, outExtension, ...LOOP, banner: STRICT }),
+      build({ ...output, entryPoints: { guard: GUARD.source }, outExtension }),
       build({
         ...output,
         entryPoints: Object.fromEntries(named),
@@ -170,6 +209,7 @@ export async function bundle(
     for (const file of built.flatMap(({ outputFiles }) => outputFiles)) {
       await Deno.writeTextFile(file.path, withNearSources(file, up));
     }
+    await Deno.copyFile(`${folder}/${WORKER}`, `${folder}/${parse(WORKER).name}.cjs`);
   } finally {
     await stop();
   }

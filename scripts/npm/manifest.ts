@@ -54,10 +54,11 @@ export async function findRepository(): Promise<string | undefined> {
 
 /**
  * Returns an entry point's file name in {@linkcode CODE}. The worker is an `.mjs` file so that any bundler can copy it.
+ * Its name is distinctive, because a bundled library looks for it among the application's own files.
  */
 export function fileOf(entry: string): string {
   if (entry === ".") return "mod.js";
-  return entry === "./worker" ? "worker.mjs" : `${entry.slice(2)}.js`;
+  return entry === "./worker" ? "democracy-worker.mjs" : `${entry.slice(2)}.js`;
 }
 
 function targetOf([entry, source]: [string, string]) {
@@ -87,7 +88,7 @@ export function manifestOf({ name, version, license, exports }: Config, reposito
     ...place,
     type: "module",
     // Programs and workers run on load. Everything else can be tree-shaken.
-    sideEffects: ["./dist/cli.js", "./dist/worker.mjs", "./dist/guard.mjs"],
+    sideEffects: ["./dist/cli.js", "./dist/democracy-worker.mjs", "./dist/guard.mjs"],
     main: `./${CODE}/mod.js`,
     types: `./${TYPES}/mod.d.ts`,
     exports: { ...Object.fromEntries(Object.entries(exports).map(targetOf)), "./package.json": "./package.json" },

@@ -77,7 +77,7 @@ export class StaticPeers implements Discovery {
       if (address.kind === "name") names.push(new NamedPeer(entry, address));
     }
     if (context.signal.aborted) return;
-    const surroundings = surroundingsOf(context);
+    const surroundings = surroundingsOf(context, names.length === 0 ? new Set() : localHosts());
     yield this.#update(names, surroundings);
     if (names.length === 0) return;
 
@@ -164,9 +164,12 @@ interface Following {
   readonly onChange: () => void;
 }
 
-function surroundingsOf({ source, logger, isAlive, patience = FIRST_SIGN }: DiscoveryContext): Surroundings {
+function surroundingsOf(
+  { source, logger, isAlive, patience = FIRST_SIGN }: DiscoveryContext,
+  local: ReadonlySet<string>,
+): Surroundings {
   // Without liveness information, keep the first address.
-  return { source, logger, local: localHosts(), isAlive: isAlive ?? ((): boolean => true), patience };
+  return { source, logger, local, isAlive: isAlive ?? ((): boolean => true), patience };
 }
 
 /** Notifies the iteration of changes since its last update. */

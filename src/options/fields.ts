@@ -4,8 +4,8 @@
  * @module
  */
 
-import { constants } from "node:os";
 import { resolve } from "node:path";
+import { builtin } from "../base/builtin.ts";
 import { describe } from "../errors.ts";
 import type { Fencing } from "../leadership/fencing.ts";
 import { checkMessageName } from "../leadership/events.ts";
@@ -221,7 +221,8 @@ export function readSignals(value: unknown): readonly NodeJS.Signals[] {
 }
 
 function isSignal(name: unknown): name is NodeJS.Signals {
-  return typeof name === "string" && Object.hasOwn(constants.signals, name) && !["SIGKILL", "SIGSTOP"].includes(name);
+  const { signals } = builtin("node:os").constants;
+  return typeof name === "string" && Object.hasOwn(signals, name) && !["SIGKILL", "SIGSTOP"].includes(name);
 }
 
 /** Reads `logger`. */

@@ -4,8 +4,9 @@
  * @module
  */
 
-import { type NetworkInterfaceInfo, networkInterfaces } from "node:os";
+import type { NetworkInterfaceInfo } from "node:os";
 import { canonicalHost } from "../base/address.ts";
+import { builtin } from "../base/builtin.ts";
 
 /**
  * Returns the canonical IP addresses of this machine's interfaces. The set is empty if the runtime withholds them (Deno
@@ -17,7 +18,8 @@ export function localHosts(): ReadonlySet<string> {
 
 /** The same addresses with their subnets. */
 export function localInterfaces(): NetworkInterfaceInfo[] {
-  return mayAsk() ? Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []) : [];
+  if (!mayAsk()) return [];
+  return Object.values(builtin("node:os").networkInterfaces()).flatMap((addresses) => addresses ?? []);
 }
 
 /** Checks the permission first, so Deno does not prompt the user for something they never requested. */

@@ -11,9 +11,9 @@
  * @module
  */
 
-import { lookup, Resolver } from "node:dns/promises";
-import { readFile } from "node:fs/promises";
+import type { Resolver } from "node:dns/promises";
 import process from "node:process";
+import { builtin } from "../base/builtin.ts";
 import { onAbort } from "../base/abort.ts";
 import { LIMITS } from "../limits.ts";
 import { addressesIn, candidatesOf, isLocalhost, searchRulesIn } from "./name_files.ts";
@@ -102,7 +102,8 @@ async function ask<Answer>(
   { servers }: NamesOptions,
   question: (resolver: Resolver, stopped: AbortSignal) => Promise<Answer>,
 ): Promise<Answer> {
-  const resolver = new Resolver({ timeout, tries });
+  const dns = builtin("node:dns/promises");
+  const resolver = new dns.Resolver({ timeout, tries });
   if (servers !== undefined) resolver.setServers(servers);
   const bounds = bounded(host, signal);
   const callOff = onAbort(bounds.signal, () => resolver.cancel());
@@ -150,12 +151,12 @@ async function afterNo(host: string, started: number, fallback: (host: string) =
 }
 
 async function askSystem(host: string): Promise<readonly string[]> {
-  return (await lookup(host, { all: true })).map(({ address }) => address);
+  return (await builtin("node:dns/promises").lookup(host, { all: true })).map(({ address }) => address);
 }
 
 /** Reads a file. A missing or unreadable file counts as empty. */
 async function textOf(path: string): Promise<string> {
-  return await readFile(path, "utf8").catch(() => "");
+  return await builtin("node:fs/promises").readFile(path, "utf8").catch(() => "");
 }
 
 function codeOf(error: unknown): string {

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { createSocket, type Socket } from "node:dgram";
+import type { Socket } from "node:dgram";
 import { once } from "node:events";
-import { BlockList } from "node:net";
 import { type Address, canonicalHost } from "../base/address.ts";
+import { builtin } from "../base/builtin.ts";
 import { localInterfaces } from "./interfaces.ts";
 import { release } from "./udp.ts";
 
@@ -28,6 +28,7 @@ export async function routeFrom(target: Address): Promise<string | undefined> {
 /** Deno does not really connect UDP sockets, so it has only the interfaces to go by. */
 function inSubnetOf({ kind, host }: Address): string | undefined {
   if (kind === "name") return undefined;
+  const { BlockList } = builtin("node:net");
   const found = localInterfaces().find(({ address, cidr, family }) => {
     if (cidr === null || family.toLowerCase() !== kind) return false;
     const subnet = new BlockList();
@@ -38,7 +39,7 @@ function inSubnetOf({ kind, host }: Address): string | undefined {
 }
 
 async function localEnd({ kind }: Address, event: string, open: (socket: Socket) => void): Promise<string | undefined> {
-  const socket = createSocket(kind === "ipv6" ? "udp6" : "udp4");
+  const socket = builtin("node:dgram").createSocket(kind === "ipv6" ? "udp6" : "udp4");
   try {
     const opened = once(socket, event);
     open(socket);

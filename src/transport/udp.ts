@@ -5,9 +5,10 @@
  */
 
 import { Buffer } from "node:buffer";
-import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
+import type { RemoteInfo, Socket } from "node:dgram";
 import process from "node:process";
 import { canonicalHost, parseAddress } from "../base/address.ts";
+import { builtin } from "../base/builtin.ts";
 import { AddressInUseError, BindError, PermissionError } from "../errors.ts";
 import { LIMITS } from "../limits.ts";
 import { sleep } from "../base/sleep.ts";
@@ -66,7 +67,7 @@ export async function bindUdp(
   if (kind === "name") throw new TypeError(`Cannot bind: "source" must be an IP address and a port, got "${source}"`);
   const ipv6 = kind === "ipv6";
   for (let tries = 1;; tries++) {
-    const socket = createSocket({ type: ipv6 ? "udp6" : "udp4", lookup: answerLiteral });
+    const socket = builtin("node:dgram").createSocket({ type: ipv6 ? "udp6" : "udp4", lookup: answerLiteral });
     try {
       await bound(socket, host, port);
       setReceiveBuffer(socket, longest);

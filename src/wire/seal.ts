@@ -5,7 +5,8 @@
  */
 
 import { Buffer } from "node:buffer";
-import { createCipheriv, createDecipheriv, createSecretKey, hkdfSync, type KeyObject } from "node:crypto";
+import type { KeyObject } from "node:crypto";
+import { builtin } from "../base/builtin.ts";
 import type { Boot } from "../core/message/message.ts";
 import { BOUNDS, LIMITS } from "../limits.ts";
 import { TAG_BYTES } from "./header.ts";
@@ -51,6 +52,7 @@ const received = new Scratch(MAX_UDP_BYTES);
  * and relies on the cookie in the header to distinguish old datagrams from new ones.
  */
 export class Sealer {
+  readonly #crypto = builtin("node:crypto");
   readonly #cluster: string;
   readonly #boot: Boot;
   /** In the order in which they are tried. */
@@ -102,7 +104,7 @@ export class Sealer {
    * on this thread.
    */
   seal(sequence: number, header: Uint8Array, body: Uint8Array): Uint8Array {
-    const cipher = createCipheriv(CIPHER, this.#own, this.#nonceOf(sequence), OPTIONS);
+    const cipher = this.#crypto.createCipheriv(CIPHER, this.#own, this.#nonceOf(sequence), OPTIONS);
     cipher.setAAD(header);
     const hidden = cipher.update(body);
     cipher.final();
@@ -198,7 +200,7 @@ export class Sealer {
   #decrypt(key: KeyObject, sequence: number, header: number, length: number): Uint8Array | undefined {
     const end = length - TAG_BYTES;
     try {
-      const decipher = createDecipheriv(CIPHER, key, this.#nonceOf(sequence), OPTIONS);
+      const decipher = this.#crypto.createDecipheriv(CIPHER, key, this.#nonceOf(sequence), OPTIONS);
       decipher.setAAD(received.view(0, header));
       decipher.setAuthTag(received.view(end, length));
       const body = decipher.update(received.view(header, end));
@@ -211,6 +213,7 @@ export class Sealer {
 
   #deriveKey(secret: string, boot: Boot): KeyObject {
     const salt = Buffer.from(boot, "hex");
+    const { createSecretKey, hkdfSync } = this.#crypto;
     return createSecretKey(new Uint8Array(hkdfSync("sha256", secret, salt, KEY_LABEL + this.#cluster, KEY_BYTES)));
   }
 

@@ -13,13 +13,13 @@ import { LeaseClock } from "../leadership/lease_clock.ts";
 import { SharedLeases } from "../leadership/named_view.ts";
 import { SharedView } from "../leadership/shared_view.ts";
 import type { Settings } from "../options.ts";
-import { bindUdp } from "../transport/udp.ts";
 import { Backlog } from "./backlog.ts";
+import { drawEntropy } from "./entropy.ts";
 import { workerEntry } from "./entry.ts";
 import { Latch } from "./latch.ts";
-import { serve } from "./serve.ts";
+import { startLocal } from "./local.ts";
 import type { Platform } from "./platform.ts";
-import { localPorts, spawn, type Thread } from "./port.ts";
+import { spawn, type Thread } from "./port.ts";
 import type { LeaveListener } from "./prepared_leave.ts";
 import type { LoopCommand, LoopReport } from "./protocol.ts";
 
@@ -81,7 +81,7 @@ export class Host {
     this.#handlers = handlers;
     const watched = settings.isolation === "worker";
     if (watched) this.#stamps = this.#stamp();
-    this.#thread = watched ? this.#spawn(workerUrl) : platform?.start() ?? this.#local();
+    this.#thread = watched ? this.#spawn(workerUrl) : platform?.start() ?? startLocal();
     this.#thread.receive((report) => this.#receive(report));
     if (findSource === undefined) this.#start(settings, fenced);
     else this.#startOnceFound(findSource, fenced);
@@ -99,6 +99,7 @@ export class Host {
     this.post({
       type: "start",
       settings,
+      entropy: drawEntropy(),
       view: this.view.buffer,
       leases: this.leases.buffer,
       counters: this.counters.buffer,
@@ -195,12 +196,6 @@ export class Host {
     }, period);
     stamps.unref();
     return stamps;
-  }
-
-  #local(): Thread<LoopCommand, LoopReport> {
-    const [near, far] = localPorts<LoopCommand, LoopReport>();
-    serve(far, bindUdp);
-    return { ...near, terminate: () => Promise.resolve() };
   }
 
   #spawn(given: string | undefined): Thread<LoopCommand, LoopReport> {

@@ -32,7 +32,6 @@ import { readOrigin } from "../wire/notice.ts";
 import { createWire, isSealedOnly, type Opened, type Wire } from "../wire/wire.ts";
 import { Alarm } from "./alarm.ts";
 import { Announcer } from "./announcer.ts";
-import { randomBoot } from "./random_boot.ts";
 import { Backlog } from "./backlog.ts";
 import { Exchange } from "./exchange.ts";
 import { MintGate } from "./mint_gate.ts";
@@ -72,7 +71,7 @@ export class Loop {
   readonly #view: SharedView;
   readonly #counters: Counters;
   readonly #offset: ClockOffset;
-  readonly #boot: Boot = randomBoot();
+  readonly #boot: Boot;
   readonly #member: MemberState;
   readonly #wire: Wire;
   readonly #stateFile: StateFile | undefined;
@@ -109,6 +108,7 @@ export class Loop {
     const { settings, watched, fenced } = start;
     const now = clock.now();
     const address = advertisedAddress(settings, socket.address);
+    this.#boot = start.entropy.boot;
     this.#settings = settings;
     this.#address = address;
     this.#watched = watched;
@@ -123,7 +123,7 @@ export class Loop {
     this.#offset = new ClockOffset(watched ? start.sentAt : now, now);
     this.#wire = createWire({ cluster: settings.cluster, boot: this.#boot, secrets: settings.secrets });
     this.#stateFile = openStateFile(settings, address, this.#boot);
-    const config = memberConfig(settings, { boot: this.#boot, address, storage: this.#stateFile }, this.#wire, clock);
+    const config = memberConfig(settings, { ...start.entropy, address, storage: this.#stateFile }, this.#wire, clock);
     this.#member = createMember(config, { now, wall: clock.wall() });
     this.#messenger = new Messenger(this.#wire.payloadRoom(settings.maxPacketSize), settings.channels);
     this.#exchange = new Exchange(this.#member, this.#messenger, new Backlog(start.backlog), settings.timeout, {

@@ -6,15 +6,14 @@
 
 import type { Clock } from "../base/clock.ts";
 import type { MemberConfig } from "../core/input.ts";
-import { NONCE_SEED_WORDS } from "../core/nonce.ts";
 import { DEFAULTS } from "../limits.ts";
 import type { Settings } from "../options.ts";
 import { isSealedOnly, type Wire } from "../wire/wire.ts";
 
-/** Completes the settings with what is only known at the start, and with fresh random seeds. */
+/** Completes the settings with what is only known at the start, and with a seed for jitter. */
 export function memberConfig(
   settings: Settings,
-  start: Pick<MemberConfig, "boot" | "address" | "storage">,
+  start: Pick<MemberConfig, "boot" | "nonceSeed" | "address" | "storage">,
   wire: Wire,
   clock: Clock,
 ): MemberConfig {
@@ -28,6 +27,5 @@ export function memberConfig(
     rumorBytes: wire.rumorRoom(settings.maxPacketSize, settings.id),
     sealed: isSealedOnly(settings.secrets),
     seed: Math.floor(clock.jitter() * 2 ** 32),
-    nonceSeed: [...crypto.getRandomValues(new Uint32Array(NONCE_SEED_WORDS))],
   };
 }

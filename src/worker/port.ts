@@ -6,8 +6,8 @@
  */
 
 import process from "node:process";
-import * as threads from "node:worker_threads";
 import type { Transferable as NodeTransferable } from "node:worker_threads";
+import { builtin } from "../base/builtin.ts";
 
 /** One end of a channel between two threads. This library owns both ends, so messages match their types. */
 export interface Port<Sent, Received> {
@@ -78,6 +78,7 @@ function spawnNodeThread<Sent, Received>(
 ): Thread<Sent, Received> {
   // Some of the application's flags, such as `--input-type`, are invalid in a worker.
   const execArgv = process.execArgv.filter((flag) => flag === "--enable-source-maps");
+  const threads = builtin("node:worker_threads");
   const worker = new threads.Worker(new URL(url), { name, execArgv });
   let over = false;
   const fail = (error: Error): void => {
@@ -107,7 +108,7 @@ function spawnNodeThread<Sent, Received>(
 /** Returns the port to the parent thread. Throws if this is not a worker. */
 export function parentPort<Sent, Received>(): Port<Sent, Received> {
   if (isDeno) return webParent();
-  const parent = threads.parentPort;
+  const parent = builtin("node:worker_threads").parentPort;
   if (parent === null) throw new Error("This module is a worker entry point, but was imported outside a worker");
   return {
     post: (message, transfer: readonly NodeTransferable[] = []) => parent.postMessage(message, [...transfer]),

@@ -10,6 +10,7 @@ import type { ErrorData } from "../errors.ts";
 import type { Tally } from "../leadership/quorum.ts";
 import type { Settings } from "../options.ts";
 import type { SettingsUpdate } from "../options/update.ts";
+import type { Entropy } from "./entropy.ts";
 import type { PreparedLeave } from "./prepared_leave.ts";
 
 /** A custom message with an encoded value, which is opaque to the loop. */
@@ -25,6 +26,7 @@ export type LoopCommand =
   | {
     readonly type: "start";
     readonly settings: Settings;
+    readonly entropy: Entropy;
     /** See `SharedView`. */
     readonly view: SharedArrayBuffer;
     /** See `SharedLeases`. */

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { constants } from "node:os";
 import process from "node:process";
 import { setTimeout } from "node:timers";
+import { builtin } from "../base/builtin.ts";
 
 type Close = (name: NodeJS.Signals) => Promise<void>;
 
@@ -50,7 +50,7 @@ async function end(name: NodeJS.Signals, closes: readonly Close[]): Promise<void
   await Promise.all(closes.map((close) => close(name)));
   // If the application has its own handlers for the signal, leave the rest to them.
   if (process.listenerCount(name) > 0) return;
-  const exit = (): never => process.exit(128 + (constants.signals[name] ?? 0));
+  const exit = (): never => process.exit(128 + (builtin("node:os").constants.signals[name] ?? 0));
   if (process.pid === PROCESS_ONE) return exit();
   try {
     process.kill(process.pid, name);

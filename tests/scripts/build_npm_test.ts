@@ -42,7 +42,7 @@ Deno.test("build:npm: dnt is given every entry that is published, and what the m
     homepage: `${REPOSITORY}#readme`,
     repository: { type: "git", url: `git+${REPOSITORY}.git` },
     bugs: { url: `${REPOSITORY}/issues` },
-    sideEffects: ["./dist/cli.js", "./dist/worker.mjs", "./dist/guard.mjs"],
+    sideEffects: ["./dist/cli.js", "./dist/democracy-worker.mjs", "./dist/guard.mjs"],
     engines: { node: ">=20.19.0" },
     publishConfig: { access: "public", provenance: true },
     devDependencies: { "@types/node": "^20.19.0" },
@@ -77,7 +77,7 @@ Deno.test("build:npm: each entry has types, and ends with a default condition fo
     ),
     "./package.json": "./package.json",
   });
-  assertEquals([fileOf("."), fileOf("./cli"), fileOf("./worker")], ["mod.js", "cli.js", "worker.mjs"]);
+  assertEquals([fileOf("."), fileOf("./cli"), fileOf("./worker")], ["mod.js", "cli.js", "democracy-worker.mjs"]);
   assertEquals([bin.democracy, main, types], ["./dist/cli.js", "./dist/mod.js", "./types/mod.d.ts"]);
   assertEquals(files, ["dist", "types", "src", "scripts", "tests", "CHANGELOG.md", "THIRD_PARTY_LICENSES"]);
 });

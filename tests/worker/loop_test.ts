@@ -7,6 +7,7 @@ import { SharedView } from "../../src/leadership/shared_view.ts";
 import { resolveOptions } from "../../src/options.ts";
 import type { Bind, DatagramHandlers } from "../../src/transport/datagram.ts";
 import { Backlog } from "../../src/worker/backlog.ts";
+import { drawEntropy } from "../../src/worker/entropy.ts";
 import { Latch } from "../../src/worker/latch.ts";
 import { serve } from "../../src/worker/serve.ts";
 import { localPorts, type Port } from "../../src/worker/port.ts";
@@ -60,6 +61,7 @@ function start(options: { readonly watched?: boolean; readonly bind?: Bind; read
     leases: new SharedLeases().buffer,
     counters: counters.buffer,
     backlog: new Backlog().buffer,
+    entropy: drawEntropy(),
     latch: new Latch().buffer,
     sentAt: performance.now(),
     watched: options.watched ?? false,

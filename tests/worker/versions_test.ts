@@ -14,6 +14,7 @@ import { crc32 } from "../../src/wire/checksum.ts";
 import { CHECKSUM_BYTES, FIXED_BYTES } from "../../src/wire/header.ts";
 import { encodeValue } from "../../src/wire/value.ts";
 import { Backlog } from "../../src/worker/backlog.ts";
+import { drawEntropy } from "../../src/worker/entropy.ts";
 import { Latch } from "../../src/worker/latch.ts";
 import { serve } from "../../src/worker/serve.ts";
 import { localPorts, type Port } from "../../src/worker/port.ts";
@@ -87,6 +88,7 @@ class Hub {
     });
     port.post({
       ...{ type: "start", settings, view: view.buffer, counters: counters.buffer, backlog: new Backlog().buffer },
+      entropy: drawEntropy(),
       latch: new Latch().buffer,
       leases: new SharedLeases().buffer,
       ...{ sentAt: performance.now(), watched: false, fenced: false },

@@ -18,7 +18,7 @@ const DENO = process.env.POLIS_DENO;
 const TIMEOUT = { timeout: 180_000 };
 
 const PROGRAM = `import { Democracy } from "@polis/democracy";
-const democracy = new Democracy({ source: "127.0.0.1:0", peers: [], broadcast: false });
+const democracy = new Democracy({ source: "127.0.0.1:0", peers: [], broadcast: false, quarantine: "until-idle" });
 democracy.lead(() => console.log("led")).then(() => democracy.close());
 `;
 
@@ -78,6 +78,7 @@ describe("bundlers", () => {
       });
       assert.deepEqual(warnings, []);
       assert.deepEqual(await readdir(folder), [`app.${extension}`]);
+      await writeFile(join(folder, "worker.mjs"), "throw new Error('the application has a worker, too')");
       await assertLeads(folder, `app.${extension}`);
     });
   }
@@ -85,7 +86,7 @@ describe("bundlers", () => {
   it("esbuild: a second entry point puts the worker in its own file", TIMEOUT, async () => {
     const { build } = require("esbuild");
     const folder = await output();
-    const entryPoints = { app: await source("esbuild_two.mjs"), worker: "@polis/democracy/worker" };
+    const entryPoints = { app: await source("esbuild_two.mjs"), "democracy-worker": "@polis/democracy/worker" };
     const outExtension = { ".js": ".mjs" };
     await build({
       entryPoints,
@@ -96,10 +97,10 @@ describe("bundlers", () => {
       format: "esm",
       absWorkingDir: here,
     });
-    assert.deepEqual((await readdir(folder)).sort(), ["app.mjs", "worker.mjs"]);
+    assert.deepEqual((await readdir(folder)).sort(), ["app.mjs", "democracy-worker.mjs"]);
     // Breaking the worker file makes the program fail, which proves that the file is used.
     await assertLeads(folder, "app.mjs");
-    await writeFile(join(folder, "worker.mjs"), "throw new Error('the worker in the file')");
+    await writeFile(join(folder, "democracy-worker.mjs"), "throw new Error('the worker in the file')");
     const failed = await run(process.execPath, [join(folder, "app.mjs")], folder).catch((error) => error);
     assert.match(failed.stderr, /the worker in the file/);
     assert.match(failed.stderr, /import "@polis\/democracy\/worker";/);

@@ -20,9 +20,17 @@ async function files(pattern) {
 }
 
 /** Returns a module's static imports, or all imports that match `pattern`. */
-async function importsOf(name, pattern = /^(?:import|export)\b[^;"]*?(?:\bfrom\s*)?"([^"]+)"/gm) {
+async function importsOf(name, pattern = /(?:^|[;}])(?:import|export)\b[^;"()]*?(?:\bfrom\s*)?"([^"]+)"/gm) {
   const text = await readFile(join(root, name), "utf8");
   return [...text.matchAll(pattern)].map(([, specifier]) => specifier);
+}
+
+/** Runs a program in a fresh process that has imported `Democracy`. */
+function evaluate(program, ...flags) {
+  const text = `const loadedBefore = process.moduleLoadList.length;
+    const { Democracy } = await import("@polis/democracy");
+    ${program}`;
+  return execute(process.execPath, [...flags, "--input-type=module", "--eval", text], { cwd: import.meta.dirname });
 }
 
 /** The entry points that a program can import. */
@@ -46,9 +54,9 @@ describe("package", () => {
   });
 
   it("is one module for each thread, which imports nothing but Node", async () => {
-    for (const name of ["dist/mod.js", "dist/worker.mjs", "dist/guard.mjs"]) {
+    for (const name of ["dist/mod.js", "dist/democracy-worker.mjs", "dist/guard.mjs"]) {
       const imported = await importsOf(name);
-      assert.ok(imported.length > 0, `${name} imports something`);
+      assert.equal(imported.length > 0, name === "dist/guard.mjs", `only the guard should import, see ${name}`);
       assert.deepEqual(imported.filter((each) => !each.startsWith("node:")), [], name);
       assert.deepEqual(await importsOf(name, /\bimport\(\s*"([^"]+)"/g), [], `${name} loads nothing later`);
     }
@@ -137,6 +145,36 @@ describe("package", () => {
     const { stderr } = await execute(process.execPath, args, { cwd: import.meta.dirname }).catch((error) => error);
     assert.match(stderr, /^ {4}at new Democracy \(.*src[\\/]democracy\.ts:\d+:\d+\)$/m);
     assert.match(stderr, /^ {4}at resolveOptions \(.*src[\\/]options\.ts:\d+:\d+\)$/m);
+  });
+
+  for (const isolation of ["worker", "none"]) {
+    it(`maps stack traces of the loop to source lines, isolation ${isolation}`, {
+      skip: "Bun" in globalThis ? "Bun reads no source maps of packages" : false,
+    }, async () => {
+      const { stdout } = await evaluate(
+        `const first = new Democracy({ source: "127.0.0.1:0", peers: [], isolation: "none" });
+        await first.ready;
+        const second = new Democracy({ source: first.source, peers: [], isolation: "${isolation}" });
+        await second.ready.catch((error) => console.log(error));
+        await first.close();`,
+        "--enable-source-maps",
+      );
+      const [, line] = /democracy[\\/]src[\\/]transport[\\/]udp\.ts:(\d+)/.exec(stdout) ?? assert.fail(stdout);
+      const source = await readFile(new URL("./src/transport/udp.ts", process.env.POLIS_SOURCE), "utf8");
+      assert.match(source.split("\n")[line - 1], /new AddressInUseError/);
+    });
+  }
+
+  it("loads no built-in module that a plain member does not need", {
+    skip: "Bun" in globalThis ? "Bun does not list its modules" : false,
+  }, async () => {
+    const { stdout } = await evaluate(
+      `const democracy = new Democracy({ source: "127.0.0.1:0", peers: [], quarantine: "until-idle" });
+      await democracy.lead(() => console.log(process.moduleLoadList.slice(loadedBefore).join("\\n")));
+      await democracy.close();`,
+    );
+    assert.match(stdout, /^NativeModule worker_threads$/m);
+    assert.equal(stdout.match(/^NativeModule (?:crypto|dgram|dns.*|https?|os|zlib|.*undici)$/gm), null);
   });
 
   it("elects under node --eval, because the worker inherits no invalid flags", async () => {

@@ -1,0 +1,10 @@
+/**
+ * Built-in modules on demand.
+ *
+ * @module
+ */
+
+import process from "node:process";
+
+/** Loads a built-in module at its first use. Members that never need it save up to 1 MB in each thread. */
+export const builtin: typeof process.getBuiltinModule = process.getBuiltinModule;
