@@ -10,6 +10,7 @@ import { STEADY } from "./bench/cost.ts";
 import { ELECTIONS, MANY_LEADS } from "./bench/elections.ts";
 import { COLD_START, CRASH, FALSE_FAILOVERS, FAST_CRASH, HAND_OVER } from "./bench/failover.ts";
 import { cells, COLUMNS, type Figure, type Section } from "./bench/figure.ts";
+import { benchFootprint } from "./bench/footprint.ts";
 import { median, percentile } from "./harness/statistics.ts";
 import { BLOCK, STOP } from "./bench/pauses.ts";
 import { benchPeers } from "./bench/peers.ts";
@@ -35,6 +36,7 @@ const NAMES = SECTIONS.map(({ name }) => name);
 const USAGE = `Usage: deno task bench [--quick] [--only NAME]... [--json FILE]
        deno task bench --scale [--help]
        deno task bench --peers [--help]
+       deno task bench --footprint [--help]
        deno task bench --elections [--quick]
 
 Measures on 127.0.0.1 with processes of their own, in about fifteen minutes. Ends with 0 if all that is to be reached
@@ -130,6 +132,7 @@ async function measure({ quick, only, json }: BenchArguments): Promise<boolean> 
 }
 
 async function main(args: readonly string[]): Promise<number> {
+  if (args.includes("--footprint")) return await benchFootprint(args);
   if (args.includes("--scale")) return await benchScale(args);
   if (args.includes("--peers")) return await benchPeers(args.filter((each) => each !== "--peers"));
   const given = args.flatMap((argument) =>

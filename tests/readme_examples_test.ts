@@ -6,6 +6,7 @@ import { DatabaseSync } from "node:sqlite";
 import { parse } from "yaml";
 import config from "../deno.json" with { type: "json" };
 import { parseArguments as parseBench } from "../scripts/bench.ts";
+import { parseFootprintArguments } from "../scripts/bench/footprint.ts";
 import { parsePeersArguments } from "../scripts/bench/peers/arguments.ts";
 import { parseScaleBench } from "../scripts/bench/scale/arguments.ts";
 import { parseArguments as parseDemo } from "../scripts/demo.ts";
@@ -88,6 +89,7 @@ const PARSERS: Readonly<Record<string, (args: string[]) => unknown>> = {
   demo: parseDemo,
   simulate: (args) => args.includes("--scale") ? parseScale(args) : parseSimulate(args),
   bench(args) {
+    if (args.includes("--footprint")) return parseFootprintArguments(args);
     if (args.includes("--scale")) return parseScaleBench(args);
     const rest = args.filter((arg) => arg !== "--peers" && arg !== "--elections");
     return args.includes("--peers") ? parsePeersArguments(rest) : parseBench(rest);

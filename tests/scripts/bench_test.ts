@@ -7,6 +7,7 @@ import { bounded, cells, digits, zero } from "../../scripts/bench/figure.ts";
 import { kernelShareOf } from "../../scripts/bench/kernel_share.ts";
 import { disagreement } from "../../scripts/bench/processes.ts";
 import { profileCells } from "../../scripts/bench/threads.ts";
+import { footprintCells, type Row } from "../../scripts/bench/footprint.ts";
 import { percentile } from "../../scripts/harness/statistics.ts";
 import { deafening, losing, parting, Relay } from "../../scripts/harness/relay.ts";
 
@@ -180,4 +181,21 @@ Deno.test("bench: a profile is the mean of its processes, by main thread, worker
 Deno.test("bench: only addresses in the upper half count as the kernel's", () => {
   assertEquals(kernelShareOf(" ffffffff81a0c2d1\n     7f3a10c4e1b0\n     ffff8a3c41b0\n   ff12a0\n"), 0.25);
   assertEquals(kernelShareOf(""), NaN);
+});
+
+Deno.test("bench: a footprint is the median over the idle process of the same runtime", () => {
+  const rows = ["a", "b"].flatMap((runtime) =>
+    (["idle", "leader"] as const).map((role): Row => ({ runtime, role, name: role, command: [runtime] }))
+  );
+  const sample = (value: number) => ({
+    start: { cpu: value, memory: 2 * value },
+    steady: { cpu: 0, memory: 3 * value },
+  });
+  const rounds = [[10, 99, 20, 22], [10, 11, 20, 22], [1, 11, 20, 22]].map((round) => round.map(sample));
+  assertEquals(footprintCells(rows, rounds), [
+    ["a", "idle", "10.0", "20.0", "30.0"],
+    ["a", "leader", "+1.0", "+2.0", "+3.0"],
+    ["b", "idle", "20.0", "40.0", "60.0"],
+    ["b", "leader", "+2.0", "+4.0", "+6.0"],
+  ]);
 });

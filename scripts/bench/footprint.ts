@@ -1,0 +1,106 @@
+/**
+ * `deno task bench --footprint`: the memory and the startup CPU that a member adds to a process.
+ *
+ * @module
+ */
+
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { parseArgs } from "node:util";
+import { buildNpm, OUTPUT } from "../build_npm.ts";
+import { ROOT } from "../harness/process.ts";
+import { median } from "../harness/statistics.ts";
+import { table } from "../harness/table.ts";
+import { runtimes } from "../npm/runtimes.ts";
+import { readWanted } from "../wanted.ts";
+import { playRound, type Sample, type Subject } from "./footprint/round.ts";
+
+const USAGE = `Usage: deno task bench --footprint [--quick] [--against FOLDER]
+
+Measures an idle process, an empty worker with a socket, and a member, in Node 20, Node 22 and Deno. Prints the medians
+of ten interleaved rounds: at the first lead of a cluster of one, and after a minute as the leader of three.
+
+  --quick           three rounds of five seconds
+  --against FOLDER  also measures this checkout, in which "deno task build:npm" has run`;
+
+const PACKAGE = "npm/package/dist/mod.js";
+const COLUMNS = ["runtime", "process", "CPU to start, ms", "memory at the start, MiB", "steady memory, MiB"];
+
+interface FootprintArguments {
+  readonly help: boolean;
+  readonly quick: boolean;
+  readonly against?: string;
+}
+
+/** Parses the arguments. Throws if they are invalid. */
+export function parseFootprintArguments(args: readonly string[]): FootprintArguments {
+  const flag = { type: "boolean", default: false } as const;
+  const options = { footprint: flag, help: { ...flag, short: "h" }, quick: flag, against: { type: "string" } } as const;
+  const { help, quick, against } = parseArgs({ args: [...args], options }).values;
+  if (against !== undefined && !existsSync(resolve(against, PACKAGE))) {
+    throw new RangeError(`Cannot compare: "--against" must be a checkout that has ${PACKAGE}, got "${against}"`);
+  }
+  return { help, quick, against };
+}
+
+/** A line of the table. */
+export interface Row extends Subject {
+  readonly runtime: string;
+  readonly name: string;
+}
+
+async function rowsFor(checkouts: readonly string[]): Promise<Row[]> {
+  const rowsIn = (runtime: string, command: Subject["command"], entries: Record<string, string>): Row[] => [
+    { runtime, command, role: "idle", name: "idle" },
+    { runtime, command, role: "worker", name: "empty worker" },
+    ...Object.entries(entries).flatMap(([name, entry]) =>
+      checkouts.map((checkout): Row => ({
+        ...{ runtime, command, role: "leader", library: pathToFileURL(resolve(checkout, entry)).href },
+        name: checkout === ROOT ? name : `${name} of ${checkout}`,
+      }))
+    ),
+  ];
+  const nodes = await Array.fromAsync(runtimes({ here: true, others: ["20", "22"] }, OUTPUT));
+  const deno = [Deno.execPath(), "run", "-A", "--quiet"] as const;
+  return [
+    ...nodes.flatMap(({ version, program }) => rowsIn(`Node ${version}`, [program], { package: PACKAGE })),
+    ...rowsIn(`Deno ${Deno.version.deno}`, deno, { package: PACKAGE, sources: "mod.ts" }),
+  ];
+}
+
+/** Formats the medians. Each row but the idle one shows what it adds to the idle process of its runtime. */
+export function footprintCells(rows: readonly Row[], rounds: readonly (readonly Sample[])[]): string[][] {
+  const measures: ((sample: Sample) => number)[] = [
+    ({ start }) => start.cpu,
+    ({ start }) => start.memory,
+    ({ steady }) => steady.memory,
+  ];
+  return rows.map(({ runtime, name }, index) => {
+    const idle = rows.findIndex((row) => row.runtime === runtime && row.role === "idle");
+    const cells = measures.map((measure) => {
+      const medianOf = (row: number): number => median(rounds.flatMap((round) => round[row] ?? []).map(measure));
+      if (index === idle) return medianOf(idle).toFixed(1);
+      const added = medianOf(index) - medianOf(idle);
+      return `${added < 0 ? "" : "+"}${added.toFixed(1)}`;
+    });
+    return [runtime, name, ...cells];
+  });
+}
+
+/** Runs the benchmark and resolves with the exit code. */
+export async function benchFootprint(args: readonly string[]): Promise<number> {
+  const wanted = readWanted(parseFootprintArguments, args, USAGE);
+  if (typeof wanted === "number") return wanted;
+  await buildNpm();
+  const rows = await rowsFor(wanted.against === undefined ? [ROOT] : [ROOT, wanted.against]);
+  const [count, stay] = wanted.quick ? [3, 5_000] : [10, 60_000];
+  const rounds: Sample[][] = [];
+  while (rounds.length < count) {
+    rounds.push(await playRound(rows, stay));
+    console.log(
+      `\nAfter round ${rounds.length} of ${count}:\n${table(COLUMNS, footprintCells(rows, rounds)).join("\n")}`,
+    );
+  }
+  return 0;
+}
