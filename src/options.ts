@@ -150,6 +150,7 @@ export interface Options {
   state?: string;
   /**
    * How long the main thread may be blocked before the member resigns, in ms. Must be between `timeout` and one day.
+   * The member may resign up to a tenth of this time early.
    *
    * @default 10_000, or `timeout` if that is longer
    */

@@ -42,7 +42,7 @@ export interface Stats {
   readonly droppedFrom: Readonly<Partial<Record<DropReason, string>>>;
   /** Heartbeat round-trip times. */
   readonly roundTrips: DurationStats;
-  /** How late the election loop's timers fired. The loop runs a timer at least once per `timeout`. */
+  /** How late the election loop ran its heartbeats and timers. There is about one sample per `interval`. */
   readonly workerLateness: DurationStats;
   /** How late the application thread's timers fired. Empty if the loop runs on that thread. */
   readonly mainLateness: DurationStats;
