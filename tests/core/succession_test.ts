@@ -5,8 +5,8 @@ import { Cluster } from "./cluster.ts";
 const TIMING = { interval: 1000, timeout: 5000 };
 const ENDINGS = [{ kind: "resign" }, { kind: "close" }, { kind: "stall", stalled: true }] as const;
 
-function led(roundTrip: number): Cluster {
-  const cluster = new Cluster([5, 4, 3, 2, 1].map((weight) => ({ weight })), TIMING);
+function led(roundTrip: number, weights = [5, 4, 3, 2, 1], quorum: "majority" | "none" = "majority"): Cluster {
+  const cluster = new Cluster(weights.map((weight) => ({ weight })), { ...TIMING, quorum });
   cluster.delay = roundTrip / 2;
   cluster.start();
   cluster.run(TIMING.timeout + 500);
@@ -49,4 +49,24 @@ Deno.test("one of two successors leads if the first wakes up while the second st
     cluster.run(late + 20);
     assert(cluster.leaders.length === 1, `m2 or m3 should lead after a pause of ${late} ms:\n${cluster.story()}`);
   }
+});
+
+Deno.test("two successors that need each other's vote agree at once, whichever has the higher term", () => {
+  // m3 stands 9 ms before m2, so a skew of 9 ms gives both the same term.
+  for (const skew of [0, 9, 500]) {
+    const cluster = led(2, [3, 2, 1]);
+    cluster.skews.set(3, skew);
+    cluster.pause(2, 60);
+    cluster.command(1, { kind: "close" });
+    cluster.run(80);
+    assert(cluster.leaders.length === 1, `m2 or m3 should lead if m3's clock is ${skew} ms ahead:\n${cluster.story()}`);
+  }
+});
+
+Deno.test('with quorum "none" a late successor is not replaced, because both would lead', () => {
+  const cluster = led(2, [3, 2, 1], "none");
+  cluster.pause(2, 200);
+  cluster.command(1, { kind: "resign" });
+  cluster.run(205);
+  assertEquals(cluster.leaders, ["m2"]);
 });

@@ -23,8 +23,9 @@ const LEAST_WAIT = 50;
 export function handOver(self: Election, reason: ResignReason, to?: string): void {
   if (self.candidacy?.elected !== true) return;
   leaveOffice(self, reason, findSuccessor(self, to));
-  const { successor, membership: { roundTrips }, ground: { now } } = self;
-  if (successor === undefined || to !== undefined) return;
+  const { successor, membership: { roundTrips }, ground: { now, config } } = self;
+  // With quorum "none" no vote decides between two successors, so both would lead.
+  if (successor === undefined || to !== undefined || config.quorum === "none") return;
   successor.answerDue = now + Math.max(LEAST_WAIT, ANSWER_TRIPS * (roundTrips.mean || 0), answerTime(roundTrips));
 }
 

@@ -265,10 +265,7 @@ function refusalOf(self: Election, peer: Peer, from: Boot, known: Support, claim
   const isHeld = isInForce(self, ballot);
   if (isHeld && isVoteFor(ballot, from, term)) return undefined;
   if (isHeld && holder?.boot !== from && !isReleasedTo(self, ballot, claim)) {
-    // Two candidates waiting for each other's vote would block until they time out. Make the one that wasted votes give
-    // up.
-    const isInTheWay = isDefault && self.candidacy?.elected === false && isWasteful(self, record);
-    return isInTheWay && !inOffice && term <= promisedTerm ? "stale-term" : "held";
+    return isDefault && !inOffice && term <= promisedTerm && isInTheWay(self, peer, claim) ? "stale-term" : "held";
   }
   if (!isDefault && holder?.boot !== from && known.elections >= LIMITS.elections) return "too-many";
   if (holder?.boot === from && term < ballot.term) return "stale-term";
@@ -277,6 +274,17 @@ function refusalOf(self: Election, peer: Peer, from: Boot, known: Support, claim
   if (term <= promisedTerm || term < floorTerm) return "stale-term";
   if (term <= voting.forgottenTerm) return "forgotten";
   return isDefault && claim.succeeds === undefined && comesLater(self, record) ? "held" : undefined;
+}
+
+/**
+ * Whether a rival with an outdated term should give up. Two candidates that wait for each other's vote would block until
+ * they time out. This applies to a rival that wasted votes, and to the heavier of two successors, which never yields.
+ */
+function isInTheWay(self: Election, rival: Peer, { succeeds }: Claim): boolean {
+  const { candidacy, ground: { config } } = self;
+  if (candidacy?.elected !== false) return false;
+  const bothSucceed = succeeds !== undefined && candidacy.succeeds !== undefined;
+  return isWasteful(self, recordOf(self, rival)) || (bothSucceed && outranks(rival, config));
 }
 
 /** Records that this member stands with `term`, whether or not it votes. It grants no lower term from now on. */
