@@ -9,6 +9,8 @@ import { abandon, ask, countGrants, isExhausted, isUnanswered, owesVote } from "
 import { awaitsAnswers, owesAnswer as owesNamedAnswer } from "./election/named/bids.ts";
 import { sendClaims } from "./election/named/claims.ts";
 import { considerRebalance } from "./election/named/rebalance.ts";
+import { isRollNews } from "./election/named/rolls.ts";
+import { seeksQuorum } from "./election/named/standing.ts";
 import { considerHandOver } from "./election/preemption.ts";
 import { repeatReleases } from "./election/releases.ts";
 import { remindOfVacancies } from "./election/reminders.ts";
@@ -50,11 +52,11 @@ export function heartbeat(self: MemberState): void {
   const eligible = isEligible(election);
   if (eligible !== membership.toldEligible) tellEligible(membership, eligible);
   // Check that a quorum is reachable before standing.
-  const voters = stands(self) || isAboutToStand(election);
+  const voters = stands(self) || isAboutToStand(election) || seeksQuorum(election);
   findTurns(membership, {
     voters,
     absent: membership.electorate.votes && isQuarantined(election),
-    fullPace: !follows(self),
+    fullPace: !follows(self) || isRollNews(election),
     isClose: (peer) => isClose(self, peer),
   });
   round(self, true);

@@ -1,6 +1,7 @@
 /** Tests ten thousand elections over one membership of three. */
 
 import { assert, assertEquals } from "@std/assert";
+import { namedLeaderOf } from "../../src/core/citizen.ts";
 import { Cluster } from "../core/cluster.ts";
 import { Crowd } from "../core/crowd.ts";
 import { INTERVAL, TIMEOUT } from "../core/harness.ts";
@@ -44,6 +45,24 @@ Deno.test("beyond ten members, named elections add at most two messages an inter
   });
   const added = (withNamed! - without!) / (size * voters.length);
   assert(added <= 2, `each member and voter exchange at most two more messages an interval, got ${added}`);
+});
+
+Deno.test("a calm cluster of thirty fills a named election, spreads the news and hands it over without delay", () => {
+  const size = 30;
+  const cluster = new Cluster(Array.from({ length: size }, () => ({})), { voters: [1, 2, 3, 4, 5, 6, 7] });
+  const entry = { kind: "enter", election: "job", byWeight: false, rebalances: false } as const;
+  cluster.start();
+  cluster.run(4 * TIMEOUT);
+  cluster.command(20, entry);
+  cluster.command(21, entry);
+  cluster.runUntil(() => cluster.leadersOf("job").length === 1, 3 * INTERVAL);
+  const [first] = cluster.leadersOf("job");
+  const isKnown = (): boolean => cluster.configs.every((_, index) => namedLeaderOf(cluster.state(index + 1), "job"));
+  cluster.runUntil(isKnown, 2 * size / 5 * INTERVAL);
+  cluster.run(2 * TIMEOUT);
+  cluster.command(first!, { kind: "resign", election: "job" });
+  cluster.run(3 * cluster.delay);
+  assertEquals(cluster.leadersOf("job"), [first === 20 ? 21 : 20], "the leader after one and a half round trips");
 });
 
 Deno.test("a member has at most two hundred candidacies waiting", () => {

@@ -12,6 +12,7 @@ import { drop } from "../../drop.ts";
 import type { Peer } from "../../membership/peer.ts";
 import { send } from "../../membership/sending.ts";
 import { audience, isTrusted } from "../../membership/state.ts";
+import { fanout, isMesh } from "../../membership/swim.ts";
 import { ENTRY_BYTES, textBytes } from "../../message/size.ts";
 import type { Boot, ElectionName, Roll, RollEntry } from "../../message/message.ts";
 import { metadataField } from "../../message/metadata.ts";
@@ -25,12 +26,22 @@ const TOGETHER = 1 / 40;
 const ASK_AGAIN = 0.5;
 
 /** Updates this member's roll entry for an election. */
-export function enrol({ named: { roll } }: Election, { election, stands, term }: RollEntry): void {
+export function enrol({ named, named: { roll }, ground }: Election, { election, stands, term }: RollEntry): void {
   const known = roll.entries.get(election);
   if (known?.stands === stands && known.term === term) return;
   roll.entries.delete(election);
   roll.entries.set(election, { election, stands, term, version: ++roll.version });
+  named.enrolledAt = ground.now;
   forgetWithdrawals(roll);
+}
+
+/**
+ * Whether peers in a large cluster may have missed the last change of this member's roll. They learn of it only by direct
+ * contact. Rounds of pings are shuffled, so it takes two to meet every peer.
+ */
+export function isRollNews({ named, membership, ground: { now, config } }: Election): boolean {
+  const peers = membership.orders.credible.size;
+  return !isMesh(peers) && now - named.enrolledAt < 2 * peers / fanout(peers) * config.interval;
 }
 
 /**

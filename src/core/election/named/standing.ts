@@ -6,7 +6,7 @@
  */
 
 import type { Peer } from "../../membership/peer.ts";
-import { isTrusted } from "../../membership/state.ts";
+import { isMeshed, isTrusted } from "../../membership/state.ts";
 import { nextRandom } from "../../random.ts";
 import { turnOf } from "../patience.ts";
 import { isReady, reachesQuorum, rivals, waitOf } from "../standing.ts";
@@ -51,6 +51,17 @@ export function considerNamed(self: Election): void {
 }
 
 /**
+ * Whether this member must ping the voters so that it can stand in a vacant election. In a large cluster it rarely meets
+ * a quorum by chance. Each rank begins one turn later, to spare the voters.
+ */
+export function seeksQuorum(self: Election): boolean {
+  const { named: { open }, membership, ground: { now } } = self;
+  if (open.size === 0 || isMeshed(membership) || !isEligible(self)) return false;
+  const others = rankedRivals(self);
+  return [...open].some((contest) => now >= (contest.openSince ?? now) + rankIn(self, contest, others) * turnOf(self));
+}
+
+/**
  * Resets the backoff if this member could not stand for a full timeout. Earlier failures say nothing about its current
  * links.
  */
@@ -92,14 +103,12 @@ function standWhereDue(self: Election, readySince: number): void {
 }
 
 function stand(self: Election, contest: Contest): void {
-  const { ground: { wall, config, now } } = self;
-  const { heir } = contest;
-  const isNamed = heir !== undefined && heir.boot === config.boot && now < heir.until;
+  const { wall } = self.ground;
   bid(
     self,
     contest,
     Math.max(self.seenTerm, self.named.seenTerm, Math.floor(wall) - 1) + 1,
-    isNamed ? heir.released : undefined,
+    isHeir(self, contest) ? contest.heir?.released : undefined,
   );
 }
 
@@ -171,7 +180,14 @@ export function heirOf(self: Election, contest: Contest, others: readonly Rival[
 
 /** Whether this member may lead any named election now. */
 function mayStand(self: Election): boolean {
-  return isEligible(self) && !isQuarantined(self) && reachesQuorum(self);
+  if (!isEligible(self) || isQuarantined(self)) return false;
+  // A hand-over in a large cluster must not wait until the heir has met the voters.
+  return reachesQuorum(self) || (!isMeshed(self.membership) && [...self.named.open].some((each) => isHeir(self, each)));
+}
+
+/** Whether the election's last leader has just named this member. */
+function isHeir({ ground: { now, config } }: Election, { heir }: Contest): boolean {
+  return heir?.boot === config.boot && now < heir.until;
 }
 
 /** Re-enters the elections that this member resigned from on request, once the wait is over. */

@@ -157,6 +157,8 @@ export interface Named {
   seenRankChanges: number;
   /** When leaderships may next move to top-ranked members. Infinity if none needs to. */
   rebalanceAt: number;
+  /** When this member's own roll last changed. */
+  enrolledAt: number;
   /** Recent removal times, by rank key. */
   readonly departures: Map<string, number[]>;
 }
@@ -187,6 +189,7 @@ export function createNamed(): Named {
     rollChanges: 0,
     seenChanges: 0,
     seenRankChanges: 0,
+    enrolledAt: -Infinity,
     rebalanceAt: Infinity,
     departures: new Map(),
   };
