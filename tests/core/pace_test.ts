@@ -63,3 +63,27 @@ Deno.test("a larger cluster pings less while it is calm, and at the full pace wh
   const after = rateOf(cluster, 2);
   assert(after > 8, `a follower should send about ten datagrams an interval after a crash, but sent ${after}`);
 });
+
+Deno.test("a member of a larger cluster keeps the full pace while its named elections are news", () => {
+  const cluster = calm(12);
+  for (let n = 2; n <= 12; n++) {
+    cluster.command(n, { kind: "enter", election: "job", byWeight: false, rebalances: false });
+  }
+  const [early, , late] = [rateOf(cluster), rateOf(cluster), rateOf(cluster)];
+  assert(
+    early > 8 && late <= 5,
+    `a follower should send about ten datagrams, then five, but sent ${early} and ${late}`,
+  );
+});
+
+Deno.test("a new voter in a larger, calm cluster is ready within a round of pings after the others list it", () => {
+  const cluster = new Cluster(Array.from({ length: 14 }, () => ({})), { voters: [1, 2, 3, 4, 5, 6] });
+  const addresses = cluster.configs.map(({ address }) => address);
+  const list = { kind: "peers", addresses, voters: addresses.slice(0, 7), clusterSize: 7 } as const;
+  cluster.start();
+  cluster.command(7, list);
+  cluster.run(3 * TIMEOUT);
+  assertEquals(cluster.state(7).election.ready, false, "m7's readiness before the others list it");
+  for (let n = 1; n <= 14; n++) cluster.command(n, list);
+  cluster.runUntil(() => cluster.state(7).election.ready, 7 * INTERVAL);
+});

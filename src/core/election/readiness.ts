@@ -8,6 +8,7 @@
 import { hashOf } from "../membership/electorate.ts";
 import type { Peer } from "../membership/peer.ts";
 import { ofLate } from "../membership/pace.ts";
+import { isMeshed } from "../membership/state.ts";
 import { type Election, isQuarantined, isQuorum, recordOf } from "./state.ts";
 
 /**
@@ -54,7 +55,9 @@ function isJoined(self: Election): boolean {
 
 /** Whether a voter hears this member and, if this member votes, lists it as a voter as far as is known. */
 function countsThis({ ground: { now, config }, membership }: Election, peer: Peer): boolean {
-  if (!peer.alive || now - peer.lastHeardBy > ofLate(membership)) return false;
+  // A member of a large cluster meets the voters one by one, and hardly ever all within a few intervals.
+  const since = isMeshed(membership) ? now - ofLate(membership) : peer.aliveSince;
+  if (!peer.alive || peer.lastHeardBy < since) return false;
   const { voterList } = peer;
   if (!membership.electorate.votes || voterList === undefined) return true;
   return voterList.listsReceiver && (voterList.isMany || voterList.hashes.includes(hashOf(config.address)));
