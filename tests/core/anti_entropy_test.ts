@@ -216,3 +216,14 @@ Deno.test("twelve strangers with a secret and one seed peer each find each other
   }
   cluster.runUntil(() => present(cluster) === ALL, 10 * TIMEOUT, 12);
 });
+
+Deno.test("a page leaves out a suspect, which the asker may have removed already", () => {
+  const [asker, other] = [puppetOf(2), puppetOf(3, { answers: false })];
+  const solo = new Solo([asker, other], { eligible: false });
+  solo.introduce(asker);
+  solo.introduce(other);
+  const listed = (): string[] => pull(solo, asker, "").rumors.map(({ address }) => address);
+  assertEquals(listed(), [asker.address, other.address]);
+  solo.accuse(asker, other);
+  assertEquals(listed(), [asker.address]);
+});

@@ -84,7 +84,8 @@ function pull(self: Membership, peer: Peer): void {
 }
 
 function wordOn(peer: Peer): Rumor | undefined {
-  if (peer.alive) return aliveRumor(peer);
+  // Listing a suspect as alive could bring a crashed member back. A live one spreads its own refutation.
+  if (peer.alive) return peer.suspicion === undefined ? aliveRumor(peer) : undefined;
   return peer.boot === UNKNOWN_BOOT ? undefined : deadRumor(peer);
 }
 
