@@ -39,13 +39,13 @@ const USAGE = `Usage: deno task bench [--quick] [--only NAME]... [--json FILE]
        deno task bench --footprint [--help]
        deno task bench --elections [--quick]
 
-Measures on 127.0.0.1 with processes of their own, in about fifteen minutes. Ends with 0 if all that is to be reached
-was reached, with 1 if not.
+Measures on 127.0.0.1 with one process per member, in about fifteen minutes.
+Exits with 0 if all targets are met, and with 1 otherwise.
 
   --quick       fewer samples and shorter times, about five minutes
-  --only NAME   only this: ${NAMES.join(", ")}; may be given again
+  --only NAME   runs one of ${NAMES.join(", ")}; repeatable
                 These run only when named: ${ON_REQUEST.map(({ name }) => name).join(", ")}
-  --json FILE   writes the raw values there
+  --json FILE   writes the raw values to FILE
   --help        this text`;
 
 /** Parsed command-line arguments. */
@@ -121,7 +121,7 @@ async function measure({ quick, only, json }: BenchArguments): Promise<boolean> 
     console.log(`  ${((performance.now() - begun) / 1000).toFixed(1)} s`);
   }
   console.log(`\n${table(COLUMNS, figures.map(cells)).join("\n")}\n`);
-  console.log("p99 is by nearest rank: of less than 100 values it is the greatest.");
+  console.log("p99 uses the nearest rank, so it is the maximum if there are fewer than 100 values.");
   if (json !== undefined) await Deno.writeTextFile(json, toJson(figures));
   const missed = figures.filter(({ met }) => met === false);
   const reached = figures.filter(({ met }) => met === true).length;

@@ -40,7 +40,7 @@ const SUITE_ONCE = ["endings_deno.mjs"];
 /** Tests that keep the processors busy and do not depend on the runtime. They run once, and alone. */
 const ONCE = ["types.mjs", "image.mjs"];
 
-/** What bundlers make of the package, and the examples with other packages; minutes, so not for every change. */
+/** Tests with bundlers and third-party packages. They take minutes, so they do not run for every change. */
 const LONG = ["bundlers.mjs", "third_party.mjs"];
 const THIRD_PARTY = ["vitest@^4", "croner@^11", "bullmq@^6", "ioredis@^5"];
 const BUNDLERS = ["esbuild@^0.28", "rollup@^4", "@rollup/plugin-node-resolve@^16", "vite@^7", "webpack@^5", "bun@1"];

@@ -45,7 +45,7 @@ const CUTS: Cut[] = [
     what: "leader and one other cut off from three",
     network: (leader) => parting(new Set([leader, (leader + 1) % 5])),
   },
-  { what: "leader that is heard and hears nothing", network: (leader) => deafening(leader) },
+  { what: "leader can send but not receive", network: (leader) => deafening(leader) },
 ];
 
 async function* partitions({ what, network }: Cut, timing: Timing, times: number): AsyncGenerator<Figure> {
@@ -65,7 +65,7 @@ async function* partitions({ what, network }: Cut, timing: Timing, times: number
       await cluster.settled();
     }
   });
-  yield zero(`${what}, ${timing.interval}/${timing.timeout}: two answering true`, "ms", doubled);
+  yield zero(`${what}, ${timing.interval}/${timing.timeout}: two leaders at once`, "ms", doubled);
   yield bounded({ what: "  cut to new leader", unit: "ms", values: failovers }, {});
 }
 
@@ -101,7 +101,7 @@ async function* lossy(share: number, seconds: number, isTarget: boolean): AsyncG
   ];
   yield* figures.map((figure) => isTarget ? figure : { ...figure, target: "report", met: undefined });
   yield bounded({ what: "  time with a leader", unit: "%", values: [Math.min(100, led / seconds / 10)] }, {});
-  yield zero("  two members answering true", "ms", [record.contradiction.ms]);
+  yield zero("  two leaders at once", "ms", [record.contradiction.ms]);
 }
 
 /** Measures the effect of random packet loss. */

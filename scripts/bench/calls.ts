@@ -22,7 +22,7 @@ function timeCalls(election: Pick<Election, "isLeader">, rounds: number): number
     const begun = performance.now();
     for (let call = 0; call < CALLS; call++) if (election.isLeader()) yes += 1;
     const took = performance.now() - begun;
-    if (yes !== 0 && yes !== CALLS) throw new Error("The lead changed while it was asked for");
+    if (yes !== 0 && yes !== CALLS) throw new Error("The leader changed during the measurement");
     if (round >= 0) values.push(took / CALLS * 1e6);
   }
   return values;

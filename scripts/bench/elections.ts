@@ -61,7 +61,7 @@ function withElections<Result>(
   });
 }
 
-/** ms from `close()` of the member that leads most until the others lead all. */
+/** Closes the member with the most leads. Returns the ms until the others lead every election. */
 async function handOver(cluster: Cluster, elections: number): Promise<number> {
   const [leaving, others] = await leaderOfMost(cluster);
   const { at } = await leaving.ask({ name: "leave" });
@@ -98,7 +98,7 @@ async function measure(elections: number, quick: boolean): Promise<ElectionCosts
 /** One membership, and 1 to 1000 elections. */
 export const ELECTIONS: Section = {
   name: "elections",
-  about: "three members, 200/1000, that stand in named elections beside the default one; per member and second",
+  about: "three members, 200/1000, with named elections besides the default one; per member and second",
   async *run(quick): AsyncGenerator<Figure> {
     const measured: ElectionCosts[] = [];
     for (const count of COUNTS) {
@@ -122,7 +122,7 @@ export const ELECTIONS: Section = {
 /** `close()` of a member with many leads. */
 export const MANY_LEADS: Section = {
   name: "many-leads",
-  about: "of three members with 600 elections, the one that leads most closes",
+  about: "three members share 600 elections, and the one with the most leads closes",
   async *run(quick): AsyncGenerator<Figure> {
     const elections = 200 * MEMBERS;
     const values: number[] = [];

@@ -9,14 +9,14 @@ import { digits } from "./figure.ts";
 import { drawChart, escapeText } from "./scale/chart.ts";
 import { PAGE_STYLE } from "./scale/report.ts";
 
-/** What is measured for each number of elections. */
+/** The metrics measured for each number of elections. */
 export const MEASURES = [
   { name: "packets", what: "packets sent", unit: "/s" },
   { name: "bytes", what: "bytes sent", unit: "/s" },
   { name: "cpu", what: "CPU of a process", unit: "ms/s" },
   { name: "rss", what: "RSS of a process", unit: "MiB" },
   { name: "elected", what: "all led from the start", unit: "ms" },
-  { name: "fullest", what: "the fullest member against the mean", unit: "x" },
+  { name: "fullest", what: "the busiest member relative to the mean", unit: "x" },
   { name: "handedOver", what: "all led again after close()", unit: "ms" },
   { name: "failedOver", what: "all led again after a crash", unit: "ms" },
 ] as const;

@@ -40,13 +40,13 @@ async function* crashes(
     { what: `crash (SIGKILL) to new leader, ${named(timing)}`, unit: "ms", values: failovers, note },
     bounds,
   );
-  yield zero(`  two members answering true, ${named(timing)}`, "ms", doubled);
+  yield zero(`  two leaders at once, ${named(timing)}`, "ms", doubled);
 }
 
 /** SIGKILL of the leader's process. */
 export const CRASH: Section = {
   name: "crash",
-  about: "3 processes; the leader's is killed, and started anew",
+  about: "3 processes; the leader is killed and restarted",
   async *run(quick): AsyncGenerator<Figure> {
     const times = quick ? 5 : 30;
     yield* crashes(DEFAULT_TIMING, times, { median: 1100, p99: 1500 });
@@ -115,7 +115,7 @@ async function* resignations(timing: Timing, times: number): AsyncGenerator<Figu
     median: 20,
     p99: 100,
   });
-  yield zero(`  two members answering true, ${named(timing)}`, "ms", doubled);
+  yield zero(`  two leaders at once, ${named(timing)}`, "ms", doubled);
 }
 
 /** Measures graceful handovers. */
@@ -164,7 +164,7 @@ async function coldStarts(
 /** All members start at once. */
 export const COLD_START: Section = {
   name: "cold-start",
-  about: "all members join at once; counted from the last one's `ready` until each has heard of the one leader",
+  about: "all members join at once; counted from the last one's `ready` until all know the same leader",
   async *run(quick): AsyncGenerator<Figure> {
     for (const start of COLD_STARTS) {
       for (const timing of [DEFAULT_TIMING, QUICK_TIMING]) {

@@ -43,7 +43,7 @@ async function* below(times: number): AsyncGenerator<Figure> {
     }
   });
   yield zero("main thread blocked 5 s: leader changes and removals", "", changes);
-  yield zero("  leader that denies it at the first instruction after", "", denied);
+  yield zero("  isLeader() false right after the block", "", denied);
 }
 
 async function* beyond(stallTimeout: number, times: number): AsyncGenerator<Figure> {
@@ -66,8 +66,8 @@ async function* beyond(stallTimeout: number, times: number): AsyncGenerator<Figu
   const what = `blocked beyond stallTimeout ${stallTimeout}: new leader after the deadline`;
   const note = "below 0: the deadline counts from the main thread's last sign of life, up to 250 ms before the block";
   yield bounded({ what, unit: "ms", values: late, note }, { most: DEFAULT_TIMING.timeout });
-  yield zero("  old leader that believes at the first instruction after", "", believed);
-  yield zero("  two members answering true", "ms", doubled);
+  yield zero("  isLeader() still true right after the block", "", believed);
+  yield zero("  two leaders at once", "ms", doubled);
 }
 
 /** The leader's main thread is blocked. */
@@ -98,15 +98,15 @@ async function* stops(timing: Timing, times: number): AsyncGenerator<Figure> {
       doubled.push(record.contradiction.ms);
     }
   });
-  yield zero(`SIGSTOP of 3 x timeout: two members answering true, ${named(timing)}`, "ms", doubled);
-  yield zero(`  old leader that believes at the first instruction after, ${named(timing)}`, "", believed);
+  yield zero(`SIGSTOP of 3 x timeout: two leaders at once, ${named(timing)}`, "ms", doubled);
+  yield zero(`  isLeader() still true right after the pause, ${named(timing)}`, "", believed);
   yield bounded({ what: `  SIGSTOP to new leader, ${named(timing)}`, unit: "ms", values: failovers }, {});
 }
 
 /** The leader's process is stopped and continued. */
 export const STOP: Section = {
   name: "stop",
-  about: "3 processes; SIGSTOP of the leader's, SIGCONT after 3 x timeout",
+  about: "3 processes; the leader gets SIGSTOP, and SIGCONT after 3 x timeout",
   async *run(quick): AsyncGenerator<Figure> {
     yield* stops(DEFAULT_TIMING, quick ? 2 : 8);
     yield* stops(QUICK_TIMING, quick ? 3 : 20);

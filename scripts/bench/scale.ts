@@ -90,8 +90,8 @@ async function profile(wanted: ScaleBenchArguments, members: number): Promise<nu
   console.log(`${members} members in ${measurement.processes} processes, in steady state: where their time goes\n`);
   console.log(table(["%", "area"], shares(areas, areas.size)).join("\n"));
   console.log(`\n${table(["%", "function"], shares(functions, NAMED)).join("\n")}`);
-  console.log(`\n${measurement.cpu.toFixed(2)} ms of a core for each member and second, profiler included`);
+  console.log(`\n${measurement.cpu.toFixed(2)} ms of CPU per member and second, including the profiler`);
   console.log(tellGarbage(await garbageOf(members)));
-  console.log(`${folder}: profiles for the developer tools of Chrome`);
+  console.log(`${folder}: profiles for Chrome DevTools`);
   return isCarried(measurement) ? 0 : 1;
 }

@@ -1,5 +1,5 @@
 /**
- * A process that imports the library, starts one member, and says how long each took.
+ * Measures the time to import the library and start one member in a fresh process.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * What the option `state` gains after a restart, and what it costs in a hand-over.
+ * Measures how the `state` option affects restarts and hand-overs.
  *
  * @module
  */

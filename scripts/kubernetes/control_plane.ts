@@ -20,7 +20,6 @@ const START_TIMEOUT = 120_000;
 export class ControlPlane {
   /** A client with full access. */
   readonly admin: AdminClient;
-  /** The port of the API server. */
   readonly port: number;
   readonly certificates: Certificates;
   readonly #folder: string;
@@ -53,7 +52,6 @@ export class ControlPlane {
     }
   }
 
-  /** The URL of the API server. */
   get url(): string {
     return `https://127.0.0.1:${this.port}`;
   }
@@ -106,7 +104,6 @@ export class ControlPlane {
     await Deno.remove(this.#folder, { recursive: true });
   }
 
-  /** The URL of etcd. */
   get #store(): string {
     return `http://127.0.0.1:${this.#etcdPort}`;
   }

@@ -28,7 +28,6 @@ export class Daemon {
     }).spawn();
   }
 
-  /** The process id. */
   get pid(): number {
     return this.#child.pid;
   }
@@ -40,7 +39,7 @@ export class Daemon {
       if (performance.now() > end) {
         const log = await Deno.readTextFile(this.#log).catch(() => "");
         throw new Error(
-          `${this.#name}: waited ${ms} ms in vain until ${what}:\n${log.split("\n").slice(-20).join("\n")}`,
+          `${this.#name}: timed out after ${ms} ms waiting until ${what}:\n${log.split("\n").slice(-20).join("\n")}`,
         );
       }
       await sleep(200);

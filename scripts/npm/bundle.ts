@@ -56,7 +56,7 @@ function workerEntryText(worker: string): string {
     import { Buffer } from "node:buffer";
     import { existsSync } from "node:fs";
     export function workerEntry() {
-      // What a bundler makes of an ES module need not be one.
+      // A bundler may have converted this module to CommonJS.
       if (import.meta.url !== undefined) {
         const url = new URL("./${WORKER}", import.meta.url);
         if (url.protocol !== "file:") return url.href;

@@ -100,10 +100,10 @@ export async function buildDeclarations(
   folder: string,
 ): Promise<Built> {
   if (await canHaveDnt()) {
-    console.log("build:npm: JSR answers, types by dnt");
+    console.log("build:npm: generating types with dnt");
     return await buildWithDnt(config, repository, folder);
   }
-  console.log("build:npm: JSR does not answer, types by deno pack");
+  console.log("build:npm: JSR is unreachable, generating types with deno pack");
   return await buildWithDenoPack(folder);
 }
 

@@ -56,7 +56,7 @@ async function fetchRuntime(name: Runtime["name"], version: string, output: stri
   const unpacked = await capture("node", [...script], { cwd, timeout: 180_000 });
   const runtime = await runtimeAt(name, `${cwd}/${program}`);
   if (runtime === undefined) {
-    console.log(`test:npm: skipped ${name} ${version}: its executable did not arrive: ${unpacked.stderr.trim()}`);
+    console.log(`test:npm: skipped ${name} ${version}: its executable could not be fetched: ${unpacked.stderr.trim()}`);
   }
   return runtime;
 }

@@ -60,7 +60,7 @@ export interface MemberInfo {
   readonly eligible: boolean;
   /** Whether the member's vote counts. Voters are configured by the user or listed by discovery. */
   readonly voter: boolean;
-  /** What its application published with the option `metadata` or with `update()`; absent if nothing. */
+  /** The metadata that the member published with the `metadata` option or `update()`, if any. */
   readonly metadata?: Metadata;
 }
 
@@ -72,7 +72,7 @@ export interface LeaderInfo {
   readonly source: string;
   /** The leader's fencing token. */
   readonly token: number;
-  /** What its application published with the option `metadata` or with `update()`; absent if nothing. */
+  /** The metadata that the member published with the `metadata` option or `update()`, if any. */
   readonly metadata?: Metadata;
 }
 
@@ -93,7 +93,7 @@ export type MismatchKind =
   | "unlisted"
   /** This member considers itself a voter, but the peer does not list it as one. Value: unused. */
   | "own-unlisted"
-  /** The lists of voters differ by more than one; by how many. */
+  /** The voter lists differ by more than one. Value: the number of differing voters. */
   | "other-voters"
   /** The peer already holds votes for this member in the maximum number of elections. Value: that maximum. */
   | "too-many-elections"

@@ -44,7 +44,7 @@ export interface Resignation {
   readonly election?: ElectionName;
 }
 
-/** The part of the configuration that can change at run time. What is left out stays. */
+/** The part of the configuration that can change at run time. Omitted fields keep their values. */
 export type ConfigChanges = Partial<Pick<MemberConfig, "weight" | "eligible" | "metadata" | "sealed">>;
 
 /** An event for the core to process. */
@@ -85,7 +85,10 @@ export type InputEvent =
   /** Enters a named election, or hands over and withdraws from it. */
   | ({ readonly kind: "enter"; readonly election: ElectionName } & ContestTerms)
   | { readonly kind: "withdraw"; readonly election: ElectionName }
-  /** The member is about to close: it stands no more, and keeps only the leads whose work the application has to stop first. */
+  /**
+   * The member is about to close: it stops standing, and keeps only the leads whose work the application has to stop
+   * first.
+   */
   | { readonly kind: "step-down" }
   | {
     readonly kind: "close";

@@ -1,6 +1,6 @@
 /**
- * What a member with the option `state` keeps across restarts. It holds durations and no instants, because no clock
- * can be trusted across a restart.
+ * The data that a member with the option `state` keeps across restarts. It holds durations and no instants, because no
+ * clock can be trusted across a restart.
  *
  * @module
  */
@@ -15,11 +15,11 @@ export interface SavedState {
   /** The highest term that the member has granted to another member or has won, in any election. */
   readonly term: number;
   readonly votes: readonly SavedVote[];
-  /** ms for which the votes can outlast the process. */
+  /** How long the votes can outlast the process, in ms. */
   readonly timeout: number;
-  /** ms of quarantine that were left. Unless this is 0, `votes` may be incomplete. */
+  /** The remaining quarantine in ms. Unless this is 0, `votes` may be incomplete. */
   readonly quarantine: number;
-  /** A fingerprint of the voters and the quorum. A member that starts with others is quarantined. */
+  /** A fingerprint of the voters and the quorum. A mismatch at startup quarantines the member. */
   readonly electorate: string;
 }
 

@@ -13,12 +13,10 @@ export class SmallSet<Item> {
     return this.#items;
   }
 
-  /** Number of items. */
   get size(): number {
     return this.#items.length;
   }
 
-  /** Whether the set contains the item. */
   has(item: Item): boolean {
     return this.#items.includes(item);
   }
@@ -36,7 +34,6 @@ export class SmallSet<Item> {
     this.#items.pop();
   }
 
-  /** Removes all items. */
   clear(): void {
     empty(this.#items);
   }

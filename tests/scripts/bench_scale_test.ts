@@ -37,7 +37,7 @@ Deno.test("bench --scale: axes begin and end at round numbers", () => {
   assertEquals([0, 0.25, 1500, 25_000, 3_000_000].map(tickText), ["0", "0.25", "1500", "25 k", "3 M"]);
 });
 
-Deno.test("bench --scale: a chart has its lines, marks, ticks and texts, and nothing that is no text", () => {
+Deno.test("bench --scale: a chart has its lines, marks, ticks and texts, and escapes markup", () => {
   const svg = drawChart("one", {
     ...{ title: "A < B & C", description: "so" },
     ...{ x: { label: "members", scale: "log", ticks: [5, 50] }, y: { label: "packets", scale: "linear" } },
@@ -68,10 +68,10 @@ Deno.test("bench --scale: the report has a chart of each cost, and each size as 
   const page = pageOf(measured, charts, { interval: 200, timeout: 1000, machine: "Deno" }, 2);
   assertEquals(page.match(/<svg/g)?.length, 4);
   assertEquals(page.match(/<tr>/g)?.length, 4);
-  assert(page.includes("Carried: 20 members in 4 processes"));
+  assert(page.includes("Largest stable cluster: 20 members in 4 processes"));
   assertEquals(cellsOf(MEASUREMENT, 200).length, COLUMNS.length);
   assertEquals(cellsOf({ ...MEASUREMENT, formation: undefined }, 200)[2], "never");
-  assertEquals(tellCarried([{ ...MEASUREMENT, removals: 1 }], 2), "Not even 20 members were carried");
+  assertEquals(tellCarried([{ ...MEASUREMENT, removals: 1 }], 2), "The machine could not sustain even 20 members");
 });
 
 Deno.test("bench --scale: fitting recovers the factors, unless they are underdetermined", () => {
@@ -92,9 +92,9 @@ Deno.test("bench --scale: memory is reported per member and per known member", (
   assertEquals(memoryShares(measured.slice(2)), undefined);
 });
 
-Deno.test("bench --scale: a datagram leaves next to nothing on the heap but what sockets and node:crypto make", async () => {
+Deno.test("bench --scale: nearly all garbage comes from sockets and node:crypto", async () => {
   const { library, sealed, sockets } = await garbageOf(10);
-  // An object and a number boxed by V8 take a few hundred bytes. This figure used to be 5000 bytes.
+  // An object and a number boxed by V8 take a few hundred bytes.
   assert(library > 0 && library < 500, `${library} bytes`);
   assert(library < sockets / 4 && library < sealed, `${library} bytes against ${sockets} and ${sealed}`);
   assert(tellGarbage({ library: 200, sealed: 4500, sockets: 4000 }).includes("20 times as much; with a secret 4500"));

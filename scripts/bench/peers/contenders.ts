@@ -43,7 +43,7 @@ const ownPackage = once(async () => {
 });
 
 const goPrograms = once(async () => {
-  if (!await isThere("go")) throw new UnavailableError("there is no Go");
+  if (!await isThere("go")) throw new UnavailableError("Go is not installed");
   const args = ["build", "-o", `${KEPT}/`, "./raft", "./memberlist"];
   await Deno.mkdir(KEPT, { recursive: true });
   const { ok, stderr } = await capture("go", args, { cwd: `${ROOT}/scripts/bench/peers/go` });
@@ -56,7 +56,7 @@ async function isThere(program: string): Promise<boolean> {
 }
 
 async function wantProgram(program: string): Promise<void> {
-  if (!await isThere(program)) throw new UnavailableError(`there is no ${program}`);
+  if (!await isThere(program)) throw new UnavailableError(`${program} is not installed`);
 }
 
 function inNode(kind: string, settings: object): Program {
@@ -96,7 +96,7 @@ export function bareWorker(rate: number, runtime: keyof typeof RUNTIMES): Conten
 export const DEMOCRACY: Contender = {
   name: "democracy.js 3.1.3",
   ...DEFAULT_TIMING,
-  remark: "a stop is resign() and the end of the process: it cannot be closed",
+  remark: "it has no close(), so a stop is resign() followed by an exit",
   async prepare({ ports }) {
     const installed = await packages();
     return (index) => inNode("democracy", { index, ports, ...DEFAULT_TIMING, packages: installed });
@@ -106,7 +106,7 @@ export const DEMOCRACY: Contender = {
 const REDLOCK: Contender = {
   name: "redlock, one Redis",
   ...DEFAULT_TIMING,
-  remark: "asks once an interval; the lock lasts a timeout",
+  remark: "polls once per interval; the lock lasts one timeout",
   async prepare({ ports: [port], folder, serve }) {
     await wantProgram("redis-server");
     const installed = await packages();
@@ -168,7 +168,7 @@ async function servePostgres({ ports: [port], folder, serve }: Stand): Promise<v
 const POSTGRES: Contender = {
   name: "Postgres advisory lock",
   ...DEFAULT_TIMING,
-  remark: "asks once an interval; a session that is silent keeps the lock: TCP keep-alive ends it after two hours",
+  remark: "polls once per interval; a silent session keeps the lock until TCP keep-alive ends it after two hours",
   async prepare(stand) {
     await wantProgram("initdb");
     const installed = await packages();
@@ -188,7 +188,7 @@ const RAFT: Contender = {
   name: "hashicorp/raft, default",
   interval: 100,
   timeout: 1000,
-  remark: "nothing on a disk",
+  remark: "in-memory storage",
   prepare: inGo("raft", { default: true }),
 };
 
@@ -196,7 +196,7 @@ const QUICK_RAFT: Contender = {
   name: "hashicorp/raft",
   interval: 5,
   timeout: 50,
-  remark: "nothing on a disk",
+  remark: "in-memory storage",
   prepare: inGo("raft", { timeout: 50 }),
 };
 
@@ -204,7 +204,7 @@ const QUICK_RAFT: Contender = {
 export const MEMBERLIST: Contender = {
   name: "memberlist",
   ...DEFAULT_TIMING,
-  remark: "elects nobody: the first that is alive counts, on either side of a cut",
+  remark: "has no election: the first live member counts as the leader, on each side of a partition",
   prepare: inGo("memberlist", { interval: DEFAULT_TIMING.interval }),
 };
 

@@ -49,7 +49,7 @@ export function tableOf(rows: readonly Row[]): string[] {
 const CHART = { width: 760, label: 320, bar: 18, gap: 8, top: 34 };
 const PANELS = [
   { title: "crash to another leader, ms", read: ({ crash }: Outcome) => median(crash), color: "#c2410c" },
-  { title: "stop in good order to another leader, ms", read: ({ stop }: Outcome) => median(stop), color: "#0369a1" },
+  { title: "clean stop to another leader, ms", read: ({ stop }: Outcome) => median(stop), color: "#0369a1" },
   { title: "CPU of a member at rest, ms/s", read: ({ cpu }: Outcome) => median(cpu), color: "#4d7c0f" },
 ] as const;
 

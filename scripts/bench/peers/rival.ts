@@ -78,7 +78,7 @@ export class Rival {
   /** Resolves once it has joined the election. */
   async started(patience = PATIENCE): Promise<void> {
     await until("a member has started", () => this.#offers !== undefined || this.#hasEnded, patience);
-    if (this.#offers === undefined) throw new Error(`A member ended before it took part: ${this.#complaint.trim()}`);
+    if (this.#offers === undefined) throw new Error(`A member exited before it joined: ${this.#complaint.trim()}`);
   }
 
   /** Stops polling, so that the process runs only the election. */

@@ -70,11 +70,11 @@ async function pause(election: Election, contender: Contender): Promise<number> 
     leader.signal("SIGCONT");
   }
   if (!replaced) return NaN;
-  await until("the one that was stopped answers", () => leader.answers.some((answer) => answer.woke && answer.at > at));
+  await until("the paused member answers", () => leader.answers.some((answer) => answer.woke && answer.at > at));
   const first = leader.answers.findLast(({ woke }) => woke)!;
   if (!first.leads) return 0;
   // The resumed member may stay leader while its replacement steps down.
-  await until("one of them leads alone", () => election.rivals.filter(({ leads }) => leads).length === 1, AGREEMENT);
+  await until("exactly one member leads", () => election.rivals.filter(({ leads }) => leads).length === 1, AGREEMENT);
   // A wrong first answer counts even if it is corrected within the same millisecond.
   return Math.max(1, Math.max(...election.rivals.map(({ answers }) => answers.at(-1)?.at ?? 0)) - first.at);
 }

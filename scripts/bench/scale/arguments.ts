@@ -24,18 +24,17 @@ export const SCALE_USAGE =
   `Usage: deno task bench --scale [--quick] [--members N,N] [--processes P] [--seconds S] [--warm-up S]
                                   [--out FOLDER] [--profile N]
 
-Measures what a member costs against the size of its cluster: real UDP on 127.0.0.1, several members in each of a few
-processes, on their main threads. Sizes are tried from small to large until the machine carries no more: not all see all in
-time, or somebody healthy is removed, twice. Writes report.html, charts as SVG, and figures.json. Ends with 1 when not even
-the smallest is carried.
+Measures the cost per member by cluster size, over UDP on 127.0.0.1. Each process runs several members on its main
+thread. Sizes grow until a cluster fails to form in time, or two sizes in a row remove a healthy member. Writes
+report.html, SVG charts and figures.json. Exits with 1 if no size succeeds.
 
   --members N,N    sizes (${SIZES})
   --processes P    processes (4)
-  --seconds S      measured for each size (10)
-  --warm-up S      waited before, once all follow one leader (10)
+  --seconds S      measurement time per size (10)
+  --warm-up S      wait between the election and the measurement (10)
   --quick          5, 10 and 20 members, 2 s each
-  --out FOLDER     where the report goes (tmp/bench_scale)
-  --profile N      only N members, and where the time goes in their processes, by V8's profiler
+  --out FOLDER     output folder (tmp/bench_scale)
+  --profile N      runs N members under V8's CPU profiler
   --help           this text`;
 
 const DEFAULTS: ScaleBenchArguments = {

@@ -14,7 +14,7 @@ export interface Series {
   readonly formula?: boolean;
 }
 
-/** A chart. */
+/** The data and labels of a line chart. */
 export interface Chart {
   readonly title: string;
   /** Text for screen readers. */

@@ -29,15 +29,13 @@ export async function garbageOf(members: number): Promise<Garbage> {
   const { ok, stdout, stderr } = await capture(Deno.execPath(), ["run", "--quiet", ...flags, script, String(members)], {
     timeout: LIMIT,
   });
-  if (!ok) throw new Error(`What a datagram leaves behind could not be measured\n${stderr}`);
+  if (!ok) throw new Error(`Cannot measure the garbage per datagram\n${stderr}`);
   return JSON.parse(stdout);
 }
 
 /** Summarizes and compares the results. */
 export function tellGarbage({ library, sealed, sockets }: Garbage): string {
-  return `A datagram leaves ${library.toFixed(0)} bytes on the heap behind in the library, and ${
-    sockets.toFixed(0)
-  } in ` +
+  return `A datagram leaves ${library.toFixed(0)} bytes of garbage in the library, and ${sockets.toFixed(0)} in ` +
     `the sockets, ${(sockets / library).toFixed(0)} times as much; with a secret ${
       sealed.toFixed(0)
     }, nearly all of it ` +

@@ -109,7 +109,7 @@ async function stateOf(members: number): Promise<number> {
   const script = "scripts/simulate/scale/memory_probe.ts";
   const args = ["run", "--quiet", "--allow-read", "--v8-flags=--expose-gc", script, String(members)];
   const { ok, stdout, stderr } = await capture(Deno.execPath(), args, { timeout: PROBE_LIMIT });
-  if (!ok) throw new Error(`What ${members} members remember could not be measured\n${stderr}`);
+  if (!ok) throw new Error(`Cannot measure the state size of ${members} members\n${stderr}`);
   return JSON.parse(stdout).bytes;
 }
 

@@ -82,13 +82,13 @@ export function chartsOf(measured: readonly Measurement[], interval: number): Ma
       ],
     }],
     ["cpu", {
-      ...{ title: "CPU of a member", x, y: linear("ms of a core, a second") },
+      ...{ title: "CPU of a member", x, y: linear("ms of CPU per second") },
       description: `CPU time for each member against members (${seen})`,
       series: [{ name: "mean member", points: points(({ cpu }) => cpu) }],
     }],
     ["memory", {
       ...{ title: "Memory of a member", x, y: log("KiB") },
-      description: `What a member remembers, and adds to its process, against members (${seen})`,
+      description: `State size and process memory per member, by cluster size (${seen})`,
       series: [
         { name: "its state", points: points(({ state }) => state / KIBIBYTE) },
         { name: "objects in use", points: points(({ heap }) => heap / KIBIBYTE) },
@@ -117,20 +117,20 @@ export function memoryShares(measured: readonly Measurement[]): MemoryShares | u
 /** Describes the fitted memory constants. */
 export function tellMemory(measured: readonly Measurement[]): string {
   const shares = memoryShares(measured);
-  if (shares === undefined) return "What a member remembers: too few sizes to tell";
+  if (shares === undefined) return "State per member: too few sizes for an estimate";
   const { base, known } = shares;
-  return `What a member remembers, by least squares: ${digits(base / KIBIBYTE)} KiB, and ${
-    known.toFixed(0)
-  } bytes for each ` +
+  return `State per member, by least squares: ${digits(base / KIBIBYTE)} KiB, and ${known.toFixed(0)} bytes for each ` +
     "member of its cluster";
 }
 
 /** Describes the largest cluster that this machine sustained. */
 export function tellCarried(measured: readonly Measurement[], cores: number): string {
   const largest = measured.filter(isCarried).at(-1);
-  if (largest === undefined) return `Not even ${measured[0]?.members ?? 0} members were carried`;
+  if (largest === undefined) return `The machine could not sustain even ${measured[0]?.members ?? 0} members`;
   const { members, processes, cores: busy } = largest;
-  return `Carried: ${members} members in ${processes} processes, which kept ${digits(busy)} of ${cores} cores busy`;
+  return `Largest stable cluster: ${members} members in ${processes} processes, which kept ${
+    digits(busy)
+  } of ${cores} cores busy`;
 }
 
 /** The style sheet of a report. */
@@ -158,7 +158,7 @@ export function pageOf(
 <meta name="viewport" content="width=device-width">
 <title>Democracy at scale</title>
 <style>${PAGE_STYLE}</style>
-<h1>What a member costs, against the size of its cluster</h1>
+<h1>Cost per member by cluster size</h1>
 <p>${
     escapeText(machine)
   }. Real UDP sockets on 127.0.0.1, one for each member; interval ${interval} ms, timeout ${timeout} ms;
@@ -169,10 +169,10 @@ ${[...charts.values()].map((chart) => `<figure>${chart}</figure>`).join("\n")}
 <thead><tr>${COLUMNS.map(cell("th")).join("")}</tr></thead>
 <tbody>${rows.join("\n")}</tbody>
 </table></div>
-<p>Packets, bytes and CPU are per member and second. State is what a member remembers, by a simulation of as many members.
-Heap is objects in use after a garbage collection, RSS the memory of the process: what the members added, divided by their
-number, in which code and buffers of few members in several processes weigh most. The load is that of the machine before
-each size: a machine with other work carries less.</p>
+<p>Packets, bytes and CPU are per member and second. State is a member's protocol state, measured in a simulation.
+Heap (live objects after a garbage collection) and RSS are the growth of the processes divided by the number of members.
+Code and buffers dominate both in small clusters. Load is the machine's load before each run; a busy machine sustains
+fewer members.</p>
 </html>
 `;
 }

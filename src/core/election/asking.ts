@@ -54,7 +54,7 @@ function grantedLease(self: Election): number {
   return lease;
 }
 
-/** A voter has answered with its own, shorter `timeout`. This member asks for no more from now on, if it can renew that in time. */
+/** Adopts a voter's shorter `timeout` as the lease length, if this member can renew such a lease in time. */
 export function noteShorterLease(self: Election, peer: Peer, timeout: number): void {
   const { effects, config } = self.ground;
   effects.push({ kind: "mismatch", what: "shorter-timeout", member: nameOf(peer), value: timeout });

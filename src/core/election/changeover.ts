@@ -32,7 +32,9 @@ function askNow(self: Election, peer: Peer): void {
   claimFrom(self, peer, self.named.owed.get(peer.address) ?? []);
 }
 
-/** The answer to count now, with the votes that were held back for it; undefined while it is held back itself. */
+/**
+ * Returns the answer to count now, including any votes held back. Returns undefined if this answer is held back too.
+ */
 export function completeAnswer(self: Election, peer: Peer, from: Boot, answer: Answer): Answer | undefined {
   const record = recordOf(self, peer);
   const mayWait = answer.epoch > 0 && record.voting && hasOldPromise(self, peer, from);

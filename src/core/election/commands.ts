@@ -39,7 +39,7 @@ export function withdraw(self: Election, isLeaving: boolean): void {
   giveUpAll(self, "closed", isLeaving);
 }
 
-/** Stands no more, and hands over every lead but those whose work the application has to stop first. */
+/** Ends all candidacies and hands over every lead, except those whose work the application must stop first. */
 export function stepDown(self: Election): void {
   beginClosing(self);
   giveUpUnasked(self, "closed");

@@ -1,8 +1,9 @@
 /**
  * Saving votes and terms, and restoring them after a restart.
  *
- * A new vote is saved before anybody learns of it. The end of a vote is saved with the next heartbeat: restoring a vote
- * too many only delays an election. Prolonging a vote saves nothing, because a restored vote holds for a whole timeout.
+ * A new vote is saved before anybody learns of it. The end of a vote is saved with the next heartbeat: restoring an
+ * extra vote only delays an election. Prolonging a vote saves nothing, because a restored vote holds for a whole
+ * timeout.
  *
  * A member's vote for itself is saved only once it has won. A candidacy that has not won ends with its process, and its
  * term may come from a clock that is years ahead.
@@ -51,7 +52,7 @@ export function restoreVotes(self: Election): void {
 export function saveState(self: Election, mayCatchUp: boolean): void {
   const { durability, ground: { effects } } = self;
   if (durability === undefined) return;
-  // The member has granted nothing yet, so what it found is still true.
+  // The member has granted nothing yet, so the state that it loaded is still current.
   if (durability.restorable !== undefined && isQuarantined(self)) return;
   for (const effect of effects) {
     if (effect.kind !== "elected") continue;

@@ -70,7 +70,7 @@ export function takeLeaderHint(self: Election, leaderHint: LeaderHint): void {
     if (self.ground.config.quorum === "none") lookUp(self.membership, peer);
     return;
   }
-  // Among many members the leader's turn may be far off, and its metadata is what applications need first.
+  // In a large cluster the next ping to the leader may be far off, but applications need its metadata first.
   if (lacksMetadata(peer)) lookUp(self.membership, peer);
   follow(self, peer, leaderHint, leaderHint.beat);
 }

@@ -10,7 +10,7 @@ import type { Election } from "./state.ts";
 
 /** Intervals that a candidate waits for a quorum before giving up. */
 const ASKING_INTERVALS = 3;
-/** The same in round trips, if that is longer. */
+/** The same wait in round trips. The longer of the two applies. */
 const ASKING_TRIPS = 1.5;
 /** Intervals within which a candidate retries after rivals blocked it. */
 export const RETRY = 2;
@@ -31,12 +31,12 @@ export function backoffAfter({ ground: { config: { interval, timeout } } }: Elec
   return Math.min(2 ** failures, LONGEST_WAIT) * timeout;
 }
 
-/** ms that a candidate asks for a quorum before it makes way. */
+/** Returns how long a candidate waits for a quorum before giving up, in ms. */
 export function askingTime({ ground: { config }, membership }: Election): number {
   return Math.max(ASKING_INTERVALS * config.interval, ASKING_TRIPS * answerTime(membership.roundTrips));
 }
 
-/** ms that a candidate leaves to the one before it in rank: an interval, or a round trip if that is longer. */
+/** Returns the head start of each rank over the next, in ms: an interval or a round trip, whichever is longer. */
 export function turnOf({ ground: { config }, membership: { roundTrips: { mean } } }: Election): number {
   return mean > config.interval ? mean : config.interval;
 }

@@ -13,7 +13,7 @@ import { CLAIM_BYTES, textBytes } from "../message/size.ts";
 import type { Election } from "./state.ts";
 import { answerWith, isInForce } from "./support.ts";
 
-/** Looks at the elections without a leader: a member does not stand there while its own vote is taken. */
+/** Checks the vacant elections. A member cannot stand in one while a peer holds its vote. */
 export function remindOfVacancies(self: Election): void {
   const { leader, named: { open }, ground: { now } } = self;
   if (leader === undefined || now >= leader.until) remindHolders(self, [DEFAULT_ELECTION]);

@@ -40,7 +40,7 @@ export interface Support {
   promisedBy: number;
   /** On the voter's monotonic clock. */
   expiresAt: number;
-  /** When the votes end that were restored for this process. Requests do not prolong them. */
+  /** When the votes restored for this process expire. Requests do not prolong them. */
   restoredUntil: number;
   /** Whether an answer is waiting to be piggybacked on a heartbeat. */
   owesAnswer: boolean;
@@ -78,11 +78,11 @@ export interface Voting {
   quarantineUntil: number;
 }
 
-/** What a member with the option `state` has saved, and has yet to save. */
+/** The saved and unsaved state of a member with the `state` option. */
 export interface Durability {
   /** The highest term granted to another member, or won. */
   term: number;
-  /** What the member found at its start, as long as that can replace the quarantine. */
+  /** The state loaded at startup. It is kept as long as it can replace the quarantine. */
   restorable: SavedState | undefined;
   saved: SavedState | undefined;
   /** The holders of the saved votes. */
@@ -119,7 +119,7 @@ export interface Asking {
   askedAt: number;
   /** Whether the newest request is to be answered at once. */
   isUrgent: boolean;
-  /** ms that the newest request asks for: the own `timeout`, or the shorter one of a voter. */
+  /** The lease length of the newest request, in ms: this member's `timeout`, or a voter's shorter one. */
   lease: number;
   /** When the newest request was sent. */
   newest: SendTime | undefined;

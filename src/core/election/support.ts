@@ -58,7 +58,7 @@ export function endAllSupport(self: Election): void {
 
 /**
  * Keeps the votes that `boot` got before a restart in force `until` then. They are never prolonged, because their holder
- * may have released them already. It claims those again that it still wants. Returns the holder for those votes.
+ * may have released them already. It claims any that it still wants again. Returns the holder for those votes.
  */
 export function restoreSupport(self: Election, boot: Boot, until: number): Holder {
   const known = supportOf(self, boot);

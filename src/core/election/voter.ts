@@ -164,7 +164,7 @@ function raisePromise(self: Election, election: ElectionName, term: number): Bal
   return ballot;
 }
 
-/** Has a new vote saved before it counts. A vote that is in force was saved when it was first given. */
+/** Ensures that a new vote is saved before it counts. A vote that is in force was saved when it was first given. */
 function requireSave(self: Election, ballot: Ballot, from: Boot, { term, inOffice }: Claim): void {
   const { durability, ground: { config } } = self;
   if (durability === undefined || (from === config.boot && !inOffice)) return;

@@ -79,8 +79,9 @@ export function foreignVoters(
 }
 
 /**
- * By how many voters the peer's list differs from the own one; 0 if they cannot be compared. Only fixed lists can: discovered ones
- * differ whenever an address changes, and stay safe because a voter that was dropped counts until it is silent.
+ * Returns the number of voters in which the two lists differ, or 0 if they cannot be compared. Only fixed lists can:
+ * discovered ones differ whenever an address changes, and stay safe because a voter that was dropped counts until it is
+ * silent.
  */
 export function votersApart({ electorate: { told }, ground }: Membership, { voterList }: Peer): number {
   if (ground.config.fixedVoters !== true || voterList === undefined || voterList.isMany || told.isMany) return 0;

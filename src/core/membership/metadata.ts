@@ -9,7 +9,7 @@ import { NO_RUMORS } from "../message/blank.ts";
 import type { Ack, AliveRumor, Boot, Ping, Rumor } from "../message/message.ts";
 import type { Peer } from "./peer.ts";
 
-/** What a heartbeat says of its sender's metadata, in the terms of {@linkcode AliveRumor.metadata}. */
+/** Returns the sender's metadata from a heartbeat, in the format of {@linkcode AliveRumor.metadata}. */
 export function metadataIn(message: Ping | Ack, from: Boot): AliveRumor["metadata"] {
   const { status, gossip } = message;
   if (!status.hasMetadata) return undefined;
@@ -21,7 +21,7 @@ export function metadataIn(message: Ping | Ack, from: Boot): AliveRumor["metadat
   return null;
 }
 
-/** Stores the metadata of an incarnation, unless that of a later one is known. Returns whether it changed. */
+/** Stores an incarnation's metadata unless a later version is known. Returns whether it changed. */
 export function storeMetadata(peer: Peer, incarnation: number, metadata: AliveRumor["metadata"]): boolean {
   if (metadata === undefined) return false;
   peer.metadataIncarnation ??= -1;
@@ -38,7 +38,7 @@ export function forgetMetadata(peer: Peer): void {
   peer.metadataIncarnation = undefined;
 }
 
-/** Whether the peer has metadata, and this member does not know that of its latest incarnation. */
+/** Whether this member lacks the metadata of the peer's latest incarnation. */
 export function lacksMetadata({ metadataIncarnation, incarnation }: Peer): boolean {
   return metadataIncarnation !== undefined && metadataIncarnation < incarnation;
 }

@@ -15,7 +15,6 @@ export class ProbeOrder<Item> {
   /** Index of the next item. Earlier items have had their turn in this round. */
   #next = 0;
 
-  /** Number of items. */
   get size(): number {
     return this.#order.length;
   }

@@ -148,7 +148,7 @@ export interface Membership {
     readonly others: Bucket;
     /** Rate limit for admitting unlisted processes that presented their cookie. */
     readonly entries: Bucket;
-    /** How often they may change their weight, eligibility or metadata. */
+    /** Rate limit for changes to their weight, eligibility or metadata. */
     readonly updates: Bucket;
   };
   readonly heard: Mutable<Heard>;

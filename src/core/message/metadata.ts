@@ -1,5 +1,5 @@
 /**
- * Metadata: what an application publishes about its member. It travels as JSON text.
+ * The metadata that an application publishes about its member. It travels as JSON text.
  *
  * @module
  */

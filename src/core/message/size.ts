@@ -70,7 +70,7 @@ export function bytesOf(rumor: Rumor): number {
   return rumor.kind === "alive" ? fixed + textBytes(rumor.id) + metadataBytes(rumor.metadata) : fixed;
 }
 
-/** Bytes of metadata, with the two of its length. */
+/** The size of metadata in bytes, including its two-byte length prefix. */
 export function metadataBytes(metadata: AliveRumor["metadata"]): number {
   return typeof metadata === "string" ? 2 + textBytes(metadata) : 0;
 }

@@ -34,7 +34,7 @@ function only(stage, word) {
   return found[0].rest;
 }
 
-test("whatever the image is built from may be fixed by a digest", () => {
+test("every base image can be pinned by digest", () => {
   const globals = STAGES.get("").map(({ rest }) => rest);
   for (const [stage, instructions] of STAGES) {
     if (stage === "") continue;

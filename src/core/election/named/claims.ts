@@ -16,7 +16,7 @@ import type { Bid } from "./state.ts";
 
 /** The fewest candidacies that may wait at once, however slow the answers are. */
 const LEAST_WINDOW = 16;
-/** Part of a timeout after which a candidacy counts as slow. Renewals wait in the same queues as its claims. */
+/** The fraction of a timeout after which a candidacy counts as slow. Renewals wait in the same queues as its claims. */
 const SLOW = 1 / 4;
 
 /** Adjusts how many candidacies may wait at once, when one has been won or has run out of time. */
@@ -25,7 +25,9 @@ export function adjustWindow({ named, ground: { now, config } }: Election, { sta
   named.window = Math.max(LEAST_WINDOW, Math.min(named.window + (isSlow ? -1 : 1), LIMITS.candidacies));
 }
 
-/** Claims from each voter what it has not granted, or with `isFreshOnly` what was never claimed. Part 0 of a request rides on a ping. */
+/**
+ * Claims each voter's missing votes. With `isFreshOnly`, sends only first claims. Part 0 of a request rides on a ping.
+ */
 export function sendClaims(self: Election, isFreshOnly = false): void {
   const { named: { owed, fresh }, membership: { voters } } = self;
   for (const peer of voters.items) {
@@ -65,7 +67,7 @@ export function claimFrom(self: Election, peer: Peer, bids: Iterable<Bid>): void
   if (claims.length > 0) flush();
 }
 
-/** What a voter is asked for. */
+/** Returns the claims to send to a voter. */
 export function claimOf({ election, term, succeeds, elected: inOffice }: Bid): Claim {
   return { election, term, succeeds, inOffice };
 }

@@ -153,7 +153,7 @@ export interface Named {
   rollChanges: number;
   /** The value of `membership.changes` at the last review. */
   seenChanges: number;
-  /** The same for changes of weight and eligibility. */
+  /** The count of weight and eligibility changes at the last review. */
   seenRankChanges: number;
   /** When leaderships may next move to top-ranked members. Infinity if none needs to. */
   rebalanceAt: number;

@@ -1,4 +1,4 @@
-// A member of hashicorp/memberlist. It elects nobody: the first that is alive, by its number, counts as the leader.
+// A member of hashicorp/memberlist. It has no election, so the live member with the lowest index counts as the leader.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// A member of hashicorp/raft that keeps nothing on a disk.
+// A member of hashicorp/raft with in-memory storage.
 package main
 
 import (

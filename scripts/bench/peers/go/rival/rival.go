@@ -1,4 +1,4 @@
-// Package rival tells what a member believes, and takes what it is told to do: the same lines as members/member.mjs.
+// Package rival reports a member's leadership and reads commands, in the line protocol of members/member.mjs.
 package rival
 
 import (
@@ -37,7 +37,7 @@ func tell(leads bool, woke bool) {
 	fmt.Printf("{\"at\":%d,\"leads\":%t,\"woke\":%t}\n", time.Now().UnixMilli(), leads, woke)
 }
 
-// Run asks each ms whether the member leads, tells changes, and calls stop when it is told to end.
+// Run polls for leadership every ms, prints each change, and calls stop on the stop command.
 func Run(leads func() bool, stop func()) {
 	sampling := make(chan bool, 1)
 	go func() {
