@@ -56,7 +56,7 @@ Deno.test("bench --peers: CPU is compared window by window, with the peer of the
   ]);
   assertEquals(targets.map(({ what, values, met }) => [what.replace("this library, Deno, ", ""), values, met]), [
     ["3 members: CPU against democracy.js 3.1.3", [1, 1], true],
-    ["3 members: packets of a follower", [10], true],
+    ["3 members: packets of a follower", [10.1], false],
     ["3 members: resign() to another leader", [6], false],
     ["10 members: CPU against memberlist", [2], false],
   ]);

@@ -26,8 +26,7 @@ function* figuresOf({ contender, members, outcome }: Row, rows: readonly Row[]):
     // Windows with the same index ran at the same time, under the same load.
     const ratios = outcome.cpu.slice(0, theirs.length).map((cpu, window) => cpu / (theirs[window] ?? NaN));
     yield figure(`CPU against ${cost.peer.name}`, "x", ratios, cost.cpu);
-    // A count may include one heartbeat more or less, so fractions mean nothing.
-    yield figure("packets of a follower", "/s", outcome.sent.map(Math.round), cost.packets);
+    yield figure("packets of a follower", "/s", outcome.sent, cost.packets);
   }
   yield figure("resign() to another leader", "ms", outcome.resign, HAND_OVER);
   yield figure("close() to another leader", "ms", outcome.stop, HAND_OVER);
