@@ -4,6 +4,7 @@
  * @module
  */
 
+import { removeLeftovers } from "../harness/leftovers.ts";
 import { capture, ROOT } from "../harness/process.ts";
 import { table } from "../harness/table.ts";
 import { sleep } from "../harness/waiting.ts";
@@ -98,6 +99,7 @@ class Comparison {
 export async function benchPeers(args: readonly string[]): Promise<number> {
   const wanted = readWanted(parsePeersArguments, args, PEERS_USAGE);
   if (typeof wanted === "number") return wanted;
+  await removeLeftovers();
   const comparison = new Comparison(wanted);
   const rows = await comparison.run();
   if (rows.length === 0) return 1;

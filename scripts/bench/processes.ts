@@ -4,6 +4,7 @@
  * @module
  */
 
+import { removeLeftovers } from "../harness/leftovers.ts";
 import { named } from "../harness/stand.ts";
 import { sleep } from "../harness/waiting.ts";
 import { bounded, type Figure, type Section, zero } from "./figure.ts";
@@ -56,6 +57,7 @@ export const PROCESSES: Section = {
     }
     const report = (what: string, unit: string, values: number[]) => bounded({ what, unit, values }, {});
     const removals = (views: Status[]): number => views.reduce((sum, { removed }) => sum + removed, 0);
+    await removeLeftovers();
     await using election = await Election.open(ours({ ...TIMING, resting: true }, "Node"), count);
     const changes = (): number => election.rivals.flatMap(({ answers }) => answers).length;
     const begun = performance.now();

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { removeLeftovers } from "../harness/leftovers.ts";
 import { DEFAULT_TIMING } from "../harness/stand.ts";
 import { mean } from "../harness/statistics.ts";
 import { table } from "../harness/table.ts";
@@ -95,6 +96,7 @@ export const THREADS: Section = {
     "followers at 200/1000 beside bare workers with a timer and a socket; 30 s after 30 s of warm-up (quick: 10 s)",
   async *run(quick): AsyncGenerator<Figure> {
     if (Deno.build.os !== "linux") throw new UnavailableError("it reads /proc, which needs Linux");
+    await removeLeftovers();
     for (const members of [3, 10]) yield* compare(members, quick ? 10_000 : 30_000);
   },
 };

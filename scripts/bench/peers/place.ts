@@ -4,7 +4,7 @@
  * @module
  */
 
-import { ownName, removeLeftovers } from "../../harness/leftovers.ts";
+import { ownName } from "../../harness/leftovers.ts";
 import { capture, mustRun } from "../../harness/process.ts";
 import type { Program } from "./contender.ts";
 
@@ -19,7 +19,6 @@ export class Place {
   /** Creates a network namespace if running as root on Linux with `ip` installed. */
   static async make(): Promise<Place> {
     if (Deno.build.os !== "linux" || Deno.uid() !== 0) return new Place(undefined);
-    await removeLeftovers();
     const name = `${ownName()}_peers`;
     const { ok } = await capture("ip", ["netns", "add", name]);
     if (!ok) return new Place(undefined);
