@@ -21,6 +21,7 @@ import { NamedSeats } from "./named_seats.ts";
 import { type Options, resolveOptions, type Settings } from "./options.ts";
 import { adviceOn, adviceOnElections } from "./options/advice.ts";
 import { wrongType } from "./options/checks.ts";
+import { secretSourceOf } from "./options/secret_source.ts";
 import { readUpdate, type UpdateOptions } from "./options/update.ts";
 import { decodeValue } from "./wire/value.ts";
 import { atExit } from "./worker/exit.ts";
@@ -114,6 +115,12 @@ export class LocalMember {
     };
     this.seat = new Seat({ election: undefined, settle }, this.host.view, listener.target, this.#owner);
     this.named = new NamedSeats(this.host, this.#owner, (text) => logger.warn(text));
+    secretSourceOf(options)?.follow({
+      signal: this.#over.signal,
+      update: (changes) => this.update(changes),
+      info: (message) => logger.info(message),
+      warn: this.#owner.warn,
+    });
     if (handOverOnExit) this.#callOffs.push(this.#departAtExit());
     if (signals.length > 0) {
       onAbort(

@@ -9,11 +9,11 @@ import type { Discovery } from "../discovery/discovery.ts";
 import { DEFAULTS } from "../limits.ts";
 import type { Logger } from "../logger.ts";
 import type { Options } from "../options.ts";
+import { followSecretFile } from "../options/secret_file.ts";
 import { secretsOfFile } from "../options/secret_text.ts";
 import { type LeaveListener, withLeaveListener } from "../worker/prepared_leave.ts";
 import { CheckedDemocracy } from "./check/checked_democracy.ts";
 import { readCheck } from "./check/health_check.ts";
-import { followSecretFile } from "./secret_file.ts";
 import { type Environment, type Indirect, MEMBER_SETTINGS, type Values } from "./settings.ts";
 import { complain, complainOf } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
@@ -88,7 +88,13 @@ export async function startMember(values: Values, environment: Environment, onLe
   const joining = withLeaveListener(options, onLeave);
   const check = readCheck(values, environment);
   const democracy = check === undefined ? new Democracy(joining) : new CheckedDemocracy(joining, check, complain);
-  if (values.secretFile !== undefined) followSecretFile(String(values.secretFile), options.secret, democracy);
+  if (values.secretFile !== undefined) {
+    followSecretFile(String(values.secretFile), options.secret, {
+      update: (changes) => democracy.update(changes),
+      info: complain,
+      warn: tell,
+    });
+  }
   const { interval = DEFAULTS.interval, timeout = DEFAULTS.timeout } = options;
   return { democracy, cluster: String(cluster), interval, timeout };
 }
@@ -151,5 +157,5 @@ async function readPod(values: Values, environment: Environment): Promise<Values
   const pod = service === undefined
     ? {}
     : kubernetes({ environment: variables, ...(quorum === "none" ? { quorum } : {}) });
-  return lease === undefined ? pod : { ...pod, fencing: kubernetesLease({ name: String(lease) }) };
+  return lease === undefined ? pod : { ...pod, fencing: kubernetesLease({ name: String(lease), environment }) };
 }

@@ -34,7 +34,16 @@ export interface ApiOptions {
    * @default "/var/run/secrets/kubernetes.io/serviceaccount"
    */
   readonly serviceAccount?: string;
+  /**
+   * The environment variables to read.
+   *
+   * @default This process's environment
+   */
+  readonly environment?: Environment;
 }
+
+/** The names of all {@linkcode ApiOptions}. */
+export const API_OPTIONS: readonly string[] = ["environment", "server", "serviceAccount"];
 
 /** A request to the API server. */
 export interface ApiRequest {
@@ -57,7 +66,8 @@ export class ApiClient {
   readonly #namespace: string | undefined;
 
   /** Throws a TypeError if neither the options nor the environment specify the API server. */
-  constructor(options: ApiOptions = {}, variables: Environment = environment()) {
+  constructor(options: ApiOptions = {}) {
+    const variables = options.environment ?? environment();
     const server = serverOf(options.server, variables);
     this.#hostname = server.hostname.replace(/^\[|\]$/gu, "");
     this.#port = server.port === "" ? "443" : server.port;

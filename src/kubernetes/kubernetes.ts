@@ -11,8 +11,10 @@ import { dnsPeers } from "../discovery/dns_peers.ts";
 import { describe } from "../errors.ts";
 import type { Fencing } from "../leadership/fencing.ts";
 import { ALL_VOTE, CHOSEN, CHOSEN_QUORUM } from "../options/chosen_voters.ts";
+import { followSecretFile } from "../options/secret_file.ts";
+import { secretFrom } from "../options/secret_source.ts";
 import { secretsIn, secretsOfFile } from "../options/secret_text.ts";
-import type { ApiOptions } from "./api_client.ts";
+import { API_OPTIONS, type ApiOptions } from "./api_client.ts";
 import {
   checkName,
   checkPort,
@@ -82,12 +84,6 @@ export interface KubernetesOptions extends ApiOptions {
    * @default "majority"
    */
   readonly quorum?: "majority" | "none" | number;
-  /**
-   * The environment variables to read.
-   *
-   * @default This process's environment
-   */
-  readonly environment?: Environment;
 }
 
 /** The result of {@linkcode kubernetes}. Spread it into Democracy's options. */
@@ -131,9 +127,7 @@ const KUBERNETES_OPTIONS = [
   "lease",
   "cluster",
   "quorum",
-  "environment",
-  "server",
-  "serviceAccount",
+  ...API_OPTIONS,
 ];
 const PORT = 12345;
 /** Makes the quorum unreachable until the Service reports the replica count. */
@@ -149,6 +143,7 @@ const ANY = 1;
  *   `DEMOCRACY_DISCOVERY`, `DEMOCRACY_LEASE` and `DEMOCRACY_WEIGHT`.
  * - `DEMOCRACY_INTERVAL` and `DEMOCRACY_TIMEOUT`, in ms or as `500ms`, `10s` or `1m30s`.
  * - `DEMOCRACY_SECRET` or `DEMOCRACY_SECRET_FILE`, with one secret per line. The first encrypts, and all can decrypt.
+ *   The member follows changes to the file until it closes, unless you override `secret`.
  *
  * @param options Values that override the environment.
  * @returns Options for the Democracy constructor.
@@ -175,7 +170,7 @@ export function kubernetes(options: KubernetesOptions = {}): KubernetesMember {
   const port = checkPort("port", options.port ?? numberOf(variables, "DEMOCRACY_PORT") ?? PORT);
   const secret = readSecret(variables);
   const lease = options.lease ?? variables["DEMOCRACY_LEASE"];
-  const { quorum, server, serviceAccount } = options;
+  const { quorum } = options;
   const service = readService(options, variables);
   const replicas = readClusterSize(options, variables);
   const given = options.voters ?? numberOf(variables, "DEMOCRACY_VOTERS");
@@ -192,9 +187,13 @@ export function kubernetes(options: KubernetesOptions = {}): KubernetesMember {
     ...electorateOf(options, variables, { pod, service, port, voters, size: quorum === "none" ? ANY : size }),
     clusterSize: size ?? (quorum === "none" ? undefined : UNTOLD),
     ...(agreeing === undefined ? {} : { quorum: agreeing }),
-    ...(secret === undefined ? {} : { secret }),
-    ...(lease ? { fencing: kubernetesLease({ name: lease, namespace: pod.namespace, server, serviceAccount }) } : {}),
+    ...secret,
+    ...(lease ? { fencing: kubernetesLease({ name: lease, namespace: pod.namespace, ...apiOf(options) }) } : {}),
   };
+}
+
+function apiOf({ server, serviceAccount, environment }: ApiOptions): ApiOptions {
+  return { server, serviceAccount, environment };
 }
 
 function readService(options: KubernetesOptions, variables: Environment): string {
@@ -206,18 +205,19 @@ function readService(options: KubernetesOptions, variables: Environment): string
 }
 
 /** Reads secrets from a variable or a file, one per line. */
-function readSecret(variables: Environment): string | readonly (string | null)[] | undefined {
+function readSecret(variables: Environment): Pick<KubernetesMember, "secret"> {
   const { DEMOCRACY_SECRET: text, DEMOCRACY_SECRET_FILE: path } = variables;
   if (text && path) {
     throw new TypeError("Cannot join: only one of DEMOCRACY_SECRET and DEMOCRACY_SECRET_FILE may be set");
   }
-  if (!text && !path) return undefined;
+  if (!text && !path) return {};
   const secrets = path ? secretsOfFile(path) : secretsIn(text ?? "");
   const [first, ...others] = secrets;
   if (first === undefined) {
     throw new TypeError("Cannot join: DEMOCRACY_SECRET must contain at least one secret, one per line");
   }
-  return others.length === 0 && first !== null ? first : secrets;
+  const secret = others.length === 0 && first !== null ? first : secrets;
+  return path ? secretFrom({ secret, follow: (follower) => followSecretFile(path, secrets, follower) }) : { secret };
 }
 
 /** Each name has at most 63 characters, so the result fits the cluster name limit. */
@@ -257,9 +257,8 @@ function electorateOf(
   { pod, service, port, voters, size }: Place,
 ): Pick<KubernetesMember, "peers" | "voters"> {
   const discovery = options.discovery ?? (variables["DEMOCRACY_DISCOVERY"] || "api");
-  const { server, serviceAccount } = options;
   const sized = (peers: Discovery): Discovery => size === undefined ? new SizedByService(peers, service) : peers;
-  const api = { service, port, namespace: pod.namespace, voters, server, serviceAccount };
+  const api = { service, port, namespace: pod.namespace, voters, ...apiOf(options) };
   switch (discovery) {
     case "api":
       return { peers: sized(kubernetesPeers(api)) };

@@ -8,7 +8,7 @@ import { createHash } from "node:crypto";
 import { sleep } from "../base/sleep.ts";
 import { describe, DiscoveryError, PermissionError } from "../errors.ts";
 import type { Fencing, MintRequest } from "../leadership/fencing.ts";
-import { ApiClient, type ApiOptions } from "./api_client.ts";
+import { API_OPTIONS, ApiClient, type ApiOptions } from "./api_client.ts";
 import { hasStatus } from "./api_error.ts";
 import { Backoff } from "../base/backoff.ts";
 import { checkName } from "./environment.ts";
@@ -37,7 +37,7 @@ export interface KubernetesLeaseOptions extends ApiOptions {
   readonly patience?: number;
 }
 
-const LEASE_OPTIONS = ["name", "namespace", "patience", "server", "serviceAccount"];
+const LEASE_OPTIONS = ["name", "namespace", "patience", ...API_OPTIONS];
 const MINTING_TIME = 10_000;
 /** How long a starting API server may reject all requests while it loads its roles, in ms. */
 const START_UP = 2000;

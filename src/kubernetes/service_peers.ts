@@ -6,7 +6,7 @@
 
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "../discovery/discovery.ts";
 import { describe, DiscoveryError } from "../errors.ts";
-import { ApiClient, type ApiOptions } from "./api_client.ts";
+import { API_OPTIONS, ApiClient, type ApiOptions } from "./api_client.ts";
 import { type EndpointRules, type Found, type Including, readEndpoints, readSlices } from "./endpoints.ts";
 import { checkName, checkPort, ordinalOf } from "./environment.ts";
 import { listWatch, type ListWatchOptions } from "./list_watch.ts";
@@ -51,7 +51,7 @@ export interface ServicePeersOptions extends ApiOptions {
   readonly retry?: number;
 }
 
-const SERVICE_OPTIONS = ["service", "namespace", "port", "including", "voters", "retry", "server", "serviceAccount"];
+const SERVICE_OPTIONS = ["service", "namespace", "port", "including", "voters", "retry", ...API_OPTIONS];
 
 /**
  * Discovers peers by listing and then watching a Service's EndpointSlices (discovery.k8s.io/v1). The pods' service

@@ -144,6 +144,22 @@ Deno.test("kubernetes reads the timings and the weight, which is greater for a l
   );
 });
 
+Deno.test("kubernetes finds the API server in the environment that it is given", async () => {
+  await using server = await FakeApiServer.start();
+  const { hostname, port } = new URL(server.options.server);
+  const environment = { ...ENVIRONMENT, KUBERNETES_SERVICE_HOST: hostname, KUBERNETES_SERVICE_PORT: port };
+  for (const discovery of ["api", "endpoints"] as const) {
+    const { fencing } = kubernetes({
+      environment,
+      discovery,
+      lease: `${discovery}-lease`,
+      serviceAccount: server.folder,
+    });
+    await fencing?.mint({ id: "app-0", term: 7, signal: new AbortController().signal });
+  }
+  assertEquals(server.requests("write").length, 2, "both members should write their Lease to that server");
+});
+
 Deno.test("kubernetes says what is wrong", () => {
   assertMatch(fails({ environment: { ...ENVIRONMENT, DEMOCRACY_SERVICE: "" } }), /set "service", or DEMOCRACY_SERVICE/);
   assertMatch(

@@ -9,7 +9,7 @@ import process from "node:process";
 import { ApiClient } from "../../src/kubernetes/api_client.ts";
 
 const [server, serviceAccount] = process.argv.slice(2);
-const client = new ApiClient({ server, serviceAccount }, {});
+const client = new ApiClient({ server, serviceAccount, environment: {} });
 const path = "/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices";
 const outcome = await client.request({ path, signal: new AbortController().signal }).then(
   () => "answered",

@@ -5,21 +5,21 @@
  */
 
 import { statSync } from "node:fs";
-import { setInterval } from "node:timers";
-import type { Democracy } from "../democracy.ts";
-import { secretsOfFile } from "../options/secret_text.ts";
-import { complain, complainOf } from "./terminal.ts";
+import { clearInterval, setInterval } from "node:timers";
+import { onAbort } from "../base/abort.ts";
+import type { SecretFollower } from "./secret_source.ts";
+import { secretsOfFile } from "./secret_text.ts";
 
 /** The polling interval in ms. Polling also notices the swapped symlinks of a Kubernetes volume. */
 const POLL = 500;
 
-/** Applies each change of the file for as long as the process runs. `initial` is what the member started with. */
-export function followSecretFile(path: string, initial: unknown, democracy: Democracy): void {
+/** Applies each change of the file until the follower stops. `initial` is what the member started with. */
+export function followSecretFile(path: string, initial: unknown, follower: SecretFollower): void {
   // A pipe can be read only once.
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return;
   let handled = JSON.stringify(initial);
   let previous = handled;
-  setInterval(() => {
+  const timer = setInterval(() => {
     const secret = readOrError(path);
     const content = secret instanceof Error ? secret.message : JSON.stringify(secret);
     // Require two equal reads, so that a half-written file is not applied.
@@ -27,11 +27,12 @@ export function followSecretFile(path: string, initial: unknown, democracy: Demo
     previous = content;
     if (!isStable || content === handled) return;
     handled = content;
-    applySecrets(secret, democracy).then(
-      () => complain(`Loaded the secrets in ${path}`),
-      (error) => complainOf(error, "Keeping the secrets in use"),
+    applySecrets(secret, follower).then(
+      () => follower.info(`Loaded the secrets in ${path}`),
+      (error) => follower.warn("Keeping the secrets in use", error),
     );
   }, POLL).unref();
+  if (follower.signal !== undefined) onAbort(follower.signal, () => clearInterval(timer));
 }
 
 function readOrError(path: string): (string | null)[] | Error {
@@ -42,7 +43,7 @@ function readOrError(path: string): (string | null)[] | Error {
   }
 }
 
-async function applySecrets(secret: (string | null)[] | Error, democracy: Democracy): Promise<void> {
+async function applySecrets(secret: (string | null)[] | Error, follower: SecretFollower): Promise<void> {
   if (secret instanceof Error) throw secret;
-  await democracy.update({ secret });
+  await follower.update({ secret });
 }

@@ -1,0 +1,37 @@
+import { assertEquals } from "@std/assert";
+import { Democracy, type Options } from "../../mod.ts";
+import { quiet } from "../../scripts/harness/members.ts";
+import { until } from "../../scripts/harness/waiting.ts";
+import { kubernetes } from "../../src/kubernetes/mod.ts";
+
+const POD = { POD_NAME: "app-0", POD_IP: "127.0.0.1", POD_NAMESPACE: "shop" };
+const NEXT = "the second secret of all";
+
+Deno.test("a pod follows its secret file, unless it has closed or overrides the secret", async () => {
+  const path = await Deno.makeTempFile({ prefix: "democracy_" });
+  try {
+    await Deno.writeTextFile(path, "the first secret of all");
+    const environment = { ...POD, DEMOCRACY_SECRET_FILE: path };
+    const pod = kubernetes({ environment, service: "app", discovery: "dns", quorum: "none" });
+    const reports: string[] = [];
+    const join = (id: string, options: Partial<Options> = {}): Democracy => {
+      const log = (text: string): void => void (text.includes(" the secrets in ") && reports.push(`${id}: ${text}`));
+      const logger = { ...quiet, info: log, warn: log };
+      return new Democracy({ ...pod, id, logger, source: "127.0.0.1:0", peers: [], isolation: "none", ...options });
+    };
+    await join("closed").close();
+    await using _fixed = join("fixed", { secret: "a secret from elsewhere" });
+    await using follower = join("follower");
+    await follower.ready;
+    Deno.writeTextFileSync(path, NEXT);
+    await using other = join("other", { secret: NEXT, peers: [follower.source] });
+    await until(
+      "a member with the new secret meets it",
+      () => "follower" in other.nodes() && reports.length > 0,
+      60_000,
+    );
+    assertEquals(reports, [`follower: Loaded the secrets in ${path}`]);
+  } finally {
+    await Deno.remove(path);
+  }
+});
