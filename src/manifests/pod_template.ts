@@ -30,6 +30,16 @@ const RESOURCES: Container["resources"] = {
   limits: { cpu: "1", memory: "256Mi" },
 };
 
+/**
+ * By default, a Deployment replaces the pods of an unreachable node after five minutes, although they may still run.
+ * The old and the new pods could then each form a majority. A StatefulSet waits until the old pod is gone.
+ */
+const STAY_ON_LOST_NODE: PodSpec["tolerations"] = ["unreachable", "not-ready"].map((state) => ({
+  key: `node.kubernetes.io/${state}`,
+  operator: "Exists",
+  effect: "NoExecute",
+}));
+
 /** Whether members read the cluster size from their Service, so that scaling restarts no pods. */
 export function isToldByService({ discovery, replicas, voters }: ManifestOptions): boolean {
   return discovery !== "dns" && voters === undefined && replicas <= ALL_VOTE;
@@ -58,6 +68,7 @@ export function podTemplate(options: ManifestOptions, labels: Record<string, str
         whenUnsatisfiable: "ScheduleAnyway",
         labelSelector: { matchLabels: labels },
       }],
+      ...(options.workload === "deployment" ? { tolerations: STAY_ON_LOST_NODE } : {}),
       ...containersOf(options),
       ...(options.secretName === undefined ? {} : { volumes: [secretVolume(options.secretName)] }),
     },

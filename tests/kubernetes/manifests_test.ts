@@ -3,9 +3,10 @@ import { parse, parseAllDocuments, stringify } from "yaml";
 import { manifestOptions, manifestYaml } from "../../src/cli/manifests.ts";
 import type { Values } from "../../src/cli/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
+import { at, listAt } from "../../src/kubernetes/json.ts";
 import { CLUSTER_SIZE } from "../../src/kubernetes/labels.ts";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
-import { manifests } from "../../src/manifests/mod.ts";
+import { manifests, nameReferences } from "../../src/manifests/mod.ts";
 import { capture, ROOT } from "../../scripts/harness/process.ts";
 import { runCli } from "../../scripts/harness/command.ts";
 import { manifestVariants } from "./variants.ts";
@@ -275,6 +276,22 @@ Deno.test("--format kustomize writes a base that declares its name references", 
   } finally {
     await Deno.remove(folder, { recursive: true });
   }
+});
+
+Deno.test("kustomize is told that the Role names the Service's Endpoints", () => {
+  const [service] = listAt(nameReferences(manifestOptions({ ...FINE, discovery: "endpoints" })), "nameReference");
+  assertEquals(at(service, "kind"), "Service");
+  assertEquals(listAt(service, "fieldSpecs").at(-1), { kind: "Role", path: "rules/resourceNames" });
+});
+
+Deno.test("a Deployment's pods are never evicted from a node that may only be cut off", async () => {
+  assertEquals(
+    at(await objectsOf({ workload: "deployment" }), "Deployment", "spec", "template", "spec", "tolerations"),
+    [
+      { key: "node.kubernetes.io/unreachable", operator: "Exists", effect: "NoExecute" },
+      { key: "node.kubernetes.io/not-ready", operator: "Exists", effect: "NoExecute" },
+    ],
+  );
 });
 
 Deno.test("too few replicas cause a warning, and incomplete options for a base are refused", async () => {
