@@ -23,6 +23,10 @@ want promtool prometheus
 want docker-compose docker-compose
 want nft nftables
 want ip iproute2
+want containerd containerd
+want runc runc
+want /usr/lib/cni/bridge containernetworking-plugins
+want buildah buildah
 want chromium chromium
 want redis-server redis-server
 exit 0

@@ -37,6 +37,7 @@ function jobOf(file: string, lanes: Lanes): Job<TestRun> {
       // Types are checked once for all files.
       const run = await runDenoTests(["--no-check", file], {
         write: (part) => text += part,
+        patience: patienceFor([file]),
         onWait: (at) => console.log(`... still at ${at}`),
       }, { POLIS_LANE: `${lane}/${lanes.all}` });
       print(text);

@@ -6,6 +6,7 @@
  */
 
 import { ensureBinaries } from "./kubernetes/binaries.ts";
+import { ensurePrograms } from "./kubernetes/cluster_programs.ts";
 import { UnavailableError } from "./kubernetes/unavailable_error.ts";
 import { runSteps, type Step } from "./steps.ts";
 import { testFilesInLanes } from "./test.ts";
@@ -33,12 +34,13 @@ async function tellAll(): Promise<void> {
 }
 
 /** Builds the binaries up front, because a concurrent build would slow other tests. */
-async function prepareControlPlane(): Promise<void> {
+async function prepareKubernetes(): Promise<void> {
   try {
     await ensureBinaries((line) => console.log(`control plane: ${line}`));
+    await ensurePrograms((line) => console.log(`cluster: ${line}`));
   } catch (error) {
     if (!(error instanceof UnavailableError)) throw error;
-    console.log(`control plane: ${error.message}`);
+    console.log(`Kubernetes: ${error.message}`);
   }
 }
 
@@ -55,9 +57,9 @@ const STEPS: readonly Step[] = [
     run: async () => await testFilesInLanes((await testFiles()).filter(isFlood)),
   },
   {
-    name: "control plane, and kubelets by request",
+    name: "control plane and kubelets",
     async run() {
-      await prepareControlPlane();
+      await prepareKubernetes();
       const files = (await testFiles()).filter((file) => isRest(file) && isIn(file, SERVERS));
       return await testFilesInLanes(files);
     },

@@ -38,6 +38,8 @@ const RUN: Readonly<Record<string, string>> = {
   "deno task ok": ".ci/run",
   "deno task test": ".ci/run",
   "deno task tidy": "scripts/ok.ts",
+  "docker build": "tests/kubernetes/cluster/images.ts",
+  "kubectl": "tests/kubernetes/cluster/recipes.ts",
   "deno run -A scripts/kubernetes/control_plane.ts": "tests/kubernetes/control_plane/script_test.ts",
 };
 
@@ -45,8 +47,6 @@ const RUN: Readonly<Record<string, string>> = {
 const NOT_RUN: Readonly<Record<string, string>> = {
   "deno task bench": "a full benchmark needs minutes on a quiet machine; its parser checks the arguments below",
   "deno task simulate --scale": "a run of all experiments takes minutes; its parser checks the arguments below",
-  "docker build": "needs Docker and base images; tests/npm/suite/image.mjs checks the Dockerfile",
-  "kubectl": "needs the reader's cluster; tests/kubernetes uses the API directly",
 };
 
 Deno.test("every command is run by a test, or has a reason why not", async () => {
@@ -116,7 +116,6 @@ const SETTINGS: Readonly<Record<string, Parameters<typeof cli.optionsOf>[0]>> = 
   status: cli.STATUS_SETTINGS,
 };
 
-// The container cannot start outside a pod, so only its flags are checked.
 Deno.test("the documented commands and the sidecar container use only flags that exist", async () => {
   const [container] = parse(await readmeBlock("yaml", "- name: elector"));
   const commands = (await readmeCommands()).filter((each) => each.startsWith("democracy "));

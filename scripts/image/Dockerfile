@@ -4,7 +4,9 @@
 #   docker build --target application -t registry.example/app:1 -f scripts/image/Dockerfile path/to/application
 #
 # The application's folder has a package.json with the library among its dependencies, a package-lock.json, and main.mjs.
-# Tags move. With digests a build is what it was: --build-arg NODE_DIGEST=sha256:... --build-arg RUNTIME_DIGEST=sha256:...
+# To use a packed tarball, put it into the build context. The application depends on it with "file:", and the sidecar
+# takes --build-arg 'PACKAGE=./*.tgz'.
+# Digests pin the base images: --build-arg NODE_DIGEST=sha256:... --build-arg RUNTIME_DIGEST=sha256:...
 
 ARG NODE=docker.io/library/node:22-slim
 ARG NODE_DIGEST
@@ -13,12 +15,13 @@ ARG RUNTIME_DIGEST
 
 FROM ${NODE}${NODE_DIGEST:+@$NODE_DIGEST} AS sidecar-packages
 ARG PACKAGE=@polis/democracy
-WORKDIR /democracy
-RUN npm install --prefix /democracy --omit=dev --omit=peer --ignore-scripts --no-audit --no-fund --no-update-notifier "$PACKAGE"
+WORKDIR /context
+COPY . .
+RUN npm install --prefix /democracy --omit=dev --omit=peer --ignore-scripts --no-audit --no-fund --no-update-notifier $PACKAGE
 
 FROM ${NODE}${NODE_DIGEST:+@$NODE_DIGEST} AS application-packages
 WORKDIR /app
-COPY package.json package-lock.json ./
+COPY package.json package-lock.json *.tgz ./
 RUN npm ci --prefix /app --omit=dev --ignore-scripts --no-audit --no-fund --no-update-notifier
 COPY . .
 

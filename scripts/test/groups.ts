@@ -49,7 +49,7 @@ export const REST: readonly Rest[] = [
   },
   {
     path: "tests/kubernetes/cluster",
-    why: "scenes of ten minutes on kubelets, each with its own containerd, by request",
+    why: "minutes of scenes on kubelets, each with its own containerd",
     need: CLUSTER,
     patience: BUILDING,
   },
@@ -66,6 +66,7 @@ export const TIMED: readonly string[] = [
   "tests/fencing_test.ts",
   "tests/kubernetes/cluster/",
   "tests/kubernetes/control_plane/",
+  "tests/kubernetes/secret_file_test.ts",
   "tests/logger_test.ts",
   "tests/metrics/",
   "tests/netns/",

@@ -6,7 +6,7 @@
 
 import { capture } from "../harness/process.ts";
 import { whatIsMissing } from "../kubernetes/binaries.ts";
-import { CLUSTER_SCENES } from "../kubernetes/cluster_scenes.ts";
+import { refuseCluster, unbuilt } from "../kubernetes/cluster_programs.ts";
 import { UnavailableError } from "../kubernetes/unavailable_error.ts";
 
 /** A prerequisite of some tests. */
@@ -36,30 +36,30 @@ export const NAMESPACES: Need = {
 export const CONTROL_PLANE: Need = {
   tests: "Kubernetes' API server",
   what: "etcd (or its Debian package) and kube-apiserver (or Go to build it)",
-  async find() {
-    try {
-      const missing = await whatIsMissing();
-      return here(missing.length === 0 ? "nothing has to be built" : `first ${missing.join(", and ")}`);
-    } catch (error) {
-      if (error instanceof UnavailableError) return skip(error.message.split("\n")[0] ?? "");
-      throw error;
-    }
-  },
+  find: () => prepared(whatIsMissing),
 };
 
 /** Real kubelets. The tests perform more detailed checks. */
 export const CLUSTER: Need = {
   tests: "a cluster of kubelets",
-  what:
-    "Linux, root, cgroups of version 1, Go, and Debian's containerd, runc, containernetworking-plugins and etcd-server",
-  find() {
-    const asked = Deno.env.get(CLUSTER_SCENES);
-    const found = !asked
-      ? skip(`${CLUSTER_SCENES} is not set; short and all choose its scenes`)
-      : here(`${asked}, unless the machine refuses`);
-    return Promise.resolve(found);
-  },
+  what: "the same, and Linux, root, cgroup v1, Go, containerd, runc, containernetworking-plugins and buildah",
+  find: () =>
+    prepared(async () => {
+      await refuseCluster();
+      return (await unbuilt()).map((program) => `${program} is built`);
+    }),
 };
+
+/** Reports the setup steps that `findMissing` returns, or the reason why it throws. */
+async function prepared(findMissing: () => Promise<string[]>): ReturnType<Need["find"]> {
+  try {
+    const missing = await findMissing();
+    return here(missing.length === 0 ? "nothing has to be built" : `first ${missing.join(", and ")}`);
+  } catch (error) {
+    if (error instanceof UnavailableError) return skip(error.message.split("\n")[0] ?? "");
+    throw error;
+  }
+}
 
 function skip(why: string): { readonly skipped: boolean; readonly told: string } {
   return { skipped: true, told: why };

@@ -6,17 +6,21 @@
  */
 
 import { parseAllDocuments } from "yaml";
-import { sleep } from "../../../scripts/harness/waiting.ts";
+import { capture } from "../../../scripts/harness/process.ts";
 import type { AdminClient, Json } from "../../../scripts/kubernetes/admin_client.ts";
 import { manifestOptions, manifestYaml } from "../../../src/cli/manifests.ts";
-import { appImage, type Runtime } from "./images.ts";
-import type { PodLogs } from "./pod_logs.ts";
-import { spansOf } from "./judge.ts";
+import type { Cluster } from "./cluster.ts";
+import { eventually, PATIENCE } from "./eventually.ts";
+import { IMAGES } from "./images.ts";
+import type { PodEvent } from "./pod_logs.ts";
+import { INTERVAL, TIMEOUT } from "./timing.ts";
 
 /** API paths by object kind. */
 const PATHS: Readonly<Record<string, string>> = {
   ServiceAccount: "/api/v1/namespaces/NAMESPACE/serviceaccounts",
   Service: "/api/v1/namespaces/NAMESPACE/services",
+  Pod: "/api/v1/namespaces/NAMESPACE/pods",
+  ResourceQuota: "/api/v1/namespaces/NAMESPACE/resourcequotas",
   Role: "/apis/rbac.authorization.k8s.io/v1/namespaces/NAMESPACE/roles",
   RoleBinding: "/apis/rbac.authorization.k8s.io/v1/namespaces/NAMESPACE/rolebindings",
   StatefulSet: "/apis/apps/v1/namespaces/NAMESPACE/statefulsets",
@@ -26,29 +30,32 @@ const PATHS: Readonly<Record<string, string>> = {
   Lease: "/apis/coordination.k8s.io/v1/namespaces/NAMESPACE/leases",
 };
 
-/** Time allowed for a change to all pods on a busy machine, in ms. */
-const PATIENCE = 180_000;
-
 /** The pod fields that the tests use. */
 export interface PodState {
   readonly name: string;
   readonly node: string;
+  readonly ip: string;
   readonly containerId: string;
+  readonly isReady: boolean;
+  readonly isTerminating: boolean;
 }
 
 /** An application in a namespace. */
 export class Application {
   readonly namespace: string;
+  /** The working directory of shell commands. */
+  readonly folder: string;
+  readonly #cluster: Cluster;
   readonly #admin: AdminClient;
-  readonly #logs: PodLogs;
   readonly #values: Json;
 
   /** Creates no resources yet. `values` are the options of `democracy manifests`. */
-  constructor(admin: AdminClient, logs: PodLogs, namespace: string, runtime: Runtime, values: Json) {
-    this.#admin = admin;
-    this.#logs = logs;
+  constructor(cluster: Cluster, namespace: string, folder: string, values: Json) {
+    this.#cluster = cluster;
+    this.#admin = cluster.control.admin;
     this.namespace = namespace;
-    this.#values = { name: "app", image: appImage(runtime), ...values };
+    this.folder = folder;
+    this.#values = { name: "app", image: IMAGES.node, interval: INTERVAL, timeout: TIMEOUT, ...values };
   }
 
   /** Creates the namespace and enforces the `restricted` Pod Security level in it. */
@@ -56,14 +63,25 @@ export class Application {
     const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
     const body = { apiVersion: "v1", kind: "Namespace", metadata: { name: this.namespace, labels } };
     await this.#admin.call("POST", "/api/v1/namespaces", body);
-    // The service account's permissions take effect a moment later.
-    await sleep(500);
   }
 
-  /** `democracy manifests ... | kubectl apply --server-side -f -`. */
-  async apply(changes: Json = {}): Promise<void> {
+  /** `democracy manifests ... | kubectl apply --server-side -f -`. `edit` may change each object first. */
+  async apply(changes: Json = {}, edit?: (object: Json) => void): Promise<void> {
     const yaml = await manifestYaml(manifestOptions({ ...this.#values, ...changes }));
-    for (const document of parseAllDocuments(yaml)) await this.put(document.toJSON());
+    for (const object of parseAllDocuments(yaml).map((document) => document.toJSON())) {
+      edit?.(object);
+      await this.put(object);
+    }
+  }
+
+  /** Runs a script whose `kubectl` uses this namespace. Returns its output, and throws if a command fails. */
+  async shell(script: string): Promise<string> {
+    const env = { ...await this.#cluster.control.kubectlEnvironment(this.namespace), npm_config_offline: "true" };
+    // `timeout` also ends the script's children, which would keep the pipes open.
+    const args = [String(PATIENCE / 1000), "bash", "-eo", "pipefail", "-c", script];
+    const { ok, code, stdout, stderr } = await capture("timeout", args, { cwd: this.folder, env });
+    if (!ok) throw new Error(`This script should succeed, but exited with ${code}:\n${script}\n${stdout}${stderr}`);
+    return stdout;
   }
 
   /** Creates or updates an object. */
@@ -92,16 +110,21 @@ export class Application {
   }
 
   /** Requests a pod's eviction, as `kubectl drain` does. Resolves to the HTTP status. */
-  async evict(name: string): Promise<number> {
-    const body = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace: this.namespace } };
+  async evict(name: string, deleteOptions: Json = {}): Promise<number> {
+    const body = {
+      apiVersion: "policy/v1",
+      kind: "Eviction",
+      metadata: { name, namespace: this.namespace },
+      deleteOptions,
+    };
     return (await this.#admin.request("POST", `/api/v1/namespaces/${this.namespace}/pods/${name}/eviction`, body))
       .status;
   }
 
-  /** Deletes the namespace, like `kubectl delete namespace`, and waits until all pods are gone. */
+  /** Deletes the workload, if any, and waits until all pods are gone. */
   async remove(): Promise<void> {
-    await this.#admin.call("DELETE", `/api/v1/namespaces/${this.namespace}`);
-    await this.#until("all pods are gone", async () => (await this.pods()).length === 0);
+    await this.#admin.request("DELETE", this.#workload);
+    await eventually("all pods are gone", async () => (await this.pods()).length === 0);
   }
 
   /** The pods of the application. */
@@ -114,7 +137,7 @@ export class Application {
    * Waits until the rollout is complete, like `kubectl rollout status`, and the pod count matches the replica count.
    */
   async settled(): Promise<void> {
-    await this.#until("the workload is as asked for", async () => {
+    await eventually("the workload is as asked for", async () => {
       const { metadata, spec, status } = await this.#admin.call("GET", this.#workload) as Record<string, Json>;
       const wanted = spec?.replicas;
       const counts = [status?.replicas, status?.readyReplicas, status?.updatedReplicas, status?.availableReplicas];
@@ -124,18 +147,28 @@ export class Application {
     });
   }
 
-  /** Waits until a pod has led at or after `since`. */
-  async led(since: number): Promise<void> {
-    await this.#until("a pod has led", () => {
-      return Promise.resolve(spansOf(this.#logs.of(this.namespace)).some(({ to }) => to >= since));
-    });
+  /** The events of all pods so far, in chronological order. */
+  events(): readonly PodEvent[] {
+    return this.#cluster.logs.of(this.namespace);
   }
 
-  /** Returns the pod that most recently reported leading. */
-  leader(): string {
-    const pod = spansOf(this.#logs.of(this.namespace)).sort((one, other) => one.to - other.to).at(-1)?.pod;
-    if (pod === undefined) throw new Error("Nobody has led yet");
-    return pod;
+  /** Whether the pod's member has logged a message with this beginning after `since`. */
+  hasLogged(name: string, beginning: string, since: number): boolean {
+    return this.events().some(({ pod, at, text }) => pod === name && at > since && text?.startsWith(beginning));
+  }
+
+  /** Records that the scene is about to break a pod. */
+  markFault(pod: string): void {
+    this.#cluster.logs.add(this.namespace, { at: Date.now(), pod, event: "fault" });
+  }
+
+  /** Waits for a fresh sample from a leader whose token exceeds `after`. */
+  async leader(after = 0): Promise<PodEvent> {
+    const now = Date.now();
+    return await eventually(
+      `a pod leads with a token above ${after}`,
+      () => this.events().findLast(({ since = 0, token = 0 }) => since > now && token > after),
+    );
   }
 
   /** Returns the pod with the given name. */
@@ -147,25 +180,11 @@ export class Application {
 
   get #workload(): string {
     const kind = this.#values.workload === "deployment" ? "Deployment" : "StatefulSet";
-    return `${PATHS[kind]?.replace("NAMESPACE", this.namespace)}/app`;
+    return `${PATHS[kind]?.replace("NAMESPACE", this.namespace)}/${this.#values.name}`;
   }
 
   async #patch(body: Json): Promise<void> {
     await this.#admin.call("PATCH", this.#workload, body);
-  }
-
-  async #until(what: string, condition: () => Promise<boolean>): Promise<void> {
-    const end = performance.now() + PATIENCE;
-    while (!await condition()) {
-      if (performance.now() > end) {
-        const pods = JSON.stringify(await this.pods());
-        const plain = this.#logs.plain(this.namespace).join("\n");
-        throw new Error(
-          `Waited ${PATIENCE} ms in vain until ${what}; the pods are ${pods}, and their last lines:\n${plain}`,
-        );
-      }
-      await sleep(250);
-    }
   }
 }
 
@@ -175,6 +194,9 @@ function podState(pod: Json): PodState {
   return {
     name: String(metadata?.name),
     node: String(spec?.nodeName),
+    ip: String(status?.podIP),
+    isReady: container?.ready === true,
+    isTerminating: metadata?.deletionTimestamp !== undefined,
     containerId: String(container?.containerID ?? "").replace("containerd://", ""),
   };
 }

@@ -4,16 +4,15 @@
  * @module
  */
 
-import { sleep } from "../../../scripts/harness/waiting.ts";
+import { at, listAt, textAt } from "../../../src/kubernetes/json.ts";
 import { nodeName } from "./addresses.ts";
 import { Control } from "./control.ts";
 import { startDns } from "./dns.ts";
 import type { ClusterNetwork } from "./network.ts";
-import { Node } from "./node.ts";
+import { eventually } from "./eventually.ts";
+import { Node, PAUSE } from "./node.ts";
 import { PodLogs } from "./pod_logs.ts";
-import type { Programs } from "./programs.ts";
-
-const NODE_PATIENCE = 120_000;
+import type { Programs } from "../../../scripts/kubernetes/cluster_programs.ts";
 
 /** Options for starting a cluster. */
 export interface ClusterOptions {
@@ -60,7 +59,7 @@ export class Cluster {
     }));
     const logs = new PodLogs(nodes.map((node) => Node.logsIn(folderOf(node))));
     const cluster = new Cluster(plane, network, new Map(started), logs);
-    await cluster.#ready(nodes.length);
+    await cluster.#tryPods();
     return cluster;
   }
 
@@ -72,20 +71,30 @@ export class Cluster {
     return { number, node };
   }
 
-  async #ready(count: number): Promise<void> {
-    const end = performance.now() + NODE_PATIENCE;
-    while (await this.#readyNodes() < count) {
-      if (performance.now() > end) throw new Error(`After ${NODE_PATIENCE} ms not all ${count} nodes are ready`);
-      await sleep(500);
-    }
+  /** Returns the effects of all nodes' taints. */
+  async taints(): Promise<readonly string[]> {
+    const nodes = listAt(await this.control.admin.call("GET", "/api/v1/nodes"), "items");
+    return nodes.flatMap((node) => listAt(node, "spec", "taints")).map((taint) => textAt(taint, "effect") ?? "");
   }
 
-  async #readyNodes(): Promise<number> {
-    const { items } = await this.control.admin.call("GET", "/api/v1/nodes") as unknown as {
-      items: { status: { conditions?: { type: string; status: string }[] } }[];
-    };
-    return items.filter(({ status }) =>
-      status.conditions?.some(({ type, status }) => type === "Ready" && status === "True")
-    ).length;
+  /** Waits until every node accepts pods. */
+  async schedulable(): Promise<void> {
+    await eventually("no node has a taint", async () => (await this.taints()).length === 0);
+  }
+
+  /** Runs an idle pod on each node, to show that this machine can host pods at all. */
+  async #tryPods(): Promise<void> {
+    const { admin } = this.control;
+    const path = "/apis/apps/v1/namespaces/kube-system/daemonsets";
+    const labels = { name: "idle" };
+    const template = { metadata: { labels }, spec: { containers: [{ name: "idle", image: PAUSE }] } };
+    await admin.call("POST", path, {
+      metadata: { name: "idle" },
+      spec: { selector: { matchLabels: labels }, template },
+    });
+    await eventually(
+      "every node runs an idle pod",
+      async () => at(await admin.call("GET", `${path}/idle`), "status", "numberReady") === this.#nodes.size,
+    );
   }
 }

@@ -1,32 +1,17 @@
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { NPM_IMPORTS, ROOT } from "../../../scripts/harness/process.ts";
 import { table } from "../../../scripts/harness/table.ts";
 import { UnavailableError } from "../../../scripts/kubernetes/unavailable_error.ts";
-import { CLUSTER_SCENES } from "../../../scripts/kubernetes/cluster_scenes.ts";
 import { Ground } from "./ground.ts";
-import { makeImages } from "./images.ts";
+import { APPLICATION, makeImages } from "./images.ts";
 import type { Line, Task } from "./play.ts";
-import { ensurePrograms, type Programs } from "./programs.ts";
-import { chosenScenes, type Scene } from "./scenes.ts";
+import { ensurePrograms, type Programs } from "../../../scripts/kubernetes/cluster_programs.ts";
+import { chosenScenes } from "./scenes.ts";
 
-const TITLE = "a cluster with kubelets";
 const NODES = [1, 2, 3];
-const SCENES = chosenScenes(Deno.env.get(CLUSTER_SCENES));
-
-async function availability() {
-  if (SCENES.length === 0) {
-    const why = `${CLUSTER_SCENES} chooses no scene: set it to "short", "all", or a part of a scene's name`;
-    console.log(`cluster: tests are skipped: ${why}`);
-    return { programs: undefined, why };
-  }
-  try {
-    return { programs: await ensurePrograms((line) => console.log(`cluster: ${line}`)), why: "" };
-  } catch (error) {
-    if (!(error instanceof UnavailableError)) throw error;
-    console.log(`cluster: tests are skipped: ${error.message}`);
-    return { programs: undefined, why: error.message.split("\n")[0] };
-  }
-}
+/** `short`, `all` or part of a scene's name. */
+const ASKED = Deno.env.get("DEMOCRACY_CLUSTER_SCENES");
+const SCENES = chosenScenes(ASKED || "short").map(({ name }) => name);
 
 /** Runs the program in the control plane's namespace and yields its output lines. */
 async function* play(ground: Ground, task: Task): AsyncGenerator<Line> {
@@ -47,6 +32,7 @@ async function* play(ground: Ground, task: Task): AsyncGenerator<Line> {
       ],
     ],
     cwd: ROOT,
+    env: { NO_PROXY: "*", no_proxy: "*" },
     stdin: "null",
     stdout: "piped",
     stderr: "inherit",
@@ -60,58 +46,48 @@ async function* play(ground: Ground, task: Task): AsyncGenerator<Line> {
   await child.status;
 }
 
-async function nextLine(lines: AsyncGenerator<Line>): Promise<Line> {
-  const { value, done } = await lines.next();
-  if (done) throw new Error("The program that plays the scenes has ended");
-  return value;
+function printResults(lines: readonly Line[]): void {
+  const rows = lines.map(({ scene = "starting the cluster", verdict, took }) => [
+    scene,
+    verdict?.gaps.map(({ ms, lost }) => `${ms} (${lost})`).join(", ") ?? "",
+    String(verdict?.moves ?? ""),
+    String(Math.round(took / 1000)),
+  ]);
+  const head = ["scene", "gaps in ms (lost to stalls and the Lease)", "moves", "s"];
+  const excused = lines.flatMap(({ scene, verdict }) =>
+    verdict?.excused.map((text) => `${scene}: after a long stall, ${text}`) ?? []
+  );
+  console.log(["", ...table(head, rows), ...excused, ""].join("\n"));
 }
 
 async function playAll(ground: Ground, programs: Programs, { step }: Deno.TestContext): Promise<void> {
   const folder = `${ground.folder}/images`;
-  const told: Line[] = [];
-  let images: readonly string[] = [];
-  const runtimes = [...new Set(SCENES.map(({ runtime }) => runtime))];
-  await step("images", async () => {
-    await Deno.mkdir(folder);
-    images = await makeImages(folder, programs.pause, runtimes);
-  });
+  const images = await makeImages(folder, programs.pause);
   const cluster = { name: ground.name, folder: ground.folder, nodes: NODES, programs, images };
-  const lines = play(ground, { cluster, scenes: SCENES.map(({ name }) => name) });
-  await step("all nodes are ready", async () => void await nextLine(lines));
-  for (const scene of SCENES) {
-    await step(scene.name, async () => {
-      const line = await nextLine(lines);
-      told.push(line);
-      check(scene, line);
-    });
+  const lines: Line[] = [];
+  for await (const line of play(ground, { cluster, application: `${folder}/${APPLICATION}`, scenes: SCENES })) {
+    lines.push(line);
+    if (line.scene !== undefined) await step(line.scene, () => assert(line.failure === undefined, line.failure));
   }
-  const head = ["scene", "gaps in ms", "moves", "s"];
-  const rows = told.map(({ scene = "", verdict, took }) => [
-    scene,
-    verdict?.gaps.join(", ") || "none",
-    String(verdict?.moves),
-    String(Math.round(took / 1000)),
-  ]);
-  console.log(["", ...table(head, rows), ""].join("\n"));
+  // None of the library's code runs before the first scene.
+  if (lines[0]?.failure !== undefined) throw new UnavailableError(`the cluster does not start: ${lines[0].failure}`);
+  printResults(lines);
+  assertEquals(lines.slice(1).map(({ scene }) => scene).sort(), SCENES.toSorted(), "every scene should report");
 }
 
-function check({ name }: Scene, { scene, verdict, failure }: Line): void {
-  assertEquals(scene, name, "the scenes are played in order");
-  if (failure !== undefined) throw new Error(failure);
-  assertEquals(verdict?.problems, [], `${name}: ${JSON.stringify(verdict)}`);
-}
-
-const { programs, why } = await availability();
-Deno.test({
-  name: programs === undefined ? `${TITLE} (skipped: ${why})` : TITLE,
-  ignore: programs === undefined,
-  async fn(t) {
-    if (programs === undefined) return;
-    const ground = await Ground.take(NODES);
-    try {
-      await playAll(ground, programs, t);
-    } finally {
-      await ground.giveBack();
-    }
-  },
+Deno.test("a cluster with kubelets", async (t) => {
+  assert(SCENES.length > 0, `DEMOCRACY_CLUSTER_SCENES should be short, all or part of a scene's name, got "${ASKED}"`);
+  let ground: Ground | undefined;
+  try {
+    const programs = await ensurePrograms((line) => console.log(`cluster: ${line}`));
+    ground = await Ground.take(NODES);
+    await playAll(ground, programs, t);
+  } catch (error) {
+    // Scenes that were requested explicitly must run.
+    if (!(error instanceof UnavailableError) || ASKED) throw error;
+    console.log(`cluster: tests are skipped: ${error.message}`);
+    await t.step({ name: `the scenes (skipped: ${error.message.split("\n")[0]})`, ignore: true, fn() {} });
+  } finally {
+    await ground?.giveBack();
+  }
 });

@@ -5,15 +5,19 @@
  * @module
  */
 
+import { dirname } from "node:path";
 import { AdminClient, type Json } from "../../../scripts/kubernetes/admin_client.ts";
 import { type Certificates, issue, makeCertificates } from "../../../scripts/kubernetes/certificates.ts";
 import { API_PORT, API_SERVICE, CONTROL, nodeName, SERVICES } from "./addresses.ts";
 import { Daemon } from "../../../scripts/kubernetes/daemon.ts";
 import { apiServerFlags, etcdFlags } from "../../../scripts/kubernetes/server_flags.ts";
-import type { Programs } from "./programs.ts";
+import type { Programs } from "../../../scripts/kubernetes/cluster_programs.ts";
 
 const ETCD = "http://127.0.0.1:2379";
 const ETCD_PEERS = "http://127.0.0.1:2380";
+
+/** The time after which pods are evicted from an unreachable node, in ms. Kubernetes defaults to five minutes. */
+export const EVICTION_DELAY = 30_000;
 
 /** A running control plane. */
 export class Control {
@@ -35,7 +39,7 @@ export class Control {
   static async start(folder: string, programs: Programs, nodes: readonly number[]): Promise<Control> {
     const certificates = await makeCertificates(folder, [CONTROL, API_SERVICE]);
     const control = new Control(folder, programs, certificates);
-    new Daemon(folder, "etcd", [programs.etcd, ...etcdFlags(folder, ETCD, ETCD_PEERS)]);
+    new Daemon(folder, "etcd", [programs.etcd, ...etcdFlags(folder, ETCD, ETCD_PEERS), "--unsafe-no-fsync"]);
     await control.startApiServer();
     await control.#startControllers();
     for (const node of nodes) {
@@ -57,6 +61,7 @@ export class Control {
       }),
       "--bind-address=0.0.0.0",
       `--advertise-address=${CONTROL}`,
+      `--default-unreachable-toleration-seconds=${EVICTION_DELAY / 1000}`,
       "--authorization-mode=Node,RBAC",
       `--kubelet-client-certificate=${adminCertificate}`,
       `--kubelet-client-key=${adminKey}`,
@@ -68,6 +73,15 @@ export class Control {
   /** Kills the API server to simulate a machine crash. */
   async stopApiServer(): Promise<void> {
     await this.#apiserver?.kill();
+  }
+
+  /** Returns the variables with which `kubectl` acts as the administrator in a namespace. */
+  async kubectlEnvironment(namespace: string): Promise<Record<string, string>> {
+    return {
+      KUBECONFIG: await this.#kubeconfig("admin", namespace),
+      KUBECACHEDIR: `${this.#folder}/kubectl`,
+      PATH: `${dirname(this.#programs.kubectl)}:${Deno.env.get("PATH")}`,
+    };
   }
 
   async #startControllers(): Promise<void> {
@@ -85,29 +99,32 @@ export class Control {
       `--root-ca-file=${this.#certificates.ca}`,
       `--service-account-private-key-file=${this.#certificates.tokenKey}`,
       "--use-service-account-credentials=true",
-      "--node-monitor-grace-period=16s",
-      "--node-monitor-period=2s",
     ]);
+    await this.#startScheduler();
+  }
+
+  /** Ranks nodes by the pods' spread constraints alone, so that three pods always get three nodes. */
+  async #startScheduler(): Promise<void> {
+    const config = {
+      apiVersion: "kubescheduler.config.k8s.io/v1",
+      kind: "KubeSchedulerConfiguration",
+      clientConnection: { kubeconfig: `${this.#folder}/kube-scheduler.kubeconfig` },
+      profiles: [{ plugins: { score: { disabled: [{ name: "*" }], enabled: [{ name: "PodTopologySpread" }] } } }],
+    };
+    await Deno.writeTextFile(`${this.#folder}/scheduler.json`, JSON.stringify(config));
     new Daemon(this.#folder, "kube-scheduler", [
       this.#programs["kube-scheduler"],
+      `--config=${this.#folder}/scheduler.json`,
       ...this.#controllerFlags("kube-scheduler"),
     ]);
   }
 
   #controllerFlags(name: string): readonly string[] {
-    const kubeconfig = `${this.#folder}/${name}.kubeconfig`;
-    return [
-      ...["kubeconfig", "authentication-kubeconfig", "authorization-kubeconfig"].map((flag) =>
-        `--${flag}=${kubeconfig}`
-      ),
-      "--leader-elect=false",
-      "--bind-address=127.0.0.1",
-      `--cert-dir=${this.#folder}`,
-    ];
+    return [`--kubeconfig=${this.#folder}/${name}.kubeconfig`, "--leader-elect=false", "--secure-port=0"];
   }
 
-  /** Writes `<name>.kubeconfig` for the client certificate `name`. The file is JSON, which is valid YAML. */
-  async #kubeconfig(name: string): Promise<void> {
+  /** Writes a kubeconfig for the client certificate `name`, and returns its path. The file is JSON, which is valid YAML. */
+  async #kubeconfig(name: string, namespace?: string): Promise<string> {
     const files = { "client-certificate": `${this.#folder}/${name}.crt`, "client-key": `${this.#folder}/${name}.key` };
     const cluster = { server: `https://${CONTROL}:${API_PORT}`, "certificate-authority": this.#certificates.ca };
     const text: Json = {
@@ -115,9 +132,11 @@ export class Control {
       kind: "Config",
       clusters: [{ name: "cluster", cluster }],
       users: [{ name, user: files }],
-      contexts: [{ name: "context", context: { cluster: "cluster", user: name } }],
+      contexts: [{ name: "context", context: { cluster: "cluster", user: name, namespace } }],
       "current-context": "context",
     };
-    await Deno.writeTextFile(`${this.#folder}/${name}.kubeconfig`, JSON.stringify(text));
+    const path = `${this.#folder}/${namespace ?? name}.kubeconfig`;
+    await Deno.writeTextFile(path, JSON.stringify(text));
+    return path;
   }
 }

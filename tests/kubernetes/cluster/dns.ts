@@ -5,7 +5,7 @@
  */
 
 import { Daemon } from "../../../scripts/kubernetes/daemon.ts";
-import type { Programs } from "./programs.ts";
+import type { Programs } from "../../../scripts/kubernetes/cluster_programs.ts";
 
 const READY = "http://127.0.0.1:8181/ready";
 

@@ -8,10 +8,11 @@
 import { capture } from "../../../scripts/harness/process.ts";
 import { sleep } from "../../../scripts/harness/waiting.ts";
 import { isLeftover, killIn, ownName, removeLeftovers } from "../../../scripts/harness/leftovers.ts";
+import { UnavailableError } from "../../../scripts/kubernetes/unavailable_error.ts";
 import { cgroupOf } from "./cluster.ts";
 import { ClusterNetwork } from "./network.ts";
 import { removeCgroups } from "./node.ts";
-import { CGROUPS } from "./programs.ts";
+import { CGROUPS } from "../../../scripts/kubernetes/cluster_programs.ts";
 import { restoreSysctls, saveSysctls } from "./sysctls.ts";
 
 const FOLDERS = "/tmp";
@@ -41,7 +42,7 @@ export class Ground {
       await ground.network.make();
     } catch (error) {
       await ground.giveBack();
-      throw error;
+      throw new UnavailableError(`the network cannot be created: ${error}`, { cause: error });
     }
     return ground;
   }

@@ -11,6 +11,8 @@ export interface ImageOptions {
   readonly tag: string;
   readonly entrypoint: readonly string[];
   readonly command?: readonly string[];
+  /** Defaults to an unprivileged user. */
+  readonly user?: string;
   readonly environment?: readonly string[];
 }
 
@@ -42,9 +44,10 @@ export async function packImage(root: string, output: string, options: ImageOpti
         Entrypoint: options.entrypoint,
         Cmd: options.command ?? [],
         Env: ["PATH=/usr/bin:/bin", ...(options.environment ?? [])],
-        User: "10001:10001",
+        User: options.user ?? "10001:10001",
         WorkingDir: "/",
       },
+      history: [{ created_by: "packImage" }],
       rootfs: { type: "layers", diff_ids: [`sha256:${await sha256(`${folder}/layer.tar`)}`] },
     };
     await Deno.writeTextFile(`${folder}/config.json`, JSON.stringify(config));
@@ -56,11 +59,11 @@ export async function packImage(root: string, output: string, options: ImageOpti
   }
 }
 
-/** Copies a program and its shared libraries to the same paths under `root`. */
-export async function copyProgram(program: string, root: string): Promise<void> {
+/** Copies a program to `target` under `root`, and its shared libraries to their usual paths there. */
+export async function copyProgram(program: string, root: string, target = program): Promise<void> {
   const { stdout } = await capture("ldd", [program]);
   const libraries = [...stdout.matchAll(/(\/\S+) \(0x/g)].map(([, path]) => path ?? "");
   for (const path of [program, ...libraries]) {
-    await mustRun("install", ["-D", await Deno.realPath(path), `${root}${path}`]);
+    await mustRun("install", ["-D", await Deno.realPath(path), `${root}${path === program ? target : path}`]);
   }
 }

@@ -1,69 +1,112 @@
 /**
- * The cluster's images: the pause program, and the application for Node and for Deno. The application is the README's
- * program with the packed npm package.
+ * The cluster's images. The application is the chapter's program with the packed npm package. The chapter's
+ * `docker build` commands run with buildah, on base images that are made from this machine's programs.
  *
  * @module
  */
 
+import { resolve } from "node:path";
 import { buildNpm } from "../../../scripts/build_npm.ts";
 import { capture, mustRun, ROOT } from "../../../scripts/harness/process.ts";
+import { onPath } from "../../../scripts/kubernetes/program_cache.ts";
+import { UnavailableError } from "../../../scripts/kubernetes/unavailable_error.ts";
 import { INSTALL, NPM } from "../../../scripts/npm/runtimes.ts";
 import { readmeBlock } from "../../readme.ts";
 import { copyProgram, packImage } from "./image.ts";
 import { PAUSE } from "./node.ts";
 
-/** The runtime of a pod's program. */
-export type Runtime = "node" | "deno";
+/** The images' names. */
+export const IMAGES = {
+  node: "registry.example/app:1",
+  deno: "registry.example/app-deno:1",
+  sidecar: "registry.example/democracy:1",
+} as const;
 
-/** The image of the application. */
-export function appImage(runtime: Runtime): string {
-  return `registry.example/app-${runtime}:1`;
-}
+/** The application's folder in the chapter's commands. */
+export const APPLICATION = "path/to/application";
 
-/** Builds the images in `folder` and resolves to their paths. */
-export async function makeImages(
-  folder: string,
-  pause: string,
-  runtimes: readonly Runtime[],
-): Promise<readonly string[]> {
-  const app = `${folder}/app`;
-  await Deno.mkdir(app);
-  await installApplication(app);
-  const images = [`${folder}/pause.tar`];
+/** Builds the images in `folder` and resolves to their paths. Throws an `UnavailableError` if buildah cannot run here. */
+export async function makeImages(folder: string, pause: string): Promise<readonly string[]> {
+  const app = `${folder}/${APPLICATION}`;
+  const tarball = await buildNpm();
+  await mustRun("install", ["-Dt", `${folder}/npm`, tarball]);
+  await mustRun("install", ["-D", tarball, `${app}/democracy.tgz`]);
+  await Deno.symlink(`${ROOT}/scripts`, `${folder}/scripts`);
+  await installApplication(app, `${folder}/builder/cache`);
+  await Promise.all([makeBases(folder), makeDenoImage(folder, app)]);
+  await withBuildah(
+    folder,
+    `${await readmeBlock("sh", "docker build")}
+    docker push ${IMAGES.node} docker-archive:node.tar:${IMAGES.node}
+    docker push ${IMAGES.sidecar} docker-archive:sidecar.tar:${IMAGES.sidecar}`,
+  );
   await mustRun("install", ["-D", pause, `${folder}/pause/pause`]);
   await packImage(`${folder}/pause`, `${folder}/pause.tar`, { tag: PAUSE, entrypoint: ["/pause"] });
-  for (const runtime of runtimes) {
-    const root = `${folder}/${runtime}`;
-    const program = runtime === "deno" ? Deno.execPath() : await pathOf("node");
-    await copyProgram(program, root);
-    await mustRun("cp", ["-r", app, `${root}/app`]);
-    const flags = runtime === "deno" ? ["run", "-A", "--no-lock", "--node-modules-dir=manual", "--quiet"] : [];
-    const output = `${folder}/${runtime}.tar`;
-    await packImage(root, output, {
-      tag: appImage(runtime),
-      entrypoint: [program, ...flags],
-      command: ["/app/main.mjs"],
-      environment: ["NODE_ENV=production", "DENO_NO_UPDATE_CHECK=1"],
-    });
-    images.push(output);
-  }
-  return images;
+  // The chapter's `npx` cannot fetch this from inside the cluster's network.
+  await mustRun(NPM, [...INSTALL, "kubernetes-models@4"], { cwd: app });
+  return ["pause", "node", "sidecar", "deno"].map((name) => `${folder}/${name}.tar`);
 }
 
-async function pathOf(program: string): Promise<string> {
-  const { stdout } = await capture(program, ["-p", "process.execPath"]);
-  return stdout.trim();
+/** Runs a script in which `docker` is buildah. It has no network, and its mounts and caches end with it. */
+async function withBuildah(folder: string, script: string): Promise<void> {
+  const setup = `for folder in /run /var/lib; do mount -t tmpfs tmpfs $folder; done
+    docker() { buildah --root "$PWD/storage" --runroot /run/storage --storage-driver overlay "$@"; }`;
+  const apart = ["--mount", "--net", "--pid", "--kill-child", "--mount-proc"];
+  const env = { BUILDAH_ISOLATION: "chroot", TMPDIR: folder };
+  await mustRun("unshare", [...apart, "sh", "-ec", `${setup}\n${script}`], { cwd: folder, env, timeout: 900_000 });
 }
 
-/** Installs the packed package, the README's program and the sampler that observes it. */
-async function installApplication(folder: string): Promise<void> {
-  const tarball = await buildNpm();
+/** Stands in for the Dockerfile's base images. The builder installs packages from its cache. */
+async function makeBases(folder: string): Promise<void> {
+  const dockerfile = await Deno.readTextFile(`${ROOT}/scripts/image/Dockerfile`);
+  const tagOf = (name: string): string => new RegExp(`^ARG ${name}=(.+)$`, "m").exec(dockerfile)?.[1] ?? "";
+  const [builder, runtime] = [`${folder}/builder`, `${folder}/runtime`];
+  const node = (await capture("node", ["-p", "process.execPath"])).stdout.trim();
+  await copyProgram(node, runtime, "/nodejs/bin/node");
+  await packImage(runtime, `${runtime}.tar`, { tag: tagOf("RUNTIME"), entrypoint: [] });
+  await copyProgram(node, builder, "/bin/node");
+  for (const program of ["/bin/sh", "/usr/bin/env"]) await copyProgram(program, builder);
+  const npm = await Deno.realPath(await onPath(NPM) ?? NPM);
+  if (!npm.endsWith("/bin/npm-cli.js")) throw new UnavailableError(`${npm} is a wrapper, which no image can run`);
+  await mustRun("cp", ["-r", resolve(npm, "../.."), `${builder}/npm`]);
+  await Deno.symlink("/npm/bin/npm-cli.js", `${builder}/bin/npm`);
+  const registry = (await capture(NPM, ["config", "get", "registry"])).stdout.trim();
+  const environment = [
+    "HOME=/",
+    "npm_config_cache=/cache",
+    "npm_config_offline=true",
+    `npm_config_registry=${registry}`,
+  ];
+  await packImage(builder, `${builder}.tar`, { tag: tagOf("NODE"), entrypoint: [], user: "0:0", environment });
+  const load = `docker pull docker-archive:runtime.tar
+    docker run "$(docker from docker-archive:builder.tar)" npm --version`;
+  await withBuildah(folder, load).catch((cause) => {
+    throw new UnavailableError(`buildah cannot run npm in a container:\n${cause.message}`, { cause });
+  });
+}
+
+async function makeDenoImage(folder: string, app: string): Promise<void> {
+  const root = `${folder}/deno`;
+  await copyProgram(Deno.execPath(), root, "/bin/deno");
+  await mustRun("cp", ["-r", app, `${root}/app`]);
+  await packImage(root, `${root}.tar`, {
+    tag: IMAGES.deno,
+    entrypoint: ["/bin/deno", "run", "-A", "--no-lock", "--node-modules-dir=manual", "--quiet"],
+    command: ["/app/main.mjs"],
+    environment: ["DENO_NO_UPDATE_CHECK=1"],
+  });
+}
+
+/** Installs the packed package, the chapter's program and the sampler that observes it. Fills npm's `cache`. */
+async function installApplication(folder: string, cache: string): Promise<void> {
   await Deno.writeTextFile(`${folder}/package.json`, JSON.stringify({ name: "app", private: true, type: "module" }));
-  await mustRun(NPM, [...INSTALL, "--omit=peer", tarball], { cwd: folder });
+  // An offline `npm ci` finds packages in the cache by their URLs in the lock file.
+  const lock = ["--package-lock", "--omit-lockfile-registry-resolved=false"];
+  await mustRun(NPM, [...INSTALL, ...lock, `--cache=${cache}`, "./democracy.tgz"], { cwd: folder });
   await Deno.copyFile(`${ROOT}/tests/kubernetes/cluster/sample.mjs`, `${folder}/sample.mjs`);
   const program = await readmeBlock("js", 'import { createServer } from "node:http";\nimport { Democracy }');
-  const made = "const democracy = new Democracy(kubernetes());\n";
-  if (!program.includes(made)) throw new Error(`The README's program does not have ${made}`);
-  const watched = program.replace(made, `${made}(await import("./sample.mjs")).sample(democracy);\n`);
+  const made = "new Democracy(kubernetes())";
+  if (!program.includes(made)) throw new Error(`The chapter's program should contain ${made}`);
+  const watched = program.replace(made, '(await import("./sample.mjs")).sampled(kubernetes())');
   await Deno.writeTextFile(`${folder}/main.mjs`, watched);
 }

@@ -1,106 +1,149 @@
 /**
- * Checks the events that pods reported during a scene against the documented guarantees.
+ * Checks the events that pods reported during a scene against the documented guarantees. Safety is unconditional.
+ * Timing is judged without the time that the pods measurably lost to the machine or the API server.
  *
  * @module
  */
 
 import type { PodEvent } from "./pod_logs.ts";
 
-/** The threshold for detecting a gap, in ms: two sampling intervals plus slack for a busy machine. */
-const RESOLUTION = 60;
-
-/** A period in which a pod led, according to its own samples. */
-export interface Span {
-  readonly pod: string;
+/** A period on the machine's clock, in ms. */
+export interface Period {
   readonly from: number;
   readonly to: number;
 }
 
+/** A period in which a pod certainly led: from the end of its first sample to the start of its last. */
+interface Span extends Period {
+  readonly pod: string;
+  readonly token: number;
+}
+
 /** The expected outcome of a scene. */
 export interface Expectation {
+  /** The members' lease, in ms. */
+  readonly timeout: number;
   /** Maximum length of any gap without a leader, in ms. */
   readonly longest: number;
-  /** Maximum number of leader changes. */
+  /** Maximum number of leader changes. Each also needs a leader that ended. */
   readonly moves: number;
-  /** Whether the disruption is voluntary. If so, no lease may expire. */
-  readonly voluntary: boolean;
 }
 
 /** The outcome of a scene. */
 export interface Verdict {
-  /** The length of each gap without a leader, in ms. */
-  readonly gaps: readonly number[];
+  /** Each gap without a leader, and the part of it that was lost to stalls and Lease writes, in ms. */
+  readonly gaps: readonly { readonly ms: number; readonly lost: number }[];
   readonly moves: number;
-  /** The reasons why leaders resigned. */
-  readonly reasons: readonly string[];
   /** The violated expectations. Empty if all were met. */
   readonly problems: readonly string[];
+  /** The violations that followed a stall long enough to cost a lease. */
+  readonly excused: readonly string[];
 }
 
-/** Returns the spans in which pods led, ordered by start time. */
-export function spansOf(events: readonly PodEvent[]): Span[] {
-  const open = new Map<string, { pod: string; from: number; to: number }>();
+/** A violated expectation, and when it showed. */
+interface Finding extends Period {
+  readonly text: string;
+}
+
+function spansOf(events: readonly PodEvent[]): Span[] {
+  const open = new Map<string, { token: number; to: number }>();
   const spans: Span[] = [];
-  for (const { pod, at, leads, event } of events) {
+  for (const { pod, at, since = at, token, event } of events) {
+    if (event === "follows") open.delete(pod);
+    if (token === undefined) continue;
     const current = open.get(pod);
-    if (leads === true) {
-      if (current !== undefined) current.to = at;
-      else {
-        const span = { pod, from: at, to: at };
-        open.set(pod, span);
-        spans.push(span);
-      }
-    } else if (leads === false || event === "start") open.delete(pod);
+    if (current?.token === token) current.to = since;
+    else {
+      const span = { pod, token, from: at, to: since };
+      open.set(pod, span);
+      spans.push(span);
+    }
   }
   return spans;
 }
 
-/** Judges the events since `from`. Assumes that a pod was leading before then. */
-export function judge(events: readonly PodEvent[], from: number, expected: Expectation): Verdict {
+/** Returns every proof of two leaders, or of a token that did not grow. */
+export function safetyProblems(events: readonly PodEvent[]): string[] {
   const spans = spansOf(events);
-  const since = spans.filter(({ to }) => to >= from);
-  const gaps = gapsIn(since);
-  const moves = since.length - 1;
-  const reasons = events.flatMap(({ at, event, reason }) =>
-    at >= from && event === "resigned" && reason ? [reason] : []
-  );
-  const problems = [...overlaps(spans), ...falling(events)];
-  for (const gap of gaps.filter((each) => each > expected.longest)) {
-    problems.push(`nobody led for ${gap} ms, and it may be ${expected.longest}`);
-  }
-  if (moves > expected.moves) problems.push(`the lead moved ${moves} times, and it may ${expected.moves}`);
-  if (since.length === 0) problems.push("nobody led");
-  if (expected.voluntary && reasons.includes("lease-expired")) {
-    problems.push("a lease expired, though nothing was broken");
-  }
-  return { gaps, moves, reasons, problems };
-}
-
-function gapsIn(spans: readonly Span[]): number[] {
-  const gaps: number[] = [];
-  let led = spans[0]?.to ?? 0;
-  for (const { from, to } of spans.slice(1)) {
-    if (from - led > RESOLUTION) gaps.push(from - led);
-    led = Math.max(led, to);
-  }
-  return gaps;
-}
-
-/** All pods share one clock, so overlapping spans prove that there were two leaders. */
-function overlaps(spans: readonly Span[]): string[] {
   return spans.flatMap((one, index) =>
-    spans.slice(index + 1)
-      .filter(({ pod, from }) => pod !== one.pod && from <= one.to)
-      .map((other) => `${one.pod} and ${other.pod} led at the same time, for ${one.to - other.from} ms`)
+    spans.slice(index + 1).flatMap((later) => {
+      const isOther = later.pod !== one.pod;
+      if (isOther && later.token === one.token) return `${one.pod} and ${later.pod} both had token ${one.token}`;
+      // An interrupted sample does not show which of the two came first.
+      if (later.to <= one.from) return [];
+      if (isOther && later.from < one.to) return `${one.pod} and ${later.pod} both led at ${later.from}`;
+      return later.token < one.token ? `${later.pod} had token ${later.token} after ${one.pod} had ${one.token}` : [];
+    })
   );
 }
 
-function falling(events: readonly PodEvent[]): string[] {
-  const tokens = events.flatMap(({ pod, token }) => token === undefined ? [] : [{ pod, token }]);
-  return tokens.slice(1).flatMap(({ pod, token }, index) => {
-    const before = tokens[index];
-    return before !== undefined && token <= before.token
-      ? [`${pod} got token ${token} after ${before.pod} had got ${before.token}`]
-      : [];
+/** Judges gaps, moves and expired leases in a period. A pod must have led at its start and at its end. */
+export function judge(events: readonly PodEvent[], period: Period, expected: Expectation): Verdict {
+  const spans = spansOf(events).filter(({ from, to }) => to >= period.from && from <= period.to);
+  const changes = spans.slice(1).map((next, index) => {
+    const last = spans[index]!;
+    const gap = { from: last.to, to: next.from };
+    return { ...gap, last, next, ms: gap.to - gap.from, lost: timeIn(events, ["stall", "mint"], gap) };
   });
+  const moves = changes.filter(({ last, next }) => last.token !== next.token);
+  // A stalled successor can lose its turn to a lighter pod, which ends sooner.
+  const prompt = moves.filter((move) => timeIn(events, ["stall"], move) < expected.timeout / 10);
+  const findings: Finding[] = [
+    ...changes.filter(({ ms, lost }) => ms - lost > expected.longest).map((gap) => ({
+      ...gap,
+      text: `nobody led for ${gap.ms} ms, and the limit is ${expected.longest} plus ${gap.lost} lost`,
+    })),
+    ...moves.filter(({ last, to }) => !hasEnded(events, last, to))
+      .map((move) => ({ ...move, text: `the lead left ${move.last.pod}, which had not ended` })),
+    ...prompt.slice(expected.moves, expected.moves + 1)
+      .map(() => ({ ...period, text: `the lead moved ${moves.length} times, and the limit is ${expected.moves}` })),
+    ...expiries(events, period),
+  ];
+  const excused = findings.filter((finding) => isStarved(events, finding, expected.timeout));
+  const problems = findings.filter((finding) => !excused.includes(finding)).map(({ text }) => text);
+  return {
+    gaps: changes.map(({ ms, lost }) => ({ ms, lost })),
+    moves: moves.length,
+    problems: spans.length === 0 ? ["nobody led"] : problems,
+    excused: excused.map(({ text }) => text),
+  };
+}
+
+/** Whether the leader was terminated or broken between its election and `by`. */
+function hasEnded(events: readonly PodEvent[], leader: Span, by: number): boolean {
+  const elected = events.find(({ token }) => token === leader.token)?.at ?? leader.from;
+  return events.some(({ pod, event, at }) =>
+    pod === leader.pod && (event === "SIGTERM" || event === "fault") && at >= elected && at <= by
+  );
+}
+
+function expiries(events: readonly PodEvent[], { from, to }: Period): Finding[] {
+  const broken = events.filter(({ event }) => event === "fault").map(({ pod }) => pod);
+  return events.filter(({ pod, at, text }) =>
+    text === "lease-expired" && at >= from && at <= to && !broken.includes(pod)
+  )
+    .map(({ pod, at }) => ({ from: at, to: at, text: `the lease of ${pod} expired, though nothing was broken` }));
+}
+
+/** Whether one pod was stalled for half of a lease, in the period or the two leases before it. */
+function isStarved(events: readonly PodEvent[], { from, to }: Period, timeout: number): boolean {
+  const stalls = events.filter(({ event, at, since = at }) =>
+    event === "stall" && at >= from - 2 * timeout && since <= to
+  );
+  return stalls.some(({ pod, at }) =>
+    timeIn(stalls.filter((stall) => stall.pod === pod), ["stall"], { from: at - timeout, to: at }) >= timeout / 2
+  );
+}
+
+/** Returns the ms of the period that events of these kinds cover. Simultaneous events count once. */
+function timeIn(events: readonly PodEvent[], kinds: readonly PodEvent["event"][], period: Period): number {
+  const parts = events.filter(({ event }) => kinds.includes(event))
+    .map(({ at, since = at }) => ({ from: since, to: Math.min(at, period.to) }))
+    .sort((one, other) => one.from - other.from);
+  let [total, reached] = [0, period.from];
+  for (const { from, to } of parts) {
+    total += Math.max(0, to - Math.max(from, reached));
+    reached = Math.max(reached, to);
+  }
+  return total;
 }

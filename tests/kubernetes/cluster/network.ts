@@ -41,20 +41,22 @@ export class ClusterNetwork {
       // This affects only the namespace. A new namespace may inherit either value.
       await mustRun("nsenter", [`--net=/run/netns/${each}`, "sysctl", "-qw", "net.ipv4.ip_forward=1"]);
     }
-    await ip("-n", this.control, "link", "add", "br0", "type", "bridge");
+    await addBridge(this.control, "br0", 0);
     await ip("-n", this.control, "addr", "add", `${CONTROL}/24`, "dev", "br0");
     await ip("-n", this.control, "link", "set", "br0", "up");
+    // Without ARP, the control plane does not answer on this bridge.
+    await ip("-n", this.control, "link", "add", "island", "up", "arp", "off", "type", "bridge");
     for (const node of this.#nodes) await this.#plugIn(node);
   }
 
-  /** Disconnects the node from the bridge. */
-  async cut(node: number): Promise<void> {
-    await ip("-n", this.control, "link", "set", cable(node), "nomaster");
+  /** Moves the nodes to a separate bridge, where they reach only each other. */
+  async cut(nodes: readonly number[]): Promise<void> {
+    await Promise.all(nodes.map((node) => ip("-n", this.control, "link", "set", cable(node), "master", "island")));
   }
 
-  /** Reconnects the node to the bridge. */
-  async heal(node: number): Promise<void> {
-    await ip("-n", this.control, "link", "set", cable(node), "master", "br0");
+  /** Reconnects the nodes. */
+  async heal(nodes: readonly number[]): Promise<void> {
+    await Promise.all(nodes.map((node) => ip("-n", this.control, "link", "set", cable(node), "master", "br0")));
   }
 
   async #plugIn(node: number): Promise<void> {
@@ -81,9 +83,7 @@ export class ClusterNetwork {
     for (const other of this.#nodes.filter((each) => each !== node)) {
       await ip("-n", namespace, "route", "add", podSubnet(other), "via", nodeAddress(other));
     }
-    // Set a fixed MAC address. Otherwise the bridge uses the lowest one among its ports, and pods lose their gateway
-    // when that port is removed.
-    await ip("-n", namespace, "link", "add", "cni0", "address", `02:00:00:00:00:0${node}`, "type", "bridge");
+    await addBridge(namespace, "cni0", node);
     await ip("-n", namespace, "addr", "add", `${podGateway(node)}/24`, "dev", "cni0");
     await ip("-n", namespace, "link", "set", "cni0", "up");
     await this.#serve(namespace);
@@ -105,6 +105,14 @@ export class ClusterNetwork {
       }`,
     ]);
   }
+}
+
+/**
+ * Adds a bridge with a fixed MAC address. Otherwise it uses the lowest one among its ports, and is unreachable for
+ * seconds when that port is removed.
+ */
+async function addBridge(namespace: string, name: string, number: number): Promise<void> {
+  await ip("-n", namespace, "link", "add", name, "address", `02:00:00:00:00:0${number}`, "type", "bridge");
 }
 
 function cable(node: number): string {

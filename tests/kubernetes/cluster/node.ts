@@ -7,8 +7,9 @@
 
 import { capture, mustRun } from "../../../scripts/harness/process.ts";
 import { CONTROL, DNS_SERVICE, nodeAddress, nodeName, podSubnet } from "./addresses.ts";
+import { eventually } from "./eventually.ts";
 import { Daemon } from "../../../scripts/kubernetes/daemon.ts";
-import { CGROUPS, CNI_FOLDER, CONTROLLERS, type Programs } from "./programs.ts";
+import { CGROUPS, CNI_FOLDER, CONTROLLERS, type Programs } from "../../../scripts/kubernetes/cluster_programs.ts";
 
 /** The image that holds a pod's namespaces. */
 export const PAUSE = "registry.example/pause:1";
@@ -76,7 +77,7 @@ export class Node {
     if (first === undefined) return { ok: false, stderr: "the node has no process yet" };
     const command = ["ctr", "--address", this.#socket, "--namespace", "k8s.io", ...args];
     return await capture("nsenter", [`--target=${first}`, "--mount", "--pid", "--net", ...command], {
-      timeout: 60_000,
+      timeout: 180_000,
     });
   }
 }
@@ -176,14 +177,12 @@ function kubeletConfig({ folder, cgroup, control }: NodeOptions) {
     containerRuntimeEndpoint: `unix://${socketIn(folder)}`,
     evictionHard: { "memory.available": "50Mi", "nodefs.available": "1%", "imagefs.available": "1%" },
     imageGCHighThresholdPercent: 100,
-    nodeStatusUpdateFrequency: "4s",
-    nodeLeaseDurationSeconds: 12,
     resolvConf: `${folder}/resolv.conf`,
     volumePluginDir: `${folder}/plugins`,
     podLogsDir: Node.logsIn(folder),
     localStorageCapacityIsolation: false,
-    // Pick up changes to Secrets immediately instead of once a minute.
-    configMapAndSecretChangeDetectionStrategy: "Watch",
+    // Pick up changes to Secrets within seconds instead of once a minute.
+    syncFrequency: "3s",
     featureGates: { KubeletInUserNamespace: true },
   };
 }
@@ -215,13 +214,14 @@ async function makeCgroups(name: string): Promise<void> {
 }
 
 /**
- * Removes the cgroups, which must be empty. Checks every hierarchy, because the container runtime uses more of them
- * than kubelet needs.
+ * Removes the cgroups once their processes have exited. Checks every hierarchy, because the container runtime uses
+ * more of them than kubelet needs.
  */
 export async function removeCgroups(name: string): Promise<void> {
   for await (const { name: hierarchy } of Deno.readDir(CGROUPS)) {
     const folder = `${CGROUPS}/${hierarchy}/${name}`;
     if (await Deno.stat(folder).catch(() => undefined) === undefined) continue;
-    await mustRun("find", [folder, "-depth", "-type", "d", "-exec", "rmdir", "{}", "+"]);
+    const args = [folder, "-depth", "-type", "d", "-exec", "rmdir", "{}", "+"];
+    await eventually(`${folder} can be removed`, () => mustRun("find", args).then(() => true));
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Plays scenes in a cluster, one at a time. Run it as a program in the control plane's namespace, with the path of a
- * task file as its argument. It prints one JSON line for startup and one for each scene.
+ * Plays scenes in a cluster, each in its own Kubernetes namespace. Run it as a program in the control plane's network
+ * namespace, with the path of a task file as its argument. It prints one JSON line for startup and one for each scene.
  *
  * @module
  */
@@ -8,13 +8,16 @@
 import { sleep } from "../../../scripts/harness/waiting.ts";
 import { Application } from "./application.ts";
 import { Cluster, type ClusterOptions } from "./cluster.ts";
-import { judge, type Verdict } from "./judge.ts";
+import { judge, type Period, safetyProblems, type Verdict } from "./judge.ts";
 import { ClusterNetwork } from "./network.ts";
 import { type Scene, SCENES } from "./scenes.ts";
+import { INTERVAL, TIMEOUT } from "./timing.ts";
 
 /** The cluster to start and the scenes to play. */
 export interface Task {
   readonly cluster: ClusterOptions;
+  /** The folder in which the application is installed. */
+  readonly application: string;
   /** Names of scenes. */
   readonly scenes: readonly string[];
 }
@@ -26,69 +29,77 @@ export interface Line {
   /** The duration in ms. */
   readonly took: number;
   readonly verdict?: Verdict;
-  /** The reason why the scene could not be played. */
+  /** The reasons for a failure, followed by the pods' last events. */
   readonly failure?: string;
 }
 
-/** Time of undisturbed leadership before a scene, in ms. It ensures that the scene caused the observed events. */
-const PEACE = 3000;
+/** The number of scenes that run at once. They mostly wait. */
+const LANES = 4;
 
-async function playScene(scene: Scene, cluster: Cluster, number: number): Promise<Verdict> {
-  const { admin } = cluster.control;
-  const app = new Application(admin, cluster.logs, `scene${number}`, scene.runtime, scene.values);
-  const begun = Date.now();
+/** Plays a scene, and returns the period whose timing counts, if any. */
+async function perform(scene: Scene, app: Application, cluster: Cluster): Promise<Period | undefined> {
+  await cluster.schedulable();
   await app.makeNamespace();
-  try {
-    await app.apply();
-    await app.settled();
-    await app.led(begun);
-    await sleep(PEACE);
-    const from = Date.now();
-    await scene.play(app, cluster);
-    await sleep(PEACE);
-    return judge(cluster.logs.of(app.namespace), from, scene.expected);
-  } finally {
-    await app.remove();
-    await keepEvents(cluster, app.namespace);
-  }
+  await (scene.start?.(app, cluster) ?? app.apply());
+  if (scene.expected === undefined) return undefined;
+  await app.settled();
+  const from = (await app.leader()).since!;
+  await scene.play?.(app, cluster);
+  await app.settled();
+  // A lease that has lost its quorum takes this long to expire.
+  await sleep(TIMEOUT + INTERVAL);
+  return { from, to: (await app.leader()).at };
+}
+
+async function playScene(scene: Scene, cluster: Cluster, folder: string): Promise<Line> {
+  const begun = performance.now();
+  const app = new Application(cluster, `scene${SCENES.indexOf(scene)}`, folder, { lease: true, ...scene.values });
+  const errors: string[] = [];
+  const note = async (error: unknown): Promise<undefined> => {
+    errors.push(String(error), await app.shell("kubectl get pods -o wide; kubectl events | tail").catch(String));
+  };
+  const period = await perform(scene, app, cluster).catch(note);
+  // The logs are complete only once the pods are gone.
+  await app.remove().catch(note);
+  const events = app.events();
+  const verdict = period && scene.expected && judge(events, period, scene.expected);
+  const problems = [...safetyProblems(events), ...verdict?.problems ?? [], ...errors];
+  const story = events.filter(({ event }) => event !== "leads" && event !== "stall").slice(-150)
+    .map(({ at, pod, event, text = "" }) => `${at} ${pod} ${event} ${text}`);
+  const failure = [...problems, ...story, ...cluster.logs.plain(app.namespace)].join("\n");
+  await keepEvents(app);
+  return { scene: scene.name, took: performance.now() - begun, verdict, ...(problems.length > 0 ? { failure } : {}) };
 }
 
 /** Saves the pods' events for debugging if `DEMOCRACY_CLUSTER_EVENTS` names a directory. */
-async function keepEvents(cluster: Cluster, namespace: string): Promise<void> {
+async function keepEvents(app: Application): Promise<void> {
   const folder = Deno.env.get("DEMOCRACY_CLUSTER_EVENTS");
   if (folder === undefined) return;
   await Deno.mkdir(folder, { recursive: true });
-  const lines = cluster.logs.of(namespace).map((event) => JSON.stringify(event));
-  await Deno.writeTextFile(`${folder}/${namespace}.jsonl`, [...lines, ...cluster.logs.plain(namespace)].join("\n"));
+  const lines = app.events().map((event) => JSON.stringify(event));
+  await Deno.writeTextFile(`${folder}/${app.namespace}.jsonl`, lines.join("\n"));
 }
 
-async function main(): Promise<void> {
-  const task: Task = JSON.parse(await Deno.readTextFile(Deno.args[0] ?? ""));
-  const print = (line: Line): void => console.log(JSON.stringify(line));
-  const timed = async (work: () => Promise<Omit<Line, "took">>): Promise<void> => {
-    const begun = performance.now();
-    const line = await work();
-    print({ ...line, took: Math.round(performance.now() - begun) });
+function print(line: Line): void {
+  console.log(JSON.stringify(line));
+}
+
+async function main(task: Task): Promise<void> {
+  const cluster = await Cluster.start(task.cluster, new ClusterNetwork(task.cluster.name, task.cluster.nodes))
+    .catch((error) => print({ took: performance.now(), failure: String(error) }));
+  if (cluster === undefined) return;
+  print({ took: performance.now() });
+  const playEach = async (scenes: Iterable<Scene>): Promise<void> => {
+    for (const scene of scenes) print(await playScene(scene, cluster, task.application));
   };
-  let cluster: Cluster | undefined;
-  const { name, nodes } = task.cluster;
-  await timed(async () => {
-    cluster = await Cluster.start(task.cluster, new ClusterNetwork(name, nodes));
-    return {};
-  });
-  for (const [number, scene] of SCENES.entries()) {
-    if (cluster === undefined || !task.scenes.includes(scene.name)) continue;
-    const running = cluster;
-    await timed(async () => {
-      try {
-        return { scene: scene.name, verdict: await playScene(scene, running, number) };
-      } catch (error) {
-        return { scene: scene.name, failure: error instanceof Error ? error.stack ?? error.message : String(error) };
-      }
-    });
-  }
+  const chosen = SCENES.filter(({ name }) => task.scenes.includes(name));
+  const queue = chosen.filter(({ alone }) => !alone).values();
+  await Promise.all(Array.from({ length: LANES }, () => playEach(queue)));
+  await playEach(chosen.filter(({ alone }) => alone));
+}
+
+if (import.meta.main) {
+  await main(JSON.parse(await Deno.readTextFile(Deno.args[0] ?? "")));
   // The child processes are killed when the namespaces are cleaned up.
   Deno.exit(0);
 }
-
-if (import.meta.main) await main();

@@ -4,18 +4,20 @@
  * @module
  */
 
-const PACE = 100;
+const PACE = 250;
 
 /** An event reported by a pod. See `sample.mjs`. */
 export interface PodEvent {
   /** The time in ms, on the clock that all pods share. */
   readonly at: number;
   readonly pod: string;
-  readonly event?: "start" | "ready" | "elected" | "resigned" | "leader" | "added" | "removed" | "SIGTERM" | "exit";
-  readonly leads?: boolean;
+  /** `fault` comes from the scene, which is about to kill the pod or cut it off. */
+  readonly event: "leads" | "follows" | "stall" | "mint" | "resigned" | "log" | "SIGTERM" | "fault";
+  /** The time at which a sample, a stall or the minting of a token began. It ended at `at`. */
+  readonly since?: number;
   readonly token?: number;
-  readonly reason?: string;
-  readonly leader?: string;
+  /** The reason of a resignation, or the logged message. */
+  readonly text?: string;
 }
 
 interface Log {
@@ -47,6 +49,11 @@ export class PodLogs {
   /** Returns the latest non-event lines of the pods in a namespace. */
   plain(namespace: string): readonly string[] {
     return (this.#plain.get(namespace) ?? []).slice(-20);
+  }
+
+  /** Adds an event that the pod cannot report itself. */
+  add(namespace: string, event: PodEvent): void {
+    kept(this.#events, namespace).push(event);
   }
 
   /** Reads new log output. */
@@ -86,7 +93,7 @@ export class PodLogs {
   /** Parses a log line: timestamp, stream, tag and text. */
   #take(namespace: string, line: string): void {
     const text = /^\S+ \S+ \S+ (.*)$/s.exec(line)?.[1] ?? "";
-    if (text.startsWith('{"at":')) kept(this.#events, namespace).push(JSON.parse(text));
+    if (text.startsWith('{"at":') && text.endsWith("}")) kept(this.#events, namespace).push(JSON.parse(text));
     else kept(this.#plain, namespace).push(text);
   }
 }

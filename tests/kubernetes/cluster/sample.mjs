@@ -1,31 +1,63 @@
 /**
- * Logs a member's view of its leadership as JSON lines, timestamped with the machine's clock. Logs every 20 ms while
- * the member leads, and once when it stops leading.
+ * Logs a member's view of its leadership as JSON lines, timestamped with the machine's clock. Also logs the time that
+ * the member loses to a busy machine or to the API server.
  *
  * @module
  */
 
 import process from "node:process";
+import { Democracy } from "@polis/democracy";
 
+/** The time between samples, in ms. */
 const PACE = 20;
+/** The lateness above which a thread counts as stalled, in ms. */
+const STALL = 50;
 
-/** Starts sampling. */
-export function sample(democracy) {
-  const tell = (event) => console.log(JSON.stringify({ at: Date.now(), pod: process.env.POD_NAME, ...event }));
+function tell(event, details) {
+  console.log(JSON.stringify({ at: Date.now(), pod: process.env.POD_NAME, event, ...details }));
+}
+
+function timed(fencing) {
+  return {
+    mint(request) {
+      const since = Date.now();
+      return fencing.mint(request).finally(() => tell("mint", { since }));
+    },
+  };
+}
+
+/** Returns a function that reports both threads' stalls since its last call. */
+function stallReporter(democracy) {
+  let [last, workerBefore] = [Date.now(), 0];
+  return () => {
+    const { upTo, sums } = democracy.stats().workerLateness;
+    const worker = sums.reduce((total, sum, index) => upTo[index] <= STALL ? total : total + sum, 0);
+    const now = Date.now();
+    const late = Math.max(now - last - PACE, Math.ceil(worker - workerBefore));
+    if (late > STALL) tell("stall", { since: now - late });
+    [last, workerBefore] = [now, worker];
+  };
+}
+
+/** Creates a member and samples it. */
+export function sampled(options) {
+  const log = (text) => tell("log", { text });
+  const logger = { debug() {}, info: log, warn: log, error: log };
+  const democracy = new Democracy({ ...options, logger, fencing: options.fencing && timed(options.fencing) });
+  const reportStalls = stallReporter(democracy);
   let led = false;
   const look = () => {
-    const leads = democracy.isLeader();
-    if (leads || led) tell({ leads });
-    led = leads;
+    // The thread can be interrupted anywhere, so the clock is read both before and after the answer.
+    const since = Date.now();
+    const token = democracy.isLeader() ? democracy.token : null;
+    if (token !== null) tell("leads", { since, token });
+    else if (led) tell("follows");
+    led = token !== null;
+    reportStalls();
   };
-  tell({ event: "start", source: process.env.POD_IP });
   setInterval(look, PACE);
-  democracy.on("elected", ({ token }) => tell({ event: "elected", token }));
-  democracy.on("resigned", ({ reason }) => tell({ event: "resigned", reason }));
-  democracy.on("leader", (leader) => tell({ event: "leader", leader: leader?.id }));
-  democracy.on("added", ({ id, source }) => tell({ event: "added", id, source }));
-  democracy.on("removed", ({ id }) => tell({ event: "removed", id }));
-  democracy.ready.then(() => tell({ event: "ready" }));
-  process.once("SIGTERM", () => tell({ event: "SIGTERM" }));
-  process.once("exit", () => tell({ event: "exit" }));
+  democracy.on("resigned", ({ reason }) => tell("resigned", { text: reason }));
+  process.once("SIGTERM", () => tell("SIGTERM"));
+  process.once("exit", reportStalls);
+  return democracy;
 }

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { capture } from "../../../scripts/harness/process.ts";
-import { ensureBinaries } from "../../../scripts/kubernetes/binaries.ts";
-import { buildProgram, type BuiltProgram, findBuilt } from "../../../scripts/kubernetes/build.ts";
-import { isFile, onPath } from "../../../scripts/kubernetes/program_cache.ts";
-import { UnavailableError } from "../../../scripts/kubernetes/unavailable_error.ts";
+import { capture } from "../harness/process.ts";
+import { ensureBinaries } from "./binaries.ts";
+import { buildProgram, type BuiltProgram, findBuilt } from "./build.ts";
+import { isFile, onPath } from "./program_cache.ts";
+import { UnavailableError } from "./unavailable_error.ts";
 
 /** The directory of the CNI plugins in Debian's containernetworking-plugins package. */
 export const CNI_FOLDER = "/usr/lib/cni";
@@ -27,8 +27,16 @@ export const CONTROLLERS = [
 /** The root directory of the cgroup hierarchies. */
 export const CGROUPS = "/sys/fs/cgroup";
 
-const BUILT = ["kube-controller-manager", "kube-scheduler", "kubelet", "coredns", "pause"] as const;
-const INSTALLED = { containerd: "containerd", runc: "runc", ip: "iproute2", nft: "nftables", nsenter: "util-linux" };
+const BUILT = ["kube-controller-manager", "kube-scheduler", "kubelet", "kubectl", "coredns", "pause"] as const;
+const INSTALLED = {
+  buildah: "buildah",
+  sysctl: "procps",
+  containerd: "containerd",
+  runc: "runc",
+  ip: "iproute2",
+  nft: "nftables",
+  nsenter: "util-linux",
+};
 
 /** Paths of programs. */
 export type Programs = Readonly<Record<"etcd" | "kube-apiserver" | (typeof BUILT)[number], string>>;
@@ -38,7 +46,7 @@ export async function refuseCluster(): Promise<void> {
   if (Deno.build.os !== "linux") throw new UnavailableError(`kubelet runs on Linux, this is ${Deno.build.os}`);
   if (Deno.uid() !== 0) throw new UnavailableError("the user is not root");
   for (const [program, name] of Object.entries(INSTALLED)) {
-    if (await onPath(program) === undefined) throw new UnavailableError(`there is no ${program}; ${name} has it`);
+    if (await onPath(program) === undefined) throw new UnavailableError(`${program} is missing: install ${name}`);
   }
   for (const plugin of ["bridge", "host-local", "loopback"]) {
     if (!await isFile(`${CNI_FOLDER}/${plugin}`)) {
@@ -52,8 +60,8 @@ export async function refuseCluster(): Promise<void> {
   if (!(await Deno.readTextFile("/proc/filesystems")).includes("overlay")) {
     throw new UnavailableError("the kernel has no overlayfs");
   }
-  const apart = await capture("unshare", ["--mount", "--pid", "--fork", "--mount-proc", "true"]);
-  if (!apart.ok) throw new UnavailableError(`there are no namespaces of mounts: ${apart.stderr.trim()}`);
+  const apart = await capture("unshare", ["--net", "--mount", "--pid", "--fork", "--mount-proc", "true"]);
+  if (!apart.ok) throw new UnavailableError(`namespaces cannot be created: ${apart.stderr.trim()}`);
 }
 
 async function canMake(folder: string): Promise<boolean> {

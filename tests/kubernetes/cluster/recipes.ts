@@ -1,0 +1,108 @@
+/**
+ * Runs the documentation's Kubernetes commands and examples as they are written.
+ *
+ * @module
+ */
+
+import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { parse } from "yaml";
+import { follow } from "../../../scripts/harness/process.ts";
+import { at, listAt } from "../../../src/kubernetes/json.ts";
+import { readmeBlock } from "../../readme.ts";
+import type { Application } from "./application.ts";
+import type { Cluster } from "./cluster.ts";
+import { eventually } from "./eventually.ts";
+
+/** Follows the chapter from an empty namespace to a rolling restart. */
+export async function walkThrough(app: Application): Promise<void> {
+  await app.shell(await readmeBlock("sh", "kubectl create secret generic app-secret --from-literal"));
+  const { token } = await app.leader();
+  const output = await app.shell(await readmeBlock("sh", "kubectl logs"));
+  for (const name of ["app-0", "app-1", "app-2"]) {
+    assertStringIncludes(output, `[pod/${name}/app] `, `the logs should include ${name}`);
+  }
+  assertMatch(
+    output,
+    /^NAME +HOLDER +AGE\napp +app-\d .*\n[1-9]/mu,
+    `the Lease should show its holder and transitions:\n${output}`,
+  );
+  await app.settled();
+  await app.leader(token);
+}
+
+/** Adds, rotates and removes a secret by the chapter's table. */
+export async function changeSecret(app: Application): Promise<void> {
+  const [none, first, second] = ["(unsealed)", crypto.randomUUID(), crypto.randomUUID()];
+  const store = async (lines: readonly string[]): Promise<void> => {
+    await Deno.writeTextFile(`${app.folder}/secrets.txt`, lines.join("\n"));
+    await app.shell(await readmeBlock("sh", "kubectl create secret generic app-secret --from-file"));
+  };
+  await store([none, first]);
+  await app.apply({ secretName: "app-secret" });
+  await app.settled();
+  const pods = await app.pods();
+  const steps = [[first, none], [first], [first, second], [second, first], [second], [second, none], [none, second]];
+  for (const [index, lines] of steps.entries()) {
+    const since = Date.now();
+    await store(lines);
+    await eventually(
+      `every pod has loaded change ${index + 1} of the Secret`,
+      () => pods.every(({ name }) => app.hasLogged(name, "Loaded the secrets", since)),
+    );
+  }
+  await app.apply();
+}
+
+/** Runs the generated sidecar with `--ui`, and opens its page through `kubectl port-forward`. */
+export async function forwardToPage(app: Application, cluster: Cluster): Promise<void> {
+  await app.apply({}, (object) => {
+    const [sidecar] = listAt(object, "spec", "template", "spec", "initContainers") as { args: string[] }[];
+    sidecar?.args.push("--ui");
+  });
+  await sidecarsAgree(app);
+  const command = await readmeBlock("sh", "kubectl port-forward");
+  const env = await cluster.control.kubectlEnvironment(app.namespace);
+  const forward = follow("bash", ["-c", command], { env }, () => {});
+  try {
+    const page = await eventually("the forwarded port answers", () => get(/http:\S+/u.exec(command)?.[0] ?? ""));
+    assertMatch(page, /^<!doctype html>/iu, "the forwarded port should serve the page");
+  } finally {
+    forward.kill();
+    await forward.ended;
+  }
+}
+
+/** Runs the container that replaces leader-elector. Its own security context must satisfy the namespace. */
+export async function replaceElector(app: Application): Promise<void> {
+  const containers = parse(await readmeBlock("yaml", "- name: elector"));
+  await app.apply({}, (object) => {
+    Object.assign(at(object, "spec", "template") ?? {}, { spec: { serviceAccountName: "jobs", containers } });
+  });
+  await sidecarsAgree(app);
+}
+
+async function sidecarsAgree(app: Application): Promise<void> {
+  await app.settled();
+  const pods = await app.pods();
+  await eventually("all sidecars name the same pod as leader", async () => {
+    const answers = await Promise.all(pods.map(({ ip }) => get(`http://${ip}:4040/`)));
+    return pods.some(({ name }) => answers.every((answer) => JSON.parse(answer).name === name));
+  });
+}
+
+async function get(url: string): Promise<string> {
+  const response = await fetch(url, { signal: AbortSignal.timeout(10_000) });
+  const text = await response.text();
+  assertEquals(response.status, 200, `${url} should succeed: ${text}`);
+  return text;
+}
+
+/** Applies a kustomize base under a name prefix. Pods elect only if their environment and Role are renamed too. */
+export async function applyWithPrefix(app: Application): Promise<void> {
+  await app.shell(`npx democracy manifests --name app --image registry.example/app:1 --lease tokens \\
+      --discovery endpoints --format kustomize --output overlay/base
+    echo '{ resources: [base], namePrefix: eu- }' > overlay/kustomization.yaml
+    kubectl apply -k overlay`);
+  await app.settled();
+  await app.leader();
+}
