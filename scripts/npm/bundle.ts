@@ -3,9 +3,9 @@
  * traces pointing at the source.
  *
  * - `mod.js`: the library and the parts of {@linkcode INLINED} that it uses.
- * - `democracy-worker.mjs`: the election thread. It imports nothing, so a bundler can copy it anywhere. The library
- *   also embeds it in case a bundler omits it.
- * - `democracy-worker.cjs`: the same text. Node starts it without the ES module loader, which saves 0.4 MB.
+ * - `democracy-worker.mjs`: the election thread. It imports nothing, so a bundler can copy it anywhere.
+ * - `democracy-loop.cjs`: the same code, for `isolation: "none"` and for Node, whose workers take 0.4 MB less without
+ *   the ES module loader. The library also embeds it in case a bundler omits both files.
  * - `guard.mjs`: the process between a member and the command of `democracy exec`.
  * - The companion entry points. They import the library's exports from it and share some chunks with each other.
  *
@@ -14,18 +14,15 @@
 
 import { build, type BuildOptions, type OutputFile, type Plugin, stop } from "esbuild";
 import { dirname, parse, resolve } from "node:path";
-import { brotliCompressSync } from "node:zlib";
 import { ROOT } from "../harness/process.ts";
 import { BUILTINS } from "./builtins.ts";
+import { loadersOf, LOOP, LOOP_FOOTER } from "./loaders.ts";
 import { fileOf } from "./manifest.ts";
 
 /** Packages inlined into the bundle. Loading all of LogTape would cost every process 15 ms and 6 MB. */
 export const INLINED: readonly string[] = ["@logtape/logtape", "devalue"];
 
 const GUARD = { file: "guard.mjs", source: "src/cli/exec/guard.ts" };
-const WORKER = fileOf("./worker");
-const STRICT = { js: '"use strict";' };
-const LOCAL_LOOP = "src/worker/local.ts";
 
 const COMMON = {
   absWorkingDir: ROOT,
@@ -45,30 +42,14 @@ const COMMON = {
  * traces. Lines stay short, because Node prints the line of an uncaught error.
  */
 const LIBRARY = { minifyWhitespace: true, minifySyntax: true, lineLimit: 160 } satisfies BuildOptions;
-const LOOP = { ...LIBRARY, minifyIdentifiers: true, plugins: [BUILTINS] } satisfies BuildOptions;
-
-/**
- * Generates the worker locator. It uses a literal URL that bundlers can detect, and falls back to the embedded source
- * if the file is missing. That copy is compressed, because every process holds it and few need it.
- */
-function workerEntryText(worker: string): string {
-  return `
-    import { Buffer } from "node:buffer";
-    import { existsSync } from "node:fs";
-    export function workerEntry() {
-      // A bundler may have converted this module to CommonJS.
-      if (import.meta.url !== undefined) {
-        const url = new URL("./${WORKER}", import.meta.url);
-        if (url.protocol !== "file:") return url.href;
-        const script = new URL(url.href.replace(/mjs$/, "cjs"));
-        if (!("Deno" in globalThis) && existsSync(script)) return script.href;
-        if (existsSync(url)) return url.href;
-      }
-      const { brotliDecompressSync } = process.getBuiltinModule("node:zlib");
-      const text = brotliDecompressSync(Buffer.from("${brotliCompressSync(worker).toString("base64")}", "base64"));
-      return "data:text/javascript," + encodeURIComponent(text);
-    }`;
-}
+const THREAD = { ...LIBRARY, minifyIdentifiers: true, plugins: [BUILTINS] } satisfies BuildOptions;
+const SCRIPT = {
+  ...THREAD,
+  entryPoints: { [LOOP.name]: LOOP.source },
+  format: "cjs",
+  outExtension: { ".js": ".cjs" },
+  banner: { js: '"use strict";' },
+} satisfies BuildOptions;
 
 const GUARD_ENTRY_TEXT = `
   export function guardEntry() {
@@ -136,29 +117,9 @@ const INLINING: Plugin = {
   },
 };
 
-/** Bundles a module that runs the loop, and returns its text. */
-async function textOf(source: string, options: BuildOptions): Promise<string> {
-  const { outputFiles } = await build({ ...COMMON, ...LOOP, entryPoints: [source], ...options, write: false });
+async function loopText(): Promise<string> {
+  const { outputFiles } = await build({ ...COMMON, ...SCRIPT, sourcemap: false });
   return outputFiles[0]?.text ?? "";
-}
-
-/**
- * Defers the loop of `isolation: "none"` until its first use. esbuild wraps a CommonJS module in a function, which V8
- * does not compile before it is called. A dynamic import would make Rollup ask for configuration.
- */
-async function deferringLocalLoop(): Promise<Plugin> {
-  const path = resolve(ROOT, LOCAL_LOOP);
-  const loop = await textOf(path, { format: "cjs", banner: STRICT, sourcemap: "inline", outdir: dirname(path) });
-  return {
-    name: "deferring",
-    setup(build) {
-      replacing({
-        [LOCAL_LOOP]: `export const startLocal = () => require("./local.cjs").startLocal();`,
-        [`${LOCAL_LOOP}.cjs`]: loop,
-      }).setup(build);
-      build.onResolve({ filter: /^\.\/local\.cjs$/ }, () => ({ path: `${path}.cjs` }));
-    },
-  };
 }
 
 /** Rewrites source map paths as if `src` were next to the code, regardless of the package's location. */
@@ -181,7 +142,7 @@ export async function bundle(
   const { ".": library = "", "./worker": worker = "", ...companions } = entries;
   const output = { ...COMMON, nodePaths: [packages], outdir: folder };
   const entriesOfThreads = replacing({
-    "src/worker/entry.ts": workerEntryText(await textOf(worker, { sourcemap: false })),
+    ...loadersOf(await loopText()),
     "src/cli/exec/guard_entry.ts": GUARD_ENTRY_TEXT,
   });
   const outExtension = { ".js": ".mjs" };
@@ -193,9 +154,10 @@ export async function bundle(
         ...output,
         entryPoints: { mod: library },
         ...LIBRARY,
-        plugins: [entriesOfThreads, await deferringLocalLoop(), BUILTINS, INLINING],
+        plugins: [entriesOfThreads, BUILTINS, INLINING],
       }),
-      build({ ...output, entryPoints: { [parse(WORKER).name]: worker }, outExtension, ...LOOP, banner: STRICT }),
+      build({ ...output, entryPoints: { [parse(fileOf("./worker")).name]: worker }, outExtension, ...THREAD }),
+      build({ ...output, ...SCRIPT, footer: { js: LOOP_FOOTER } }),
       build({ ...output, entryPoints: { guard: GUARD.source }, outExtension }),
       build({
         ...output,
@@ -209,7 +171,6 @@ export async function bundle(
     for (const file of built.flatMap(({ outputFiles }) => outputFiles)) {
       await Deno.writeTextFile(file.path, withNearSources(file, up));
     }
-    await Deno.copyFile(`${folder}/${WORKER}`, `${folder}/${parse(WORKER).name}.cjs`);
   } finally {
     await stop();
   }

@@ -1,6 +1,6 @@
 /**
  * Locates the worker's entry module. The npm package replaces this module, because it bundles the library into one file
- * per thread. See scripts/npm/bundle.ts.
+ * per thread. See scripts/npm/loaders.ts.
  *
  * @module
  */

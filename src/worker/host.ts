@@ -17,7 +17,7 @@ import { Backlog } from "./backlog.ts";
 import { drawEntropy } from "./entropy.ts";
 import { workerEntry } from "./entry.ts";
 import { Latch } from "./latch.ts";
-import { startLocal } from "./local.ts";
+import { startLocal } from "./start.ts";
 import type { Platform } from "./platform.ts";
 import { spawn, type Thread } from "./port.ts";
 import type { LeaveListener } from "./prepared_leave.ts";

@@ -18,7 +18,7 @@ const DENO = process.env.POLIS_DENO;
 const TIMEOUT = { timeout: 180_000 };
 
 const PROGRAM = `import { Democracy } from "@polis/democracy";
-const democracy = new Democracy({ source: "127.0.0.1:0", peers: [], broadcast: false, quarantine: "until-idle" });
+const democracy = new Democracy({ source: "127.0.0.1:0", peers: [], broadcast: false, quarantine: "until-idle", isolation: process.argv[2] });
 democracy.lead(() => console.log("led")).then(() => democracy.close());
 `;
 
@@ -54,7 +54,12 @@ async function run(program, args, cwd) {
  * embedded worker.
  */
 async function assertLeads(folder, file, [program, ...flags] = [process.execPath]) {
-  assert.deepEqual(await run(program, [...flags, join(folder, file)], folder), { stdout: "led\n", stderr: "" });
+  for (const isolation of ["worker", "none"]) {
+    assert.deepEqual(await run(program, [...flags, join(folder, file), isolation], folder), {
+      stdout: "led\n",
+      stderr: "",
+    });
+  }
 }
 
 async function has(path) {
@@ -184,6 +189,16 @@ describe("bundlers", () => {
     }
     await run(bun, ["build", entry, "--compile", "--outfile", join(folder, "app")], here);
     assert.deepEqual(await run(join(folder, "app"), [], folder), { stdout: "led\n", stderr: "" });
+  });
+
+  it("Deno runs the npm package with or without --allow-read", {
+    ...TIMEOUT,
+    skip: DENO === undefined && "there is no Deno",
+  }, async () => {
+    await source("plain.mjs");
+    const deno = [DENO, "run", "--quiet", "--no-config", "--node-modules-dir=manual", "--no-prompt", "--allow-net"];
+    await assertLeads(here, "plain.mjs", deno);
+    await assertLeads(here, "plain.mjs", [...deno, "--allow-read"]);
   });
 
   it("deno bundle, of the npm package", { ...TIMEOUT, skip: DENO === undefined && "there is no Deno" }, async () => {

@@ -54,7 +54,7 @@ describe("package", () => {
   });
 
   it("is one module for each thread, which imports nothing but Node", async () => {
-    for (const name of ["dist/mod.js", "dist/democracy-worker.mjs", "dist/guard.mjs"]) {
+    for (const name of ["dist/mod.js", "dist/democracy-worker.mjs", "dist/democracy-loop.cjs", "dist/guard.mjs"]) {
       const imported = await importsOf(name);
       assert.equal(imported.length > 0, name === "dist/guard.mjs", `only the guard should import, see ${name}`);
       assert.deepEqual(imported.filter((each) => !each.startsWith("node:")), [], name);
