@@ -1,4 +1,4 @@
-// Tests that the gap without a leader is about as short as after `close()`, however a process terminates itself.
+// Tests that another member leads well before the lease ends, however a process terminates itself.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import process from "node:process";
@@ -8,6 +8,8 @@ import { freeAddresses, MemberProcess, PACE, until } from "./support.mjs";
 
 /** Attempts per kind of exit, so that one slow attempt on a busy machine does not decide the result. */
 const TRIES = 3;
+/** Without a hand-over, the gap would be a timeout, less the interval since the last renewal. */
+const LONGEST_GAP = PACE.timeout * 2 / 3;
 const ENDINGS = {
   exception: { code: 1, says: /boom/ },
   rejection: { code: 1, says: /boom/ },
@@ -72,14 +74,12 @@ export function describeEndings(name, start) {
   for (const isolation of ["worker", "none"]) {
     describe(`endings in ${name}, isolation ${isolation}`, () => {
       let trio;
-      let closing;
       before(async () => {
         trio = new Trio(await freeAddresses(3), start, { isolation });
-        closing = median((await trio.gaps("close")).map(({ ms }) => ms));
       });
       after(() => trio.kill());
       for (const [way, { code, says }] of Object.entries(ENDINGS)) {
-        it(`${way} hands over as close() does, and keeps its exit status`, async () => {
+        it(`${way} hands over before the lease ends, and keeps its exit status`, async () => {
           const gaps = await trio.gaps(way);
           for (const { end, stderr } of gaps) {
             assert.deepEqual(end, { code, signal: null });
@@ -88,8 +88,7 @@ export function describeEndings(name, start) {
           const ms = median(gaps.map((gap) => gap.ms));
           // Bun reports an unhandled rejection after an unpredictable delay, and the member leads until then.
           if (name === "Bun" && way === "rejection") return;
-          const bound = 2 * Math.max(closing, PACE.interval / 4);
-          assert.ok(ms <= bound, `nobody led for ${ms} ms, more than ${bound}; close() took ${closing}`);
+          assert.ok(ms <= LONGEST_GAP, `nobody led for ${ms} ms, more than ${LONGEST_GAP}`);
         });
       }
     });

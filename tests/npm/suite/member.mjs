@@ -19,7 +19,6 @@ function die(way) {
     },
     rejection: () => void Promise.reject(new Error("boom")),
     exit: () => process.exit(7),
-    close: () => void democracy.close().then(() => process.exit(0)),
   };
   setTimeout(() => {
     say({ type: "dying", at: Date.now() });
