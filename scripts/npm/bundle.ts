@@ -13,7 +13,7 @@
  */
 
 import { build, type BuildOptions, type OutputFile, type Plugin, stop } from "esbuild";
-import { dirname, parse, resolve } from "node:path";
+import { dirname, parse, relative, resolve } from "node:path";
 import { ROOT } from "../harness/process.ts";
 import { BUILTINS } from "./builtins.ts";
 import { loadersOf, LOOP, LOOP_FOOTER } from "./loaders.ts";
@@ -93,13 +93,14 @@ function sharing(shared: ReadonlyMap<string, readonly string[]>): Plugin {
       onResolve({ filter: /^\.{1,2}\// }, ({ path, importer, namespace }) => {
         if (namespace === "shared") return { path, external: true, sideEffects };
         const target = resolve(dirname(importer), path);
-        return shared.has(target) ? { path: target, namespace: "shared", sideEffects } : undefined;
+        // esbuild writes this path into the package.
+        return shared.has(target) ? { path: relative(ROOT, target), namespace: "shared", sideEffects } : undefined;
       });
       onResolve({ filter: /\?own$/ }, ({ path }) => ({ path: path.slice(0, -"?own".length), sideEffects }));
       onLoad({ filter: /./, namespace: "shared" }, ({ path }) => ({
         // An explicit export takes precedence over `export *`.
-        contents: `export * from ${JSON.stringify(`${path}?own`)};
-          export { ${shared.get(path)?.join(", ")} } from "${library}";`,
+        contents: `export * from ${JSON.stringify(`${resolve(ROOT, path)}?own`)};
+          export { ${shared.get(resolve(ROOT, path))?.join(", ")} } from "${library}";`,
         resolveDir: ROOT,
       }));
     },
