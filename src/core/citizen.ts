@@ -18,7 +18,7 @@ import { nextDue, review } from "./election/review.ts";
 import { obstacleTo as findObstacle, postpone } from "./election/standing.ts";
 import { type Turnout, turnoutOf as electionTurnout } from "./election/turnout.ts";
 import type { Effect, LeaderInfo, MemberInfo } from "./effect.ts";
-import { heartbeat, isRepeatDue, nextRepeatDue, repeat } from "./heartbeat.ts";
+import { catchUp, heartbeat, isRepeatDue, nextRepeatDue, repeat } from "./heartbeat.ts";
 import type { Input } from "./input.ts";
 import { setPeers, setStale } from "./membership/membership.ts";
 import { infoOf } from "./membership/peer.ts";
@@ -90,6 +90,7 @@ export function step(self: MemberState, input: Input): readonly Effect[] {
   }
   review(election, input.kind !== "packet" || isMeshed(membership));
   reviewClosing(self);
+  catchUp(self);
   saveState(election, self.nextHeartbeat > nextHeartbeat || self.closing?.farewell?.done === true);
   self.dueAt = nextTick(self);
   speak(self);

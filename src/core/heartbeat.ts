@@ -26,7 +26,7 @@ import { beginProbe, isAwaited, listAwaited } from "./membership/probing.ts";
 import { answerTime } from "./membership/round_trip.ts";
 import { ping } from "./membership/sending.ts";
 import { lookUpCondemned } from "./membership/suspicion.ts";
-import { findRepeats, findTurns, renewBudget } from "./membership/turns.ts";
+import { findRepeats, findSkipped, findTurns, renewBudget } from "./membership/turns.ts";
 import { untilNextBeat } from "./rhythm.ts";
 import type { MemberState } from "./state.ts";
 
@@ -73,6 +73,21 @@ export function repeat(self: MemberState): void {
   const isLate = now >= self.lastRound + patience(self, membership.localHealth);
   findRepeats(membership, (peer) => awaits && owesAnswer(self, peer), isLate ? listAwaited(membership) : NOT_AWAITED);
   round(self, false);
+}
+
+/**
+ * Sends the pings that a calm member skipped, as soon as it has news. Each receiver does the same, so the news reaches
+ * most of a large cluster within a few round trips.
+ */
+export function catchUp(self: MemberState): void {
+  const { membership, closing, ground: { now } } = self;
+  if (membership.skippedTurns === 0 || membership.broadcasts.size === 0 || closing?.farewell !== undefined) return;
+  self.lastRound = now;
+  findSkipped(membership);
+  for (const peer of membership.turns.items) {
+    ping(membership, peer);
+    beginProbe(membership, peer);
+  }
 }
 
 /** Whether it is time to {@linkcode repeat}. */

@@ -87,3 +87,13 @@ Deno.test("a new voter in a larger, calm cluster is ready within a round of ping
   for (let n = 1; n <= 14; n++) cluster.command(n, list);
   cluster.runUntil(() => cluster.state(7).election.ready, 7 * INTERVAL);
 });
+
+Deno.test("news crosses a calm cluster without waiting for heartbeats", () => {
+  const cluster = calm(14);
+  const knowing = (): number =>
+    cluster.configs.slice(0, 13).filter((_, index) => cluster.state(index + 1).membership.suspects.size > 0).length;
+  cluster.crash(14);
+  cluster.runUntil(() => knowing() > 0, TIMEOUT);
+  cluster.run(5 * cluster.delay);
+  assert(knowing() >= 11, `nearly all of 13 members should know of the suspicion, but ${knowing()} do`);
+});

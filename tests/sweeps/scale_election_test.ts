@@ -196,11 +196,13 @@ Deno.test("the partition with most voters has a leader, however few non-voters i
   const cluster = started([14, 7, 1]);
   const most = [1, 2, 3, 4];
   for (const a of most) for (let b = 5; b <= MEMBERS; b++) cluster.cut(a, b);
-  cluster.runUntil(() => cluster.leaders.join() === "m1", 6 * TIMEOUT);
+  // The four remove the others at different times, so they need not agree on their ranks.
+  cluster.runUntil(() => most.some((n) => cluster.leaders.includes(`m${n}`)), 6 * TIMEOUT);
+  const leader = cluster.leaders.join();
   cluster.run(6 * TIMEOUT);
-  assertEquals(cluster.leaders, ["m1"]);
+  assertEquals(cluster.leaders, [leader]);
   cluster.heal();
-  cluster.runUntil(() => follow(cluster, "m1", [...VOTERS, ...OTHERS]), 4 * TIMEOUT);
+  cluster.runUntil(() => follow(cluster, leader, [...VOTERS, ...OTHERS]), 4 * TIMEOUT);
 });
 
 Deno.test("voters come and go one at a time, and there are never two leaders, nor none for long", () => {
@@ -229,8 +231,7 @@ Deno.test("a closing member notifies the voters and some others, and the rest le
   cluster.command(40, { kind: "close" });
   assert(VOTERS.every((n) => told.has(n)), `told ${[...told]}`);
   assert(told.size <= VOTERS.length + 10, `${told.size} are told`);
-  // Gossip starts with the next heartbeat, and a peer that is rumored to have left gets two intervals to refute.
-  const within = (1 + gossipIntervals(members - 1) + 2) * INTERVAL;
+  const within = (gossipIntervals(members - 1) + 2) * INTERVAL;
   const gone = (): number => cluster.happenings.filter(({ at, what }) => at >= from && what === "removed m40").length;
   cluster.runUntil(() => gone() === members - 1, within);
   cluster.run(4 * TIMEOUT);

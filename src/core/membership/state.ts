@@ -127,6 +127,8 @@ export interface Membership {
   readonly turns: SmallSet<Peer>;
   /** The remaining send budget for this interval. */
   budget: Budget;
+  /** Pings of this interval that a calm member of a large cluster has not sent. */
+  skippedTurns: number;
   /** Ranges from 0 to `WORST_HEALTH`. The higher it is, the more likely the peers' silence is a local fault. */
   localHealth: number;
   /** Peers with a pending probe. */
@@ -185,6 +187,7 @@ export function createMembership(ground: Ground): Membership {
     orders: { credible: new ProbeOrder(), strangers: new ProbeOrder(), absent: new ProbeOrder() },
     roundTrips: { mean: NaN, deviation: 0 },
     turns: new SmallSet(),
+    skippedTurns: 0,
     budget: budgetOf({ peers: 0, absent: 0, lookups: 0, localHealth: 0 }),
     localHealth: 0,
     probing: new PendingProbes(),

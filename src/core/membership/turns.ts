@@ -33,9 +33,11 @@ export function renewBudget(self: Membership): void {
 export function findTurns(self: Membership, wanted: Wanted): void {
   const { orders: { credible, strangers, absent }, ground: { random, now }, budget, turns, voters } = self;
   turns.clear();
-  if (wanted.fullPace || !isCalm(self)) credible.take(budget.turns, random, turns);
-  else if (!isMesh(credible.size)) credible.take(CALM_FANOUT, random, turns);
-  else credible.take(budget.turns, random, turns, (peer) => isDueWhenCalm(self, peer) || wanted.isClose(peer));
+  const isSlow = !wanted.fullPace && isCalm(self);
+  self.skippedTurns = isSlow && !isMesh(credible.size) ? budget.turns - CALM_FANOUT : 0;
+  if (isSlow && isMesh(credible.size)) {
+    credible.take(budget.turns, random, turns, (peer) => isDueWhenCalm(self, peer) || wanted.isClose(peer));
+  } else credible.take(budget.turns - self.skippedTurns, random, turns);
   strangers.take(fanout(strangers.size), random, turns);
   if (absent.size > 0) absent.take(budget.searches, random, turns, (peer) => isDue(self, peer, wanted));
   // The voters would be overloaded if every member kept searching for them.
@@ -51,6 +53,13 @@ export function findTurns(self: Membership, wanted: Wanted): void {
     self.lookups.delete(peer);
     turns.add(peer);
   }
+}
+
+/** Fills `self.turns` with the peers that this interval's heartbeat skipped. */
+export function findSkipped(self: Membership): void {
+  self.turns.clear();
+  self.orders.credible.take(self.skippedTurns, self.ground.random, self.turns);
+  self.skippedTurns = 0;
 }
 
 /**
