@@ -11,6 +11,12 @@ Deno.test("a harmless change is found neither by the simulator nor by tests", as
   assertEquals(await failingTest(changes, "tests/core/support_test.ts"), undefined);
 });
 
+Deno.test("the liveness checker watches the seeds of the sweep", async () => {
+  const changes = [{ of: "takeRequest", instead: "() => undefined" }];
+  const found = await simulateWith(changes, { count: 50, only: "seeds", check: "liveness" });
+  assert(found !== null, "the liveness checker should notice that nobody is ever elected");
+});
+
 for (const { bug, changes, byTests, crowd, first } of MUTANTS) {
   const title = `${bug} (${[...new Set(changes.map(({ of }) => of))].join(", ")})`;
   if (byTests === undefined) {

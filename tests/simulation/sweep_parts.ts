@@ -33,7 +33,6 @@ function testPart(from: number): void {
       ...["link", "link heal", "voter rollout", "timeout rollout", "anew", "advance-term"],
     ];
     for (const kind of kinds) assert((totals.faults[kind] ?? 0) > 0, `no ${kind} in ${PART} seeds`);
-    assert(totals.worst > 0, "the liveness checker should have seen an avoidable vacancy");
     assert(totals.elections > PART, `${totals.elections} elections`);
     assert(totals.handovers > 0, "no hand-over");
   });

@@ -18,7 +18,7 @@ export interface Search {
   /** How many seeds to try, from 1. */
   readonly count: number;
   /** By default each seed runs as a seed of the sweep and as a walk. */
-  readonly only?: "walks" | "crowds";
+  readonly only?: "walks" | "seeds" | "crowds";
   /** Ignores the failures of all other checks. */
   readonly check?: string;
 }
@@ -31,7 +31,7 @@ export interface Finding {
 }
 
 function search({ first = [], count, only, check }: Search): Finding | null {
-  const runs = { walks: [runWalk], crowds: [runSeed], all: [runWalk, runSeed] }[only ?? "all"];
+  const runs = { walks: [runWalk], seeds: [runSeed], crowds: [runSeed], all: [runWalk, runSeed] }[only ?? "all"];
   for (const seed of [...first, ...seedsFrom(1, count)]) {
     if (only === "crowds" && !isCrowd(seed)) continue;
     for (const run of runs) {
