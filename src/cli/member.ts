@@ -10,11 +10,11 @@ import { DEFAULTS } from "../limits.ts";
 import type { Logger } from "../logger.ts";
 import type { Options } from "../options.ts";
 import { followSecretFile } from "../options/secret_file.ts";
-import { secretsOfFile } from "../options/secret_text.ts";
+import { refuseEmptySecret, secretsOfFile } from "../options/secret_text.ts";
 import { type LeaveListener, withLeaveListener } from "../worker/prepared_leave.ts";
 import { CheckedDemocracy } from "./check/checked_democracy.ts";
 import { readCheck } from "./check/health_check.ts";
-import { type Environment, type Indirect, MEMBER_SETTINGS, type Values } from "./settings.ts";
+import { type Environment, type Indirect, MEMBER_SETTINGS, type Values, withoutSecrets } from "./settings.ts";
 import { complain, complainOf } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
 
@@ -74,7 +74,7 @@ export async function startMember(values: Values, environment: Environment, onLe
   const options = {
     ...found,
     ...given,
-    ...readSecrets(values),
+    ...readSecrets(values, environment),
     ...pace,
     cluster,
     logger,
@@ -110,7 +110,8 @@ function readPace({ interval, timeout, ttl }: Values): Values {
   return { timeout: timeout ?? ttl, interval: interval ?? Math.max(10, Math.floor(ttl / 5)) };
 }
 
-function readSecrets({ secret, secretFile }: Values): Values {
+function readSecrets({ secret, secretFile }: Values, environment: Environment): Values {
+  if (secret === undefined && secretFile === undefined) refuseEmptySecret(environment);
   if (secretFile === undefined) return secret === undefined ? {} : { secret };
   if (secret !== undefined) {
     throw new UsageError("Cannot join with both secret and secretFile: put all secrets into the file, one per line");
@@ -152,7 +153,8 @@ async function readPod(values: Values, environment: Environment): Promise<Values
     CLUSTER_SIZE: clusterSize,
     DEMOCRACY_VOTERS: isPodsVoters(values) ? String(values.voters) : undefined,
   };
-  const variables: Record<string, string | undefined> = { ...environment };
+  // The settings already include the secret, and a flag may override its variable.
+  const variables: Record<string, string | undefined> = { ...withoutSecrets(environment) };
   for (const [name, value] of Object.entries(set)) if (value !== undefined) variables[name] = String(value);
   const pod = service === undefined
     ? {}

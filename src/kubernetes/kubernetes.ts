@@ -13,7 +13,7 @@ import type { Fencing } from "../leadership/fencing.ts";
 import { ALL_VOTE, CHOSEN, CHOSEN_QUORUM } from "../options/chosen_voters.ts";
 import { followSecretFile } from "../options/secret_file.ts";
 import { secretFrom } from "../options/secret_source.ts";
-import { secretsIn, secretsOfFile } from "../options/secret_text.ts";
+import { refuseEmptySecret, secretsIn, secretsOfFile } from "../options/secret_text.ts";
 import { API_OPTIONS, type ApiOptions } from "./api_client.ts";
 import {
   checkName,
@@ -210,7 +210,10 @@ function readSecret(variables: Environment): Pick<KubernetesMember, "secret"> {
   if (text && path) {
     throw new TypeError("Cannot join: only one of DEMOCRACY_SECRET and DEMOCRACY_SECRET_FILE may be set");
   }
-  if (!text && !path) return {};
+  if (!text && !path) {
+    refuseEmptySecret(variables);
+    return {};
+  }
   const secrets = path ? secretsOfFile(path) : secretsIn(text ?? "");
   const [first, ...others] = secrets;
   if (first === undefined) {

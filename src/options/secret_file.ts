@@ -15,8 +15,7 @@ const POLL = 500;
 
 /** Applies each change of the file until the follower stops. `initial` is what the member started with. */
 export function followSecretFile(path: string, initial: unknown, follower: SecretFollower): void {
-  // A pipe can be read only once.
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return;
+  if (isStream(path)) return;
   let handled = JSON.stringify(initial);
   let previous = handled;
   const timer = setInterval(() => {
@@ -33,6 +32,16 @@ export function followSecretFile(path: string, initial: unknown, follower: Secre
     );
   }, POLL).unref();
   if (follower.signal !== undefined) onAbort(follower.signal, () => clearInterval(timer));
+}
+
+/** Whether the path is a pipe or a device, which can be read only once. */
+function isStream(path: string): boolean {
+  try {
+    return !statSync(path).isFile();
+  } catch {
+    // The file may come back. Until then, polling reports the error.
+    return false;
+  }
 }
 
 function readOrError(path: string): (string | null)[] | Error {

@@ -10,8 +10,8 @@ import { readFileSync } from "node:fs";
 const UNSEALED = "(unsealed)";
 
 /**
- * Parses one secret per line, ignoring trailing whitespace and empty lines. The first secret encrypts, and all can
- * decrypt.
+ * Parses one secret per line, ignoring a byte order mark, trailing whitespace and empty lines. The first secret
+ * encrypts, and all can decrypt.
  *
  * @example
  * ```ts
@@ -21,7 +21,8 @@ const UNSEALED = "(unsealed)";
  * ```
  */
 export function secretsIn(text: string): (string | null)[] {
-  return text.split("\n").map((line) => line.trimEnd()).filter((line) => line !== "").map(secretOfLine);
+  const lines = text.replace(/^\uFEFF/u, "").split("\n");
+  return lines.map((line) => line.trimEnd()).filter((line) => line !== "").map(secretOfLine);
 }
 
 /** The entry of the option `secret` that a line stands for. */
@@ -45,4 +46,15 @@ export function secretsOfFile(path: string): (string | null)[] {
   const secrets = secretsIn(text);
   if (secrets.length === 0) throw new TypeError(`The secret file ${path} has no secret: it must contain one per line`);
   return secrets;
+}
+
+/**
+ * Checks the environment of a member that has no secret. An empty variable usually comes from a failed substitution.
+ *
+ * @throws {TypeError} If a secret variable is set but empty.
+ */
+export function refuseEmptySecret(variables: Readonly<Record<string, string | undefined>>): void {
+  const name = ["DEMOCRACY_SECRET", "DEMOCRACY_SECRET_FILE"].find((name) => variables[name] === "");
+  if (name === undefined) return;
+  throw new TypeError(`Cannot join: ${name} is set but empty; give it a value, or unset it to send unsealed datagrams`);
 }

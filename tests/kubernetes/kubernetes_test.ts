@@ -49,7 +49,11 @@ Deno.test("kubernetes reads one secret or several, from a variable or a file", a
     const secretOf = (variables: Record<string, string>): unknown =>
       kubernetes({ ...API, environment: { ...ENVIRONMENT, ...variables } }).secret;
     assertEquals(secretOf({}), undefined);
-    assertEquals(secretOf({ DEMOCRACY_SECRET: "", DEMOCRACY_SECRET_FILE: "" }), undefined);
+    for (const name of ["DEMOCRACY_SECRET", "DEMOCRACY_SECRET_FILE"]) {
+      assertStringIncludes(fails({ environment: { ...ENVIRONMENT, [name]: "" } }), `${name} is set but empty`);
+    }
+    assertEquals(secretOf({ DEMOCRACY_SECRET: "one", DEMOCRACY_SECRET_FILE: "" }), "one");
+    assertEquals(secretOf({ DEMOCRACY_SECRET: "\uFEFF(unsealed)\r\none" }), [null, "one"]);
     assertEquals(secretOf({ DEMOCRACY_SECRET: "one\n" }), "one");
     assertEquals(secretOf({ DEMOCRACY_SECRET: "one\r\ntwo" }), ["one", "two"]);
     assertEquals(secretOf({ DEMOCRACY_SECRET_FILE: path }), ["the new secret", "the old secret"]);
