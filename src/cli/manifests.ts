@@ -185,7 +185,9 @@ async function load(): Promise<typeof import("../manifests/mod.ts")> {
     if (!isMissing(error)) throw error;
     throw new UsageError(
       'Cannot write manifests without the npm package "kubernetes-models". Only this command needs it, so it is ' +
-        "not installed by default. Run npm install kubernetes-models@4, or\n" +
+        "not installed by default. In a project that has @polis/democracy, run\n" +
+        "  npm install --no-save kubernetes-models@4\n" +
+        "Outside such a project, run\n" +
         "  npx -p @polis/democracy -p kubernetes-models@4 democracy manifests ...",
       { cause: error },
     );

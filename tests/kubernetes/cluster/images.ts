@@ -42,7 +42,7 @@ export async function makeImages(folder: string, pause: string): Promise<readonl
   );
   await mustRun("install", ["-D", pause, `${folder}/pause/pause`]);
   await packImage(`${folder}/pause`, `${folder}/pause.tar`, { tag: PAUSE, entrypoint: ["/pause"] });
-  // The chapter's `npx` cannot fetch this from inside the cluster's network.
+  // The chapter has the reader install this before writing the manifests.
   await mustRun(NPM, [...INSTALL, "kubernetes-models@4"], { cwd: app });
   return ["pause", "node", "sidecar", "deno"].map((name) => `${folder}/${name}.tar`);
 }
