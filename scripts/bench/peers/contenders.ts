@@ -64,8 +64,8 @@ function inNode(kind: string, settings: object): Program {
 }
 
 function inDeno(kind: string, settings: object): Program {
-  const flags = ["--quiet", "--no-check", "--allow-all", NPM_IMPORTS];
-  return { program: Deno.execPath(), args: ["run", ...flags, MEMBER, kind, JSON.stringify(settings)] };
+  const flags = ["--no-check", "--allow-all", NPM_IMPORTS];
+  return { program: Deno.execPath(), args: ["run", "--quiet", ...flags, MEMBER, kind, JSON.stringify(settings)] };
 }
 
 const RUNTIMES = { Node: inNode, Deno: inDeno };
