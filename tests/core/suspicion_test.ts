@@ -221,3 +221,14 @@ Deno.test("a suspicion of an absent member or another boot is ignored", () => {
   solo.accuse(witnesses[0]!, silent);
   assertEquals(solo.state.membership.suspects.size, 0);
 });
+
+Deno.test("a member passes on each new confirmation of a suspicion", () => {
+  const [accused, first, second] = [puppetOf(2, { answers: false }), puppetOf(3), puppetOf(4)];
+  const solo = new Solo([accused, first, second], { eligible: false });
+  for (const puppet of solo.puppets) solo.introduce(puppet);
+  for (const accuser of [first, second]) {
+    solo.accuse(accuser, accused);
+    const rumors = messages(solo.ask(first), "ack")[0]?.message.gossip?.rumors ?? [];
+    assertEquals(rumors.flatMap((rumor) => rumor.kind === "suspect" ? rumor.by : []), [accuser.boot]);
+  }
+});

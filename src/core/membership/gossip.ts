@@ -31,12 +31,12 @@ export function aliveRumor(peer: Peer): Rumor {
   return { ...rumor, metadata: lacksMetadata(peer) ? null : peer.metadata };
 }
 
-/** Builds the rumor that a peer is suspected, attributed to one of the members that suspect it. */
+/** Builds the rumor that a peer is suspected, attributed to its latest accuser so that confirmations spread. */
 export function suspectRumor(self: Membership, { address, boot, suspicion }: Peer): SuspectRumor | undefined {
   if (suspicion === undefined) return undefined;
   const own = self.ground.config.boot;
-  const [first = own] = suspicion.by;
-  return { kind: "suspect", address, boot, incarnation: suspicion.incarnation, by: suspicion.own ? own : first };
+  const latest = [...suspicion.by].at(-1) ?? own;
+  return { kind: "suspect", address, boot, incarnation: suspicion.incarnation, by: suspicion.own ? own : latest };
 }
 
 /** Builds the rumor that the last process at a peer's address is dead. */
