@@ -19,8 +19,9 @@ export function loadersOf(loop: string): Record<string, string> {
   const entry = `
     const builtin = (name) => globalThis.process.getBuiltinModule(name);
 
-    // Checks the permission first, so that Deno neither prompts nor throws.
+    // Checks the permission first, so that the runtime neither prompts nor throws.
     function exists(url) {
+      if (globalThis.process.permission?.has("fs.read", builtin("node:url").fileURLToPath(url)) === false) return false;
       const state = globalThis.Deno?.permissions.querySync({ name: "read", path: url }).state ?? "granted";
       return state === "granted" && builtin("node:fs").existsSync(url);
     }

@@ -62,6 +62,14 @@ async function assertLeads(folder, file, [program, ...flags] = [process.execPath
   }
 }
 
+/** Returns the command for a Node whose permission model hides every other file. */
+function nodeThatReadsOnly(file) {
+  const knows = (flag) => process.allowedNodeEnvironmentFlags.has(flag);
+  const model = knows("--permission") ? "--permission" : "--experimental-permission";
+  const allowed = ["--allow-worker", "--allow-net"].filter(knows);
+  return [process.execPath, "--no-warnings", model, ...allowed, `--allow-fs-read=${file}`];
+}
+
 async function has(path) {
   return await access(path).then(() => true, () => false);
 }
@@ -85,6 +93,7 @@ describe("bundlers", () => {
       assert.deepEqual(await readdir(folder), [`app.${extension}`]);
       await writeFile(join(folder, "worker.mjs"), "throw new Error('the application has a worker, too')");
       await assertLeads(folder, `app.${extension}`);
+      await assertLeads(folder, `app.${extension}`, nodeThatReadsOnly(outfile));
     });
   }
 
