@@ -20,7 +20,7 @@ import { brokenRun, placeIn, type TestRun, watch } from "./test/watched.ts";
 /** Additional runtimes, by npm version or tag. */
 export const OTHERS: readonly string[] = ["22", "24", "latest", "bun"];
 
-/** The tests for every runtime. They mostly wait, so two files run at a time. The longest comes first. */
+/** The tests for every runtime. They mostly wait, so two files run at a time. */
 const SUITE = [
   "endings.mjs",
   "package.mjs",

@@ -51,7 +51,9 @@ export const BOUNDS = {
 
 /** Limits on the resources that peers can consume, and other internal limits. */
 export const LIMITS = {
-  /** How long process exit is delayed so that members can hand over. */
+  /** How long an exit waits for the workers to send their hand-over. A busy machine or a CPU limit may delay them. */
+  exitWorkerPatience: 2000,
+  /** How long it then waits for the peers' answers. */
   exitPatience: 50,
   /** Unconfigured members that are tracked, including recently dead ones. */
   strangers: 1024,

@@ -275,6 +275,7 @@ export class LocalMember {
         void this.host.close(false);
       },
       handOver: () => this.#giveAllAway(),
+      flush: (ms) => this.host.flush(ms),
       settle: (ms) => this.host.settle(ms),
     });
   }

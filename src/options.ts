@@ -198,8 +198,9 @@ export interface Options {
   signal?: AbortSignal;
   /**
    * Whether to hand over on process exit, as `close()` does. This covers uncaught exceptions, unhandled rejections,
-   * `process.exit`, `Deno.exit` and an empty event loop. It may delay the exit by up to 50 ms. In Deno, an uncaught
-   * exception hands over leadership, but peers must detect the departure themselves.
+   * `process.exit`, `Deno.exit` and an empty event loop. The exit waits up to 50 ms for the peers, and before that up
+   * to 2 s if the worker gets no CPU time. In Deno, an uncaught exception hands over leadership, but
+   * peers must detect the departure themselves.
    *
    * @default true
    */

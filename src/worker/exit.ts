@@ -18,6 +18,8 @@ export interface Departing {
   leave(): void;
   /** Hands over leadership because the process will probably exit. Returns immediately. */
   handOver(): void;
+  /** Blocks until the leave or handover is sent, for at most `ms`. */
+  flush(ms: number): void;
   /** Blocks until the leave or handover completes, for at most `ms`. */
   settle(ms: number): void;
 }
@@ -74,8 +76,10 @@ function handOverAll(event: Event): void {
 }
 
 function settleAll(depart: (member: Departing) => void): void {
-  const end = performance.now() + LIMITS.exitPatience;
   const members = [...departing];
   members.forEach(depart);
+  const sent = performance.now() + LIMITS.exitWorkerPatience;
+  for (const member of members) member.flush(sent - performance.now());
+  const end = performance.now() + LIMITS.exitPatience;
   for (const member of members) member.settle(end - performance.now());
 }

@@ -21,7 +21,7 @@ import { startLocal } from "./start.ts";
 import type { Platform } from "./platform.ts";
 import { spawn, type Thread } from "./port.ts";
 import type { LeaveListener } from "./prepared_leave.ts";
-import type { LoopCommand, LoopReport } from "./protocol.ts";
+import { isLatched, type LoopCommand, type LoopReport } from "./protocol.ts";
 
 /** The loop's reports, excluding those that the host handles itself. */
 export type News = Exclude<LoopReport, { type: "batch" | "failed" | "closed" | "prepared-leave" }>;
@@ -115,15 +115,24 @@ export class Host {
   /** Sends a command to the loop. Does nothing if the loop has ended. */
   post(command: LoopCommand, transfer?: readonly ArrayBuffer[]): void {
     if (this.#over) return;
-    if (command.type === "resign" || command.type === "close") this.#latch.shut();
+    if (isLatched(command)) this.#latch.shut();
     this.#thread.post(command, transfer);
+  }
+
+  /** Blocks this thread until the loop has sent its resignations, for `ms` at most. */
+  flush(ms: number): void {
+    this.#thread.flush();
+    if (this.#isWorkerRunning()) this.#latch.waitForAcknowledgements(ms);
   }
 
   /** Blocks this thread until the loop has handed over, or left, for `ms` at most. */
   settle(ms: number): void {
-    this.#thread.flush();
+    if (this.#isWorkerRunning()) this.#latch.wait(ms);
+  }
+
+  #isWorkerRunning(): boolean {
     // A loop that has not started has nothing to hand over. A loop on this thread cannot run while it blocks.
-    if (this.#bound && !this.#over && this.#settings.isolation === "worker") this.#latch.wait(ms);
+    return this.#bound && !this.#over && this.#settings.isolation === "worker";
   }
 
   /**

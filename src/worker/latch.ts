@@ -4,20 +4,37 @@
  * @module
  */
 
+/** The index of the cell that counts the requests which the opening thread has not acted on. */
+const PENDING = 1;
+
 /** Both threads hold one of these over the same buffer. */
 export class Latch {
   /** The buffer from which the other thread constructs its side. */
   readonly buffer: SharedArrayBuffer;
   readonly #cell: Int32Array;
 
-  constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)) {
+  constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT)) {
     this.buffer = buffer;
     this.#cell = new Int32Array(buffer);
   }
 
-  /** Closes the latch. */
+  /** Closes the latch for a new request. */
   shut(): void {
     Atomics.store(this.#cell, 0, 0);
+    Atomics.add(this.#cell, PENDING, 1);
+  }
+
+  /** Records that this thread has acted on one request. The latch may open later. */
+  acknowledge(): void {
+    if (Atomics.sub(this.#cell, PENDING, 1) === 1) Atomics.notify(this.#cell, PENDING);
+  }
+
+  /** Blocks this thread until every request is acknowledged, for at most `ms`. Returns whether they are. */
+  waitForAcknowledgements(ms: number): boolean {
+    for (let pending; (pending = Atomics.load(this.#cell, PENDING)) > 0;) {
+      if (ms <= 0 || Atomics.wait(this.#cell, PENDING, pending, ms) === "timed-out") return false;
+    }
+    return true;
   }
 
   /** Opens the latch and wakes all waiters. */

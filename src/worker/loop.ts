@@ -42,7 +42,7 @@ import type { Port } from "./port.ts";
 import { NamedLeads } from "./named_leads.ts";
 import { NoticeBoard } from "./notice_board.ts";
 import { prepareLeave } from "./prepared_leave.ts";
-import { type LoopCommand, type LoopReport, transferOf } from "./protocol.ts";
+import { isLatched, type LoopCommand, type LoopReport, transferOf } from "./protocol.ts";
 import { openStateFile, type StateFile } from "./state_file.ts";
 import { Threshold } from "./threshold.ts";
 import { Warnings } from "./warnings.ts";
@@ -145,7 +145,11 @@ export class Loop {
 
   /** Executes a command from the application thread. */
   obey(command: Command): void {
-    if (this.#over) return;
+    if (!this.#over) this.#execute(command);
+    if (isLatched(command)) this.#latch.acknowledge();
+  }
+
+  #execute(command: Command): void {
     switch (command.type) {
       case "clock":
         if (this.#watched) this.#offset.observe(command.sentAt, this.#clock.now());

@@ -114,3 +114,8 @@ export type LoopReport =
 export function transferOf({ body }: EncodedMessage): ArrayBuffer[] {
   return body.buffer instanceof ArrayBuffer ? [body.buffer] : [];
 }
+
+/** Whether an exiting process waits for this command. The host shuts the latch for it, and the loop acknowledges it. */
+export function isLatched({ type }: LoopCommand): boolean {
+  return type === "resign" || type === "close";
+}

@@ -1,5 +1,6 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { fileURLToPath } from "node:url";
+import { LIMITS } from "../../src/limits.ts";
 
 const IMPORT_MAP = fileURLToPath(new URL("../npm_only.import_map.json", import.meta.url));
 const MODULE = new URL("../../mod.ts", import.meta.url).href;
@@ -62,8 +63,7 @@ Deno.test("an exit is not delayed with handOverOnExit: false, or without a succe
       options,
     );
     assertEquals(code, 7);
-    // The exit takes at most 50 ms. The rest is slack for a busy machine.
-    assertLess(Number(lines.at(-1)), 500, options);
+    assertLess(Number(lines.at(-1)), LIMITS.exitWorkerPatience, options);
   }
 });
 

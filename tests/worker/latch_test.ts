@@ -22,3 +22,15 @@ Deno.test("a waiter continues when another thread opens the latch", async () => 
   assert(latch.wait(30_000), "it was opened");
   await Promise.resolve(worker.terminate());
 });
+
+Deno.test("every request needs its own acknowledgement, even if the latch is open", () => {
+  const near = new Latch();
+  const far = new Latch(near.buffer);
+  near.shut();
+  near.shut();
+  far.open();
+  far.acknowledge();
+  assertEquals([near.waitForAcknowledgements(1), near.waitForAcknowledgements(-5)], [false, false]);
+  far.acknowledge();
+  assertEquals([near.waitForAcknowledgements(60_000), near.waitForAcknowledgements(0)], [true, true]);
+});

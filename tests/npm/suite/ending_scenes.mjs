@@ -2,70 +2,59 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import process from "node:process";
-import { after, before, describe, it } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
+import { describe, it } from "node:test";
 import { freeAddresses, MemberProcess, PACE, until } from "./support.mjs";
 
-/** Attempts per kind of exit, so that one slow attempt on a busy machine does not decide the result. */
-const TRIES = 3;
-/** Without a hand-over, the gap would be a timeout, less the interval since the last renewal. */
-const LONGEST_GAP = PACE.timeout * 2 / 3;
+/** The lease outlasts the test, so only a hand-over can make another member lead. */
+const LONG_LEASE = { interval: 100, timeout: 300_000, quarantine: "until-idle" };
 const ENDINGS = {
   exception: { code: 1, says: /boom/ },
   rejection: { code: 1, says: /boom/ },
   exit: { code: 7, says: /^$/ },
 };
 
-const median = (values) => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)];
+function untilAll(members, holds, what) {
+  return until(() => {
+    for (const member of members) member.ask("status");
+    return members.every((member) => holds(member.last("status") ?? {}));
+  }, what);
+}
 
-/** Three members. A member that exits is restarted. */
-class Trio {
-  constructor(addresses, start, options) {
-    this.options = { peers: addresses, broadcast: false, ...PACE, ...options };
-    this.start = start;
-    this.members = addresses.map((source, index) => this.member(source, index));
-  }
+/** Makes the first member lead, with the others as its possible successors. */
+async function electFirst(members) {
+  const [first, ...others] = members;
+  // Deno may have to fetch and compile the sources first.
+  await until(() => members.every((member) => member.last("ready")), "all to start", 90_000);
+  // A member that joined after the first vote would stay in quarantine for a whole lease.
+  await untilAll(members, ({ ready }) => ready, "all to be able to vote");
+  first.ask("stand");
+  await until(() => members.every((member) => member.last("leader")?.id), "all to know the leader");
+  for (const other of others) other.ask("stand");
+  await untilAll(members, ({ candidates }) => candidates === members.length, "all to know the candidates");
+}
 
-  member(source, index) {
-    return new MemberProcess({ ...this.options, id: `m${index}`, source }, this.start);
-  }
-
-  async leader() {
-    const agreed = () => {
-      const named = this.members.map((member) => member.last("leader")?.id);
-      return typeof named[0] === "string" && named.every((id) => id === named[0]) ? named[0] : undefined;
-    };
-    const id = await until(agreed, "all to agree");
-    // Wait out the quarantine. A newly started member does not vote yet, so a handover to it would fail.
-    await sleep(PACE.timeout + 5 * PACE.interval);
-    return agreed() === id ? this.members[Number(id.slice(1))] : this.leader();
-  }
-
-  /** Returns the time in ms from the leader's exit until another member leads, and how the leader exited. */
-  async gap(way) {
-    const leader = await this.leader();
-    const others = this.members.filter((member) => member !== leader);
-    const [from] = [Math.max(...this.members.flatMap(({ lines }) => lines).map(({ token }) => token ?? 0))];
+/** Ends the leader of three members in the given way. Another must lead, and the exit status must be the usual one. */
+export async function assertHandsOver(way, options, start) {
+  const peers = await freeAddresses(3);
+  const members = peers.map((source) =>
+    new MemberProcess({ source, peers, broadcast: false, eligible: false, ...LONG_LEASE, ...options }, start)
+  );
+  const [leader, ...others] = members;
+  const hasSuccessor = () => others.some((member) => member.last("elected"));
+  try {
+    await electFirst(members);
+    assert.ok(!hasSuccessor(), "the first member should lead until it ends");
     leader.ask(`die ${way}`);
-    const dying = await until(() => leader.last("dying"), `${way} to begin`);
-    const elected = await until(
-      () => others.map((member) => member.last("elected")).find((line) => line?.token > from),
-      "another to lead",
-    );
-    const end = await leader.exited;
-    const index = this.members.indexOf(leader);
-    this.members[index] = this.member(this.options.peers[index], index);
-    return { ms: Math.max(0, elected.at - dying.at), end, stderr: leader.stderr };
-  }
-
-  async gaps(way) {
-    const gaps = [];
-    for (let tried = 0; tried < TRIES; tried++) gaps.push(await this.gap(way));
-    return gaps;
-  }
-
-  kill() {
-    for (const { child } of this.members) child.kill("SIGKILL");
+    await until(hasSuccessor, "another to lead");
+    assert.deepEqual(await leader.exited, { code: ENDINGS[way].code, signal: null });
+    assert.match(leader.stderr, ENDINGS[way].says);
+  } catch (cause) {
+    throw new Error(`${cause.message}; the members said:\n${members.map(({ stderr }) => stderr).join("\n")}`, {
+      cause,
+    });
+  } finally {
+    for (const { child } of members) child.kill("SIGKILL");
+    await Promise.all(members.map(({ exited }) => exited));
   }
 }
 
@@ -73,23 +62,8 @@ class Trio {
 export function describeEndings(name, start) {
   for (const isolation of ["worker", "none"]) {
     describe(`endings in ${name}, isolation ${isolation}`, () => {
-      let trio;
-      before(async () => {
-        trio = new Trio(await freeAddresses(3), start, { isolation });
-      });
-      after(() => trio.kill());
-      for (const [way, { code, says }] of Object.entries(ENDINGS)) {
-        it(`${way} hands over before the lease ends, and keeps its exit status`, async () => {
-          const gaps = await trio.gaps(way);
-          for (const { end, stderr } of gaps) {
-            assert.deepEqual(end, { code, signal: null });
-            assert.match(stderr, says);
-          }
-          const ms = median(gaps.map((gap) => gap.ms));
-          // Bun reports an unhandled rejection after an unpredictable delay, and the member leads until then.
-          if (name === "Bun" && way === "rejection") return;
-          assert.ok(ms <= LONGEST_GAP, `nobody led for ${ms} ms, more than ${LONGEST_GAP}`);
-        });
+      for (const way of Object.keys(ENDINGS)) {
+        it(`${way} hands over, and keeps its exit status`, () => assertHandsOver(way, { isolation }, start));
       }
     });
   }

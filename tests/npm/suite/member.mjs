@@ -8,10 +8,10 @@ const say = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
 
 const democracy = new Democracy(JSON.parse(process.argv[2]));
 democracy.on("leader", (leader) => say({ type: "leader", id: leader?.id ?? null }));
-democracy.on("elected", ({ id, token }) => say({ type: "elected", id, token, at: Date.now() }));
+democracy.on("elected", ({ id, token }) => say({ type: "elected", id, token }));
 democracy.on("resigned", ({ id, token, reason }) => say({ type: "resigned", id, token, reason }));
 democracy.on("ciao", (data) => say({ type: "ciao", data }));
-// Terminates the process in the given way and reports the time. Nothing catches these errors.
+// Terminates the process in the given way. Nothing catches these errors.
 function die(way) {
   const dies = {
     exception: () => {
@@ -20,10 +20,12 @@ function die(way) {
     rejection: () => void Promise.reject(new Error("boom")),
     exit: () => process.exit(7),
   };
-  setTimeout(() => {
-    say({ type: "dying", at: Date.now() });
-    dies[way]();
-  }, 0);
+  setTimeout(dies[way], 0);
+}
+
+function status() {
+  const candidates = Object.values(democracy.nodes()).filter(({ eligible }) => eligible).length;
+  return { leading: democracy.isLeader(), token: democracy.token, ready: democracy.isReady(), candidates };
 }
 
 // Bun keeps running after an exception while a module is still loading, so avoid top-level await here.
@@ -33,7 +35,8 @@ async function main() {
   for await (const line of createInterface({ input: process.stdin })) {
     if (line === "resign") democracy.resign();
     if (line.startsWith("die ")) die(line.slice("die ".length));
-    if (line === "status") say({ type: "status", leading: democracy.isLeader(), token: democracy.token });
+    if (line === "stand") await democracy.update({ eligible: true });
+    if (line === "status") say({ type: "status", ...status() });
     if (line.startsWith("send ")) democracy.send("ciao", line.slice("send ".length));
   }
   await democracy.close();

@@ -40,14 +40,14 @@ function isFree(port) {
 }
 
 /** Waits until `look()` returns a truthy value, and returns that value. */
-export async function until(look, what) {
-  const end = performance.now() + PATIENCE;
+export async function until(look, what, patience = PATIENCE) {
+  const end = performance.now() + patience;
   while (performance.now() < end) {
     const seen = look();
     if (seen) return seen;
     await sleep(10);
   }
-  throw new Error(`Timed out after ${PATIENCE} ms waiting for ${what}`);
+  throw new Error(`Timed out after ${patience} ms waiting for ${what}`);
 }
 
 /** Returns the only leader if all members agree on it, or undefined otherwise. */
@@ -71,7 +71,8 @@ export class MemberProcess {
     });
     this.child.stderr.on("data", (data) => this.stderr += data);
     createInterface({ input: this.child.stdout }).on("line", (line) => this.lines.push(JSON.parse(line)));
-    this.exited = once(this.child, "exit").then(([code, signal]) => ({ code, signal }));
+    // At "exit", output may still be on its way.
+    this.exited = once(this.child, "close").then(([code, signal]) => ({ code, signal }));
   }
 
   /** Returns the latest line of the given type. */
