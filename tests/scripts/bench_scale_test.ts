@@ -94,8 +94,8 @@ Deno.test("bench --scale: memory is reported per member and per known member", (
 
 Deno.test("bench --scale: nearly all garbage comes from sockets and node:crypto", async () => {
   const { library, sealed, sockets } = await garbageOf(10);
-  // An object and a number boxed by V8 take a few hundred bytes.
-  assert(library > 0 && library < 500, `${library} bytes`);
+  // Each datagram carries its boxed numbers, and a fifth of the work that a member does once per interval.
+  assert(library > 0 && library < 700, `the library should leave under 700 bytes per datagram, not ${library}`);
   assert(library < sockets / 4 && library < sealed, `${library} bytes against ${sockets} and ${sealed}`);
   assert(tellGarbage({ library: 200, sealed: 4500, sockets: 4000 }).includes("20 times as much; with a secret 4500"));
 });

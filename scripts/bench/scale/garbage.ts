@@ -6,15 +6,18 @@
 
 import { capture } from "../../harness/process.ts";
 
-/** V8 flags that prevent collections during a measurement. */
-export const GARBAGE_FLAGS = "--expose-gc,--min-semi-space-size=128,--max-semi-space-size=128";
+/**
+ * V8 flags that prevent collections during a measurement. They also stop background compilation, whose timing would
+ * decide how much of the code is optimized.
+ */
+export const GARBAGE_FLAGS = "--expose-gc,--min-semi-space-size=128,--max-semi-space-size=128,--single-threaded";
 
 /** Probe timeout in ms. */
 const LIMIT = 300_000;
 
 /** Bytes allocated on the V8 heap per datagram. Off-heap allocations are excluded. */
 export interface Garbage {
-  /** The core, the codec and the outgoing copy, including amortized per-interval work. */
+  /** The core and the codec, including amortized per-interval work. */
   readonly library: number;
   /** The same with encryption. Nearly all of it comes from node:crypto. */
   readonly sealed: number;
