@@ -95,7 +95,7 @@ async function measure(elections: number, quick: boolean): Promise<ElectionCosts
   });
 }
 
-/** One membership, and 1 to 1000 elections. */
+/** Measures 1 to 1000 elections over one membership. */
 export const ELECTIONS: Section = {
   name: "elections",
   about: "three members, 200/1000, with named elections besides the default one; per member and second",

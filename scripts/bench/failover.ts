@@ -54,7 +54,7 @@ export const CRASH: Section = {
   },
 };
 
-/** The gain from a very short lease. */
+/** Measures failover with a very short lease. */
 export const FAST_CRASH: Section = {
   name: "fast-crash",
   about: `3 processes, ${named(FAST_TIMING)}; the leader's is killed 50 times (quick: 10)`,

@@ -7,7 +7,7 @@
 
 import { capture } from "../harness/process.ts";
 
-/** Samples per second of CPU time. It is prime, so that it keeps in step with nothing. */
+/** Samples per second of CPU time. A prime rate avoids aliasing with periodic work. */
 const FREQUENCY = 1999;
 
 /** Returns the share of kernel addresses in a list of hexadecimal ones, or NaN if it is empty. */

@@ -1,5 +1,5 @@
 /**
- * A steady follower's CPU by thread, beside the least that a worker with the same traffic costs.
+ * Measures a steady follower's CPU by thread, and compares it with a bare worker that has the same traffic.
  *
  * @module
  */

@@ -335,7 +335,7 @@ export class World<MemberState> {
     this.timeline.plan(time, new Delivery(this, receiver, packet, this.era));
   }
 
-  /** A datagram arrives. */
+  /** Delivers a datagram, unless the receiver is down or the datagram is from an earlier era. */
   arrive(receiver: Machine<MemberState>, packet: Packet, era: number): void {
     if (receiver.alive && era === this.era) this.#receive(receiver, packet);
   }

@@ -14,7 +14,7 @@ import type { MemberState } from "./state.ts";
  * in each interval, until it meets the cue.
  */
 const GRACE = 1 / 8;
-/** The most that a heartbeat is brought forward, in intervals. */
+/** The limit on how far a heartbeat is brought forward, in intervals. */
 const EARLY = 1 / 2;
 
 /** Returns the ms from this heartbeat to the next. A wrong wall clock only costs wake-ups. */

@@ -10,7 +10,7 @@ import { DEFAULTS } from "../limits.ts";
 import type { Settings } from "../options.ts";
 import { isSealedOnly, type Wire } from "../wire/wire.ts";
 
-/** Completes the settings with what is only known at the start, and with a seed for jitter. */
+/** Adds the values that are known only at startup, including a seed for jitter. */
 export function memberConfig(
   settings: Settings,
   start: Pick<MemberConfig, "boot" | "nonceSeed" | "address" | "storage">,

@@ -15,7 +15,7 @@ export interface Platform {
   start(): Thread<LoopCommand, LoopReport>;
 }
 
-// Registered, because the npm package has a copy of this module in each entry point.
+// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
 const PLATFORM = Symbol.for("@polis/democracy/platform");
 
 /** Returns options for a member that runs on `platform` and leaves the process's exit and signals alone. */

@@ -15,7 +15,7 @@ export type PreparedLeave = readonly { readonly address: string; readonly base64
 /** Receives a new leave at least once an interval. Old ones fall out of the peers' replay windows. */
 export type LeaveListener = (leave: PreparedLeave) => void;
 
-// Registered, because the npm package has a copy of this module in each entry point.
+// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
 const LEAVE_LISTENER = Symbol.for("@polis/democracy/prepared-leave");
 
 /** Returns options for a member that prepares its leave for `listener`. */

@@ -60,7 +60,7 @@ export type LoopCommand =
   | { readonly type: "stale"; readonly isStale: boolean }
   /** Answered by a `done` with the same `request`, once the loop has resigned or found an obstacle. */
   | ({ readonly type: "resign"; readonly request: number } & Resignation)
-  /** Answered by `done` of the same number, once the changes are in force. */
+  /** Answered by a `done` with the same `request`, once the changes are in force. */
   | ({ readonly type: "update"; readonly request: number } & SettingsUpdate)
   /** Enters a named election. `view` shows whether this member leads it. See `NamedView`. */
   | ({ readonly type: "enter"; readonly election: string; readonly view: SharedArrayBuffer } & ContestTerms)

@@ -1,5 +1,5 @@
 /**
- * The start of a loop: binds its socket, and holds commands back until then.
+ * Starts a loop. Commands are queued until its socket is bound.
  *
  * @module
  */

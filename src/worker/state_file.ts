@@ -104,7 +104,7 @@ export class StateFile implements Storage {
           `give each member a file of its own and an "id" that stays the same, or ${START_ANEW}`,
       );
     }
-    // Votes count by address, and the file says nothing of the votes that were given at this one.
+    // Votes count by address, and the file has no record of the votes given at this address.
     return saved === undefined || writer.address === this.#owner.address ? saved : { ...saved, electorate: "" };
   }
 

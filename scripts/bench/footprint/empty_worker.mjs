@@ -1,4 +1,4 @@
-// The least that an election thread can be: a worker with a bound socket.
+// The baseline for an election thread: a worker with a bound socket.
 const { getBuiltinModule } = globalThis.process;
 const parent = "Deno" in globalThis ? globalThis : getBuiltinModule("node:worker_threads").parentPort;
 const lookup = (host, _options, answer) => answer(null, host, 4);

@@ -92,7 +92,7 @@ export function bareWorker(rate: number, runtime: keyof typeof RUNTIMES): Conten
   };
 }
 
-/** The package that this library succeeds. */
+/** democracy.js, the predecessor of this library. */
 export const DEMOCRACY: Contender = {
   name: "democracy.js 3.1.3",
   ...DEFAULT_TIMING,

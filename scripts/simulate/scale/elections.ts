@@ -80,7 +80,7 @@ function boundOf({ findings: { counts } }: Success): number {
   return TIMEOUT + 2 * INTERVAL + (counts.lost ?? 0) / AT_ONCE * INTERVAL;
 }
 
-/** One membership, and up to ten thousand elections. */
+/** Runs up to ten thousand elections over one membership. */
 export const ELECTIONS: Experiment = {
   name: "elections",
   about:

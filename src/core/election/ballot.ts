@@ -21,7 +21,7 @@ export interface Ballot {
   holder: Holder | undefined;
   /** The term of the holder's vote. */
   term: number;
-  /** When that vote first stood in the way of another claim, or its holder was last reminded of it. */
+  /** When that vote first blocked another claim, or when its holder was last reminded of it. */
   contestedAt: number | undefined;
   /** The highest term granted. A new vote needs a higher term unless the candidate is already in office. */
   promisedTerm: number;

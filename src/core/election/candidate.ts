@@ -359,7 +359,7 @@ function endCandidacy(
   if (!candidacy.elected && candidacy.distant.size > 0) forgetTerm(self, candidacy);
   release(self, self.ground.config.boot, election, term);
   const heir = successor === undefined ? undefined : self.membership.byBoot.get(successor);
-  // The successor has the most to do, so it hears first.
+  // Notify the successor first, because it has the most work to do.
   const told = new Set([...heir === undefined ? [] : [heir], ...audience(self.membership)]);
   // Release every requested vote. A grant whose answer was lost would otherwise last as long as the support.
   for (const peer of claimed.items) told.add(peer);

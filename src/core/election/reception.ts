@@ -38,7 +38,7 @@ import { answerTo, deferClaim, noteEnd, noteWaste, obstacleFor, release, tellTim
 /** Handles a received message. Returns an answer if the message requests one. */
 export function respond(self: Election, heard: Heard): Answer | undefined {
   const { peer, from, message } = heard;
-  // A stranger only follows. Its requests are refused; its votes, releases and farewells count for nothing.
+  // A stranger can only follow. Refuse its requests, and ignore its votes, releases and leaves.
   const hasSay = peer.wasConfigured || isTrusted(self.membership, peer);
   if (!hasSay && (message.kind === "release" || message.kind === "leave" || message.kind === "votes")) return undefined;
   switch (message.kind) {

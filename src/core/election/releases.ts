@@ -12,7 +12,7 @@ import { type Boot, DEFAULT_ELECTION, type Release, type ReleasedTerm } from "..
 import { LIMITS } from "../../limits.ts";
 import type { Election, PendingRelease } from "./state.ts";
 
-/** Terms that are repeated to one peer without a sign that they were lost. */
+/** The number of released terms to resend to a peer without evidence of loss. */
 const BLIND_REPEATS = 16;
 
 /** Notifies a peer that this member's terms in named elections have ended, in as few messages as possible. */
@@ -74,8 +74,8 @@ export function sendRelease(self: Election, peer: Peer, released: ReleasedTerm):
 }
 
 /**
- * Repeats unacknowledged releases: the newest few, and those that were overtaken. The others may still wait in the queue of a
- * busy peer, which would never catch up if all came again.
+ * Repeats unacknowledged releases: the newest few, and those that were overtaken. The others may still wait in the
+ * queue of a busy peer, which would never catch up if all were resent.
  */
 export function repeatReleases(self: Election): void {
   if (self.releases.length === 0) return;

@@ -1,6 +1,6 @@
 /**
- * When to stand: the member of rank r waits r intervals, so that the heaviest wins without a fight and one that
- * cannot reach a quorum does not block the rest.
+ * Decides when to stand. The member of rank r waits r intervals. The heaviest member therefore wins uncontested, and a
+ * member without a quorum does not block the rest.
  *
  * @module
  */

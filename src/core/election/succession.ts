@@ -16,7 +16,7 @@ import type { Election } from "./state.ts";
 
 /** Round trips that a successor has to answer in. The second successor needs as many again to take office. */
 const ANSWER_TRIPS = 1.5;
-/** The least time for that answer, in ms. A healthy process can wait this long for a CPU or its garbage collector. */
+/** The minimum wait for that answer, in ms. A healthy process can wait this long for a CPU or its garbage collector. */
 const LEAST_WAIT = 50;
 
 /** Leaves office, if this member leads, and names a successor. The member `to` is never replaced by a second one. */

@@ -1,6 +1,6 @@
 /**
- * The slower pace of a calm cluster. Many members together notice a crash as soon as a few do, even if each pings less.
- * Any news brings back the full pace.
+ * Reduces the ping rate of a calm cluster. With enough members, each can ping less often without delaying crash
+ * detection. Any news restores the full rate.
  *
  * @module
  */

@@ -17,8 +17,8 @@ import { changeLocalHealth, clearSuspicion, suspect } from "./suspicion.ts";
 import { LIMITS } from "../../limits.ts";
 
 /**
- * A sign of life shortly before a ping counts as its answer, because crossing pings need no ack. This is how shortly,
- * as a fraction of the time between two pings.
+ * A sign of life shortly before a ping counts as its answer, because crossing pings need no ack. This is its maximum
+ * age, as a fraction of the time between two pings.
  */
 const FRESH = 0.75;
 /** Delay before an indirect probe, and before a helper sends a nack, as fractions of the interval. */

@@ -62,7 +62,7 @@ function hearAlive(self: Membership, peer: Peer | undefined, rumor: AliveRumor):
   if (peer?.alive === true && peer.boot === rumor.boot) return hearOfLiving(self, peer, rumor);
   const isOver = rumor.boot === peer?.departed || rumor.boot === peer?.foreign;
   if (peer !== undefined && (rumor.incarnation <= peer.incarnation || isOver)) return;
-  // Hearsay does not replace a process that answers. The ack to a direct ping shows which process is there.
+  // A rumor does not replace a process that answers. The ack to a direct ping shows which process is there.
   if (peer?.alive === true && peer.proved) return lookUp(self, peer);
   // The member may have moved. If so, the rumor arrives again after its old address has been silent long enough.
   if (isTaken(self, rumor, peer)) return;

@@ -89,31 +89,26 @@ export class MessagePool {
     return this.#heartbeats;
   }
 
-  /** A ping to be filled in. */
   ping(): Sent<Ping> {
     const ping = this.#pings.next();
     this.#heartbeats.push(ping.message);
     return ping;
   }
 
-  /** An ack to be filled in. */
   ack(): Sent<Ack> {
     const ack = this.#acks.next();
     this.#heartbeats.push(ack.message);
     return ack;
   }
 
-  /** Gossip to be filled in. */
   gossip(): Mutable<Gossip> {
     return this.#gossips.next();
   }
 
-  /** A request to be filled in. */
   request(): Mutable<Request> {
     return this.#requests.next();
   }
 
-  /** An answer to be filled in. */
   answer(): Mutable<Answer> {
     return this.#answers.next();
   }

@@ -14,12 +14,12 @@ import { backingOf } from "../asking.ts";
 import { type Election, recordOf } from "../state.ts";
 import type { Bid } from "./state.ts";
 
-/** The fewest candidacies that may wait at once, however slow the answers are. */
+/** The lower bound on the window of concurrent candidacies. */
 const LEAST_WINDOW = 16;
 /** The fraction of a timeout after which a candidacy counts as slow. Renewals wait in the same queues as its claims. */
 const SLOW = 1 / 4;
 
-/** Adjusts how many candidacies may wait at once, when one has been won or has run out of time. */
+/** Adjusts the window of concurrent candidacies after one wins or times out. */
 export function adjustWindow({ named, ground: { now, config } }: Election, { startedAt }: Bid): void {
   const isSlow = now - startedAt > SLOW * config.timeout;
   named.window = Math.max(LEAST_WINDOW, Math.min(named.window + (isSlow ? -1 : 1), LIMITS.candidacies));

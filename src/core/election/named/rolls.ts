@@ -221,7 +221,10 @@ export function noteUnrest(self: Election): void {
   named.rebalanceAt = now + config.timeout;
 }
 
-/** A weight or an eligibility has changed. Unlike {@linkcode noteUnrest} it postpones nothing: weights may change all the time. */
+/**
+ * Schedules a rebalance after a change of weight or eligibility. Unlike {@linkcode noteUnrest}, it never postpones one,
+ * because weights may change constantly.
+ */
 export function noteRankChange({ named, ground: { now, config } }: Election): void {
   named.rebalanceAt = Math.min(named.rebalanceAt, now + config.timeout);
   named.isDirty = true;
