@@ -42,7 +42,11 @@ export interface Election {
    * @returns The remaining time in ms, or 0 if this member is not the leader.
    */
   remaining(): number;
-  /** Returns a handle for the application's own threads; see {@linkcode Democracy.share}. */
+  /**
+   * Shares this election with the application's own threads; see {@linkcode Democracy.share}.
+   *
+   * @returns A handle for `attach` of `@polis/democracy/view`.
+   */
   share(): ViewHandle;
   /**
    * Returns the current leader as seen by this member.
@@ -65,6 +69,8 @@ export interface Election {
    * @param work Receives the fencing token and a signal that aborts when leadership is lost.
    * @param options `signal` stops the loop. `backoff` sets the delay after a failure.
    * @returns A promise that resolves once the member is closed or `signal` aborts, and `work` has finished.
+   * @throws {TypeError | RangeError} If `work` or `backoff` is invalid.
+   * @throws {WorkerError} If the local election worker fails permanently.
    */
   whileLeading(work: LeadWork<unknown>, options?: WhileLeadingOptions): Promise<void>;
   /**

@@ -76,7 +76,10 @@ export class BindError extends DemocracyError {
   }
 }
 
-/** The member cannot tell its own address: none of `peers` is this machine, several are, or the host name in `source` is not. */
+/**
+ * The member cannot determine its own address. Either `peers` does not match this machine exactly once, or the host
+ * name in `source` is not this machine.
+ */
 export class SourceError extends DemocracyError {
   /**
    * Creates the error.

@@ -153,7 +153,7 @@ export class LocalMember {
     return changes.eligible === false ? this.#standDown(applied) : applied.then(() => {});
   }
 
-  /** Ends all leads at once, except shards: those stop their work first, once the loop wins no new ones. */
+  /** Ends all leads immediately, except shards. Shards stop their work first, after the loop has stopped standing. */
   async #standDown(applied: Promise<unknown>): Promise<void> {
     const named = this.named.all();
     const seats = [this.seat, ...named.filter(({ shard }) => shard === undefined).map(({ seat }) => seat)];

@@ -89,7 +89,11 @@ export class NamedElection extends TypedEvents implements Election {
     return this.#seat.view.remaining();
   }
 
-  /** Returns a handle for the application's own threads; see {@linkcode Democracy.share}. */
+  /**
+   * Shares this election with the application's own threads; see {@linkcode Democracy.share}.
+   *
+   * @returns A handle for `attach` of `@polis/democracy/view`.
+   */
   share(): ViewHandle {
     return this.#seat.view.share();
   }
@@ -122,6 +126,8 @@ export class NamedElection extends TypedEvents implements Election {
    * @param work Receives the fencing token and a signal that aborts when leadership is lost.
    * @param options `signal` stops the loop. `backoff` sets the delay after a failure.
    * @returns Resolves when the member closes or withdraws, or `signal` aborts, once `work` has ended.
+   * @throws {TypeError | RangeError} If `work` or `backoff` is invalid.
+   * @throws {WorkerError} If the local election worker fails permanently.
    */
   whileLeading(work: LeadWork<unknown>, options?: WhileLeadingOptions): Promise<void> {
     return this.#seat.work.whileLeading(work, options);

@@ -120,14 +120,14 @@ export class NamedSeats {
     const stops = this.all().flatMap(({ shard, withdraw }) =>
       shard ? [{ stopped: shard.stop("closed"), withdraw }] : []
     );
-    // Handing all over in one step is cheapest, but a slow shard must not keep the others idle.
+    // One combined hand-over is cheapest, but a slow shard must not delay the others.
     if (await endsWithin(Promise.all(stops.map(({ stopped }) => stopped)), this.#owner.period, this.#owner.clock)) {
       return;
     }
     await Promise.all(stops.map(({ stopped, withdraw }) => stopped.then(() => void withdraw())));
   }
 
-  /** Records who leads an election. */
+  /** Records an election's leader. */
   noteLeader(election: string, leader: LeaderInfo | null): void {
     if (leader === null) this.#leaders.delete(election);
     else this.#leaders.set(election, leader);
@@ -138,7 +138,7 @@ export class NamedSeats {
     for (const [election, leader] of this.#leaders) this.#leaders.set(election, refreshed(leader, member));
   }
 
-  /** Forgets all leaders, because no more news will come. */
+  /** Forgets all leaders once no more reports can arrive. */
   forgetLeaders(): void {
     this.#leaders.clear();
   }

@@ -114,6 +114,8 @@ export interface Options {
   /**
    * A JSON object that all members see in `nodes()`, `leader()` and events, like `{ url: "http://10.0.0.7:8080" }`. At most 512
    * bytes when encoded; the smallest `maxPacketSize` grows by its size and 2 bytes.
+   *
+   * @default No metadata
    */
   metadata?: Metadata;
   /**
@@ -183,6 +185,8 @@ export interface Options {
   /**
    * The absolute URL of a module that contains `import "@polis/democracy/worker";`. Set this if a bundler omits the
    * worker.
+   *
+   * @default The library's own worker
    */
   workerUrl?: URL | string;
   /**
@@ -192,7 +196,11 @@ export interface Options {
    * @default 0
    */
   settle?: number;
-  /** Mints tokens outside the cluster, once per change of leader. The `elected` event waits for the token. */
+  /**
+   * Mints tokens outside the cluster, once per change of leader. The `elected` event waits for the token.
+   *
+   * @default The leader's term is the token
+   */
   fencing?: Fencing;
   /** Closes the member when it aborts. */
   signal?: AbortSignal;
@@ -240,7 +248,7 @@ export interface Settings {
   readonly cluster: string;
   /** The first secret encrypts, and all can decrypt. Empty if encryption is off. */
   readonly secrets: Secrets;
-  /** As JSON. */
+  /** The metadata as JSON text. */
   readonly metadata: string | undefined;
   readonly eligible: boolean;
   /** How long a heavier member must be healthy before it preempts the leader, in ms. Undefined disables preemption. */

@@ -26,6 +26,7 @@ export interface SpreadHandlers {
    * aborts, the shard is stopped and goes to another member.
    *
    * @param shard The name, the fencing token, and a signal that aborts when the shard has to move.
+   * @returns An optional promise for the work. Its value is ignored.
    */
   start(shard: Shard): unknown;
   /**
@@ -33,6 +34,7 @@ export interface SpreadHandlers {
    * for both to end, for `patience` at most. A lease that expires cannot wait.
    *
    * @param shard The shard that `start` received.
+   * @returns An optional promise for the clean-up. Its value is ignored.
    */
   stop?(shard: Shard): unknown;
 }
@@ -87,7 +89,7 @@ export class ShardRunner implements ShardWork {
     const { seat } = this.#named;
     const reason = to === undefined ? "requested" : "outweighed";
     await this.#interrupt(reason);
-    // The work has ended, so the lead has to end too, even if the heir is gone by now.
+    // The work has ended, so the lead has to end too, even if the successor is gone by now.
     await seat.giveAway({ reason, to }).catch(() => seat.giveAway({ reason }));
   }
 

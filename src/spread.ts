@@ -119,7 +119,11 @@ export class Spread {
     await this.#leaveUnwanted();
   }
 
-  /** Stops all shards and hands them over. Resolves when they have ended here. */
+  /**
+   * Stops all shards and hands them over.
+   *
+   * @returns A promise that resolves once the shards have stopped on this member.
+   */
   close(): Promise<void> {
     this.#isClosed = true;
     this.#wanted = new Set();

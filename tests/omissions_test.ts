@@ -56,7 +56,7 @@ function dutiesOf(part: string): Duty[] {
   return duties;
 }
 
-/** The duty that a compiler error asks for. */
+/** Returns the missing operation that a compiler error reports. */
 function dutyIn({ file, text }: Complaint): Duty | undefined {
   if (text.includes("Sizes<")) return "measured";
   if (file.startsWith("src/wire/")) return text.includes("Steps<") ? "written" : "read";

@@ -6,7 +6,7 @@ import { agreed, quiet, withCluster } from "../scripts/harness/members.ts";
 import { until } from "../scripts/harness/waiting.ts";
 import { memoryNetwork } from "../src/testing/mod.ts";
 
-/** No lease ends while a test runs: a lead that moves was handed over. Without a quorum there is no quarantine to wait for. */
+/** The lease outlasts the test, so only a hand-over can move a lead. Quorum "none" avoids the quarantine. */
 const STEADY = { interval: 20, timeout: 60_000, quorum: "none", isolation: "none" } as const;
 
 function alone(

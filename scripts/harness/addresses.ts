@@ -7,7 +7,7 @@
 import { createSocket } from "node:dgram";
 import process from "node:process";
 
-/** Processes that run side by side share out the ports: a port that one has found free may not be bound yet. */
+/** Concurrent processes use separate port ranges, because a port stays unbound for a while after it is found free. */
 const [LANE = 0, LANES = 1] = process.env.POLIS_LANE?.split("/").map(Number) ?? [];
 const SHARE = Math.floor(12_000 / LANES);
 

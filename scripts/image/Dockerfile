@@ -1,4 +1,4 @@
-# Images that run where pods are restricted: no root, nothing written, no shell, no package manager, no registry of packages at start.
+# Images for restricted pods. They need no root, writable file system, shell, package manager or downloads at startup.
 #
 #   docker build --target sidecar     -t registry.example/democracy:1 scripts/image
 #   docker build --target application -t registry.example/app:1 -f scripts/image/Dockerfile path/to/application

@@ -53,7 +53,7 @@ function ownerOf(checker: ts.TypeChecker, node: ts.Node): Wing | undefined {
   return wingOf(declaration) ?? holderOf(checker, node);
 }
 
-/** The wing in whose state an expression or a variable points. Follows aliases, destructuring and loops. */
+/** Returns the wing whose state an expression or variable refers to. Follows aliases, destructuring and loops. */
 function holderOf(checker: ts.TypeChecker, node: ts.Node): Wing | undefined {
   if (ts.isPropertyAccessExpression(node)) {
     return wingOf(checker.getSymbolAtLocation(node.name)?.declarations?.[0]) ?? ownerOf(checker, node.expression);
@@ -151,7 +151,7 @@ function* offencesOf(checker: ts.TypeChecker, node: ts.Node): Generator<string> 
   }
 }
 
-/** Every place in the core that writes the state of a wing from outside of it, or passes it on to be written. */
+/** Finds code outside a wing that writes the wing's state or passes it on as writable. */
 export function trespasses(files: readonly SourceText[]): Trespass[] {
   const core = files.filter(({ path }) => path.startsWith("src/core/") || path === "src/limits.ts");
   const program = programOf(core);

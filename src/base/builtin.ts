@@ -1,5 +1,5 @@
 /**
- * Built-in modules on demand.
+ * Loads built-in modules on demand.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Time as a member sees it. Tests of applications replace it with virtual time.
+ * A member's clock. Application tests replace it with virtual time.
  *
  * @module
  */
@@ -12,7 +12,7 @@ export interface Clock {
   wall(): number;
   /** Calls `run` once after `ms`. Returns a function that cancels the call. */
   after(ms: number, run: () => void): () => void;
-  /** Returns a number in [0, 1) that spreads waits. Not for secrets. */
+  /** Returns a number in [0, 1) for jitter. It is not cryptographically secure. */
   jitter(): number;
 }
 

@@ -1,10 +1,10 @@
 /**
- * A promise that knows whether anybody waits for it.
+ * A promise that tracks whether it is awaited.
  *
  * @module
  */
 
-/** Its rejection is never unhandled, so its owner must report a failure that nobody waits for. */
+/** A promise that never causes an unhandled rejection. Its owner must report a failure if no caller awaits it. */
 export class WatchedPromise<Value> extends Promise<Value> {
   /** Derived promises are ordinary ones. */
   static override get [Symbol.species](): PromiseConstructor {

@@ -67,7 +67,7 @@ export function parseSecrets(value: unknown, label: string): (string | null)[] {
   return secretsIn(parseSecret(value, label));
 }
 
-/** JSON text, or a mapping of a file. */
+/** Parses JSON text, or a mapping from a file. */
 export function parseJson(value: unknown, label: string): unknown {
   if (typeof value !== "string") return value;
   try {

@@ -11,14 +11,21 @@ import type { Metadata } from "./message/metadata.ts";
 
 /** Why a leadership ended. */
 export type ResignReason =
+  /** The application gave up leadership or made the member ineligible. */
   | "requested"
   /** The work that the application runs as leader failed. */
   | "failed"
+  /** The member yielded to a higher-ranked member, or an external token required a higher term. */
   | "outweighed"
+  /** A quorum did not renew the lease in time. */
   | "lease-expired"
+  /** The application thread was blocked for `stallTimeout`. */
   | "stalled"
+  /** The machine slept, or its wall clock jumped forward. */
   | "suspended"
+  /** The member was closed. */
   | "closed"
+  /** The loop that runs the election failed. */
   | "worker-died";
 
 /** Why the core dropped a datagram or part of one. */

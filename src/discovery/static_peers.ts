@@ -116,7 +116,7 @@ export class StaticPeers implements Discovery {
     };
   }
 
-  /** Never rejects. */
+  /** Resolves a name repeatedly until the signal aborts. Never rejects. */
   async #follow(name: NamedPeer, { signal, surroundings, onChange }: Following): Promise<void> {
     while (!signal.aborted) {
       const before = name.found;

@@ -97,7 +97,6 @@ export class Broadcast {
     this.#post(change);
   }
 
-  /** Leaves the channel. */
   close(): void {
     this.#channel.close();
   }

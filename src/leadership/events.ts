@@ -15,7 +15,7 @@ import { Audience, type Callback, type ListenOptions, type UnlistenOptions } fro
 export interface LifecycleEvents {
   /** A peer joined or rejoined. */
   added: MemberInfo;
-  /** The weight, eligibility or metadata of a member has changed, this member included; or a peer has become a voter. */
+  /** A member's weight, eligibility or metadata changed, or a peer became a voter. Also fires for this member. */
   updated: MemberInfo;
   /** A peer left, or no member has heard from it for `timeout` ms. */
   removed: MemberInfo;

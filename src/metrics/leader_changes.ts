@@ -17,14 +17,12 @@ export class LeaderChanges {
   readonly #democracy: Democracy;
   #leader: string | undefined;
 
-  /** Starts counting. */
   constructor(democracy: Democracy) {
     this.#democracy = democracy;
     this.#leader = democracy.leader()?.id;
     democracy.on("elected", this.#elected).on("resigned", this.#resigned).on("leader", this.#changed);
   }
 
-  /** Stops counting. */
   stop(): void {
     this.#democracy.off("elected", this.#elected).off("resigned", this.#resigned).off("leader", this.#changed);
   }

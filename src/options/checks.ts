@@ -42,7 +42,7 @@ export function checkNumber(name: string, value: unknown, rules: NumberRules): n
   return value;
 }
 
-/** `true` or `false`. Throws a TypeError for anything else. */
+/** Validates a boolean. Throws a TypeError for anything else. */
 export function checkBoolean(name: string, value: unknown): boolean {
   if (typeof value !== "boolean") throw wrongType(name, "true or false", value);
   return value;
@@ -61,7 +61,7 @@ export function checkText(name: string, value: unknown, maxBytes: number): strin
   return value;
 }
 
-/** One of a few strings. Throws a TypeError for anything else. */
+/** Validates a choice among fixed strings. Throws a TypeError for anything else. */
 export function checkChoice<Choice extends string>(name: string, value: unknown, choices: readonly Choice[]): Choice {
   const found = choices.find((choice) => choice === value);
   if (found === undefined) throw wrongType(name, choices.map((choice) => `"${choice}"`).join(" or "), value);

@@ -1,5 +1,5 @@
 /**
- * The option `metadata`.
+ * Validates the `metadata` option.
  *
  * @module
  */
@@ -26,11 +26,11 @@ export function readMetadata(value: unknown, maxPacketSize: number): string | un
 function isPlainObject(value: unknown): value is object {
   if (typeof value !== "object" || value === null) return false;
   const prototype = Object.getPrototypeOf(value);
-  // Not compared with Object.prototype: test runners make objects in other realms.
+  // Do not compare with Object.prototype, because test runners create objects in other realms.
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/** Refuses what JSON would silently change or lose. */
+/** Rejects values that JSON would silently change or drop. */
 function checkJson(path: string, value: unknown, parents: readonly unknown[]): void {
   if (value === null || typeof value === "string" || typeof value === "boolean" || Number.isFinite(value)) return;
   if (!Array.isArray(value) && !isPlainObject(value)) {

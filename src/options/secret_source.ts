@@ -20,7 +20,7 @@ export interface SecretSource {
   follow(follower: SecretFollower): void;
 }
 
-// Registered, because the npm package has a copy of this module in each entry point.
+// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
 const SECRET_SOURCE = Symbol.for("@polis/democracy/secret-source");
 
 /** Returns the options for a member that follows `source`. */

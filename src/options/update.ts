@@ -26,7 +26,7 @@ export interface UpdateOptions {
   readonly secret?: string | readonly (string | null)[];
 }
 
-/** {@linkcode UpdateOptions}, checked. */
+/** Validated {@linkcode UpdateOptions}. */
 export type SettingsUpdate = Partial<Pick<Settings, "weight" | "eligible" | "metadata" | "secrets">>;
 
 /** Checks an update by the rules of the constructor's options. Throws a TypeError or a RangeError. */

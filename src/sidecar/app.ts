@@ -124,7 +124,7 @@ async function setEligible(
   return json({ id, eligible: democracy.nodes()[id]?.eligible === true });
 }
 
-/** The response that refuses a request to change something; undefined if it is allowed. */
+/** Returns the refusal for an unauthorized change request, or undefined if the request is allowed. */
 function authorize(action: string, req: HonoRequest, token: string | undefined): Response | undefined {
   if (token === undefined) {
     return json({ error: `${action} is off: start the sidecar with "--resign-token", or DEMOCRACY_RESIGN_TOKEN` }, 403);

@@ -110,6 +110,7 @@ export class FakeDemocracy extends Democracy {
    * Ends the current lead, whoever holds it. Nobody leads afterwards.
    *
    * @param options `reason` is for the `resigned` event; default: `"lease-expired"`. `election` is as for `elect`.
+   * @returns A promise that resolves once the application's handlers have run.
    */
   lose(options: { readonly reason?: ResignReason; readonly election?: string } = {}): Promise<void> {
     return this.#act("lose", (loop) => {
@@ -123,6 +124,7 @@ export class FakeDemocracy extends Democracy {
    *
    * @param id The peer's name.
    * @param peer The attributes that differ from the defaults.
+   * @returns A promise that resolves once the application's handlers have run.
    * @throws {RangeError} If a member has that id already.
    */
   addPeer(id: string, peer: FakePeer = {}): Promise<void> {
@@ -138,6 +140,7 @@ export class FakeDemocracy extends Democracy {
    *
    * @param id The peer's name.
    * @param changes The attributes to change. The others keep their values.
+   * @returns A promise that resolves once the application's handlers have run.
    * @throws {TypeError | RangeError} If there is no such peer, or a change is invalid.
    */
   updatePeer(id: string, changes: Omit<UpdateOptions, "secret">): Promise<void> {
@@ -148,6 +151,7 @@ export class FakeDemocracy extends Democracy {
    * Removes a peer, ends its leads, and raises `removed`.
    *
    * @param id The peer's name.
+   * @returns A promise that resolves once the application's handlers have run.
    * @throws {RangeError} If there is no such peer.
    */
   removePeer(id: string): Promise<void> {
@@ -160,6 +164,7 @@ export class FakeDemocracy extends Democracy {
    * @param name The event's name.
    * @param data Anything that `send` takes.
    * @param options `from` is the peer's id. With `channel` it arrives only if this member has subscribed to `name`.
+   * @returns A promise that resolves once the application's handlers have run.
    * @throws {RangeError} If there is no such peer.
    */
   receive(name: string, data: unknown, options: { readonly from: string; readonly channel?: boolean }): Promise<void> {

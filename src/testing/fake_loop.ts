@@ -1,5 +1,5 @@
 /**
- * A loop that holds no election: it reports what a test dictates. The application's side of the member is the real one.
+ * A loop that reports scripted results instead of running an election. The application's side of the member is real.
  *
  * @module
  */
@@ -54,7 +54,7 @@ export class FakeLoop {
     this.#tally();
   }
 
-  /** Carries out a command of the application. Commands about the network mean nothing here. */
+  /** Executes a command from the application. Network commands are ignored. */
   obey(command: LoopCommand): void {
     switch (command.type) {
       case "resign":

@@ -135,6 +135,7 @@ export class MemoryNetwork {
    * Lets time pass.
    *
    * @param ms Virtual ms.
+   * @returns A promise that resolves once that time has passed.
    * @throws {RangeError} If `ms` is negative or too large.
    */
   async advance(ms: number): Promise<void> {
@@ -166,6 +167,8 @@ export class MemoryNetwork {
    * Waits on the network's clock without moving it. Give it to work that would otherwise wait on a real timer.
    *
    * @param ms Virtual ms.
+   * @returns A promise that resolves once the clock has advanced by `ms`.
+   * @throws {RangeError} If `ms` is negative or too large.
    */
   sleep(ms: number): Promise<void> {
     return new Promise((resolve) => this.#clock.after(checkRange("ms", ms, 0, LONGEST_SPAN), resolve));
@@ -211,6 +214,7 @@ export class MemoryNetwork {
    * its `whileLeading` rejects.
    *
    * @param member A member of this network. If it has ended, nothing happens.
+   * @returns A promise that resolves once the member has ended.
    * @throws If the member does not belong to this network.
    */
   async crash(member: Democracy): Promise<void> {
@@ -232,12 +236,20 @@ export class MemoryNetwork {
     return this.join(this.#optionsOf(member));
   }
 
-  /** Closes all members. */
+  /**
+   * Closes all members.
+   *
+   * @returns A promise that resolves once they are closed.
+   */
   async close(): Promise<void> {
     await Promise.all([...this.#members.values()].map((member) => member.close()));
   }
 
-  /** {@linkcode MemoryNetwork.close}, for `await using`. */
+  /**
+   * Calls {@linkcode MemoryNetwork.close}. Supports `await using`.
+   *
+   * @returns A promise that resolves once all members are closed.
+   */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

@@ -32,7 +32,7 @@ export class Switchboard {
     };
   }
 
-  /** Breaks a socket, which ends its loop without a farewell. */
+  /** Breaks a socket, which ends its loop without a leave message. */
   fail(address: string, error: Error): void {
     this.#sockets.get(address)?.onError(error);
   }

@@ -8,7 +8,10 @@ import type { Clock } from "../base/clock.ts";
 import { nextRandom, type Random } from "../core/random.ts";
 import { turn } from "./turn.ts";
 
-/** Fixed, so that tokens repeat from run to run; in the future, so that attached views do not take leases as expired. */
+/**
+ * The start time is fixed so that tokens are reproducible. It lies in the future so that attached views do not treat
+ * leases as expired.
+ */
 const VIRTUAL_EPOCH = Date.UTC(2100, 0);
 
 interface Timer {
@@ -18,7 +21,7 @@ interface Timer {
 
 /** A clock whose timers fire in order, with a turn for the application's promises after each instant. */
 export class VirtualClock implements Clock {
-  /** Sorted, the next one first. */
+  /** Sorted by due time, earliest first. */
   readonly #timers: Timer[] = [];
   readonly #random: Random;
   #now = 0;

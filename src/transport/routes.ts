@@ -25,7 +25,7 @@ export async function routeFrom(target: Address): Promise<string | undefined> {
   return await localEnd(target, "connect", (socket) => socket.connect(target.port, target.host)) ?? inSubnetOf(target);
 }
 
-/** Deno does not really connect UDP sockets, so it has only the interfaces to go by. */
+/** Deno does not really connect UDP sockets, so fall back to the interface list. */
 function inSubnetOf({ kind, host }: Address): string | undefined {
   if (kind === "name") return undefined;
   const { BlockList } = builtin("node:net");

@@ -129,7 +129,7 @@ class UdpDatagram implements Datagram {
 
   close(): Promise<void> {
     this.#closed ??= new Promise((resolve) => {
-      // Retries finish within this turn of the event loop, and the farewell may be among them.
+      // Retries finish within this turn of the event loop, and the leave message may be among them.
       if (BLAMES_NEXT_SEND) setTimeout(() => this.#socket.close(resolve));
       else this.#socket.close(resolve);
     });

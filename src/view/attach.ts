@@ -14,9 +14,17 @@ import { GuestClock } from "./guest_clock.ts";
 export interface View {
   /** The fencing token while the member leads, else `null`. */
   readonly token: number | null;
-  /** Returns whether the member leads at this instant. It checks the lease's deadline and waits for no other thread. */
+  /**
+   * Checks the lease against the clock, without waiting for another thread.
+   *
+   * @returns `true` if the member leads at this instant.
+   */
   isLeader(): boolean;
-  /** Returns the ms left on the lease, or 0 if the member does not lead. */
+  /**
+   * Returns the time until the lease expires unless it is renewed.
+   *
+   * @returns The remaining time in ms, or 0 if the member is not the leader.
+   */
   remaining(): number;
 }
 
@@ -43,7 +51,7 @@ export function attach(handle: ViewHandle): View {
   const view = handle.leases === undefined
     ? new SharedView(handle.view, new GuestClock())
     : new NamedView(new SharedLeases(handle.leases), handle.view, new GuestClock());
-  // The first look at a lease measures the clocks.
+  // The first lease check calibrates the clocks.
   view.isLeader();
   return new AttachedView(view);
 }
@@ -70,7 +78,7 @@ class AttachedView implements View {
 
 function checkHandle(handle: ViewHandle): void {
   if (handle?.format !== VIEW_FORMAT) {
-    // Not `describe`: in the npm package, errors.ts loads the whole library.
+    // Avoid `describe`: in the npm package, importing errors.ts loads the whole library.
     const given = inspect(handle, { depth: 0 });
     throw new TypeError(
       `Cannot attach: "handle" must come from share() of this version of the library, got ${given}`,

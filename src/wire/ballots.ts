@@ -69,7 +69,6 @@ export const REQUEST_BYTES: number = total(
 export const ANSWER_BYTES: number = total(
   { sequence: INTEGER_BYTES, epoch: INTEGER_BYTES, votes: 1 + VOTE_BYTES } satisfies Sizes<Answer>,
 );
-/** Writes a request. */
 export function writeRequest(writer: ByteWriter, { sequence, part, lease, urgent, claims }: Request): void {
   void ({
     sequence: writer.integer(sequence, "request.sequence"),
@@ -108,7 +107,6 @@ function writeSucceeds(writer: ByteWriter, flags: number, id: TermId | undefined
   } satisfies Steps<TermId>);
 }
 
-/** Writes an answer. */
 export function writeAnswer(writer: ByteWriter, { sequence, epoch, votes }: Answer): void {
   void ({
     sequence: writer.integer(sequence, "answer.sequence"),

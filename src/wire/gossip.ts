@@ -17,7 +17,7 @@ const ALIVE = 1;
 const SUSPECT = 2;
 const DEAD = 3;
 const LEFT = 4;
-/** Added to {@linkcode ALIVE}. */
+/** Flags added to {@linkcode ALIVE}. */
 const RUMOR_ELIGIBLE = 16;
 const WITH_METADATA = 32;
 const METADATA_LEFT_OUT = 64;

@@ -66,7 +66,7 @@ const COMMON_BYTES = {
   ...{ kind: 1, nonce: INTEGER_BYTES, status: STATUS_BYTES, answer: ANSWER_BYTES, gossip: GOSSIP_BYTES, voters: 0 },
 };
 const PING_BYTES = total({ ...COMMON_BYTES, hears: 0, request: REQUEST_BYTES } satisfies Sizes<Ping>);
-/** An ack with metadata has no rumors, and takes their room. */
+/** Metadata counts as 0 here, because an ack carries it in place of rumors. */
 const ACK_BYTES = total({ ...COMMON_BYTES, metadata: 0, cookie: BOOT_BYTES } satisfies Sizes<Ack>);
 
 /** Returns the maximum size of a ping or ack from the member `id`, excluding rumors. */

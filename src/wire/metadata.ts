@@ -1,5 +1,5 @@
 /**
- * Metadata on the wire: JSON in UTF-8, behind its length in two bytes.
+ * The wire format of metadata: a two-byte length, then JSON in UTF-8.
  *
  * @module
  */
@@ -11,7 +11,6 @@ import type { ByteReader, ByteWriter } from "./bytes.ts";
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true });
 
-/** Writes metadata. */
 export function writeMetadata(writer: ByteWriter, text: string): void {
   const bytes = encoder.encode(text);
   writer.u16(bytes.length);

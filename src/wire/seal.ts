@@ -22,7 +22,7 @@ const OPTIONS = { authTagLength: TAG_BYTES };
 /** The largest six-byte sequence number. It lasts nine years at a million datagrams per second. */
 const MAX_SEQUENCE = 2 ** 48 - 1;
 const MAX_UDP_BYTES = 65_535;
-/** The secrets of a rotation. This many are always tried for a known sender, so that no flood can lock it out. */
+/** The number of secrets in a rotation. This many are always tried for a known sender, so no flood can lock it out. */
 const ALWAYS_TRIED = 2;
 
 /** A sender that has proved that it knows a secret. */

@@ -154,7 +154,7 @@ Deno.test("exec: whoever is killed or stopped, the command never runs twice at o
 
 Deno.test("exec: a killed member hands over once its command is gone, long before its lease ends", async () => {
   const [cluster, secret] = [crypto.randomUUID(), crypto.randomUUID()];
-  // Nobody may lead before all have left their quarantine, which would last as long as the lease.
+  // No member may lead until all have left quarantine. Otherwise the quarantine would last as long as the lease.
   const options = { cluster, secret, timeout: 300_000, quarantine: "until-idle", eligible: false } as const;
   await withCluster(options, async (members) => {
     const [replaced, heir] = [members[0]!, members[1]!];

@@ -42,7 +42,7 @@ for (const [title, election] of [["default election", DEFAULT_ELECTION], ["named
       const candidate = new Candidate(election);
       candidate.solo.advance(INTERVAL);
       candidate.solo.pause(age - INTERVAL);
-      // The vote leans on support that is younger than the candidacy, so it would still give a lease.
+      // The vote's support is newer than the candidacy, so it would still yield a lease.
       return candidate.grant({ ...candidate.request!, sequence: candidate.solo.state.election.asking.sequence });
     };
     assertEquals([winsAt(LEASE - 2), winsAt(LEASE)], [true, false]);

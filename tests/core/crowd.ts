@@ -59,7 +59,7 @@ export class Crowd {
     for (let index = 0; index < started; index++) this.start(index);
   }
 
-  /** Starts a new process that stands in so many elections. */
+  /** Starts a new process that stands in the given number of elections. */
   start(index: number, elections = this.#elections): void {
     const boot = bootOf(index + 1 + 0x100 * this.#starts++);
     const at = { now: this.now, wall: EPOCH + this.now };

@@ -1,4 +1,4 @@
-/** A voter and a candidate that disagree: on the timeout, on who votes, or on which votes were given. */
+/** Tests a voter and a candidate that disagree on the timeout, the voter list or the granted votes. */
 
 import { assert, assertEquals } from "@std/assert";
 import { Cluster } from "./cluster.ts";

@@ -1,4 +1,4 @@
-/** A process that is in no list joins from its own address, and tries to change who leads. */
+/** Tests an unlisted process that joins from its own address and tries to change the leader. */
 
 import { assert, assertEquals } from "@std/assert";
 import { LIMITS } from "../../src/limits.ts";

@@ -1,4 +1,4 @@
-/** Pods come and go before discovery says so. */
+/** Tests pods that join or leave before discovery reports it. */
 
 import { assert, assertEquals } from "@std/assert";
 import { Cluster } from "./cluster.ts";

@@ -1,4 +1,4 @@
-/** Pages of a roll may be lost, repeated or reordered. The receiver still learns who leads what. */
+/** Tests that a member learns each election's leader although roll pages are lost, duplicated or reordered. */
 
 import { assertEquals } from "@std/assert";
 import { namedLeaderOf } from "../../src/core/citizen.ts";

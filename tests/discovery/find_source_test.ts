@@ -11,7 +11,7 @@ import { readmeBlock } from "../readme.ts";
 const NAMES = { alpha: ["10.0.0.1"], beta: ["10.0.0.2"], gamma: ["10.0.0.3"] };
 const peers = ["alpha:7", "beta:7", "gamma:7"];
 
-/** The source that these options lead to on an imagined machine with the addresses `own`. */
+/** Returns the source that these options select on a simulated machine with the addresses `own`. */
 function sourceOn(own: string[], options: Options, names: Record<string, string[]> = NAMES, canList = true) {
   return findSource(resolveOptions(options).search!, new AbortController().signal, {
     hosts: () => new Set(canList ? own : []),

@@ -1,4 +1,4 @@
-/** Has Docker Compose, systemd and Nomad validate the documented files. None of them starts a service. */
+/** Validates the documented files with Docker Compose, systemd and Nomad, without starting a service. */
 
 import { assert, assertEquals } from "@std/assert";
 import { parse } from "yaml";

@@ -1,2 +1,2 @@
-// The tests of threads run in Deno too, on the sources.
+// Runs the thread tests in Deno, against the sources.
 import "./suite/threads.mjs";

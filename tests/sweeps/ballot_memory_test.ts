@@ -7,6 +7,6 @@ Deno.test("a voter keeps at most 200 bytes and the name for an election", async 
   const { ok, stdout, stderr } = await capture(Deno.execPath(), args, { timeout: 60_000 });
   assert(ok, `Expected the probe to run, got\n${stderr}`);
   const bytes: number = JSON.parse(stdout);
-  // Less than the map entry and the terms would mean that the probe has missed the ballots.
+  // The lower bound covers the map entry and the terms. A smaller result means that the probe missed the ballots.
   assert(bytes > 50 && bytes <= 200, `Expected a voter to keep 50 to 200 bytes for an election, got ${bytes}`);
 });

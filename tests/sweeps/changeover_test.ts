@@ -11,7 +11,7 @@ Deno.test("state: many leads survive a restart of their only other voter, with l
   const crowd = new Crowd(LEADS, 3, 1, { rumorBytes: ROOM, quarantine: TIMEOUT, storage: { saved: undefined } });
   crowd.start(1, 0);
   crowd.runUntilLed(LEADS, 20 * TIMEOUT);
-  // Crash just after a renewal, and return just after the last heartbeat of that lease but one.
+  // Crash just after a renewal, and restart just after that lease's second-to-last heartbeat.
   crowd.run(TIMEOUT - crowd.now % INTERVAL + 10);
   crowd.crash(1);
   crowd.run(TIMEOUT - 2 * INTERVAL);

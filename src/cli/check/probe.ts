@@ -27,7 +27,7 @@ export function probeOf(target: string, environment: Environment): Probe {
 }
 
 async function requestCheck(url: string, signal: AbortSignal): Promise<void> {
-  // A kept connection that the server closes at the wrong moment would fail a healthy application.
+  // Do not reuse connections. The server could close one at the wrong moment, which would fail a healthy application.
   const response = await fetch(url, { signal, redirect: "manual", headers: { connection: "close" } });
   await response.body?.cancel();
   if (response.status >= 400) throw new Error(`status ${response.status}`);

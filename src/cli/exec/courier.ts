@@ -17,7 +17,10 @@ import { scriptArguments } from "./script_arguments.ts";
 
 /** The argument that makes the guard's entry run the courier. */
 export const COURIER = "courier";
-/** The variable that carries the errand. Other users could read an argument and send the leave too early. */
+/**
+ * The environment variable for the courier's parameters. Other users could read a command-line argument and send the
+ * leave too early.
+ */
 export const ERRAND_VARIABLE = "DEMOCRACY_COURIER_ERRAND";
 /** The polling interval for the process group, in ms. */
 const POLL_PERIOD = 5;
@@ -33,7 +36,7 @@ export function startCourier(entry: string, errand: Errand): void {
   }
 }
 
-/** Sends the leave as soon as no process of the group is left, or never. */
+/** Sends the leave once the process group is empty. Gives up when the lease expires. */
 export async function runErrand({ group, patience, leave }: Errand): Promise<void> {
   const deadline = performance.now() + patience;
   while (!isEmpty(group)) {
@@ -48,7 +51,7 @@ function isEmpty(group: number): boolean {
     process.kill(-group, 0);
     return false;
   } catch (error) {
-    // EPERM means that a process is left which belongs to another user.
+    // EPERM means that the group still contains another user's process.
     return error instanceof Error && "code" in error && error.code === "ESRCH";
   }
 }

@@ -87,7 +87,7 @@ export class GuardedCommand {
     if (ends) setTimeout(() => this.#started || this.kill(), OBEDIENCE_TIME).unref();
   }
 
-  /** Ends the command as the loss of the lead does: SIGTERM, then SIGKILL after `grace` ms. */
+  /** Stops the command as if leadership were lost: SIGTERM, then SIGKILL after `grace` ms. */
   terminate(grace: number): Promise<Outcome> {
     this.#said ??= { kind: "lost" };
     this.signal("SIGTERM", { ends: true });

@@ -1,5 +1,5 @@
 /**
- * The whole cluster, in the namespace of the control plane.
+ * Runs the whole cluster from the control plane's network namespace.
  *
  * @module
  */

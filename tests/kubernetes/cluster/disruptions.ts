@@ -117,7 +117,9 @@ export async function cutOffLeader(
   await eventually(`${pod} finds its peers again`, () => app.hasLogged(pod, "added", since));
 }
 
-/** Keeps the leader's node away until its pod is evicted. A StatefulSet replaces it only when the node is back. */
+/**
+ * Disconnects the leader's node until its pod is evicted. A StatefulSet replaces the pod only after the node returns.
+ */
 export async function loseNode(app: Application, cluster: Cluster): Promise<void> {
   await cutOffLeader(app, cluster, async (pod) => {
     await eventually(`${pod} is Terminating`, async () => (await app.pod(pod)).isTerminating);

@@ -1,6 +1,6 @@
 /**
- * The cluster's images. The application is the chapter's program with the packed npm package. The chapter's
- * `docker build` commands run with buildah, on base images that are made from this machine's programs.
+ * Builds the cluster's images. The application is the program in src/kubernetes/README.md, with the packed npm package.
+ * The documented `docker build` commands run with buildah, on base images made from this machine's programs.
  *
  * @module
  */
@@ -22,7 +22,7 @@ export const IMAGES = {
   sidecar: "registry.example/democracy:1",
 } as const;
 
-/** The application's folder in the chapter's commands. */
+/** The application's folder in the documented commands. */
 export const APPLICATION = "path/to/application";
 
 /** Builds the images in `folder` and resolves to their paths. Throws an `UnavailableError` if buildah cannot run here. */
@@ -42,7 +42,7 @@ export async function makeImages(folder: string, pause: string): Promise<readonl
   );
   await mustRun("install", ["-D", pause, `${folder}/pause/pause`]);
   await packImage(`${folder}/pause`, `${folder}/pause.tar`, { tag: PAUSE, entrypoint: ["/pause"] });
-  // The chapter has the reader install this before writing the manifests.
+  // The documentation tells users to install this before they generate manifests.
   await mustRun(NPM, [...INSTALL, "kubernetes-models@4"], { cwd: app });
   return ["pause", "node", "sidecar", "deno"].map((name) => `${folder}/${name}.tar`);
 }
@@ -97,7 +97,7 @@ async function makeDenoImage(folder: string, app: string): Promise<void> {
   });
 }
 
-/** Installs the packed package, the chapter's program and the sampler that observes it. Fills npm's `cache`. */
+/** Installs the packed package, the documented program and the sampler that observes it. Fills npm's `cache`. */
 async function installApplication(folder: string, cache: string): Promise<void> {
   await Deno.writeTextFile(`${folder}/package.json`, JSON.stringify({ name: "app", private: true, type: "module" }));
   // An offline `npm ci` finds packages in the cache by their URLs in the lock file.

@@ -40,7 +40,7 @@ export interface Verdict {
   readonly excused: readonly string[];
 }
 
-/** A violated expectation, and when it showed. */
+/** A violated expectation and when it was observed. */
 interface Finding extends Period {
   readonly text: string;
 }
@@ -62,7 +62,7 @@ function spansOf(events: readonly PodEvent[]): Span[] {
   return spans;
 }
 
-/** Returns every proof of two leaders, or of a token that did not grow. */
+/** Returns all safety violations: two leaders at once, or a token that did not increase. */
 export function safetyProblems(events: readonly PodEvent[]): string[] {
   const spans = spansOf(events);
   return spans.flatMap((one, index) =>

@@ -13,7 +13,7 @@ import type { Application } from "./application.ts";
 import type { Cluster } from "./cluster.ts";
 import { eventually } from "./eventually.ts";
 
-/** Follows the chapter from an empty namespace to a rolling restart. */
+/** Follows src/kubernetes/README.md from an empty namespace to a rolling restart. */
 export async function walkThrough(app: Application): Promise<void> {
   await app.shell(await readmeBlock("sh", "kubectl create secret generic app-secret --from-literal"));
   const { token } = await app.leader();
@@ -30,7 +30,7 @@ export async function walkThrough(app: Application): Promise<void> {
   await app.leader(token);
 }
 
-/** Adds, rotates and removes a secret by the chapter's table. */
+/** Adds, rotates and removes a secret in the documented steps. */
 export async function changeSecret(app: Application): Promise<void> {
   const [none, first, second] = ["(unsealed)", crypto.randomUUID(), crypto.randomUUID()];
   const store = async (lines: readonly string[]): Promise<void> => {

@@ -39,7 +39,7 @@ export interface Scene {
   readonly start?: (app: Application, cluster: Cluster) => Promise<void>;
   /** Disrupts the application once it has a leader. */
   readonly play?: (app: Application, cluster: Cluster) => Promise<void>;
-  /** Without it, the scene ends after `start`, and only safety is judged. */
+  /** If omitted, the scene ends after `start`, and only safety is judged. */
   readonly expected?: Expectation;
 }
 

@@ -163,7 +163,6 @@ export async function putSlice(plane: ControlPlane, namespace: string, slice: Js
   else await plane.admin.call("PUT", path, slice);
 }
 
-/** Deletes the slice. */
 export async function deleteSlice(plane: ControlPlane, namespace: string, name: string): Promise<void> {
   await plane.admin.call("DELETE", `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices/${name}`);
 }

@@ -1,4 +1,4 @@
-// A worker that gets to each `close` late, as on a machine without spare CPU time.
+// A worker that handles each `close` late, as on an overloaded machine.
 import { createRequire } from "node:module";
 import { parentPort } from "node:worker_threads";
 

@@ -5,7 +5,7 @@ import { Democracy } from "@polis/democracy";
 import { until } from "./support.mjs";
 import { withViewer } from "./viewer.mjs";
 
-// On the main thread the loop cannot end the lease before the view is asked: the view's own clock must.
+// A loop on the main thread cannot end the lease before the view is read, so the view must detect the expiry itself.
 const democracy = new Democracy({ source: "127.0.0.1:0", peers: [], interval: 50, timeout: 300, isolation: "none" });
 await withViewer(democracy, async (look) => {
   const before = await until(() => look().token, "the thread to see a lead");

@@ -12,7 +12,7 @@ export const PACE = { interval: 100, timeout: 1500 };
 
 const PATIENCE = 20_000;
 
-/** Files that run side by side share out the ports: a port that one has found free may not be bound yet. */
+/** Concurrent test files use separate port ranges, because a port stays unbound for a while after it is found free. */
 const [LANE, LANES] = (process.env.POLIS_LANE ?? "0/1").split("/").map(Number);
 const SHARE = Math.floor(12_000 / LANES);
 
@@ -71,7 +71,7 @@ export class MemberProcess {
     });
     this.child.stderr.on("data", (data) => this.stderr += data);
     createInterface({ input: this.child.stdout }).on("line", (line) => this.lines.push(JSON.parse(line)));
-    // At "exit", output may still be on its way.
+    // Output may still be unread when "exit" fires.
     this.exited = once(this.child, "close").then(([code, signal]) => ({ code, signal }));
   }
 
