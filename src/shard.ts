@@ -64,7 +64,7 @@ export class ShardRunner implements ShardWork {
     this.#context = context;
     this.#named = context.enter(name, this);
     this.#named.seat.work.whileLeading((lead) => this.#serve(lead))
-      .catch((error) => context.warn(`The shard "${name}" is not served any more`, error));
+      .catch((error) => context.warn(`The shard "${name}" is no longer served`, error));
   }
 
   /** Whether this member leads the shard now. */

@@ -178,7 +178,7 @@ test("a worker that dies takes the lead with it, and is reported", async () => {
   channel.postMessage("die");
   await work;
   channel.close();
-  await until("all is told", () => heard.includes(true));
+  await until("the listener has been notified", () => heard.includes(true));
   assert(reason instanceof Error && reason.message.includes("worker-died"));
   assertEquals(heard, ["somebody", ["worker-died", false], "nobody", true]);
   assertEquals(Object.keys(democracy.nodes()), [democracy.id]);

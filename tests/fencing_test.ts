@@ -184,7 +184,7 @@ Deno.test("a token years ahead fences without inflating the cluster's terms", as
   await until(() => tokens.length > 0 && democracy.leader() !== null);
   assertEquals([democracy.token, democracy.leader()?.token], [tokens[0], tokens[0]]);
   await democracy.close();
-  assertEquals(tokens, [next - 1], "it was minted once");
+  assertEquals(tokens, [next - 1], "the token should be minted once");
 });
 
 for (const quorum of ["majority", "none"] as const) {

@@ -83,7 +83,7 @@ Deno.test("update: an ineligible member hands over at once, and its shards only 
       assertEquals(shards.owned(), ["shard"], "the first member's leads while `stop` runs");
       stopped.resolve();
       await updated;
-      assertEquals(shards.owned(), [], "its leads after update() has resolved");
+      assertEquals(shards.owned(), [], "the member should own no shard after update() resolves");
       await until("the shard runs again", () => log.length === 3);
       assertEquals(log, ["first starts", "first stops", "second starts"]);
     } finally {

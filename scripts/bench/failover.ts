@@ -57,7 +57,7 @@ export const CRASH: Section = {
 /** Measures failover with a very short lease. */
 export const FAST_CRASH: Section = {
   name: "fast-crash",
-  about: `3 processes, ${named(FAST_TIMING)}; the leader's is killed 50 times (quick: 10)`,
+  about: `3 processes, ${named(FAST_TIMING)}; the leader is killed 50 times (quick: 10)`,
   run: (quick) => crashes(FAST_TIMING, quick ? 10 : 50, { p95: 150 }),
 };
 

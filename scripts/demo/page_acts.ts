@@ -17,7 +17,7 @@ const DONE: Readonly<Record<Deed, string>> = {
   block: `main thread is blocked for ${BLOCKS.block} ms`,
   hang: `main thread is blocked for ${BLOCKS.hang} ms`,
   pause: "is stopped (SIGSTOP)",
-  resume: "goes on (SIGCONT)",
+  resume: "is resumed (SIGCONT)",
   part: "is cut off from the others",
   rejoin: "reaches the others again",
   resign: "is asked to resign",

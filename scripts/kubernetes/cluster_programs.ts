@@ -55,7 +55,7 @@ export async function refuseCluster(): Promise<void> {
   }
   for (const controller of CONTROLLERS) {
     if (await canMake(`${CGROUPS}/${controller}`)) continue;
-    throw new UnavailableError(`no cgroup can be made in ${CGROUPS}/${controller}, a hierarchy of version 1`);
+    throw new UnavailableError(`cannot create a v1 cgroup in ${CGROUPS}/${controller}`);
   }
   if (!(await Deno.readTextFile("/proc/filesystems")).includes("overlay")) {
     throw new UnavailableError("the kernel has no overlayfs");

@@ -60,7 +60,9 @@ export async function printManifests(values: Values): Promise<number> {
 /** Returns warnings for settings that are valid but not fault tolerant. */
 function adviceOn({ replicas }: ManifestOptions): readonly string[] {
   if (replicas > 2) return [];
-  const what = replicas === 1 ? "With 1 replica nobody takes over" : "With 2 replicas both are needed for a leader";
+  const what = replicas === 1
+    ? "With 1 replica no other pod can take over"
+    : "With 2 replicas both are needed for a leader";
   return [`${what}: 3 survive the loss of one`];
 }
 

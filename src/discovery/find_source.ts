@@ -118,7 +118,7 @@ function sourceError(problem: string, compared: readonly Comparison[], hosts: Re
   });
   const local = hosts.size > 0
     ? `the local addresses ${[...hosts].join(", ")}`
-    : "what can be bound here (--allow-sys=networkInterfaces lets Deno list the local addresses)";
+    : "the addresses that can be bound here (--allow-sys=networkInterfaces lets Deno list the local addresses)";
   return new SourceError(
     `Cannot join: ${problem}. Compared ${entries.join(", ")} with ${local}. Set "source" to this member's ip:port`,
   );

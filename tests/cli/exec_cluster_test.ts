@@ -126,7 +126,7 @@ const BLOWS: Readonly<Record<string, Blow>> = {
   },
 };
 
-Deno.test("exec: whoever is killed or stopped, the command never runs twice at once", async () => {
+Deno.test("exec: the command never runs twice at once, whichever process is killed or stopped", async () => {
   const log = await Deno.makeTempFile({ prefix: "democracy_exec_" });
   const cluster = new Cluster(await freeAddresses(3), log);
   try {

@@ -32,7 +32,7 @@ Deno.test("exec gives the command its token and its arguments, and ends with its
   assertMatch(run.stdout, /^\d{13} --help\n$/u, `a token and the argument; it said:\n${run.stderr}`);
 });
 
-Deno.test("exec gives its command neither secret nor resign token, and its guard none that the command could read", async () => {
+Deno.test("exec keeps secrets and the resign token out of the environments of its command and guard", async () => {
   const path = await Deno.makeTempFile({ prefix: "democracy_" });
   try {
     await Deno.writeTextFile(path, "0123456789abcdef of the file\n");

@@ -77,7 +77,7 @@ Deno.test("a request with any cursor gets exactly one page", () => {
   }
 });
 
-Deno.test("a new member reads everything at once, page by page from whoever answers", () => {
+Deno.test("a new member reads everything at once, page by page from any peer that answers", () => {
   const { solo, page } = pair();
   assertEquals(pulls(solo.advance(0)), [{ kind: "pull", withMetadata: true, after: "" }]);
   const news = [60, 61, 62, 63].map((n) => puppetOf(n));
@@ -107,7 +107,7 @@ Deno.test("unsolicited, backward and duplicate pages are dropped", () => {
   assertEquals(ofKind(foreign, "dropped").length, 1, "another member");
   page({ upTo: "10.0.0.50:7000" });
   assertEquals(ofKind(page({ after: "10.0.0.50:7000", upTo: "10.0.0.50:7000", rumors }), "dropped").length, 1);
-  assertEquals(ofKind(page({ rumors }), "dropped").length, 1, "it comes twice");
+  assertEquals(ofKind(page({ rumors }), "dropped").length, 1, "a duplicate page should be dropped");
   assertEquals(solo.ids, [teller.id, other.id]);
 });
 
@@ -187,7 +187,7 @@ function present(cluster: Cluster): string {
 
 const ALL = TWELVE.map(() => 11).join();
 
-Deno.test("after a partition of twelve everybody sees everybody again, and follows one leader", () => {
+Deno.test("twelve members reunite after a partition, and follow one leader", () => {
   const cluster = new Cluster(TWELVE);
   cluster.start();
   cluster.run(4 * TIMEOUT);

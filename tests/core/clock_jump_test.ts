@@ -43,12 +43,12 @@ Deno.test("a leader whose wall clock jumps forward resigns, and one whose clock 
     const peers = [puppetOf(2, { grants: true }), puppetOf(3, { grants: true })];
     const solo = new Solo(peers, { weight: 9, quarantine: TIMEOUT });
     solo.advance(TIMEOUT + INTERVAL);
-    assert(solo.leads, "it has been elected");
+    assert(solo.leads, "the member should be elected");
     solo.skew += jump;
     const resigned = ofKind(solo.input({ kind: "tick" }), "resigned").map(({ reason }) => reason);
     assertEquals(resigned, jump > 0 ? ["suspended"] : [], `after a jump by ${jump} ms`);
     solo.advance(2 * TIMEOUT);
-    assert(solo.leads, `it leads two timeouts after a jump by ${jump} ms`);
+    assert(solo.leads, `the member should lead two timeouts after a jump by ${jump} ms`);
   }
 });
 
@@ -70,7 +70,7 @@ Deno.test("a clock jump invalidates idle reports and deferred claims", () => {
   assertEquals(solo.claim(first, claimOf(10)), "granted", "all are idle: the quarantine is over");
   for (const puppet of solo.puppets) puppet.idle = false;
   solo.advance(INTERVAL / 2);
-  assertEquals(solo.claim(second, claimOf(11)), "held", "it waits for the vote");
+  assertEquals(solo.claim(second, claimOf(11)), "held", "the second candidate should wait for the vote");
   solo.skew += TIMEOUT;
   const answers = solo.release(first, 10);
   assertEquals(
@@ -93,7 +93,7 @@ Deno.test("a leader whose clock jumped back does not count its own vote until it
   solo.input({ kind: "tick" });
   assert(solo.leads, "the votes that the member received should stay valid");
   solo.advance(TIMEOUT);
-  assert(!solo.leads, "its own vote was not renewed");
+  assert(!solo.leads, "the member should stop leading, because its own vote was not renewed");
 });
 
 Deno.test("a step of all clocks costs a timeout and two intervals without a leader, and removes nobody", () => {

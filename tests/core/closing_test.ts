@@ -2,7 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import { Cluster } from "./cluster.ts";
 import { claimOf, INTERVAL, kinds, messages, ofKind, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 
-Deno.test("a farewell is repeated until it is acknowledged, then the member is closed", () => {
+Deno.test("a leave message is repeated until it is acknowledged, then the member is closed", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = new Solo([first, second]);
   solo.advance(INTERVAL / 2);
@@ -21,7 +21,7 @@ Deno.test("a farewell is repeated until it is acknowledged, then the member is c
   const done = solo.ack(second, leaves[1]!.message.nonce);
   assertEquals(kinds(done), ["closed"]);
   const after = kinds(solo.advance(10 * TIMEOUT));
-  assert(!after.includes("send") && !after.includes("closed"), "and then silence");
+  assert(!after.includes("send") && !after.includes("closed"), "a closed member should neither send nor close again");
 });
 
 Deno.test("an answer with another nonce or from another boot acknowledges nothing", () => {
@@ -51,7 +51,7 @@ Deno.test("a member without peers closes at once, and closing is idempotent", ()
   assertEquals(kinds(solo.input({ kind: "close" })), []);
 });
 
-Deno.test("a leader that closes clears its view first, releases, names its successor, and then says goodbye", () => {
+Deno.test("a leader that closes clears its view first, releases, names its successor, and then leaves", () => {
   const [first, second] = [puppetOf(2, { grants: true }), puppetOf(3, { grants: true, weight: 3 })];
   const solo = new Solo([first, second], { weight: 5 });
   solo.advance(INTERVAL);

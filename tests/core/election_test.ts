@@ -94,7 +94,7 @@ Deno.test("nobody stands while it knows a leader", () => {
   assertEquals(claims(solo), []);
   ruler.leading = undefined;
   solo.advance(400 + INTERVAL);
-  assert(claims(solo).length > 0, "its lease has ended");
+  assert(claims(solo).length > 0, "the member should stand after the leader's lease ends");
 });
 
 Deno.test("a term is above all terms seen, and not below the wall clock", () => {
@@ -208,7 +208,7 @@ Deno.test("the only eligible member is re-elected after it resigns", () => {
   assert(cluster.tokens[1]! > cluster.tokens[0]!);
 });
 
-Deno.test("the successor that a leader named claims at once, naming the term; others let it", () => {
+Deno.test("the successor that a leader named claims at once, naming the term, while the others wait", () => {
   const named = puppetOf(2, { weight: 1, leading: { term: 10, remaining: 400 } });
   const solo = new Solo([named, puppetOf(3, { weight: 9 })], { weight: 5 });
   solo.advance(INTERVAL);
@@ -224,9 +224,9 @@ Deno.test("the successor that a leader named claims at once, naming the term; ot
   heaviest.puppets[0]!.leading = undefined;
   heaviest.release(heaviest.puppets[0]!, 10, heaviest.puppets[1]!.boot);
   heaviest.advance(INTERVAL - 1);
-  assertEquals(claims(heaviest), [], "another was named");
+  assertEquals(claims(heaviest), [], "the member should wait for the named successor");
   heaviest.advance(INTERVAL);
-  assert(claims(heaviest).length > 0, "but did not come");
+  assert(claims(heaviest).length > 0, "the member should stand if the successor does not");
 });
 
 Deno.test("a stalled member gives up the lead and does not stand until it recovers", () => {

@@ -40,10 +40,10 @@ Deno.test("an address taken over by another cluster is excluded, and each cluste
   cluster.onSend = (a, b, { kind }) => a <= 2 && b === 3 && sent.push(`${a} ${kind}`);
   cluster.run(50 * TIMEOUT, 2);
   assertEquals(sent, [], "the foreign process should be sent nothing");
-  assertEquals(cluster.since(from), [], "and changes nothing");
+  assertEquals(cluster.since(from), [], "the foreign process should cause no events");
   cluster.crash(2);
   cluster.run(2 * TIMEOUT, 2);
-  assertEquals(cluster.leaders, ["m3"], "its seat counts: one of three voters is no quorum");
+  assertEquals(cluster.leaders, ["m3"], "m1 should not lead with one of three votes");
 });
 
 Deno.test("an address is no longer foreign once its member returns or the lists match", () => {
@@ -91,14 +91,14 @@ Deno.test("a member with stale discovery does not treat its peers' replacements 
   assertEquals(foreign(cluster), []);
   assertEquals(ids(cluster, 1), ["m4", "m5"]);
   assertEquals(cluster.leaders, ["m4"], "m1 should vote only for known voters");
-  assertEquals(leaderOf(cluster.state(1)), undefined, "nor follows one");
+  assertEquals(leaderOf(cluster.state(1)), undefined, "m1 should not follow an unlisted leader");
   const from = cluster.now;
   cluster.reconfigure(1, {}, [1, 4, 5]);
   cluster.tell(1);
   cluster.command(1, { kind: "stale", isStale: false });
   cluster.crash(5);
   cluster.run(3 * TIMEOUT);
-  assertEquals(cluster.leaders, ["m4"], "by the vote of m1");
+  assertEquals(cluster.leaders, ["m4"], "m4 should lead with m1's vote");
   assertEquals(cluster.since(from).filter((what) => what.startsWith("resigned")), []);
 });
 
@@ -109,7 +109,11 @@ Deno.test("a foreign member is detected once discovery recovers with the same li
   cluster.run(TIMEOUT);
   const both = ["m1: m4", "m1: m5", "m4: m1", "m5: m1"];
   assertEquals([...new Set(foreign(cluster))].sort(), both);
-  assertEquals([...new Set(foreign(replaced(false)))].sort(), both, "at once where it could be read");
+  assertEquals(
+    [...new Set(foreign(replaced(false)))].sort(),
+    both,
+    "foreign members should be detected at once if discovery is current",
+  );
 });
 
 function listOf(members: readonly number[], listsReceiver: boolean): VoterList {

@@ -44,7 +44,7 @@ Deno.test("a member whose clock is years ahead votes, and both sides learn why i
   for (const { value } of told.values()) assert(Math.abs(value - YEARS) < TIMEOUT, `${value}`);
 });
 
-Deno.test("a member whose clock was years ahead leads once that is put right", () => {
+Deno.test("a member whose clock was years ahead leads once the clock is corrected", () => {
   const cluster = clusterOf(1, 2, 9);
   cluster.skews.set(3, YEARS);
   cluster.start();

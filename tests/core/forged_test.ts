@@ -41,14 +41,14 @@ Deno.test("a release from another address frees no grant and ends no leadership"
   assertEquals(solo.claim(other, claimOf(11)), "held");
 });
 
-Deno.test("a farewell from another address removes nobody and frees no grant", () => {
+Deno.test("a leave from another address removes nobody and frees no grant", () => {
   const { solo, leader, other } = granted();
   solo.leave(leader, ELSEWHERE);
   assertEquals(solo.ids, ["m2", "m3"]);
   assertEquals(solo.claim(other, claimOf(11)), "held");
 });
 
-Deno.test("a stranger under a voter's boot becomes no member", () => {
+Deno.test("a stranger under a voter's boot is not admitted", () => {
   const { solo, leader, other } = granted();
   const thief = puppetOf(66, { id: "thief", boot: leader.boot });
   solo.introduce(thief);

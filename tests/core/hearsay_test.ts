@@ -22,9 +22,16 @@ Deno.test("a far-future incarnation is accepted only from the member itself", ()
   }
   const incarnation = solo.wall + 2 * LIMITS.clockLead;
   solo.ping({ ...about, incarnation });
-  assertEquals(solo.state.membership.peers.get(about.address)?.incarnation, incarnation, "by its own word");
+  assertEquals(
+    solo.state.membership.peers.get(about.address)?.incarnation,
+    incarnation,
+    "the incarnation should be accepted from the peer itself",
+  );
   solo.tell(teller, suspect({ ...about, incarnation }));
-  assert(solo.state.membership.peers.get(about.address)?.suspicion !== undefined, "and then of it by others, too");
+  assert(
+    solo.state.membership.peers.get(about.address)?.suspicion !== undefined,
+    "rumors about that incarnation should then be accepted too",
+  );
 });
 
 Deno.test("a new process does not inherit its predecessor's far-future incarnation", () => {

@@ -39,7 +39,7 @@ for (const leaves of [false, true]) {
   });
 }
 
-Deno.test("hearsay of a new process does not replace a member that answers", () => {
+Deno.test("a rumor of a new process does not replace a member that answers", () => {
   const [member, teller] = [puppetOf(2), puppetOf(3)];
   const solo = new Solo([member, teller]);
   for (const puppet of [member, teller]) solo.introduce(puppet);

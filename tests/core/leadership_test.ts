@@ -24,7 +24,7 @@ function leaderOf(count: number, clusterSize = count + 1): Solo {
   const puppets = Array.from({ length: count }, (_, index) => puppetOf(index + 2, { grants: true }));
   const solo = new Solo(puppets, { weight: 5, clusterSize });
   solo.advance(TIMEOUT + INTERVAL);
-  assert(solo.leads, "it leads");
+  assert(solo.leads, "the member should lead");
   return solo;
 }
 
@@ -124,7 +124,7 @@ Deno.test("an unanswered leader steps down when its lease ends, and reports why"
   assertEquals(told(solo.advance(0.001)), ["view none", "resigned lease-expired", "leader none"]);
 });
 
-Deno.test("a tick that comes late demotes first and asks later", () => {
+Deno.test("a late tick ends the leadership before it sends requests", () => {
   const solo = leaderOf(2);
   silence(solo);
   solo.pause(2 * TIMEOUT);
@@ -254,7 +254,7 @@ Deno.test("voters that discovery drops stop counting once they are silent", () =
   assert(solo.leads, "two of three");
 });
 
-Deno.test("a leader renews with every heartbeat, and the view moves on", () => {
+Deno.test("a leader renews with every heartbeat, and extends the view's deadline", () => {
   const solo = leaderOf(2);
   const from = solo.log.length;
   solo.advance(10 * INTERVAL);

@@ -23,7 +23,7 @@ Deno.test("a peer counts only after it has echoed its cookie", () => {
   const [ack] = messages(hello, "ack");
   assert(ack !== undefined && ack.message.cookie !== "");
   assertEquals(ack.address, peer.address, "the cookie should go to the advertised address");
-  assertEquals(reasons(solo.ack(peer, 7, undefined, { to: "" })), ["bad-cookie"], "nothing is shown");
+  assertEquals(reasons(solo.ack(peer, 7, undefined, { to: "" })), ["bad-cookie"], "the sender presents no cookie");
   assertEquals(
     reasons(solo.ack(peer, 7, undefined, { to: bootOf(99) })),
     ["bad-cookie"],
@@ -93,8 +93,16 @@ Deno.test("a stranger that advertises another address joins if it is reachable t
 Deno.test("an id that is taken is refused", () => {
   const solo = new Solo([puppetOf(2), puppetOf(3)]);
   solo.introduce(solo.puppets[0]!);
-  assertEquals(reasons(solo.ping(puppetOf(3, { id: "m2" }), undefined, { to: "" })), ["duplicate-id"], "a peer's");
-  assertEquals(reasons(solo.ping(puppetOf(3, { id: "m1" }), undefined, { to: "" })), ["duplicate-id"], "its own");
+  assertEquals(
+    reasons(solo.ping(puppetOf(3, { id: "m2" }), undefined, { to: "" })),
+    ["duplicate-id"],
+    "the sender uses a peer's id",
+  );
+  assertEquals(
+    reasons(solo.ping(puppetOf(3, { id: "m1" }), undefined, { to: "" })),
+    ["duplicate-id"],
+    "the sender uses this member's id",
+  );
   assertEquals(reasons(solo.ping(puppetOf(9, { id: "m1" }), undefined, { to: "" })), ["duplicate-id"], "a stranger");
   assertEquals(solo.ids, ["m2"]);
 });
@@ -164,7 +172,7 @@ Deno.test("a departing member is removed at once, and late packets do not revive
   const leaving = solo.leave(peer);
   assertEquals(changes(leaving), ["removed m2"]);
   assertEquals(messages(leaving, "ack").map(({ address }) => address), [peer.address]);
-  assertEquals(messages(solo.leave(peer), "ack").length, 1, "a repeated farewell is answered too");
+  assertEquals(messages(solo.leave(peer), "ack").length, 1, "a repeated leave should be acknowledged too");
   assertEquals(reasons(solo.ping(peer)), ["departed"]);
   assertEquals(reasons(solo.ping(peer, undefined, { to: "" })), ["departed"]);
   assertEquals(changes(solo.introduce(puppetOf(2, { boot: bootOf(0x200) }))), ["added m2"], "a new start");
@@ -291,7 +299,11 @@ Deno.test("discovery adds voters and drops them once they are silent", () => {
     clusterSize: 3,
   });
   assertEquals(changes([...effects, ...solo.advance(INTERVAL)]), ["added m4"]);
-  assertEquals(solo.state.membership.peers.get(goes.address)?.voter, true, "it may still vote while it is there");
+  assertEquals(
+    solo.state.membership.peers.get(goes.address)?.voter,
+    true,
+    "a delisted voter should count while it is alive",
+  );
   goes.answers = false;
   solo.advance(TIMEOUT - 50);
   for (const witness of [stays, comes]) solo.accuse(witness, goes);
@@ -355,18 +367,18 @@ Deno.test("a voter is recognized by its cookie when its source address changes",
     [peer.address, ""],
     "the answer should go to the peer's known address",
   );
-  assertEquals(changes(solo.advance(TIMEOUT - 1)), [], "it counts as a sign of life");
+  assertEquals(changes(solo.advance(TIMEOUT - 1)), [], "the packet should count as a sign of life");
 });
 
-Deno.test("pings that cross need no ack; a second in a row, or one with a claim, gets it", () => {
+Deno.test("crossing pings need no ack, but a repeated ping or a claim gets one", () => {
   const peer = puppetOf(2);
   const solo = new Solo([peer, puppetOf(3)], { eligible: false });
   solo.introduce(peer);
   solo.advance(INTERVAL);
   solo.ping(peer);
   solo.advance(INTERVAL);
-  assertEquals(messages(solo.ping(peer), "ack"), [], "they crossed");
-  assertEquals(messages(solo.ping(peer), "ack").length, 1, "it asks again");
+  assertEquals(messages(solo.ping(peer), "ack"), [], "a crossing ping should get no ack");
+  assertEquals(messages(solo.ping(peer), "ack").length, 1, "a repeated ping should get an ack");
   solo.advance(INTERVAL);
-  assertEquals(messages(solo.ping(peer, claimOf(10)), "ack").length, 1, "it asks for a vote");
+  assertEquals(messages(solo.ping(peer, claimOf(10)), "ack").length, 1, "a ping with a claim should get an ack");
 });

@@ -14,7 +14,7 @@ Deno.test("without a quorum one member alone leads", () => {
   assert(messages(solo.log, "ping").every(({ message }) => message.request === undefined), "nobody is asked");
 });
 
-Deno.test("without a quorum a cluster that starts has its heaviest for a leader at once", () => {
+Deno.test("without a quorum, a new cluster elects its heaviest member at once", () => {
   const cluster = new Cluster([{ weight: 1 }, { weight: 3 }, { weight: 2 }], { quorum: "none" });
   cluster.start();
   cluster.run(INTERVAL);
@@ -121,7 +121,7 @@ Deno.test("resigning and closing hand over without a quorum too", () => {
   }
 });
 
-Deno.test("members outside a list of voters need no vote but their own either, and are handed the lead", () => {
+Deno.test("non-voters also need only their own vote, and can be handed the lead", () => {
   const weights = Array.from({ length: 11 }, (_, index) => ({ weight: index }));
   const cluster = new Cluster(weights, { quorum: "none", voters: [1, 2, 3, 4, 5] });
   cluster.start();

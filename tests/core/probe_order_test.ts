@@ -25,7 +25,7 @@ function sorted(items: Iterable<number>): number[] {
   return [...items].sort((a, b) => a - b);
 }
 
-Deno.test("everybody has one turn in each round", () => {
+Deno.test("every peer has one turn in each round", () => {
   const { ring, random } = ringOf(upTo(10));
   for (let round = 0; round < 20; round++) {
     const turns = Array.from({ length: 5 }, () => take(ring, 2, random)).flat();

@@ -46,7 +46,7 @@ Deno.test("a suspect is pinged at the same rate while it is suspected", () => {
   assertEquals(pingsTo(solo.advance(4 * INTERVAL), first), 16);
 });
 
-Deno.test("an answer ends the repetition, and the others are left alone", () => {
+Deno.test("an answer ends the retries, and other peers get none", () => {
   const { solo, first } = community(3);
   first.answers = false;
   solo.advance(BEGINS + ROUND);
@@ -57,7 +57,7 @@ Deno.test("an answer ends the repetition, and the others are left alone", () => 
   assertEquals(messages(rest, "probe"), []);
 });
 
-Deno.test("at half an interval three others are asked, once", () => {
+Deno.test("a member asks three helpers once, after half an interval", () => {
   const { solo, first, rest } = community(4);
   first.answers = false;
   assertEquals(messages(solo.advance(BEGINS + INTERVAL / 2 - 1), "probe"), []);
@@ -90,7 +90,7 @@ Deno.test("an indirect probe of a silent member gets one nack after 0.3 interval
   first.answers = false;
   solo.advance(2 * INTERVAL);
   const asked = solo.packet(rest[0]!, { kind: "probe", target: first.address });
-  assertEquals(pingsTo(asked, first), 1, "it looks itself");
+  assertEquals(pingsTo(asked, first), 1, "the helper should ping the target");
   assertEquals(messages(solo.advance(0.3 * INTERVAL - 1), "nack"), []);
   const nacks = messages(solo.advance(1), "nack");
   assertEquals(nacks.map(({ address, message }) => [address, message.target]), [[rest[0]!.address, first.address]]);
@@ -184,7 +184,7 @@ Deno.test("a late tick does not count as peer silence", () => {
   assertEquals(ofKind(solo.log, "removed"), []);
 });
 
-Deno.test("a suspicion does not run on while its holder sleeps", () => {
+Deno.test("a suspicion's timer stops while the suspecting member is paused", () => {
   const { solo, first } = community(4);
   first.answers = false;
   solo.advance(BEGINS + INTERVAL);
@@ -211,7 +211,7 @@ Deno.test("a removal made due by confirmations is not treated as a late tick", (
   solo.input({ kind: "tick" });
   assertEquals(solo.ids.includes(first.id), false);
   assertEquals([solo.state.membership.localHealth, known(solo, other!).lastSign], [localHealth, lastSign]);
-  assertEquals(solo.state.election.standNotBefore, standNotBefore, "it may stand at once");
+  assertEquals(solo.state.election.standNotBefore, standNotBefore, "the member's candidacy should not be delayed");
 });
 
 Deno.test("a paused member excuses its peers even if a packet precedes the first tick", () => {

@@ -41,7 +41,7 @@ Deno.test("rank is transitive", () => {
   }));
 });
 
-Deno.test("the heaviest is outranked by nobody", () => {
+Deno.test("no member outranks the heaviest", () => {
   assertEquals(heaviest([]), undefined);
   fc.assert(fc.property(fc.array(candidate, { minLength: 1, maxLength: 8 }), (candidates) => {
     const first = heaviest(candidates);

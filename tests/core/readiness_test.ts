@@ -77,7 +77,7 @@ Deno.test("a voter that others do not list yet is not ready, whatever it hears",
   assertEquals(isReady(cluster, 4), true);
 });
 
-Deno.test("a new member waits for every voter that is there to list it, but not for ever", () => {
+Deno.test("a new member waits for every live voter to list it, but not for ever", () => {
   const cluster = new Cluster([{ weight: 3 }, { weight: 2 }, { weight: 1 }], SLOW);
   cluster.reconfigure(3, {}, [1, 3]);
   cluster.start(1, 3);
@@ -120,7 +120,7 @@ Deno.test("a gracefully closing leader hands over at once, and keeps voting", ()
   cluster.run(INTERVAL);
   cluster.command(1, { kind: "close", graceful: true });
   cluster.run(INTERVAL);
-  assertEquals(cluster.leaders, ["m2"], "by the votes of m1 and m2");
+  assertEquals(cluster.leaders, ["m2"], "m2 should lead with the votes of m1 and m2");
   assertEquals(isClosed(cluster, 1), false);
   cluster.run(TIMEOUT + INTERVAL);
   assert(isClosed(cluster, 1));

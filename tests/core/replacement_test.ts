@@ -61,7 +61,11 @@ Deno.test("a departed voter's promise counts against others for a timeout, unles
     solo.input({ kind: "peers", addresses, clusterSize: 3 });
     assertEquals(electorateSize(solo.state.membership).all, idle ? 3 : 4, `idle: ${idle}`);
     solo.advance(TIMEOUT + INTERVAL);
-    assertEquals(electorateSize(solo.state.membership).all, 3, "it has expired");
+    assertEquals(
+      electorateSize(solo.state.membership).all,
+      3,
+      "the departed voter should stop counting once its promise expires",
+    );
   }
 });
 

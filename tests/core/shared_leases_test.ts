@@ -59,7 +59,7 @@ Deno.test("a lead that has lost a vote never shows the renewal that other leads 
   assertEquals(["a", "b"].filter(outlastsFirstLease), ["b"]);
 });
 
-Deno.test("the farewell of a voter's earlier process does not keep the votes of its next one", () => {
+Deno.test("the leave of a voter's earlier process does not keep the votes of its next one", () => {
   const candidate = new Candidate([2, 3, 4, 5]);
   const { solo } = candidate;
   const [restarted, ...loyal] = candidate.voters.slice(0, 3) as [Puppet, Puppet, Puppet];

@@ -2,7 +2,7 @@ import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { empty, SmallSet } from "../../src/core/small_set.ts";
 
-Deno.test("few: it behaves like a Set, including order", () => {
+Deno.test("a small set behaves like a Set, including order", () => {
   const deed = fc.record({ what: fc.constantFrom("add", "add", "delete", "clear"), item: fc.nat({ max: 12 }) });
   fc.assert(fc.property(fc.array(deed, { maxLength: 60 }), (deeds) => {
     const few = new SmallSet<number>();
@@ -17,7 +17,7 @@ Deno.test("few: it behaves like a Set, including order", () => {
   }));
 });
 
-Deno.test("few: a list is emptied", () => {
+Deno.test("an array can be emptied for reuse", () => {
   const items = Array.from({ length: 1000 }, (_, index) => index);
   empty(items);
   assertEquals(items, []);

@@ -35,7 +35,7 @@ Deno.test("a member that is heard by nobody does not stand, though it hears all"
   assertEquals(claims(solo), from, "the others say that they do not hear it");
   for (const puppet of solo.puppets) solo.ping(puppet);
   solo.advance(INTERVAL);
-  assertGreater(claims(solo), from, "they hear it again");
+  assertGreater(claims(solo), from, "the member should stand once the voters hear it again");
 });
 
 Deno.test("a new process at an address is not assumed to hear this member or to vote", () => {
@@ -55,14 +55,14 @@ Deno.test("the lead is handed to a voter that votes, rather than to a heavier on
   const peers = followers({ weight: 8, voting: false, grants: false }, { weight: 1, grants: true });
   const solo = new Solo(peers, { weight: 9 });
   solo.advance(TIMEOUT);
-  assert(solo.leads, "it leads with one other vote");
+  assert(solo.leads, "the member should lead with one other vote");
   const successors = messages(solo.input({ kind: "resign" }), "release").map(({ message }) =>
     message.terms[0]?.successor
   );
   assertEquals(new Set(successors), new Set([peers[1]!.boot]));
 });
 
-Deno.test("a successor claims at once, whether it has heard a quorum of late or not", () => {
+Deno.test("a successor claims at once, even if it has not heard a quorum recently", () => {
   const peers = followers({ leading: { term: 10, remaining: 400 } }, {});
   const solo = new Solo(peers, { weight: 5 });
   solo.advance(3 * INTERVAL);
@@ -79,16 +79,20 @@ Deno.test("a member yields to a heavier candidate only if it will vote for it", 
   const solo = new Solo([heavy, other], { weight: 5 });
   solo.advance(2 * INTERVAL);
   const { candidacy } = solo.state.election;
-  assert(candidacy !== undefined, "it stands, because the heavier one does not");
+  assert(candidacy !== undefined, "the member should stand, because the heavier one does not");
   assertEquals(solo.claim(heavy, claimOf(candidacy.term - 1)), "held", "the term is too old");
   assertEquals(solo.state.election.candidacy?.term, candidacy.term, "yielding would end both candidacies");
   assertEquals(solo.claim(heavy, { ...claimOf(candidacy.term + 1), lease: 2 * TIMEOUT }), "longer-lease");
-  assertEquals(solo.state.election.candidacy?.term, candidacy.term, "its lease is longer than any promise");
+  assertEquals(
+    solo.state.election.candidacy?.term,
+    candidacy.term,
+    "the member should not yield to a claim whose lease is too long",
+  );
   assertEquals(solo.claim(heavy, claimOf(candidacy.term + 1)), "granted");
   assertEquals(solo.state.election.candidacy, undefined);
 });
 
-Deno.test("a candidate whose votes were wasted comes after others, and each time waits twice as long for another", () => {
+Deno.test("a candidate whose votes were wasted lets others go first, and its wait doubles each time", () => {
   const [first, second] = followers({}, {}) as [Puppet, Puppet];
   const solo = new Solo([first, second], { eligible: false });
   for (const puppet of solo.puppets) solo.introduce(puppet);
@@ -119,7 +123,11 @@ Deno.test("a candidate whose votes were wasted waits while somebody else has the
   assertEquals(solo.claim(first, claimOf(12)), "held", "another candidate holds the vote");
   solo.advance(INTERVAL);
   solo.release(second, 11);
-  assertEquals(solo.claim(first, claimOf(12, 2)), "granted", "it has asked for an interval");
+  assertEquals(
+    solo.claim(first, claimOf(12, 2)),
+    "granted",
+    "the candidate should get the vote after asking for an interval",
+  );
 });
 
 Deno.test("the heavier of two deadlocked candidates gives up once it has wasted votes", () => {
@@ -129,7 +137,7 @@ Deno.test("the heavier of two deadlocked candidates gives up once it has wasted 
   solo.release(heavy, 1, undefined, { unanswered: true });
   solo.advance(2 * INTERVAL);
   const { candidacy } = solo.state.election;
-  assert(candidacy !== undefined, "it stands, because the heavier one does not");
+  assert(candidacy !== undefined, "the member should stand, because the heavier one does not");
   assertEquals(
     solo.claim(heavy, claimOf(candidacy.term - 1)),
     "stale-term",
@@ -149,7 +157,11 @@ Deno.test("a vote that runs out is wasted unless its candidate was in office; so
   assertEquals(solo.claim(second, claimOf(12)), "granted");
   second.leading = undefined;
   solo.advance(TIMEOUT + 1);
-  assertEquals(solo.claim(second, claimOf(13)), "granted", "it has led");
+  assertEquals(
+    solo.claim(second, claimOf(13)),
+    "granted",
+    "a vote that elected its candidate should not count as wasted",
+  );
 });
 
 Deno.test("a previous process's release does not apply to the current one", () => {

@@ -1,5 +1,5 @@
 /**
- * Tests support and votes rule by rule: a voter's promise to a process, the votes that depend on it, and how a
+ * Tests support and votes: a voter's promise to a process, the votes that depend on it, and how a
  * candidate counts them.
  */
 
@@ -25,7 +25,7 @@ function leading(): { readonly solo: Solo; readonly first: Puppet; readonly seco
   const [first, second] = [puppetOf(2, { grants: true }), puppetOf(3, { grants: true })];
   const solo = new Solo([first, second], { weight: 5 });
   solo.advance(TIMEOUT + INTERVAL);
-  assert(solo.leads, "it leads");
+  assert(solo.leads, "the member should lead");
   return { solo, first, second };
 }
 
@@ -54,7 +54,7 @@ function requestsTo(effects: readonly Effect[], { address }: Puppet): Request[] 
   );
 }
 
-Deno.test("rule 1: a request without claims extends support and the votes that depend on it", () => {
+Deno.test("support: a request without claims extends support and the votes that depend on it", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = voterOf(first, second);
   assertEquals(solo.claim(first, claimOf(10)), "granted");
@@ -68,7 +68,7 @@ Deno.test("rule 1: a request without claims extends support and the votes that d
   assertEquals(solo.claim(second, claimOf(12)), "granted");
 });
 
-Deno.test("rule 1: a request after support has lapsed starts another epoch, in which no vote of the old one is in force", () => {
+Deno.test("support: a request after support has lapsed starts another epoch, in which no vote of the old one is in force", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = voterOf(first, second);
   const before = answerIn(ask(solo, first, { claims: [claiming(10)] }));
@@ -79,7 +79,7 @@ Deno.test("rule 1: a request after support has lapsed starts another epoch, in w
   assertEquals(solo.claim(second, claimOf(11)), "granted", "the vote is void, though its holder is supported");
 });
 
-Deno.test("rule 1: no epoch is used for two candidates, nor again after the machine was set back", () => {
+Deno.test("support: no epoch is used for two candidates, nor again after the machine was set back", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = voterOf(first, second);
   const epochs = [answerIn(ask(solo, first))!.epoch, answerIn(ask(solo, second))!.epoch];
@@ -93,15 +93,15 @@ Deno.test("rule 1: no epoch is used for two candidates, nor again after the mach
   assertEquals(new Set(epochs).size, 3);
 });
 
-Deno.test("rule 2: in quarantine claims are refused, and support is acknowledged all the same", () => {
+Deno.test("support: in quarantine claims are refused, and support is acknowledged all the same", () => {
   const [first, second] = [puppetOf(2), puppetOf(3, { idle: false })];
   const solo = voterOf(first, second);
   const answer = answerIn(ask(solo, first, { sequence: 7, claims: [claiming(10)] }));
   assertEquals([answer?.votes[0]?.refusal, answer?.sequence], ["quarantined", 7]);
-  assert(answer!.epoch > 0, "it is supported");
+  assert(answer!.epoch > 0, "the candidate should get support");
 });
 
-Deno.test("rule 2: a lease holder regains a vote below the term promised to a losing candidate", () => {
+Deno.test("support: a lease holder regains a vote below the term promised to a losing candidate", () => {
   const [leader, loser] = [puppetOf(2), puppetOf(3)];
   const solo = voterOf(leader, loser);
   const office = { inOffice: true };
@@ -116,7 +116,7 @@ Deno.test("rule 2: a lease holder regains a vote below the term promised to a lo
   assertEquals(solo.claim(loser, claimOf(20)), "stale-term", "the promised term should not decrease");
 });
 
-Deno.test("rule 4: neither another list nor a removal ends a vote", () => {
+Deno.test("support: neither another list nor a removal ends a vote", () => {
   const [first, second, third] = [puppetOf(2), puppetOf(3), puppetOf(4)];
   const solo = voterOf(first, second, third);
   assertEquals(solo.claim(first, claimOf(10)), "granted");
@@ -128,7 +128,7 @@ Deno.test("rule 4: neither another list nor a removal ends a vote", () => {
   assertEquals(solo.claim(second, claimOf(12)), "granted");
 });
 
-Deno.test("rule 5: the parts of a request are carried out once each, in any order", () => {
+Deno.test("support: the parts of a request are carried out once each, in any order", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = voterOf(first, second);
   const part = (number: number, election: string, sequence = 5) =>
@@ -142,7 +142,7 @@ Deno.test("rule 5: the parts of a request are carried out once each, in any orde
   assertEquals(held, ["held", "held", "held"]);
 });
 
-Deno.test("rule 5: a part prolongs nothing, and comes too late once support has lapsed", () => {
+Deno.test("support: a part prolongs nothing, and comes too late once support has lapsed", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = voterOf(first, second);
   ask(solo, first, { sequence: 5, claims: [claiming(10)] });
@@ -153,7 +153,7 @@ Deno.test("rule 5: a part prolongs nothing, and comes too late once support has 
   assertEquals(solo.claim(second, claimOf(11)), "granted");
 });
 
-Deno.test("rule 5: a claim that was overtaken by its release does not come back, not even from one in office", () => {
+Deno.test("support: a claim that was overtaken by its release does not come back, even if its sender was in office", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = voterOf(first, second);
   const overtaken = ++first.sequence;
@@ -163,7 +163,7 @@ Deno.test("rule 5: a claim that was overtaken by its release does not come back,
   assertEquals(solo.claim(second, claimOf(11)), "granted");
 });
 
-Deno.test("rule 5: a release asks for no support: it neither prolongs a promise nor makes one", () => {
+Deno.test("support: a release asks for no support: it neither prolongs a promise nor makes one", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = voterOf(first, second);
   assertEquals(solo.claim(first, claimOf(10)), "granted");
@@ -173,7 +173,7 @@ Deno.test("rule 5: a release asks for no support: it neither prolongs a promise 
   assertEquals(solo.claim(second, claimOf(11)), "granted");
 });
 
-Deno.test("rule 5: a process's requests are ignored after it has left", () => {
+Deno.test("support: a process's requests are ignored after it has left", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = voterOf(first, second);
   const late = requestOf(first, claimOf(10));
@@ -182,7 +182,7 @@ Deno.test("rule 5: a process's requests are ignored after it has left", () => {
   assertEquals(solo.claim(second, claimOf(11)), "granted");
 });
 
-Deno.test("rule 8: a request claims what this voter has not granted in its present epoch, and nothing in steady state", () => {
+Deno.test("support: a request claims what this voter has not granted in its present epoch, and nothing in steady state", () => {
   const { solo, first, second } = leading();
   assertEquals(requestsTo(solo.advance(3 * INTERVAL), first).flatMap(({ claims }) => claims), []);
   const { term } = solo.state.election.candidacy!;
@@ -193,7 +193,7 @@ Deno.test("rule 8: a request claims what this voter has not granted in its prese
   assert(solo.leads, "one voter is enough meanwhile");
 });
 
-Deno.test("rule 8: a non-urgent answer goes with the next heartbeat, and names the request that began the promise", () => {
+Deno.test("support: a non-urgent answer goes with the next heartbeat, and names the request that began the promise", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = voterOf(first, second);
   solo.advance(INTERVAL);
@@ -206,7 +206,7 @@ Deno.test("rule 8: a non-urgent answer goes with the next heartbeat, and names t
   assertEquals(later.map(({ message: { answer } }) => answer), [undefined], "once");
 });
 
-Deno.test("rule 9: a vote stops counting when its voter reports another epoch, until it is granted again", () => {
+Deno.test("support: a vote stops counting when its voter reports another epoch, until it is granted again", () => {
   const { solo, first, second } = leading();
   second.answers = false;
   solo.advance(TIMEOUT);
@@ -218,7 +218,7 @@ Deno.test("rule 9: a vote stops counting when its voter reports another epoch, u
   assertEquals(ofKind(solo.log, "resigned").map(({ reason }) => reason), ["lease-expired"]);
 });
 
-Deno.test("rule 9: a late answer from an ended epoch does not restore its votes", () => {
+Deno.test("support: a late answer from an ended epoch does not restore its votes", () => {
   const { solo, first } = leading();
   first.answers = false;
   const [early] = requestsTo(solo.advance(INTERVAL), first).slice(-1);
@@ -228,10 +228,10 @@ Deno.test("rule 9: a late answer from an ended epoch does not restore its votes"
   solo.ack(first, 0, { sequence: early!.sequence, epoch: 1, votes: [] });
   assertEquals(solo.state.election.asking.backings.get(first.address)?.epoch, 9);
   const [request] = requestsTo(solo.advance(INTERVAL), first).slice(-1);
-  assertEquals(request?.claims.length, 1, "it claims anew");
+  assertEquals(request?.claims.length, 1, "the leader should claim the vote again");
 });
 
-Deno.test("rule 9: support without a vote elects nobody", () => {
+Deno.test("support: support without a vote elects nobody", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = new Solo([first, second], { weight: 5 });
   solo.advance(0);
@@ -242,7 +242,7 @@ Deno.test("rule 9: support without a vote elects nobody", () => {
   assertEquals(solo.leads, false);
 });
 
-Deno.test("rule 12: a release goes to all voters to which the term was claimed, and is repeated until they have heard it", () => {
+Deno.test("support: a release goes to all voters to which the term was claimed, and is repeated until they have heard it", () => {
   const [first, second] = [puppetOf(2, { grants: true }), puppetOf(3, { answers: false })];
   const solo = new Solo([first, second], { weight: 5, voters: [first, second] });
   solo.introduce(second);
@@ -263,7 +263,7 @@ Deno.test("rule 12: a release goes to all voters to which the term was claimed, 
   assertEquals(toSecond(solo.advance(2 * INTERVAL)).filter(([, each]) => each === term), []);
 });
 
-Deno.test("rule 12: a release to a previous process is not resent to the current one", () => {
+Deno.test("support: a release to a previous process is not resent to the current one", () => {
   const [first, second] = [puppetOf(2, { grants: true }), puppetOf(3, { answers: false })];
   const solo = new Solo([first, second], { weight: 5, voters: [first, second] });
   solo.introduce(second);

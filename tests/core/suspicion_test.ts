@@ -34,7 +34,7 @@ Deno.test("a silent member is suspected only after its probe fails", () => {
   assertEquals(known(solo, silent).suspicion, undefined);
   solo.advance(1);
   assertEquals(known(solo, silent).suspicion?.own, true);
-  assertEquals(solo.ids.includes("m2"), true, "it is not removed yet");
+  assertEquals(solo.ids.includes("m2"), true, "m2 should not be removed yet");
 });
 
 Deno.test("a suspicion is refuted by a later incarnation, not by the same one", () => {
@@ -150,7 +150,7 @@ Deno.test("a verdict counts as full confirmation, and leaves the minimum suspici
   solo.state.membership.localHealth = 8;
   solo.advance(INTERVAL + 50);
   solo.tell(witnesses[0]!, dead(silent));
-  assert(solo.ids.includes("m2"), "it is not removed at once");
+  assert(solo.ids.includes("m2"), "m2 should not be removed at once");
   assertEquals(solo.state.membership.removalsFrom, TIMEOUT, "nothing else must happen first");
   assertEquals(removedAt(solo, silent), TIMEOUT);
 });

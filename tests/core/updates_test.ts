@@ -143,7 +143,7 @@ Deno.test("a member refutes rumors that put another process at its address, or i
     const { incarnation } = solo.state.membership;
     solo.tell(teller, { ...alive(puppetOf(1)), ...own(solo, incarnation + 3, elsewhere) });
     assertEquals(solo.state.membership.incarnation, incarnation + 4);
-    assertEquals(solo.ids, ["m2", "m3"], "it adds neither");
+    assertEquals(solo.ids, ["m2", "m3"], "neither rumor should add a peer");
   }
 });
 
@@ -158,7 +158,7 @@ Deno.test("the wall clock gives a restarted member a higher incarnation", () => 
   assertEquals(new Solo([]).state.membership.incarnation, EPOCH);
 });
 
-Deno.test("absurd incarnations are dropped, in rumors and in what a member says of itself", () => {
+Deno.test("absurd incarnations are dropped, in rumors and in a member's own status", () => {
   const { solo, about, teller } = village();
   for (const incarnation of [LIMITS.maxTerm, LIMITS.maxTerm + 1, Number.MAX_SAFE_INTEGER]) {
     const before = solo.state.membership.incarnation;
@@ -251,7 +251,11 @@ Deno.test("a member that has moved takes the place of its old address once that 
   const before = puppetOf(60, { answers: false });
   const after = puppetOf(60, { address: addressOf(61), boot: bootOf(0x61), incarnation: 2, answers: false });
   solo.tell(teller, alive(before));
-  assertEquals(changes(solo.tell(teller, alive(after))), [], "the old one is there");
+  assertEquals(
+    changes(solo.tell(teller, alive(after))),
+    [],
+    "the rumor should change nothing while the old address is alive",
+  );
   assertEquals(reasons(solo.ping(after, undefined, { to: "" })), ["duplicate-id"]);
   solo.tell(teller, suspect(before));
   assertEquals(changes(solo.tell(teller, alive(after, { incarnation: 1 }))), [], "an earlier start");

@@ -124,7 +124,7 @@ Deno.test("a release is answered, so that it is not repeated", () => {
   assertEquals(acks.map(({ address, cookie }) => [address, cookie]), [[first.address, first.boot]]);
 });
 
-Deno.test("a member that leaves gives back what it was granted", () => {
+Deno.test("a member that leaves releases its votes", () => {
   const [first, second] = [a(), b()];
   const solo = voterOf(first, second);
   solo.claim(first, claimOf(10));
@@ -201,7 +201,7 @@ Deno.test("a member reports its own idleness", () => {
   const idle = (): boolean | undefined => messages(solo.ask(first), "ack").at(-1)?.message.status.idle;
   assertEquals(idle(), true);
   solo.claim(second, claimOf(10));
-  assertEquals(idle(), false, "it holds a grant");
+  assertEquals(idle(), false, "a voter with a grant in force should not be idle");
   solo.advance(TIMEOUT);
   assertEquals(idle(), true);
 
@@ -209,7 +209,7 @@ Deno.test("a member reports its own idleness", () => {
   candidate.puppets.forEach((puppet) => candidate.introduce(puppet));
   assert(candidate.state.election.candidacy !== undefined);
   const said = messages(candidate.ask(candidate.puppets[0]!), "ack").at(-1)?.message.status;
-  assertEquals(said?.idle, false, "it stands");
+  assertEquals(said?.idle, false, "a candidate should not be idle");
 });
 
 Deno.test("after the quarantine a claim below the terms seen before is stale", () => {
@@ -239,10 +239,14 @@ Deno.test("a claim that was refused is granted as soon as the vote is free, whil
   old.claim(first, claimOf(10));
   assertEquals(old.claim(second, claim), "held");
   old.advance(INTERVAL + 1);
-  assertEquals(voteIn(old.release(first, 10), claim), undefined, "its candidate has sent a newer one");
+  assertEquals(
+    voteIn(old.release(first, 10), claim),
+    undefined,
+    "a deferred claim older than an interval should be dropped",
+  );
 });
 
-Deno.test("a claim that was refused is granted as it was, though its packet is gone", () => {
+Deno.test("a deferred claim stays intact after its packet is overwritten", () => {
   const [first, second] = [a(), b()];
   const solo = voterOf(first, second);
   solo.claim(first, claimOf(10));
@@ -301,7 +305,7 @@ Deno.test("a lighter candidate yields its own vote to a heavier one, a heavier d
     solo.puppets.forEach((puppet) => solo.introduce(puppet));
     solo.advance(2 * INTERVAL);
     const own = solo.state.election.candidacy?.term ?? 0;
-    assert(own > 0, "it stands");
+    assert(own > 0, "the member should stand");
     assertEquals(solo.claim(rival, claimOf(own + 1)), answer, `rival of weight ${weight}`);
   }
 });

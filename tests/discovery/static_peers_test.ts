@@ -352,7 +352,11 @@ Deno.test("the member's own name is recognized by another local address as a las
   await using own = watch(new StaticPeers(["alpha:1"], { resolve: names.resolve, ...QUICK }), source);
   await updated(own, "it is found", (peers) => peers.includes(source));
   await using other = watch(new StaticPeers(["beta:1"], { resolve: names.resolve, ...QUICK }), source);
-  await updated(other, "another is another", (peers) => peers.length === 1 && !peers.includes(source));
+  await updated(
+    other,
+    "the other address is listed as a peer",
+    (peers) => peers.length === 1 && !peers.includes(source),
+  );
 });
 
 Deno.test("an abandoned lookup is aborted", async () => {

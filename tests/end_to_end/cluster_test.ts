@@ -14,7 +14,10 @@ for (const isolation of ["worker", "none"] as const) {
       await until("all follow the heaviest", () => members.every((member) => member.leader()?.id === "m0"), 30_000);
       const leader = await agreed(members);
       assertEquals(leader.id, "m0");
-      await until("all know all", () => members.every((member) => Object.keys(member.nodes()).length === 3));
+      await until(
+        "all members see each other",
+        () => members.every((member) => Object.keys(member.nodes()).length === 3),
+      );
       for (const member of members) {
         const nodes = Object.values(member.nodes());
         assertEquals(nodes.map(({ id }) => id), ["m0", "m1", "m2"]);
@@ -76,7 +79,10 @@ Deno.test("the main thread of all members is blocked: nobody is removed and the 
   await withCluster({}, async (members) => {
     const leader = await agreed(members);
     const { token } = leader;
-    await until("all know all", () => members.every((member) => Object.keys(member.nodes()).length === 3));
+    await until(
+      "all members see each other",
+      () => members.every((member) => Object.keys(member.nodes()).length === 3),
+    );
     const heard: string[] = [];
     for (const member of members) {
       for (const name of ["removed", "resigned", "leader"] as const) member.on(name, () => heard.push(name));
@@ -104,7 +110,10 @@ Deno.test("prototype property names are ordinary ids", async () => {
   const ids = ["__proto__", "constructor", "toString"];
   await withCluster((index) => ({ id: ids[index] }), async (members) => {
     await agreed(members);
-    await until("all know all", () => members.every((member) => Object.keys(member.nodes()).length === 3));
+    await until(
+      "all members see each other",
+      () => members.every((member) => Object.keys(member.nodes()).length === 3),
+    );
     assertEquals(Object.keys(members[0]?.nodes() ?? {}), ids);
     assertEquals(Object.getOwnPropertyNames({}), []);
   });

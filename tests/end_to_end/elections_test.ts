@@ -17,7 +17,7 @@ function allLed(members: readonly Democracy[], names: readonly string[] = NAMES)
 }
 
 for (const isolation of ["worker", "none"] as const) {
-  Deno.test(`isolation ${isolation}: one membership, many leaders, on whom all agree`, async () => {
+  Deno.test(`isolation ${isolation}: all members agree on the leaders of many elections`, async () => {
     await withCluster({ isolation }, async (members) => {
       for (const member of members) for (const name of NAMES) member.election(name);
       await until("each election has a leader", () => allLed(members));
@@ -48,7 +48,7 @@ for (const isolation of ["worker", "none"] as const) {
   });
 }
 
-Deno.test("an election is one object for one name until it withdraws, and a member that stands nowhere never leads there", async () => {
+Deno.test("a name maps to one election object until withdrawal, and only candidates lead", async () => {
   await withCluster({}, async ([first, second, third]) => {
     const invoices = first!.election("invoices", { rebalance: false });
     assertStrictEquals(first!.election("invoices"), invoices);
@@ -97,7 +97,7 @@ Deno.test("a lead is handed to a named member only if it stands in that election
       Error,
       "is not a candidate in that election",
     );
-    assert(leader!.election("jobs").isLeader(), "it goes on");
+    assert(leader!.election("jobs").isLeader(), "the leader should stay after a refused hand-over");
     const other = members.find((member) => member !== leader && member.id !== "m2");
     await leader!.election("jobs").resign({ to: other!.id });
     await until("the other leads", () => other!.election("jobs").isLeader());

@@ -27,7 +27,7 @@ async function run(body: string, options = ""): Promise<{ code: number; lines: s
   }
 }
 
-Deno.test("an exception ends the process as it always did, and nobody leads in it when the handlers have run", async () => {
+Deno.test("an exception ends the process as usual, and nobody leads in it when the handlers have run", async () => {
   const { code, lines, stderr } = await run(`
     globalThis.addEventListener("error", () => console.log(democracy.isLeader()));
     // Handlers that come later run before the member's own.

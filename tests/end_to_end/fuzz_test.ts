@@ -123,7 +123,10 @@ async function fuzz(secret: string | undefined, expected: readonly DropReason[])
   try {
     const leader = await agreed(members);
     const { token } = leader;
-    await until("all know all", () => members.every((member) => Object.keys(member.nodes()).length === 3));
+    await until(
+      "all members see each other",
+      () => members.every((member) => Object.keys(member.nodes()).length === 3),
+    );
     await until("the tap has heard enough", () => tap.heard.length >= 10);
     const incidents: string[] = [];
     for (const member of members) {
@@ -148,7 +151,7 @@ async function fuzz(secret: string | undefined, expected: readonly DropReason[])
     assertGreater(after.received - before.received, DATAGRAMS - 1);
     assertGreater(droppedIn(after) - droppedIn(before), 0.6 * DATAGRAMS);
     for (const reason of expected) assert(after.dropped[reason] > before.dropped[reason], `none dropped as ${reason}`);
-    assertLess(after.sent - before.sent, 0.2 * DATAGRAMS, "it answers strangers");
+    assertLess(after.sent - before.sent, 0.2 * DATAGRAMS, "the leader should answer few of the hostile datagrams");
     assertLess(late, 1.5 * early + 50e6);
   } finally {
     await Promise.all(members.map((member) => member.close()));

@@ -6,7 +6,10 @@ import { block, sleep, until } from "../../scripts/harness/waiting.ts";
 
 async function connected(members: readonly Democracy[]): Promise<void> {
   await agreed(members);
-  await until("all know all", () => members.every((member) => Object.keys(member.nodes()).length === members.length));
+  await until(
+    "all members see each other",
+    () => members.every((member) => Object.keys(member.nodes()).length === members.length),
+  );
 }
 
 for (const isolation of ["worker", "none"] as const) {

@@ -10,7 +10,7 @@ function statesOf(member: Democracy): string[] {
   return member.quorum().voters.map(({ state }) => state);
 }
 
-Deno.test("quorum() says who is missing and why nobody leads, from a member that is alone to one that has closed", async () => {
+Deno.test("quorum() reports missing voters and explains a missing leader, from startup to close", async () => {
   const [own, other, third] = await freeAddresses(3) as [string, string, string];
   const join = (source: string, more: Partial<Options> = {}) =>
     new Democracy({

@@ -55,7 +55,10 @@ Deno.test("the lead goes to the named member, and stays if that member cannot le
     const leader = await agreed(members);
     const [heir] = members.filter((member) => member !== leader && member.id !== "m1");
     assert(heir !== undefined);
-    await until("all know all", () => members.every((member) => Object.keys(member.nodes()).length === 3));
+    await until(
+      "all members see each other",
+      () => members.every((member) => Object.keys(member.nodes()).length === 3),
+    );
     const error = await assertRejects(() => leader.resign({ to: "m1" }), HandOverError, '"m1": it is not eligible');
     assertEquals(error.code, "hand-over");
     await assertRejects(
@@ -65,7 +68,7 @@ Deno.test("the lead goes to the named member, and stays if that member cannot le
     );
     const wrong: unknown = 5;
     await assertRejects(() => leader.resign({ to: wrong as string }), TypeError, "got 5");
-    assertEquals(leaders(members), [leader], "it leads on");
+    assertEquals(leaders(members), [leader], "the leader should stay after a refused hand-over");
     let obstacle: unknown = "nobody has asked";
     // A voter that has just started cannot lead yet.
     for (let tries = 0; tries < 200 && obstacle !== undefined; tries++) {

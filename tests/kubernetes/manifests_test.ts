@@ -192,7 +192,7 @@ Deno.test("the namespace appears only if requested", async () => {
   assertEquals([RoleBinding?.subjects[0]?.namespace, Lease?.metadata.namespace], ["shop", "shop"]);
 });
 
-Deno.test("the Lease is shipped, empty, so that nobody needs the right to make one", async () => {
+Deno.test("the manifests include an empty Lease, so pods need no permission to create one", async () => {
   assertEquals((await objectsOf()).Lease, undefined);
   const { Lease } = await objectsOf({ lease: "jobs" });
   assertEquals(Lease?.metadata.name, "jobs");
@@ -297,7 +297,7 @@ Deno.test("a Deployment's pods are never evicted from a node that may only be cu
 Deno.test("too few replicas cause a warning, and incomplete options for a base are refused", async () => {
   const base = ["manifests", "--name", "app", "--image", "registry.example/app:1"];
   for (
-    const [replicas, warning] of [["1", /With 1 replica nobody takes over/], [
+    const [replicas, warning] of [["1", /With 1 replica no other pod can take over/], [
       "2",
       /With 2 replicas both are needed/,
     ]] as const

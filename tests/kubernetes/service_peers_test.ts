@@ -148,7 +148,7 @@ Deno.test("kubernetesPeers throws when this pod has no token", async () => {
   assertStringIncludes(seen.error.message, "automountServiceAccountToken");
 });
 
-Deno.test("kubernetesPeers takes addresses of its own family, and keeps them when nobody is named", async () => {
+Deno.test("kubernetesPeers takes addresses of its own family, and keeps them when no pod is listed", async () => {
   await using api = await FakeApiServer.start();
   put(api, "app-x", "10.0.0.1");
   api.put(`${SLICES}/app-6`, { ...slice("app-6", "FD00:0::1"), addressType: "IPv6" });

@@ -97,7 +97,7 @@ Deno.test("whileLeading: once at every new lead, until the member is closed", as
   const done = stage.work.whileLeading(({ token }) => void tokens.push(token));
   await stage.elect(7);
   await settled();
-  assertEquals(tokens, [7], "it does not run twice under one lead");
+  assertEquals(tokens, [7], "the work should run once per leadership");
   stage.lose("outweighed");
   await stage.elect(8);
   stage.close();

@@ -37,13 +37,13 @@ await toolTest(PROMTOOL, "promtool accepts the documented configuration and rule
   });
 });
 
-await toolTest(PROMTOOL, "promtool fires each of the documented alerts when it should, and else none", async () => {
+await toolTest(PROMTOOL, "promtool fires each of the documented alerts only when it should", async () => {
   await withFiles(async (folder) => {
     await promtool(folder, "test", "rules", "alert_stories.yaml");
   });
 });
 
-await toolTest(PROMTOOL, "promtool finds nothing to complain of in a member's metrics", async () => {
+await toolTest(PROMTOOL, "promtool finds no problems in a member's metrics", async () => {
   await withCluster({}, async (members) => {
     const text = new PrometheusText(await agreed(members), { "democracy.cluster": "jobs" });
     const file = await Deno.makeTempFile({ prefix: "democracy_", suffix: ".prom" });

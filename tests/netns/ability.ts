@@ -24,7 +24,7 @@ async function tryOut(): Promise<void> {
 
 /** Returns the reason why a network cannot be created, or undefined if it can. */
 export async function reasonAgainst(): Promise<string | undefined> {
-  if (Deno.build.os !== "linux") return "network namespaces are Linux's";
+  if (Deno.build.os !== "linux") return "network namespaces need Linux";
   if (Deno.uid() !== 0) return "only root may make network namespaces";
   for (const [program, flag, name] of [["ip", "-V", "iproute2"], ["nft", "-v", "nftables"]] as const) {
     if (!(await capture(program, [flag])).ok) return `there is no "${program}"; the package ${name} has it`;

@@ -178,7 +178,7 @@ const CASES: Readonly<Record<string, Body>> = {
 };
 
 const reason = await reasonAgainst();
-if (reason !== undefined) console.log(`${TITLE}: tests of the field are skipped: ${reason}`);
+if (reason !== undefined) console.log(`${TITLE}: field tests are skipped: ${reason}`);
 for (const [name, body] of Object.entries(CASES)) {
   const title = `${TITLE}: ${name}${reason === undefined ? "" : ` (skipped: ${reason})`}`;
   Deno.test(title, { ignore: reason !== undefined }, async () => {

@@ -43,7 +43,7 @@ async function removesWhatIsLeft(): Promise<void> {
 
 const reason = await reasonAgainst();
 Deno.test({
-  name: `what a killed run has left is removed${reason === undefined ? "" : ` (skipped: ${reason})`}`,
+  name: `the leftovers of a killed run are removed${reason === undefined ? "" : ` (skipped: ${reason})`}`,
   ignore: reason !== undefined,
   fn: removesWhatIsLeft,
 });

@@ -126,7 +126,7 @@ export async function perform(scene: Scene, stage: Stage): Promise<Report> {
   outcome.always?.(record);
   const stall = longestStall(record, outcome.stopped);
   if (stall < TIMING.timeout / 2) outcome.usually?.(record);
-  else console.log(`${scene.name}: a process got no processor for ${digits(stall)} ms; only safety was judged`);
+  else console.log(`${scene.name}: a process got no CPU time for ${digits(stall)} ms; only safety was judged`);
   const row = [
     scene.name,
     outcome.leaders,

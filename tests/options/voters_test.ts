@@ -194,7 +194,7 @@ Deno.test("host names may vote if the option lists them, and count before they r
     3,
   );
   const { clusterSize } = resolve({ peers: [], voters: ["a:1", "b:1"], clusterSize: 3 }).settings;
-  assertEquals(clusterSize, 3, "one is yet to come");
+  assertEquals(clusterSize, 3, "clusterSize should count a voter that is not listed yet");
 });
 
 Deno.test("invalid voters are refused", () => {

@@ -112,7 +112,7 @@ Deno.test("build:npm: optional packages are optional peers, and inlined ones are
   });
 });
 
-Deno.test("build:npm: companions share with the library the values that it exports, by where they come from", () => {
+Deno.test("build:npm: the library's exports are listed by source module, for companions to share", () => {
   const text = `export { Democracy, Democracy as default } from "./src/democracy.ts";
 export type { A } from "./src/a.ts";
 export {

@@ -182,7 +182,7 @@ Deno.test("runner: a leftover process with open output does not block the run, a
   const program = follow("sh", ["-c", "sleep 600 & echo $!; exit 3"], {}, (part) => text += part);
   assertEquals((await program.ended).code, 3);
   assertLess(performance.now() - started, 60_000);
-  assert(isThere(Number(text)), "it was left behind");
+  assert(isThere(Number(text)), "the leftover process should still be running");
   program.kill();
   await until("it is gone", () => !isThere(Number(text)));
 });

@@ -184,7 +184,7 @@ Deno.test("tidy: the library does not write to the console", () => {
   assertEquals(found({ "scripts/a.ts": `console.log(1);` }), []);
 });
 
-Deno.test("tidy: nothing is put off or silenced", () => {
+Deno.test("tidy: unfinished work and silenced type checks are found", () => {
   assertEquals(found({ "tests/a.ts": `// ${"TO"}DO: later\nexport {};` }), ["finished tests/a.ts:1"]);
   assertEquals(found({ "src/a.ts": `export {};\n/* ${"FIX"}ME */` }), ["finished src/a.ts:2"]);
   assertEquals(found({ "src/a.ts": `// @ts-${"ignore"}\nexport {};` }), ["typed src/a.ts:1"]);

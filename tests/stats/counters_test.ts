@@ -45,7 +45,7 @@ Deno.test("a snapshot does not change", () => {
   assertEquals(counters.read().dropped.malformed, 1);
 });
 
-Deno.test("durations are counted by class, on both sides of one buffer", () => {
+Deno.test("durations are counted by bucket, on both sides of one buffer", () => {
   const counters = new Counters();
   const other = new Counters(counters.buffer);
   other.roundTrips.add(0.2);

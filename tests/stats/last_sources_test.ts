@@ -3,7 +3,7 @@ import { LastSources } from "../../src/stats/last_sources.ts";
 
 const LONGEST_SOURCE = "[ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff]:65535";
 
-Deno.test("the last source is kept, for each thing, and seen from both sides", () => {
+Deno.test("each slot keeps its last source, and both sides can read it", () => {
   const buffer = new SharedArrayBuffer(8 + LastSources.bytesFor(3));
   const writer = new LastSources(buffer, 8, 3);
   const reader = new LastSources(buffer, 8, 3);

@@ -233,7 +233,7 @@ function community(): { solo: Solo; peers: Puppet[] } {
   return { solo, peers };
 }
 
-Deno.test("no input makes a state throw, spin or lose its sense of time", () => {
+Deno.test("no input makes a member throw, spin or lose its sense of time", () => {
   for (const quorum of ["majority", "none"] as const) {
     fc.assert(
       fc.property(fc.array(anyStep, { maxLength: 60 }), (steps) => {

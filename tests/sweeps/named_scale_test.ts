@@ -100,7 +100,7 @@ Deno.test("a member that closes with two hundred leads hands them over within a 
   crowd.runUntilLed(600, 10 * TIMEOUT);
   crowd.run(20 * TIMEOUT);
   const [given] = crowd.shares;
-  assert(given! > 150, `it leads a third, got ${given}`);
+  assert(given! > 150, `the first member should lead about a third, got ${given}`);
   crowd.close(0);
   const ms = crowd.runUntilLed(600, TIMEOUT);
   assert(ms <= INTERVAL / 2, `all are led again within half an interval, got ${ms} ms`);

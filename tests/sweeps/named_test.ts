@@ -86,7 +86,7 @@ Deno.test("a lead does not move if rebalancing is off", () => {
   assertEquals(cluster.shares.get(1), 0);
 });
 
-Deno.test("by weight, the heaviest leads all", () => {
+Deno.test("the heaviest member leads all elections that rank by weight", () => {
   const names = namesOf(10);
   const cluster = new Cluster([{ weight: 1 }, { weight: 3 }, { weight: 2 }]);
   cluster.start();
@@ -114,9 +114,9 @@ Deno.test("a resigning leader hands over to the next in rank, and sits out that 
   const ms = cluster.runUntil(() => cluster.leadersOf("invoices").length === 1, TIMEOUT);
   assert(ms <= 5, `another leads after a round trip or two, got ${ms} ms`);
   cluster.run(TIMEOUT);
-  assert(cluster.leadersOf("invoices")[0] !== first, "it does not come back at once");
+  assert(cluster.leadersOf("invoices")[0] !== first, "the lead should not return to the resigned member at once");
   cluster.run(10 * TIMEOUT);
-  assertEquals(cluster.leadersOf("invoices"), [first], "it is first in rank again");
+  assertEquals(cluster.leadersOf("invoices"), [first], "the lead should return to the top-ranked member");
 });
 
 Deno.test("a lead is handed to the member that is named", () => {
@@ -164,7 +164,7 @@ Deno.test("a leader that is cut off leads nothing when others do", () => {
   cluster.heal();
   cluster.run(10 * TIMEOUT);
   assertEquals(ledBy(cluster, names), 50);
-  assert(cluster.shares.get(1)! > 0, "it has its share again");
+  assert(cluster.shares.get(1)! > 0, "m1 should lead some elections again");
 });
 
 Deno.test("voters that restart one after the other cost nobody a lead", () => {

@@ -47,7 +47,7 @@ function started(heaviest: readonly number[], common: Partial<MemberConfig> = {}
   return cluster;
 }
 
-Deno.test("claims go to the voters, all of them, and to nobody else", () => {
+Deno.test("claims go to all voters and to no other member", () => {
   for (const leader of [7, 14]) {
     const cluster = started([leader]);
     const asked = new Set<number>();
@@ -97,7 +97,11 @@ Deno.test("a member that does not vote grants nothing", () => {
   solo.advance(2 * TIMEOUT);
   assertEquals(solo.claim(candidate, claimOf(solo.wall)), "not-a-voter");
   solo.input({ kind: "peers", addresses, voters: addresses, clusterSize: 3 });
-  assertEquals(solo.claim(candidate, claimOf(solo.wall, 2)), "granted", "now it votes");
+  assertEquals(
+    solo.claim(candidate, claimOf(solo.wall, 2)),
+    "granted",
+    "the member should vote once it is listed as a voter",
+  );
 });
 
 /** Creates a candidate in a cluster of twelve. The voters are m2 to m6, plus the candidate if `votes` is set. */
@@ -235,7 +239,7 @@ Deno.test("a closing member notifies the voters and some others, and the rest le
   const gone = (): number => cluster.happenings.filter(({ at, what }) => at >= from && what === "removed m40").length;
   cluster.runUntil(() => gone() === members - 1, within);
   cluster.run(4 * TIMEOUT);
-  assertEquals(gone(), members - 1, "it does not come back");
+  assertEquals(gone(), members - 1, "the closed member should stay removed");
 });
 
 Deno.test("a leader that closes hands over, and nobody follows it any more", () => {
@@ -266,11 +270,11 @@ Deno.test("a leader hint is accepted only if it is new and names a possible lead
   solo.advance(400);
   assertEquals(solo.leader, undefined);
   assertEquals(tell({}), undefined, "a repeated hint");
-  assertEquals(tell({ beat: 4 }), undefined, "an older word");
+  assertEquals(tell({ beat: 4 }), undefined, "an older hint");
   assertEquals(tell({ term: 9, beat: 9 }), undefined, "an older term");
   assertEquals(tell({ beat: 6 }), "m2");
   solo.release(leader, 10);
-  assertEquals(tell({ beat: 7 }), undefined, "it has released that term");
+  assertEquals(tell({ beat: 7 }), undefined, "a hint about a released term should be ignored");
   assertEquals(tell({ term: 11, beat: 8 }), "m2");
   assertEquals(ofKind(solo.log, "leader").map(({ leader }) => leader?.token), [10, undefined, 10, undefined, 11]);
 });

@@ -80,7 +80,7 @@ Deno.test("trace: a paused leader leads until its lease has run out, and not a m
   assertEquals(badgeOf(trace.sceneAt(1100).members[0]!), { text: "Paused", tone: "away" });
 });
 
-Deno.test("trace: a lease that only the leader knows holds until something else is said", () => {
+Deno.test("trace: a lease that only the leader knows holds until a later change ends it", () => {
   const trace = traceOf(member("m1"), lead(100, "m1", 7, 100, null), { kind: "yield", at: 900, id: "m1" });
   const scene = trace.sceneAt(500);
   assertEquals([scene.leader?.track.id, scene.leader?.remaining], ["m1", undefined]);

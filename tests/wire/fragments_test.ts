@@ -209,7 +209,7 @@ Deno.test("accounting stays correct under any mix of hostile fragments", () => {
   assertEquals([reassembler.senders, reassembler.bytes], [0, 0]);
 });
 
-Deno.test("a name or a value out of bounds is the sender's own mistake", () => {
+Deno.test("sending throws if the name or value is out of bounds", () => {
   const send = (event: string, size: number) => () =>
     fragment({ channel: false, name: event, value: new Uint8Array(size) }, 0, ROOM);
   assertThrows(send("", 1), RangeError, 'Cannot send: "name" must be 1 to 128 bytes of UTF-8, got 0');

@@ -10,7 +10,7 @@ const BOOT = "00000000000000a1";
 const sender = createWire({ cluster: NAME, boot: BOOT, secrets: ["secret"] });
 const receiver = createWire({ cluster: NAME, boot: "00000000000000b2", secrets: ["secret"] });
 
-Deno.test("metadata: a heartbeat is as long with it as without", () => {
+Deno.test("metadata: heartbeats do not grow", () => {
   const size = (hasMetadata: boolean) => sender.seal("", { ...PING, status: { ...PING.status, hasMetadata } }).length;
   assertEquals(size(true), size(false));
 });

@@ -14,7 +14,7 @@ function outcome(to: Wire, bytes: Uint8Array, mayDerive = true): string {
 }
 
 for (const [old, refusal] of [["old", "bad-seal"], [null, "unsealed"]] as const) {
-  Deno.test(`rotation from ${old}: install, use and remove lose no datagram, and then lock the old way out`, () => {
+  Deno.test(`rotation from ${old}: install, use and remove lose no datagram, and then lock out senders with the old setting`, () => {
     const [alice, bob] = pair(old === null ? [] : [old]);
     for (const secrets of [[old, "new"], ["new", old], ["new"]]) {
       for (const wire of [alice, bob]) {

@@ -156,7 +156,7 @@ Deno.test("parent links and cycles add no depth", () => {
   assertStrictEquals(back.children[3].children[2].parent, back.children[3]);
 });
 
-Deno.test("hostile bytes give nothing, and reach no prototype", () => {
+Deno.test("hostile bytes are rejected, and change no prototype", () => {
   const before = JSON.stringify([
     Object.getOwnPropertyNames(Object.prototype),
     Object.getOwnPropertyNames(Array.prototype),
@@ -239,7 +239,7 @@ Deno.test("a chain as deep as a message can hold is read or refused, not thrown"
   assert(decoded === undefined || Array.isArray(decoded.value));
 });
 
-Deno.test("many holes behind few bytes build nothing", () => {
+Deno.test("a huge sparse array in a few bytes is not built", () => {
   const traps = `[[${Array.from({ length: 5000 }, (_, index) => index + 1)}],${new Array(5000).fill("[-7,65000]")}]`;
   assertEquals(decode(traps), undefined);
 });

@@ -19,7 +19,7 @@ Deno.test("a waiter continues when another thread opens the latch", async () => 
   };`;
   const worker = new Worker(`data:text/javascript,${encodeURIComponent(text)}`, { type: "module" });
   worker.postMessage(latch.buffer);
-  assert(latch.wait(30_000), "it was opened");
+  assert(latch.wait(30_000), "the other thread should open the latch");
   await Promise.resolve(worker.terminate());
 });
 

@@ -14,7 +14,7 @@ Deno.test("messages round-trip to a thread in order, and buffers are transferred
     thread.post("early");
     thread.post({ bytes }, [bytes.buffer]);
     assertEquals(bytes.length, 0);
-    await until("both are back", () => heard.length === 2);
+    await until("both messages are echoed", () => heard.length === 2);
     assertEquals(heard, ["early", { bytes: new Uint8Array([1, 2, 3]) }]);
   } finally {
     await thread.terminate();
@@ -40,7 +40,7 @@ Deno.test("shared memory is shared", async () => {
     let back: Int32Array | undefined;
     thread.receive((buffer) => back = new Int32Array(buffer));
     thread.post(words.buffer);
-    await until("it is back", () => back !== undefined);
+    await until("the message is echoed", () => back !== undefined);
     Atomics.store(words, 0, 7);
     assert(back !== undefined && Atomics.load(back, 0) === 7);
   } finally {
@@ -48,7 +48,7 @@ Deno.test("shared memory is shared", async () => {
   }
 });
 
-Deno.test("a line within a thread keeps the order, and never delivers while post runs", async () => {
+Deno.test("a channel within a thread keeps the order, and never delivers while post runs", async () => {
   const [near, far] = localPorts<number, string>();
   const heard: unknown[] = [];
   near.receive((text) => heard.push(text));
@@ -59,6 +59,6 @@ Deno.test("a line within a thread keeps the order, and never delivers while post
   near.post(1);
   near.post(2);
   assertEquals(heard, []);
-  await until("all is heard", () => heard.length === 4);
+  await until("all four messages have arrived", () => heard.length === 4);
   assertEquals(heard, [1, 2, "got 1", "got 2"]);
 });

@@ -35,10 +35,10 @@ Deno.test("a lasting outage is reported once, and again after ten minutes", () =
 Deno.test("a new outage is reported again, and a brief one is not", () => {
   const watch = new QuorumWatch(1000);
   look(watch, SILENT, 0);
-  assertEquals(look(watch, SILENT, 2000) === undefined, false, "the first is told");
+  assertEquals(look(watch, SILENT, 2000) === undefined, false, "the first outage should be reported");
   assertEquals(look(watch, FULL, 3000), undefined);
   assertEquals(look(watch, SILENT, 4000), undefined);
-  assertEquals(look(watch, FULL, 5000), undefined, "it was short");
+  assertEquals(look(watch, FULL, 5000), undefined, "a brief outage should not be reported");
   assertEquals(look(watch, SILENT, 6000), undefined);
-  assertEquals(look(watch, SILENT, 8000) === undefined, false, "the third lasts");
+  assertEquals(look(watch, SILENT, 8000) === undefined, false, "the third outage lasts long enough to be reported");
 });

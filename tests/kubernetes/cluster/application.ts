@@ -87,7 +87,7 @@ export class Application {
   /** Creates or updates an object. */
   async put(object: Json): Promise<void> {
     const path = PATHS[String(object.kind)];
-    if (path === undefined) throw new Error(`Where are objects of kind ${object.kind}?`);
+    if (path === undefined) throw new Error(`No API path is known for the kind ${object.kind}`);
     const { name } = object.metadata as Json;
     const url = `${path.replace("NAMESPACE", this.namespace)}/${name}?fieldManager=test&force=true`;
     await this.#admin.call("PATCH", url, object, "application/apply-patch+yaml");
@@ -137,7 +137,7 @@ export class Application {
    * Waits until the rollout is complete, like `kubectl rollout status`, and the pod count matches the replica count.
    */
   async settled(): Promise<void> {
-    await eventually("the workload is as asked for", async () => {
+    await eventually("the rollout is complete", async () => {
       const { metadata, spec, status } = await this.#admin.call("GET", this.#workload) as Record<string, Json>;
       const wanted = spec?.replicas;
       const counts = [status?.replicas, status?.readyReplicas, status?.updatedReplicas, status?.availableReplicas];

@@ -23,5 +23,5 @@ export async function eventually<Value>(
       failure = `; the last error was ${error}`;
     }
   }
-  throw new Error(`Waited ${PATIENCE} ms in vain until ${what}${failure}`);
+  throw new Error(`Timed out after ${PATIENCE} ms waiting until ${what}${failure}`);
 }

@@ -72,7 +72,7 @@ async function endAllIn(namespace: string): Promise<void> {
   const end = performance.now() + PATIENCE;
   while (await killIn(namespace) > 0) {
     if (performance.now() > end) {
-      throw new Error(`After ${PATIENCE} ms there are processes in ${namespace}, though killed`);
+      throw new Error(`After ${PATIENCE} ms killed processes remain in ${namespace}`);
     }
     await sleep(50);
   }

@@ -206,7 +206,7 @@ async function rolls(plane: ControlPlane, shop: Shop): Promise<void> {
   assertEquals((await leaseOf(plane)).token, Math.max(...tokens));
 }
 
-planeTest("members with nothing but their environment", async (plane, t) => {
+planeTest("members configured only by their environment", async (plane, t) => {
   const starter = await PodStarter.make();
   const mount = await makePodAccess(plane, NAMESPACE, [SLICES, LEASES]);
   const shop = new Shop(plane, starter, mount);

@@ -100,7 +100,9 @@ export class Pod {
         if (line !== undefined && condition(line)) return line;
       }
       const left = deadline - performance.now();
-      if (left <= 0) throw new Error(`The pod did not print it in time: ${JSON.stringify(this.lines, null, 1)}`);
+      if (left <= 0) {
+        throw new Error(`The pod did not print the expected line in time: ${JSON.stringify(this.lines, null, 1)}`);
+      }
       let timer: ReturnType<typeof setTimeout> | undefined;
       await new Promise<void>((resolve) => {
         this.#wake = resolve;

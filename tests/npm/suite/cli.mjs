@@ -48,7 +48,7 @@ class Command {
   /** Asserts the exit code. The failure message includes the program's output. */
   async endsWith(code) {
     const ended = await this.code();
-    assert.equal(ended, code, `it should have ended with ${code}; it said:\n${this.stdout}${this.stderr}`);
+    assert.equal(ended, code, `the program should exit with ${code}; its output:\n${this.stdout}${this.stderr}`);
   }
 
   async kill() {

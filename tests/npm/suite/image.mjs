@@ -101,7 +101,7 @@ async function freePort() {
 async function endsWith(child, code, said) {
   child.kill("SIGTERM");
   const [ended] = await once(child, "exit");
-  assert.equal(ended, code, `it should have ended with ${code}; it said:\n${said()}`);
+  assert.equal(ended, code, `the program should exit with ${code}; its output:\n${said()}`);
 }
 
 test("the sidecar's image starts without a home, answers its probes, and ends when it is told to", async () => {
