@@ -7,9 +7,10 @@
 import { LOSS, PARTITION } from "./bench/bad_network.ts";
 import { CALL, START } from "./bench/calls.ts";
 import { STEADY } from "./bench/cost.ts";
+import { type Effort, effortOf, withReplays } from "./bench/effort.ts";
 import { ELECTIONS, MANY_LEADS } from "./bench/elections.ts";
 import { COLD_START, CRASH, FALSE_FAILOVERS, FAST_CRASH, HAND_OVER } from "./bench/failover.ts";
-import { cells, COLUMNS, type Figure, type Section } from "./bench/figure.ts";
+import { cells, COLUMNS, type Figure, type Section, unjudged } from "./bench/figure.ts";
 import { benchFootprint } from "./bench/footprint.ts";
 import { median, percentile } from "./harness/statistics.ts";
 import { BLOCK, STOP } from "./bench/pauses.ts";
@@ -20,6 +21,7 @@ import { benchScale } from "./bench/scale.ts";
 import { STATE } from "./bench/state.ts";
 import { THREADS } from "./bench/threads.ts";
 import { UnavailableError } from "./bench/unavailable.ts";
+import { SMOKE_HELP, SMOKE_NOTICE } from "./harness/smoke.ts";
 import { table } from "./harness/table.ts";
 import { readWanted } from "./wanted.ts";
 
@@ -33,16 +35,17 @@ const SECTIONS: readonly Section[] = [
 
 const NAMES = SECTIONS.map(({ name }) => name);
 
-const USAGE = `Usage: deno task bench [--quick] [--only NAME]... [--json FILE]
+const USAGE = `Usage: deno task bench [--quick] [--smoke] [--only NAME]... [--json FILE]
        deno task bench --scale [--help]
        deno task bench --peers [--help]
        deno task bench --footprint [--help]
-       deno task bench --elections [--quick]
+       deno task bench --elections [--quick] [--smoke]
 
 Measures on 127.0.0.1 with one process per member, in about fifteen minutes.
 Exits with 0 if all targets are met, and with 1 otherwise.
 
   --quick       fewer samples and shorter times, about five minutes
+  --smoke       ${SMOKE_HELP}
   --only NAME   runs one of ${NAMES.join(", ")}; repeatable
                 These run only when named: ${ON_REQUEST.map(({ name }) => name).join(", ")}
   --json FILE   writes the raw values to FILE
@@ -51,7 +54,7 @@ Exits with 0 if all targets are met, and with 1 otherwise.
 /** Parsed command-line arguments. */
 export interface BenchArguments {
   readonly help: boolean;
-  readonly quick: boolean;
+  readonly effort: Effort;
   readonly only: readonly string[];
   readonly json: string | undefined;
 }
@@ -60,14 +63,15 @@ export interface BenchArguments {
 export function parseArguments(args: readonly string[]): BenchArguments {
   const only: string[] = [];
   let help = false;
-  let quick = false;
   let json: string | undefined;
   for (let index = 0; index < args.length; index++) {
     const [name = "", joined] = (args[index] ?? "").split(/=(.*)/s);
     if (name === "--help" || name === "-h") {
       help = true;
-    } else if (name === "--quick") {
-      quick = true;
+    } else if (name === "--quick" || name === "--smoke") {
+      continue;
+    } else if (name === "--elections") {
+      only.push(ELECTIONS.name, MANY_LEADS.name);
     } else if (name === "--only" || name === "--json") {
       const value = joined ?? args[++index];
       if (value === undefined || value === "") throw new RangeError(`Cannot measure: "${name}" needs a value`);
@@ -78,7 +82,12 @@ export function parseArguments(args: readonly string[]): BenchArguments {
       throw new RangeError(`Cannot measure: unknown argument "${args[index]}"`);
     }
   }
-  return { help, quick, only, json };
+  return { help, effort: effortOf(args), only, json };
+}
+
+/** Returns the named sections, or the default ones if there is no name. */
+export function sectionsOf(only: readonly string[]): Section[] {
+  return SECTIONS.filter((section) => only.length > 0 ? only.includes(section.name) : !ON_REQUEST.includes(section));
 }
 
 /** The figures as JSON, with all their values. */
@@ -95,21 +104,25 @@ export function toJson(figures: readonly Figure[]): string {
   return `${JSON.stringify({ machine, at: new Date().toISOString(), figures: told }, undefined, 2)}\n`;
 }
 
-async function measure({ quick, only, json }: BenchArguments): Promise<boolean> {
+async function measure({ effort, only, json }: BenchArguments): Promise<boolean> {
   const figures: Figure[] = [];
   const broken: string[] = [];
-  console.log(`Deno ${Deno.version.deno}, ${navigator.hardwareConcurrency} cores, loopback${quick ? ", quick" : ""}`);
-  for (const { name, about, run } of SECTIONS) {
-    if (only.length > 0 ? !only.includes(name) : ON_REQUEST.some((section) => section.name === name)) continue;
+  console.log(`Deno ${Deno.version.deno}, ${navigator.hardwareConcurrency} cores, loopback, ${effort.name} run`);
+  for (const { name, about, run } of sectionsOf(only)) {
     const begun = performance.now();
     console.log(`\n${name}: ${about}`);
     try {
-      for await (const figure of run(quick)) {
-        figures.push(figure);
-        console.log(
-          `  ${cells(figure).filter((cell) => cell !== "").join(" | ")}${figure.note ? `  (${figure.note})` : ""}`,
-        );
-      }
+      const earlier = figures.length;
+      await withReplays(effort, async () => {
+        figures.length = earlier;
+        for await (const measured of run(effort)) {
+          const figure = effort.judged ? measured : unjudged(measured);
+          figures.push(figure);
+          console.log(
+            `  ${cells(figure).filter((cell) => cell !== "").join(" | ")}${figure.note ? `  (${figure.note})` : ""}`,
+          );
+        }
+      });
     } catch (error) {
       if (error instanceof UnavailableError) {
         console.log(`  skipped: ${error.message}`);
@@ -125,20 +138,18 @@ async function measure({ quick, only, json }: BenchArguments): Promise<boolean> 
   if (json !== undefined) await Deno.writeTextFile(json, toJson(figures));
   const missed = figures.filter(({ met }) => met === false);
   const reached = figures.filter(({ met }) => met === true).length;
-  console.log(`${reached} of ${reached + missed.length} targets met`);
+  if (effort.judged) console.log(`${reached} of ${reached + missed.length} targets met`);
   for (const { what, target } of missed) console.log(`missed: ${what.trim()} (${target})`);
   for (const name of broken) console.log(`failed: ${name}`);
   return missed.length === 0 && broken.length === 0;
 }
 
 async function main(args: readonly string[]): Promise<number> {
+  if (!effortOf(args).judged) console.log(SMOKE_NOTICE);
   if (args.includes("--footprint")) return await benchFootprint(args);
   if (args.includes("--scale")) return await benchScale(args);
   if (args.includes("--peers")) return await benchPeers(args.filter((each) => each !== "--peers"));
-  const given = args.flatMap((argument) =>
-    argument === "--elections" ? [ELECTIONS, MANY_LEADS].map(({ name }) => `--only=${name}`) : argument
-  );
-  const wanted = readWanted(parseArguments, given, USAGE);
+  const wanted = readWanted(parseArguments, args, USAGE);
   if (typeof wanted === "number") return wanted;
   return await measure(wanted) ? 0 : 1;
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { readdirSync, rmSync, statSync } from "node:fs";
 import { mustRun, ROOT } from "./harness/process.ts";
 import { NPM } from "./npm/runtimes.ts";
 import { bundle, INLINED } from "./npm/bundle.ts";
@@ -24,6 +25,8 @@ export const OUTPUT: string = `${ROOT}/npm`;
 
 const PACKAGE = `${OUTPUT}/package`;
 const BUILDER = `${OUTPUT}/builder`;
+/** The files and folders that determine the package's code. */
+const SOURCES = ["deno.json", "mod.ts", "src", "scripts/build_npm.ts", "scripts/npm"];
 
 async function emptied(path: string): Promise<void> {
   try {
@@ -51,9 +54,17 @@ async function licensesIn(folder: string): Promise<string> {
   return texts.join(`\n${"-".repeat(80)}\n\n`);
 }
 
+async function tarballPath(): Promise<string> {
+  const { name, version } = await readConfig();
+  return `${OUTPUT}/${name.slice(1).replace("/", "-")}-${version}.tgz`;
+}
+
 /** Builds the package; resolves to the path of its tarball. */
 export async function buildNpm(): Promise<string> {
   const [config, repository] = await Promise.all([readConfig(), findRepository()]);
+  const tarball = await tarballPath();
+  // An interrupted build must not look current.
+  rmSync(tarball, { force: true });
   await Promise.all([PACKAGE, BUILDER].map(emptied));
   const { folder, imported } = await buildDeclarations(config, repository, BUILDER);
   await copyDeclarations(folder, config, PACKAGE);
@@ -64,10 +75,23 @@ export async function buildNpm(): Promise<string> {
   await Deno.writeTextFile(`${PACKAGE}/package.json`, JSON.stringify(manifest, null, 2) + "\n");
   await copyDocuments(PACKAGE);
   await mustRun(NPM, ["pack", "--pack-destination", OUTPUT], { cwd: PACKAGE });
-  const tarball = `${OUTPUT}/${config.name.slice(1).replace("/", "-")}-${config.version}.tgz`;
   const { size } = await Deno.stat(tarball);
   console.log(`build:npm: ${tarball} (${(size / 1024).toFixed(1)} KiB)`);
   return tarball;
+}
+
+/** Returns the time of the latest change at or below `path`, in Unix ms. */
+function lastChange(path: string): number {
+  const stats = statSync(path);
+  const names = stats.isDirectory() ? readdirSync(path) : [];
+  return Math.max(stats.mtimeMs, ...names.map((name) => lastChange(`${path}/${name}`)));
+}
+
+/** Builds the package unless it is newer than its sources; resolves to the path of its tarball. */
+export async function currentNpm(): Promise<string> {
+  const tarball = await tarballPath();
+  const built = statSync(tarball, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  return SOURCES.every((path) => lastChange(`${ROOT}/${path}`) < built) ? tarball : await buildNpm();
 }
 
 if (import.meta.main) await buildNpm();

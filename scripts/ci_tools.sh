@@ -29,4 +29,5 @@ want /usr/lib/cni/bridge containernetworking-plugins
 want buildah buildah
 want chromium chromium
 want redis-server redis-server
+want etcd etcd-server
 exit 0

@@ -1,4 +1,4 @@
-/** Every example and command in the documentation runs in a test, or is listed here with the reason why it cannot. */
+/** Every example and command in the documentation runs in a test. This file checks that none is left out. */
 
 import { assert, assertEquals } from "@std/assert";
 import { existsSync } from "node:fs";
@@ -27,7 +27,7 @@ const RUN: Readonly<Record<string, string>> = {
   "deno add jsr:@polis/democracy": "tests/registry/registry_test.ts",
   "npm install @polis/democracy": "tests/readme_tasks_test.ts",
   "deno check": "tests/readme_tasks_test.ts",
-  "deno task bench --quick --only start": "tests/readme_tasks_test.ts",
+  "deno task bench": "tests/readme_bench_test.ts",
   "deno task build:npm": "tests/readme_tasks_test.ts",
   "deno task build:ui": "tests/readme_tasks_test.ts",
   "deno task demo --ui": "tests/readme_tasks_test.ts",
@@ -43,17 +43,11 @@ const RUN: Readonly<Record<string, string>> = {
   "deno run -A scripts/kubernetes/control_plane.ts": "tests/kubernetes/control_plane/script_test.ts",
 };
 
-/** Commands that no test runs as written, and why. */
-const NOT_RUN: Readonly<Record<string, string>> = {
-  "deno task bench": "a full benchmark needs minutes on a quiet machine; its parser checks the arguments below",
-  "deno task simulate --scale": "a run of all experiments takes minutes; its parser checks the arguments below",
-};
-
-Deno.test("every command is run by a test, or has a reason why not", async () => {
+Deno.test("every command is run by a test", async () => {
   const commands = await readmeCommands();
-  const listed = Object.keys({ ...RUN, ...NOT_RUN });
+  const listed = Object.keys(RUN);
   const unlisted = commands.filter((command) => !listed.some((start) => command.startsWith(start)));
-  assertEquals(unlisted, [], "test these commands and add them to RUN, or add them to NOT_RUN");
+  assertEquals(unlisted, [], "test these commands and add them to RUN");
   const stale = listed.filter((start) => !commands.some((command) => command.startsWith(start)));
   assertEquals(stale, [], "the documentation no longer has these commands");
   for (const path of Object.values(RUN)) assert(existsSync(`${ROOT}/${path}`), `${path} should exist`);
@@ -91,7 +85,7 @@ const PARSERS: Readonly<Record<string, (args: string[]) => unknown>> = {
   bench(args) {
     if (args.includes("--footprint")) return parseFootprintArguments(args);
     if (args.includes("--scale")) return parseScaleBench(args);
-    const rest = args.filter((arg) => arg !== "--peers" && arg !== "--elections");
+    const rest = args.filter((arg) => arg !== "--peers");
     return args.includes("--peers") ? parsePeersArguments(rest) : parseBench(rest);
   },
 };

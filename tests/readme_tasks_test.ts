@@ -1,13 +1,15 @@
 /** Runs the documented tasks, and installs the package as the README says. */
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { cpSync } from "node:fs";
 import config from "../deno.json" with { type: "json" };
 import { capture, follow, ROOT, type RunOptions } from "../scripts/harness/process.ts";
 import { until } from "../scripts/harness/waiting.ts";
 import { NPM } from "../scripts/npm/runtimes.ts";
+import { parseScale } from "../scripts/simulate/scale/arguments.ts";
+import { EXPERIMENTS } from "../scripts/simulate/scale/experiments.ts";
 import { commandsLike } from "./readme.ts";
 import { startNpmRegistry } from "./registry/npm_registry.ts";
+import { repositoryCopy, temporaryFolder } from "./repository_copy.ts";
 
 const LIMIT = 240_000;
 const PROGRAMS: Readonly<Record<string, string>> = { deno: Deno.execPath(), npm: NPM };
@@ -26,27 +28,27 @@ async function runDocumented(pattern: RegExp, options?: RunOptions): Promise<str
   return await run(command!, options);
 }
 
-function temporaryFolder(): Disposable & { readonly cwd: string } {
-  const cwd = Deno.makeTempDirSync({ prefix: "democracy_readme_" });
-  return { cwd, [Symbol.dispose]: () => Deno.removeSync(cwd, { recursive: true }) };
-}
-
 Deno.test("the documented replays print a trace", async () => {
-  for (const command of await commandsLike(/^deno task simulate .*--seed \d+( --verbose)?$/u)) {
+  for (const command of await commandsLike(/^deno task simulate (?!.*--(ui|scale)\b).*--seed \d/u)) {
     assertMatch(await run(command), /ELECTED.*^ok: /msu, `"${command}" should show an election and succeed`);
   }
 });
 
-// The last value of a flag wins, so these two tests shorten a command without removing anything from it.
+// The last value of a flag wins, so this test shortens a command without removing anything from it.
 Deno.test("the documented sweeps run their first two seeds", async () => {
   for (const command of await commandsLike(/^deno task simulate(?!.* --(seed|scale)\b)/u)) {
     assertMatch(await run(`${command} --seeds 2`), /^2 (seeds|walks), .*^all promises held$/msu);
   }
 });
 
-Deno.test("the documented single experiments run on a small scale", async () => {
-  for (const command of await commandsLike(/^deno task simulate --scale --only (crash|hour)\b/u)) {
-    assertStringIncludes(await run(`${command} --members 5 --crashes 1 --hours 0.001`), "all promises held");
+Deno.test("the documented experiments print their tables in a smoke run", async () => {
+  for (const command of await commandsLike(/^deno task simulate .*--scale\b/u)) {
+    const output = await run(`${command} --smoke`);
+    const { only } = parseScale(command.split(" ").slice(3));
+    for (const name of only.length > 0 ? only : EXPERIMENTS.map(({ name }) => name)) {
+      assertMatch(output, new RegExp(`^${name}: .*\\nmembers .*\\n[- ]+\\n +\\d`, "mu"));
+    }
+    assertStringIncludes(output, "all promises held");
   }
 });
 
@@ -103,10 +105,7 @@ async function installFrom(output: string): Promise<void> {
 }
 
 Deno.test("the documented builds work in a copy of the repository", async (t) => {
-  using copy = temporaryFolder();
-  for (const path of new Set(config.publish.include.map((pattern) => pattern.split("/")[0]))) {
-    cpSync(`${ROOT}/${path}`, `${copy.cwd}/${path}`, { recursive: true });
-  }
+  using copy = repositoryCopy();
   await t.step("build:ui restores the assets", async () => {
     const [built, committed] = [`${copy.cwd}/src/ui/assets.ts`, `${ROOT}/src/ui/assets.ts`];
     await Deno.remove(built);

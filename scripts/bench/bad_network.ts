@@ -6,7 +6,7 @@
 
 import type { Cluster } from "../harness/cluster.ts";
 import { sleep } from "../harness/waiting.ts";
-import { bounded, digits, type Figure, type Section, zero } from "./figure.ts";
+import { bounded, digits, type Figure, type Section, unjudged, zero } from "./figure.ts";
 import { deafening, losing, parting, type Passes, Relay } from "../harness/relay.ts";
 import {
   countHappenings,
@@ -73,16 +73,16 @@ async function* partitions({ what, network }: Cut, timing: Timing, times: number
 export const PARTITION: Section = {
   name: "partition",
   about: "5 processes behind a relay that cuts the leader off for 3 x timeout",
-  async *run(quick): AsyncGenerator<Figure> {
+  async *run(effort): AsyncGenerator<Figure> {
     for (const cut of CUTS) {
-      yield* partitions(cut, DEFAULT_TIMING, quick ? 1 : 5);
-      yield* partitions(cut, QUICK_TIMING, quick ? 2 : 10);
+      const runs = [[DEFAULT_TIMING, effort.samples(5, 1)], [QUICK_TIMING, effort.samples(10, 2)]] as const;
+      for (const [timing, times] of effort.variants(runs)) yield* partitions(cut, timing, times);
     }
   },
 };
 
-async function* lossy(share: number, seconds: number, isTarget: boolean): AsyncGenerator<Figure> {
-  const { record, real } = await withRelay({ ...LOSS_TIMING, count: 5, sampleEvery: 2 }, async (cluster, relay) => {
+async function* lossy(timing: Timing, share: number, seconds: number, isTarget: boolean): AsyncGenerator<Figure> {
+  const { record, real } = await withRelay({ ...timing, count: 5, sampleEvery: 2 }, async (cluster, relay) => {
     await cluster.watch();
     relay.passes = losing(share);
     relay.passed = relay.lost = 0;
@@ -99,7 +99,7 @@ async function* lossy(share: number, seconds: number, isTarget: boolean): AsyncG
     zero(`${percent} % loss for ${seconds} s: removals, all members`, "", [countHappenings(record, "removed")], note),
     zero(`${percent} % loss for ${seconds} s: leader changes`, "", [countHappenings(record, "elected")], note),
   ];
-  yield* figures.map((figure) => isTarget ? figure : { ...figure, target: "report", met: undefined });
+  yield* isTarget ? figures : figures.map(unjudged);
   yield bounded({ what: "  time with a leader", unit: "%", values: [Math.min(100, led / seconds / 10)] }, {});
   yield zero("  two leaders at once", "ms", [record.contradiction.ms]);
 }
@@ -108,9 +108,10 @@ async function* lossy(share: number, seconds: number, isTarget: boolean): AsyncG
 export const LOSS: Section = {
   name: "loss",
   about: "5 processes, 100/500, behind a relay that loses datagrams",
-  async *run(quick): AsyncGenerator<Figure> {
-    const seconds = quick ? 10 : 60;
-    yield* lossy(0.2, seconds, true);
-    yield* lossy(0.4, seconds, false);
+  async *run(effort): AsyncGenerator<Figure> {
+    const seconds = effort.ms(60_000, 10_000) / 1000;
+    for (const [share, isTarget] of effort.variants([[0.2, true], [0.4, false]] as const)) {
+      yield* lossy(effort.timing(LOSS_TIMING), share, seconds, isTarget);
+    }
   },
 };

@@ -13,6 +13,8 @@ import { bounded, type Figure, type Section } from "./figure.ts";
 const CALLS = 2000;
 const ELECTIONS = 1000;
 const WARM_UP_ROUNDS = 300;
+/** A lease that outlasts a stalled machine, without the wait of a cold start. */
+const PATIENT = { timeout: 60_000, stallTimeout: 60_000, quarantine: "until-idle" } as const;
 
 /** Returns the ns per call for each round. */
 function timeCalls(election: Pick<Election, "isLeader">, rounds: number): number[] {
@@ -32,20 +34,20 @@ function timeCalls(election: Pick<Election, "isLeader">, rounds: number): number
 export const CALL: Section = {
   name: "call",
   about: `isLeader() in a loop of ${CALLS} calls, by a member that leads and by one that does not`,
-  async *run(quick): AsyncGenerator<Figure> {
-    const rounds = quick ? 1000 : 4000;
+  async *run(effort): AsyncGenerator<Figure> {
+    const rounds = effort.samples(4000, 1000);
     const [source = "", absent = ""] = await freeAddresses(2);
-    await using leader = new Democracy({ source: "127.0.0.1:0", peers: [], broadcast: false });
+    await using leader = new Democracy({ source: "127.0.0.1:0", peers: [], broadcast: false, ...PATIENT });
     await leader.lead(() => {});
     const limit = { median: 200 };
     yield bounded({ what: "isLeader() of the leader", unit: "ns", values: timeCalls(leader, rounds) }, limit);
     await using other = new Democracy({ source, peers: [source, absent], broadcast: false });
     await other.ready;
     yield bounded({ what: "isLeader() of another", unit: "ns", values: timeCalls(other, rounds) }, limit);
-    const named = Array.from({ length: ELECTIONS }, (_, index) => leader.election(`shard-${index}`));
+    const named = Array.from({ length: effort.size(ELECTIONS) }, (_, index) => leader.election(`shard-${index}`));
     await Promise.all(named.map((election) => election.lead(() => {})));
     const values = timeCalls(named.at(-1)!, rounds);
-    yield bounded({ what: `isLeader() in one of ${ELECTIONS} named elections`, unit: "ns", values }, limit);
+    yield bounded({ what: `isLeader() in one of ${named.length} named elections`, unit: "ns", values }, limit);
   },
 };
 
@@ -53,9 +55,9 @@ export const CALL: Section = {
 export const START: Section = {
   name: "start",
   about: "a fresh Deno process each time: import, construction, ready, and the lead of a cluster of one",
-  async *run(quick): AsyncGenerator<Figure> {
+  async *run(effort): AsyncGenerator<Figure> {
     const probes: Record<string, number>[] = [];
-    for (let time = 0; time < (quick ? 4 : 15); time++) {
+    for (let time = 0; time < effort.samples(15, 4); time++) {
       const args = ["run", "--quiet", "--allow-net", "--allow-read", "scripts/bench/start_probe.ts"];
       const { ok, stdout, stderr } = await capture(Deno.execPath(), args, { timeout: 60_000 });
       if (!ok) throw new Error(`A process could not start a member\n${stderr}`);

@@ -49,7 +49,9 @@ async function* steady(count: number, warmUp: number, ms: number): AsyncGenerato
 export const STEADY: Section = {
   name: "steady",
   about: "one process for each member, 200/1000; per member and second, after 30 s of warm-up (quick: 10 s)",
-  async *run(quick): AsyncGenerator<Figure> {
-    for (const count of COUNTS) yield* steady(count, quick ? 10_000 : 30_000, quick ? 5_000 : 20_000);
+  async *run(effort): AsyncGenerator<Figure> {
+    for (const count of effort.variants(COUNTS)) {
+      yield* steady(count, effort.ms(30_000, 10_000), effort.ms(20_000, 5_000));
+    }
   },
 };

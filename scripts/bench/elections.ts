@@ -6,16 +6,15 @@
 
 import type { Cluster } from "../harness/cluster.ts";
 import type { MemberProcess } from "../harness/member_process.ts";
-import { ROOT } from "../harness/process.ts";
 import type { Usage } from "../harness/protocol.ts";
 import { DEFAULT_TIMING, withProcesses } from "../harness/stand.ts";
-import { sleep } from "../harness/waiting.ts";
+import { sleep, WaitError } from "../harness/waiting.ts";
+import type { Effort } from "./effort.ts";
 import { type ElectionCosts, electionsPage, MEASURES } from "./elections_report.ts";
 import { bounded, type Figure, type Section } from "./figure.ts";
 
 const COUNTS = [1, 10, 100, 1000];
 const MEMBERS = 3;
-const OUT = `${ROOT}/tmp/bench_elections`;
 /** Maximum wait for all elections to have a leader, in ms. */
 const LIMIT = 30_000;
 const MEBIBYTE = 2 ** 20;
@@ -31,7 +30,7 @@ async function allLed(members: readonly MemberProcess[], elections: number, at: 
     // The members record the time themselves. Asking often would only slow them down.
     await sleep(200);
   }
-  throw new Error(`Not all of ${elections} elections had a leader within ${LIMIT} ms`);
+  throw new WaitError(`Not all of ${elections} elections had a leader within ${LIMIT} ms`);
 }
 
 /** Returns the member that leads the most elections, and the others. */
@@ -49,6 +48,7 @@ async function usages(cluster: Cluster): Promise<Usage[]> {
 /** Runs `use` once all elections have leaders and have settled. `elected` is the ms until all had leaders. */
 function withElections<Result>(
   elections: number,
+  effort: Effort,
   use: (cluster: Cluster, elected: number) => Promise<Result>,
 ): Promise<Result> {
   return withProcesses({ ...DEFAULT_TIMING, count: MEMBERS, sampleEvery: 0 }, async (cluster) => {
@@ -56,7 +56,7 @@ function withElections<Result>(
     await cluster.agreed();
     const started = await Promise.all(cluster.members.map((member) => member.ask({ name: "stand", elections })));
     const elected = await allLed(cluster.members, elections, Math.min(...started.map(({ at }) => at)));
-    await sleep(SETTLING);
+    await sleep(effort.ms(SETTLING));
     return await use(cluster, elected);
   });
 }
@@ -68,16 +68,16 @@ async function handOver(cluster: Cluster, elections: number): Promise<number> {
   return await allLed(others, elections, at);
 }
 
-async function measure(elections: number, quick: boolean): Promise<ElectionCosts> {
-  const failedOver = await withElections(elections, async (cluster) => {
+async function measure(elections: number, effort: Effort): Promise<ElectionCosts> {
+  const failedOver = await withElections(elections, effort, async (cluster) => {
     const [crashing, others] = await leaderOfMost(cluster);
     return [await allLed(others, elections, await cluster.crash(crashing))];
   });
-  return await withElections(elections, async (cluster, elected) => {
-    await sleep((quick ? 2 : 4) * SETTLING);
+  return await withElections(elections, effort, async (cluster, elected) => {
+    await sleep(effort.ms(4 * SETTLING, 2 * SETTLING));
     const shares = await Promise.all(cluster.members.map((member) => member.ask({ name: "leads" })));
     const before = await usages(cluster);
-    await sleep(quick ? 5000 : 20_000);
+    await sleep(effort.ms(20_000, 5000));
     const after = await usages(cluster);
     const rate = (read: (usage: Usage) => number): number[] =>
       after.map((usage, index) => (read(usage) - read(before[index]!)) / (usage.at - before[index]!.at) * 1000);
@@ -99,10 +99,10 @@ async function measure(elections: number, quick: boolean): Promise<ElectionCosts
 export const ELECTIONS: Section = {
   name: "elections",
   about: "three members, 200/1000, with named elections besides the default one; per member and second",
-  async *run(quick): AsyncGenerator<Figure> {
+  async *run(effort): AsyncGenerator<Figure> {
     const measured: ElectionCosts[] = [];
-    for (const count of COUNTS) {
-      const costs = await measure(count, quick);
+    for (const count of effort.variants(COUNTS)) {
+      const costs = await measure(count, effort);
       measured.push(costs);
       for (const { name, what, unit } of MEASURES) {
         yield bounded({ what: `${count} elections: ${what}`, unit, values: costs[name] }, {});
@@ -110,12 +110,13 @@ export const ELECTIONS: Section = {
     }
     for (const name of ["packets", "bytes", "cpu"] as const) {
       const totals = measured.map((costs) => costs[name].reduce((sum, value) => sum + value));
-      const what = `${COUNTS.at(-1)} elections against one: ${name}`;
+      const what = `${measured.at(-1)!.elections} elections against one: ${name}`;
       yield bounded({ what, unit: "x", values: [totals.at(-1)! / totals[0]!] }, { most: 1.2 });
     }
-    await Deno.mkdir(OUT, { recursive: true });
-    await Deno.writeTextFile(`${OUT}/report.html`, electionsPage(measured, ELECTIONS.about));
-    console.log(`  ${OUT}/report.html`);
+    const out = `${effort.out}/bench_elections`;
+    await Deno.mkdir(out, { recursive: true });
+    await Deno.writeTextFile(`${out}/report.html`, electionsPage(measured, ELECTIONS.about));
+    console.log(`  ${out}/report.html`);
   },
 };
 
@@ -123,14 +124,19 @@ export const ELECTIONS: Section = {
 export const MANY_LEADS: Section = {
   name: "many-leads",
   about: "three members share 600 elections, and the one with the most leads closes",
-  async *run(quick): AsyncGenerator<Figure> {
-    const elections = 200 * MEMBERS;
+  async *run(effort): AsyncGenerator<Figure> {
+    const leads = effort.size(200);
+    const elections = leads * MEMBERS;
     const values: number[] = [];
-    while (values.length < (quick ? 5 : 9)) {
+    while (values.length < effort.samples(9, 5)) {
       values.push(
-        await withElections(elections, (cluster) => sleep(SETTLING).then(() => handOver(cluster, elections))),
+        await withElections(
+          elections,
+          effort,
+          (cluster) => sleep(effort.ms(SETTLING)).then(() => handOver(cluster, elections)),
+        ),
       );
     }
-    yield bounded({ what: "200 leads: all led again after close()", unit: "ms", values }, { median: 100 });
+    yield bounded({ what: `${leads} leads: all led again after close()`, unit: "ms", values }, { median: 100 });
   },
 };

@@ -47,10 +47,9 @@ async function* crashes(
 export const CRASH: Section = {
   name: "crash",
   about: "3 processes; the leader is killed and restarted",
-  async *run(quick): AsyncGenerator<Figure> {
-    const times = quick ? 5 : 30;
-    yield* crashes(DEFAULT_TIMING, times, { median: 1100, p99: 1500 });
-    yield* crashes(QUICK_TIMING, times, { median: 300 });
+  async *run(effort): AsyncGenerator<Figure> {
+    const runs = [[DEFAULT_TIMING, { median: 1100, p99: 1500 }], [QUICK_TIMING, { median: 300 }]] as const;
+    for (const [timing, bounds] of effort.variants(runs)) yield* crashes(timing, effort.samples(30, 5), bounds);
   },
 };
 
@@ -58,24 +57,24 @@ export const CRASH: Section = {
 export const FAST_CRASH: Section = {
   name: "fast-crash",
   about: `3 processes, ${named(FAST_TIMING)}; the leader is killed 50 times (quick: 10)`,
-  run: (quick) => crashes(FAST_TIMING, quick ? 10 : 50, { p95: 150 }),
+  run: (effort) => crashes(effort.timing(FAST_TIMING), effort.samples(50, 10), { p95: 150 }),
 };
 
 /** The price of a very short lease. */
 export const FALSE_FAILOVERS: Section = {
   name: "false-failovers",
   about: `3 processes, ${named(FAST_TIMING)}, left alone for 10 minutes (quick: 1)`,
-  async *run(quick): AsyncGenerator<Figure> {
-    const minutes = quick ? 1 : 10;
-    const record = await withProcesses({ ...FAST_TIMING, sampleEvery: 0 }, async (cluster) => {
+  async *run(effort): AsyncGenerator<Figure> {
+    const [timing, ms] = [effort.timing(FAST_TIMING), effort.ms(600_000, 60_000)];
+    const record = await withProcesses({ ...timing, sampleEvery: 0 }, async (cluster) => {
       await cluster.joinAll();
       await cluster.settled();
       await cluster.watch();
-      await sleep(minutes * 60_000);
+      await sleep(ms);
       return await cluster.record();
     });
     for (const [name, event] of [["failovers", "resigned"], ["removals", "removed"]] as const) {
-      const what = `false ${name} in ${minutes} min, ${named(FAST_TIMING)}`;
+      const what = `false ${name} in ${ms / 1000} s, ${named(timing)}`;
       yield bounded({ what, unit: "times", values: [countHappenings(record, event)] }, {});
     }
   },
@@ -122,9 +121,9 @@ async function* resignations(timing: Timing, times: number): AsyncGenerator<Figu
 export const HAND_OVER: Section = {
   name: "hand-over",
   about: "3 processes; the leader resigns, and later closes and joins again",
-  async *run(quick): AsyncGenerator<Figure> {
-    yield* resignations(DEFAULT_TIMING, quick ? 6 : 30);
-    yield* resignations(QUICK_TIMING, quick ? 6 : 60);
+  async *run(effort): AsyncGenerator<Figure> {
+    const runs = [[DEFAULT_TIMING, effort.samples(30, 6)], [QUICK_TIMING, effort.samples(60, 6)]] as const;
+    for (const [timing, times] of effort.variants(runs)) yield* resignations(timing, times);
   },
 };
 
@@ -165,10 +164,12 @@ async function coldStarts(
 export const COLD_START: Section = {
   name: "cold-start",
   about: "all members join at once; counted from the last one's `ready` until all know the same leader",
-  async *run(quick): AsyncGenerator<Figure> {
+  async *run(effort): AsyncGenerator<Figure> {
     for (const start of COLD_STARTS) {
-      for (const timing of [DEFAULT_TIMING, QUICK_TIMING]) {
-        for (const count of [3, 5]) yield await coldStarts(timing, start, count, quick ? 4 : 20);
+      for (const timing of effort.variants([DEFAULT_TIMING, QUICK_TIMING])) {
+        for (const count of effort.variants([3, 5])) {
+          yield await coldStarts(timing, start, count, effort.samples(20, 4));
+        }
       }
     }
   },

@@ -5,6 +5,7 @@
  */
 
 import { greatest, median, percentile } from "../harness/statistics.ts";
+import type { Effort } from "./effort.ts";
 
 /** One line of the table. */
 export interface Figure {
@@ -25,8 +26,8 @@ export interface Section {
   readonly name: string;
   /** Describes the scenario. */
   readonly about: string;
-  /** Yields each figure as it is measured. `quick` uses fewer samples and shorter runs. */
-  run(quick: boolean): AsyncIterable<Figure>;
+  /** Yields each figure as it is measured. */
+  run(effort: Effort): AsyncIterable<Figure>;
 }
 
 /** A figure whose median, p95, p99 or greatest value may not exceed a bound; each bound is optional. */
@@ -55,6 +56,11 @@ export function bounded(
 /** A figure that has to be 0 every time. */
 export function zero(what: string, unit: string, values: readonly number[], note?: string): Figure {
   return { what, unit, values, note, target: "0", met: values.length > 0 && values.every((value) => value === 0) };
+}
+
+/** Returns the figure without its target. */
+export function unjudged(figure: Figure): Figure {
+  return { ...figure, target: "report", met: undefined };
 }
 
 /** Formats a number with enough digits for comparison. */

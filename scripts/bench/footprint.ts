@@ -8,20 +8,23 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
-import { buildNpm, OUTPUT } from "../build_npm.ts";
+import { currentNpm, OUTPUT } from "../build_npm.ts";
 import { ROOT } from "../harness/process.ts";
+import { SMOKE_HELP } from "../harness/smoke.ts";
 import { median } from "../harness/statistics.ts";
 import { table } from "../harness/table.ts";
 import { runtimes } from "../npm/runtimes.ts";
 import { readWanted } from "../wanted.ts";
+import { type Effort, effortOf } from "./effort.ts";
 import { playRound, type Sample, type Subject } from "./footprint/round.ts";
 
-const USAGE = `Usage: deno task bench --footprint [--quick] [--against FOLDER]
+const USAGE = `Usage: deno task bench --footprint [--quick] [--smoke] [--against FOLDER]
 
 Measures an idle process, an empty worker with a socket, and a member, in Node 20, Node 22 and Deno. Prints the medians
 of ten interleaved rounds: at the first lead of a cluster of one, and after a minute as the leader of three.
 
   --quick           three rounds of five seconds
+  --smoke           ${SMOKE_HELP}
   --against FOLDER  also measures this checkout, in which "deno task build:npm" has run`;
 
 const PACKAGE = "npm/package/dist/mod.js";
@@ -29,19 +32,20 @@ const COLUMNS = ["runtime", "process", "CPU to start, ms", "memory at the start,
 
 interface FootprintArguments {
   readonly help: boolean;
-  readonly quick: boolean;
+  readonly effort: Effort;
   readonly against?: string;
 }
 
 /** Parses the arguments. Throws if they are invalid. */
 export function parseFootprintArguments(args: readonly string[]): FootprintArguments {
   const flag = { type: "boolean", default: false } as const;
-  const options = { footprint: flag, help: { ...flag, short: "h" }, quick: flag, against: { type: "string" } } as const;
-  const { help, quick, against } = parseArgs({ args: [...args], options }).values;
+  const flags = { footprint: flag, quick: flag, smoke: flag };
+  const options = { ...flags, help: { ...flag, short: "h" }, against: { type: "string" } } as const;
+  const { help, against } = parseArgs({ args: [...args], options }).values;
   if (against !== undefined && !existsSync(resolve(against, PACKAGE))) {
     throw new RangeError(`Cannot compare: "--against" must be a checkout that has ${PACKAGE}, got "${against}"`);
   }
-  return { help, quick, against };
+  return { help, effort: effortOf(args), against };
 }
 
 /** A line of the table. */
@@ -92,9 +96,9 @@ export function footprintCells(rows: readonly Row[], rounds: readonly (readonly 
 export async function benchFootprint(args: readonly string[]): Promise<number> {
   const wanted = readWanted(parseFootprintArguments, args, USAGE);
   if (typeof wanted === "number") return wanted;
-  await buildNpm();
+  await currentNpm();
   const rows = await rowsFor(wanted.against === undefined ? [ROOT] : [ROOT, wanted.against]);
-  const [count, stay] = wanted.quick ? [3, 5_000] : [10, 60_000];
+  const [count, stay] = [wanted.effort.samples(10, 3), wanted.effort.ms(60_000, 5_000)];
   const rounds: Sample[][] = [];
   while (rounds.length < count) {
     rounds.push(await playRound(rows, stay));

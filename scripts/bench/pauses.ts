@@ -27,7 +27,7 @@ async function block(leader: MemberProcess, ms: number): Promise<{ from: number;
   return { from, leads };
 }
 
-async function* below(times: number): AsyncGenerator<Figure> {
+async function* below(ms: number, times: number): AsyncGenerator<Figure> {
   const changes: number[] = [];
   const denied: number[] = [];
   await withProcesses(DEFAULT_TIMING, async (cluster) => {
@@ -35,14 +35,14 @@ async function* below(times: number): AsyncGenerator<Figure> {
     const leader = await cluster.settled();
     for (let time = 0; time < times; time++) {
       await cluster.watch();
-      const { leads } = await block(leader, BELOW);
+      const { leads } = await block(leader, ms);
       await sleep(DEFAULT_TIMING.interval);
       const record = await cluster.record();
       changes.push(countHappenings(record, "elected") + countHappenings(record, "removed"));
       denied.push(leads ? 0 : 1);
     }
   });
-  yield zero("main thread blocked 5 s: leader changes and removals", "", changes);
+  yield zero(`main thread blocked ${ms / 1000} s: leader changes and removals`, "", changes);
   yield zero("  isLeader() false right after the block", "", denied);
 }
 
@@ -74,10 +74,10 @@ async function* beyond(stallTimeout: number, times: number): AsyncGenerator<Figu
 export const BLOCK: Section = {
   name: "block",
   about: "3 processes, 200/1000; the leader's main thread is blocked by Atomics.wait",
-  async *run(quick): AsyncGenerator<Figure> {
-    yield* below(quick ? 1 : 4);
-    yield* beyond(2_000, quick ? 2 : 10);
-    if (!quick) yield* beyond(10_000, 2);
+  async *run(effort): AsyncGenerator<Figure> {
+    yield* below(effort.ms(BELOW), effort.samples(4, 1));
+    const [short, long] = [[2_000, effort.samples(10, 2)], [10_000, 2]] as const;
+    for (const [stallTimeout, times] of effort.variants([short, long], [short])) yield* beyond(stallTimeout, times);
   },
 };
 
@@ -107,8 +107,8 @@ async function* stops(timing: Timing, times: number): AsyncGenerator<Figure> {
 export const STOP: Section = {
   name: "stop",
   about: "3 processes; the leader gets SIGSTOP, and SIGCONT after 3 x timeout",
-  async *run(quick): AsyncGenerator<Figure> {
-    yield* stops(DEFAULT_TIMING, quick ? 2 : 8);
-    yield* stops(QUICK_TIMING, quick ? 3 : 20);
+  async *run(effort): AsyncGenerator<Figure> {
+    const runs = [[DEFAULT_TIMING, effort.samples(8, 2)], [QUICK_TIMING, effort.samples(20, 3)]] as const;
+    for (const [timing, times] of effort.variants(runs)) yield* stops(timing, times);
   },
 };

@@ -5,11 +5,12 @@
  */
 
 import { removeLeftovers } from "../harness/leftovers.ts";
-import { capture, ROOT } from "../harness/process.ts";
+import { capture } from "../harness/process.ts";
 import { table } from "../harness/table.ts";
 import { sleep } from "../harness/waiting.ts";
 import { readWanted } from "../wanted.ts";
-import { cells, COLUMNS } from "./figure.ts";
+import { type Effort, withReplays } from "./effort.ts";
+import { cells, COLUMNS, unjudged } from "./figure.ts";
 import { parsePeersArguments, PEERS_USAGE, type PeersArguments } from "./peers/arguments.ts";
 import { labelOf } from "./peers/contender.ts";
 import { Election } from "./peers/election.ts";
@@ -20,11 +21,7 @@ import { measureSteady, settle } from "./peers/steady.ts";
 import { targetsOf } from "./peers/targets.ts";
 import { UnavailableError } from "./unavailable.ts";
 
-const OUT = `${ROOT}/tmp/bench_peers`;
-
-/** `rounds` lists the samples per turn: the machine's load varies, so each system gets several turns. Times are in ms. */
-const FULL = { rounds: [5, 5], warmUp: 30_000, windows: 10 };
-const BRIEF = { rounds: [3], warmUp: 5_000, windows: 3 };
+/** In ms. */
 const WINDOW = 3_000;
 
 const SMALL = 3;
@@ -36,17 +33,17 @@ const LARGE_INTERVAL = 100;
 class Comparison {
   failed = false;
   readonly #wanted: PeersArguments;
-  readonly #effort: typeof FULL;
+  readonly #effort: Effort;
 
   constructor(wanted: PeersArguments) {
     this.#wanted = wanted;
-    this.#effort = wanted.quick ? BRIEF : FULL;
+    this.#effort = wanted.effort;
   }
 
   async run(): Promise<Row[]> {
     const { sizes, contenders, scenes } = this.#wanted;
     const all: Row[] = [];
-    for (const members of sizes ?? [SMALL, LARGE]) {
+    for (const members of sizes ?? this.#effort.variants([SMALL, LARGE])) {
       const steadyOnly = sizes === undefined && members === LARGE;
       const rows = contenders.filter(({ interval }) => !steadyOnly || interval >= LARGE_INTERVAL)
         .map((contender) => ({ contender, members, outcome: emptyOutcome() }));
@@ -60,9 +57,11 @@ class Comparison {
   async #inTurns(rows: readonly Row[]): Promise<void> {
     const scenes = this.#wanted.scenes.filter((scene) => scene !== "steady");
     if (scenes.length === 0) return;
-    const turns = this.#effort.rounds.flatMap((samples) => rows.map((row) => ({ row, samples }))).values();
+    // The machine's load varies, so each system gets several turns.
+    const turns = this.#effort.variants([rows, rows], [rows]).flat().values();
+    const samples = this.#effort.samples(5, 3);
     await Promise.all(Array.from({ length: this.#wanted.jobs }, async () => {
-      for (const { row, samples } of turns) await this.#attempt(row, "played", () => play(row, scenes, samples));
+      for (const row of turns) await this.#attempt(row, "played", () => play(row, scenes, samples));
     }));
   }
 
@@ -74,18 +73,22 @@ class Comparison {
       await this.#attempt(row, "started", async () => {
         const election = stack.use(await Election.open(row.contender, row.members));
         await settle(election);
-        const measure = () => measureSteady(election, this.#effort.windows, WINDOW, row.outcome);
+        const measure = () =>
+          measureSteady(election, this.#effort.samples(10, 3), this.#effort.ms(WINDOW), row.outcome);
         measures.push(() => this.#attempt(row, "measured", measure));
       });
     }
-    if (measures.length > 0) await sleep(this.#effort.warmUp);
+    if (measures.length > 0) await sleep(this.#effort.ms(30_000, 5_000));
     await Promise.all(measures.map((measure) => measure()));
   }
 
   async #attempt({ contender, members }: Row, done: string, step: () => Promise<void>): Promise<void> {
     const name = `${labelOf(contender)}, ${members} members`;
     try {
-      await step();
+      if (contender.timeout < this.#effort.timing(contender).timeout) {
+        throw new UnavailableError(`its lease is too short for a ${this.#effort.name} run`);
+      }
+      await withReplays(this.#effort, step);
       console.log(`${name}: ${done}`);
     } catch (error) {
       const skipped = error instanceof UnavailableError;
@@ -103,16 +106,17 @@ export async function benchPeers(args: readonly string[]): Promise<number> {
   const comparison = new Comparison(wanted);
   const rows = await comparison.run();
   if (rows.length === 0) return 1;
-  await Deno.mkdir(OUT, { recursive: true });
-  await Deno.writeTextFile(`${OUT}/peers.svg`, `${chartOf(rows)}\n`);
-  await Deno.writeTextFile(`${OUT}/peers.json`, `${JSON.stringify(rows, undefined, 2)}\n`);
+  const out = `${wanted.effort.out}/bench_peers`;
+  await Deno.mkdir(out, { recursive: true });
+  await Deno.writeTextFile(`${out}/peers.svg`, `${chartOf(rows)}\n`);
+  await Deno.writeTextFile(`${out}/peers.json`, `${JSON.stringify(rows, undefined, 2)}\n`);
   console.log(`\n${tableOf(rows).join("\n")}\n`);
   for (const { name, remark } of new Set(rows.map(({ contender }) => contender))) {
     if (remark !== undefined) console.log(`${name}: ${remark}`);
   }
-  const targets = targetsOf(rows);
+  const targets = targetsOf(rows).map((figure) => wanted.effort.judged ? figure : unjudged(figure));
   if (targets.length > 0) console.log(`\n${table(COLUMNS, targets.map(cells)).join("\n")}\n`);
   const node = (await capture("node", ["--version"])).stdout.trim();
-  console.log(`${navigator.hardwareConcurrency} cores, Node ${node}, Deno ${Deno.version.deno}; ${OUT}/peers.svg`);
+  console.log(`${navigator.hardwareConcurrency} cores, Node ${node}, Deno ${Deno.version.deno}; ${out}/peers.svg`);
   return comparison.failed || targets.some(({ met }) => met === false) ? 1 : 0;
 }

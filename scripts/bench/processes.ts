@@ -50,8 +50,8 @@ async function agree(election: Election): Promise<Status[]> {
 export const PROCESSES: Section = {
   name: "processes",
   about: `200 Node processes (quick: 30) start at once, ${named(TIMING)}, agree, and run for four timeouts`,
-  async *run(quick): AsyncGenerator<Figure> {
-    const count = quick ? 30 : 200;
+  async *run(effort): AsyncGenerator<Figure> {
+    const count = effort.size(200, 30);
     if (Deno.build.os !== "linux" || Deno.systemMemoryInfo().available < count * MEMORY) {
       throw new UnavailableError(`it needs Linux and ${Math.ceil(count * MEMORY / 2 ** 30)} GiB of free memory`);
     }
@@ -70,7 +70,7 @@ export const PROCESSES: Section = {
     const spent = election.rivals.map(({ pid }) => totalOf(threadsOf(pid).values()).cpu);
     yield report("  CPU of a process until then", "ms", spent);
     const outcome = emptyOutcome();
-    await measureSteady(election, 4, TIMING.timeout, outcome);
+    await measureSteady(election, effort.samples(4), effort.ms(TIMING.timeout), outcome);
     yield zero("  false removals afterwards", "times", [removals(await viewsOf(election)) - removed]);
     yield zero("  changes of leadership afterwards", "times", [changes() - changed]);
     yield report("  CPU of a follower", "ms/s", outcome.cpu);

@@ -13,6 +13,8 @@ const MILLICORES = [50, 100, 200];
 const TIMEOUTS = [100, 250, 1000, 2500];
 /** A setting ends early after this many lost leases. */
 const LOSSES = 5;
+/** Time allowed for a throttled member to reply, in ms. */
+const PATIENCE = 60_000;
 
 /** Keeps one leader after another busy for up to `ms` each, until `ms` have passed in all. */
 async function trials(timing: Timing, millicores: number, ms: number): Promise<Answers["work"][]> {
@@ -28,7 +30,7 @@ async function trials(timing: Timing, millicores: number, ms: number): Promise<A
     for (let total = 0; total < ms && results.length < LOSSES;) {
       const leader = await cluster.settled();
       for (const group of groups) group.limit(millicores);
-      const result = await leader.ask({ name: "work", ms }, 2 * ms);
+      const result = await leader.ask({ name: "work", ms }, ms + PATIENCE);
       // Under a limit that is too small, the members might never agree again.
       for (const group of groups) group.limit(Infinity);
       results.push(result);
@@ -56,10 +58,12 @@ async function holding(timing: Timing, millicores: number, ms: number): Promise<
 export const QUOTAS: Section = {
   name: "quotas",
   about: "3 processes with a CPU limit each; the leader's main thread computes for up to 60 s (quick: 10 s)",
-  async *run(quick): AsyncGenerator<Figure> {
-    for (const timeout of TIMEOUTS) {
-      const timing = { interval: timeout / 5, timeout };
-      const runs = MILLICORES.map((millicores) => holding(timing, millicores, quick ? 10_000 : 60_000));
+  async *run(effort): AsyncGenerator<Figure> {
+    for (const timeout of effort.variants(TIMEOUTS)) {
+      const timing = effort.timing({ interval: timeout / 5, timeout });
+      const runs = effort.variants(MILLICORES).map((millicores) =>
+        holding(timing, millicores, effort.ms(60_000, 10_000))
+      );
       // Every run must remove its groups, even if another fails.
       await Promise.allSettled(runs);
       yield* runs;

@@ -35,7 +35,12 @@ export async function benchScale(args: readonly string[]): Promise<number> {
   if (wanted.profile !== undefined) return await profile(wanted, wanted.profile);
   const measured = await measureSizes(wanted);
   await report(wanted, measured);
-  return measured.some(isCarried) ? 0 : 1;
+  return measured.some((each) => succeeded(wanted, each)) ? 0 : 1;
+}
+
+/** A busy machine causes removals, so they count only in a judged run. */
+function succeeded({ effort }: ScaleBenchArguments, measurement: Measurement): boolean {
+  return effort.judged ? isCarried(measurement) : measurement.formation !== undefined;
 }
 
 async function measureOne(
@@ -93,5 +98,5 @@ async function profile(wanted: ScaleBenchArguments, members: number): Promise<nu
   console.log(`\n${measurement.cpu.toFixed(2)} ms of CPU per member and second, including the profiler`);
   console.log(tellGarbage(await garbageOf(members)));
   console.log(`${folder}: profiles for Chrome DevTools`);
-  return isCarried(measurement) ? 0 : 1;
+  return succeeded(wanted, measurement) ? 0 : 1;
 }

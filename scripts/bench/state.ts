@@ -46,10 +46,10 @@ async function* compare(stateFolder: string | undefined, times: number): AsyncGe
 export const STATE: Section = {
   name: "state",
   about: "3 processes, without and with state files in the temporary directory; all close, and join again",
-  async *run(quick): AsyncGenerator<Figure> {
+  async *run(effort): AsyncGenerator<Figure> {
     const folder = await Deno.makeTempDir();
     try {
-      for (const stateFolder of [undefined, folder]) yield* compare(stateFolder, quick ? 3 : 10);
+      for (const stateFolder of [undefined, folder]) yield* compare(stateFolder, effort.samples(10, 3));
     } finally {
       await Deno.remove(folder, { recursive: true });
     }

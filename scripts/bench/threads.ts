@@ -9,6 +9,7 @@ import { DEFAULT_TIMING } from "../harness/stand.ts";
 import { mean } from "../harness/statistics.ts";
 import { table } from "../harness/table.ts";
 import { sleep } from "../harness/waiting.ts";
+import type { Effort } from "./effort.ts";
 import { bounded, digits, type Figure, type Section } from "./figure.ts";
 import { kernelShare } from "./kernel_share.ts";
 import type { Contender } from "./peers/contender.ts";
@@ -56,7 +57,8 @@ function profile(followers: readonly Rival[], ms: number): Promise<Profile[]> {
   }));
 }
 
-async function* compare(members: number, ms: number): AsyncGenerator<Figure> {
+async function* compare(members: number, effort: Effort): AsyncGenerator<Figure> {
+  const ms = effort.ms(30_000, 10_000);
   await using stack = new AsyncDisposableStack();
   const start = async (contender: Contender, size: number) => {
     const election = stack.use(await Election.open(contender, size));
@@ -67,9 +69,9 @@ async function* compare(members: number, ms: number): AsyncGenerator<Figure> {
   for (const runtime of ["Node", "Deno"] as const) {
     const library = await start(ours({ ...DEFAULT_TIMING, resting: true }, runtime), members);
     // The extra traffic of the start ends meanwhile.
-    await sleep(COUNTING);
+    await sleep(effort.ms(COUNTING));
     const counts = await Promise.all(library.followers.map(countSent));
-    await sleep(COUNTING);
+    await sleep(effort.ms(COUNTING));
     const rate = Math.round(mean(await Promise.all(counts.map((read) => read()))));
     clusters.push(await start(bareWorker(0, runtime), 3), await start(bareWorker(rate, runtime), members), library);
   }
@@ -79,7 +81,7 @@ async function* compare(members: number, ms: number): AsyncGenerator<Figure> {
   );
   // Sampling costs CPU, so it comes last.
   const cells = await Promise.all(rows.map(async ({ name, profiles }) => {
-    const kernel = await kernelShare(profiles.map(({ pid }) => pid), SAMPLING);
+    const kernel = await kernelShare(profiles.map(({ pid }) => pid), effort.ms(SAMPLING));
     return [name, ...profileCells(profiles), digits(100 * kernel)];
   }));
   console.log(`\n${table(HEAD, cells).join("\n")}\n`);
@@ -94,9 +96,9 @@ export const THREADS: Section = {
   name: "threads",
   about:
     "followers at 200/1000 beside bare workers with a timer and a socket; 30 s after 30 s of warm-up (quick: 10 s)",
-  async *run(quick): AsyncGenerator<Figure> {
+  async *run(effort): AsyncGenerator<Figure> {
     if (Deno.build.os !== "linux") throw new UnavailableError("it reads /proc, which needs Linux");
     await removeLeftovers();
-    for (const members of [3, 10]) yield* compare(members, quick ? 10_000 : 30_000);
+    for (const members of effort.variants([3, 10])) yield* compare(members, effort);
   },
 };

@@ -15,6 +15,11 @@ const SHARE = Math.floor(12_000 / LANES);
 const PORTS = { first: 20_000 + LANE * SHARE, count: SHARE };
 let nextPort = Math.floor(Math.random() * PORTS.count);
 
+/** The environment that gives one of `count` child processes its own part of this process's ports. */
+export function subLane(index: number, count: number): Record<string, string> {
+  return { POLIS_LANE: `${LANE * count + index}/${LANES * count}` };
+}
+
 /** Addresses on loopback that were free a moment ago. */
 export async function freeAddresses(count: number): Promise<string[]> {
   const addresses: string[] = [];

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { SMOKE_NOTICE } from "../harness/smoke.ts";
 import { parseScale, type ScaleArguments, USAGE } from "./scale/arguments.ts";
 import type { Outcome } from "./scale/experiment.ts";
 import { EXPERIMENTS } from "./scale/experiments.ts";
@@ -18,7 +19,8 @@ export async function simulateScale(args: readonly string[]): Promise<number> {
   return await measure(wanted) ? 0 : 1;
 }
 
-async function measure({ only, workers, json, extent }: ScaleArguments): Promise<boolean> {
+async function measure({ smoke, only, workers, json, extent }: ScaleArguments): Promise<boolean> {
+  if (smoke) console.log(SMOKE_NOTICE);
   const experiments = EXPERIMENTS.filter(({ name }) => only.length === 0 || only.includes(name));
   const settings = experiments.flatMap((experiment) => experiment.settings(extent));
   const begun = performance.now();
@@ -28,7 +30,7 @@ async function measure({ only, workers, json, extent }: ScaleArguments): Promise
     Deno.stderr.writeSync(new TextEncoder().encode(`${progress(outcome)}, ${done} of ${settings.length}\n`));
   });
   for (const line of tell(experiments, outcomes)) console.log(line);
-  const targets = targetsOf(experiments, outcomes);
+  const targets = smoke ? [] : targetsOf(experiments, outcomes);
   console.log(`\n${tellSpeed(outcomes)}, ${((performance.now() - begun) / 1000).toFixed(0)} s in all`);
   for (const target of targets) console.log(tellTarget(target));
   const failed = outcomes.filter(({ failure }) => failure !== undefined).length;

@@ -1,4 +1,5 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
+import { effortOf } from "../../scripts/bench/effort.ts";
 import { parsePeersArguments } from "../../scripts/bench/peers/arguments.ts";
 import { labelOf } from "../../scripts/bench/peers/contender.ts";
 import { Election } from "../../scripts/bench/peers/election.ts";
@@ -19,7 +20,7 @@ Deno.test("bench --peers: arguments are read, and wrong ones refused with their 
   const args = "--quick --only etcd --only=20/100 --scene steady --scene=crash --members 5 --jobs 2".split(" ");
   const { contenders, ...rest } = parsePeersArguments(args);
   assertEquals(contenders.map(labelOf), ["this library, Node 20/100", "etcd election 200/2000"]);
-  assertEquals(rest, { help: false, quick: true, scenes: ["crash", "steady"], sizes: [5], jobs: 2 });
+  assertEquals(rest, { help: false, effort: effortOf(["--quick"]), scenes: ["crash", "steady"], sizes: [5], jobs: 2 });
   assertThrows(() => parsePeersArguments(["--scene", "flood"]), RangeError, '"flood"');
   assertThrows(() => parsePeersArguments(["--members", "2"]), RangeError, 'at least 3, got "2"');
   assertThrows(() => parsePeersArguments(["--only", "zookeeper"]), RangeError, '"zookeeper"');

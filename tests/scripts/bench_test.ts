@@ -1,12 +1,14 @@
-import { assertEquals, assertThrows } from "@std/assert";
+import { assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { createSocket, type Socket } from "node:dgram";
 import { parseArguments, toJson } from "../../scripts/bench.ts";
 import { findParent, quotaSetting } from "../../scripts/bench/cpu_group.ts";
+import { effortOf, withReplays } from "../../scripts/bench/effort.ts";
 import { electionsPage } from "../../scripts/bench/elections_report.ts";
 import { bounded, cells, digits, zero } from "../../scripts/bench/figure.ts";
 import { kernelShareOf } from "../../scripts/bench/kernel_share.ts";
 import { disagreement } from "../../scripts/bench/processes.ts";
 import { profileCells } from "../../scripts/bench/threads.ts";
+import { WaitError } from "../../scripts/harness/waiting.ts";
 import { footprintCells, type Row } from "../../scripts/bench/footprint.ts";
 import { percentile } from "../../scripts/harness/statistics.ts";
 import { deafening, losing, parting, Relay } from "../../scripts/harness/relay.ts";
@@ -53,9 +55,9 @@ Deno.test("bench: the file has the raw values", () => {
 });
 
 Deno.test("bench: arguments are read, and wrong ones refused with their value", () => {
-  assertEquals(parseArguments([]), { help: false, quick: false, only: [], json: undefined });
+  assertEquals(parseArguments([]), { help: false, effort: effortOf([]), only: [], json: undefined });
   assertEquals(parseArguments(["--quick", "--only", "loss", "--only=call", "--json", "a.json"]), {
-    ...{ help: false, quick: true, only: ["loss", "call"], json: "a.json" },
+    ...{ help: false, effort: effortOf(["--quick"]), only: ["loss", "call"], json: "a.json" },
   });
   assertEquals(parseArguments(["-h"]).help, true);
   assertThrows(() => parseArguments(["--only", "speed"]), RangeError, `got "speed"`);
@@ -198,4 +200,22 @@ Deno.test("bench: a footprint is the median over the idle process of the same ru
     ["b", "idle", "20.0", "40.0", "60.0"],
     ["b", "leader", "+2.0", "+4.0", "+6.0"],
   ]);
+});
+
+Deno.test("bench: --smoke wins over --quick, and only it goes unjudged", () => {
+  const efforts = [[], ["--quick"], ["--smoke", "--quick"]].map(effortOf);
+  assertEquals(efforts.map(({ samples, size, judged }) => [samples(30, 5), size(200), judged]), [[30, 200, true], [
+    5,
+    200,
+    true,
+  ], [1, 3, false]]);
+});
+
+Deno.test("bench: only a smoke run replays a scene, and only after a timeout", async () => {
+  const cases = [["--smoke", WaitError, 3], ["--smoke", TypeError, 1], ["--quick", WaitError, 1]] as const;
+  for (const [flag, Kind, expected] of cases) {
+    let plays = 0;
+    await assertRejects(() => withReplays(effortOf([flag]), () => Promise.reject(new Kind(`play ${++plays}`))), Kind);
+    assertEquals(plays, expected, `plays with ${flag} of a scene that throws a ${Kind.name}`);
+  }
 });

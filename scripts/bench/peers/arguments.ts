@@ -4,6 +4,8 @@
  * @module
  */
 
+import { SMOKE_HELP } from "../../harness/smoke.ts";
+import { type Effort, effortOf } from "../effort.ts";
 import { type Contender, labelOf } from "./contender.ts";
 import { CONTENDERS } from "./contenders.ts";
 import { type Scene, SCENES } from "./scenes.ts";
@@ -12,7 +14,7 @@ const ALL_SCENES = [...SCENES, "steady"] as const;
 
 /** The help text. */
 export const PEERS_USAGE =
-  `Usage: deno task bench --peers [--quick] [--only TEXT]... [--scene NAME]... [--members N]... [--jobs N]
+  `Usage: deno task bench --peers [--quick] [--smoke] [--only TEXT]... [--scene NAME]... [--members N]... [--jobs N]
 
 Runs each system with one process per member, and takes ten samples of each scene, in about half an hour. The systems take
 turns, except in the steady state, which they run side by side. That scene needs Linux, and root to count all packets.
@@ -20,6 +22,7 @@ A system is skipped if its program is missing: redis-server, etcd, initdb (Postg
 Draws tmp/bench_peers/peers.svg. Exits with 1 if a system fails or a target is missed.
 
   --quick       three samples, and a short warm-up
+  --smoke       ${SMOKE_HELP}
   --only TEXT   only systems whose name and timing contain this, such as "raft" or "Node 200/"
   --scene NAME  only this scene: ${ALL_SCENES.join(", ")}
   --members N   the cluster size (3; for the steady state also 10)
@@ -28,7 +31,7 @@ Draws tmp/bench_peers/peers.svg. Exits with 1 if a system fails or a target is m
 /** Parsed command-line arguments. */
 export interface PeersArguments {
   readonly help: boolean;
-  readonly quick: boolean;
+  readonly effort: Effort;
   readonly contenders: readonly Contender[];
   readonly scenes: readonly (Scene | "steady")[];
   /** Undefined if each scene uses its default sizes. */
@@ -57,20 +60,21 @@ export function parsePeersArguments(args: readonly string[]): PeersArguments {
   const only: string[] = [];
   const scenes: string[] = [];
   const sizes = new Set<number>();
-  let [help, quick, jobs] = [false, false, 1];
+  const effort = effortOf(args);
+  let [help, jobs] = [false, effort.jobs];
   for (let index = 0; index < args.length; index++) {
     const [name = "", joined] = (args[index] ?? "").split(/=(.*)/s);
     const value = (): string => joined ?? args[++index] ?? "";
     if (name === "--help" || name === "-h") help = true;
-    else if (name === "--quick") quick = true;
+    else if (name === "--quick" || name === "--smoke") continue;
     else if (name === "--only") only.push(value());
     else if (name === "--scene") scenes.push(value());
-    else if (name === "--members") sizes.add(readCount(name, value(), 3));
+    else if (name === "--members") sizes.add(effort.size(readCount(name, value(), 3)));
     else if (name === "--jobs") jobs = readCount(name, value(), 1);
     else throw new RangeError(`Cannot compare: unknown argument "${args[index]}"`);
   }
   return {
-    ...{ help, quick, jobs },
+    ...{ help, effort, jobs },
     contenders: select("--only", only, CONTENDERS, labelOf),
     scenes: select("--scene", scenes, ALL_SCENES, String),
     sizes: sizes.size === 0 ? undefined : [...sizes],

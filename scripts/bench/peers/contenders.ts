@@ -5,7 +5,7 @@
  */
 
 import { pathToFileURL } from "node:url";
-import { buildNpm } from "../../build_npm.ts";
+import { currentNpm } from "../../build_npm.ts";
 import { capture, mustRun, NPM_IMPORTS, ROOT } from "../../harness/process.ts";
 import { DEFAULT_TIMING, FAST_TIMING, type Timing } from "../../harness/stand.ts";
 import { INSTALL, NPM } from "../../npm/runtimes.ts";
@@ -38,7 +38,7 @@ const packages = once(async () => {
 const ownPackage = once(async () => {
   const folder = `${KEPT}/own`;
   await Deno.mkdir(folder, { recursive: true });
-  await mustRun(NPM, [...INSTALL, "--prefix", folder, await buildNpm()]);
+  await mustRun(NPM, [...INSTALL, "--prefix", folder, await currentNpm()]);
   return pathToFileURL(`${folder}/node_modules/@polis/democracy/dist/mod.js`).href;
 });
 

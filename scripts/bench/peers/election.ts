@@ -5,7 +5,7 @@
  */
 
 import { freeAddresses } from "../../harness/addresses.ts";
-import { sleep, until } from "../../harness/waiting.ts";
+import { sleep, until, WaitError } from "../../harness/waiting.ts";
 import type { Contender, Program } from "./contender.ts";
 import { Place } from "./place.ts";
 import { type Answer, Rival } from "./rival.ts";
@@ -87,7 +87,7 @@ export class Election {
         if (this.rivals.filter(({ leads }) => leads).length === 1) return leader;
       }
     }
-    throw new Error(`Nobody led alone for ${AGREEMENT} ms`);
+    throw new WaitError(`Nobody led alone for ${AGREEMENT} ms`);
   }
 
   /** Returns another member's first report of leading after the given time. */

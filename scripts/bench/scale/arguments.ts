@@ -4,9 +4,13 @@
  * @module
  */
 
+import { SMOKE_HELP } from "../../harness/smoke.ts";
+import { type Effort, effortOf } from "../effort.ts";
+
 /** Parsed command-line arguments. */
 export interface ScaleBenchArguments {
   readonly help: boolean;
+  readonly effort: Effort;
   /** Sizes, from small to large. */
   readonly members: readonly number[];
   readonly processes: number;
@@ -21,7 +25,7 @@ const SIZES = [5, 10, 20, 50, 100, 200, 400];
 
 /** The help text. */
 export const SCALE_USAGE =
-  `Usage: deno task bench --scale [--quick] [--members N,N] [--processes P] [--seconds S] [--warm-up S]
+  `Usage: deno task bench --scale [--quick] [--smoke] [--members N,N] [--processes P] [--seconds S] [--warm-up S]
                                   [--out FOLDER] [--profile N]
 
 Measures the cost per member by cluster size, over UDP on 127.0.0.1. Each process runs several members on its main
@@ -33,16 +37,13 @@ report.html, SVG charts and figures.json. Exits with 1 if no size succeeds.
   --seconds S      measurement time per size (10)
   --warm-up S      wait between the election and the measurement (10)
   --quick          5, 10 and 20 members, 2 s each
+  --smoke          ${SMOKE_HELP}
   --out FOLDER     output folder (tmp/bench_scale)
   --profile N      runs N members under V8's CPU profiler
   --help           this text`;
 
-const DEFAULTS: ScaleBenchArguments = {
-  ...{ help: false, members: SIZES, processes: 4, warmUp: 10_000, window: 10_000 },
-  ...{ out: "tmp/bench_scale", profile: undefined },
-};
-
-const QUICK: ScaleBenchArguments = { ...DEFAULTS, members: [5, 10, 20], warmUp: 1000, window: 2000 };
+const DEFAULTS = { members: SIZES, processes: 4, warmUp: 10_000, window: 10_000 };
+const QUICK = { ...DEFAULTS, members: [5, 10, 20], warmUp: 1000, window: 2000 };
 
 /** Parses the arguments. Throws a RangeError if they are invalid. */
 export function parseScaleBench(args: readonly string[]): ScaleBenchArguments {
@@ -50,7 +51,7 @@ export function parseScaleBench(args: readonly string[]): ScaleBenchArguments {
   const flags = new Set<string>();
   for (let index = 0; index < args.length; index++) {
     const [name = "", joined] = (args[index] ?? "").split(/=(.*)/s);
-    if (["--scale", "--quick", "--help"].includes(name)) {
+    if (["--scale", "--quick", "--smoke", "--help"].includes(name)) {
       flags.add(name);
       continue;
     }
@@ -68,14 +69,17 @@ export function parseScaleBench(args: readonly string[]): ScaleBenchArguments {
   };
   const sizes = given.get("--members")?.split(",").map((text) => readWhole("--members", text, 2, 1000));
   const profile = given.get("--profile");
+  const effort = effortOf(args);
+  const members = [...sizes ?? base.members].sort((one, other) => one - other);
   return {
     help: flags.has("--help"),
-    members: [...sizes ?? base.members].sort((one, other) => one - other),
+    effort,
+    members: effort.variants(members).map((size) => effort.size(size)),
     processes: given.has("--processes") ? readWhole("--processes", given.get("--processes")!, 1, 64) : base.processes,
-    warmUp: number("--warm-up", base.warmUp / 1000, 0, 3600) * 1000,
-    window: number("--seconds", base.window / 1000, 0.5, 3600) * 1000,
-    out: given.get("--out") ?? base.out,
-    profile: profile === undefined ? undefined : readWhole("--profile", profile, 2, 1000),
+    warmUp: effort.ms(number("--warm-up", base.warmUp / 1000, 0, 3600) * 1000),
+    window: effort.ms(number("--seconds", base.window / 1000, 0.5, 3600) * 1000),
+    out: given.get("--out") ?? `${effort.out}/bench_scale`,
+    profile: profile === undefined ? undefined : effort.size(readWhole("--profile", profile, 2, 1000)),
   };
 }
 

@@ -4,12 +4,14 @@
  * @module
  */
 
+import { SMOKE_HELP } from "../../harness/smoke.ts";
 import type { Extent } from "./experiment.ts";
 import { EXPERIMENTS } from "./experiments.ts";
 
 /** Parsed command-line arguments. */
 export interface ScaleArguments {
   readonly help: boolean;
+  readonly smoke: boolean;
   readonly only: readonly string[];
   readonly workers: number;
   readonly json: string | undefined;
@@ -25,6 +27,7 @@ const FULL: Extent = {
   disasters: 10,
   memberHours: 20,
   hours: 1,
+  elections: [100, 1000, 10_000],
 };
 
 const QUICK: Extent = {
@@ -36,11 +39,22 @@ const QUICK: Extent = {
   disasters: 2,
   memberHours: 2,
   hours: 0.02,
+  elections: FULL.elections,
+};
+
+const SMOKE: Partial<Extent> = {
+  members: [10],
+  sizes: [10],
+  crashes: 1,
+  disasters: 1,
+  memberHours: 0.01,
+  hours: 0.001,
+  elections: [10],
 };
 
 /** The help text. */
 export const USAGE =
-  `Usage: deno task simulate --scale [--quick] [--only NAME]... [--members N,N] [--loss P,P] [--seed S]
+  `Usage: deno task simulate --scale [--quick] [--smoke] [--only NAME]... [--members N,N] [--loss P,P] [--seed S]
                                      [--crashes K] [--disasters K] [--member-hours H] [--hours H]
                                      [--workers W] [--json FILE]
 
@@ -58,6 +72,7 @@ ${EXPERIMENTS.map(({ name, about }) => `                     ${name.padEnd(12)}$
   --member-hours H   how long each setting of "healthy" and "slow" is watched (${FULL.memberHours})
   --hours H          duration of "hour" (${FULL.hours})
   --quick            defaults to small clusters and few repetitions
+  --smoke            ${SMOKE_HELP}
   --workers W        settings that run at the same time (cores of this machine, at most 4)
   --json FILE        writes all samples to FILE
   --help             this text`;
@@ -73,7 +88,7 @@ export function parseScale(args: readonly string[]): ScaleArguments {
   const flags = new Set<string>();
   for (let index = 0; index < args.length; index++) {
     const [name = "", joined] = (args[index] ?? "").split(/=(.*)/s);
-    if (name === "--scale" || name === "--quick" || name === "--help") {
+    if (["--scale", "--quick", "--smoke", "--help"].includes(name)) {
       flags.add(name);
       continue;
     }
@@ -86,12 +101,14 @@ export function parseScale(args: readonly string[]): ScaleArguments {
     else given.set(name, value);
   }
   const base = flags.has("--quick") ? QUICK : FULL;
+  const smoke = flags.has("--smoke");
   return {
     help: flags.has("--help"),
+    smoke,
     only,
     workers: numberOf(given, "--workers", Math.min(4, navigator.hardwareConcurrency), WHOLE),
     json: given.get("--json"),
-    extent: extentOf(given, base),
+    extent: { ...extentOf(given, base), ...(smoke ? SMOKE : {}) },
   };
 }
 
@@ -111,6 +128,7 @@ function extentOf(given: ReadonlyMap<string, string>, base: Extent): Extent {
     disasters: numberOf(given, "--disasters", base.disasters, WHOLE),
     memberHours: numberOf(given, "--member-hours", base.memberHours, HOURS),
     hours: numberOf(given, "--hours", base.hours, HOURS),
+    elections: base.elections,
   };
 }
 

@@ -13,8 +13,7 @@ import { inTimeouts } from "./cells.ts";
 import { clusterPlan, INTERVAL, TIMEOUT } from "./cluster_plan.ts";
 import type { Experiment, Run, Setting, Success } from "./experiment.ts";
 
-/** The election counts and cluster sizes to test. */
-const COUNTS = [100, 1000, 10_000];
+/** The cluster sizes to test. */
 const MEMBERS = [3, 5];
 /** Concurrent candidacies per member. */
 const AT_ONCE = 200;
@@ -85,9 +84,9 @@ export const ELECTIONS: Experiment = {
   name: "elections",
   about:
     "members stand in many elections, and the one that leads most crashes; times in multiples of the timeout until all are led",
-  settings: ({ seed }) =>
+  settings: ({ seed, elections }) =>
     MEMBERS.flatMap((members) =>
-      COUNTS.map((amount): Setting => ({ experiment: "elections", members, loss: 0, lifeguard: true, seed, amount }))
+      elections.map((amount): Setting => ({ experiment: "elections", members, loss: 0, lifeguard: true, seed, amount }))
     ),
   run,
   table: (outcomes) => ({

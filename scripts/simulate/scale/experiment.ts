@@ -55,6 +55,8 @@ export interface Extent {
   readonly memberHours: number;
   /** Hours at 20% loss during which no member may be removed. */
   readonly hours: number;
+  /** The numbers of named elections. */
+  readonly elections: readonly number[];
 }
 
 /** A target and its result. */

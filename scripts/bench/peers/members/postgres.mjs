@@ -1,3 +1,8 @@
+import { setTimeout as sleep } from "node:timers/promises";
+
+/** The server refuses connections while it starts. A member tries this often, once per interval. */
+const CONNECTS = 200;
+
 /** A Postgres session advisory lock, attempted once per interval. */
 export async function join({ port, interval }, load) {
   const { Client } = load("pg");
@@ -8,7 +13,15 @@ export async function join({ port, interval }, load) {
     client.on("end", () => held = false);
     await client.connect();
   };
-  await connect();
+  for (let tries = 1;; tries++) {
+    try {
+      await connect();
+      break;
+    } catch (error) {
+      if (tries === CONNECTS) throw error;
+      await sleep(interval);
+    }
+  }
   const asking = setInterval(async () => {
     if (held || ended) return;
     try {

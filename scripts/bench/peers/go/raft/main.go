@@ -43,7 +43,9 @@ func main() {
 	for index := range settings.Ports {
 		servers = append(servers, raft.Server{ID: raft.ServerID(fmt.Sprint(index)), Address: raft.ServerAddress(address(index))})
 	}
-	if err := member.BootstrapCluster(raft.Configuration{Servers: servers}).Error(); err != nil {
+	// A running cluster may reach a restarted member first, and then sends it the configuration.
+	err = member.BootstrapCluster(raft.Configuration{Servers: servers}).Error()
+	if err != nil && err != raft.ErrCantBootstrap {
 		rival.Fail(err)
 	}
 	rival.Run(

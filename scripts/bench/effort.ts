@@ -1,0 +1,74 @@
+/**
+ * The sizes and durations of a full run, a quick run and a smoke run.
+ *
+ * @module
+ */
+
+import { ROOT } from "../harness/process.ts";
+import { DEFAULT_TIMING, type Timing } from "../harness/stand.ts";
+import { WaitError } from "../harness/waiting.ts";
+
+/** Chooses a value. A benchmark names the values of a full run and, if it differs, of a quick run. */
+type Choice<Value> = (full: Value, quick?: Value) => Value;
+
+/** How thoroughly a run measures. */
+export interface Effort {
+  readonly name: "full" | "quick" | "smoke";
+  readonly samples: Choice<number>;
+  /** The length of a warm-up or a measurement. */
+  readonly ms: Choice<number>;
+  /** A number of members or elections. */
+  readonly size: Choice<number>;
+  readonly timing: Choice<Timing>;
+  /** Settings that repeat the same scene. */
+  variants<Item>(full: readonly Item[], quick?: readonly Item[]): readonly Item[];
+  /** Whether the figures count against their targets. */
+  readonly judged: boolean;
+  /** How often a scene may start again after a wait has timed out. */
+  readonly replays: number;
+  /** Systems that take their turn at once in a comparison. */
+  readonly jobs: number;
+  /** The parent of the reports' folders. */
+  readonly out: string;
+}
+
+function measuring(name: Effort["name"], choose: <Value>(full: Value, quick?: Value) => Value): Effort {
+  const choices = { samples: choose, ms: choose, size: choose, timing: choose, variants: choose };
+  return { name, ...choices, judged: true, replays: 0, jobs: 1, out: `${ROOT}/tmp` };
+}
+
+const FULL = measuring("full", (full) => full);
+const QUICK = measuring("quick", (full, quick = full) => quick);
+const SMOKE: Effort = {
+  name: "smoke",
+  samples: () => 1,
+  ms: (full) => Math.min(full, 500),
+  size: (full) => Math.min(full, 3),
+  // A busy machine cannot keep a shorter lease.
+  timing: () => DEFAULT_TIMING,
+  variants: (full) => full.slice(0, 1),
+  judged: false,
+  replays: 2,
+  jobs: 2,
+  out: `${ROOT}/tmp/smoke`,
+};
+
+/** Returns the effort that these arguments ask for. `--smoke` wins over `--quick`. */
+export function effortOf(args: readonly string[]): Effort {
+  return args.includes("--smoke") ? SMOKE : args.includes("--quick") ? QUICK : FULL;
+}
+
+/**
+ * Plays a scene, with the replays that the effort allows. A stalled machine can end a lease just before the scene
+ * disrupts its holder. The scene then waits for a successor in vain.
+ */
+export async function withReplays({ replays }: Effort, scene: () => Promise<void>): Promise<void> {
+  for (let left = replays;; left--) {
+    try {
+      return await scene();
+    } catch (error) {
+      if (left === 0 || !(error instanceof WaitError)) throw error;
+      console.log(`  replaying: ${error.message}`);
+    }
+  }
+}

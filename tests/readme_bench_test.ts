@@ -1,0 +1,119 @@
+/** Runs every documented `deno task bench` command with `--smoke`. */
+
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { cpSync, rmSync } from "node:fs";
+import { parseArguments, sectionsOf } from "../scripts/bench.ts";
+import { parsePeersArguments } from "../scripts/bench/peers/arguments.ts";
+import { labelOf } from "../scripts/bench/peers/contender.ts";
+import type { Row } from "../scripts/bench/peers/outcome.ts";
+import { subLane } from "../scripts/harness/addresses.ts";
+import { follow, mustRun } from "../scripts/harness/process.ts";
+import { SMOKE_NOTICE } from "../scripts/harness/smoke.ts";
+import { runJobs } from "../scripts/test/pool.ts";
+import { commandsLike } from "./readme.ts";
+import { repositoryCopy } from "./repository_copy.ts";
+
+/** Commands that run at once. They mostly wait for leases to end. */
+const LANES = 3;
+/** Time allowed for one command, in ms. */
+const LIMIT = 900_000;
+
+/** A command that has succeeded. */
+interface Run {
+  readonly args: readonly string[];
+  readonly output: string;
+  /** Reads a file of its report. */
+  read(path: string): string;
+}
+
+function checkSections({ args, output, read }: Run): void {
+  for (const { name } of sectionsOf(parseArguments(args).only)) {
+    const [, body = ""] = new RegExp(`^${name}: .*\\n([^]*?)^ {2}[\\d.]+ s$`, "mu").exec(output) ?? [];
+    if (new RegExp(`^${name}: .*\\n {2}skipped: `, "mu").test(output)) continue;
+    assertMatch(body, /\| report \| -?\d/u, `${name} should print a figure`);
+    assert(!/\| 0( {2}\(.*)?$/mu.test(body), `each figure of ${name} should have a sample`);
+    if (name === "elections") assertStringIncludes(read("bench_elections/report.html"), "<svg");
+  }
+  assertMatch(output, /^figure +target +median/mu, "the run should end with a table");
+}
+
+function checkFootprint({ output }: Run): void {
+  for (const row of ["Node \\S+ +empty worker", "Node \\S+ +package", "Deno \\S+ +package", "Deno \\S+ +sources"]) {
+    assertMatch(output, new RegExp(`^${row}( +[+-][\\d.]+){3}`, "mu"), `the table should have figures for ${row}`);
+  }
+}
+
+function checkPeers({ args, output, read }: Run): void {
+  const { contenders, scenes } = parsePeersArguments(args.filter((arg) => arg !== "--peers"));
+  const rows: Row[] = JSON.parse(read("bench_peers/peers.json"));
+  // Only some systems can resign.
+  const measures = scenes.filter((scene) => scene !== "resign").map((scene) => scene === "steady" ? "cpu" : scene);
+  for (const label of contenders.map(labelOf).filter((label) => !output.includes(`${label}, 3 members: skipped: `))) {
+    const row = rows.find(({ contender }) => labelOf(contender) === label);
+    assertEquals(measures.filter((name) => !row?.outcome[name].length), [], `${label} should have these samples`);
+    assertMatch(output, new RegExp(`^${label} +3 `, "mu"), `the table should have ${label}`);
+    assertStringIncludes(read("bench_peers/peers.svg"), label);
+  }
+}
+
+function checkProfile({ output }: Run): void {
+  assertMatch(output, /% +area\n[- ]+\n *\d/u, "the profile should list areas");
+  assertMatch(output, /% +function\n[- ]+\n *\d/u, "the profile should list functions");
+  assertMatch(output, /leaves -?\d+ bytes of garbage/u, "the run should measure garbage");
+}
+
+function checkScale({ read }: Run): void {
+  const { measured: [{ cpu, packets }] } = JSON.parse(read("bench_scale/figures.json"));
+  assertEquals([cpu, ...packets].map(Number.isFinite), [true, true, true], "CPU, and the packets of two followers");
+  for (const file of ["report.html", "cpu.svg"]) assertStringIncludes(read(`bench_scale/${file}`), "<svg");
+}
+
+/** The first flag that a command has selects its check. */
+const CHECKS = Object.entries({
+  "--footprint": checkFootprint,
+  "--peers": checkPeers,
+  "--profile": checkProfile,
+  "--scale": checkScale,
+});
+
+async function smoke(command: string, cwd: string, lane: number): Promise<void> {
+  const args = [...command.split(" ").slice(3), "--smoke"];
+  const reports = `${cwd}/tmp/smoke`;
+  rmSync(reports, { recursive: true, force: true });
+  let output = "";
+  const options = { cwd, env: subLane(lane, LANES) };
+  const task = follow(Deno.execPath(), ["task", "bench", ...args], options, (text) => output += text);
+  const limit = setTimeout(task.kill, LIMIT);
+  const { code } = await task.ended;
+  clearTimeout(limit);
+  for (const line of new Set(output.match(/.*(skipped|replaying).*/gu))) console.log(`${command}: ${line.trim()}`);
+  try {
+    assertEquals(code, 0, "the exit code");
+    assertStringIncludes(output, SMOKE_NOTICE);
+    const check = CHECKS.find(([flag]) => args.includes(flag))?.[1] ?? checkSections;
+    check({ args, output, read: (path) => Deno.readTextFileSync(`${reports}/${path}`) });
+  } catch (cause) {
+    throw new Error(`"${command} --smoke" should succeed and report its figures:\n${output}`, { cause });
+  }
+}
+
+const ignore = Deno.build.os !== "linux";
+
+Deno.test(`the documented benchmarks run${ignore ? " (skipped: some need Linux)" : ""}`, { ignore }, async (t) => {
+  // Each lane has its own copy, because the commands install packages and write reports. One build serves all.
+  using stack = new DisposableStack();
+  const copies = Array.from({ length: LANES }, () => stack.use(repositoryCopy()).cwd);
+  await mustRun(Deno.execPath(), ["task", "build:npm"], { cwd: copies[0] });
+  for (const copy of copies.slice(1)) cpSync(`${copies[0]}/npm`, `${copy}/npm`, { recursive: true });
+  const jobs = (await commandsLike(/^deno task bench\b/u)).map((name) => ({
+    name,
+    timed: true,
+    // Steps can overlap only without sanitizers.
+    run: (lane: number) =>
+      t.step({
+        ...{ name, sanitizeOps: false, sanitizeResources: false, sanitizeExit: false },
+        fn: () => smoke(name, copies[lane]!, lane),
+      }),
+  }));
+  await runJobs(jobs, { all: LANES, timed: LANES });
+});
