@@ -30,4 +30,16 @@ want buildah buildah
 want chromium chromium
 want redis-server redis-server
 want etcd etcd-server
+if ! command -v initdb >/dev/null; then
+  want pg_ctlcluster postgresql
+  # Debian keeps the server's programs off PATH.
+  for program in /usr/lib/postgresql/*/bin/{initdb,postgres}; do
+    [ -x "$program" ] && ln -sf "$program" /usr/local/bin/
+  done
+fi
+# Debian has no Nomad.
+if ! command -v nomad >/dev/null && command -v micromamba >/dev/null; then
+  timeout 120 micromamba create -qy -p /opt/nomad-tool -c conda-forge nomad=1.11 >/dev/null 2>&1 </dev/null &&
+    ln -sf /opt/nomad-tool/bin/nomad /usr/local/bin/ && echo "tools: installed nomad"
+fi
 exit 0

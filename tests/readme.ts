@@ -66,14 +66,18 @@ export async function firstSteps(addresses: readonly string[]): Promise<FirstSte
   return { program: text.replace(peers, JSON.stringify(addresses)), args: addresses };
 }
 
+/** A code span that starts with one of these programs is a command. */
+const INLINE_COMMAND = /(?<=`)(?:bun|curl|democracy|deno|docker|kubectl|node|npm|npx|openssl)\s[^`]+/gu;
+
 /**
- * Every command in a shell block, and every `deno task` in the text. Pipelines are split, comments and variables are removed,
+ * Every command in a shell block or in the text. Pipelines are split, comments and variables are removed,
  * and launchers such as `npx` are replaced by the program that they start.
  */
 export async function readmeCommands(): Promise<string[]> {
   const lines = (await readmeBlocks()).filter(({ language }) => language === "sh")
     .flatMap(({ text }) => text.replaceAll("\\\n", "").replaceAll(/(^| )#.*$/gmu, "").split(/\n| \| | && /u));
-  const inline = [...(await readChapters()).values()].flatMap((text) => text.match(/(?<=`)deno\stask\s[^`]+/gu) ?? []);
+  const texts = [...(await readChapters()).values(), await Deno.readTextFile(`${ROOT}/.github/CONTRIBUTING.md`)];
+  const inline = texts.flatMap((text) => text.match(INLINE_COMMAND) ?? []);
   const commands = [...lines, ...inline].map((line) =>
     line.trim().replaceAll(/\s+/gu, " ").replace(/^(\w+=\S+ )+/u, "").replace("npx -y deno@2", "deno")
       .replace(/^npx (-p \S+ )*(@polis\/)?democracy/u, "democracy")

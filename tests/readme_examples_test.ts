@@ -15,15 +15,25 @@ import { parseArguments as parseSimulate } from "../scripts/simulate.ts";
 import { parseScale } from "../scripts/simulate/scale/arguments.ts";
 import { isIn, modulesIn, testFiles } from "../scripts/test/groups.ts";
 import * as cli from "../src/cli/settings.ts";
-import { type Block, commandsLike, readmeBlock, readmeBlocks, readmeCommands } from "./readme.ts";
+import { type Block, commandsLike, readChapters, readmeBlock, readmeBlocks, readmeCommands } from "./readme.ts";
 
 /** Commands that a test runs, by how they start. */
 const RUN: Readonly<Record<string, string>> = {
-  "node invoices.mjs": "tests/end_to_end/readme_test.ts",
+  "node invoices.mjs": "tests/npm/suite/readme.mjs",
   "democracy exec": "tests/cli/readme_test.ts",
   "democracy manifests": "tests/cli/readme_test.ts",
   "democracy sidecar": "tests/cli/readme_test.ts",
   "democracy status": "tests/cli/readme_test.ts",
+  "democracy join": "tests/cli/program_test.ts",
+  "democracy complete": "tests/cli/program_test.ts",
+  "democracy cordon": "tests/cli/reconfigure_test.ts",
+  "democracy uncordon": "tests/cli/reconfigure_test.ts",
+  "bun build": "tests/npm/suite/bundlers.mjs",
+  "deno bundle": "tests/npm/suite/bundlers.mjs",
+  "deno compile": "tests/npm/suite/bundlers.mjs",
+  "npm install --no-save kubernetes-models@4": "tests/kubernetes/cluster/images.ts",
+  "openssl rand -base64 32": "tests/kubernetes/cluster/recipes.ts",
+  "deno run -A jsr:@polis/democracy/cli": "tests/registry/registry_test.ts",
   "deno add jsr:@polis/democracy": "tests/registry/registry_test.ts",
   "npm install @polis/democracy": "tests/readme_tasks_test.ts",
   "deno check": "tests/readme_tasks_test.ts",
@@ -35,16 +45,21 @@ const RUN: Readonly<Record<string, string>> = {
   "deno task release --dry-run": "tests/readme_tasks_test.ts",
   "deno task simulate": "tests/readme_tasks_test.ts",
   "deno task demo": "tests/scripts/demo_test.ts",
+  // These would run themselves, so CI runs them.
   "deno task ok": ".ci/run",
   "deno task test": ".ci/run",
+  "deno task test:npm": ".github/workflows/ci.yml",
   "deno task tidy": "scripts/ok.ts",
   "docker build": "tests/kubernetes/cluster/images.ts",
   "kubectl": "tests/kubernetes/cluster/recipes.ts",
   "deno run -A scripts/kubernetes/control_plane.ts": "tests/kubernetes/control_plane/script_test.ts",
 };
 
+/** The text names these tools and flags. They are not whole commands. */
+const FRAGMENTS = ["deno", "deno pack", "deno run -A", "democracy", "docker run --init"];
+
 Deno.test("every command is run by a test", async () => {
-  const commands = await readmeCommands();
+  const commands = (await readmeCommands()).filter((command) => !FRAGMENTS.includes(command));
   const listed = Object.keys(RUN);
   const unlisted = commands.filter((command) => !listed.some((start) => command.startsWith(start)));
   assertEquals(unlisted, [], "test these commands and add them to RUN");
@@ -76,6 +91,23 @@ Deno.test("every example is a doc test or is read by a test, and every test find
   }
   const names = [...untested].map(({ path, text }) => `${path}: ${text.split("\n")[0]}`);
   assertEquals(names, [], "make these examples runnable, or test them through readmeBlock() with literal arguments");
+});
+
+Deno.test("no example escapes the tests", async () => {
+  const blocks = await readmeBlocks();
+  for (const [path, text] of await readChapters()) {
+    const found = blocks.filter((block) => block.path === path).length;
+    assertEquals(
+      text.match(/```|~~~/gu)?.length ?? 0,
+      2 * found,
+      `each block of ${path} needs a language, and no indent`,
+    );
+  }
+  const modules = ["mod.ts", ...await Array.fromAsync(modulesIn("src"))];
+  const ignored = modules.flatMap((path) =>
+    [...Deno.readTextFileSync(`${ROOT}/${path}`).matchAll(/```\w+ ignore/gu)].map(() => path)
+  );
+  assertEquals(ignored, ["mod.ts"], "a docstring may ignore only the example that end_to_end/readme_test.ts runs");
 });
 
 /** Each task's own parser, which throws for arguments that the task would refuse. */

@@ -1,6 +1,7 @@
 import { assert, assertEquals, assertGreater, assertMatch } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { firstSteps } from "../readme.ts";
+import { temporaryFolder } from "../repository_copy.ts";
 import { freeAddresses } from "../../scripts/harness/addresses.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 
@@ -122,4 +123,27 @@ Deno.test("the README's first program exits with an error if its address is in u
     assertEquals(second.stderr.match(/^democracy: .*/gm), null, "only the runtime should print the error");
     assertMatch(second.stderr, /^error: .*AddressInUseError/m);
   });
+});
+
+Deno.test("the three machines in the module's docstring do their work", async () => {
+  const module = await Deno.readTextFile(new URL("../../mod.ts", import.meta.url));
+  const [, example = ""] = /```ts ignore\n(.*?)```/su.exec(module.replaceAll(/^ \* ?/gmu, "")) ?? [];
+  const addresses = await freeAddresses(3);
+  const local = example.replace(/source: ".*"/u, "source: Deno.args[0]").replace(
+    /peers: \[.*\]/u,
+    `peers: ${JSON.stringify(addresses)}`,
+  );
+  assert(!local.includes("10.0."), `every address should have moved to loopback: ${local}`);
+  const work = `function doWhatOnlyOneMayDo(token) {
+    console.log("token", token);
+    return new Promise((resolve) => setTimeout(resolve, 100));
+  }`;
+  using folder = temporaryFolder();
+  await Deno.writeTextFile(`${folder.cwd}/main.ts`, local + work);
+  const programs = addresses.map((address) => new Program(`${folder.cwd}/main.ts`, address));
+  try {
+    await until("one of the three works", () => programs.some(({ stdout }) => /^token \d+$/mu.test(stdout)), 60_000);
+  } finally {
+    await Promise.all(programs.map((program) => program.kill()));
+  }
 });
