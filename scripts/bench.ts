@@ -7,7 +7,7 @@
 import { LOSS, PARTITION } from "./bench/bad_network.ts";
 import { CALL, START } from "./bench/calls.ts";
 import { STEADY } from "./bench/cost.ts";
-import { type Effort, effortOf, withReplays } from "./bench/effort.ts";
+import { type Effort, effortOf } from "./bench/effort.ts";
 import { ELECTIONS, MANY_LEADS } from "./bench/elections.ts";
 import { COLD_START, CRASH, FALSE_FAILOVERS, FAST_CRASH, HAND_OVER } from "./bench/failover.ts";
 import { cells, COLUMNS, type Figure, type Section, unjudged } from "./bench/figure.ts";
@@ -112,17 +112,13 @@ async function measure({ effort, only, json }: BenchArguments): Promise<boolean>
     const begun = performance.now();
     console.log(`\n${name}: ${about}`);
     try {
-      const earlier = figures.length;
-      await withReplays(effort, async () => {
-        figures.length = earlier;
-        for await (const measured of run(effort)) {
-          const figure = effort.judged ? measured : unjudged(measured);
-          figures.push(figure);
-          console.log(
-            `  ${cells(figure).filter((cell) => cell !== "").join(" | ")}${figure.note ? `  (${figure.note})` : ""}`,
-          );
-        }
-      });
+      for await (const measured of run(effort)) {
+        const figure = effort.judged ? measured : unjudged(measured);
+        figures.push(figure);
+        console.log(
+          `  ${cells(figure).filter((cell) => cell !== "").join(" | ")}${figure.note ? `  (${figure.note})` : ""}`,
+        );
+      }
     } catch (error) {
       if (error instanceof UnavailableError) {
         console.log(`  skipped: ${error.message}`);

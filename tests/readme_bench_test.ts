@@ -86,7 +86,7 @@ async function smoke(command: string, cwd: string, lane: number): Promise<void> 
   const limit = setTimeout(task.kill, LIMIT);
   const { code } = await task.ended;
   clearTimeout(limit);
-  for (const line of new Set(output.match(/.*(skipped|replaying).*/gu))) console.log(`${command}: ${line.trim()}`);
+  for (const line of new Set(output.match(/.*skipped.*/gu))) console.log(`${command}: ${line.trim()}`);
   try {
     assertEquals(code, 0, "the exit code");
     assertStringIncludes(output, SMOKE_NOTICE);

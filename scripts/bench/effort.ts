@@ -6,7 +6,6 @@
 
 import { ROOT } from "../harness/process.ts";
 import { DEFAULT_TIMING, type Timing } from "../harness/stand.ts";
-import { WaitError } from "../harness/waiting.ts";
 
 /** Chooses a value. A benchmark names the values of a full run and, if it differs, of a quick run. */
 type Choice<Value> = (full: Value, quick?: Value) => Value;
@@ -24,8 +23,6 @@ export interface Effort {
   variants<Item>(full: readonly Item[], quick?: readonly Item[]): readonly Item[];
   /** Whether the figures count against their targets. */
   readonly judged: boolean;
-  /** How often a scene may start again after a wait has timed out. */
-  readonly replays: number;
   /** Systems that take their turn at once in a comparison. */
   readonly jobs: number;
   /** The parent of the reports' folders. */
@@ -34,7 +31,7 @@ export interface Effort {
 
 function measuring(name: Effort["name"], choose: <Value>(full: Value, quick?: Value) => Value): Effort {
   const choices = { samples: choose, ms: choose, size: choose, timing: choose, variants: choose };
-  return { name, ...choices, judged: true, replays: 0, jobs: 1, out: `${ROOT}/tmp` };
+  return { name, ...choices, judged: true, jobs: 1, out: `${ROOT}/tmp` };
 }
 
 const FULL = measuring("full", (full) => full);
@@ -48,7 +45,6 @@ const SMOKE: Effort = {
   timing: () => DEFAULT_TIMING,
   variants: (full) => full.slice(0, 1),
   judged: false,
-  replays: 2,
   jobs: 2,
   out: `${ROOT}/tmp/smoke`,
 };
@@ -56,19 +52,4 @@ const SMOKE: Effort = {
 /** Returns the effort that these arguments ask for. `--smoke` wins over `--quick`. */
 export function effortOf(args: readonly string[]): Effort {
   return args.includes("--smoke") ? SMOKE : args.includes("--quick") ? QUICK : FULL;
-}
-
-/**
- * Plays a scene, with the replays that the effort allows. A stalled machine can end a lease just before the scene
- * disrupts its holder. The scene then waits for a successor in vain.
- */
-export async function withReplays({ replays }: Effort, scene: () => Promise<void>): Promise<void> {
-  for (let left = replays;; left--) {
-    try {
-      return await scene();
-    } catch (error) {
-      if (left === 0 || !(error instanceof WaitError)) throw error;
-      console.log(`  replaying: ${error.message}`);
-    }
-  }
 }

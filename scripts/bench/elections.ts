@@ -8,7 +8,7 @@ import type { Cluster } from "../harness/cluster.ts";
 import type { MemberProcess } from "../harness/member_process.ts";
 import type { Usage } from "../harness/protocol.ts";
 import { DEFAULT_TIMING, withProcesses } from "../harness/stand.ts";
-import { sleep, WaitError } from "../harness/waiting.ts";
+import { sleep } from "../harness/waiting.ts";
 import type { Effort } from "./effort.ts";
 import { type ElectionCosts, electionsPage, MEASURES } from "./elections_report.ts";
 import { bounded, type Figure, type Section } from "./figure.ts";
@@ -30,7 +30,7 @@ async function allLed(members: readonly MemberProcess[], elections: number, at: 
     // The members record the time themselves. Asking often would only slow them down.
     await sleep(200);
   }
-  throw new WaitError(`Not all of ${elections} elections had a leader within ${LIMIT} ms`);
+  throw new Error(`Not all of ${elections} elections had a leader within ${LIMIT} ms`);
 }
 
 /** Returns the member that leads the most elections, and the others. */

@@ -9,7 +9,7 @@ import { capture } from "../harness/process.ts";
 import { table } from "../harness/table.ts";
 import { sleep } from "../harness/waiting.ts";
 import { readWanted } from "../wanted.ts";
-import { type Effort, withReplays } from "./effort.ts";
+import type { Effort } from "./effort.ts";
 import { cells, COLUMNS, unjudged } from "./figure.ts";
 import { parsePeersArguments, PEERS_USAGE, type PeersArguments } from "./peers/arguments.ts";
 import { labelOf } from "./peers/contender.ts";
@@ -88,7 +88,7 @@ class Comparison {
       if (contender.timeout < this.#effort.timing(contender).timeout) {
         throw new UnavailableError(`its lease is too short for a ${this.#effort.name} run`);
       }
-      await withReplays(this.#effort, step);
+      await step();
       console.log(`${name}: ${done}`);
     } catch (error) {
       const skipped = error instanceof UnavailableError;

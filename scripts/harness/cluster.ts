@@ -107,13 +107,17 @@ export class Cluster {
     return leader;
   }
 
-  /** Waits until a member other than `former` leads; resolves to it. */
-  async successor(former: MemberProcess, ms = AGREEMENT): Promise<MemberProcess> {
+  /**
+   * Waits until a member other than `former` leads; resolves to it. Given its `token`, a new term of `former` counts
+   * too, because a stalled machine can cause an election that it wins.
+   */
+  async successor(former: MemberProcess, token?: number | null): Promise<MemberProcess> {
     let leader: MemberProcess | undefined;
     await until(`a member other than ${former.id} leads`, () => {
       leader = this.leader();
-      return leader !== undefined && leader.id !== former.id;
-    }, ms);
+      return leader !== undefined &&
+        (leader.id !== former.id || (token !== undefined && leader.status?.token !== token));
+    }, AGREEMENT);
     return leader ?? former;
   }
 

@@ -4,8 +4,6 @@
  * @module
  */
 
-import { WaitError } from "./waiting.ts";
-
 /** Reply timeout in ms. */
 const ANSWER_TIME = 15_000;
 
@@ -37,7 +35,7 @@ export class Conversation {
     const seq = ++this.#seq;
     const answer = new Promise<unknown>((resolve, reject) => this.#pending.set(seq, { resolve, reject }));
     const timer = setTimeout(() => {
-      const error = new WaitError(`${this.#name} did not answer "${command.name}" within ${patience} ms`);
+      const error = new Error(`${this.#name} did not answer "${command.name}" within ${patience} ms`);
       this.#pending.get(seq)?.reject(error);
     }, patience);
     try {

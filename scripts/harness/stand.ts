@@ -60,8 +60,9 @@ export async function displace(
   await cluster.watch();
   await sleep(Math.random() * cluster.settings.interval);
   const leader = cluster.leader() ?? before;
+  const token = leader.status?.token;
   const at = await deed(leader);
-  const successor = await cluster.successor(leader);
+  const successor = await cluster.successor(leader, token);
   const record = await cluster.record();
   const first = Math.min(
     ...record.beliefs.filter(({ member, from }) => member !== leader.id && from >= at).map(({ from }) => from),

@@ -4,11 +4,6 @@
  * @module
  */
 
-/** A wait has timed out. */
-export class WaitError extends Error {
-  override name = "WaitError";
-}
-
 /** Resolves after `ms`. */
 export function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
@@ -18,7 +13,7 @@ export function sleep(ms: number): Promise<void> {
 export async function until(what: string, condition: () => boolean, ms = 10_000): Promise<void> {
   const end = performance.now() + ms;
   while (!condition()) {
-    if (performance.now() > end) throw new WaitError(`Timed out after ${ms} ms waiting until ${what}`);
+    if (performance.now() > end) throw new Error(`Timed out after ${ms} ms waiting until ${what}`);
     await sleep(5);
   }
 }

@@ -1,14 +1,13 @@
-import { assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import { createSocket, type Socket } from "node:dgram";
 import { parseArguments, toJson } from "../../scripts/bench.ts";
 import { findParent, quotaSetting } from "../../scripts/bench/cpu_group.ts";
-import { effortOf, withReplays } from "../../scripts/bench/effort.ts";
+import { effortOf } from "../../scripts/bench/effort.ts";
 import { electionsPage } from "../../scripts/bench/elections_report.ts";
 import { bounded, cells, digits, zero } from "../../scripts/bench/figure.ts";
 import { kernelShareOf } from "../../scripts/bench/kernel_share.ts";
 import { disagreement } from "../../scripts/bench/processes.ts";
 import { profileCells } from "../../scripts/bench/threads.ts";
-import { WaitError } from "../../scripts/harness/waiting.ts";
 import { footprintCells, type Row } from "../../scripts/bench/footprint.ts";
 import { percentile } from "../../scripts/harness/statistics.ts";
 import { deafening, losing, parting, Relay } from "../../scripts/harness/relay.ts";
@@ -209,13 +208,4 @@ Deno.test("bench: --smoke wins over --quick, and only it goes unjudged", () => {
     200,
     true,
   ], [1, 3, false]]);
-});
-
-Deno.test("bench: only a smoke run replays a scene, and only after a timeout", async () => {
-  const cases = [["--smoke", WaitError, 3], ["--smoke", TypeError, 1], ["--quick", WaitError, 1]] as const;
-  for (const [flag, Kind, expected] of cases) {
-    let plays = 0;
-    await assertRejects(() => withReplays(effortOf([flag]), () => Promise.reject(new Kind(`play ${++plays}`))), Kind);
-    assertEquals(plays, expected, `plays with ${flag} of a scene that throws a ${Kind.name}`);
-  }
 });

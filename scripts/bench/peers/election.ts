@@ -5,7 +5,7 @@
  */
 
 import { freeAddresses } from "../../harness/addresses.ts";
-import { sleep, until, WaitError } from "../../harness/waiting.ts";
+import { sleep, until } from "../../harness/waiting.ts";
 import type { Contender, Program } from "./contender.ts";
 import { Place } from "./place.ts";
 import { type Answer, Rival } from "./rival.ts";
@@ -87,15 +87,21 @@ export class Election {
         if (this.rivals.filter(({ leads }) => leads).length === 1) return leader;
       }
     }
-    throw new WaitError(`Nobody led alone for ${AGREEMENT} ms`);
+    throw new Error(`Nobody led alone for ${AGREEMENT} ms`);
   }
 
-  /** Returns another member's first report of leading after the given time. */
+  /**
+   * Returns another member's first report of leading after the given time. A stalled machine may have ended the lead just
+   * before. The result is then the report of the member that won that election, even if it is the same member.
+   */
   async successor(leader: Rival, after: number, patience = AGREEMENT): Promise<Answer> {
     let found: Answer | undefined;
     await until("another leads", () => {
       const answers = this.rivals.filter((rival) => rival !== leader).flatMap(({ answers }) => answers);
       found = answers.filter(({ at, leads }) => leads && at >= after).sort((one, other) => one.at - other.at)[0];
+      const own = leader.answers.at(-1);
+      found ??= this.rivals.find((rival) => rival !== leader && rival.leads)?.answers.at(-1);
+      if (own?.leads === true && own.at > after) found ??= own;
       return found !== undefined;
     }, patience);
     return found!;
