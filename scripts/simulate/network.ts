@@ -23,7 +23,12 @@ export interface Weather {
   readonly loss: number;
   readonly duplication: number;
   readonly delay: Delay;
+  /** The ms that a receiver needs for each datagram, while later ones queue. Defaults to none. */
+  readonly serviceTime?: number;
 }
+
+/** Datagrams that may queue for a busy receiver. Further ones are lost. */
+const QUEUE = 1000;
 
 /** Network counters. */
 export interface NetworkCounts {
@@ -45,6 +50,8 @@ export class Network {
   /** When each directed link last changed, and when the network-wide conditions did. */
   readonly #changed: Float64Array;
   #weatherSince = 0;
+  /** When each receiver will have emptied its queue. */
+  readonly #busyUntil: Float64Array;
   /** Per-link overrides of the conditions. */
   readonly #weathers = new Map<number, Weather>();
   #size: number;
@@ -57,6 +64,7 @@ export class Network {
   constructor(size: number, weather: Weather, random: Random, clock: () => number = () => 0) {
     this.#clock = clock;
     this.#changed = new Float64Array(size * size);
+    this.#busyUntil = new Float64Array(size);
     this.#size = size;
     this.#weather = weather;
     this.#random = random;
@@ -66,21 +74,22 @@ export class Network {
   /** Returns how many copies of a datagram arrive (0 if it is lost) and fills {@linkcode Network.delays}. */
   route(from: number, to: number): number {
     const link = this.#link(from, to);
-    const { loss, duplication, delay } = this.#weatherOf(link);
+    const { loss, duplication, delay, serviceTime } = this.#weatherOf(link);
     const random = this.#random;
     this.counts.sent++;
     if (this.#cuts[link]! > 0) {
       this.counts.blocked++;
       return 0;
     }
-    if (loss > 0 && random.chance(loss)) {
+    const wait = serviceTime === undefined ? 0 : this.#enqueue(to, serviceTime);
+    if (wait === undefined || (loss > 0 && random.chance(loss))) {
       this.counts.lost++;
       return 0;
     }
-    this.delays[0] = this.#draw(delay);
+    this.delays[0] = wait + this.#draw(delay);
     if (duplication === 0 || !random.chance(duplication)) return 1;
     this.counts.duplicated++;
-    this.delays[1] = this.#draw(delay);
+    this.delays[1] = wait + this.#draw(delay);
     return 2;
   }
 
@@ -115,7 +124,8 @@ export class Network {
   /** Returns the time since which a link has delivered every datagram within `most` ms, or Infinity. */
   cleanSince(from: number, to: number, most: number): number {
     const link = this.#link(from, to);
-    const { loss, delay } = this.#weatherOf(link);
+    const { loss, delay, serviceTime } = this.#weatherOf(link);
+    if (serviceTime !== undefined) return Infinity;
     const isClean = this.#cuts[link] === 0 && loss === 0 && delay.kind === "uniform" && delay.high <= most;
     return isClean ? Math.max(this.#changed[link]!, this.#weatherSince) : Infinity;
   }
@@ -151,6 +161,15 @@ export class Network {
 
   #weatherOf(link: number): Weather {
     return this.#weathers.size === 0 ? this.#weather : this.#weathers.get(link) ?? this.#weather;
+  }
+
+  /** Returns the ms until a receiver has processed one more datagram, or undefined if its queue is full. */
+  #enqueue(to: number, serviceTime: number): number | undefined {
+    const now = this.#clock();
+    const wait = Math.max(0, this.#busyUntil[to]! - now) + serviceTime;
+    if (wait > QUEUE * serviceTime) return undefined;
+    this.#busyUntil[to] = now + wait;
+    return wait;
   }
 
   #draw(delay: Delay): number {
