@@ -22,10 +22,9 @@ import { reviewElectorate } from "./membership/electorate.ts";
 import { tellEligible } from "./membership/gossip.ts";
 import { reviewLeaving, sweepStrangers } from "./membership/membership.ts";
 import type { Peer } from "./membership/peer.ts";
-import { beginProbe, isAwaited, listAwaited } from "./membership/probing.ts";
+import { isAwaited, listAwaited, sendProbe } from "./membership/probing.ts";
 import { answerTime } from "./membership/round_trip.ts";
-import { ping } from "./membership/sending.ts";
-import { lookUpCondemned } from "./membership/suspicion.ts";
+import { lookUpCondemned, prolongSuspicions } from "./membership/suspicion.ts";
 import { findRepeats, findSkipped, findTurns, renewBudget } from "./membership/turns.ts";
 import { untilNextBeat } from "./rhythm.ts";
 import type { MemberState } from "./state.ts";
@@ -39,6 +38,7 @@ export function heartbeat(self: MemberState): void {
   const { membership, election, ground: { now } } = self;
   self.nextHeartbeat = now + untilNextBeat(self);
   if (self.closing?.farewell !== undefined) return;
+  prolongSuspicions(membership);
   lookUpCondemned(membership);
   renewBudget(membership);
   sweepStrangers(membership);
@@ -84,10 +84,7 @@ export function catchUp(self: MemberState): void {
   if (membership.skippedTurns === 0 || membership.broadcasts.size === 0 || closing?.farewell !== undefined) return;
   self.lastRound = now;
   findSkipped(membership);
-  for (const peer of membership.turns.items) {
-    ping(membership, peer);
-    beginProbe(membership, peer);
-  }
+  for (const peer of membership.turns.items) sendProbe(membership, peer);
 }
 
 /** Whether it is time to {@linkcode repeat}. */
@@ -130,10 +127,9 @@ function round(self: MemberState, all: boolean): void {
   self.lastRound = now;
   const asks = stands(self) && ask(election, all);
   for (const peer of membership.turns.items) {
-    const message = ping(membership, peer);
+    const message = sendProbe(membership, peer);
     if (peer.voter && asks) message.request = requestTo(election, peer);
     message.answer = owedAnswer(election, peer.boot);
-    beginProbe(membership, peer);
   }
   if (asks) sendClaims(election);
   countGrants(election);

@@ -37,7 +37,7 @@ export function receive(self: MemberState, packet: Packet): void {
   }
   if (message.kind === "ping" && heard.isNews) {
     const trip = message.answer !== undefined && heard.peer.voter ? roundTripOf(election, message.answer) : undefined;
-    if (trip !== undefined) recordRoundTrip(membership, trip);
+    if (trip !== undefined) recordRoundTrip(membership, heard.peer, trip);
     if (takeCue(self, heard.peer) && answer !== undefined && deferAnswer(election, from, answer)) return;
   }
   if (heard.wantsAck) ack(membership, heard.peer, from, message.kind === "ping" ? message.nonce : 0).answer = answer;

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { isSlow } from "../membership/congestion.ts";
 import type { Peer } from "../membership/peer.ts";
 import { send } from "../membership/sending.ts";
 import { nextNonce } from "../membership/state.ts";
@@ -47,7 +48,7 @@ function tell(self: Election, peer: Peer, terms: readonly ReleasedTerm[]): void 
     pending.peer !== peer || pending.boot !== peer.boot ||
     pending.message.terms.some(({ election, term }) => term > (newest.get(election) ?? -Infinity))
   );
-  self.releases.push({ peer, boot: peer.boot, until: now + config.timeout, message });
+  self.releases.push({ peer, boot: peer.boot, sentAt: now, until: now + config.timeout, message });
   if (peer.alive) send(membership, peer, message);
 }
 
@@ -69,7 +70,7 @@ export function sendRelease(self: Election, peer: Peer, released: ReleasedTerm):
     pending.peer !== peer || pending.boot !== peer.boot ||
     pending.message.terms.some((known) => known.election !== election)
   );
-  self.releases.push({ peer, boot: peer.boot, until, message });
+  self.releases.push({ peer, boot: peer.boot, sentAt: now, until, message });
   if (peer.alive) send(membership, peer, message);
 }
 
@@ -80,12 +81,15 @@ export function sendRelease(self: Election, peer: Peer, released: ReleasedTerm):
 export function repeatReleases(self: Election): void {
   if (self.releases.length === 0) return;
   self.releases = self.releases.filter((pending) => isOwed(self, pending));
+  const { now, config } = self.ground;
   const repeated = new Map<Peer, number>();
   for (const pending of self.releases.toReversed()) {
     const { peer, message, isOvertaken } = pending;
     const count = repeated.get(peer) ?? 0;
     const isDue = isOvertaken === true || count < BLIND_REPEATS || message.terms[0]?.election === DEFAULT_ELECTION;
     if (!peer.alive || !isDue) continue;
+    if (isSlow(self.membership, peer) && now - pending.sentAt < config.timeout) continue;
+    pending.sentAt = now;
     pending.isOvertaken = false;
     repeated.set(peer, count + message.terms.length);
     send(self.membership, peer, message);

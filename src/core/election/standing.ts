@@ -7,7 +7,7 @@
 
 import type { Peer } from "../membership/peer.ts";
 import { ofLate } from "../membership/pace.ts";
-import { isTrusted } from "../membership/state.ts";
+import { isMeshed, isTrusted } from "../membership/state.ts";
 import { gossipIntervals } from "../membership/swim.ts";
 import { nextRandom } from "../random.ts";
 import { stand } from "./candidate.ts";
@@ -15,11 +15,10 @@ import { heaviest, outranks } from "./rank.ts";
 import { type Election, isEligible, isQuarantined, isQuorum, recordOf } from "./state.ts";
 import { isVoteFree } from "./voter.ts";
 
-/**
- * Number of ranks that wait one interval each. There may be a thousand lower ranks, so they spread randomly over a
- * second window of the same length.
- */
+/** Number of ranks that wait one interval each. */
 const RANKS = 4;
+/** There may be a thousand lower ranks. They spread randomly over this many intervals, to spare the voters. */
+const SPREAD = 20;
 
 /**
  * Delay per rank once its turn has passed, as a fraction of the interval. It orders members that become ready at the
@@ -40,8 +39,10 @@ export function considerStanding(self: Election, anew: boolean): void {
     self.standsAt = undefined;
     return;
   }
-  if (self.vacantSince === undefined) {
-    self.vacantSince = self.ground.now;
+  if (self.vacantSince === undefined || hasMissedTurn(self)) {
+    self.vacantSince ??= self.ground.now;
+    self.waitsSince = self.ground.now;
+    self.standsAt = undefined;
     self.lot = nextRandom(self.ground.random);
   }
   noteReach(self);
@@ -49,7 +50,7 @@ export function considerStanding(self: Election, anew: boolean): void {
   const canStand = isVoteFree(self) && (isSuccessor(self) || self.outOfReachSince === undefined);
   if (canStand !== (self.readySince !== undefined)) self.readySince = canStand ? self.ground.now : undefined;
   else if (!anew && !isSuccessor(self) && !(canStand && isTurn(self))) return;
-  self.standsAt = standingAt(self, self.vacantSince);
+  self.standsAt = standingAt(self);
   if (!canStand || self.ground.now < self.standsAt) return;
   stand(self, isSuccessor(self) ? self.successor!.released : undefined);
 }
@@ -62,6 +63,15 @@ export function postpone(self: Election, ms: number): void {
 /** Whether this member's turn to stand has come, according to its last computed rank. */
 function isTurn({ standsAt, ground }: Election): boolean {
   return standsAt !== undefined && ground.now >= standsAt;
+}
+
+/**
+ * Whether a non-voter of a large cluster found no quorum in its turn. It then waits for another turn. Otherwise every
+ * member would end up pinging the voters in every interval.
+ */
+function hasMissedTurn({ standsAt, outOfReachSince, membership, ground: { now, config } }: Election): boolean {
+  if (standsAt === undefined || outOfReachSince === undefined) return false;
+  return now >= standsAt + config.interval && !membership.electorate.votes && !isMeshed(membership);
 }
 
 /**
@@ -133,10 +143,10 @@ export function reachesQuorum(self: Election): boolean {
   return isQuorum(self, named, all);
 }
 
-function standingAt(self: Election, vacantSince: number): number {
-  const { offices, ground: { now, config } } = self;
+function standingAt(self: Election): number {
+  const { offices, waitsSince, ground: { now, config } } = self;
   const { interval } = config;
-  if (isSuccessor(self)) return vacantSince;
+  if (isSuccessor(self)) return waitsSince;
   const named = self.successor;
   const waits = named !== undefined && now < named.until && self.membership.byBoot.has(named.boot);
   const heavier = rivals(self).filter((peer) =>
@@ -145,14 +155,14 @@ function standingAt(self: Election, vacantSince: number): number {
   const rank = waitOf(Math.max(heavier.length, waits ? 1 : 0), self.lot);
   // When gossip takes several intervals, the heaviest member may not know of the vacancy yet.
   const hearing = gossipIntervals(self.membership.byBoot.size) - 1;
-  const inTurn = vacantSince + (rank + hearing) * interval;
+  const inTurn = waitsSince + (rank + hearing) * interval;
   const staggered = (self.readySince ?? now) + rank * STAGGER * interval;
   return Math.max(inTurn, staggered, self.standNotBefore);
 }
 
-/** Returns how many intervals a rank waits. `lot` is a random number in [0, 1) that stays fixed during a vacancy. */
+/** Returns how many intervals a rank waits. `lot` is a random number in [0, 1) that stays fixed during a wait. */
 export function waitOf(rank: number, lot: number): number {
-  return rank <= RANKS ? rank : RANKS + Math.min(rank - RANKS, RANKS) * lot;
+  return rank <= RANKS ? rank : RANKS + Math.min(rank - RANKS, SPREAD) * lot;
 }
 
 /** Whether the leader that released its term named this member. */

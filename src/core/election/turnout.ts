@@ -94,11 +94,10 @@ function turnoutIn(self: Election, peer: Peer): VoterTurnout {
 
 function attendanceOf(self: Election, peer: Peer): Attendance {
   if (!peer.alive) return "silent";
-  const { vacantSince, ground: { now, config: { timeout } } } = self;
-  // While a large cluster has a leader, not every peer is pinged in each interval.
-  if (vacantSince !== undefined && now - Math.max(vacantSince, peer.lastHeardBy, peer.aliveSince) > timeout) {
-    return "one-way";
-  }
+  const { vacantSince, ground: { now, config: { interval, timeout } } } = self;
+  const isUnheard = now - Math.max(vacantSince ?? now, peer.lastHeardBy, peer.aliveSince) > timeout;
+  // A member of a large cluster pings the voters only when its turn comes in a vacancy.
+  if (isUnheard && peer.pings.hasBetween(peer.lastHeardBy, now - interval)) return "one-way";
   // Gossip does not say whether a peer can vote.
   const isToldByItself = peer.lastHeard >= peer.aliveSince && now - peer.lastHeard <= timeout;
   return isToldByItself && !recordOf(self, peer).voting ? "quarantined" : "votes";

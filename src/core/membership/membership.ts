@@ -13,7 +13,7 @@ import { foreignVoters, renewElectorate } from "./electorate.ts";
 import { forgetMetadata, storeMetadata } from "./metadata.ts";
 import { infoOf, type Peer, unknownPeer } from "./peer.ts";
 import { noteRoundTrip } from "./round_trip.ts";
-import { type Membership, orderOf } from "./state.ts";
+import { isCredible, type Membership, orderOf } from "./state.ts";
 
 /** Timeouts that a dead peer is remembered, so stale rumors cannot revive it. */
 const MOURNING = 20;
@@ -145,19 +145,23 @@ export function isVerified(peer: Peer, from: Boot, cookie: Cookie): boolean {
   return peer.alive && peer.proved && peer.boot === from && peer.expected === cookie;
 }
 
-/** Matches an ack to a pending ping. A ping matches only once, and only within one timeout. */
+/** Matches an ack to a pending ping. A ping matches only once. After one timeout, its ack only measures the delay. */
 export function matchAck(self: Membership, peer: Peer, nonce: number): boolean {
-  const oldest = self.ground.now - self.ground.config.timeout;
+  const { now, config: { interval, timeout } } = self.ground;
   const ping = peer.pings.find(nonce);
-  if (ping === undefined || ping.sentAt < oldest) return false;
-  recordRoundTrip(self, self.ground.now - ping.sentAt);
+  if (ping === undefined) return false;
+  const trip = now - ping.sentAt;
   peer.pings.free(ping);
-  return true;
+  peer.lateAckAt = trip > interval ? now : -Infinity;
+  recordRoundTrip(self, peer, trip);
+  return trip <= timeout;
 }
 
 /** Adds a round-trip time, in ms, to the estimate and to the statistics. */
-export function recordRoundTrip(self: Membership, ms: number): void {
-  noteRoundTrip(self.roundTrips, ms);
+export function recordRoundTrip(self: Membership, peer: Peer, ms: number): void {
+  const { now, config } = self.ground;
+  // A stranger could slow this member down by delaying its acks.
+  if (isCredible(self, peer)) noteRoundTrip(self.roundTrips, Math.min(ms, config.timeout), now);
   self.ground.effects.push(self.ground.pool.roundTrip(ms));
 }
 
@@ -172,6 +176,7 @@ export function markAlive(self: Membership, peer: Peer, boot: Boot, word: Introd
   // A late ack must not revive the previous process.
   if (peer.boot !== boot) {
     peer.pings.clear();
+    peer.lateAckAt = -Infinity;
     peer.lastHeardBy = -Infinity;
     forgetMetadata(peer);
   }

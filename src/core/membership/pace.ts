@@ -6,8 +6,7 @@
  */
 
 import type { Peer } from "./peer.ts";
-import type { Membership } from "./state.ts";
-import { isMesh } from "./swim.ts";
+import { isMeshed, type Membership } from "./state.ts";
 
 /** The fewest peers that allow the slower pace. */
 const MANY = 5;
@@ -28,7 +27,7 @@ export function isCalm(self: Membership): boolean {
 
 /** Returns how many intervals may pass between two pings from a healthy peer of a full mesh. */
 export function paceOf(self: Membership): 1 | 2 {
-  return maySlow(self) && isMesh(self.orders.credible.size) ? 2 : 1;
+  return maySlow(self) && isMeshed(self) ? 2 : 1;
 }
 
 /** Returns the ms within which a peer counts as recently heard. This leaves an interval to make up for a lost ping. */

@@ -96,6 +96,8 @@ export interface Peer {
   lastPing: number;
   /** When it last pinged this member. */
   lastPinged: number;
+  /** When its latest ack arrived, if that took longer than an interval. Otherwise -Infinity. */
+  lateAckAt: number;
   readonly pings: PendingPings;
   probe: PendingProbe | undefined;
   suspicion: Suspicion | undefined;
@@ -137,6 +139,7 @@ export function unknownPeer(address: string): Peer {
     foreign: undefined,
     lastPing: -Infinity,
     lastPinged: -Infinity,
+    lateAckAt: -Infinity,
     pings: new PendingPings(),
     probe: undefined,
     suspicion: undefined,

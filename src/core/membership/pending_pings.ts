@@ -47,6 +47,11 @@ export class PendingPings {
     return undefined;
   }
 
+  /** Whether an unanswered ping was sent after `from` and before `to`. */
+  hasBetween(from: number, to: number): boolean {
+    return this.#slots.some(({ sentAt }) => from < sentAt && sentAt < to);
+  }
+
   /** Frees the slot of an answered ping. */
   free(slot: PendingPing): void {
     slot.nonce = FREE;

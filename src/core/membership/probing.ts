@@ -7,13 +7,15 @@
 
 import { probeTimeout } from "./swim.ts";
 import { drop } from "../drop.ts";
+import { congestionOf, isSlow, isSwamped, strainOf } from "./congestion.ts";
 import { paceOf } from "./pace.ts";
 import type { Peer, PendingProbe } from "./peer.ts";
-import { type Boot, type Nack, NO_COOKIE, type Probe, type Vouch } from "../message/message.ts";
+import { type Boot, type Nack, NO_COOKIE, type Ping, type Probe, type Vouch } from "../message/message.ts";
+import type { Mutable } from "../message/blank.ts";
 import { sample } from "../random.ts";
 import { cookieTo, ping, send } from "./sending.ts";
 import { type IndirectProbe, isCredible, type Membership } from "./state.ts";
-import { changeLocalHealth, clearSuspicion, suspect } from "./suspicion.ts";
+import { changeLocalHealth, clearSuspicion, postponeSuspicion, suspect } from "./suspicion.ts";
 import { LIMITS } from "../../limits.ts";
 
 /**
@@ -25,8 +27,13 @@ const FRESH = 0.75;
 const ASK_AFTER = 0.5;
 const NACK_AFTER = 0.3;
 
-/** Starts waiting for a sign of life from a peer that was just pinged. */
-export function beginProbe(self: Membership, peer: Peer): void {
+/** Pings a peer and waits for a sign of life. The caller may add to the ping that is returned. */
+export function sendProbe(self: Membership, peer: Peer): Mutable<Ping> {
+  beginProbe(self, peer);
+  return ping(self, peer);
+}
+
+function beginProbe(self: Membership, peer: Peer): void {
   if (!peer.alive || peer.probe !== undefined) return;
   if (self.ground.config.lifeguard && isFresh(self, peer, self.ground.now)) return;
   self.probing.begin(peer, self.ground.now);
@@ -144,7 +151,7 @@ export function listAwaited(self: Membership): Peer[] {
 
 /** Whether to ping the member again before the next heartbeat: a datagram may have been lost. */
 function isOverdue(self: Membership, peer: Peer): boolean {
-  if (!self.ground.config.lifeguard) return false;
+  if (!self.ground.config.lifeguard || congestionOf(self) > 0 || isSlow(self, peer)) return false;
   const { probe, suspicion } = peer;
   return suspicion?.own === true ||
     (probe !== undefined && self.ground.now < probe.startedAt + self.ground.config.interval);
@@ -160,9 +167,7 @@ export function forgiveSilence(self: Membership, ms: number): void {
     peer.lastHeard = later(peer.lastHeard);
   }
   for (const { probe } of self.probing.peers) probe!.startedAt = later(probe!.startedAt);
-  for (const peer of self.suspects) {
-    peer.suspicion = { ...peer.suspicion!, since: later(peer.suspicion!.since) };
-  }
+  for (const peer of self.suspects) postponeSuspicion(self, peer, ms);
 }
 
 /** Ends any probe or suspicion that the latest sign of life answers. */
@@ -182,11 +187,11 @@ function isFresh(self: Membership, peer: Peer, startedAt: number): boolean {
 }
 
 function failsAt(self: Membership, { startedAt }: PendingProbe): number {
-  return startedAt + probeTimeout(self.ground.config.interval, self.localHealth);
+  return startedAt + probeTimeout(self.ground.config.interval, strainOf(self));
 }
 
 function asksAt(self: Membership, { startedAt }: PendingProbe): number {
-  return startedAt + ASK_AFTER * self.ground.config.interval;
+  return startedAt + ASK_AFTER * self.ground.config.interval * (1 + congestionOf(self));
 }
 
 function fail(self: Membership, peer: Peer, { asked = 0, nacks }: PendingProbe): void {
@@ -200,7 +205,7 @@ function fail(self: Membership, peer: Peer, { asked = 0, nacks }: PendingProbe):
 /** Requests indirect probes of a silent peer. Returns the number of helpers asked. */
 function askOthers(self: Membership, silent: Peer): number {
   const { budget } = self;
-  if (budget.asked <= 0) return 0;
+  if (budget.asked <= 0 || isSwamped(self, silent)) return 0;
   self.budget = { ...budget, asked: budget.asked - 1 };
   const others = [...self.byBoot.values()].filter((peer) =>
     peer !== silent && peer.suspicion === undefined && isCredible(self, peer) && cookieTo(peer) !== NO_COOKIE

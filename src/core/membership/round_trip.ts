@@ -10,6 +10,9 @@ export interface RoundTrips {
   mean: number;
   /** The round-trip time variation. */
   deviation: number;
+  /** The latest sample, and when it was taken. */
+  latest: number;
+  latestAt: number;
 }
 
 const MEAN_GAIN = 1 / 8;
@@ -17,7 +20,9 @@ const DEVIATION_GAIN = 1 / 4;
 const DEVIATIONS = 4;
 
 /** Adds a round-trip sample. */
-export function noteRoundTrip(trips: RoundTrips, ms: number): void {
+export function noteRoundTrip(trips: RoundTrips, ms: number, now: number): void {
+  trips.latest = ms;
+  trips.latestAt = now;
   if (Number.isNaN(trips.mean)) {
     trips.mean = ms;
     trips.deviation = ms / 2;

@@ -6,6 +6,7 @@
  */
 
 import { MOST_SUSPICIONS, suspicionTimeout, WORST_HEALTH } from "./swim.ts";
+import { slowdownOf } from "./congestion.ts";
 import { deadRumor, spread, suspectRumor } from "./gossip.ts";
 import { paceOf } from "./pace.ts";
 import type { Peer, Suspicion } from "./peer.ts";
@@ -30,16 +31,13 @@ export function suspect(self: Membership, peer: Peer, incarnation: number, by: B
     peer.suspicion = { ...NEW_SUSPICION, incarnation, since: self.ground.now, by: new Set() };
     self.suspects.add(peer);
   }
-  // Backdate it even if a rumor came first. Peers at the slower pace do not all probe in the same interval.
   if (own && !peer.suspicion.own) {
-    peer.suspicion = { ...peer.suspicion, since: Math.min(peer.suspicion.since, silentSince(self, peer)) };
+    // Backdate it even if a rumor came first. Peers at the slower pace do not all probe in the same interval.
+    peer.suspicion = { ...peer.suspicion, own, since: Math.min(peer.suspicion.since, silentSince(self, peer)) };
+    // Removal no longer has to wait for a direct ping, however many members already suspect the peer.
+    hasten(self, peer, peer.suspicion);
   }
   const { suspicion } = peer;
-  if (own && !suspicion.own) {
-    suspicion.own = true;
-    // Removal no longer has to wait for a direct ping, however many members already suspect the peer.
-    hasten(self, peer, suspicion);
-  }
   if (suspicion.by.has(by) || suspicion.by.size >= MOST_SUSPICIONS) return;
   suspicion.by.add(by);
   hasten(self, peer, suspicion);
@@ -80,6 +78,20 @@ export function reviewSuspects(self: Membership): void {
     if (self.ground.now >= removalDue(self, peer, peer.suspicion!)) declareDead(self, peer);
   }
   self.removalsFrom = findRemovalDue(self);
+}
+
+/** Slows the suspicions' clocks, because congestion delays refutations too. Call it once per interval. */
+export function prolongSuspicions(self: Membership): void {
+  if (self.suspects.size === 0) return;
+  for (const peer of self.suspects) {
+    const slowdown = peer.suspicion!.left ? 1 : slowdownOf(self, peer);
+    if (slowdown > 1) postponeSuspicion(self, peer, self.ground.config.interval * (1 - 1 / slowdown));
+  }
+}
+
+/** Gives a suspect up to `ms` more to refute. */
+export function postponeSuspicion({ ground: { now } }: Membership, peer: Peer, ms: number): void {
+  peer.suspicion = { ...peer.suspicion!, since: Math.min(now, peer.suspicion!.since + ms) };
 }
 
 /** Schedules a direct ping to peers that are about to be removed on rumors alone. */

@@ -53,20 +53,20 @@ export interface Crowd {
   readonly peers: number;
   readonly absent: number;
   readonly lookups: number;
-  /** Local health, from 0 up to {@linkcode WORST_HEALTH}. */
-  readonly localHealth: number;
+  /** The worse of local health and congestion, from 0 up to {@linkcode WORST_HEALTH}. */
+  readonly strain: number;
 }
 
 /**
  * Returns a member's budget for one interval. A full mesh skips no peer, because each expects the ping as a sign of
- * life. In a larger cluster the budget shrinks as local health worsens, much as Lifeguard stretches the interval. An
+ * life. In a larger cluster the budget shrinks as the strain grows, much as Lifeguard stretches the interval. An
  * overloaded member or network can recover only if the overload does not multiply its traffic.
  */
-export function budgetOf({ peers, absent, lookups, localHealth }: Crowd): Budget {
+export function budgetOf({ peers, absent, lookups, strain }: Crowd): Budget {
   if (isMesh(peers)) {
     return { turns: peers, searches: fanout(absent), lookups, asked: peers, helpers: HELPERS };
   }
-  const shrunk = (most: number): number => Math.max(1, Math.round(most / (1 + localHealth)));
+  const shrunk = (most: number): number => Math.max(1, Math.round(most / (1 + strain)));
   return {
     turns: shrunk(FANOUT),
     searches: Math.min(absent, shrunk(SEARCHES)),
@@ -81,9 +81,9 @@ export function isMesh(peers: number): boolean {
   return fanout(peers) === peers;
 }
 
-/** Returns the probe timeout in ms: one interval, plus one per point of bad local health. */
-export function probeTimeout(interval: number, localHealth: number): number {
-  return interval * (1 + localHealth);
+/** Returns the probe timeout in ms: one interval, plus one per point of strain. */
+export function probeTimeout(interval: number, strain: number): number {
+  return interval * (1 + strain);
 }
 
 /** The inputs to a suspicion's timeout. Durations are in ms. */

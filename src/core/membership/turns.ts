@@ -4,13 +4,17 @@
  * @module
  */
 
+import { nextRandom } from "../random.ts";
+import { strainOf } from "./congestion.ts";
 import { isCalm, isDueWhenCalm } from "./pace.ts";
 import type { Peer } from "./peer.ts";
-import type { Membership } from "./state.ts";
-import { type Budget, budgetOf, CALM_FANOUT, fanout, isMesh } from "./swim.ts";
+import { isMeshed, type Membership } from "./state.ts";
+import { type Budget, budgetOf, CALM_FANOUT, fanout } from "./swim.ts";
 
 /** Timeouts between pings to a process from another cluster, in case it was misclassified. */
 const FOREIGN = 60;
+/** Members of a large cluster that ping an absent peer in one interval, on average. */
+const SEARCHERS = 2;
 
 /** The extra pings that the election needs. */
 export interface Wanted {
@@ -34,12 +38,14 @@ export function findTurns(self: Membership, wanted: Wanted): void {
   const { orders: { credible, strangers, absent }, ground: { random, now }, budget, turns, voters } = self;
   turns.clear();
   const isSlow = !wanted.fullPace && isCalm(self);
-  self.skippedTurns = isSlow && !isMesh(credible.size) ? budget.turns - CALM_FANOUT : 0;
-  if (isSlow && isMesh(credible.size)) {
+  self.skippedTurns = isSlow && !isMeshed(self) ? Math.max(0, budget.turns - CALM_FANOUT) : 0;
+  if (isSlow && isMeshed(self)) {
     credible.take(budget.turns, random, turns, (peer) => isDueWhenCalm(self, peer) || wanted.isClose(peer));
   } else credible.take(budget.turns - self.skippedTurns, random, turns);
   strangers.take(fanout(strangers.size), random, turns);
-  if (absent.size > 0) absent.take(budget.searches, random, turns, (peer) => isDue(self, peer, wanted));
+  if (absent.size > 0) {
+    absent.take(budget.searches, random, turns, (peer) => isDue(self, peer, wanted) && isSearcher(self, peer));
+  }
   // The voters would be overloaded if every member kept searching for them.
   const looks = self.electorate.votes || now < self.newUntil;
   for (let place = 0; place < voters.items.length; place++) {
@@ -77,9 +83,10 @@ export function findRepeats(self: Membership, owes: (peer: Peer) => boolean, sil
   }
 }
 
-function ownBudget({ orders, lookups, localHealth }: Membership): Budget {
+function ownBudget(self: Membership): Budget {
+  const { orders, lookups } = self;
   const [peers, absent] = [orders.credible.size, orders.absent.size];
-  return budgetOf({ peers, absent, lookups: lookups.size, localHealth });
+  return budgetOf({ peers, absent, lookups: lookups.size, strain: strainOf(self) });
 }
 
 /**
@@ -90,4 +97,13 @@ function isDue({ ground: { now, config } }: Membership, peer: Peer, wanted: Want
   const { interval, timeout } = config;
   if (peer.foreign !== undefined) return now - peer.lastPing >= FOREIGN * timeout;
   return now - peer.lastPing >= (wanted.absent ? 0 : Math.max(interval, timeout / 2));
+}
+
+/**
+ * Whether this member is among the few that ping an absent peer in this interval. A peer that was removed for being slow
+ * could never catch up if a whole large cluster kept pinging it.
+ */
+function isSearcher(self: Membership, peer: Peer): boolean {
+  if (isMeshed(self) || peer.lastPing === -Infinity) return true;
+  return nextRandom(self.ground.random) * self.orders.credible.size < SEARCHERS;
 }

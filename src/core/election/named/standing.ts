@@ -19,6 +19,8 @@ import type { Contest } from "./state.ts";
 
 /** Intervals that a new member is given to report which elections it stands in. */
 const INTRODUCTION = 3;
+/** Turns for which a non-voter looks for a quorum before it pauses. */
+const SEARCH = 2;
 
 /** An eligible peer and the inputs to its rank. */
 export type Rival = Ranked & { readonly peer: Peer };
@@ -52,13 +54,18 @@ export function considerNamed(self: Election): void {
 
 /**
  * Whether this member must ping the voters so that it can stand in a vacant election. In a large cluster it rarely meets
- * a quorum by chance. Each rank begins one turn later, to spare the voters.
+ * a quorum by chance. Each rank begins one turn later, and a non-voter pauses if it finds none, to spare the voters.
  */
 export function seeksQuorum(self: Election): boolean {
   const { named: { open }, membership, ground: { now } } = self;
   if (open.size === 0 || isMeshed(membership) || !isEligible(self)) return false;
   const others = rankedRivals(self);
-  return [...open].some((contest) => now >= (contest.openSince ?? now) + rankIn(self, contest, others) * turnOf(self));
+  const persists = membership.electorate.votes || reachesQuorum(self);
+  return [...open].some((contest) => {
+    const rank = rankIn(self, contest, others);
+    const turns = (now - (contest.openSince ?? now)) / turnOf(self) - rank;
+    return turns >= 0 && (persists || turns % (SEARCH + waitOf(rank, contest.lot)) < SEARCH);
+  });
 }
 
 /**

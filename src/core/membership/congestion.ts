@@ -1,0 +1,48 @@
+/**
+ * Congestion control. Retries and indirect probes make up for lost datagrams. If answers are only late, because a CPU or
+ * a link is saturated, they lengthen the queues and can keep a cluster overloaded forever. So a member sends less and
+ * waits longer as its round trips grow.
+ *
+ * @module
+ */
+
+import type { Peer } from "./peer.ts";
+import { isMeshed, type Membership } from "./state.ts";
+import { WORST_HEALTH } from "./swim.ts";
+
+/** The round-trip time that counts like one point of bad local health, in intervals. */
+const POINT = 1 / 2;
+/** Timeouts for which a late ack marks its sender as slow, unless a prompt one follows. */
+const MEMORY = 5;
+/** The least factor by which the suspicion of a swamped peer is prolonged. */
+const SWAMPED = 4;
+
+/**
+ * Returns the congestion of a large cluster, from 0 up to {@linkcode WORST_HEALTH}. One prompt ack shows that only some
+ * peers are slow. A full mesh has no such measure, because its healthy peers send no acks.
+ */
+export function congestionOf(self: Membership): number {
+  const { roundTrips: { mean, latest, latestAt }, ground: { now, config } } = self;
+  if (isMeshed(self) || !config.lifeguard || now - latestAt > config.timeout) return 0;
+  return Math.min(WORST_HEALTH, Math.floor(Math.min(mean, latest) / (POINT * config.interval)));
+}
+
+/** Returns the worse of local health and congestion. */
+export function strainOf(self: Membership): number {
+  return Math.max(self.localHealth, congestionOf(self));
+}
+
+/** Whether the peer's latest ack is recent and took longer than an interval. */
+export function isSlow({ ground: { now, config } }: Membership, { lateAckAt }: Peer): boolean {
+  return config.lifeguard && now - lateAckAt <= MEMORY * config.timeout;
+}
+
+/** Whether a suspect is probably busy with the pings that its suspicion draws from a whole large cluster. */
+export function isSwamped(self: Membership, peer: Peer): boolean {
+  return peer.suspicion !== undefined && isSlow(self, peer) && !isMeshed(self);
+}
+
+/** Returns how many times longer than usual a suspect may need to refute. */
+export function slowdownOf(self: Membership, suspect: Peer): number {
+  return Math.max(1 + congestionOf(self), isSwamped(self, suspect) ? SWAMPED : 1);
+}
