@@ -33,6 +33,7 @@ export const REST: readonly Rest[] = [
   { path: "tests/simulation/long_sweep_test.ts", why: "800 more seeds" },
   { path: "tests/simulation/scale_targets_test.ts", why: "clusters of 100 members" },
   { path: "tests/simulation/scale_test.ts", why: "clusters of 100 members" },
+  { path: "tests/simulation/congestion_test.ts", why: "overloaded clusters of 100 members" },
   { path: "tests/end_to_end/flood_test.ts", why: "a flood of forged datagrams, which takes a processor" },
   { path: "tests/readme_bench_test.ts", why: "a smoke run of each documented benchmark", patience: BUILDING },
   { path: "tests/readme_tasks_test.ts", why: "runs the documented tasks, and builds and installs the package" },

@@ -20,6 +20,7 @@ import { type Turnout, turnoutOf as electionTurnout } from "./election/turnout.t
 import type { Effect, LeaderInfo, MemberInfo } from "./effect.ts";
 import { catchUp, heartbeat, isRepeatDue, nextRepeatDue, repeat } from "./heartbeat.ts";
 import type { Input } from "./input.ts";
+import { reviewCongestion } from "./membership/congestion.ts";
 import { setPeers, setStale } from "./membership/membership.ts";
 import { infoOf } from "./membership/peer.ts";
 import { forgiveSilence, nextProbeDue, reviewProbes } from "./membership/probing.ts";
@@ -195,6 +196,7 @@ function tick(self: MemberState): void {
   const { membership, ground: { now, config } } = self;
   const late = now - self.nextHeartbeat;
   if (late > config.interval) forgiveSilence(membership, late);
+  reviewCongestion(membership);
   reviewProbes(membership);
   reviewSuspects(membership);
   if (now >= self.nextHeartbeat) heartbeat(self);

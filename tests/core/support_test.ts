@@ -257,10 +257,12 @@ Deno.test("support: a release goes to all voters to which the term was claimed, 
   // The voter is alive but receives nothing. A vote whose reply was lost would stay valid as long as the voter supports
   // this member.
   for (let time = 0; time < 2 * TIMEOUT / INTERVAL; time++) solo.ping(second), solo.advance(INTERVAL);
-  const repeated = toSecond(solo.advance(INTERVAL));
+  const nextTimeout = (): Effect[] =>
+    Array.from({ length: TIMEOUT / INTERVAL }, () => [...solo.ping(second), ...solo.advance(INTERVAL)]).flat();
+  const repeated = toSecond(nextTimeout());
   assertEquals(repeated.at(-1)?.[1], term, "longer than a timeout");
   solo.ack(second, repeated.at(-1)![0]);
-  assertEquals(toSecond(solo.advance(2 * INTERVAL)).filter(([, each]) => each === term), []);
+  assertEquals(toSecond(nextTimeout()).filter(([, each]) => each === term), []);
 });
 
 Deno.test("support: a release to a previous process is not resent to the current one", () => {

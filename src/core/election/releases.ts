@@ -88,7 +88,9 @@ export function repeatReleases(self: Election): void {
     const count = repeated.get(peer) ?? 0;
     const isDue = isOvertaken === true || count < BLIND_REPEATS || message.terms[0]?.election === DEFAULT_ELECTION;
     if (!peer.alive || !isDue) continue;
-    if (isSlow(self.membership, peer) && now - pending.sentAt < config.timeout) continue;
+    // A whole timeout without an ack points to a long queue rather than to loss.
+    const isBusy = now > pending.until || isSlow(self.membership, peer);
+    if (isBusy && now - pending.sentAt < config.timeout) continue;
     pending.sentAt = now;
     pending.isOvertaken = false;
     repeated.set(peer, count + message.terms.length);

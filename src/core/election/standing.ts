@@ -5,20 +5,26 @@
  * @module
  */
 
+import { isSlow } from "../membership/congestion.ts";
 import type { Peer } from "../membership/peer.ts";
 import { ofLate } from "../membership/pace.ts";
 import { isMeshed, isTrusted } from "../membership/state.ts";
 import { gossipIntervals } from "../membership/swim.ts";
 import { nextRandom } from "../random.ts";
 import { stand } from "./candidate.ts";
+import { turnOf } from "./patience.ts";
 import { heaviest, outranks } from "./rank.ts";
 import { type Election, isEligible, isQuarantined, isQuorum, recordOf } from "./state.ts";
 import { isVoteFree } from "./voter.ts";
 
-/** Number of ranks that wait one interval each. */
+/**
+ * Number of ranks that wait one interval each. There may be a thousand lower ranks, so they spread randomly over a
+ * second window of the same length.
+ */
 const RANKS = 4;
-/** There may be a thousand lower ranks. They spread randomly over this many intervals, to spare the voters. */
-const SPREAD = 20;
+/** Turns for which a member of a lower rank looks for a quorum, and the most for which it then pauses. */
+const SEARCH = 2;
+const PAUSE = 20;
 
 /**
  * Delay per rank once its turn has passed, as a fraction of the interval. It orders members that become ready at the
@@ -39,10 +45,8 @@ export function considerStanding(self: Election, anew: boolean): void {
     self.standsAt = undefined;
     return;
   }
-  if (self.vacantSince === undefined || hasMissedTurn(self)) {
-    self.vacantSince ??= self.ground.now;
-    self.waitsSince = self.ground.now;
-    self.standsAt = undefined;
+  if (self.vacantSince === undefined) {
+    self.vacantSince = self.ground.now;
     self.lot = nextRandom(self.ground.random);
   }
   noteReach(self);
@@ -50,7 +54,8 @@ export function considerStanding(self: Election, anew: boolean): void {
   const canStand = isVoteFree(self) && (isSuccessor(self) || self.outOfReachSince === undefined);
   if (canStand !== (self.readySince !== undefined)) self.readySince = canStand ? self.ground.now : undefined;
   else if (!anew && !isSuccessor(self) && !(canStand && isTurn(self))) return;
-  self.standsAt = standingAt(self);
+  self.rank = rankOf(self);
+  self.standsAt = standingAt(self, self.vacantSince);
   if (!canStand || self.ground.now < self.standsAt) return;
   stand(self, isSuccessor(self) ? self.successor!.released : undefined);
 }
@@ -63,15 +68,6 @@ export function postpone(self: Election, ms: number): void {
 /** Whether this member's turn to stand has come, according to its last computed rank. */
 function isTurn({ standsAt, ground }: Election): boolean {
   return standsAt !== undefined && ground.now >= standsAt;
-}
-
-/**
- * Whether a non-voter of a large cluster found no quorum in its turn. It then waits for another turn. Otherwise every
- * member would end up pinging the voters in every interval.
- */
-function hasMissedTurn({ standsAt, outOfReachSince, membership, ground: { now, config } }: Election): boolean {
-  if (standsAt === undefined || outOfReachSince === undefined) return false;
-  return now >= standsAt + config.interval && !membership.electorate.votes && !isMeshed(membership);
 }
 
 /**
@@ -92,8 +88,37 @@ function noteReach(self: Election): void {
 }
 
 /** Whether this member will stand within an interval, if it can. */
-export function isAboutToStand({ standsAt, ground: { now, config } }: Election): boolean {
-  return standsAt !== undefined && now >= standsAt - config.interval;
+export function isAboutToStand(self: Election): boolean {
+  const { standsAt, vacantSince, standNotBefore, rank, lot, membership, ground: { now, config } } = self;
+  if (standsAt === undefined || vacantSince === undefined) return false;
+  const soon = now + config.interval;
+  if (isMeshed(membership)) return soon >= standsAt;
+  return soon >= standNotBefore && isSearchDue(self, rank, lot, soon - vacantSince - hearingOf(self) * config.interval);
+}
+
+/**
+ * Whether a member of a large cluster pings the voters, `waited` ms into a vacancy. The highest ranks persist once their
+ * turn has come. The others would swamp the voters together. While a quorum answers promptly, voters persist and
+ * non-voters take turns until they reach it. Otherwise voters take turns and non-voters wait.
+ */
+export function isSearchDue(self: Election, rank: number, lot: number, waited: number): boolean {
+  const { votes } = self.membership.electorate;
+  const isPrompt = hasPromptQuorum(self);
+  if (rank <= RANKS || (isPrompt && (votes || reachesQuorum(self)))) {
+    return waited >= waitOf(rank, lot) * self.ground.config.interval;
+  }
+  if (!isPrompt && !votes) return false;
+  const pause = Math.min(rank - RANKS, PAUSE);
+  const turns = waited / turnOf(self) - RANKS - pause * lot;
+  return turns >= 0 && turns % (SEARCH + pause) < SEARCH;
+}
+
+/** Whether a quorum of voters is alive and not known to be slow. */
+function hasPromptQuorum(self: Election): boolean {
+  const { membership, membership: { electorate, voters } } = self;
+  const prompt = voters.items.filter((peer) => peer.alive && !isSlow(membership, peer)).length +
+    (electorate.votes ? 1 : 0);
+  return isQuorum(self, prompt, prompt);
 }
 
 /**
@@ -143,26 +168,35 @@ export function reachesQuorum(self: Election): boolean {
   return isQuorum(self, named, all);
 }
 
-function standingAt(self: Election): number {
-  const { offices, waitsSince, ground: { now, config } } = self;
-  const { interval } = config;
-  if (isSuccessor(self)) return waitsSince;
+/** Returns how many members may stand before this one. */
+function rankOf(self: Election): number {
+  const { offices, ground: { now, config } } = self;
+  if (isSuccessor(self)) return 0;
   const named = self.successor;
   const waits = named !== undefined && now < named.until && self.membership.byBoot.has(named.boot);
   const heavier = rivals(self).filter((peer) =>
     named?.boot === peer.boot || (outranks(peer, config) && now >= offices.heldBackUntil(peer))
   );
-  const rank = waitOf(Math.max(heavier.length, waits ? 1 : 0), self.lot);
-  // When gossip takes several intervals, the heaviest member may not know of the vacancy yet.
-  const hearing = gossipIntervals(self.membership.byBoot.size) - 1;
-  const inTurn = waitsSince + (rank + hearing) * interval;
+  return Math.max(heavier.length, waits ? 1 : 0);
+}
+
+/** Returns the intervals by which the heaviest member may learn of a vacancy later, because gossip takes time. */
+function hearingOf({ membership }: Election): number {
+  return gossipIntervals(membership.byBoot.size) - 1;
+}
+
+function standingAt(self: Election, vacantSince: number): number {
+  const { now, config: { interval } } = self.ground;
+  if (isSuccessor(self)) return vacantSince;
+  const rank = waitOf(self.rank, self.lot);
+  const inTurn = vacantSince + (rank + hearingOf(self)) * interval;
   const staggered = (self.readySince ?? now) + rank * STAGGER * interval;
   return Math.max(inTurn, staggered, self.standNotBefore);
 }
 
-/** Returns how many intervals a rank waits. `lot` is a random number in [0, 1) that stays fixed during a wait. */
+/** Returns how many intervals a rank waits. `lot` is a random number in [0, 1) that stays fixed during a vacancy. */
 export function waitOf(rank: number, lot: number): number {
-  return rank <= RANKS ? rank : RANKS + Math.min(rank - RANKS, SPREAD) * lot;
+  return rank <= RANKS ? rank : RANKS + Math.min(rank - RANKS, RANKS) * lot;
 }
 
 /** Whether the leader that released its term named this member. */

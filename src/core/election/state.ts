@@ -235,8 +235,8 @@ export interface Election {
   announced: LeaderInfo | undefined;
   /** When this member, while allowed to stand, first saw the vacancy. Failed candidacies do not reset it. */
   vacantSince: number | undefined;
-  /** When the wait for its next turn in this vacancy began. */
-  waitsSince: number;
+  /** How many members may stand before this one, as of `standsAt`. */
+  rank: number;
   /** When it also had a free vote and a reachable quorum. */
   readySince: number | undefined;
   /** When this member will stand, if it is ready by then. Undefined while there is a leader or it may not stand. */
@@ -306,7 +306,7 @@ export function createElection(membership: Membership): Election {
     leader: undefined,
     announced: undefined,
     vacantSince: undefined,
-    waitsSince: -Infinity,
+    rank: 0,
     readySince: undefined,
     standsAt: undefined,
     lot: 0,

@@ -10,12 +10,19 @@ import type { Peer } from "./peer.ts";
 import { isMeshed, type Membership } from "./state.ts";
 import { WORST_HEALTH } from "./swim.ts";
 
-/** The round-trip time that counts like one point of bad local health, in intervals. */
+/** The round-trip time that counts like one point of bad local health, as a fraction of {@linkcode lateAfter}. */
 const POINT = 1 / 2;
+/** Intervals per timeout in the recommended settings. */
+const BEATS = 5;
 /** Timeouts for which a late ack marks its sender as slow, unless a prompt one follows. */
-const MEMORY = 5;
+const SLOW_FOR = 5;
 /** The least factor by which the suspicion of a swamped peer is prolonged. */
 const SWAMPED = 4;
+
+/** Returns the ms after which an ack is late. A long timeout allows for a network that is slow without being congested. */
+export function lateAfter({ ground: { config: { interval, timeout } } }: Membership): number {
+  return Math.max(interval, timeout / BEATS);
+}
 
 /**
  * Returns the congestion of a large cluster, from 0 up to {@linkcode WORST_HEALTH}. One prompt ack shows that only some
@@ -24,17 +31,22 @@ const SWAMPED = 4;
 export function congestionOf(self: Membership): number {
   const { roundTrips: { mean, latest, latestAt }, ground: { now, config } } = self;
   if (isMeshed(self) || !config.lifeguard || now - latestAt > config.timeout) return 0;
-  return Math.min(WORST_HEALTH, Math.floor(Math.min(mean, latest) / (POINT * config.interval)));
+  return Math.min(WORST_HEALTH, Math.floor(Math.min(mean, latest) / (POINT * lateAfter(self))));
+}
+
+/** Updates the congestion. Call it before a tick checks any deadline. */
+export function reviewCongestion(self: Membership): void {
+  self.congestion = congestionOf(self);
 }
 
 /** Returns the worse of local health and congestion. */
 export function strainOf(self: Membership): number {
-  return Math.max(self.localHealth, congestionOf(self));
+  return Math.max(self.localHealth, self.congestion);
 }
 
-/** Whether the peer's latest ack is recent and took longer than an interval. */
+/** Whether the peer's latest ack is recent and was late. */
 export function isSlow({ ground: { now, config } }: Membership, { lateAckAt }: Peer): boolean {
-  return config.lifeguard && now - lateAckAt <= MEMORY * config.timeout;
+  return config.lifeguard && now - lateAckAt <= SLOW_FOR * config.timeout;
 }
 
 /** Whether a suspect is probably busy with the pings that its suspicion draws from a whole large cluster. */
@@ -44,5 +56,5 @@ export function isSwamped(self: Membership, peer: Peer): boolean {
 
 /** Returns how many times longer than usual a suspect may need to refute. */
 export function slowdownOf(self: Membership, suspect: Peer): number {
-  return Math.max(1 + congestionOf(self), isSwamped(self, suspect) ? SWAMPED : 1);
+  return Math.max(1 + self.congestion, isSwamped(self, suspect) ? SWAMPED : 1);
 }

@@ -9,6 +9,7 @@ import { drop } from "../drop.ts";
 import { type AliveRumor, type Boot, type Cookie, NO_COOKIE, type Status, UNKNOWN_BOOT } from "../message/message.ts";
 import { LIMITS } from "../../limits.ts";
 import { cookieOf } from "./cookie.ts";
+import { lateAfter } from "./congestion.ts";
 import { foreignVoters, renewElectorate } from "./electorate.ts";
 import { forgetMetadata, storeMetadata } from "./metadata.ts";
 import { infoOf, type Peer, unknownPeer } from "./peer.ts";
@@ -147,12 +148,12 @@ export function isVerified(peer: Peer, from: Boot, cookie: Cookie): boolean {
 
 /** Matches an ack to a pending ping. A ping matches only once. After one timeout, its ack only measures the delay. */
 export function matchAck(self: Membership, peer: Peer, nonce: number): boolean {
-  const { now, config: { interval, timeout } } = self.ground;
+  const { now, config: { timeout } } = self.ground;
   const ping = peer.pings.find(nonce);
   if (ping === undefined) return false;
   const trip = now - ping.sentAt;
   peer.pings.free(ping);
-  peer.lateAckAt = trip > interval ? now : -Infinity;
+  peer.lateAckAt = trip > lateAfter(self) ? now : -Infinity;
   recordRoundTrip(self, peer, trip);
   return trip <= timeout;
 }

@@ -96,7 +96,7 @@ export interface Peer {
   lastPing: number;
   /** When it last pinged this member. */
   lastPinged: number;
-  /** When its latest ack arrived, if that took longer than an interval. Otherwise -Infinity. */
+  /** When its latest ack arrived, if that was late. Otherwise -Infinity. */
   lateAckAt: number;
   readonly pings: PendingPings;
   probe: PendingProbe | undefined;

@@ -7,7 +7,7 @@
 
 import { probeTimeout } from "./swim.ts";
 import { drop } from "../drop.ts";
-import { congestionOf, isSlow, isSwamped, strainOf } from "./congestion.ts";
+import { isSlow, isSwamped, strainOf } from "./congestion.ts";
 import { paceOf } from "./pace.ts";
 import type { Peer, PendingProbe } from "./peer.ts";
 import { type Boot, type Nack, NO_COOKIE, type Ping, type Probe, type Vouch } from "../message/message.ts";
@@ -151,7 +151,7 @@ export function listAwaited(self: Membership): Peer[] {
 
 /** Whether to ping the member again before the next heartbeat: a datagram may have been lost. */
 function isOverdue(self: Membership, peer: Peer): boolean {
-  if (!self.ground.config.lifeguard || congestionOf(self) > 0 || isSlow(self, peer)) return false;
+  if (!self.ground.config.lifeguard || isSlow(self, peer)) return false;
   const { probe, suspicion } = peer;
   return suspicion?.own === true ||
     (probe !== undefined && self.ground.now < probe.startedAt + self.ground.config.interval);
@@ -191,7 +191,7 @@ function failsAt(self: Membership, { startedAt }: PendingProbe): number {
 }
 
 function asksAt(self: Membership, { startedAt }: PendingProbe): number {
-  return startedAt + ASK_AFTER * self.ground.config.interval * (1 + congestionOf(self));
+  return startedAt + ASK_AFTER * self.ground.config.interval * (1 + self.congestion);
 }
 
 function fail(self: Membership, peer: Peer, { asked = 0, nacks }: PendingProbe): void {

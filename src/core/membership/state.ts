@@ -131,6 +131,8 @@ export interface Membership {
   skippedTurns: number;
   /** Ranges from 0 to `WORST_HEALTH`. The higher it is, the more likely the peers' silence is a local fault. */
   localHealth: number;
+  /** The congestion at the start of the last tick. A fall at any other time would move deadlines into the past. */
+  congestion: number;
   /** Peers with a pending probe. */
   readonly probing: PendingProbes;
   readonly suspects: Set<Peer>;
@@ -190,6 +192,7 @@ export function createMembership(ground: Ground): Membership {
     skippedTurns: 0,
     budget: budgetOf({ peers: 0, absent: 0, lookups: 0, strain: 0 }),
     localHealth: 0,
+    congestion: 0,
     probing: new PendingProbes(),
     suspects: new Set(),
     removalsFrom: Infinity,

@@ -94,14 +94,13 @@ export function postponeSuspicion({ ground: { now } }: Membership, peer: Peer, m
   peer.suspicion = { ...peer.suspicion!, since: Math.min(now, peer.suspicion!.since + ms) };
 }
 
-/** Schedules a direct ping to peers that are about to be removed on rumors alone. */
+/** Schedules a direct ping to suspects that are about to be removed and have not been pinged as suspects. */
 export function lookUpCondemned(self: Membership): void {
   if (!self.ground.config.lifeguard || self.suspects.size === 0) return;
   const soon = self.ground.now + LAST_CALL * self.ground.config.interval;
   for (const peer of self.suspects) {
     const suspicion = peer.suspicion!;
-    const isAsked = suspicion.own || suspicion.probedAt !== undefined;
-    if (!isAsked && removalDue(self, peer, suspicion) <= soon) self.lookups.add(peer);
+    if (suspicion.probedAt === undefined && removalDue(self, peer, suspicion) <= soon) self.lookups.add(peer);
   }
 }
 

@@ -126,7 +126,10 @@ export const MEMBERSHIP: readonly Mutant[] = [
   },
   {
     bug: "an ack matches however late it comes",
-    changes: [{ of: "matchAck", without: ["sentAt", "oldest"] }],
+    changes: [{
+      of: "matchAck",
+      instead: "(real, self, peer, nonce) => peer.pings.find(nonce) !== undefined && (real(self, peer, nonce), true)",
+    }],
     byTests: "tests/core/leftovers_test.ts",
   },
   {

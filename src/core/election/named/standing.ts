@@ -9,7 +9,7 @@ import type { Peer } from "../../membership/peer.ts";
 import { isMeshed, isTrusted } from "../../membership/state.ts";
 import { nextRandom } from "../../random.ts";
 import { turnOf } from "../patience.ts";
-import { isReady, reachesQuorum, rivals, waitOf } from "../standing.ts";
+import { isReady, isSearchDue, reachesQuorum, rivals, waitOf } from "../standing.ts";
 import { type Election, isEligible, isQuarantined } from "../state.ts";
 import { forceEnds } from "../support.ts";
 import { bid, endExhausted, recount } from "./bids.ts";
@@ -19,8 +19,6 @@ import type { Contest } from "./state.ts";
 
 /** Intervals that a new member is given to report which elections it stands in. */
 const INTRODUCTION = 3;
-/** Turns for which a non-voter looks for a quorum before it pauses. */
-const SEARCH = 2;
 
 /** An eligible peer and the inputs to its rank. */
 export type Rival = Ranked & { readonly peer: Peer };
@@ -54,18 +52,15 @@ export function considerNamed(self: Election): void {
 
 /**
  * Whether this member must ping the voters so that it can stand in a vacant election. In a large cluster it rarely meets
- * a quorum by chance. Each rank begins one turn later, and a non-voter pauses if it finds none, to spare the voters.
+ * a quorum by chance.
  */
 export function seeksQuorum(self: Election): boolean {
   const { named: { open }, membership, ground: { now } } = self;
   if (open.size === 0 || isMeshed(membership) || !isEligible(self)) return false;
   const others = rankedRivals(self);
-  const persists = membership.electorate.votes || reachesQuorum(self);
-  return [...open].some((contest) => {
-    const rank = rankIn(self, contest, others);
-    const turns = (now - (contest.openSince ?? now)) / turnOf(self) - rank;
-    return turns >= 0 && (persists || turns % (SEARCH + waitOf(rank, contest.lot)) < SEARCH);
-  });
+  return [...open].some((contest) =>
+    isSearchDue(self, rankIn(self, contest, others), contest.lot, now - (contest.openSince ?? now))
+  );
 }
 
 /**

@@ -1,6 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
-import { INTERVAL, TIMEOUT, weatherOf } from "../../scripts/simulate/scale/cluster_plan.ts";
+import { clusterPlan, INTERVAL, TIMEOUT, weatherOf } from "../../scripts/simulate/scale/cluster_plan.ts";
 import { Stage } from "../../scripts/simulate/scale/stage.ts";
+import { World } from "../../scripts/simulate/world.ts";
 import * as core from "../../src/core/citizen.ts";
 
 type Cluster = Stage<core.MemberState>;
@@ -67,3 +68,22 @@ Deno.test("congestion: a large cluster without a quorum spares its voters, and e
   for (const machine of lost) stage.revive(machine);
   assert(stage.runUntil(() => stage.agreement() !== undefined, 4 * TIMEOUT), "all members follow a new leader");
 });
+
+for (const [role, light, timeouts] of [["voter", 0, 5], ["non-voter", 7, 8]] as const) {
+  Deno.test(`congestion: the lightest ${role} leads within ${timeouts} timeouts if no other candidate reaches a quorum`, () => {
+    for (let seed = 1; seed <= 3; seed++) {
+      const plan = clusterPlan(40, seed, true);
+      const machines = plan.machines.map((machine, index) => ({
+        ...machine,
+        weight: index,
+        eligible: index === light || index > 7,
+      }));
+      const world = new World({ ...plan, machines }, core, (packet) => packet);
+      for (const machine of world.machines) world.start(machine);
+      world.timeline.runUntil(4 * TIMEOUT);
+      for (let rival = 8; rival < 40; rival++) for (const voter of [1, 2, 3]) world.network.cut(rival, voter);
+      world.timeline.runUntil(world.now + timeouts * TIMEOUT);
+      assertEquals(world.judge.believers(world.now).map(({ index }) => index), [light], `the leader with seed ${seed}`);
+    }
+  });
+}
