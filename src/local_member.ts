@@ -243,7 +243,8 @@ export class LocalMember {
     const named = this.named.all();
     this.seat.quit("closed");
     for (const { seat, shard } of named) if (shard === undefined) seat.quit("closed");
-    this.#settle.reject(closedError("join", this.settings.id, signal));
+    // Capturing a stack trace would delay the hand-over.
+    if (!this.#joined) this.#settle.reject(closedError("join", this.settings.id, signal));
     if (named.some(({ shard }) => shard !== undefined)) {
       this.host.post({ type: "step-down" });
       await this.named.stopShards();
