@@ -39,7 +39,7 @@ function checkSections({ args, output, read }: Run): void {
 
 function checkFootprint({ output }: Run): void {
   for (const row of ["Node \\S+ +empty worker", "Node \\S+ +package", "Deno \\S+ +package", "Deno \\S+ +sources"]) {
-    assertMatch(output, new RegExp(`^${row}( +[+-][\\d.]+){3}`, "mu"), `the table should have figures for ${row}`);
+    assertMatch(output, new RegExp(`^${row}( +[+-][\\d.]+){5}`, "mu"), `the table should have figures for ${row}`);
   }
 }
 

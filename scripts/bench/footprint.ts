@@ -28,7 +28,15 @@ of ten interleaved rounds: at the first lead of a cluster of one, and after a mi
   --against FOLDER  also measures this checkout, in which "deno task build:npm" has run`;
 
 const PACKAGE = "npm/package/dist/mod.js";
-const COLUMNS = ["runtime", "process", "CPU to start, ms", "memory at the start, MiB", "steady memory, MiB"];
+const COLUMNS = [
+  "runtime",
+  "process",
+  "CPU to start, ms",
+  "memory at the start, MiB",
+  "private",
+  "steady, MiB",
+  "private",
+];
 
 interface FootprintArguments {
   readonly help: boolean;
@@ -78,7 +86,9 @@ export function footprintCells(rows: readonly Row[], rounds: readonly (readonly 
   const measures: ((sample: Sample) => number)[] = [
     ({ start }) => start.cpu,
     ({ start }) => start.memory,
+    ({ start }) => start.private ?? NaN,
     ({ steady }) => steady.memory,
+    ({ steady }) => steady.private ?? NaN,
   ];
   return rows.map(({ runtime, name }, index) => {
     const idle = rows.findIndex((row) => row.runtime === runtime && row.role === "idle");

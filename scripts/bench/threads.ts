@@ -13,7 +13,7 @@ import type { Effort } from "./effort.ts";
 import { bounded, digits, type Figure, type Section } from "./figure.ts";
 import { kernelShare } from "./kernel_share.ts";
 import type { Contender } from "./peers/contender.ts";
-import { bareWorker, ours } from "./peers/contenders.ts";
+import { bareWorker, DEMOCRACY, ours } from "./peers/contenders.ts";
 import { Election } from "./peers/election.ts";
 import type { Rival } from "./peers/rival.ts";
 import { countSent, settle } from "./peers/steady.ts";
@@ -65,7 +65,7 @@ async function* compare(members: number, effort: Effort): AsyncGenerator<Figure>
     await settle(election);
     return { name: `${contender.name}, ${size} members`, followers: election.rivals.filter(({ leads }) => !leads) };
   };
-  const clusters = [];
+  const clusters = [await start(DEMOCRACY, members)];
   for (const runtime of ["Node", "Deno"] as const) {
     const library = await start(ours({ ...DEFAULT_TIMING, resting: true }, runtime), members);
     // The extra traffic of the start ends meanwhile.
@@ -95,7 +95,7 @@ async function* compare(members: number, effort: Effort): AsyncGenerator<Figure>
 export const THREADS: Section = {
   name: "threads",
   about:
-    "followers at 200/1000 beside bare workers with a timer and a socket; 30 s after 30 s of warm-up (quick: 10 s)",
+    "followers at 200/1000 beside democracy.js and bare workers with a socket; 30 s after 30 s of warm-up (quick: 10 s)",
   async *run(effort): AsyncGenerator<Figure> {
     if (Deno.build.os !== "linux") throw new UnavailableError("it reads /proc, which needs Linux");
     await removeLeftovers();

@@ -22,10 +22,17 @@ const ROLES = {
   },
 };
 
+// The rest of the resident set is the runtime's executable, which all its processes share.
+function privateMemory() {
+  if (process.platform !== "linux") return undefined;
+  const read = globalThis.Deno?.readTextFileSync ?? process.getBuiltinModule("node:fs").readFileSync;
+  return /RssAnon:\s*(\d+)/.exec(read("/proc/self/status"))[1] / 1024;
+}
+
 function report() {
   const { user, system } = process.cpuUsage();
   const memory = process.memoryUsage.rss() / 2 ** 20;
-  console.log(JSON.stringify({ cpu: (user + system) / 1000, memory }));
+  console.log(JSON.stringify({ cpu: (user + system) / 1000, memory, private: privateMemory() }));
 }
 
 await ROLES[role]();

@@ -14,6 +14,8 @@ interface ProcessUsage {
   readonly cpu: number;
   /** Resident memory in MiB. */
   readonly memory: number;
+  /** The part of it that no other process shares. Linux only. */
+  readonly private?: number;
 }
 
 /** A process to measure. */
