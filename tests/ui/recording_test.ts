@@ -15,6 +15,7 @@ function traceOf(seed: number) {
   return { outcome, story, trace };
 }
 
+const LIFE = ["starts", "crashes", "closed"];
 const SEEDS = [2, 3, 4, 5, 6, 7, 8, 9].map(traceOf);
 
 Deno.test("recording: changes are in the order of time", () => {
@@ -50,8 +51,10 @@ Deno.test("recording: crashed and closed members are down, and cut links eventua
     cuts += story.changes.filter((change) => change.kind === "link" && change.cut).length;
     assertEquals(trace.sceneAt(story.now).cuts, []);
     for (const { at, id } of trace.notes.filter(({ text }) => text === "crashes" || text === "closed")) {
+      // After a disk fault, the simulator restarts the member at the same instant.
+      const last = trace.notes.findLast((note) => note.at === at && note.id === id && LIFE.includes(note.text));
       const member = trace.sceneAt(at).members.find(({ track }) => track.id === id);
-      assertEquals([member?.phase, member?.belief], ["down", undefined]);
+      assertEquals([member?.phase, member?.belief], [last?.text === "starts" ? "up" : "down", undefined]);
       downs++;
     }
   }
