@@ -51,7 +51,7 @@ Deno.test("recording: crashed and closed members are down, and cut links eventua
     cuts += story.changes.filter((change) => change.kind === "link" && change.cut).length;
     assertEquals(trace.sceneAt(story.now).cuts, []);
     for (const { at, id } of trace.notes.filter(({ text }) => text === "crashes" || text === "closed")) {
-      // After a disk fault, the simulator restarts the member at the same instant.
+      // The simulator may restart a member at the instant of its crash.
       const last = trace.notes.findLast((note) => note.at === at && note.id === id && LIFE.includes(note.text));
       const member = trace.sceneAt(at).members.find(({ track }) => track.id === id);
       assertEquals([member?.phase, member?.belief], [last?.text === "starts" ? "up" : "down", undefined]);
