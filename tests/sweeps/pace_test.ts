@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
-import { Cluster } from "./cluster.ts";
-import { INTERVAL, TIMEOUT } from "./harness.ts";
+import { Cluster } from "../core/cluster.ts";
+import { INTERVAL, TIMEOUT } from "../core/harness.ts";
 
 /** Returns a cluster that m1 leads and whose start-up gossip has died down. The wall clocks disagree. */
 function calm(size: number, timeout = TIMEOUT): Cluster {

@@ -2,9 +2,9 @@ import { assert, assertEquals } from "@std/assert";
 import type { Effect } from "../../src/core/effect.ts";
 import type { Page, Pull, Rumor } from "../../src/core/message/message.ts";
 import { bytesOf, LEAST_RUMOR_BYTES } from "../../src/core/message/size.ts";
-import { Cluster } from "./cluster.ts";
-import { INTERVAL, messages, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";
-import { alive, dead } from "./rumors.ts";
+import { Cluster } from "../core/cluster.ts";
+import { INTERVAL, messages, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "../core/harness.ts";
+import { alive, dead } from "../core/rumors.ts";
 
 /** Duration of one pass over all pages, in timeouts. */
 const PASS = 10;

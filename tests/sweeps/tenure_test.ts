@@ -1,8 +1,8 @@
 /** Tests that a leader stays in office while it reaches a quorum, even as other members join, leave or pause. */
 
 import { assert, assertEquals } from "@std/assert";
-import { Cluster } from "./cluster.ts";
-import { INTERVAL, messages, puppetOf, Solo, TIMEOUT } from "./harness.ts";
+import { Cluster } from "../core/cluster.ts";
+import { INTERVAL, messages, puppetOf, Solo, TIMEOUT } from "../core/harness.ts";
 
 /** Starts three members with m1 as the leader. */
 function ruledByFirst(): Cluster {
