@@ -85,3 +85,4 @@ export type { Logger } from "./src/logger.ts";
 export type { Options } from "./src/options.ts";
 export type { UpdateOptions } from "./src/options/update.ts";
 export type { JsonValue, Metadata } from "./src/core/message/metadata.ts";
+export type { Change, Durations, Lead, Node, Post, Sender, State } from "./src/deprecated.ts";

@@ -6,7 +6,6 @@
 
 import type { LeaderInfo } from "./core/effect.ts";
 import type { Election } from "./election.ts";
-import { describe } from "./errors.ts";
 import { checkMessageName, TypedEvents } from "./leadership/events.ts";
 import type { QuorumInfo } from "./leadership/quorum.ts";
 import type { NodeInfo } from "./leadership/roster.ts";
@@ -295,6 +294,12 @@ export class Democracy extends TypedEvents implements Election {
   }
 
   /**
+   * Hands leadership to the heaviest peer. In this form the method can be a callback for any argument.
+   *
+   * @returns A promise that resolves once the peers have been notified.
+   */
+  resign(): Promise<void>;
+  /**
    * Hands leadership to the heaviest peer, or to the member named by `to`. This member then leaves leadership to others
    * for two timeouts. Does nothing if this member is not the leader.
    *
@@ -305,9 +310,9 @@ export class Democracy extends TypedEvents implements Election {
    * @throws {HandOverError} If that member cannot lead now. This member then stays leader.
    * @throws {TypeError} If `to` is not a string.
    */
-  resign({ to }: { readonly to?: string } = {}): Promise<void> {
-    if (to === undefined || typeof to === "string") return this.#member.seat.giveAway({ to });
-    return Promise.reject(new TypeError(`Cannot resign: "to" must be the id of a member, got ${describe(to)}`));
+  resign(options?: { readonly to?: string } | null): Promise<void>;
+  resign(options?: { readonly to?: string } | null): Promise<void> {
+    return this.#member.seat.resign(options);
   }
 
   /**
@@ -398,6 +403,12 @@ export class Democracy extends TypedEvents implements Election {
   }
 
   /**
+   * Leaves the cluster at once. In this form the method can be a callback for any argument.
+   *
+   * @returns A promise that resolves once the socket, worker, timers and channels are released.
+   */
+  close(): Promise<void>;
+  /**
    * Leaves the cluster, hands over leadership and notifies the peers. `isLeader()` is false as soon as the call
    * returns. It is safe to call this more than once.
    *
@@ -406,8 +417,9 @@ export class Democracy extends TypedEvents implements Election {
    *   `graceful` ends the wait.
    * @returns A promise that resolves once the socket, worker, timers and channels are released.
    */
-  close(options: { readonly graceful?: boolean } = {}): Promise<void> {
-    return this.#member.close(options);
+  close(options?: { readonly graceful?: boolean } | null): Promise<void>;
+  close(options?: { readonly graceful?: boolean } | null): Promise<void> {
+    return this.#member.close(options ?? {});
   }
 
   /**

@@ -195,18 +195,35 @@ export interface ErrorData {
 
 type ErrorConstructor = new (message: string) => Error;
 
-const CLASSES: ReadonlyMap<string, ErrorConstructor> = new Map<string, ErrorConstructor>([
-  ["AddressInUseError", AddressInUseError],
-  ["BindError", BindError],
-  ["PermissionError", PermissionError],
-  ["ClosedError", ClosedError],
-  ["WorkerError", WorkerError],
-  ["DiscoveryError", DiscoveryError],
-  ["HandOverError", HandOverError],
-  ["StateError", StateError],
-  ["RangeError", RangeError],
-  ["TypeError", TypeError],
-]);
+/** By name, because a minifier may rename the classes. */
+const SUBCLASSES = {
+  AddressInUseError,
+  BindError,
+  SourceError,
+  PermissionError,
+  ClosedError,
+  WorkerError,
+  DiscoveryError,
+  HandOverError,
+  StateError,
+};
+
+const CLASSES: ReadonlyMap<string, ErrorConstructor> = new Map(
+  Object.entries({ ...SUBCLASSES, RangeError, TypeError }),
+);
+
+// A process may load both the ES module and the CommonJS form. A registered symbol identifies a class in both.
+for (const [name, Class] of Object.entries({ DemocracyError, ...SUBCLASSES })) {
+  const brand = Symbol.for(`@polis/democracy/${name}`);
+  Object.defineProperty(Class.prototype, brand, { value: true });
+  Object.defineProperty(Class, Symbol.hasInstance, {
+    value(this: object, value: unknown): boolean {
+      // An application's subclass inherits this method, and has no brand of its own.
+      if (this !== Class) return Function.prototype[Symbol.hasInstance].call(this, value);
+      return typeof value === "object" && value !== null && brand in value;
+    },
+  });
+}
 
 /** Serializes an error for another thread. Structured cloning would lose its class and code. */
 export function errorToData(error: unknown): ErrorData {

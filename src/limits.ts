@@ -34,6 +34,8 @@ export const BOUNDS = {
   minIntervalsPerTimeout: 3,
   /** The smallest datagram size that fits every protocol message and a rumor about any member. */
   minPacketSize: 656,
+  /** Sizes from here up to `minPacketSize` are deprecated, and raised to it. */
+  minDeprecatedPacketSize: 600,
   maxPacketSize: 65_507,
   maxNameBytes: 128,
   /** Maximum size of an election name on the wire. */

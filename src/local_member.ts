@@ -8,14 +8,16 @@ import { onAbort } from "./base/abort.ts";
 import { WatchedPromise } from "./base/watched_promise.ts";
 import type { MemberInfo } from "./core/effect.ts";
 import { metadataField, parseMetadata } from "./core/message/metadata.ts";
+import { deliver, type Listener } from "./delivery.ts";
 import { findSource } from "./discovery/find_source.ts";
 import { Following } from "./discovery/following.ts";
 import { ClosedError, closedError } from "./errors.ts";
-import { CustomMessageEvent, emit, type LifecycleEvents } from "./leadership/events.ts";
+import { emit, type LifecycleEvents } from "./leadership/events.ts";
 import { NO_TALLY, type QuorumInfo, reasonOf } from "./leadership/quorum.ts";
 import { Requests } from "./leadership/requests.ts";
 import { refreshed, Roster } from "./leadership/roster.ts";
 import { Seat, type SeatOwner } from "./leadership/seat.ts";
+import { noteSubscription } from "./leadership/updated_messages.ts";
 import { type Journal, journalOf } from "./logger.ts";
 import { NamedSeats } from "./named_seats.ts";
 import { type Options, resolveOptions, type Settings } from "./options.ts";
@@ -23,7 +25,6 @@ import { adviceOn, adviceOnElections } from "./options/advice.ts";
 import { wrongType } from "./options/checks.ts";
 import { secretSourceOf } from "./options/secret_source.ts";
 import { readUpdate, type UpdateOptions } from "./options/update.ts";
-import { decodeValue } from "./wire/value.ts";
 import { atExit } from "./worker/exit.ts";
 import { Host, type News } from "./worker/host.ts";
 import { platformOf } from "./worker/platform.ts";
@@ -33,13 +34,6 @@ import { closeOn } from "./worker/signals.ts";
 
 /** The signal that a platform sends when it replaces this process. */
 const REPLACED = "SIGTERM";
-
-/** Receives the member's events. */
-export interface Listener {
-  readonly target: EventTarget;
-  /** Whether the event has any listeners. */
-  hears(name: string): boolean;
-}
 
 /** A member, its loop, and the work that depends on its lead. */
 export class LocalMember {
@@ -91,7 +85,8 @@ export class LocalMember {
       onStale: (isStale) => this.host.post({ type: "stale", isStale }),
     });
     this.#logger = logger;
-    for (const advice of adviceOn(settings)) logger.warn(advice);
+    for (const advice of adviceOn({ ...settings, maxPacketSize: options.maxPacketSize })) logger.warn(advice);
+    for (const channel of settings.channels) noteSubscription(listener.target, channel);
     const { id, advertise: source, weight, eligible } = settings;
     this.roster = new Roster({ id, source, weight, eligible, voter: true, ...metadataField(settings.metadata) });
     this.ready = new WatchedPromise((resolve, reject) => this.#settle = { resolve, reject });
@@ -198,6 +193,7 @@ export class LocalMember {
   /** Subscribes to or unsubscribes from a channel. */
   listen(type: "subscribe" | "unsubscribe", channel: string): void {
     this.#wantMember(type);
+    if (type === "subscribe") noteSubscription(this.#listener.target, channel);
     this.host.post({ type, channel });
   }
 
@@ -342,12 +338,9 @@ export class LocalMember {
     this.#following.begin(address);
   }
 
-  #deliver({ name, body, from }: Extract<News, { type: "message" }>): void {
-    // The sender controls the decoding cost, so skip decoding if there is no listener.
-    if (!this.#listener.hears(name)) return this.host.counters.dropped("no-listener");
-    const value = decodeValue(body);
-    if (value === undefined) this.host.counters.dropped("bad-value");
-    else this.#listener.target.dispatchEvent(new CustomMessageEvent(name, value.value, from));
+  #deliver(message: Extract<News, { type: "message" }>): void {
+    const reason = deliver(this.#listener, message);
+    if (reason !== undefined) this.host.counters.dropped(reason);
   }
 
   #emit<Name extends keyof LifecycleEvents>(name: Name, detail: LifecycleEvents[Name]): void {

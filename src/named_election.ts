@@ -6,7 +6,6 @@
 
 import type { LeaderInfo } from "./core/effect.ts";
 import type { Election } from "./election.ts";
-import { describe } from "./errors.ts";
 import { TypedEvents } from "./leadership/events.ts";
 import type { Seat } from "./leadership/seat.ts";
 import type { ViewHandle } from "./leadership/view_handle.ts";
@@ -142,9 +141,8 @@ export class NamedElection extends TypedEvents implements Election {
    * @throws {HandOverError} If that member cannot lead now. This member then stays leader.
    * @throws {TypeError} If `to` is not a string.
    */
-  resign({ to }: { readonly to?: string } = {}): Promise<void> {
-    if (to === undefined || typeof to === "string") return this.#seat.giveAway({ to });
-    return Promise.reject(new TypeError(`Cannot resign: "to" must be the id of a member, got ${describe(to)}`));
+  resign(options?: { readonly to?: string } | null): Promise<void> {
+    return this.#seat.resign(options);
   }
 
   /**

@@ -165,7 +165,8 @@ export interface Options {
   channels?: readonly string[];
   /**
    * The maximum datagram size in bytes, from 656 to 65,507. Above 8192, all members must use the same value, because a
-   * Deno member with a lower limit does not receive larger datagrams.
+   * Deno member with a lower limit does not receive larger datagrams. A value from 600 to 655 is raised to 656, with a
+   * warning.
    *
    * @default 1200
    */

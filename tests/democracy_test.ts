@@ -275,3 +275,22 @@ Deno.test("duplicate ids are reported", async () => {
     `at ${second}; it must be unique`,
   ]);
 });
+
+test("a maxPacketSize that is raised causes one warning", async () => {
+  const warnings: string[] = [];
+  const logger = { ...quiet, warn: (text: string) => void warnings.push(text) };
+  for (const maxPacketSize of [600, 656]) await single({ maxPacketSize, logger }).close();
+  assertEquals(warnings.map((text) => text.split(",")[0]), ['"maxPacketSize" is raised from 600 to 656 bytes']);
+});
+
+test("resign and close take null, and whatever a callback gets", async () => {
+  for (const argument of [null, 0, "SIGTERM", new Event("abort")]) {
+    const democracy = single({ isolation: "none" });
+    const named = democracy.election("jobs");
+    await Promise.all([democracy.lead(() => {}), named.lead(() => {})]);
+    for (const each of [democracy, named]) await Reflect.apply(each.resign, each, [argument]);
+    assertEquals([democracy.isLeader(), named.isLeader()], [false, false]);
+    await Reflect.apply(democracy.close, democracy, [argument]);
+    assertThrows(() => democracy.send("ciao"), ClosedError);
+  }
+});

@@ -54,3 +54,17 @@ Deno.test("values are described briefly", () => {
   ];
   for (const [value, text] of table) assertEquals(describe(value), text);
 });
+
+Deno.test("instanceof holds between two copies of the library, and only for the right classes", async () => {
+  const other = await import("../src/errors.ts?copy");
+  class Own extends BindError {}
+  const kinds = (error: unknown) =>
+    [DemocracyError, BindError, ClosedError, Own].map((Class) => error instanceof Class);
+  assert(other.BindError !== BindError);
+  assertEquals(kinds(new other.BindError("x")), [true, true, false, false]);
+  assertEquals(kinds(new other.DemocracyError("bind", "x")), [true, false, false, false]);
+  assertEquals(kinds(new Own("x")), [true, true, false, true]);
+  for (const value of [null, "bind", new Error("x"), { name: "BindError", code: "bind" }]) {
+    assertEquals(kinds(value), [false, false, false, false]);
+  }
+});

@@ -197,6 +197,7 @@ async function load(): Promise<typeof import("../manifests/mod.ts")> {
 }
 
 function isMissing(error: unknown): boolean {
-  return error instanceof Error && "code" in error && error.code === "ERR_MODULE_NOT_FOUND" &&
+  // `import` and `require` use different codes.
+  return error instanceof Error && "code" in error && String(error.code).endsWith("MODULE_NOT_FOUND") &&
     error.message.includes("kubernetes-models");
 }

@@ -37,7 +37,12 @@ interface Setting<Name extends string = string> {
   readonly choices?: readonly string[];
   /** Parses a string or a value from the file. The library validates the result. Defaults to `parseText`. */
   readonly parse?: (value: unknown, label: string) => unknown;
+  /** Whether a value is meant for another command's setting of this name. Commands share variables and the file. */
+  readonly isForOther?: (value: unknown) => boolean;
 }
+
+const EVENT_FORMATS = ["text", "json"];
+const MANIFEST_FORMATS = ["yaml", "kustomize"];
 
 /** Options that cannot be written as text, or that apply only to an application's own process. */
 type Unspoken = "fencing" | "handOverOnExit" | "logger" | "signal" | "signals" | "workerUrl";
@@ -89,8 +94,12 @@ export const MEMBER_SETTINGS = [
   { name: "check", value: "<command|url>", help: "lead only while this shell command or GET request succeeds" },
   { name: "checkInterval", value: "<duration>", help: "time between checks; default 1s", parse: parseDuration },
   { name: "checkTimeout", value: "<duration>", help: "time limit of a check; default 5s", parse: parseDuration },
-  { name: "cluster", value: "<name>", help: "name of the election; default democracy" },
-  { name: "election", value: "<name>", help: "alias of --cluster, for compatibility with leader-elector" },
+  { name: "cluster", value: "<name>", help: "name of the cluster; default democracy" },
+  {
+    name: "election",
+    value: "<name>",
+    help: "for exec, the named election to follow; otherwise an alias of --cluster, as in leader-elector",
+  },
   {
     name: "secret",
     value: "<secret>",
@@ -154,7 +163,8 @@ export const SIDECAR_SETTINGS: readonly Setting[] = [
     name: "format",
     value: "<format>",
     help: "output format; default: text on a terminal, json in a pipe",
-    choices: ["text", "json"],
+    choices: EVENT_FORMATS,
+    isForOther: (value) => MANIFEST_FORMATS.some((format) => format === value),
   },
   {
     name: "http",
@@ -235,6 +245,7 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
     value: "<number>",
     help: "number of pods that vote; default: all up to 9, otherwise 7",
     parse: parseNumber,
+    isForOther: (value) => [value].flat().every((each) => typeof each === "string" && each.includes(":")),
   },
   { name: "interval", value: "<duration>", help: "time between heartbeats; default 200ms", parse: parseDuration },
   { name: "timeout", value: "<duration>", help: "length of a lease; default 1s", parse: parseDuration },
@@ -273,7 +284,8 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
     name: "format",
     value: "<format>",
     help: "default yaml; kustomize writes a base into the folder that --output names",
-    choices: ["yaml", "kustomize"],
+    choices: MANIFEST_FORMATS,
+    isForOther: (value) => EVENT_FORMATS.some((format) => format === value),
   },
   { name: "output", value: "<folder>", help: "where to write files, with --format kustomize" },
 ];
@@ -362,13 +374,12 @@ export async function readSettings(
     ? await readConfig(path, ALL_SETTINGS.map(({ name }) => name))
     : {};
   const values: Record<string, unknown> = {};
-  for (const { name, choices, parse = parseText } of settings) {
-    const sources = [
-      { label: flagOf(name), value: flags[name] },
+  for (const { name, choices, isForOther, parse = parseText } of settings) {
+    const shared = [
       { label: variableOf(name), value: environment[variableOf(name)] || undefined },
       { label: `${name} in ${path}`, value: file[name] },
-    ];
-    const source = sources.find(({ value }) => value !== undefined);
+    ].filter(({ value }) => isForOther?.(value) !== true);
+    const source = [{ label: flagOf(name), value: flags[name] }, ...shared].find(({ value }) => value !== undefined);
     if (source === undefined) continue;
     const { label, value } = source;
     const read = parse(value, label);

@@ -12,7 +12,10 @@ import { systemNames } from "../transport/names.ts";
 import { isOwnAddress } from "./own_addresses.ts";
 import { sleep } from "../base/sleep.ts";
 
-/** Resolves DNS names. */
+/**
+ * Resolves DNS names. The library always passes a signal. It is declared as a rest parameter, so that other callers may
+ * omit it and implementations need not check for `undefined`.
+ */
 export interface DnsResolver {
   /**
    * Looks up A and AAAA records.
@@ -21,7 +24,7 @@ export interface DnsResolver {
    * @param signal Aborts when the result is no longer needed.
    * @returns The IP addresses.
    */
-  addresses(host: string, signal: AbortSignal): Promise<readonly string[]>;
+  addresses(host: string, ...signal: AbortSignal[]): Promise<readonly string[]>;
   /**
    * Looks up SRV records.
    *
@@ -29,7 +32,10 @@ export interface DnsResolver {
    * @param signal Aborts when the result is no longer needed.
    * @returns The name and port of each target.
    */
-  services(host: string, signal: AbortSignal): Promise<readonly { readonly name: string; readonly port: number }[]>;
+  services(
+    host: string,
+    ...signal: AbortSignal[]
+  ): Promise<readonly { readonly name: string; readonly port: number }[]>;
 }
 
 /** Options for {@linkcode dnsPeers}. */

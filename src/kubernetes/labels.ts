@@ -11,6 +11,8 @@ const PREFIX = "democracy.polis";
 export const TOKEN: string = `${PREFIX}/token`;
 /** Lease annotation: the term of that token. */
 export const TERM: string = `${PREFIX}/term`;
+/** @deprecated The names of both annotations on Leases from before version 0.1.0. */
+export const FORMER = { token: "democracy/token", term: "democracy/term" } as const;
 /** Lease annotation: the name of a named election. */
 export const ELECTION: string = `${PREFIX}/election`;
 /**

@@ -5,6 +5,7 @@
  */
 
 import { createHash } from "node:crypto";
+import { onAbort } from "../base/abort.ts";
 import { sleep } from "../base/sleep.ts";
 import { describe, DiscoveryError, PermissionError } from "../errors.ts";
 import type { Fencing, MintRequest } from "../leadership/fencing.ts";
@@ -12,7 +13,7 @@ import { API_OPTIONS, ApiClient, type ApiOptions } from "./api_client.ts";
 import { hasStatus } from "./api_error.ts";
 import { Backoff } from "../base/backoff.ts";
 import { checkName } from "./environment.ts";
-import { ELECTION, TERM, TOKEN } from "./labels.ts";
+import { ELECTION, FORMER, TERM, TOKEN } from "./labels.ts";
 import { at, isObject, type JsonObject, numberAt, textAt } from "./json.ts";
 
 /** Options for {@linkcode kubernetesLease}. */
@@ -117,9 +118,12 @@ class LeaseFencing implements Fencing {
       signal.throwIfAborted();
       const left = this.#patience - (performance.now() - started);
       if (left <= 0) throw new Error(`Cannot mint a token: the API server did not answer for ${this.#patience} ms`);
-      const limit = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(left))]);
+      const limit = new AbortController();
+      // `AbortSignal.any` needs Node 20.3.
+      const callOffs = [signal, AbortSignal.timeout(Math.ceil(left))]
+        .map((each) => onAbort(each, () => limit.abort(each.reason)));
       try {
-        return await this.#attempt(request, contested, limit);
+        return await this.#attempt(request, contested, limit.signal);
       } catch (error) {
         signal.throwIfAborted();
         if (!mayPass(error, performance.now() - started)) {
@@ -131,6 +135,8 @@ class LeaseFencing implements Fencing {
           throw new Error(`Cannot mint a token: gave up after ${this.#patience} ms`, { cause: error });
         }
         await sleep(wait, signal);
+      } finally {
+        for (const callOff of callOffs) callOff();
       }
     }
   }
@@ -219,10 +225,13 @@ function explain(error: unknown, name: string): unknown {
 }
 
 function recordOf(lease: JsonObject): Record {
+  const read = (name: string): number => wholeNumber(textAt(lease, "metadata", "annotations", name));
+  // A release that knows only one pair of annotations leaves the other behind.
+  const latest = read(FORMER.token) > read(TOKEN) ? FORMER : { token: TOKEN, term: TERM };
   return {
     holder: textAt(lease, "spec", "holderIdentity"),
-    token: wholeNumber(textAt(lease, "metadata", "annotations", TOKEN)),
-    term: wholeNumber(textAt(lease, "metadata", "annotations", TERM)),
+    token: read(latest.token),
+    term: read(latest.term),
     transitions: numberAt(lease, "spec", "leaseTransitions") ?? 0,
   };
 }
@@ -251,6 +260,7 @@ function leaseOf({ lease, name, election, id, term, token, before }: NextLease):
   const metadata = at(lease, "metadata");
   const annotations = at(metadata, "annotations");
   const spec = at(lease, "spec");
+  const hasFormer = at(annotations, FORMER.token) !== undefined;
   return {
     apiVersion: "coordination.k8s.io/v1",
     kind: "Lease",
@@ -260,6 +270,8 @@ function leaseOf({ lease, name, election, id, term, token, before }: NextLease):
         ...(isObject(annotations) ? annotations : {}),
         [TOKEN]: String(token),
         [TERM]: String(term),
+        // Otherwise the token would fall in a rollback to the release that wrote them.
+        ...(hasFormer ? { [FORMER.token]: String(token), [FORMER.term]: String(term) } : {}),
         ...(election === undefined ? {} : { [ELECTION]: election }),
       },
     },

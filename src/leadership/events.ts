@@ -10,6 +10,7 @@ import { describe } from "../errors.ts";
 import { BOUNDS } from "../limits.ts";
 import { isPrintable } from "../base/printable.ts";
 import { Audience, type Callback, type ListenOptions, type UnlistenOptions } from "./audience.ts";
+import { expectsMessages, messageTypeOf, UPDATED } from "./updated_messages.ts";
 
 /** The payload of each lifecycle event, by event name. */
 export interface LifecycleEvents {
@@ -86,10 +87,8 @@ export class CustomMessageEvent extends CustomEvent<unknown> {
   }
 }
 
-/**
- * Names that custom events cannot use, so that peers cannot forge lifecycle events. The type keeps the list exhaustive.
- */
-const RESERVED: Readonly<Record<keyof LifecycleEvents, true>> = {
+/** The names of the lifecycle events. The type keeps the list exhaustive. */
+const LIFECYCLE: Readonly<Record<keyof LifecycleEvents, true>> = {
   added: true,
   updated: true,
   removed: true,
@@ -101,8 +100,9 @@ const RESERVED: Readonly<Record<keyof LifecycleEvents, true>> = {
 
 const encoder = new TextEncoder();
 
+/** Whether messages must not use the name, so that peers cannot forge a lifecycle event. */
 function isReserved(name: string): boolean {
-  return Object.hasOwn(RESERVED, name);
+  return Object.hasOwn(LIFECYCLE, name) && name !== UPDATED;
 }
 
 /** Whether a name is valid for a custom event or channel. Used for network input. */
@@ -297,7 +297,7 @@ export class TypedEvents extends EventTarget {
     if (listener === undefined) return;
     handlers?.delete(handler);
     if (handlers?.size === 0) this.#listeners.delete(name);
-    this.removeEventListener(name, listener);
+    for (const type of typesOf(name)) this.removeEventListener(type, listener);
   }
 
   /**
@@ -309,7 +309,7 @@ export class TypedEvents extends EventTarget {
 
   /** Warns about a likely misspelled lifecycle event. It cannot throw, because custom events may have any name. */
   #advise(name: string): void {
-    const meant = isReserved(name) ? undefined : closestTo(name, Object.keys(RESERVED));
+    const meant = Object.hasOwn(LIFECYCLE, name) ? undefined : closestTo(name, Object.keys(LIFECYCLE));
     // Names such as "update" and "leaders" are plausible custom events.
     if (meant === undefined || meant.startsWith(name) || name.startsWith(meant)) return;
     this.advise(`on("${name}") waits for messages of that name; did you mean the event "${meant}"?`);
@@ -324,14 +324,20 @@ export class TypedEvents extends EventTarget {
     if (handlers.has(handler)) return this;
     this.#advise(name);
     const listener = (event: globalThis.Event): void => {
+      if (name === UPDATED && event instanceof CustomMessageEvent !== expectsMessages(this, handler)) return;
       if (once) this.#forget(name, handler);
       if (event instanceof CustomMessageEvent) Reflect.apply(handler, undefined, [event.detail, event.from]);
       else if (event instanceof CustomEvent) Reflect.apply(handler, undefined, [event.detail]);
     };
     handlers.set(handler, listener);
-    this.addEventListener(name, listener);
+    for (const type of typesOf(name)) this.addEventListener(type, listener);
     return this;
   }
+}
+
+/** The event types that `on` listens to for a name. */
+function typesOf(name: string): Set<string> {
+  return new Set([name, messageTypeOf(name)]);
 }
 
 /** Emits a lifecycle event. */
@@ -345,7 +351,7 @@ export function emit<Name extends keyof LifecycleEvents>(
 
 /** Registers the handlers and returns a function that removes them. */
 export function onEach(target: TypedEvents, handlers: LifecycleHandlers): () => void {
-  const names = Object.keys(RESERVED) as (keyof LifecycleEvents)[];
+  const names = Object.keys(LIFECYCLE) as (keyof LifecycleEvents)[];
   const stops = names.map((name) => listen(target, name, handlers[name]));
   return () => {
     for (const stop of stops) stop();
@@ -358,6 +364,8 @@ function listen<Name extends keyof LifecycleEvents>(
   handler: LifecycleHandlers[Name],
 ): () => void {
   if (handler === undefined) return () => {};
-  target.on<Name>(name, handler);
-  return () => void target.off<Name>(name, handler);
+  // Unlike `on`, this never gets a message called "updated".
+  const listener = ({ detail }: CustomEvent<LifecycleEvents[Name]>): void => handler(detail);
+  target.addEventListener<Name>(name, listener);
+  return () => target.removeEventListener<Name>(name, listener);
 }

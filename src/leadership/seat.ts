@@ -119,6 +119,13 @@ export class Seat {
     return term === undefined ? undefined : `This member was elected and is waiting for the token for term ${term}`;
   }
 
+  /** Resigns at the application's request. */
+  resign(options: { readonly to?: unknown } | null | undefined): Promise<void> {
+    const to = options?.to;
+    if (to === undefined || typeof to === "string") return this.giveAway({ to });
+    return Promise.reject(new TypeError(`Cannot resign: "to" must be the id of a member, got ${describe(to)}`));
+  }
+
   /** Resigns if the member leads. */
   async giveAway(resignation: Resignation): Promise<void> {
     if (this.#owner.isLeaving()) return;

@@ -12,8 +12,15 @@ import { CHOSEN } from "./chosen_voters.ts";
 const encoder = new TextEncoder();
 
 /** Returns warnings about the options. They never include a secret. */
-export function adviceOn({ secrets = [] }: { readonly secrets?: Secrets }): readonly string[] {
+export function adviceOn(given: { readonly secrets?: Secrets; readonly maxPacketSize?: number }): readonly string[] {
+  const { secrets = [], maxPacketSize = BOUNDS.minPacketSize } = given;
   const advice: string[] = [];
+  if (maxPacketSize < BOUNDS.minPacketSize) {
+    advice.push(
+      `"maxPacketSize" is raised from ${maxPacketSize} to ${BOUNDS.minPacketSize} bytes, which the protocol needs; ` +
+        "smaller values are deprecated",
+    );
+  }
   if (secrets.some((secret) => secret !== null && encoder.encode(secret).length < BOUNDS.wiseSecretBytes)) {
     advice.push(
       `"secret" has fewer than ${BOUNDS.wiseSecretBytes} bytes: anyone who captures a datagram can guess it offline; generate a ` +

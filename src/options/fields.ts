@@ -151,15 +151,18 @@ export function readMessaging(given: { readonly [Name in keyof Messaging]?: unkn
   const { maxPacketSize = DEFAULTS.maxPacketSize, broadcast = DEFAULTS.broadcast, isolation = "worker" } = given;
   return {
     channels: readChannels(given.channels),
-    maxPacketSize: checkNumber("maxPacketSize", maxPacketSize, {
-      min: BOUNDS.minPacketSize,
-      max: BOUNDS.maxPacketSize,
-      unit: "bytes",
-      whole: true,
-    }),
+    maxPacketSize: readPacketSize(maxPacketSize),
     broadcast: readBroadcast(broadcast),
     isolation: checkChoice("isolation", isolation, ["worker", "none"]),
   };
+}
+
+function readPacketSize(value: unknown): number {
+  const { minDeprecatedPacketSize, minPacketSize: min, maxPacketSize: max } = BOUNDS;
+  const size = typeof value === "number" && Number.isInteger(value) && value >= minDeprecatedPacketSize
+    ? Math.max(value, min)
+    : value;
+  return checkNumber("maxPacketSize", size, { min, max, unit: "bytes", whole: true });
 }
 
 function readChannels(value: unknown): readonly string[] {

@@ -24,7 +24,11 @@ export type DropReason =
   /** A custom message had no listener, so it was not decoded. */
   | "no-listener"
   /** The application thread was too far behind to accept another custom message. */
-  | "backlog";
+  | "backlog"
+  /** @deprecated Never counted. See `too-many-members` and `flooded`. */
+  | "too-many-strangers"
+  /** @deprecated Never counted. See `bad-cookie`. */
+  | "not-a-member";
 
 /** Network and timing statistics since the member started. */
 export interface Stats {
@@ -85,6 +89,8 @@ const DROP_REASONS: Readonly<Record<DropReason, "usual" | "suspicious">> = {
   "bad-value": "suspicious",
   "no-listener": "usual",
   "backlog": "usual",
+  "too-many-strangers": "usual",
+  "not-a-member": "usual",
 };
 
 /** Reasons that indicate an attack or misconfiguration. The alert in src/metrics/README.md uses them. */

@@ -3,6 +3,7 @@ import { assertEquals, assertRejects } from "@std/assert";
 import {
   EXEC_SETTINGS,
   flagOf,
+  MANIFEST_SETTINGS,
   MEMBER_SETTINGS,
   misspeltVariables,
   readSettings,
@@ -157,4 +158,17 @@ Deno.test("a misspelled variable is reported, and unrelated ones are ignored", (
   ]);
   const others = ["DEMOCRACY_TOKEN", "DEMOCRACY_SERVICE_HOST", "DEMOCRACY_PORT_12345_UDP_ADDR", "OTHER_INTERVALL"];
   assertEquals(misspeltVariables(Object.fromEntries(others.map((name) => [name, "1"]))), []);
+});
+
+Deno.test("a command ignores another command's form of a shared setting, except in a flag", async () => {
+  await withFile("voters: [alpha:1, beta:1]\nformat: json", async (config) => {
+    assertEquals(await readSettings(MANIFEST_SETTINGS, { config }, {}), {});
+  });
+  await withFile("voters: 3\nformat: kustomize", async (config) => {
+    const environment = { DEMOCRACY_VOTERS: "alpha:1,beta:1", DEMOCRACY_FORMAT: "text" };
+    assertEquals(await readSettings(MANIFEST_SETTINGS, { config }, environment), { voters: 3, format: "kustomize" });
+    assertEquals(await readSettings(SIDECAR_SETTINGS, { config }, {}), {});
+  });
+  await assertRejects(() => readSettings(MANIFEST_SETTINGS, { voters: "alpha:1" }, {}), UsageError, "--voters");
+  await assertRejects(() => readSettings(MANIFEST_SETTINGS, {}, { DEMOCRACY_FORMAT: "xml" }), UsageError, "one of");
 });

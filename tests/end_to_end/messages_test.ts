@@ -131,15 +131,16 @@ Deno.test("messages for a thread that is blocked are kept up to a bound in bytes
     const data = "x".repeat(bytes - 4);
     let heard = 0;
     receiver.on("big", () => heard++);
-    // The two worker threads keep running while this thread is blocked.
-    for (let count = 0; count < 110; count++) {
+    // The two worker threads keep running while this thread is blocked. A busy machine loses some of the datagrams.
+    let sent = 0;
+    for (; sent < 110 || (sent < 2000 && receiver.stats().dropped.backlog === 0); sent++) {
       sender.send("big", data);
       block(30);
     }
     const { backlog } = receiver.stats().dropped;
     await until("the queued messages have arrived", () => heard > 0);
     await sleep(500);
-    assert(backlog > 0, `${heard} of 110 messages came, and none was dropped`);
+    assert(backlog > 0, `${heard} of ${sent} messages came, and none was dropped`);
     assert(heard * bytes <= LIMITS.backlogBytes, `${heard} messages of ${bytes} bytes were kept`);
     assert(heard * bytes > LIMITS.backlogBytes / 4, `only ${heard} messages of ${bytes} bytes were kept`);
     const before = heard;

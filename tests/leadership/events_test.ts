@@ -70,7 +70,6 @@ Deno.test("prototype property names are ordinary names", () => {
 });
 
 Deno.test("a handler must be a function", () => {
-  // @ts-expect-error the compiler refuses it too
   assertThrows(() => new TypedEvents().on("added", "no"), TypeError, "must be a function");
 });
 
