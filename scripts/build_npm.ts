@@ -1,22 +1,29 @@
 /**
- * `deno task build:npm`: packs the npm package into `./npm`: one ES module for each thread, types, and a manifest.
+ * `deno task build:npm`: packs the npm package into `./npm`: one module for each thread, types, and a manifest.
+ *
+ * `--in-place` also copies the generated files into the root, where the root's `package.json` expects them. npm runs
+ * that when it installs from git.
  *
  * @module
  */
 
-import { readdirSync, rmSync, statSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, rmSync, statSync } from "node:fs";
 import { mustRun, ROOT } from "./harness/process.ts";
 import { NPM } from "./npm/runtimes.ts";
-import { bundle, INLINED } from "./npm/bundle.ts";
+import { bundle } from "./npm/bundle.ts";
 import { buildDeclarations, copyDeclarations } from "./npm/declarations.ts";
 import { copyDocuments } from "./npm/documents.ts";
+import { writeForwarders } from "./npm/forwarders.ts";
+import { writePolyfill } from "./npm/old_node.ts";
 import {
+  BUILT,
   CODE,
-  dependenciesOf,
+  type Config,
   findRepository,
+  INLINED,
   LICENSES,
   manifestOf,
-  type Packages,
+  rangesOf,
   readConfig,
 } from "./npm/manifest.ts";
 
@@ -28,6 +35,9 @@ const BUILDER = `${OUTPUT}/builder`;
 /** The files and folders that determine the package's code. */
 const SOURCES = ["deno.json", "mod.ts", "src", "scripts/build_npm.ts", "scripts/npm"];
 
+/** An npm that runs this build passes its own flags down, in the environment. */
+const NESTED = ["--global=false", "--location=project", "--dry-run=false", "--package-lock-only=false"];
+
 async function emptied(path: string): Promise<void> {
   try {
     await Deno.remove(path, { recursive: true });
@@ -38,18 +48,22 @@ async function emptied(path: string): Promise<void> {
 }
 
 /** Installs the packages to inline and returns their directory. */
-async function fetchInlined(imported: Packages): Promise<string> {
-  const packages = INLINED.map((name) => `${name}@${imported[name]}`);
+async function fetchInlined(config: Config): Promise<string> {
+  const packages = Object.entries(rangesOf(config, INLINED)).map(([name, range]) => `${name}@${range}`);
   const flags = ["--prefix", BUILDER, "--no-save", "--no-fund", "--no-audit", "--no-package-lock", "--ignore-scripts"];
-  await mustRun(NPM, ["install", ...flags, ...packages]);
+  await mustRun(NPM, ["install", ...flags, ...NESTED, ...packages], { cwd: BUILDER });
   return `${BUILDER}/node_modules`;
 }
 
 /** Collects the required attributions and licenses of inlined packages. */
 async function licensesIn(folder: string): Promise<string> {
   const texts = await Promise.all(INLINED.map(async (name) => {
-    const { version, license } = JSON.parse(await Deno.readTextFile(`${folder}/${name}/package.json`));
-    return `${name} ${version} (${license})\n\n${await Deno.readTextFile(`${folder}/${name}/LICENSE`)}`;
+    const { version, license, author, homepage } = JSON.parse(
+      await Deno.readTextFile(`${folder}/${name}/package.json`),
+    );
+    const file = `${folder}/${name}/LICENSE`;
+    const text = existsSync(file) ? await Deno.readTextFile(file) : `By ${author}. See ${homepage}\n`;
+    return `${name} ${version} (${license})\n\n${text}`;
   }));
   return texts.join(`\n${"-".repeat(80)}\n\n`);
 }
@@ -63,35 +77,46 @@ async function tarballPath(): Promise<string> {
 export async function buildNpm(): Promise<string> {
   const [config, repository] = await Promise.all([readConfig(), findRepository()]);
   const tarball = await tarballPath();
-  // An interrupted build must not look current.
-  rmSync(tarball, { force: true });
   await Promise.all([PACKAGE, BUILDER].map(emptied));
-  const { folder, imported } = await buildDeclarations(config, repository, BUILDER);
-  await copyDeclarations(folder, config, PACKAGE);
-  const packages = await fetchInlined(imported);
+  // An interrupted build must not look current, and `npm/*.tgz` must name one version.
+  for (const name of readdirSync(OUTPUT)) if (name.endsWith(".tgz")) rmSync(`${OUTPUT}/${name}`);
+  await copyDeclarations(await buildDeclarations(config, BUILDER), config, PACKAGE);
+  const packages = await fetchInlined(config);
   await bundle(config.exports, packages, `${PACKAGE}/${CODE}`);
+  await writePolyfill(config, `${PACKAGE}/${CODE}`);
+  await writeForwarders(config, PACKAGE);
   await Deno.writeTextFile(`${PACKAGE}/${LICENSES}`, await licensesIn(packages));
-  const manifest = { ...manifestOf(config, repository), ...dependenciesOf(imported, INLINED) };
+  const manifest = manifestOf(config, repository);
   await Deno.writeTextFile(`${PACKAGE}/package.json`, JSON.stringify(manifest, null, 2) + "\n");
   await copyDocuments(PACKAGE);
-  await mustRun(NPM, ["pack", "--pack-destination", OUTPUT], { cwd: PACKAGE });
+  await mustRun(NPM, ["pack", ...NESTED, "--pack-destination", OUTPUT], { cwd: PACKAGE });
   const { size } = await Deno.stat(tarball);
   console.log(`build:npm: ${tarball} (${(size / 1024).toFixed(1)} KiB)`);
   return tarball;
 }
 
-/** Returns the time of the latest change at or below `path`, in Unix ms. */
+/** Returns the time of the latest change of a source at or below `path`, in Unix ms. */
 function lastChange(path: string): number {
-  const stats = statSync(path);
-  const names = stats.isDirectory() ? readdirSync(path) : [];
-  return Math.max(stats.mtimeMs, ...names.map((name) => lastChange(`${path}/${name}`)));
+  if (BUILT.includes(path)) return 0;
+  const stats = statSync(`${ROOT}/${path}`);
+  if (!stats.isDirectory()) return stats.mtimeMs;
+  return Math.max(0, ...readdirSync(`${ROOT}/${path}`).map((name) => lastChange(`${path}/${name}`)));
 }
 
 /** Builds the package unless it is newer than its sources; resolves to the path of its tarball. */
 export async function currentNpm(): Promise<string> {
   const tarball = await tarballPath();
   const built = statSync(tarball, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  return SOURCES.every((path) => lastChange(`${ROOT}/${path}`) < built) ? tarball : await buildNpm();
+  return SOURCES.every((path) => lastChange(path) < built) ? tarball : await buildNpm();
 }
 
-if (import.meta.main) await buildNpm();
+/** npm runs `prepare` twice in a clone, so this does not build a current package again. */
+async function buildInPlace(): Promise<void> {
+  await currentNpm();
+  for (const path of BUILT) {
+    rmSync(`${ROOT}/${path}`, { recursive: true, force: true });
+    cpSync(`${PACKAGE}/${path}`, `${ROOT}/${path}`, { recursive: true });
+  }
+}
+
+if (import.meta.main) await (Deno.args.includes("--in-place") ? buildInPlace() : buildNpm());

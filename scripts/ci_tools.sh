@@ -6,40 +6,38 @@ set -uo pipefail
 
 # Ask no questions and start no daemons.
 export DEBIAN_FRONTEND=noninteractive RUNLEVEL=1
-updated=
 
-want() { # PROGRAM PACKAGE
-  command -v "$1" >/dev/null && return
-  if [ -z "$updated" ]; then
-    timeout 60 apt-get update -qq >/dev/null 2>&1 </dev/null
-    updated=yes
-  fi
-  timeout 120 apt-get install -y -qq --no-install-recommends "$2" >/dev/null 2>&1 </dev/null
-  command -v "$1" >/dev/null && echo "tools: installed $2" || echo "tools: $1 is missing, so its tests are skipped"
+# Each program, and the package that has it.
+declare -A debian=(
+  [haproxy]=haproxy [promtool]=prometheus [docker-compose]=docker-compose [nft]=nftables [ip]=iproute2
+  [containerd]=containerd [runc]=runc [/usr/lib/cni/bridge]=containernetworking-plugins [buildah]=buildah
+  [chromium]=chromium [redis-server]=redis-server [etcd]=etcd-server [initdb]=postgresql
+)
+declare -A conda=([nomad]=nomad=1.11 [actionlint]=actionlint)
+
+missing() { # TABLE: prints the packages whose programs are not installed
+  local -n table=$1
+  for program in "${!table[@]}"; do command -v "$program" >/dev/null || echo "${table[$program]}"; done
 }
 
-want haproxy haproxy
-want promtool prometheus
-want docker-compose docker-compose
-want nft nftables
-want ip iproute2
-want containerd containerd
-want runc runc
-want /usr/lib/cni/bridge containernetworking-plugins
-want buildah buildah
-want chromium chromium
-want redis-server redis-server
-want etcd etcd-server
-if ! command -v initdb >/dev/null; then
-  want pg_ctlcluster postgresql
+quietly() { timeout 300 "$@" >/dev/null 2>&1 </dev/null; }
+apt_install() { quietly apt-get install -y -qq --no-install-recommends "$@"; }
+
+if [ -n "$(missing debian)" ]; then
+  quietly apt-get update -qq
+  # One package that a distribution lacks fails the joint install.
+  apt_install $(missing debian) || for package in $(missing debian); do apt_install "$package"; done
   # Debian keeps the server's programs off PATH.
   for program in /usr/lib/postgresql/*/bin/{initdb,postgres}; do
-    [ -x "$program" ] && ln -sf "$program" /usr/local/bin/
+    [ -x "$program" ] && ! command -v "${program##*/}" >/dev/null && ln -sf "$program" /usr/local/bin/
   done
 fi
-# Debian has no Nomad.
-if ! command -v nomad >/dev/null && command -v micromamba >/dev/null; then
-  timeout 120 micromamba create -qy -p /opt/nomad-tool -c conda-forge nomad=1.11 >/dev/null 2>&1 </dev/null &&
-    ln -sf /opt/nomad-tool/bin/nomad /usr/local/bin/ && echo "tools: installed nomad"
+
+if [ -n "$(missing conda)" ] && command -v micromamba >/dev/null; then
+  prefix=/opt/democracy-tools
+  quietly micromamba create -qy -p "$prefix" --override-channels -c conda-forge "${conda[@]}" &&
+    for program in "${!conda[@]}"; do command -v "$program" >/dev/null || ln -sf "$prefix/bin/$program" /usr/local/bin/; done
 fi
-exit 0
+
+for package in $(missing debian) $(missing conda); do echo "tools: $package is missing, so its tests are skipped"; done
+echo "tools: done after $SECONDS s"

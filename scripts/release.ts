@@ -1,35 +1,41 @@
 /**
- * `deno task release`: validates a release and builds the npm package in `./npm/package` for the workflow to publish.
+ * `deno task release`: validates a release and builds the npm package. `--publish` then sends it to npm and JSR.
  * `--dry-run` runs only the offline checks and builds nothing. `--tag v1.2.3` gives the tag that triggered the release.
  *
  * @module
  */
 
-import { VERSION } from "../src/cli/version.ts";
+import { outdatedFiles } from "./build_manifest.ts";
 import { buildNpm } from "./build_npm.ts";
 import { capture, ROOT } from "./harness/process.ts";
 import { findRepository, readConfig } from "./npm/manifest.ts";
+import { NPM } from "./npm/runtimes.ts";
 import { type Candidate, obstaclesOf } from "./release/checks.ts";
+import { publish } from "./release/publish.ts";
 import { readWanted } from "./wanted.ts";
 
-const USAGE = "Usage: deno task release [--dry-run] [--tag v1.2.3]";
+const USAGE = "Usage: deno task release [--dry-run | --publish] [--tag v1.2.3]";
 
 interface Wanted {
   readonly help: boolean;
   readonly dryRun: boolean;
+  readonly publishes: boolean;
   readonly tag: string | undefined;
 }
 
 function parse(args: readonly string[]): Wanted {
-  let [help, dryRun, tag]: [boolean, boolean, string | undefined] = [false, false, undefined];
+  let [help, dryRun, publishes] = [false, false, false];
+  let tag: string | undefined;
   for (let place = 0; place < args.length; place++) {
     const arg = args[place];
     if (arg === "--help") help = true;
     else if (arg === "--dry-run") dryRun = true;
+    else if (arg === "--publish") publishes = true;
     else if (arg === "--tag" && args[place + 1] !== undefined) tag = args[++place];
     else throw new Error(`Unknown argument: ${arg}`);
   }
-  return { help, dryRun, tag };
+  if (dryRun && publishes) throw new Error("--dry-run and --publish exclude each other");
+  return { help, dryRun, publishes, tag };
 }
 
 async function candidate(tag: string | undefined): Promise<Candidate> {
@@ -37,7 +43,7 @@ async function candidate(tag: string | undefined): Promise<Candidate> {
   const { stdout } = await capture("git", ["status", "--porcelain"]);
   return {
     version,
-    programVersion: VERSION,
+    outdated: await outdatedFiles(),
     changelog: await Deno.readTextFile(`${ROOT}/CHANGELOG.md`),
     tag,
     repository: await findRepository(),
@@ -45,7 +51,7 @@ async function candidate(tag: string | undefined): Promise<Candidate> {
   };
 }
 
-async function release({ dryRun, tag }: Wanted): Promise<number> {
+async function release({ dryRun, publishes, tag }: Wanted): Promise<number> {
   const wanted = await candidate(tag);
   const obstacles = [...obstaclesOf(wanted)];
   const published = await capture(Deno.execPath(), ["publish", "--dry-run", "--allow-dirty"]);
@@ -56,7 +62,13 @@ async function release({ dryRun, tag }: Wanted): Promise<number> {
     return 1;
   }
   console.log(`release: ${wanted.version} from ${wanted.repository} is ready`);
-  if (!dryRun) await buildNpm();
+  if (dryRun) return 0;
+  const tarball = await buildNpm();
+  if (!publishes) return 0;
+  const hasToken = Boolean(Deno.env.get("NODE_AUTH_TOKEN"));
+  const programs = { npm: NPM, deno: Deno.execPath() };
+  await publish({ ...await readConfig(), tarball, hasToken }, (program, args) => capture(programs[program], args));
+  console.log(`release: ${wanted.version} is on npm and JSR`);
   return 0;
 }
 

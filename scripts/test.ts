@@ -9,7 +9,7 @@ import { resolve } from "node:path";
 import { capture, NPM_IMPORTS, print, ROOT } from "./harness/process.ts";
 import { closingLine, sum, type Tally } from "./tally.ts";
 import { runDenoTests } from "./test/deno_tests.ts";
-import { isIn, isRest, isTimed, modulesIn, patienceFor, REST, testFiles } from "./test/groups.ts";
+import { isIn, isRest, isTimed, modulesIn, patienceFor, REST, testFiles, TYPED } from "./test/groups.ts";
 import { type Job, type Lanes, runJobs } from "./test/pool.ts";
 import { PATIENCE, type TestRun } from "./test/watched.ts";
 
@@ -34,7 +34,6 @@ function jobOf(file: string, lanes: Lanes): Job<TestRun> {
     timed: isTimed(file),
     async run(lane): Promise<TestRun> {
       let text = "";
-      // Types are checked once for all files.
       const run = await runDenoTests(["--no-check", file], {
         write: (part) => text += part,
         patience: patienceFor([file]),
@@ -93,7 +92,7 @@ export async function testFilesInLanes(
 /** Runs the tests required for every change. Set `types` to false if types are already checked. */
 export async function quickTests({ types = true }: { readonly types?: boolean } = {}): Promise<Tally> {
   const files = (await testFiles()).filter((file) => !isRest(file));
-  const tally = await testFilesInLanes(files, types ? ["mod.ts", "src", "tests", "scripts"] : []);
+  const tally = await testFilesInLanes(files, types ? TYPED : []);
   console.log(`\nLeft to "deno task test:all":\n${REST.map(({ path, why }) => `  ${path}: ${why}`).join("\n")}`);
   return tally;
 }
@@ -112,10 +111,12 @@ async function main(args: string[]): Promise<Tally> {
   const all = await testFiles();
   const chosen = all.filter((file) => args.some((place) => isIn(file, place)));
   const isOnlyTests = args.every((place) => chosen.some((file) => isIn(file, place)));
-  if (isOnlyTests && chosen.length > 1 && !chosen.some(isRest)) return await testFilesInLanes(chosen, chosen);
+  if (isOnlyTests && chosen.length > 1 && !chosen.some(isRest)) return await testFilesInLanes(chosen);
   const named = await Promise.all(args.map(exists));
-  if (named.includes(true)) return await denoTest(args);
-  return await denoTest([...args, ...all.filter((file) => !isRest(file))]);
+  // Examples in the documentation are checked. Tests need no types.
+  const flags = args.includes("--doc") ? [] : ["--no-check"];
+  if (named.includes(true)) return await denoTest([...flags, ...args]);
+  return await denoTest([...flags, ...args, ...all.filter((file) => !isRest(file))]);
 }
 
 if (import.meta.main) {

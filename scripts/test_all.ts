@@ -2,20 +2,26 @@
  * `deno task test:all`: runs the tests that `deno task test` omits because they are slow or need more than Deno and
  * npm. It first lists the prerequisites and any tests that it must skip.
  *
+ * `--ci` omits the nightly tests, and tests the npm package in the local Node instead of the other runtimes.
+ *
  * @module
  */
 
+import { currentNpm } from "./build_npm.ts";
 import { ensureBinaries } from "./kubernetes/binaries.ts";
 import { ensurePrograms } from "./kubernetes/cluster_programs.ts";
 import { UnavailableError } from "./kubernetes/unavailable_error.ts";
 import { runSteps, type Step } from "./steps.ts";
 import { testFilesInLanes } from "./test.ts";
-import { isIn, isRest, REST, testFiles } from "./test/groups.ts";
+import { isIn, isNightly, isRest, REST, testFiles } from "./test/groups.ts";
 import { tellNeeds } from "./test/needs.ts";
 import { OTHERS, testNpm } from "./test_npm.ts";
 
-/** Tests that start Kubernetes servers. They run sequentially. */
-const SERVERS = "tests/kubernetes";
+/** The scenes on kubelets. They run alone, because they keep both processors busy and judge gaps in real time. */
+const CLUSTER = "tests/kubernetes/cluster";
+
+const IS_CI = Deno.args.includes("--ci");
+const FILES = (await testFiles()).filter((file) => isRest(file) && !(IS_CI && isNightly(file)));
 
 /** Floods run alone: the sender needs one processor, and the member another to drain its socket. */
 function isFlood(file: string): boolean {
@@ -25,15 +31,12 @@ function isFlood(file: string): boolean {
 async function tellAll(): Promise<void> {
   console.log("test:all needs more than Deno and npm for some tests:");
   for (const line of await tellNeeds(REST.flatMap(({ need }) => need ?? []))) console.log(line);
-  console.log(
-    `  the npm package in other runtimes: run where npm has them\n    needs Node or Bun ${
-      OTHERS.join(", ")
-    }, fetched by npm`,
-  );
-  console.log(`and runs\n${REST.map(({ path, why }) => `  ${path}: ${why}`).join("\n")}\n`);
+  if (!IS_CI) console.log(`  the npm package in other runtimes: run where npm has Node or Bun ${OTHERS.join(", ")}`);
+  const chosen = REST.filter(({ isNightly }) => !(IS_CI && isNightly));
+  console.log(`and runs\n${chosen.map(({ path, why }) => `  ${path}: ${why}`).join("\n")}\n`);
 }
 
-/** Builds the binaries up front, because a concurrent build would slow other tests. */
+/** Obtains the binaries up front, because a concurrent build would slow other tests. */
 async function prepareKubernetes(): Promise<void> {
   try {
     await ensureBinaries((line) => console.log(`control plane: ${line}`));
@@ -48,23 +51,16 @@ const STEPS: readonly Step[] = [
   {
     name: "long tests",
     async run() {
-      const files = (await testFiles()).filter((file) => isRest(file) && !isIn(file, SERVERS) && !isFlood(file));
-      return await testFilesInLanes(files);
+      // Several files use the package, and must not build it at the same time.
+      await Promise.all([currentNpm(), prepareKubernetes()]);
+      return await testFilesInLanes(FILES.filter((file) => !isIn(file, CLUSTER) && !isFlood(file)));
     },
   },
-  {
-    name: "floods",
-    run: async () => await testFilesInLanes((await testFiles()).filter(isFlood)),
-  },
-  {
-    name: "control plane and kubelets",
-    async run() {
-      await prepareKubernetes();
-      const files = (await testFiles()).filter((file) => isRest(file) && isIn(file, SERVERS));
-      return await testFilesInLanes(files);
-    },
-  },
-  { name: "npm package in other Nodes and in Bun", run: () => testNpm({ here: false, others: OTHERS }) },
+  { name: "floods", run: () => testFilesInLanes(FILES.filter(isFlood)) },
+  { name: "kubelets", run: () => testFilesInLanes(FILES.filter((file) => isIn(file, CLUSTER))) },
+  IS_CI
+    ? { name: "npm package in the local Node", run: () => testNpm({ here: true, others: [] }) }
+    : { name: "npm package in other Nodes and in Bun", run: () => testNpm({ here: false, others: OTHERS }) },
 ];
 
 if (import.meta.main) {

@@ -9,7 +9,7 @@
 import { buildNpm, OUTPUT } from "./build_npm.ts";
 import { writeExamples } from "../tests/examples.ts";
 import { capture, print, ROOT, type RunOptions, show } from "./harness/process.ts";
-import { INLINED } from "./npm/bundle.ts";
+import { INLINED, rangesOf, readConfig } from "./npm/manifest.ts";
 import { lintPackage } from "./npm/lint.ts";
 import { INSTALL, NPM, type Runtime, runtimes, type WantedRuntimes } from "./npm/runtimes.ts";
 import { closingLine, sum, type Tally, tallyOfJUnit, tallyOfTap, withExit } from "./tally.ts";
@@ -38,7 +38,8 @@ const SUITE = [
 const SUITE_ONCE = ["endings_deno.mjs"];
 
 /** Tests that keep the processors busy and do not depend on the runtime. They run once, and alone. */
-const ONCE = ["types.mjs", "image.mjs"];
+const ONCE = ["types.mjs", "commonjs.mjs", "image.mjs"];
+const JEST = ["jest@30", "jest29@npm:jest@29", "kubernetes-models@4"];
 
 /** Tests with bundlers and third-party packages. They take minutes, so they do not run for every change. */
 const LONG = ["bundlers.mjs", "third_party.mjs"];
@@ -54,16 +55,15 @@ const FILE_LIMIT = 600_000;
  * tests.
  */
 async function installBundlers(tarball: string, folder: string): Promise<void> {
-  const { imports } = JSON.parse(await Deno.readTextFile(`${ROOT}/deno.json`));
-  const inlined = INLINED.map((name) => String(imports[name]).replace("npm:", ""));
+  const inlined = Object.entries(rangesOf(await readConfig(), INLINED)).map(([name, range]) => `${name}@${range}`);
   await installInto(folder, [tarball, ...BUNDLERS, ...inlined]);
   // npm may refuse to run the script that fetches the executable.
   await capture("node", ["install.js"], { cwd: `${folder}/node_modules/bun` });
 }
 
-async function installInto(folder: string, packages: readonly string[]): Promise<void> {
+async function installInto(folder: string, packages: readonly string[], type = "module"): Promise<void> {
   await Deno.mkdir(folder, { recursive: true });
-  const text = JSON.stringify({ name: "consumer", private: true, type: "module" });
+  const text = JSON.stringify({ name: "consumer", private: true, type });
   await Deno.writeTextFile(`${folder}/package.json`, text);
   if (!await show(NPM, [...INSTALL, ...packages], { cwd: folder })) {
     throw new Error(`Cannot test the npm package: npm could not install ${packages.join(", ")}`);
@@ -172,6 +172,7 @@ export async function testNpm(wanted: WantedRuntimes): Promise<Tally> {
   const folder = await consumer(tarball);
   try {
     const tallies: Tally[] = wanted.here ? [await lintPackage(tarball)] : [];
+    if (wanted.here) await installInto(`${folder}/commonjs`, [tarball, ...JEST], "commonjs");
     const long = wanted.others.length > 0 ? LONG : [];
     if (long.length > 0) {
       await Promise.all([

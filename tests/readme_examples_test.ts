@@ -35,10 +35,13 @@ const RUN: Readonly<Record<string, string>> = {
   "openssl rand -base64 32": "tests/kubernetes/cluster/recipes.ts",
   "deno run -A jsr:@polis/democracy/cli": "tests/registry/registry_test.ts",
   "deno add jsr:@polis/democracy": "tests/registry/registry_test.ts",
-  "npm install @polis/democracy": "tests/readme_tasks_test.ts",
+  "npm install @polis/democracy": "tests/install_test.ts",
+  "npm install git+file:///path/to/democracy": "tests/install_test.ts",
+  "npm install /path/to/democracy/npm/*.tgz": "tests/install_test.ts",
   "deno check": "tests/readme_tasks_test.ts",
   "deno task bench": "tests/readme_bench_test.ts",
-  "deno task build:npm": "tests/readme_tasks_test.ts",
+  "deno task build:manifest": "tests/readme_tasks_test.ts",
+  "deno task build:npm": "tests/install_test.ts",
   "deno task build:ui": "tests/readme_tasks_test.ts",
   "deno task demo --ui": "tests/readme_tasks_test.ts",
   "deno task manifests": "tests/readme_tasks_test.ts",
@@ -46,10 +49,11 @@ const RUN: Readonly<Record<string, string>> = {
   "deno task simulate": "tests/readme_tasks_test.ts",
   "deno task demo": "tests/scripts/demo_test.ts",
   // These would run themselves, so CI runs them.
-  "deno task ok": ".ci/run",
+  "deno task checks": ".ci/run",
+  "deno task ok": ".github/workflows/ci.yml",
   "deno task test": ".ci/run",
   "deno task test:npm": ".github/workflows/ci.yml",
-  "deno task tidy": "scripts/ok.ts",
+  "deno task tidy": "scripts/checks.ts",
   "docker build": "tests/kubernetes/cluster/images.ts",
   "kubectl": "tests/kubernetes/cluster/recipes.ts",
   "deno run -A scripts/kubernetes/control_plane.ts": "tests/kubernetes/control_plane/script_test.ts",
@@ -187,10 +191,8 @@ Deno.test("the Deno KV example refuses an older token", async () => {
 });
 
 Deno.test("CI runs the documented checks, and every test that a documented command selects", async () => {
-  const tasks = /^for task in (.*); do$/mu.exec(await Deno.readTextFile(`${ROOT}/.ci/run`))?.[1];
-  assertEquals(tasks, "ok test:all", ".ci/run should run both tasks, which share all test files between them");
-  const ok = await Deno.readTextFile(`${ROOT}/scripts/ok.ts`);
-  for (const call of ['"task", "tidy"', "quickTests(", "testNpm("]) assert(ok.includes(call), `ok should run ${call}`);
+  const tasks = (await Deno.readTextFile(`${ROOT}/.ci/run`)).match(/(?<=^run ).*/gmu);
+  assertEquals(tasks, ["checks", "test", "test:all --ci"]);
   const files = await testFiles();
   for (const command of await commandsLike(/^deno task test tests\//u)) {
     assert(files.some((file) => isIn(file, command.split(" ")[3]!)), `"${command}" should select a test`);

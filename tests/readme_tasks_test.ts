@@ -1,18 +1,15 @@
-/** Runs the documented tasks, and installs the package as the README says. */
+/** Runs the documented tasks. */
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import config from "../deno.json" with { type: "json" };
 import { capture, follow, ROOT, type RunOptions } from "../scripts/harness/process.ts";
 import { until } from "../scripts/harness/waiting.ts";
-import { NPM } from "../scripts/npm/runtimes.ts";
 import { parseScale } from "../scripts/simulate/scale/arguments.ts";
 import { EXPERIMENTS } from "../scripts/simulate/scale/experiments.ts";
 import { commandsLike } from "./readme.ts";
-import { startNpmRegistry } from "./registry/npm_registry.ts";
-import { repositoryCopy, temporaryFolder } from "./repository_copy.ts";
+import { repositoryCopy } from "./repository_copy.ts";
 
 const LIMIT = 240_000;
-const PROGRAMS: Readonly<Record<string, string>> = { deno: Deno.execPath(), npm: NPM };
+const PROGRAMS: Readonly<Record<string, string>> = { deno: Deno.execPath() };
 
 /** Runs a command that must succeed, and returns its output. */
 async function run(command: string, options: RunOptions = {}): Promise<string> {
@@ -83,27 +80,6 @@ Deno.test("the manifests task takes the options of the documented command", asyn
   assertMatch(await run(command!.replace("democracy", "deno task")), /^kind: Service$/mu);
 });
 
-/** Installs the package built in `output` into an empty project, and uses its library and its command. */
-async function installFrom(output: string): Promise<void> {
-  await using registry = startNpmRegistry(
-    JSON.parse(await Deno.readTextFile(`${output}/package/package.json`)),
-    await Deno.readFile(`${output}/polis-democracy-${config.version}.tgz`),
-  );
-  using project = temporaryFolder();
-  const files = {
-    "package.json": "{}",
-    ".npmrc": `@polis:registry=${registry.url}\nnoproxy=127.0.0.1\naudit=false\n`,
-    "main.mjs": `import { Democracy } from "@polis/democracy";
-      const democracy = new Democracy({ source: "127.0.0.1:0", peers: [], timeout: 30_000, quarantine: "until-idle" });
-      await democracy.lead(() => console.log("leading"));
-      await democracy.close();`,
-  };
-  for (const [name, text] of Object.entries(files)) await Deno.writeTextFile(`${project.cwd}/${name}`, text);
-  await runDocumented(/^npm install @polis\/democracy$/u, project);
-  assertEquals(await run("node main.mjs", project), "leading\n");
-  assertStringIncludes(await run("npx @polis/democracy --version", project), config.version);
-}
-
 Deno.test("the documented builds work in a copy of the repository", async (t) => {
   using copy = repositoryCopy();
   await t.step("build:ui restores the assets", async () => {
@@ -121,8 +97,9 @@ Deno.test("the documented builds work in a copy of the repository", async (t) =>
     const env = { DEMOCRACY_REPOSITORY: "https://forge.example/polis/democracy" };
     assertStringIncludes(await runDocumented(/^deno task release --dry-run$/u, { cwd: copy.cwd, env }), "is ready");
   });
-  await t.step("build:npm makes a package that npm installs from a registry", async () => {
-    await runDocumented(/^deno task build:npm$/u, copy);
-    await installFrom(`${copy.cwd}/npm`);
+  await t.step("build:manifest restores package.json", async () => {
+    await Deno.remove(`${copy.cwd}/package.json`);
+    await runDocumented(/^deno task build:manifest$/u, copy);
+    assertEquals(Deno.readTextFileSync(`${copy.cwd}/package.json`), Deno.readTextFileSync(`${ROOT}/package.json`));
   });
 });

@@ -22,7 +22,13 @@ export function temporaryFolder(): Folder {
 /** Copies the sources, scripts, tests and documents, without any build output. */
 export function repositoryCopy(): Folder {
   const copy = temporaryFolder();
-  for (const path of new Set(config.publish.include.map((pattern) => pattern.split("/")[0]))) {
+  for (
+    const path of new Set([
+      ...config.publish.include.map((pattern) => pattern.split("/")[0]),
+      "package.json",
+      ".gitignore",
+    ])
+  ) {
     cpSync(`${ROOT}/${path}`, `${copy.cwd}/${path}`, { recursive: true });
   }
   return copy;

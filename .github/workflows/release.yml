@@ -1,12 +1,15 @@
 name: Release
 
-# A tag `v1.2.3` publishes version 1.2.3 to both registries. Both use trusted publishing, so no token is stored.
+# A tag `v1.2.3` publishes version 1.2.3 to npm and then to JSR. If the job fails between the two, run it again.
 on:
   push:
     tags: ["v*"]
 
 permissions:
   contents: read
+
+concurrency:
+  group: release
 
 jobs:
   check:
@@ -15,6 +18,8 @@ jobs:
     timeout-minutes: 40
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
           node-version: 24
@@ -24,21 +29,7 @@ jobs:
       - run: deno task release --dry-run --tag "$GITHUB_REF_NAME"
       - run: deno task ok
 
-  jsr:
-    needs: check
-    runs-on: ubuntu-latest
-    timeout-minutes: 10
-    permissions:
-      contents: read
-      id-token: write
-    steps:
-      - uses: actions/checkout@v4
-      - uses: denoland/setup-deno@v2
-        with:
-          deno-version: v2.x
-      - run: deno publish
-
-  npm:
+  publish:
     needs: check
     runs-on: ubuntu-latest
     timeout-minutes: 20
@@ -50,10 +41,13 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 24
+          registry-url: https://registry.npmjs.org
       - uses: denoland/setup-deno@v2
         with:
           deno-version: v2.x
-      - run: deno task release --tag "$GITHUB_REF_NAME"
       # Trusted publishing needs npm 11.5.1 or newer.
       - run: npm install --global npm@^11.5.1
-      - run: npm publish --provenance --access public ./npm/package
+      - run: deno task release --publish --tag "$GITHUB_REF_NAME"
+        env:
+          # Only the first version needs it.
+          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}

@@ -1,13 +1,12 @@
 /**
  * Locates etcd and kube-apiserver. Uses the `KUBEBUILDER_ASSETS` directory if it is set. Otherwise etcd comes from the
- * system or the Debian package, and kube-apiserver is built once from a pinned Go module and cached outside the
- * repository.
+ * system or the Debian package, and kube-apiserver from conda-forge or a pinned Go module.
  *
  * @module
  */
 
 import { capture } from "../harness/process.ts";
-import { buildProgram, buildTakes, findBuilt } from "./build.ts";
+import { obtain, wayTo } from "./build.ts";
 import { cacheFolder, isFile, moveIntoPlace, onPath } from "./program_cache.ts";
 import { UnavailableError } from "./unavailable_error.ts";
 
@@ -56,10 +55,7 @@ export async function whatIsMissing(): Promise<string[]> {
   if (await assetsFolder() !== undefined) return [];
   const missing: string[] = [];
   if (await findEtcd() === undefined) missing.push("etcd is fetched from Debian's package");
-  if (await findBuilt("kube-apiserver") === undefined) {
-    missing.push(`kube-apiserver is built, once, in ${buildTakes("kube-apiserver")}`);
-  }
-  return missing;
+  return missing.concat(await wayTo("kube-apiserver") ?? []);
 }
 
 /**
@@ -74,7 +70,7 @@ export async function ensureBinaries(say: (line: string) => void = () => {}): Pr
   await Deno.mkdir(cacheFolder(), { recursive: true });
   return {
     etcd: await findEtcd() ?? await fetchEtcd(say),
-    apiserver: await findBuilt("kube-apiserver") ?? await buildProgram("kube-apiserver", say),
+    apiserver: await obtain("kube-apiserver", say),
   };
 }
 

@@ -1,10 +1,11 @@
 /**
- * Builds programs from pinned Go modules and caches them outside the repository.
+ * Caches programs outside the repository. Those that conda-forge cannot supply are built from pinned Go modules.
  *
  * @module
  */
 
 import { capture } from "../harness/process.ts";
+import { condaOffers, installFromConda } from "./conda.ts";
 import { cacheFolder, isFile, KUBERNETES, moveIntoPlace, onPath } from "./program_cache.ts";
 import { UnavailableError } from "./unavailable_error.ts";
 
@@ -87,29 +88,30 @@ const RECIPES = {
 export type BuiltProgram = keyof typeof RECIPES;
 
 /**
- * Returns the path of a cached build, or undefined if a build is needed. Throws an UnavailableError if Go is missing
- * for it.
+ * Describes how a program would be obtained, or returns undefined if it is cached. Throws an UnavailableError if there
+ * is no way.
  */
-export async function findBuilt(program: BuiltProgram): Promise<string | undefined> {
-  const cached = `${cacheFolder()}/${program}`;
-  if (await isFile(cached)) return cached;
-  if (await onPath("go") !== undefined) return undefined;
+export async function wayTo(program: BuiltProgram): Promise<string | undefined> {
+  if (await isFile(`${cacheFolder()}/${program}`)) return undefined;
+  if (await condaOffers(program)) return `${program} is installed from conda-forge`;
+  if (await onPath("go") !== undefined) return `${program} is built, once, in ${RECIPES[program].takes}`;
   throw new UnavailableError(
-    `${program} is missing, and so is Go to build it: install Go, or set KUBEBUILDER_ASSETS to a folder with etcd and kube-apiserver`,
+    `${program} is missing: install micromamba or Go, or set KUBEBUILDER_ASSETS to a folder with etcd and kube-apiserver`,
   );
 }
 
-/** Returns a program's approximate build time, for display. */
-export function buildTakes(program: BuiltProgram): string {
-  return RECIPES[program].takes;
+/** Returns a program's path: from the cache, from conda-forge, or else built. Throws an UnavailableError on failure. */
+export async function obtain(program: BuiltProgram, say: (line: string) => void): Promise<string> {
+  if (await wayTo(program) === undefined) return `${cacheFolder()}/${program}`;
+  await Deno.mkdir(cacheFolder(), { recursive: true });
+  const installed = await condaOffers(program) ? await installFromConda(program, say) : undefined;
+  return installed ?? await buildProgram(program, say);
 }
 
-/** Builds a program and returns its path. Throws an UnavailableError on failure. */
-export async function buildProgram(program: BuiltProgram, say: (line: string) => void): Promise<string> {
+async function buildProgram(program: BuiltProgram, say: (line: string) => void): Promise<string> {
   const recipe: Recipe = RECIPES[program];
   const target = `${cacheFolder()}/${program}`;
   say(`building ${program} once, which takes ${recipe.takes}`);
-  await Deno.mkdir(cacheFolder(), { recursive: true });
   const folder = await Deno.makeTempDir({ prefix: "democracy_build_" });
   try {
     await Deno.writeTextFile(`${folder}/go.mod`, await recipe.goMod(folder));

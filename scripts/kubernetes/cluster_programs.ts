@@ -6,7 +6,7 @@
 
 import { capture } from "../harness/process.ts";
 import { ensureBinaries } from "./binaries.ts";
-import { buildProgram, type BuiltProgram, findBuilt } from "./build.ts";
+import { obtain, wayTo } from "./build.ts";
 import { isFile, onPath } from "./program_cache.ts";
 import { UnavailableError } from "./unavailable_error.ts";
 
@@ -75,20 +75,18 @@ async function canMake(folder: string): Promise<boolean> {
   }
 }
 
-/** Returns the programs that still need to be built. Throws an `UnavailableError` if they cannot be built here. */
-export async function unbuilt(): Promise<BuiltProgram[]> {
-  const missing: BuiltProgram[] = [];
-  for (const program of BUILT) if (await findBuilt(program) === undefined) missing.push(program);
-  return missing;
+/** Describes how each missing program would be obtained. Throws an `UnavailableError` if one cannot be. */
+export async function waysToPrograms(): Promise<string[]> {
+  return (await Promise.all(BUILT.map(wayTo))).filter((way) => way !== undefined);
 }
 
 /**
- * Finds the programs and builds the missing ones. Throws an `UnavailableError` if this machine cannot run a cluster.
+ * Finds the programs and obtains the missing ones. Throws an `UnavailableError` if this machine cannot run a cluster.
  */
 export async function ensurePrograms(say: (line: string) => void): Promise<Programs> {
   await refuseCluster();
   const { etcd, apiserver } = await ensureBinaries(say);
   const built = [];
-  for (const program of BUILT) built.push([program, await findBuilt(program) ?? await buildProgram(program, say)]);
+  for (const program of BUILT) built.push([program, await obtain(program, say)]);
   return { ...Object.fromEntries(built), etcd, "kube-apiserver": apiserver };
 }

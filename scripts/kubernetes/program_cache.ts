@@ -4,13 +4,14 @@
  * @module
  */
 
+import { cacheHome } from "../harness/cache.ts";
+
 /** The pinned version of Kubernetes, and the version that its libraries carry. */
 export const KUBERNETES = { version: "v1.34.4", libraries: "v0.34.4" } as const;
 
 /** The folder of the pinned version, outside of the repository. */
 export function cacheFolder(): string {
-  const cache = Deno.env.get("XDG_CACHE_HOME") ?? `${Deno.env.get("HOME") ?? "/tmp"}/.cache`;
-  return `${cache}/democracy-control-plane/${KUBERNETES.version}`;
+  return `${cacheHome()}/democracy-control-plane/${KUBERNETES.version}`;
 }
 
 /** Whether there is a file at the path. */

@@ -8,6 +8,7 @@
  *   the ES module loader. The library also embeds it in case a bundler omits both files.
  * - `guard.mjs`: the process between a member and the command of `democracy exec`.
  * - The companion entry points. They import the library's exports from it and share some chunks with each other.
+ * - A CommonJS form of the library and of each companion.
  *
  * @module
  */
@@ -17,10 +18,9 @@ import { dirname, parse, relative, resolve } from "node:path";
 import { ROOT } from "../harness/process.ts";
 import { BUILTINS } from "./builtins.ts";
 import { loadersOf, LOOP, LOOP_FOOTER } from "./loaders.ts";
-import { fileOf } from "./manifest.ts";
-
-/** Packages inlined into the bundle. Loading all of LogTape would cost every process 15 ms and 6 MB. */
-export const INLINED: readonly string[] = ["@logtape/logtape", "devalue"];
+import { commonJsForm } from "./commonjs.ts";
+import { DEPENDENCIES, fileOf, INLINED, OPTIONAL_PEERS } from "./manifest.ts";
+import { POLYFILL_TEXT } from "./old_node.ts";
 
 const GUARD = { file: "guard.mjs", source: "src/cli/exec/guard.ts" };
 
@@ -48,7 +48,7 @@ const SCRIPT = {
   entryPoints: { [LOOP.name]: LOOP.source },
   format: "cjs",
   outExtension: { ".js": ".cjs" },
-  banner: { js: '"use strict";' },
+  banner: { js: `"use strict";${POLYFILL_TEXT}` },
 } satisfies BuildOptions;
 
 const GUARD_ENTRY_TEXT = `
@@ -107,13 +107,21 @@ function sharing(shared: ReadonlyMap<string, readonly string[]>): Plugin {
   };
 }
 
-/** Marks all packages that are not inlined as external. */
+function isOf(specifier: string, packages: readonly string[]): boolean {
+  return packages.some((name) => specifier === name || specifier.startsWith(`${name}/`));
+}
+
+/** Leaves the manifest's packages external, and refuses one that is neither there nor inlined. */
 const INLINING: Plugin = {
   name: "inlining",
   setup({ onResolve }) {
     onResolve({ filter: /^[^./]/ }, ({ path, kind, importer }) => {
       const isOwn = kind !== "entry-point" && !importer.includes("/node_modules/");
-      return isOwn && !INLINED.includes(path) ? { path, external: true } : undefined;
+      if (!isOwn || isOf(path, INLINED)) return undefined;
+      if (path.startsWith("node:") || isOf(path, [...DEPENDENCIES, ...Object.keys(OPTIONAL_PEERS)])) {
+        return { path, external: true };
+      }
+      return { errors: [{ text: `Add ${path} to DEPENDENCIES or INLINED in scripts/npm/manifest.ts` }] };
     });
   },
 };
@@ -169,9 +177,10 @@ export async function bundle(
     ]);
     await Deno.mkdir(folder, { recursive: true });
     const up = "../".repeat(folder.slice(ROOT.length).split("/").length - 1);
-    for (const file of built.flatMap(({ outputFiles }) => outputFiles)) {
-      await Deno.writeTextFile(file.path, withNearSources(file, up));
-    }
+    const files = built.flatMap(({ outputFiles }) => outputFiles);
+    for (const file of files) await Deno.writeTextFile(file.path, withNearSources(file, up));
+    const entryPoints = files.map(({ path }) => path).filter((path) => path.endsWith(".js"));
+    await build({ ...output, ...LIBRARY, ...commonJsForm(), entryPoints, write: true });
   } finally {
     await stop();
   }

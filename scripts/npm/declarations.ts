@@ -1,5 +1,5 @@
 /**
- * Generates the npm package's type declarations and dependency list. Uses dnt if JSR is reachable, otherwise `deno
+ * Generates the npm package's type declarations. Uses dnt if JSR is reachable, otherwise `deno
  * pack`. dnt also checks the sources against Node's types.
  *
  * @module
@@ -7,7 +7,7 @@
 
 import { dirname, posix } from "node:path";
 import { capture, mustRun, ROOT } from "../harness/process.ts";
-import { type Config, manifestOf, type Packages, TYPES } from "./manifest.ts";
+import { type Config, manifestOf, TYPES, typesOf } from "./manifest.ts";
 
 /** dnt's build options, declared here because `@deno/dnt` cannot be resolved everywhere. */
 export interface DntOptions {
@@ -23,7 +23,7 @@ export interface DntOptions {
   readonly declarationMap: false;
   readonly typeCheck: "single";
   readonly compilerOptions: { target: "ES2022"; lib: string[]; noUncheckedIndexedAccess: boolean };
-  readonly package: Omit<ReturnType<typeof manifestOf>, "exports" | "main" | "types" | "type" | "files" | "bin">;
+  readonly package: Pick<ReturnType<typeof manifestOf>, "name" | "version" | "devDependencies">;
 }
 
 interface Dnt {
@@ -31,20 +31,12 @@ interface Dnt {
   build(options: DntOptions): Promise<void>;
 }
 
-/** A builder's output. */
-export interface Built {
-  /** The declarations directory, which mirrors the source layout. */
-  readonly folder: string;
-  readonly imported: Packages;
-}
-
 /**
  * Returns the dnt options. Polyfills are off: Node needs none, and they would be inserted before the CLI's `#!` line.
  */
-export function dntOptions(config: Config, repository: string | undefined, outDir: string): DntOptions {
+export function dntOptions(config: Config, outDir: string): DntOptions {
   // dnt uses its own layout. Only its declarations are kept.
-  const { exports: _exports, main: _main, types: _types, type: _type, files: _files, bin: _bin, ...described } =
-    manifestOf(config, repository);
+  const { name, version, devDependencies } = manifestOf(config, undefined);
   return {
     entryPoints: Object.entries(config.exports).map(([name, path]) => ({ name, path: posix.join(ROOT, path) })),
     outDir,
@@ -58,7 +50,7 @@ export function dntOptions(config: Config, repository: string | undefined, outDi
     declarationMap: false,
     typeCheck: "single",
     compilerOptions: { target: "ES2022", lib: ["ESNext", "DOM", "DOM.Iterable"], noUncheckedIndexedAccess: true },
-    package: described,
+    package: { name, version, devDependencies },
   };
 }
 
@@ -73,41 +65,42 @@ async function canHaveDnt(): Promise<boolean> {
   return ok && !stdout.includes('"error":');
 }
 
-async function importedBy(folder: string): Promise<Packages> {
-  return JSON.parse(await Deno.readTextFile(`${folder}/package.json`)).dependencies;
-}
-
-async function buildWithDnt(config: Config, repository: string | undefined, folder: string): Promise<Built> {
+async function buildWithDnt(config: Config, folder: string): Promise<string> {
   const specifier = "@deno/dnt";
   const dnt: Dnt = await import(specifier);
   await dnt.emptyDir(folder);
-  await dnt.build(dntOptions(config, repository, folder));
-  return { folder: `${folder}/esm`, imported: await importedBy(folder) };
+  await dnt.build(dntOptions(config, folder));
+  return `${folder}/esm`;
 }
 
-async function buildWithDenoPack(folder: string): Promise<Built> {
+async function buildWithDenoPack(folder: string): Promise<string> {
   await Deno.mkdir(folder, { recursive: true });
   const packed = `${folder}/packed.tgz`;
   await mustRun(Deno.execPath(), ["pack", "--allow-dirty", "--no-source-maps", "--output", packed]);
   await mustRun("tar", ["-xzf", packed, "-C", folder]);
-  return { folder: `${folder}/package`, imported: await importedBy(`${folder}/package`) };
+  return `${folder}/package`;
 }
 
-/** Builds the declarations in a folder under the root and logs which builder was used. */
+/**
+ * Builds the declarations in a folder under the root and logs which builder was used. Resolves to their directory, which
+ * mirrors the source layout.
+ */
 export async function buildDeclarations(
   config: Config,
-  repository: string | undefined,
   folder: string,
-): Promise<Built> {
+): Promise<string> {
   if (await canHaveDnt()) {
     console.log("build:npm: generating types with dnt");
-    return await buildWithDnt(config, repository, folder);
+    return await buildWithDnt(config, folder);
   }
   console.log("build:npm: JSR is unreachable, generating types with deno pack");
   return await buildWithDenoPack(folder);
 }
 
-/** Copies the declarations of these entries, and all that they import, into the package. */
+/**
+ * Copies the declarations of these entries, and all that they import, into the package. They count as CommonJS, and each
+ * entry gets an ES module that re-exports them. With two copies, a class of one form would not fit the other's type.
+ */
 export async function copyDeclarations(from: string, { exports }: Config, to: string): Promise<void> {
   const seen = new Set<string>();
   const copy = async (path: string): Promise<void> => {
@@ -122,5 +115,14 @@ export async function copyDeclarations(from: string, { exports }: Config, to: st
       await copy(posix.join(posix.dirname(path), `${specifier}.d.ts`));
     }
   };
-  for (const source of Object.values(exports)) await copy(source.replace("./", "").replace(/\.ts$/, ".d.ts"));
+  for (const source of Object.values(exports)) {
+    const path = source.replace("./", "").replace(/\.ts$/, ".d.ts");
+    await copy(path);
+    const specifier = `./${posix.basename(source, ".ts")}.js`;
+    // From an ES module, the default export of CommonJS is the whole module.
+    const named = /\w+ as default/.exec(await Deno.readTextFile(`${from}/${path}`)) ?? [];
+    const lines = ["*", ...named.map((each) => `{ ${each} }`)].map((what) => `export ${what} from "${specifier}";\n`);
+    await Deno.writeTextFile(`${to}/${typesOf(source)}.d.mts`, lines.join(""));
+  }
+  await Deno.writeTextFile(`${to}/${TYPES}/package.json`, '{ "type": "commonjs" }\n');
 }

@@ -10,8 +10,11 @@ import { ROOT } from "../harness/process.ts";
 /** Every `README.md` below these folders is a chapter. */
 export const CHAPTER_FOLDERS: readonly string[] = ["src", "scripts", "tests"];
 
+/** Every file in this folder is a chapter too. */
+export const PAGES = "docs";
+
 /** Other files that readers of the chapters need. `publish.include` in `deno.json` lists them for JSR. */
-const ATTACHMENTS: readonly string[] = [
+export const ATTACHMENTS: readonly string[] = [
   "LICENSE",
   "CHANGELOG.md",
   "scripts/image/Dockerfile",
@@ -29,7 +32,8 @@ async function* chaptersIn(folder: string): AsyncGenerator<string> {
 /** The paths of the README and its chapters, relative to the root. */
 export async function chapterPaths(): Promise<string[]> {
   const found = await Promise.all(CHAPTER_FOLDERS.map((folder) => Array.fromAsync(chaptersIn(folder))));
-  return ["README.md", ...found.flat().sort()];
+  const pages = await Array.fromAsync(Deno.readDir(`${ROOT}/${PAGES}`), ({ name }) => `${PAGES}/${name}`);
+  return ["README.md", ...[...pages, ...found.flat()].sort()];
 }
 
 /** The paths of the chapters and their attachments. */

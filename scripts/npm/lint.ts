@@ -10,12 +10,7 @@ import { INSTALL, NPM } from "./runtimes.ts";
 
 const TOOLS: Readonly<Record<string, { readonly version: string; readonly args: readonly string[] }>> = {
   "publint": { version: "^0.3", args: ["publint", "run", "--strict"] },
-  // Resolvers without `exports` support cannot find the companions. `require` gets an ES module, which Node 20.19 and
-  // later can load.
-  "@arethetypeswrong/cli": {
-    version: "^0.18",
-    args: ["attw", "--quiet", "--profile", "node16", "--ignore-rules", "cjs-resolves-to-esm", "--"],
-  },
+  "@arethetypeswrong/cli": { version: "^0.18", args: ["attw", "--quiet", "--"] },
 };
 
 /** Runs both tools on a tarball. Skips a tool with a message if it cannot be installed. */

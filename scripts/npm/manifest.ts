@@ -5,7 +5,7 @@
  */
 
 import { capture, ROOT } from "../harness/process.ts";
-import { CHAPTER_FOLDERS } from "./documents.ts";
+import { ATTACHMENTS, CHAPTER_FOLDERS, PAGES } from "./documents.ts";
 
 /** The fields of `deno.json` that the package uses. */
 export interface Config {
@@ -13,6 +13,7 @@ export interface Config {
   readonly version: string;
   readonly license: string;
   readonly exports: Readonly<Record<string, string>>;
+  readonly imports: Readonly<Record<string, string>>;
 }
 
 /** Version ranges by package name. */
@@ -25,8 +26,34 @@ export const TYPES = "types";
 /** The license file for inlined packages. */
 export const LICENSES = "THIRD_PARTY_LICENSES";
 
+/** The packages that npm installs with this one. Only the companions import them. */
+export const DEPENDENCIES: readonly string[] = ["@hono/node-server", "@opentelemetry/api", "commander", "hono", "yaml"];
+
+/**
+ * Packages inlined into the bundles. Loading all of LogTape would cost every process 15 ms and 6 MB, and
+ * `@bomb.sh/tab` has no CommonJS form.
+ */
+export const INLINED: readonly string[] = ["@bomb.sh/tab", "@logtape/logtape", "devalue"];
+
+/**
+ * Where the worker's module was before version 0.1.0, for a `workerUrl` that still points there: in the package's
+ * root, in dnt's layout, and relative to the main entry.
+ */
+export const FORMER_WORKERS: readonly string[] = ["", "esm/", `${CODE}/`].map((start) => `${start}src/worker/main.js`);
+
+/** The package's files and folders that the build generates. */
+export const BUILT: readonly string[] = [
+  CODE,
+  TYPES,
+  LICENSES,
+  ...FORMER_WORKERS.filter((path) => !path.startsWith(CODE)),
+];
+
+/** The module that adds `process.getBuiltinModule`, without its extension. */
+export const POLYFILL = "get-builtin-module";
+
 /** Optional peer dependencies and their tested versions. See src/manifests/mod.ts for the rationale. */
-const OPTIONAL_PEERS: Packages = { "kubernetes-models": "^4.5 || ^5" };
+export const OPTIONAL_PEERS: Packages = { "kubernetes-models": "^4.5 || ^5" };
 
 /** The environment variable that gives the repository URL in a checkout without a remote. */
 export const REPOSITORY_VARIABLE = "DEMOCRACY_REPOSITORY";
@@ -61,19 +88,51 @@ export function fileOf(entry: string): string {
   return entry === "./worker" ? "democracy-worker.mjs" : `${entry.slice(2)}.js`;
 }
 
+/** Returns the name of a module's CommonJS form. */
+export function commonJsOf(file: string): string {
+  return file.replace(/\.m?js$/, ".cjs");
+}
+
+/** Returns the name of the module that loads {@linkcode POLYFILL} and then this one. */
+export function polyfilledOf(file: string): string {
+  return file.replace(/\.m?js$/, ".polyfilled.js");
+}
+
+/** Returns the path of a source's declarations in the package, without an extension. */
+export function typesOf(source: string): string {
+  return `./${TYPES}/${source.replace("./", "").replace(/\.ts$/, "")}`;
+}
+
+/** The first condition that matches wins. */
 function targetOf([entry, source]: [string, string]) {
-  const types = `./${TYPES}/${source.replace("./", "").replace(/\.ts$/, ".d.ts")}`;
   const file = `./${CODE}/${fileOf(entry)}`;
-  // `default` must come last. Without it `require` fails, even though Node 20.19 and later can require ES modules.
   return [entry, {
-    types,
-    import: file,
+    types: { require: `${typesOf(source)}.d.ts`, default: `${typesOf(source)}.d.mts` },
+    // Whatever can `require` an ES module gets it for `import` and `require` alike, and so loads each class once.
+    "module-sync": file,
+    module: file,
+    deno: file,
+    bun: file,
+    // Jest, and Node before 20.19 and 22.12.
+    require: commonJsOf(file),
+    node: polyfilledOf(file),
     default: file,
   }];
 }
 
-/** Returns the manifest without its dependencies. */
-export function manifestOf({ name, version, license, exports }: Config, repository: string | undefined) {
+/** Returns the version ranges that `deno.json` gives these packages. */
+export function rangesOf({ imports }: Config, names: readonly string[]): Packages {
+  return Object.fromEntries(names.map((name) => {
+    const range = /.@([^@/]+)\/?$/.exec(imports[name] ?? imports[`${name}/`] ?? "")?.[1];
+    if (range === undefined) throw new Error(`"imports" in deno.json must give a version of ${name}`);
+    return [name, range];
+  }));
+}
+
+/** Returns the package's manifest. */
+export function manifestOf(config: Config, repository: string | undefined) {
+  const { name, version, license, exports } = config;
+  const companions = Object.entries(exports).filter(([entry]) => entry !== ".");
   const place = repository === undefined ? {} : {
     homepage: `${repository}#readme`,
     repository: { type: "git", url: `git+${repository}.git` },
@@ -87,26 +146,27 @@ export function manifestOf({ name, version, license, exports }: Config, reposito
     license,
     ...place,
     type: "module",
-    // Programs and workers run on load. Everything else can be tree-shaken.
-    sideEffects: ["./dist/cli.js", "./dist/democracy-worker.mjs", "./dist/guard.mjs"],
-    main: `./${CODE}/mod.js`,
+    // Programs, workers and the polyfill run on load. Everything else can be tree-shaken.
+    sideEffects: [
+      ...["cli.js", "democracy-worker.*", "guard.mjs", `${POLYFILL}.*`, "*.polyfilled.js"]
+        .map((file) => `./${CODE}/${file}`),
+      "**/src/worker/main.*",
+    ],
+    main: `./${CODE}/mod.cjs`,
+    module: `./${CODE}/mod.js`,
     types: `./${TYPES}/mod.d.ts`,
     exports: { ...Object.fromEntries(Object.entries(exports).map(targetOf)), "./package.json": "./package.json" },
+    // TypeScript's resolution `node10` does not read `exports`.
+    typesVersions: {
+      "*": Object.fromEntries(companions.map(([entry, source]) => [entry.slice(2), [`${typesOf(source)}.d.ts`]])),
+    },
     bin: { democracy: `./${CODE}/cli.js` },
-    files: [CODE, TYPES, ...CHAPTER_FOLDERS, "CHANGELOG.md", LICENSES],
-    engines: { node: ">=20.19.0" },
+    files: [...BUILT, PAGES, ...CHAPTER_FOLDERS.map((folder) => `${folder}/**/README.md`), ...ATTACHMENTS],
+    engines: { node: ">=20" },
     publishConfig: { access: "public", provenance: true },
-    devDependencies: { "@types/node": "^20.19.0" },
-  };
-}
-
-/** Returns the manifest's dependency fields for the imports that the builder found. */
-export function dependenciesOf(imported: Packages, inlined: readonly string[]) {
-  const names = Object.keys(OPTIONAL_PEERS);
-  const others = [...names, ...inlined];
-  return {
-    dependencies: Object.fromEntries(Object.entries(imported).filter(([name]) => !others.includes(name))),
+    dependencies: rangesOf(config, DEPENDENCIES),
     peerDependencies: OPTIONAL_PEERS,
-    peerDependenciesMeta: Object.fromEntries(names.map((name) => [name, { optional: true }])),
+    peerDependenciesMeta: Object.fromEntries(Object.keys(OPTIONAL_PEERS).map((peer) => [peer, { optional: true }])),
+    devDependencies: { "@types/node": "^20.19.0" },
   };
 }

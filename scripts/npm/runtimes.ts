@@ -40,7 +40,12 @@ const PACKAGES = {
   Bun: { name: "bun", program: "bin/bun.exe", script: ["install.js"] },
 } as const;
 
-async function fetchRuntime(name: Runtime["name"], version: string, output: string): Promise<Runtime | undefined> {
+/** Installs a runtime in `output`. Logs the reason and returns undefined if it cannot be had. */
+export async function fetchRuntime(
+  name: Runtime["name"],
+  version: string,
+  output: string,
+): Promise<Runtime | undefined> {
   const { name: wanted, program, script } = PACKAGES[name];
   const folder = `${output}/${wanted}-${version}`;
   const cwd = `${folder}/node_modules/${wanted}`;

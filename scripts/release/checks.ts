@@ -9,8 +9,8 @@ import { REPOSITORY_VARIABLE } from "../npm/manifest.ts";
 /** A release candidate, as read from the files and git. */
 export interface Candidate {
   readonly version: string;
-  /** The version that the CLI reports. */
-  readonly programVersion: string;
+  /** The generated files that differ from `deno.json`. */
+  readonly outdated: readonly string[];
   readonly changelog: string;
   /** The release tag, if it exists yet. */
   readonly tag: string | undefined;
@@ -25,12 +25,10 @@ const VERSION = /^\d+\.\d+\.\d+(-[\da-z.-]+)?$/i;
 
 /** Returns the problems that block the release. */
 export function obstaclesOf(candidate: Candidate): readonly string[] {
-  const { version, programVersion, changelog, tag, repository, changes } = candidate;
+  const { version, outdated, changelog, tag, repository, changes } = candidate;
   const found: string[] = [];
   if (!VERSION.test(version)) found.push(`"version" in deno.json must be like 1.2.3, got "${version}"`);
-  if (programVersion !== version) {
-    found.push(`src/cli/version.ts must have the version of deno.json (${version}), got "${programVersion}"`);
-  }
+  if (outdated.length > 0) found.push(`run "deno task build:manifest" to update ${outdated.join(" and ")}`);
   if (tag !== undefined && tag !== `v${version}`) found.push(`the tag must be "v${version}", got "${tag}"`);
   const [, dated] = new RegExp(`^## \\[${version.replaceAll(".", "\\.")}\\] - (.*)$`, "m").exec(changelog) ?? [];
   if (dated === undefined) found.push(`CHANGELOG.md must have a section "## [${version}] - date"`);

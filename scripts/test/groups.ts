@@ -14,6 +14,8 @@ interface Rest {
   /** Why it does not run for every change. */
   readonly why: string;
   readonly need?: Need;
+  /** Whether `test:all --ci` omits it, to keep `.ci/run` within 25 minutes. */
+  readonly isNightly?: true;
   /** Extended timeouts, if needed. */
   readonly patience?: Patience;
 }
@@ -30,18 +32,24 @@ export const REST: readonly Rest[] = [
   { path: "tests/simulation/disks_test.ts", why: "seeds and walks in which members have disks" },
   { path: "tests/sweeps/liveness_test.ts", why: "hundreds of topologies of one-way cuts" },
   { path: "tests/sweeps/named_scale_test.ts", why: "ten thousand elections" },
-  { path: "tests/simulation/long_sweep_test.ts", why: "800 more seeds" },
+  { path: "tests/simulation/long_sweep_test.ts", why: "800 more seeds", isNightly: true },
   { path: "tests/simulation/scale_targets_test.ts", why: "clusters of 100 members" },
-  { path: "tests/simulation/scale_test.ts", why: "clusters of 100 members" },
+  { path: "tests/simulation/scale_test.ts", why: "clusters of 100 members", isNightly: true },
   { path: "tests/simulation/congestion_test.ts", why: "overloaded clusters of 100 members" },
   { path: "tests/end_to_end/flood_test.ts", why: "a flood of forged datagrams, which takes a processor" },
-  { path: "tests/readme_bench_test.ts", why: "a smoke run of each documented benchmark", patience: BUILDING },
-  { path: "tests/readme_tasks_test.ts", why: "runs the documented tasks, and builds and installs the package" },
-  { path: "tests/scripts/release_test.ts", why: "builds actionlint if Go is installed" },
-  { path: "tests/end_to_end/long_flood_test.ts", why: "half a minute of forged datagrams, six times" },
-  { path: "tests/end_to_end/fuzz_test.ts", why: "400 000 datagrams over real sockets" },
-  { path: "tests/scripts/bench_peers_test.ts", why: "processes that are killed and stopped" },
-  { path: "tests/scripts/bench_scale_test.ts", why: "measures what datagrams cost" },
+  {
+    path: "tests/readme_bench_test.ts",
+    why: "a smoke run of each documented benchmark",
+    patience: BUILDING,
+    isNightly: true,
+  },
+  { path: "tests/readme_tasks_test.ts", why: "runs the documented tasks", isNightly: true },
+  { path: "tests/install_test.ts", why: "builds the package twice, and installs it in four ways" },
+  { path: "tests/releases", why: "builds each earlier release, and holds the package against it" },
+  { path: "tests/end_to_end/long_flood_test.ts", why: "half a minute of forged datagrams, six times", isNightly: true },
+  { path: "tests/end_to_end/fuzz_test.ts", why: "400 000 datagrams over real sockets", isNightly: true },
+  { path: "tests/scripts/bench_peers_test.ts", why: "processes that are killed and stopped", isNightly: true },
+  { path: "tests/scripts/bench_scale_test.ts", why: "measures what datagrams cost", isNightly: true },
   { path: "tests/netns", why: "a minute and a half of real faults", need: NAMESPACES },
   {
     path: "tests/kubernetes/control_plane",
@@ -75,6 +83,7 @@ export const TIMED: readonly string[] = [
   "tests/npm/",
   "tests/readme_bench_test.ts",
   "tests/readme_tasks_test.ts",
+  "tests/releases/",
   "tests/scripts/bench_peers_test.ts",
   "tests/scripts/bench_scale_test.ts",
   "tests/scripts/demo_test.ts",
@@ -85,6 +94,9 @@ export const TIMED: readonly string[] = [
   "tests/update_test.ts",
   "tests/worker/",
 ];
+
+/** What the type checker reads. Of the tests, it reads only those that test a type. */
+export const TYPED: readonly string[] = ["mod.ts", "src", "scripts", "tests/wire/fields_test.ts"];
 
 /** The slowest files start first, so that all lanes finish together. */
 const FIRST_FILES: readonly string[] = [
@@ -122,6 +134,11 @@ export async function testFiles(): Promise<string[]> {
 /** Whether a file is left to `deno task test:all`. */
 export function isRest(path: string): boolean {
   return REST.some((rest) => isIn(path, rest.path));
+}
+
+/** Whether a file runs only in a full `deno task test:all`. */
+export function isNightly(path: string): boolean {
+  return REST.some((rest) => rest.isNightly && isIn(path, rest.path));
 }
 
 /** Returns the timeouts for a run of these files and folders. */

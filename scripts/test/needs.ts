@@ -6,7 +6,7 @@
 
 import { capture } from "../harness/process.ts";
 import { whatIsMissing } from "../kubernetes/binaries.ts";
-import { refuseCluster, unbuilt } from "../kubernetes/cluster_programs.ts";
+import { refuseCluster, waysToPrograms } from "../kubernetes/cluster_programs.ts";
 import { UnavailableError } from "../kubernetes/unavailable_error.ts";
 
 /** A prerequisite of some tests. */
@@ -35,7 +35,7 @@ export const NAMESPACES: Need = {
 /** A real API server. */
 export const CONTROL_PLANE: Need = {
   tests: "Kubernetes' API server",
-  what: "etcd (or its Debian package) and kube-apiserver (or Go to build it)",
+  what: "etcd (or its Debian package) and kube-apiserver (or micromamba to install it, or Go to build it)",
   find: () => prepared(whatIsMissing),
 };
 
@@ -46,7 +46,7 @@ export const CLUSTER: Need = {
   find: () =>
     prepared(async () => {
       await refuseCluster();
-      return (await unbuilt()).map((program) => `${program} is built`);
+      return await waysToPrograms();
     }),
 };
 

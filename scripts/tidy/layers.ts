@@ -91,6 +91,7 @@ const ROOM = /^(?:scripts\/(?:bench|demo|kubernetes|simulate|test|tidy)(?=\/|\.t
 const ABOUT: Readonly<Record<string, readonly string[]>> = {
   "scripts/test": ["scripts/kubernetes"],
   "tests/kubernetes": ["scripts/kubernetes"],
+  "tests/releases": ["tests/kubernetes"],
   "tests/simulation": ["scripts/simulate"],
   "tests/sweeps": ["tests/core"],
   "tests/ui": ["scripts/demo", "scripts/simulate"],

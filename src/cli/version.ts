@@ -1,9 +1,8 @@
 /**
- * The package version, duplicated from `deno.json` because published code cannot read that file. A test checks that
- * they match.
+ * Generated from deno.json by "deno task build:manifest".
  *
  * @module
  */
 
 /** The version of the package. */
-export const VERSION = "0.1.0";
+export const VERSION = "0.2.0";

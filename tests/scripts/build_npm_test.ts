@@ -1,13 +1,13 @@
 // When JSR is unreachable, types come from `deno pack` instead of dnt. These tests check dnt's options and guard
 // against code that it cannot handle.
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
+import { outdatedFiles } from "../../scripts/build_manifest.ts";
 import { ROOT } from "../../scripts/harness/process.ts";
 import { sharedNames } from "../../scripts/npm/bundle.ts";
 import { dntOptions } from "../../scripts/npm/declarations.ts";
-import { type Config, dependenciesOf, fileOf, manifestOf, repositoryPage } from "../../scripts/npm/manifest.ts";
+import { type Config, manifestOf, rangesOf, repositoryPage } from "../../scripts/npm/manifest.ts";
 
 const CONFIG: Config & {
-  readonly imports: Record<string, string>;
   readonly publish: { readonly include: string[] };
 } = JSON.parse(await Deno.readTextFile(`${ROOT}/deno.json`));
 
@@ -22,29 +22,20 @@ async function* published(folder: string): AsyncGenerator<string> {
 
 Deno.test("build:npm: polyfills are disabled if the dnt version supports it", () => {
   assertEquals(CONFIG.imports["@deno/dnt"], "jsr:@deno/dnt@^0.43");
-  const options = dntOptions(CONFIG, REPOSITORY, "/tmp/out");
+  const options = dntOptions(CONFIG, "/tmp/out");
   assertEquals(options.polyfills, false);
   assertEquals(options.shims, {});
   assertEquals(options.scriptModule, false);
   assertEquals(options.importMap, `${ROOT}/deno.json`);
 });
 
-Deno.test("build:npm: dnt is given every entry that is published, and what the manifest says", async () => {
-  const { entryPoints, package: described } = dntOptions(CONFIG, REPOSITORY, "/tmp/out");
+Deno.test("build:npm: dnt is given every entry that is published, and the types of Node", async () => {
+  const { entryPoints, package: described } = dntOptions(CONFIG, "/tmp/out");
   assertEquals(entryPoints.map(({ name }) => name), Object.keys(CONFIG.exports));
   for (const { path } of entryPoints) assert((await Deno.stat(path)).isFile, path);
   assertEquals<object>(described, {
     name: CONFIG.name,
     version: CONFIG.version,
-    description: "Leader election among processes over UDP, with leases and fencing tokens, without a lock server",
-    keywords: ["leader", "election", "lease", "fencing", "cluster", "udp", "distributed"],
-    license: "MIT",
-    homepage: `${REPOSITORY}#readme`,
-    repository: { type: "git", url: `git+${REPOSITORY}.git` },
-    bugs: { url: `${REPOSITORY}/issues` },
-    sideEffects: ["./dist/cli.js", "./dist/democracy-worker.mjs", "./dist/guard.mjs"],
-    engines: { node: ">=20.19.0" },
-    publishConfig: { access: "public", provenance: true },
     devDependencies: { "@types/node": "^20.19.0" },
   });
 });
@@ -62,24 +53,18 @@ Deno.test("build:npm: no published source asks for import.meta.main, which dnt d
   assertEquals(wrong, []);
 });
 
-Deno.test("build:npm: each entry has types, and ends with a default condition for require", () => {
-  const { exports, bin, main, types, files } = manifestOf(CONFIG, undefined);
-  assertEquals<object>(exports, {
-    ...Object.fromEntries(
-      Object.entries(CONFIG.exports).map(([entry, source]) => {
-        const file = `./dist/${fileOf(entry)}`;
-        return [entry, {
-          types: source.replace("./", "./types/").replace(/\.ts$/, ".d.ts"),
-          import: file,
-          default: file,
-        }];
-      }),
-    ),
-    "./package.json": "./package.json",
-  });
-  assertEquals([fileOf("."), fileOf("./cli"), fileOf("./worker")], ["mod.js", "cli.js", "democracy-worker.mjs"]);
-  assertEquals([bin.democracy, main, types], ["./dist/cli.js", "./dist/mod.js", "./types/mod.d.ts"]);
-  assertEquals(files, ["dist", "types", "src", "scripts", "tests", "CHANGELOG.md", "THIRD_PARTY_LICENSES"]);
+Deno.test("build:manifest: package.json and the command's version follow deno.json", async () => {
+  assertEquals(await outdatedFiles(), [], 'run "deno task build:manifest"');
+});
+
+Deno.test("build:npm: the manifest names the repository, and has no script for npm to run", () => {
+  const manifest = manifestOf(CONFIG, REPOSITORY);
+  assertEquals<unknown>([manifest.homepage, manifest.repository, manifest.bugs, "scripts" in manifest], [
+    `${REPOSITORY}#readme`,
+    { type: "git", url: `git+${REPOSITORY}.git` },
+    { url: `${REPOSITORY}/issues` },
+    false,
+  ]);
 });
 
 Deno.test("build:npm: the package's executable starts with a shebang", async () => {
@@ -103,13 +88,10 @@ Deno.test("build:npm: the repository URL is derived from any form of git remote"
   assertEquals<unknown>([homepage, repository, bugs], ["", {}, {}], "the manifest should omit an unknown repository");
 });
 
-Deno.test("build:npm: optional packages are optional peers, and inlined ones are not dependencies", () => {
-  const imported = { devalue: "^5", hono: "^4", "kubernetes-models": "^4.5" };
-  assertEquals<object>(dependenciesOf(imported, ["devalue"]), {
-    dependencies: { hono: "^4" },
-    peerDependencies: { "kubernetes-models": "^4.5 || ^5" },
-    peerDependenciesMeta: { "kubernetes-models": { optional: true } },
-  });
+Deno.test("build:npm: the versions of dependencies come from deno.json", () => {
+  const config = { ...CONFIG, imports: { a: "npm:a@^1.2", "@b/c": "npm:@b/c@2", "@d/e/": "npm:/@d/e@^0.0.3/" } };
+  assertEquals(rangesOf(config, ["a", "@b/c", "@d/e"]), { a: "^1.2", "@b/c": "2", "@d/e": "^0.0.3" });
+  assertThrows(() => rangesOf(config, ["f"]), Error, "must give a version of f");
 });
 
 Deno.test("build:npm: the library's exports are listed by source module, for companions to share", () => {

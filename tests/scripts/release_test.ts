@@ -1,12 +1,14 @@
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { parse } from "yaml";
 import { capture, ROOT } from "../../scripts/harness/process.ts";
 import { type Candidate, obstaclesOf } from "../../scripts/release/checks.ts";
+import { type Publication, publish } from "../../scripts/release/publish.ts";
 import { OTHERS } from "../../scripts/test_npm.ts";
+import { toolTest } from "../tools.ts";
 
 const READY: Candidate = {
   version: "1.2.3",
-  programVersion: "1.2.3",
+  outdated: [],
   changelog: "# Changelog\n\n## [1.2.3] - 2026-01-31\n\n## [1.2.2] - 2025-12-01\n",
   tag: "v1.2.3",
   repository: "https://forge.example/polis/democracy",
@@ -22,7 +24,7 @@ Deno.test("release: each problem is reported with its value", () => {
   const wrong: [Partial<Candidate>, RegExp][] = [
     [{ tag: "v1.2.4" }, /the tag must be "v1\.2\.3", got "v1\.2\.4"/],
     [{ tag: "1.2.3" }, /the tag must be "v1\.2\.3", got "1\.2\.3"/],
-    [{ programVersion: "1.2.2" }, /src\/cli\/version\.ts .*1\.2\.3.*"1\.2\.2"/],
+    [{ outdated: ["package.json"] }, /"deno task build:manifest" to update package\.json/],
     [{ changelog: "## [1.2.2] - 2026-01-31" }, /CHANGELOG\.md must have a section "## \[1\.2\.3\]/],
     [{ changelog: "## [1.2.3] - unreleased" }, /a date like 2026-01-31, got "unreleased"/],
     [{ changelog: "## [1x2x3] - 2026-01-31" }, /must have a section/],
@@ -34,7 +36,7 @@ Deno.test("release: each problem is reported with its value", () => {
     assertMatch(obstacle ?? "", expected);
     assertEquals(others, []);
   }
-  assertEquals(obstaclesOf({ ...READY, version: "one", tag: undefined }).length, 3);
+  assertEquals(obstaclesOf({ ...READY, version: "one", tag: undefined }).length, 2);
 });
 
 Deno.test("release: the task reports what is missing, and exits with 1", async () => {
@@ -46,18 +48,64 @@ Deno.test("release: the task reports what is missing, and exits with 1", async (
   assertMatch(stderr, /^release: the repository URL is unknown/m);
 });
 
+/** Publishes with stand-ins for both programs, and appends their commands to `ran`. `failing` is one of them. */
+function rehearse(changes: Partial<Publication>, onNpm: unknown, ran: string[], failing = ""): Promise<void> {
+  const publication = { name: "@a/b", version: "1.2.3", tarball: "b.tgz", hasToken: false, ...changes };
+  return publish(publication, (program, args) => {
+    const command = [program, ...args].join(" ");
+    const isView = args[0] === "view";
+    if (!isView) ran.push(command);
+    const ok = isView ? typeof onNpm !== "number" : command !== failing;
+    const stderr = ok ? "" : `npm error code E${onNpm}`;
+    return Promise.resolve({ ok, code: ok ? 0 : 1, stdout: JSON.stringify(onNpm), stderr, timedOut: false });
+  });
+}
+
+const [TO_NPM, TO_JSR] = ["npm publish b.tgz --tag latest", "deno publish"];
+
+Deno.test("publish: both registries are rehearsed, npm goes first, and a second run does only the rest", async () => {
+  const ran: string[] = [];
+  await assertRejects(() => rehearse({}, "1.2.2", ran, TO_JSR), Error, "run the release again");
+  assertEquals(ran.splice(0), [`${TO_NPM} --dry-run`, `${TO_JSR} --dry-run`, TO_NPM, TO_JSR]);
+  await rehearse({}, ["1.2.2", "1.2.3"], ran);
+  assertEquals(ran.splice(0), [`${TO_JSR} --dry-run`, TO_JSR]);
+  for (const failing of [`${TO_JSR} --dry-run`, TO_NPM]) {
+    await assertRejects(() => rehearse({}, "1.2.2", ran, failing), Error, failing);
+    assertEquals(ran.splice(0).at(-1), failing);
+  }
+});
+
+Deno.test("publish: a first version needs a token, and a prerelease gets the tag next", async () => {
+  const ran: string[] = [];
+  await assertRejects(() => rehearse({}, 404, ran), Error, "set the secret NPM_TOKEN");
+  await assertRejects(() => rehearse({ hasToken: true }, 503, ran), Error, "Cannot ask npm");
+  assertEquals(ran, []);
+  await rehearse({ hasToken: true, version: "1.2.3-rc.1" }, 404, ran);
+  assertEquals(ran.slice(2), ["npm publish b.tgz --tag next", TO_JSR]);
+});
+
 async function workflow(name: string): Promise<Record<string, { readonly [key: string]: unknown }>> {
   return parse(await Deno.readTextFile(`${ROOT}/.github/workflows/${name}.yml`)).jobs;
 }
 
-Deno.test("workflows: both registries use trusted publishing, after the tag check", async () => {
-  const { check, jsr, npm } = await workflow("release");
+Deno.test("workflows: one job publishes to both registries, after the checks", async () => {
+  const { check, publish, ...others } = await workflow("release");
   assertMatch(JSON.stringify(check), /deno task release --dry-run --tag/);
-  for (const job of [jsr, npm]) {
-    assertEquals(job?.needs, "check");
-    assertEquals(job?.permissions, { contents: "read", "id-token": "write" });
-  }
-  assertMatch(JSON.stringify(npm), /npm publish --provenance/);
+  assertEquals([publish?.needs, publish?.permissions, others], [
+    "check",
+    { contents: "read", "id-token": "write" },
+    {},
+  ]);
+  assertMatch(JSON.stringify(publish), /deno task release --publish --tag.*NODE_AUTH_TOKEN/);
+});
+
+Deno.test("workflows: the jobs that run the guard for releases fetch the history, and one runs test:all", async () => {
+  const jobs = [...Object.values(await workflow("ci")), ...Object.values(await workflow("release"))];
+  const guarding = jobs.map((job) => JSON.stringify(job)).filter((job) => /task (ok|test:all)"/.test(job));
+  assertEquals(guarding.map((job) => job.includes('"fetch-depth":0')), [true, true, true]);
+  const { on, jobs: { all } } = parse(await Deno.readTextFile(`${ROOT}/.github/workflows/ci.yml`));
+  assert(on.schedule.length > 0);
+  assertMatch(JSON.stringify(all), /schedule.*task test:all/);
 });
 
 Deno.test("workflows: every runtime of the package is tried", async () => {
@@ -69,19 +117,8 @@ Deno.test("workflows: every runtime of the package is tried", async () => {
   assert(OTHERS.includes("bun"));
 });
 
-/** Requires Go, which fetches and builds it. */
-const ACTIONLINT = "github.com/rhysd/actionlint/cmd/actionlint@v1.7.7";
-
-const go = await capture("go", ["version"]);
-
-Deno.test({
-  name: `workflows: actionlint finds nothing${go.ok ? "" : " (skipped: there is no Go)"}`,
-  ignore: !go.ok,
-  async fn() {
-    const files = [`${ROOT}/.github/workflows/ci.yml`, `${ROOT}/.github/workflows/release.yml`];
-    const { ok, stdout, stderr } = await capture("go", ["run", ACTIONLINT, "-shellcheck=", ...files]);
-    // actionlint prints findings to standard output. A failure without output means that it could not be fetched.
-    if (!ok && stdout === "") return console.log(`skipped, Go could not run it: ${stderr}`);
-    assert(ok, stdout + stderr);
-  },
+await toolTest({ program: "actionlint", probe: ["-version"] }, "workflows: actionlint finds nothing", async () => {
+  const files = [`${ROOT}/.github/workflows/ci.yml`, `${ROOT}/.github/workflows/release.yml`];
+  const { ok, stdout, stderr } = await capture("actionlint", ["-shellcheck=", ...files]);
+  assert(ok, stdout + stderr);
 });

@@ -6,7 +6,7 @@
  */
 
 import { resolve } from "node:path";
-import { buildNpm } from "../../../scripts/build_npm.ts";
+import { currentNpm } from "../../../scripts/build_npm.ts";
 import { capture, mustRun, ROOT } from "../../../scripts/harness/process.ts";
 import { onPath } from "../../../scripts/kubernetes/program_cache.ts";
 import { UnavailableError } from "../../../scripts/kubernetes/unavailable_error.ts";
@@ -28,7 +28,7 @@ export const APPLICATION = "path/to/application";
 /** Builds the images in `folder` and resolves to their paths. Throws an `UnavailableError` if buildah cannot run here. */
 export async function makeImages(folder: string, pause: string): Promise<readonly string[]> {
   const app = `${folder}/${APPLICATION}`;
-  const tarball = await buildNpm();
+  const tarball = await currentNpm();
   await mustRun("install", ["-Dt", `${folder}/npm`, tarball]);
   await mustRun("install", ["-D", tarball, `${app}/democracy.tgz`]);
   await Deno.symlink(`${ROOT}/scripts`, `${folder}/scripts`);

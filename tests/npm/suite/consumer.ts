@@ -51,3 +51,5 @@ await democracy[Symbol.asyncDispose]();
 new Democracy({ source: 12345, peers: [] });
 // @ts-expect-error there is no such quorum
 new Democracy({ source: "127.0.0.1:1", peers: [], quorum: "most" });
+// @ts-expect-error a handler is a function
+democracy.on("added", "no");

@@ -88,8 +88,8 @@ describe("package", () => {
   }
 
   it("names the Nodes it runs on, and npm packages only as its dependencies", () => {
-    assert.equal(manifest.engines.node, ">=20.19.0");
-    const programs = ["@bomb.sh/tab", "@hono/node-server", "@opentelemetry/api", "commander", "hono", "yaml"];
+    assert.equal(manifest.engines.node, ">=20");
+    const programs = ["@hono/node-server", "@opentelemetry/api", "commander", "hono", "yaml"];
     assert.deepEqual(Object.keys(manifest.dependencies).sort(), programs);
     assert.deepEqual(manifest.peerDependencies, { "kubernetes-models": "^4.5 || ^5" });
     assert.deepEqual(manifest.peerDependenciesMeta, { "kubernetes-models": { optional: true } });
@@ -98,12 +98,14 @@ describe("package", () => {
     assert.equal(manifest.type, "module");
   });
 
-  it("gives each entry one file and its types, with export conditions in a valid order", async () => {
+  it("gives each entry its files and types, with export conditions in a valid order", async () => {
     for (const [entry, target] of Object.entries(manifest.exports)) {
       if (entry === "./package.json") continue;
-      assert.deepEqual(Object.keys(target), ["types", "import", "default"], entry);
-      assert.equal(target.import, target.default, entry);
-      for (const path of Object.values(target)) assert.ok((await readFile(join(root, path))).length > 0, path);
+      const { types, ...code } = target;
+      assert.deepEqual([Object.keys(target)[0], Object.keys(target).at(-1)], ["types", "default"], entry);
+      for (const path of [...Object.values(types), ...Object.values(code)]) {
+        assert.ok((await readFile(join(root, path))).length > 0, path);
+      }
     }
     assert.equal(manifest.bin.democracy, manifest.exports["./cli"].default);
   });
@@ -120,13 +122,13 @@ describe("package", () => {
       assert.equal(JSON.parse(await readFile(join(root, name), "utf8")).sourcesContent, undefined, name);
     }
     const licenses = await readFile(join(root, "THIRD_PARTY_LICENSES"), "utf8");
-    for (const name of ["@logtape/logtape", "devalue"]) {
+    for (const name of ["@bomb.sh/tab", "@logtape/logtape", "devalue"]) {
       assert.match(licenses, new RegExp(`^${name} [\\d.]+ \\(MIT\\)$`, "m"));
     }
   });
 
   it("imports no TypeScript and nothing from JSR", async () => {
-    const names = await files(/\.(m?js|d\.ts)$/);
+    const names = await files(/\.([cm]?js|d\.m?ts)$/);
     assert.ok(names.length > 20, `${names.length} files`);
     for (const name of names) {
       // Ignore imports in doc comment examples.
@@ -175,6 +177,18 @@ describe("package", () => {
     );
     assert.match(stdout, /^NativeModule worker_threads$/m);
     assert.equal(stdout.match(/^NativeModule (?:crypto|dgram|dns.*|https?|os|zlib|.*undici)$/gm), null);
+  });
+
+  it("starts its worker from each former path", async () => {
+    const { stdout } = await evaluate(
+      `for (const start of ["../", "../esm/", "./"]) {
+        const workerUrl = new URL(start + "src/worker/main.js", import.meta.resolve("@polis/democracy"));
+        const democracy = new Democracy({ source: "127.0.0.1:0", peers: [], quarantine: "until-idle", workerUrl });
+        await democracy.lead(() => console.log("led"));
+        await democracy.close();
+      }`,
+    );
+    assert.equal(stdout, "led\n".repeat(3));
   });
 
   it("elects under node --eval, because the worker inherits no invalid flags", async () => {

@@ -1,22 +1,51 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
+import { readFile, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { describe, it } from "node:test";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
 const require = createRequire(import.meta.url);
+const cwd = import.meta.dirname;
+const TSC = join(dirname(require.resolve("typescript/package.json")), "bin", "tsc");
 
-describe("types", () => {
+async function assertCompiles(...args) {
+  const compiled = await promisify(execFile)(process.execPath, [TSC, ...args], { cwd }).catch((error) => error);
+  assert.equal(compiled.stdout, "");
+  assert.equal(compiled.code, undefined);
+}
+
+/** Writes a CommonJS module that imports every entry, and returns the flags of a plain project. */
+async function commonJsProject() {
+  const { name, exports } = require("@polis/democracy/package.json");
+  const entries = Object.keys(exports).filter((entry) => entry !== "./package.json");
+  const imports = entries.map((entry, index) => `export * as entry${index} from "${name}${entry.slice(1)}";\n`);
+  const consumer = await readFile(join(cwd, "consumer.ts"), "utf8");
+  await writeFile(join(cwd, "consumer.cts"), consumer.replaceAll(/^await /gm, "void ") + imports.join(""));
+  return ["--noEmit", "--strict", "--skipLibCheck", "--target", "es2022", "--lib", "esnext", "consumer.cts"];
+}
+
+describe("types", { concurrency: 2 }, () => {
   for (const resolution of ["nodenext", "bundler"]) {
-    it(`a consumer compiles, with the module resolution "${resolution}"`, { timeout: 120_000 }, async () => {
-      const typescript = join(dirname(require.resolve("typescript/package.json")), "bin", "tsc");
-      const project = fileURLToPath(new URL(`./tsconfig.${resolution}.json`, import.meta.url));
-      const compiled = await promisify(execFile)(process.execPath, [typescript, "--project", project])
-        .catch((error) => error);
-      assert.equal(compiled.stdout, "");
-      assert.equal(compiled.code, undefined);
+    it(`a consumer compiles, with the module resolution "${resolution}"`, async () => {
+      await assertCompiles("--project", `tsconfig.${resolution}.json`);
     });
   }
+
+  const project = commonJsProject();
+
+  it('a CommonJS consumer of every entry compiles, with the module resolution "node10"', async () => {
+    await assertCompiles(...await project, "--module", "commonjs", "--moduleResolution", "node10");
+  });
+
+  it('it compiles with "node16" too, and its members have the type that an ES module expects', async () => {
+    await writeFile(
+      join(cwd, "both_forms.mts"),
+      `import Democracy from "@polis/democracy";
+      import { members } from "./consumer.cjs";
+      export const same: Democracy[] = members;`,
+    );
+    await assertCompiles(...await project, "both_forms.mts", "--module", "node16");
+  });
 });

@@ -1,0 +1,35 @@
+/**
+ * `deno task build:manifest`: generates the committed files that repeat what `deno.json` says. npm reads the root's
+ * `package.json` before it runs any script, and published code cannot read `deno.json`.
+ *
+ * @module
+ */
+
+import { ROOT } from "./harness/process.ts";
+import { type Config, manifestOf, readConfig } from "./npm/manifest.ts";
+
+const NOTICE = 'Generated from deno.json by "deno task build:manifest".';
+
+/** Returns the text of each generated file, by its path in the repository. */
+function generatedFrom(config: Config): Record<string, string> {
+  // Releases are published from `npm/package`. Deno would prefer an `@types/node` from here to its own.
+  const { publishConfig: _publish, devDependencies: _dev, ...manifest } = manifestOf(config, undefined);
+  const scripts = { prepare: "npx -y deno@2 run -A scripts/build_npm.ts --in-place" };
+  return {
+    "package.json": `${JSON.stringify({ "//": NOTICE, ...manifest, private: true, scripts }, null, 2)}\n`,
+    "src/cli/version.ts": `/**\n * ${NOTICE}\n *\n * @module\n */\n\n` +
+      `/** The version of the package. */\nexport const VERSION = "${config.version}";\n`,
+  };
+}
+
+/** Returns the paths of the generated files that no longer match `deno.json`. */
+export async function outdatedFiles(): Promise<string[]> {
+  return Object.entries(generatedFrom(await readConfig()))
+    .filter(([path, text]) => Deno.readTextFileSync(`${ROOT}/${path}`) !== text).map(([path]) => path);
+}
+
+if (import.meta.main) {
+  for (const [path, text] of Object.entries(generatedFrom(await readConfig()))) {
+    await Deno.writeTextFile(`${ROOT}/${path}`, text);
+  }
+}

@@ -1,0 +1,55 @@
+/**
+ * Publishes a release to both registries. They cannot change in one step, so everything is rehearsed first, npm goes
+ * before JSR, and a second run finishes what a failed one left.
+ *
+ * @module
+ */
+
+import type { RunResult } from "../harness/process.ts";
+
+/** What to publish. */
+export interface Publication {
+  readonly name: string;
+  readonly version: string;
+  /** The path of the npm package's tarball. */
+  readonly tarball: string;
+  /** Whether npm has a token. Without one it relies on trusted publishing. */
+  readonly hasToken: boolean;
+}
+
+/** Runs npm or Deno in the root. */
+export type Run = (program: "npm" | "deno", args: readonly string[]) => Promise<RunResult>;
+
+/** Returns the versions that npm has, or undefined if it does not know the package. */
+async function versionsOnNpm(name: string, run: Run): Promise<readonly string[] | undefined> {
+  const { ok, stdout, stderr } = await run("npm", ["view", name, "versions", "--json"]);
+  if (ok) return [JSON.parse(stdout)].flat();
+  if (/\bE404\b/u.test(stdout + stderr)) return undefined;
+  throw new Error(`Cannot ask npm for the versions of ${name}:\n${stderr}`);
+}
+
+/**
+ * Publishes to each registry that lacks the version. Deno skips a version that JSR has.
+ *
+ * @throws {Error} If a step fails. No later step has run then.
+ */
+export async function publish({ name, version, tarball, hasToken }: Publication, run: Run): Promise<void> {
+  const versions = await versionsOnNpm(name, run);
+  if (versions === undefined && !hasToken) {
+    throw new Error(
+      `npm does not have ${name} yet, and trusted publishing needs an existing package: set the secret NPM_TOKEN`,
+    );
+  }
+  // npm refuses a prerelease without a tag, and "latest" would install it for everybody.
+  const toNpm = ["npm", ["publish", tarball, "--tag", version.includes("-") ? "next" : "latest"]] as const;
+  const toJsr = ["deno", ["publish"]] as const;
+  const steps = versions?.includes(version) ? [toJsr] : [toNpm, toJsr];
+  for (const flags of [["--dry-run"], []]) {
+    for (const [program, args] of steps) {
+      const { ok, stdout, stderr } = await run(program, [...args, ...flags]);
+      if (ok) continue;
+      const command = [program, ...args, ...flags].join(" ");
+      throw new Error(`"${command}" failed. Mend the cause and run the release again:\n${stdout}${stderr}`);
+    }
+  }
+}
