@@ -29,6 +29,8 @@ export function commonJsForm(): BuildOptions {
   return {
     format: "cjs",
     outExtension: { ".js": ".cjs" },
+    // Tools find the exports by esbuild's usual statements.
+    minifySyntax: false,
     // Jest refuses `import()` without a flag.
     supported: { "dynamic-import": false },
     inject: [IMPORT_META],

@@ -7,6 +7,7 @@
 
 import { mkdir, writeFile } from "node:fs/promises";
 import { stringify } from "yaml";
+import { codeOf } from "../base/error_code.ts";
 import { describe } from "../errors.ts";
 import { BOUNDS, DEFAULTS } from "../limits.ts";
 import type { ManifestOptions } from "../manifests/mod.ts";
@@ -198,6 +199,5 @@ async function load(): Promise<typeof import("../manifests/mod.ts")> {
 
 function isMissing(error: unknown): boolean {
   // `import` and `require` use different codes.
-  return error instanceof Error && "code" in error && String(error.code).endsWith("MODULE_NOT_FOUND") &&
-    error.message.includes("kubernetes-models");
+  return codeOf(error)?.endsWith("MODULE_NOT_FOUND") === true && String(error).includes("kubernetes-models");
 }

@@ -5,6 +5,7 @@
  */
 
 import { readFileSync } from "node:fs";
+import { codeOf } from "../base/error_code.ts";
 
 /** The line that stands for `null` in the option `secret`. */
 const UNSEALED = "(unsealed)";
@@ -40,8 +41,7 @@ export function secretsOfFile(path: string): (string | null)[] {
   try {
     text = readFileSync(path, "utf8");
   } catch (error) {
-    const code = error instanceof Error && "code" in error ? String(error.code) : String(error);
-    throw new TypeError(`Cannot read the secret file ${path}: ${code}`, { cause: error });
+    throw new TypeError(`Cannot read the secret file ${path}: ${codeOf(error) ?? error}`, { cause: error });
   }
   const secrets = secretsIn(text);
   if (secrets.length === 0) throw new TypeError(`The secret file ${path} has no secret: it must contain one per line`);

@@ -13,6 +13,7 @@
 
 import type { Resolver } from "node:dns/promises";
 import process from "node:process";
+import { codeOf } from "../base/error_code.ts";
 import { builtin } from "../base/builtin.ts";
 import { onAbort } from "../base/abort.ts";
 import { LIMITS } from "../limits.ts";
@@ -139,7 +140,7 @@ async function both(...questions: readonly Promise<string[]>[]): Promise<string[
   const found = answers.flatMap((answer) => answer.status === "fulfilled" ? answer.value : []);
   if (found.length > 0) return found;
   for (const answer of answers) {
-    if (answer.status === "rejected" && SILENT.has(codeOf(answer.reason))) throw answer.reason;
+    if (answer.status === "rejected" && SILENT.has(codeOf(answer.reason) ?? "")) throw answer.reason;
   }
   return undefined;
 }
@@ -157,10 +158,6 @@ async function askSystem(host: string): Promise<readonly string[]> {
 /** Reads a file. A missing or unreadable file counts as empty. */
 async function textOf(path: string): Promise<string> {
   return await builtin("node:fs/promises").readFile(path, "utf8").catch(() => "");
-}
-
-function codeOf(error: unknown): string {
-  return error instanceof Error && "code" in error ? String(error.code) : "";
 }
 
 /** The part of Deno's API used here. Its resolver reads `hosts` and applies the search domains. */

@@ -17,6 +17,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, resolve, sep, win32 } from "node:path";
+import { codeOf } from "../base/error_code.ts";
 import type { SavedState, Storage } from "../core/saved_state.ts";
 import { describe, PermissionError, StateError } from "../errors.ts";
 import type { Settings } from "../options.ts";
@@ -86,7 +87,7 @@ export class StateFile implements Storage {
     try {
       return readFileSync(this.#path, "utf8");
     } catch (error) {
-      if (error instanceof Error && "code" in error && error.code === "ENOENT") return undefined;
+      if (codeOf(error) === "ENOENT") return undefined;
       throw this.#explain(error);
     }
   }

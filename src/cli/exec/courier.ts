@@ -11,6 +11,7 @@ import { spawn } from "node:child_process";
 import { createSocket } from "node:dgram";
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
+import { codeOf } from "../../base/error_code.ts";
 import { parseAddress } from "../../base/address.ts";
 import type { Errand } from "./protocol.ts";
 import { scriptArguments } from "./script_arguments.ts";
@@ -52,7 +53,7 @@ function isEmpty(group: number): boolean {
     return false;
   } catch (error) {
     // EPERM means that the group still contains another user's process.
-    return error instanceof Error && "code" in error && error.code === "ESRCH";
+    return codeOf(error) === "ESRCH";
   }
 }
 

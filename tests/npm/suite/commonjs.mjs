@@ -39,7 +39,8 @@ test("members in memory elect and exchange a message", async () => {
 
 test.each(["worker", "none"])("a real member leads, and errors keep their class, with isolation %s", async (isolation) => {
   const options = { peers: [], timeout: 30_000, quarantine: "until-idle", isolation, logger };
-  const democracy = new Democracy({ ...options, source: "127.0.0.1:0" });
+  const state = require("node:fs").mkdtempSync("state-") + "/state";
+  const democracy = new Democracy({ ...options, source: "127.0.0.1:0", state });
   const token = await democracy.lead((lead) => lead.token);
   expect(require("@polis/democracy/view").attach(democracy.share()).token).toBe(token);
   const text = new (require("@polis/democracy/metrics").PrometheusText)(democracy);
