@@ -180,7 +180,7 @@ export async function bundle(
     const files = built.flatMap(({ outputFiles }) => outputFiles);
     for (const file of files) await Deno.writeTextFile(file.path, withNearSources(file, up));
     const entryPoints = files.map(({ path }) => path).filter((path) => path.endsWith(".js"));
-    await build({ ...output, ...LIBRARY, ...commonJsForm(), entryPoints, write: true });
+    await build({ ...output, ...commonJsForm(), entryPoints, write: true });
   } finally {
     await stop();
   }

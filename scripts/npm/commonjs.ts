@@ -24,13 +24,11 @@ const FILE_BY_FILE: Plugin = {
   },
 };
 
-/** Returns the esbuild options for the conversion. */
+/** Returns the esbuild options for the conversion. It does not minify, because tools then miss the default export. */
 export function commonJsForm(): BuildOptions {
   return {
     format: "cjs",
     outExtension: { ".js": ".cjs" },
-    // Tools find the exports by esbuild's usual statements.
-    minifySyntax: false,
     // Jest refuses `import()` without a flag.
     supported: { "dynamic-import": false },
     inject: [IMPORT_META],
