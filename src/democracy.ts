@@ -310,7 +310,7 @@ export class Democracy extends TypedEvents implements Election {
    * @throws {HandOverError} If that member cannot lead now. This member then stays leader.
    * @throws {TypeError} If `to` is not a string.
    */
-  resign(options?: { readonly to?: string } | null): Promise<void>;
+  resign(options?: { readonly to?: string }): Promise<void>;
   resign(options?: { readonly to?: string } | null): Promise<void> {
     return this.#member.seat.resign(options);
   }
@@ -417,7 +417,7 @@ export class Democracy extends TypedEvents implements Election {
    *   `graceful` ends the wait.
    * @returns A promise that resolves once the socket, worker, timers and channels are released.
    */
-  close(options?: { readonly graceful?: boolean } | null): Promise<void>;
+  close(options?: { readonly graceful?: boolean }): Promise<void>;
   close(options?: { readonly graceful?: boolean } | null): Promise<void> {
     return this.#member.close(options ?? {});
   }

@@ -141,7 +141,7 @@ export class NamedElection extends TypedEvents implements Election {
    * @throws {HandOverError} If that member cannot lead now. This member then stays leader.
    * @throws {TypeError} If `to` is not a string.
    */
-  resign(options?: { readonly to?: string } | null): Promise<void> {
+  resign(options?: { readonly to?: string }): Promise<void> {
     return this.#seat.resign(options);
   }
 

@@ -19,7 +19,8 @@ export async function writePolyfill({ exports }: Config, folder: string): Promis
     [`${POLYFILL}.cjs`]: [POLYFILL_TEXT],
     [`${POLYFILL}.js`]: [
       'import { createRequire } from "node:module";',
-      "const require = createRequire(import.meta.url);",
+      // A bundler may turn this module into CommonJS, which has no URL.
+      "const require = (id) => createRequire(process.execPath)(id);",
       POLYFILL_TEXT,
     ],
   };

@@ -9,11 +9,16 @@ import { LIMITS } from "../limits.ts";
 import { decodeText } from "./bytes.ts";
 import { faultOf } from "./flat_value.ts";
 
+/** In Jest, Node's own errors are no instances of `Error`. */
+function isError(value: unknown): value is Error {
+  return value instanceof Error || Object.prototype.toString.call(value) === "[object Error]";
+}
+
 const encoder = new TextEncoder();
 
 /** The HTML standard makes errors cloneable, but devalue does not support them. Stack traces are not sent. */
 const REDUCERS = {
-  Error: (value: unknown): unknown => value instanceof Error && [String(value.name), String(value.message)],
+  Error: (value: unknown): unknown => isError(value) && [String(value.name), String(value.message)],
 };
 const REVIVERS = {
   Error: (value: unknown): Error => {

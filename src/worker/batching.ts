@@ -5,6 +5,7 @@
  * @module
  */
 
+import { soon } from "../base/soon.ts";
 import type { Port } from "./port.ts";
 import type { LoopCommand, LoopReport } from "./protocol.ts";
 
@@ -18,7 +19,7 @@ export function batching(port: Port<LoopReport, LoopCommand>): Port<LoopReport, 
     receive: (handler) => port.receive(handler),
     post(report, transfer): void {
       if ("election" in report && report.election !== undefined) {
-        if (waiting.push(report) === 1) queueMicrotask(flush);
+        if (waiting.push(report) === 1) soon(flush);
         return;
       }
       flush();

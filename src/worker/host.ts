@@ -6,6 +6,7 @@
 
 import { clearInterval, setInterval } from "node:timers";
 import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
+import { soon } from "../base/soon.ts";
 import { errorFromData, PermissionError, WorkerError } from "../errors.ts";
 import { STAY } from "../core/closing.ts";
 import { Counters } from "../stats/counters.ts";
@@ -214,7 +215,7 @@ export class Host {
       url ??= workerEntry();
       return spawn(url, `democracy ${this.#settings.id}`, failed);
     } catch (error) {
-      queueMicrotask(() => failed(error instanceof Error ? error : new Error(String(error))));
+      soon(() => failed(error instanceof Error ? error : new Error(String(error))));
       return { post: () => {}, receive: () => {}, terminate: () => Promise.resolve(), flush: () => {} };
     }
   }

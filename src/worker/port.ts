@@ -8,6 +8,7 @@
 import process from "node:process";
 import type { Transferable as NodeTransferable } from "node:worker_threads";
 import { builtin } from "../base/builtin.ts";
+import { soon } from "../base/soon.ts";
 
 /** One end of a channel between two threads. This library owns both ends, so messages match their types. */
 export interface Port<Sent, Received> {
@@ -166,7 +167,7 @@ class Mailbox<Received> {
 
   deliver(message: Received): void {
     this.#waiting.push(message);
-    queueMicrotask(() => this.flush());
+    soon(() => this.flush());
   }
 
   flush(): void {

@@ -1,5 +1,5 @@
 /**
- * Observes what the `democracy` command serves, as a set of facts such as "GET /state .leader.id: string". Each fact
+ * Observes what the command serves and which variables a pod reads, as a set of facts such as "GET /state .leader.id: string". Each fact
  * of a release must also hold today.
  *
  * @module
@@ -149,20 +149,26 @@ async function execFacts(project: Project): Promise<string[]> {
   return [...facts, `exec --once exits with ${await once.end("SIGCONT")} when it loses the lead`];
 }
 
+async function printedFacts(project: Project, subject: string, program: string): Promise<string[]> {
+  const { ok, stdout, stderr } = await runIn(project, [program]);
+  if (!ok) throw new Error(`${program} should run: ${stderr}`);
+  return stdout.trim().split("\n").map((line) => `${subject} ${line}`);
+}
+
 async function otherFacts(project: Project): Promise<string[]> {
   const manifests = ["manifests", "--name", "app", "--image", "app:1"];
   const { code, stdout } = await runIn(project, [COMMAND, ...manifests]);
   const shared = { source: "127.0.0.1:1", peers: ["127.0.0.1:1"], voters: ["127.0.0.1:1"], format: "json" };
   await Deno.writeTextFile(`${project.cwd}/shared.json`, JSON.stringify(shared));
   const withShared = await runIn(project, [COMMAND, ...manifests, "--config", "shared.json"]);
-  const instruments = await runIn(project, ["instruments.mjs"]);
   return [
     `manifests exits with ${code}`,
     ...(stdout.match(/^kind: \w+$/gmu) ?? []).map((kind) => `manifests prints ${kind}`),
     ...withShared.ok ? ["manifests accepts a member's configuration file"] : [],
     await exitFact(project, "an unknown flag", ["join", "--nonsense"]),
     await exitFact(project, "complete", ["complete", "bash"]),
-    ...instruments.stdout.trim().split("\n").map((line) => `instrument ${line}`),
+    ...await printedFacts(project, "instrument", "instruments.mjs"),
+    ...await printedFacts(project, "kubernetes()", "pod.mjs"),
   ];
 }
 

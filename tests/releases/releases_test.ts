@@ -96,6 +96,7 @@ async function plantBreaks({ step }: Deno.TestContext, guard: Guard, today: Proj
       [/HELP\[name\]/gu, 'HELP[name] ?? ""'],
       [/name: "ttl"/gu, 'name: "lifetime"'],
       [/DEMOCRACY_TOKEN/gu, "DEMOCRACY_FENCE"],
+      [/"DEMOCRACY_LEASE"/gu, '"DEMOCRACY_LOCK"'],
       [/ = 69;/gu, " = 68;"],
       [/get\("\/members"/gu, 'get("/peers"'],
       [/\{ resigned: true \}/gu, "{ done: true }"],
@@ -104,6 +105,7 @@ async function plantBreaks({ step }: Deno.TestContext, guard: Guard, today: Proj
     assertFinds(
       await guard.commandBreaks(broken),
       ...[/^command uncordon$/mu, /^sidecar --ttl$/mu, /^sidecar reads DEMOCRACY_TTL$/mu, /^DEMOCRACY_TOKEN$/mu],
+      ...[/^kubernetes\(\) reads DEMOCRACY_LEASE$/mu, /sets fencing to/u],
       ...[/exits with 69$/mu, /^GET \/members \[\]\.id/mu, /^POST \/resign \.resigned/mu],
       ...[/^metric democracy_datagrams_dropped_total/mu, /^instrument \w+ democracy\.datagrams\.dropped/mu],
     );

@@ -97,6 +97,13 @@ describe("bundlers", () => {
     });
   }
 
+  it("esbuild, with custom conditions, which select the polyfill for old Node versions", TIMEOUT, async () => {
+    const folder = await output();
+    const wanted = { entryPoints: [await source("esbuild_conditions.mjs")], outfile: join(folder, "app.cjs") };
+    await require("esbuild").build({ ...wanted, bundle: true, platform: "node", conditions: ["production"] });
+    await assertLeads(folder, "app.cjs");
+  });
+
   it("esbuild: a second entry point puts the worker in its own file", TIMEOUT, async () => {
     const { build } = require("esbuild");
     const folder = await output();

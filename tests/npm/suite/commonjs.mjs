@@ -34,6 +34,9 @@ test("members in memory elect and exchange a message", async () => {
   members[0].send("ciao", { list: [new Map([[1, new Uint8Array(2)]])], at: new Date(0) });
   await network.until(() => heard.length > 0);
   expect(heard).toEqual([{ list: [new Map([[1, new Uint8Array(2)]])], at: new Date(0) }]);
+  members[0].send("ciao", await require("node:fs/promises").stat("none").catch((error) => error));
+  await network.until(() => heard.length > 1);
+  expect(heard[1].message).toMatch(/ENOENT/);
   await network.close();
 });
 
@@ -65,11 +68,15 @@ test("the command runs, and loads its parts on demand", async () => {
 }, 60_000);
 `;
 
+/** The tests that need no socket, with Jest's fake timers installed before the package loads. */
+const WITH_FAKE_TIMERS = `jest.useFakeTimers();${JEST_TESTS.slice(0, JEST_TESTS.indexOf("test.each"))}`;
+
 for (const jest of ["jest29", "jest"]) {
   it(`${jest} loads and runs every entry without configuration`, async () => {
     await writeFile(join(cwd, "entries.test.js"), JEST_TESTS);
+    await writeFile(join(cwd, "fake_timers.test.js"), WITH_FAKE_TIMERS);
     const { stderr } = await run(`node_modules/${jest}/bin/jest.js`);
-    assert.match(stderr, /^Tests: +6 passed, 6 total$/m);
+    assert.match(stderr, /^Tests: +8 passed, 8 total$/m);
   });
 }
 
