@@ -1,4 +1,5 @@
 // Prints each variable that the entry for Kubernetes reads, and what the variables make of the options.
+import process from "node:process";
 import { kubernetes } from "@polis/democracy/kubernetes";
 
 const POD = {
@@ -9,6 +10,9 @@ const SETTINGS = {
   ...{ DEMOCRACY_PORT: "7", DEMOCRACY_LEASE: "app", DEMOCRACY_SECRET: "0123456789abcdef", DEMOCRACY_VOTERS: "3" },
   ...{ DEMOCRACY_DISCOVERY: "endpoints" },
 };
+
+// Commit 9639f21 takes the API server from here.
+Object.assign(process.env, POD);
 
 for (const [name, variables] of Object.entries({ plain: POD, configured: { ...POD, ...SETTINGS } })) {
   const environment = new Proxy(variables, {
