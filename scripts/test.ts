@@ -9,7 +9,7 @@ import { resolve } from "node:path";
 import { capture, NPM_IMPORTS, print, ROOT } from "./harness/process.ts";
 import { closingLine, sum, type Tally } from "./tally.ts";
 import { runDenoTests } from "./test/deno_tests.ts";
-import { isIn, isRest, isTimed, modulesIn, patienceFor, REST, testFiles, TYPED } from "./test/groups.ts";
+import { isIn, isNightly, isRest, isTimed, modulesIn, patienceFor, REST, testFiles, TYPED } from "./test/groups.ts";
 import { type Job, type Lanes, runJobs } from "./test/pool.ts";
 import { PATIENCE, type TestRun } from "./test/watched.ts";
 
@@ -77,8 +77,8 @@ export async function testFilesInLanes(
   typeChecked: readonly string[] = [],
 ): Promise<Tally> {
   await fetchAll();
-  // The quick tests that use the real clock mostly wait, so two of them share a processor. The long ones keep it busy.
-  const timed = files.some(isRest) ? 1 : 2;
+  // Tests that use the real clock mostly wait, so two of them share a processor. Nightly ones keep it busy.
+  const timed = files.some(isNightly) ? 1 : 2;
   const lanes = { all: navigator.hardwareConcurrency + timed - 1, timed };
   const jobs = [
     ...(typeChecked.length > 0 ? [typeCheck(typeChecked)] : []),

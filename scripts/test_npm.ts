@@ -171,8 +171,11 @@ export async function testNpm(wanted: WantedRuntimes): Promise<Tally> {
   const tarball = await buildNpm();
   const folder = await consumer(tarball);
   try {
-    const tallies: Tally[] = wanted.here ? [await lintPackage(tarball)] : [];
-    if (wanted.here) await installInto(`${folder}/commonjs`, [tarball, ...JEST], "commonjs");
+    const tallies: Tally[] = [];
+    if (wanted.here) {
+      const withJest = installInto(`${folder}/commonjs`, [tarball, ...JEST], "commonjs");
+      tallies.push((await Promise.all([lintPackage(tarball), withJest]))[0]);
+    }
     const long = wanted.others.length > 0 ? LONG : [];
     if (long.length > 0) {
       await Promise.all([

@@ -25,6 +25,7 @@ const RUN: Readonly<Record<string, string>> = {
   "democracy sidecar": "tests/cli/readme_test.ts",
   "democracy status": "tests/cli/readme_test.ts",
   "democracy join": "tests/cli/program_test.ts",
+  "democracy --help": "tests/releases/command.ts",
   "democracy complete": "tests/cli/program_test.ts",
   "democracy cordon": "tests/cli/reconfigure_test.ts",
   "democracy uncordon": "tests/cli/reconfigure_test.ts",

@@ -1,6 +1,6 @@
 /**
- * Generates the npm package's type declarations. Uses dnt if JSR is reachable, otherwise `deno
- * pack`. dnt also checks the sources against Node's types.
+ * Generates the npm package's type declarations. Uses dnt if JSR is reachable, otherwise `deno pack`.
+ * dnt also checks the sources against Node's types.
  *
  * @module
  */
@@ -85,10 +85,7 @@ async function buildWithDenoPack(folder: string): Promise<string> {
  * Builds the declarations in a folder under the root and logs which builder was used. Resolves to their directory, which
  * mirrors the source layout.
  */
-export async function buildDeclarations(
-  config: Config,
-  folder: string,
-): Promise<string> {
+export async function buildDeclarations(config: Config, folder: string): Promise<string> {
   if (await canHaveDnt()) {
     console.log("build:npm: generating types with dnt");
     return await buildWithDnt(config, folder);

@@ -33,7 +33,7 @@ export const REST: readonly Rest[] = [
   { path: "tests/sweeps/liveness_test.ts", why: "hundreds of topologies of one-way cuts" },
   { path: "tests/sweeps/named_scale_test.ts", why: "ten thousand elections" },
   { path: "tests/simulation/long_sweep_test.ts", why: "800 more seeds", isNightly: true },
-  { path: "tests/simulation/scale_targets_test.ts", why: "clusters of 100 members" },
+  { path: "tests/simulation/scale_targets_test.ts", why: "clusters of 100 members", isNightly: true },
   { path: "tests/simulation/scale_test.ts", why: "clusters of 100 members", isNightly: true },
   { path: "tests/simulation/congestion_test.ts", why: "overloaded clusters of 100 members" },
   { path: "tests/end_to_end/flood_test.ts", why: "a flood of forged datagrams, which takes a processor" },
@@ -100,6 +100,7 @@ export const TYPED: readonly string[] = ["mod.ts", "src", "scripts", "tests/wire
 
 /** The slowest files start first, so that all lanes finish together. */
 const FIRST_FILES: readonly string[] = [
+  "tests/releases/",
   "tests/simulation/",
   "tests/registry/",
   "tests/wire/",

@@ -36,7 +36,10 @@ async function tarballOf(commit: string): Promise<string> {
   await mustRun("git", ["archive", "--output", `${tree.cwd}/tree.tar`, commit]);
   await mustRun("tar", ["-xf", "tree.tar"], tree);
   // Without JSR, every machine builds the same way.
-  await mustRun(Deno.execPath(), ["run", "-A", "scripts/build_npm.ts"], { ...tree, env: { JSR_URL: "file:///none/" } });
+  await mustRun(Deno.execPath(), ["run", "--quiet", "-A", "scripts/build_npm.ts"], {
+    ...tree,
+    env: { JSR_URL: "file:///none/" },
+  });
   const name = readdirSync(`${tree.cwd}/npm`).find((each) => each.endsWith(".tgz"));
   mkdirSync(`${cacheHome()}/democracy-releases`, { recursive: true });
   cpSync(`${tree.cwd}/npm/${name}`, `${cached}.${Deno.pid}`);

@@ -312,11 +312,11 @@ Deno.test("needs: each is reported with its effect on the tests", async () => {
 Deno.test("programs start quietly, so Deno's download messages stay out of compared output", async () => {
   const wrong: string[] = [];
   let programs = 0;
-  // Skip publint and go. They have their own "run" commands and report no downloads.
+  // Skip publint. It has its own "run" command and reports no downloads.
   const files = [...await Array.fromAsync(namesIn("tests")), ...await Array.fromAsync(namesIn("scripts"))];
   for (const file of files.filter((name) => /\.(?:ts|mjs)$/.test(name))) {
     const text = await Deno.readTextFile(`${ROOT}/${file}`);
-    for (const [start] of text.matchAll(/(?<![\w.]|"publint", |"go", \[)"run",\s[^\]]*/g)) {
+    for (const [start] of text.matchAll(/(?<![\w.]|"publint", )"run",\s[^\]]*/g)) {
       programs++;
       if (!start.includes('"--quiet"')) wrong.push(`${file}: ${start}`);
     }
