@@ -123,7 +123,8 @@ Deno.test("a message without a listener is counted but not decoded", async () =>
 });
 
 Deno.test("messages for a thread that is blocked are kept up to a bound in bytes, and dropped beyond it", async () => {
-  await withCluster({}, async (members) => {
+  // One datagram for each message: on a busy machine, bursts of fragments overflow the socket's buffer.
+  await withCluster({ maxPacketSize: 65_507 }, async (members) => {
     await connected(members);
     const [sender, receiver] = members;
     assert(sender !== undefined && receiver !== undefined);
@@ -131,12 +132,18 @@ Deno.test("messages for a thread that is blocked are kept up to a bound in bytes
     const data = "x".repeat(bytes - 4);
     let heard = 0;
     receiver.on("big", () => heard++);
-    // The two worker threads keep running while this thread is blocked. A busy machine loses some of the datagrams.
-    let sent = 0;
-    for (; sent < 110 || (sent < 2000 && receiver.stats().dropped.backlog === 0); sent++) {
-      sender.send("big", data);
-      block(30);
-    }
+    // The two worker threads keep running while this thread is blocked.
+    const sendUntilDropped = (name: string, drops: number): number => {
+      let count = 0;
+      for (; count < 2000 && receiver.stats().dropped.backlog < drops; count++) {
+        sender.send(name, data);
+        block(30);
+      }
+      return count;
+    };
+    const sent = sendUntilDropped("big", 1);
+    // Once a later message is dropped, no "big" is still on its way to the room that this thread is about to free.
+    sendUntilDropped("end", sent + 1);
     const { backlog } = receiver.stats().dropped;
     await until("the queued messages have arrived", () => heard > 0);
     await sleep(500);
