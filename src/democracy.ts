@@ -11,16 +11,9 @@ import type { QuorumInfo } from "./leadership/quorum.ts";
 import type { NodeInfo } from "./leadership/roster.ts";
 import type { ViewHandle } from "./leadership/view_handle.ts";
 import type { LeadWork, WhileLeadingOptions } from "./leadership/work.ts";
-import { BOUNDS } from "./limits.ts";
 import { LocalMember } from "./local_member.ts";
 import { NamedElection } from "./named_election.ts";
-import { checkNumber } from "./options/checks.ts";
-import {
-  checkElectionName,
-  type ElectionOptions,
-  readElectionOptions,
-  readSettle,
-} from "./options/election_options.ts";
+import { checkElectionName, type ElectionOptions, readElectionOptions, readWaits } from "./options/election_options.ts";
 import { Spread, type SpreadHandlers, type SpreadOptions } from "./spread.ts";
 import type { Options } from "./options.ts";
 import type { UpdateOptions } from "./options/update.ts";
@@ -153,7 +146,7 @@ export class Democracy extends TypedEvents implements Election {
    * ```
    */
   election(name: string, options: ElectionOptions = {}): NamedElection {
-    const terms = readElectionOptions(options);
+    const terms = readElectionOptions(options, this.#member.waits);
     const known = this.#elections.get(checkElectionName(name));
     if (known !== undefined) return known;
     const member = this.#member;
@@ -191,14 +184,7 @@ export class Democracy extends TypedEvents implements Election {
    * @throws {ClosedError} If the member is closed.
    */
   spread(names: Iterable<string>, handlers: SpreadHandlers, options: SpreadOptions = {}): Spread {
-    const member = this.#member;
-    const { timeout } = member.settings;
-    const patience = checkNumber("patience", options.patience ?? timeout, {
-      min: 0,
-      max: BOUNDS.maxTimeout,
-      unit: "ms",
-    });
-    return new Spread(names, handlers, { patience, settle: readSettle(options.settle) }, member);
+    return new Spread(names, handlers, readWaits(options, this.#member.waits), this.#member);
   }
 
   /**

@@ -13,8 +13,8 @@ export const DEFAULTS = {
   maxPacketSize: 1200,
   cluster: "democracy",
   broadcast: "democracy",
-  /** Bound on the relative difference in clock rate between two machines over one lease. */
-  drift: 0.01,
+  /** chrony slews a clock by up to 1/12 either way, and 1 - 11/13 is 0.154. The rest covers the oscillators. */
+  drift: 0.155,
   /** Initial and maximum backoff after a leader's work fails. */
   firstBackoff: 1000,
   longestBackoff: 60_000,
@@ -30,6 +30,8 @@ export const BOUNDS = {
   maxPreemptAfter: 86_400_000,
   /** A day. */
   maxBackoff: 86_400_000,
+  /** The lower bound covers two ordinary oscillators. Above the upper one, a lease may not survive a lost heartbeat. */
+  drift: { min: 0.001, max: 0.25 },
   /** `timeout` must span at least this many intervals, so that one lost datagram is harmless. */
   minIntervalsPerTimeout: 3,
   /** The smallest datagram size that fits every protocol message and a rumor about any member. */

@@ -23,6 +23,7 @@ import { NamedSeats } from "./named_seats.ts";
 import { type Options, resolveOptions, type Settings } from "./options.ts";
 import { adviceOn, adviceOnElections } from "./options/advice.ts";
 import { wrongType } from "./options/checks.ts";
+import type { Waits } from "./options/election_options.ts";
 import { secretSourceOf } from "./options/secret_source.ts";
 import { readUpdate, type UpdateOptions } from "./options/update.ts";
 import { atExit } from "./worker/exit.ts";
@@ -40,6 +41,8 @@ export class LocalMember {
   /** Resolves when the socket is bound. */
   readonly ready: WatchedPromise<void>;
   readonly settings: Settings;
+  /** The defaults for all of its elections. */
+  readonly waits: Waits;
   readonly host: Host;
   readonly roster: Roster;
   /** The seat in the default election. */
@@ -64,7 +67,7 @@ export class LocalMember {
 
   /** Joins the cluster. Throws if an option is invalid. */
   constructor(options: Options, listener: Listener) {
-    const { settings, discovery, fencing, logger: given, signal, workerUrl, handOverOnExit, signals, settle, search } =
+    const { settings, discovery, fencing, logger: given, signal, workerUrl, handOverOnExit, signals, waits, search } =
       resolveOptions(options);
     const platform = platformOf(options);
     if (platform !== undefined && search !== undefined) {
@@ -72,6 +75,7 @@ export class LocalMember {
     }
     const logger = journalOf(given);
     this.settings = settings;
+    this.waits = waits;
     this.#listener = listener;
     this.#following = new Following(discovery, {
       logger,
@@ -108,7 +112,7 @@ export class LocalMember {
       warn: (message, error) => logger.warn(message, error),
       info: (message, detail) => logger.info(message, detail),
     };
-    this.seat = new Seat({ election: undefined, settle }, this.host.view, listener.target, this.#owner);
+    this.seat = new Seat({ election: undefined, ...waits }, this.host.view, listener.target, this.#owner);
     this.named = new NamedSeats(this.host, this.#owner, (text) => logger.warn(text));
     secretSourceOf(options)?.follow({
       signal: this.#over.signal,

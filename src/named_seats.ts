@@ -81,7 +81,12 @@ export class NamedSeats {
   }
 
   /** Stands in an election whose name is free. `target` receives its events. */
-  enter(election: string, { settle, ...terms }: ElectionTerms, target: EventTarget, shard?: ShardWork): NamedSeat {
+  enter(
+    election: string,
+    { settle, patience: _, ...terms }: ElectionTerms,
+    target: EventTarget,
+    shard?: ShardWork,
+  ): NamedSeat {
     const owner = this.#owner;
     let isWithdrawn = false;
     const view = new NamedView(this.#host.leases, undefined, new LeaseClock(owner.clock));

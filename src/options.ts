@@ -11,7 +11,7 @@ import type { SourceSearch } from "./discovery/find_source.ts";
 import type { Fencing } from "./leadership/fencing.ts";
 import type { Logger } from "./logger.ts";
 import { checkBoolean, checkKnown, wrongType } from "./options/checks.ts";
-import { readSettle } from "./options/election_options.ts";
+import { readWaits, type Waits } from "./options/election_options.ts";
 import { readElectorate, readOwnAddresses } from "./options/electorate.ts";
 import {
   readDurations,
@@ -81,6 +81,13 @@ export interface Options {
    * @default 1000
    */
   timeout?: number;
+  /**
+   * How much slower this member's clock may run than a voter's, as a fraction from 0.001 to 0.25. Its leases are that
+   * much shorter than `timeout`. The default covers time daemons that slew clocks by 1/12, as chrony does.
+   *
+   * @default 0.155
+   */
+  drift?: number;
   /**
    * The votes that a leader needs.
    *
@@ -192,11 +199,19 @@ export interface Options {
   workerUrl?: URL | string;
   /**
    * Delay between winning an election and starting `lead` or `whileLeading` work, in ms. It lets the previous leader's
-   * in-flight requests arrive first, for resources that cannot check tokens. Consul calls this lock delay.
+   * in-flight requests arrive first, for resources that cannot check tokens. Consul calls this lock delay. Named
+   * elections and shards take it as their default.
    *
    * @default 0
    */
   settle?: number;
+  /**
+   * How long a voluntary hand-over keeps the lease while the aborted work of `lead`, `whileLeading` or a shard ends,
+   * in ms. After that the member logs a warning and hands over anyway.
+   *
+   * @default `timeout`
+   */
+  patience?: number;
   /**
    * Mints tokens outside the cluster, once per change of leader. The `elected` event waits for the token.
    *
@@ -241,6 +256,7 @@ export interface Settings {
   readonly weight: number;
   readonly interval: number;
   readonly timeout: number;
+  readonly drift: number;
   readonly quorum: "majority" | "none" | number;
   /** The number of voters according to the options. A discovery update can override it. */
   readonly clusterSize: number;
@@ -277,8 +293,7 @@ export interface ResolvedOptions {
    */
   readonly search: SourceSearch | undefined;
   readonly fencing: Fencing | undefined;
-  /** The settle delay in ms. */
-  readonly settle: number;
+  readonly waits: Waits;
   readonly logger: Logger;
   readonly signal: AbortSignal | undefined;
   readonly handOverOnExit: boolean;
@@ -297,6 +312,7 @@ const NAMES: { readonly [Name in keyof Required<Options>]: true } = {
   weight: true,
   interval: true,
   timeout: true,
+  drift: true,
   quorum: true,
   clusterSize: true,
   cluster: true,
@@ -313,6 +329,7 @@ const NAMES: { readonly [Name in keyof Required<Options>]: true } = {
   isolation: true,
   workerUrl: true,
   settle: true,
+  patience: true,
   fencing: true,
   signal: true,
   handOverOnExit: true,
@@ -366,7 +383,7 @@ export function resolveOptions(options: Options): ResolvedOptions {
     signal: readSignal(given.signal),
     handOverOnExit: checkBoolean("handOverOnExit", given.handOverOnExit ?? true),
     signals: readSignals(given.signals),
-    settle: readSettle(given.settle),
+    waits: readWaits(given, { settle: 0, patience: settings.timeout }),
     workerUrl: readWorkerUrl(given.workerUrl),
   };
 }

@@ -17,13 +17,13 @@ export interface SpreadOptions {
   /**
    * How long a handover waits for `start` and `stop` to finish, in ms.
    *
-   * @default The member's `timeout`
+   * @default The member's `patience`
    */
   readonly patience?: number;
   /**
    * Delay between acquiring a shard and calling `start`, in ms. See `Options.settle`.
    *
-   * @default 0
+   * @default The member's `settle`
    */
   readonly settle?: number;
 }
@@ -73,7 +73,7 @@ export class Spread {
     options: Required<SpreadOptions>,
     member: LocalMember,
   ) {
-    const terms = { byWeight: false, rebalances: "asked", settle: options.settle } as const;
+    const terms = { byWeight: false, rebalances: "asked", ...options } as const;
     this.#member = member;
     this.#context = {
       handlers: checkHandlers(handlers),

@@ -126,6 +126,12 @@ export const MEMBER_SETTINGS = [
     help: "how long a member withholds its vote after it starts, or until-idle; default: the timeout",
     parse: parseQuarantine,
   },
+  {
+    name: "drift",
+    value: "<fraction>",
+    help: "how much slower this clock may run than a voter's; shortens the lease; default 0.155",
+    parse: parseNumber,
+  },
   { name: "state", value: "<file>", help: "keeps votes and terms, so that a restart needs no quarantine" },
   {
     name: "stallTimeout",
@@ -140,6 +146,12 @@ export const MEMBER_SETTINGS = [
     name: "settle",
     value: "<duration>",
     help: "how long a new leader waits before its work begins; default 0",
+    parse: parseDuration,
+  },
+  {
+    name: "patience",
+    value: "<duration>",
+    help: "how long a hand-over waits for running work; default: the timeout",
     parse: parseDuration,
   },
   { name: "isolation", value: "<where>", help: "where the election runs; default worker", choices: ["worker", "none"] },

@@ -124,7 +124,7 @@ export interface MemberConfig {
   readonly interval: number;
   /** How long a peer may be silent before it is removed, in ms. Also the lease length. */
   readonly timeout: number;
-  /** Bound on the relative difference in clock rate between two members, 0.01 for 1 %. */
+  /** How much slower this member's clock may run than a voter's: 0.01 for 1 %. */
   readonly drift: number;
   readonly quorum: "majority" | "none" | number;
   /** Whether the list of voters is complete, and changes only with a restart. */

@@ -30,19 +30,32 @@ export interface ElectionOptions {
    * Delay between winning an election and starting `lead` or `whileLeading` work, in ms. Use it for resources that
    * cannot check tokens.
    *
-   * @default 0
+   * @default The member's `settle`
    */
   readonly settle?: number;
+  /**
+   * How long a voluntary hand-over waits for the work of `lead` and `whileLeading` to end, in ms.
+   *
+   * @default The member's `patience`
+   */
+  readonly patience?: number;
 }
 
-/** Validated election options. `settle` is in ms. */
-export type ElectionTerms = ContestTerms & { readonly settle: number };
+/** How long work waits for the lead, and the lead for work, in ms. */
+export interface Waits {
+  readonly settle: number;
+  readonly patience: number;
+}
+
+/** Validated election options. */
+export type ElectionTerms = ContestTerms & Waits;
 
 /** All option names. The type keeps the list exhaustive. */
 const OPTION_NAMES: { readonly [Name in keyof Required<ElectionOptions>]: true } = {
   rank: true,
   rebalance: true,
   settle: true,
+  patience: true,
 };
 
 const encoder = new TextEncoder();
@@ -70,18 +83,23 @@ export function checkElectionName(name: unknown): string {
 }
 
 /** Validates election options. Throws a TypeError or RangeError that names the invalid option. */
-export function readElectionOptions(options: ElectionOptions): ElectionTerms {
+export function readElectionOptions(options: ElectionOptions, defaults: Waits): ElectionTerms {
   if (typeof options !== "object" || options === null) throw wrongType("options", "an object", options);
   checkKnown(options, Object.keys(OPTION_NAMES));
-  const { rank = "spread", rebalance = true, settle } = options;
+  const { rank = "spread", rebalance = true } = options;
   return {
     byWeight: checkChoice("rank", rank, ["spread", "weight"]) === "weight",
     rebalances: checkBoolean("rebalance", rebalance),
-    settle: readSettle(settle),
+    ...readWaits(options, defaults),
   };
 }
 
-/** Reads `settle`, in ms. */
-export function readSettle(value: unknown = 0): number {
-  return checkNumber("settle", value, { min: 0, max: BOUNDS.maxTimeout, unit: "ms" });
+/** Reads `settle` and `patience`. */
+export function readWaits(given: { readonly [Name in keyof Waits]?: unknown }, defaults: Waits): Waits {
+  const rules = { min: 0, max: BOUNDS.maxTimeout, unit: "ms" };
+  const { settle = defaults.settle, patience } = given;
+  return {
+    settle: checkNumber("settle", settle, rules),
+    patience: checkNumber("patience", patience ?? defaults.patience, rules),
+  };
 }

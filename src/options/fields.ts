@@ -59,15 +59,17 @@ function randomWeight(): number {
 export interface Durations {
   readonly interval: number;
   readonly timeout: number;
+  /** A fraction of `timeout`. */
+  readonly drift: number;
   readonly stallTimeout: number;
   readonly quarantine: number | "until-idle";
   readonly preemptAfter: number | undefined;
 }
 
 /** The options that {@linkcode readDurations} reads. */
-type DurationOption = "interval" | "timeout" | "stallTimeout" | "quarantine" | "preempt";
+type DurationOption = "interval" | "timeout" | "drift" | "stallTimeout" | "quarantine" | "preempt";
 
-/** Reads `interval`, `timeout`, `stallTimeout`, `quarantine` and `preempt` and checks that they are consistent. */
+/** Reads the timing options and checks that they are consistent. */
 export function readDurations(given: { readonly [Name in DurationOption]?: unknown }): Durations {
   const { minInterval, maxTimeout, minIntervalsPerTimeout, maxStallTimeout } = BOUNDS;
   const maxInterval = maxTimeout / minIntervalsPerTimeout;
@@ -86,7 +88,8 @@ export function readDurations(given: { readonly [Name in DurationOption]?: unkno
   const stallTimeout = checkNumber("stallTimeout", s, { min: 0, max: maxStallTimeout, unit: "ms" });
   if (stallTimeout < timeout) throw outOfRange("stallTimeout", `at least "timeout" (${timeout})`, stallTimeout);
   const quarantine = readQuarantine(given.quarantine, timeout);
-  return { interval, timeout, stallTimeout, quarantine, preemptAfter: readPreempt(given.preempt, timeout) };
+  const drift = checkNumber("drift", given.drift ?? DEFAULTS.drift, BOUNDS.drift);
+  return { interval, timeout, drift, stallTimeout, quarantine, preemptAfter: readPreempt(given.preempt, timeout) };
 }
 
 function readQuarantine(value: unknown, timeout: number): number | "until-idle" {

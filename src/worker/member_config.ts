@@ -6,7 +6,6 @@
 
 import type { Clock } from "../base/clock.ts";
 import type { MemberConfig } from "../core/input.ts";
-import { DEFAULTS } from "../limits.ts";
 import type { Settings } from "../options.ts";
 import { isSealedOnly, type Wire } from "../wire/wire.ts";
 
@@ -22,7 +21,6 @@ export function memberConfig(
     ...start,
     // A random id changes with each start, which would move the member's leads.
     ...(settings.anonymous ? { rankKey: start.address } : {}),
-    drift: DEFAULTS.drift,
     lifeguard: true,
     rumorBytes: wire.rumorRoom(settings.maxPacketSize, settings.id),
     sealed: isSealedOnly(settings.secrets),

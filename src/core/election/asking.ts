@@ -67,7 +67,7 @@ export function noteShorterLease(self: Election, peer: Peer, timeout: number): v
  */
 export function mayWait({ candidacy, named, asking, membership, ground: { now, config } }: Election): boolean {
   if (candidacy !== undefined || named.candidates > 0 || !isMeshed(membership)) return false;
-  const half = asking.lease / 2;
+  const half = leaseLength(asking.lease, config.drift) / 2;
   if (2 * config.interval >= half) return false;
   return named.leases.every((lease) => lease === undefined || lease.deadline - now >= half);
 }
