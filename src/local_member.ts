@@ -13,10 +13,12 @@ import { findSource } from "./discovery/find_source.ts";
 import { Following } from "./discovery/following.ts";
 import { ClosedError, closedError } from "./errors.ts";
 import { emit, type LifecycleEvents } from "./leadership/events.ts";
+import { keptBy, quitAll } from "./leadership/hand_overs.ts";
+import { Minter } from "./leadership/minting.ts";
 import { NO_TALLY, type QuorumInfo, reasonOf } from "./leadership/quorum.ts";
 import { Requests } from "./leadership/requests.ts";
 import { refreshed, Roster } from "./leadership/roster.ts";
-import { Seat, type SeatOwner } from "./leadership/seat.ts";
+import { awaitable, Seat, type SeatOwner } from "./leadership/seat.ts";
 import { noteSubscription } from "./leadership/updated_messages.ts";
 import { type Journal, journalOf } from "./logger.ts";
 import { NamedSeats } from "./named_seats.ts";
@@ -35,6 +37,7 @@ import { closeOn } from "./worker/signals.ts";
 
 /** The signal that a platform sends when it replaces this process. */
 const REPLACED = "SIGTERM";
+const DELISTED = "This member is no longer in the list of peers, and does not lead until it is listed again";
 
 /** A member, its loop, and the work that depends on its lead. */
 export class LocalMember {
@@ -62,6 +65,8 @@ export class LocalMember {
   /** False once any call has asked to close without grace. */
   #isGraceful = true;
   #joined = false;
+  #isVoter = true;
+  #isDelisted = false;
   #tally = NO_TALLY;
   #settle: { resolve(): void; reject(error: Error): void } = { resolve: () => {}, reject: () => {} };
 
@@ -82,7 +87,8 @@ export class LocalMember {
       settings,
       isAlive: (peer) => this.roster.isAt(peer),
       onVoters: (found) => {
-        this.roster.self.voter = found.voters?.includes(this.roster.self.source) ?? true;
+        this.#isVoter = found.voters?.includes(this.roster.self.source) ?? true;
+        this.roster.self.voter = this.#isVoter && !this.#isDelisted;
         this.host.post({ type: "peers", ...found });
         this.named.advise(adviceOnElections(Math.max(found.addresses.length, found.clusterSize), found.clusterSize));
       },
@@ -104,12 +110,13 @@ export class LocalMember {
       self: this.roster.self,
       over: this.#over.signal,
       requests: this.#resignations,
-      fencing,
+      minter: fencing && new Minter(fencing, settings.timeout, this.host.clock),
       clock: this.host.clock,
+      timers: platform?.timers ?? this.host.clock,
+      onAwaited: platform?.onAwaited,
       period: settings.interval,
-      isLeaving: () => this.isLeaving(),
       post: (command) => this.host.post(command),
-      warn: (message, error) => logger.warn(message, error),
+      warn: (message, error) => error === undefined ? logger.warn(message) : logger.warn(message, error),
       info: (message, detail) => logger.info(message, detail),
     };
     this.seat = new Seat({ election: undefined, ...waits }, this.host.view, listener.target, this.#owner);
@@ -124,7 +131,7 @@ export class LocalMember {
     if (signals.length > 0) {
       onAbort(
         this.#over.signal,
-        closeOn(signals, (name) => this.close({ graceful: name === REPLACED })),
+        closeOn(signals, (name) => this.#end({ graceful: name === REPLACED })),
       );
     }
     if (signal !== undefined) onAbort(this.#over.signal, onAbort(signal, () => this.#end({ graceful: false, signal })));
@@ -148,16 +155,16 @@ export class LocalMember {
     for (const advice of adviceOn(changes)) this.#logger.warn(advice);
     const { metadata } = changes;
     this.roster.updateSelf({ ...changes, metadata: metadata === undefined ? undefined : parseMetadata(metadata) });
-    const applied = this.#resignations.open((request) => this.host.post({ type: "update", request, ...changes }));
-    return changes.eligible === false ? this.#standDown(applied) : applied.then(() => {});
+    const seats = changes.eligible === false ? this.#seats() : [];
+    const keep = keptBy(seats);
+    const applied = this.#resignations.open((request) => this.host.post({ type: "update", request, keep, ...changes }));
+    const handOvers = seats.map((seat) => seat.giveAway({}));
+    return this.awaitable(seats, Promise.all([applied, ...handOvers]).then(() => {}));
   }
 
-  /** Ends all leads immediately, except shards. Shards stop their work first, after the loop has stopped standing. */
-  async #standDown(applied: Promise<unknown>): Promise<void> {
-    const named = this.named.all();
-    const seats = [this.seat, ...named.filter(({ shard }) => shard === undefined).map(({ seat }) => seat)];
-    await Promise.all([applied, ...seats.map((seat) => seat.giveAway({}))]);
-    if (!this.roster.self.eligible) await Promise.all(named.map(({ shard }) => shard?.move()));
+  /** Prepares a hand-over of these seats for the application, whose work may await it. */
+  awaitable(seats: readonly Seat[], handOver: Promise<void>): Promise<void> {
+    return awaitable(seats, this.#owner, handOver);
   }
 
   /** Whether it has joined, may vote if it is a voter, and has not begun to close. */
@@ -176,16 +183,11 @@ export class LocalMember {
     if (signal.aborted) return signal.reason instanceof Error ? signal.reason.message : String(signal.reason);
     if (this.#closing !== undefined) return "This member is closing";
     if (!this.#joined) return "This member has not joined: its socket is not bound yet";
-    return this.seat.minting ?? reasonOf(this.#tally, this.host.clock.wall());
-  }
-
-  /** Resigns from all elections. */
-  #giveAllAway(): void {
-    for (const seat of this.#seats()) void seat.giveAway({ reason: "failed" });
+    return this.#isDelisted ? DELISTED : this.seat.whyNobody(reasonOf(this.#tally, this.host.clock.wall()));
   }
 
   #seats(): Seat[] {
-    return [this.seat, ...this.named.all().map(({ seat }) => seat)];
+    return [this.seat, ...this.named.all()];
   }
 
   /** Sends a message to all others. */
@@ -225,32 +227,41 @@ export class LocalMember {
    * vote.
    */
   close({ graceful = false }: { readonly graceful?: boolean } = {}): Promise<void> {
-    return this.#end({ graceful });
+    return this.awaitable(this.#seats(), this.#end({ graceful }));
   }
 
   /** `signal` is set if its abort caused the close. */
   #end(end: { readonly graceful: boolean; readonly signal?: AbortSignal }): Promise<void> {
     if (!end.graceful) {
       this.#isGraceful = false;
-      this.#following.stop();
-      // This ends a graceful stay. It does not cut short shards that are still stopping.
-      if (this.#over.signal.aborted) void this.host.close(false);
+      // This ends a graceful stay. It does not cut short work that is still ending.
+      if (this.#over.signal.aborted) void this.#leave();
     }
-    return this.#closing ??= this.#close(end.signal);
+    if (this.#closing !== undefined) return this.#closing;
+    // Abort listeners run before `#close` returns, and must find the member closing.
+    let begin = (_: Promise<void>): void => {};
+    this.#closing = new Promise((resolve) => begin = resolve);
+    begin(this.#close(end.signal));
+    return this.#closing;
+  }
+
+  /** Tells the loop to leave. Until then the member may hold leases, so it has to follow the list. */
+  #leave(): Promise<void> {
+    const closed = this.host.close(this.#isGraceful);
+    if (!this.#isGraceful) this.#following.stop();
+    return closed;
   }
 
   async #close(signal: AbortSignal | undefined): Promise<void> {
-    const named = this.named.all();
-    this.seat.quit("closed");
-    for (const { seat, shard } of named) if (shard === undefined) seat.quit("closed");
+    const { id } = this.settings;
+    const ended = quitAll(this.#seats(), this.#owner, {
+      stepDown: (keep) => this.host.post({ type: "step-down", keep }),
+      error: () => closedError("lead", id, signal),
+    });
     // Capturing a stack trace would delay the hand-over.
-    if (!this.#joined) this.#settle.reject(closedError("join", this.settings.id, signal));
-    if (named.some(({ shard }) => shard !== undefined)) {
-      this.host.post({ type: "step-down" });
-      await this.named.stopShards();
-      for (const { seat, shard } of named) if (shard !== undefined) seat.quit("closed");
-    }
-    const closed = this.host.close(this.#isGraceful);
+    if (!this.#joined) this.#settle.reject(closedError("join", id, signal));
+    if (ended !== undefined) await ended;
+    const closed = this.#leave();
     this.#over.abort(closedError("lead", this.settings.id, signal));
     await closed;
     this.#following.stop();
@@ -271,11 +282,11 @@ export class LocalMember {
   #departAtExit(): () => void {
     return atExit({
       leave: () => {
-        void this.close();
-        // Shards end with the process, which cannot wait for them.
-        void this.host.close(false);
+        void this.#end({ graceful: false });
+        // Work ends with the process, which cannot wait for it.
+        void this.#leave();
       },
-      handOver: () => this.#giveAllAway(),
+      handOver: () => this.#seats().forEach((seat) => seat.abandon()),
       flush: (ms) => this.host.flush(ms),
       settle: (ms) => this.host.settle(ms),
     });
@@ -304,7 +315,9 @@ export class LocalMember {
       case "mint":
         return this.#seatOf(news.election)?.mint(news.term);
       case "relocate":
-        return void this.named.get(news.election)?.shard?.move(news.to);
+        return this.#seatOf(news.election)?.relocate(news.to);
+      case "listing":
+        return this.#noteListing(news.isDelisted);
       case "message":
         return this.#deliver(news);
       case "tally":
@@ -317,6 +330,12 @@ export class LocalMember {
     }
   }
 
+  #noteListing(isDelisted: boolean): void {
+    this.#isDelisted = isDelisted;
+    this.roster.self.voter = this.#isVoter && !isDelisted;
+    if (isDelisted && !this.isLeaving()) this.#logger.warn(DELISTED);
+  }
+
   #noteUpdate(member: MemberInfo): void {
     if (member.id !== this.settings.id) this.roster.set(member);
     this.named.refreshLeaders(member);
@@ -325,7 +344,7 @@ export class LocalMember {
   }
 
   #seatOf(election: string | undefined): Seat | undefined {
-    return election === undefined ? this.seat : this.named.get(election)?.seat;
+    return election === undefined ? this.seat : this.named.get(election);
   }
 
   #follow({ election, leader }: Extract<News, { type: "leader" }>): void {
@@ -363,7 +382,8 @@ export class LocalMember {
     this.#over.abort(error);
     for (const seat of this.#seats()) {
       seat.view.silence(true);
-      seat.mint(null);
+      void seat.quit("worker-died");
+      seat.running.abandon();
       seat.lose("worker-died");
       if (seat.known !== null) seat.follow(null);
     }

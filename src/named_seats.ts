@@ -4,30 +4,20 @@
  * @module
  */
 
-import { endsWithin } from "./base/within.ts";
 import type { LeaderInfo, MemberInfo } from "./core/effect.ts";
 import { ClosedError, describe } from "./errors.ts";
 import { LeaseClock } from "./leadership/lease_clock.ts";
 import { NamedView } from "./leadership/named_view.ts";
 import { refreshed } from "./leadership/roster.ts";
-import { Seat, type SeatOwner } from "./leadership/seat.ts";
+import { awaitable, Seat, type SeatOwner } from "./leadership/seat.ts";
 import { LIMITS } from "./limits.ts";
 import type { ElectionTerms } from "./options/election_options.ts";
 import type { Host } from "./worker/host.ts";
-
-/** Work that has to stop before its lead goes to another member. */
-export interface ShardWork {
-  /** Stops the work, and then hands the lead to the member with that id, or to the next in rank. */
-  move(to?: string): Promise<void>;
-  /** Stops the work for good. Resolves when the lead may be handed over. */
-  stop(reason: "closed"): Promise<void>;
-}
+import type { LoopCommand } from "./worker/protocol.ts";
 
 /** A seat in a named election. */
 export interface NamedSeat {
   readonly seat: Seat;
-  /** Undefined if the loop may move the lead without asking. */
-  readonly shard: ShardWork | undefined;
   /** Hands over and leaves the election. Further calls return the same promise. */
   withdraw(): Promise<void>;
 }
@@ -35,6 +25,11 @@ export interface NamedSeat {
 /** The seats of one member, and the leaders of all named elections that it knows. */
 export class NamedSeats {
   readonly #seats = new Map<string, NamedSeat>();
+  /**
+   * Seats that have withdrawn and keep their lease while their work ends. The name is free at once, so the commands of a
+   * later seat wait here.
+   */
+  readonly #leaving = new Map<string, { readonly seat: Seat; readonly held: LoopCommand[] }>();
   readonly #leaders = new Map<string, LeaderInfo>();
   readonly #host: Host;
   readonly #owner: SeatOwner;
@@ -56,13 +51,14 @@ export class NamedSeats {
     this.#warn(advice);
   }
 
-  /** The seat in that election, if the member stands there. */
-  get(election: string): NamedSeat | undefined {
-    return this.#seats.get(election);
+  /** The seat that the loop's reports on that election are about. */
+  get(election: string): Seat | undefined {
+    return (this.#leaving.get(election) ?? this.#seats.get(election))?.seat;
   }
 
-  all(): NamedSeat[] {
-    return [...this.#seats.values()];
+  /** All seats that may hold a lease. */
+  all(): Seat[] {
+    return [...this.#leaving.values(), ...this.#seats.values()].map(({ seat }) => seat);
   }
 
   /** Throws unless all these names are free, and there is room for all of them. */
@@ -81,55 +77,55 @@ export class NamedSeats {
   }
 
   /** Stands in an election whose name is free. `target` receives its events. */
-  enter(
-    election: string,
-    { settle, patience: _, ...terms }: ElectionTerms,
-    target: EventTarget,
-    shard?: ShardWork,
-  ): NamedSeat {
+  enter(election: string, terms: ElectionTerms & { readonly isShard?: boolean }, target: EventTarget): NamedSeat {
     const owner = this.#owner;
-    let isWithdrawn = false;
+    const { byWeight, rebalances } = terms;
+    const post = (command: LoopCommand): void => {
+      const leaving = this.#leaving.get(election);
+      if (leaving === undefined || leaving.seat === seat) this.#host.post(command);
+      else leaving.held.push(command);
+    };
     const view = new NamedView(this.#host.leases, undefined, new LeaseClock(owner.clock));
-    const seat = new Seat({ election, settle }, view, target, {
+    const seat = new Seat({ ...terms, election }, view, target, {
       ...owner,
-      isLeaving: () => isWithdrawn || owner.isLeaving(),
+      post,
       warn: (message, error) => owner.warn(`${election}: ${message}`, error),
     });
     seat.known = this.#leaders.get(election) ?? null;
-    let withdrawal = Promise.resolve();
+    let withdrawal: Promise<void> | undefined;
     const withdraw = (): Promise<void> => {
-      if (isWithdrawn || owner.over.aborted) return withdrawal;
-      isWithdrawn = true;
-      return withdrawal = this.#withdraw(election, seat);
+      if (withdrawal === undefined) {
+        // An abort listener may call this again.
+        withdrawal = Promise.resolve();
+        if (!owner.over.aborted) withdrawal = this.#withdraw(election, seat, post);
+      }
+      return awaitable([seat], owner, withdrawal);
     };
-    const named = { seat, shard, withdraw };
+    const named = { seat, withdraw };
     this.#seats.set(election, named);
-    this.#host.post({ type: "enter", election, view: view.buffer, ...terms });
+    post({ type: "enter", election, view: view.buffer, byWeight, rebalances });
     this.advise(this.#advice);
     return named;
   }
 
-  async #withdraw(election: string, seat: Seat): Promise<void> {
-    const { self, requests } = this.#owner;
+  async #withdraw(election: string, seat: Seat, post: (command: LoopCommand) => void): Promise<void> {
+    const { self, requests, over } = this.#owner;
     seat.work.withdraw(new ClosedError(`Cannot lead: ${self.id} has withdrawn from ${describe(election)}`));
-    seat.quit("requested");
+    const ended = seat.quit("requested");
     // Abort listeners have run by now. If one had entered this election again, the withdrawal would end the new seat.
     this.#seats.delete(election);
-    await requests.open((request) => this.#host.post({ type: "withdraw", election, request }));
+    const held: LoopCommand[] = [];
+    if (ended !== undefined) {
+      this.#leaving.set(election, { seat, held });
+      await ended;
+      this.#leaving.delete(election);
+      if (seat.hasSuccessor) seat.release("requested");
+    }
+    const done = over.aborted || requests.open((request) => post({ type: "withdraw", election, request }));
+    for (const command of held) this.#host.post(command);
+    await done;
     seat.lose("requested");
     seat.known = null;
-  }
-
-  /** Stops all shards, because the member closes. */
-  async stopShards(): Promise<void> {
-    const stops = this.all().flatMap(({ shard, withdraw }) =>
-      shard ? [{ stopped: shard.stop("closed"), withdraw }] : []
-    );
-    // One combined hand-over is cheapest, but a slow shard must not delay the others.
-    if (await endsWithin(Promise.all(stops.map(({ stopped }) => stopped)), this.#owner.period, this.#owner.clock)) {
-      return;
-    }
-    await Promise.all(stops.map(({ stopped, withdraw }) => stopped.then(() => void withdraw())));
   }
 
   /** Records an election's leader. */

@@ -4,10 +4,8 @@
  * @module
  */
 
-import type { Clock } from "./base/clock.ts";
-import { endsWithin } from "./base/within.ts";
-import type { LeadContext } from "./leadership/lead_tasks.ts";
-import type { NamedSeat, ShardWork } from "./named_seats.ts";
+import type { Seat } from "./leadership/seat.ts";
+import type { NamedSeat } from "./named_seats.ts";
 
 /** A shard that this member owns. */
 export interface Shard {
@@ -42,91 +40,56 @@ export interface SpreadHandlers {
 /** The context shared by the shards of one spread. */
 export interface ShardContext {
   readonly handlers: SpreadHandlers;
-  /** How long a hand-over waits for the handlers, in ms. */
-  readonly patience: number;
-  readonly clock: Clock;
-  enter(name: string, work: ShardWork): NamedSeat;
+  enter(name: string): NamedSeat;
   warn(message: string, error: unknown): void;
 }
 
 /** This member's candidacy for one shard, and the work that runs under it. */
-export class ShardRunner implements ShardWork {
-  readonly #name: string;
+export class ShardRunner {
+  readonly seat: Seat;
+  /** Hands the shard over once its handlers have ended, and leaves its election. */
+  readonly withdraw: NamedSeat["withdraw"];
   readonly #context: ShardContext;
-  readonly #named: NamedSeat;
-  /** The latest run of `start` and `stop`. It ends within `patience` after its signal aborts. */
-  #running: Promise<unknown> = Promise.resolve();
-  #moving: Promise<void> | undefined;
-  #stopping: Promise<void> | undefined;
 
   constructor(name: string, context: ShardContext) {
-    this.#name = name;
+    const { seat, withdraw } = context.enter(name);
+    this.seat = seat;
+    this.withdraw = withdraw;
     this.#context = context;
-    this.#named = context.enter(name, this);
-    this.#named.seat.work.whileLeading((lead) => this.#serve(lead))
+    seat.work.whileLeading((lead) => this.#serve({ name, ...lead }))
       .catch((error) => context.warn(`The shard "${name}" is no longer served`, error));
   }
 
   /** Whether this member leads the shard now. */
   get isOwned(): boolean {
-    return this.#named.seat.view.isLeader();
+    return this.seat.view.isLeader();
   }
 
-  move(to?: string): Promise<void> {
-    return this.#stopping ?? (this.#moving ??= this.#move(to).finally(() => this.#moving = undefined));
-  }
-
-  stop(reason: "closed" | "requested"): Promise<void> {
-    return this.#stopping ??= this.#interrupt(reason);
-  }
-
-  /** Hands the shard over and leaves its election. Call {@linkcode stop} first. */
-  withdraw(): Promise<void> {
-    return this.#named.withdraw();
-  }
-
-  async #move(to: string | undefined): Promise<void> {
-    const { seat } = this.#named;
-    const reason = to === undefined ? "requested" : "outweighed";
-    await this.#interrupt(reason);
-    // The work has ended, so the lead has to end too, even if the successor is gone by now.
-    await seat.giveAway({ reason, to }).catch(() => seat.giveAway({ reason }));
-  }
-
-  async #interrupt(reason: "closed" | "requested" | "outweighed"): Promise<void> {
-    this.#named.seat.work.end(reason);
-    await Promise.allSettled([this.#running]);
-  }
-
-  async #serve(lead: LeadContext): Promise<void> {
-    while (this.#moving !== undefined) await this.#moving;
-    // The handlers run in a microtask, so that `#running` is set when one of them closes the member.
-    await (this.#running = Promise.resolve({ name: this.#name, ...lead }).then((shard) => this.#run(shard)));
-  }
-
-  async #run(shard: Shard): Promise<void> {
-    const { handlers, patience, clock, warn } = this.#context;
-    const { name, token, signal } = shard;
-    if (this.#stopping !== undefined || signal.aborted || this.#named.seat.token !== token) return;
-    const aborted = new Promise((resolve) => signal.addEventListener("abort", resolve));
-    const stop = (): Promise<unknown> =>
-      attempt(() => handlers.stop?.(shard)).catch((error) => warn(`The shard "${name}" failed to stop`, error));
-    const started = attempt(() => handlers.start(shard)).catch((error) => {
-      // Aborted work may throw, which is not a failure.
-      if (!signal.aborted) throw error;
-    });
+  async #serve(shard: Shard): Promise<void> {
+    const { handlers, warn } = this.#context;
+    const { running, work } = this.seat;
+    const { name, signal } = shard;
+    const stop = async (): Promise<void> => {
+      // The application's own abort listeners come first.
+      await undefined;
+      await handlers.stop?.(shard);
+    };
+    // `stop` has to count as running when the abort returns, or the hand-over would not wait for it.
+    const aborted = new Promise<void>((resolve) =>
+      signal.addEventListener("abort", () => {
+        running.run(stop).catch((error) => warn(`The shard "${name}" failed to stop`, error));
+        resolve();
+      })
+    );
     try {
-      await Promise.race([aborted, started.then(() => aborted)]);
+      await Promise.race([aborted, running.run(() => handlers.start(shard)).then(() => aborted)]);
     } catch (error) {
-      this.#named.seat.work.end("failed");
-      await endsWithin(stop(), patience, clock);
+      // Aborted work may throw, which is not a failure.
+      if (signal.aborted) return;
+      work.end("failed");
       throw error;
+    } finally {
+      await running.ended();
     }
-    await endsWithin(Promise.allSettled([started, stop()]), patience, clock);
   }
-}
-
-/** Turns an exception into a rejection. */
-function attempt(handler: () => unknown): Promise<unknown> {
-  return new Promise((resolve) => resolve(handler()));
 }

@@ -73,13 +73,11 @@ export class Spread {
     options: Required<SpreadOptions>,
     member: LocalMember,
   ) {
-    const terms = { byWeight: false, rebalances: "asked", ...options } as const;
+    const terms = { byWeight: false, rebalances: true, isShard: true, ...options };
     this.#member = member;
     this.#context = {
       handlers: checkHandlers(handlers),
-      clock: member.host.clock,
-      patience: options.patience,
-      enter: (name, work) => member.named.enter(name, terms, new EventTarget(), work),
+      enter: (name) => member.named.enter(name, terms, new EventTarget()),
       warn: (message, error) => member.warn(message, error),
     };
     this.#want(checkNames(names));
@@ -113,10 +111,14 @@ export class Spread {
    * @throws {RangeError} If a name is too long, or there are too many.
    * @throws {ClosedError} If the spread or its member is closed.
    */
-  async update(names: Iterable<string>): Promise<void> {
-    if (this.#isClosed) throw new ClosedError("Cannot update the shards: the spread was closed");
-    this.#want(checkNames(names));
-    await this.#leaveUnwanted();
+  update(names: Iterable<string>): Promise<void> {
+    try {
+      if (this.#isClosed) throw new ClosedError("Cannot update the shards: the spread was closed");
+      this.#want(checkNames(names));
+    } catch (error) {
+      return Promise.reject(error);
+    }
+    return this.#leaveUnwanted();
   }
 
   /**
@@ -137,13 +139,14 @@ export class Spread {
     for (const name of added) this.#runners.set(name, new ShardRunner(name, this.#context));
   }
 
-  async #leaveUnwanted(): Promise<void> {
+  #leaveUnwanted(): Promise<void> {
     const unwanted = [...this.#runners].filter(([name]) => !this.#wanted.has(name));
-    await Promise.all(unwanted.map(([name, runner]) => this.#leave(name, runner)));
+    const left = Promise.all(unwanted.map(([name, runner]) => this.#leave(name, runner)));
+    return this.#member.awaitable(unwanted.map(([, { seat }]) => seat), left.then(() => {}));
   }
 
   async #leave(name: string, runner: ShardRunner): Promise<void> {
-    await runner.stop("requested");
+    await runner.seat.quit("requested");
     const withdrawn = runner.withdraw();
     if (this.#runners.get(name) === runner) {
       // A later update may have brought the name back while it was stopping.

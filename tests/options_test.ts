@@ -37,6 +37,7 @@ Deno.test("two options are enough, and the rest has its default", () => {
     quarantine: 1000,
     interval: 200,
     timeout: 1000,
+    drift: 0.155,
     stallTimeout: 10_000,
     secrets: [],
     metadata: undefined,
@@ -181,9 +182,9 @@ Deno.test("an unknown option is refused, with the one that was probably meant", 
     [
       { frobnicate: 1 },
       TypeError,
-      'unknown option "frobnicate"; expected one of source, peers, voters, advertise, id, weight, interval, timeout, quorum, ' +
+      'unknown option "frobnicate"; expected one of source, peers, voters, advertise, id, weight, interval, timeout, drift, quorum, ' +
       "clusterSize, cluster, secret, metadata, eligible, preempt, quarantine, state, stallTimeout, channels, maxPacketSize, broadcast, isolation, " +
-      "workerUrl, settle, fencing, signal, handOverOnExit, signals, logger",
+      "workerUrl, settle, patience, fencing, signal, handOverOnExit, signals, logger",
     ],
   ]);
 });

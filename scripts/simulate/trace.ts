@@ -110,7 +110,11 @@ export function describeEffect<MemberState>(
         ? `view of ${effect.election}: ${effect.leading ? `leads in ${effect.term}` : "not leading"}`
         : undefined;
     case "relocate":
-      return `${effect.election} should move to ${effect.to}`;
+      return `${effect.election ?? "the lead"} should move to ${effect.to ?? "another member"}`;
+    case "listing":
+      return effect.isDelisted ? "is no longer listed" : "is listed again";
+    case "reboot":
+      return `continues as ${effect.boot}`;
     case "lease":
       return verbose ? `lease ${effect.slot} until ${effect.deadline.toFixed(1)}` : undefined;
     case "dropped":

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { resignationFor } from "../harness/relocation.ts";
 import type { InputEvent } from "../../src/core/input.ts";
 import type { Effect } from "../../src/core/effect.ts";
 import { BrokenInvariant } from "../harness/examine/broken_invariant.ts";
@@ -277,6 +278,9 @@ export class World<MemberState> {
       for (const effect of effects) this.adversary(machine, effect);
     }
     if (machine.phase === "running" && machine.boot === boot) this.#planTick(machine);
+    for (const effect of effects) {
+      if (effect.kind === "relocate" && machine.boot === boot) this.#receive(machine, resignationFor(effect));
+    }
   }
 
   /** Takes a `save` off the front of the effects, and carries it out. Returns whether the process survives that. */

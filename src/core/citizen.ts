@@ -7,19 +7,26 @@
 
 import { close, nextClosingDue, reviewClosing } from "./closing.ts";
 import { countGrants, endLapsedLease } from "./election/candidate.ts";
-import { noteClocks } from "./election/clock_jump.ts";
-import { advanceTerm, resign, setStalled, stepDown } from "./election/commands.ts";
+import { hasJumped, noteClocks } from "./election/clock_jump.ts";
+import { advanceTerm, resign, setLastResort, setStalled, stepDown } from "./election/commands.ts";
 import { restoreVotes, saveState } from "./election/durability.ts";
 import { leaderOf as electedLeader } from "./election/leader.ts";
 import { endLapsedLeases, recount } from "./election/named/bids.ts";
-import { advanceTermIn, enter, obstacleIn, resignFrom, withdrawFrom } from "./election/named/commands.ts";
+import {
+  advanceTermIn,
+  enter,
+  obstacleIn,
+  resignFrom,
+  setLastResortIn,
+  withdrawFrom,
+} from "./election/named/commands.ts";
 import { leaderIn } from "./election/named/rolls.ts";
 import { nextDue, review } from "./election/review.ts";
 import { obstacleTo as findObstacle, postpone } from "./election/standing.ts";
 import { type Turnout, turnoutOf as electionTurnout } from "./election/turnout.ts";
 import type { Effect, LeaderInfo, MemberInfo } from "./effect.ts";
 import { catchUp, heartbeat, isRepeatDue, nextRepeatDue, repeat } from "./heartbeat.ts";
-import type { Input } from "./input.ts";
+import type { Input, Instant } from "./input.ts";
 import { reviewCongestion } from "./membership/congestion.ts";
 import { setPeers, setStale } from "./membership/membership.ts";
 import { infoOf } from "./membership/peer.ts";
@@ -28,6 +35,7 @@ import { cookieTo, introduce } from "./membership/sending.ts";
 import { audience, isMeshed } from "./membership/state.ts";
 import { nextRemovalDue, reviewSuspects } from "./membership/suspicion.ts";
 import type { Boot, Cookie, ElectionName } from "./message/message.ts";
+import { reviewBoot } from "./reboot.ts";
 import { receive } from "./receive.ts";
 import { reconfigure } from "./reconfigure.ts";
 import { empty } from "./small_set.ts";
@@ -42,6 +50,18 @@ export type { MemberState } from "./state.ts";
 export function step(self: MemberState, input: Input): readonly Effect[] {
   begin(self, input);
   const { membership, election, nextHeartbeat } = self;
+  obey(self, input);
+  review(election, input.kind !== "packet" || isMeshed(membership));
+  reviewClosing(self);
+  catchUp(self);
+  saveState(election, self.nextHeartbeat > nextHeartbeat || self.closing?.farewell?.done === true);
+  self.dueAt = nextTick(self);
+  speak(self);
+  return self.ground.effects;
+}
+
+function obey(self: MemberState, input: Input): void {
+  const { membership, election } = self;
   switch (input.kind) {
     case "tick":
       tick(self);
@@ -61,6 +81,7 @@ export function step(self: MemberState, input: Input): readonly Effect[] {
       break;
     case "update":
       reconfigure(self, input);
+      reviewBoot(self);
       break;
     case "resign":
       if (input.election === undefined) resign(election, input);
@@ -71,6 +92,10 @@ export function step(self: MemberState, input: Input): readonly Effect[] {
       break;
     case "withdraw":
       withdrawFrom(election, input.election);
+      break;
+    case "last-resort":
+      if (input.election === undefined) setLastResort(election, input.isLastResort);
+      else setLastResortIn(election, input.election, input.isLastResort);
       break;
     case "stall":
       setStalled(election, input.stalled);
@@ -83,24 +108,22 @@ export function step(self: MemberState, input: Input): readonly Effect[] {
       introduce(membership, input.boot);
       break;
     case "step-down":
-      stepDown(election);
+      stepDown(election, input.keep);
       break;
     case "close":
       close(self, input.graceful === true);
       break;
   }
-  review(election, input.kind !== "packet" || isMeshed(membership));
-  reviewClosing(self);
-  catchUp(self);
-  saveState(election, self.nextHeartbeat > nextHeartbeat || self.closing?.farewell?.done === true);
-  self.dueAt = nextTick(self);
-  speak(self);
-  return self.ground.effects;
 }
 
 /** Returns the deadline for the next tick, in monotonic ms. */
 export function wakeAt(self: MemberState): number {
   return self.dueAt;
+}
+
+/** Whether the next step will notice a clock jump. Until then the driver must seal nothing. */
+export function hasClockJumped(self: MemberState, at: Instant): boolean {
+  return hasJumped(self.election, at);
 }
 
 /** Returns the leader known to this member, with its fencing token. */
@@ -184,9 +207,11 @@ function begin(self: MemberState, { now, wall }: Input): void {
   ground.pool.reset();
   ground.now = Math.max(ground.now, now);
   ground.wall = wall;
+  self.isBootSpent ||= hasJumped(election, ground);
   noteClocks(election);
   endLapsedLease(election);
   endLapsedLeases(election);
+  reviewBoot(self);
   const { interval, timeout } = ground.config;
   // Packets that arrived while this member was paused may still be unread.
   if (ground.now - self.dueAt > timeout / 2) postpone(election, interval);

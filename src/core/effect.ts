@@ -11,7 +11,7 @@ import type { Metadata } from "./message/metadata.ts";
 
 /** Why a leadership ended. */
 export type ResignReason =
-  /** The application gave up leadership or made the member ineligible. */
+  /** The application gave up leadership or made the member ineligible, or the member was removed from the list. */
   | "requested"
   /** The work that the application runs as leader failed. */
   | "failed"
@@ -151,8 +151,15 @@ export type Effect =
     readonly slot: number;
     readonly generation: number;
   }
-  /** Leadership of a named election should move to member `to`, which ranks first. */
-  | { readonly kind: "relocate"; readonly election: ElectionName; readonly to: string }
+  /**
+   * A lead should move to member `to`, or to any member. Only the application knows whether work still runs, so the
+   * member keeps the lead until the driver answers with the input `resign`.
+   */
+  | { readonly kind: "relocate"; readonly election?: ElectionName; readonly to?: string }
+  /** This member was removed from the list of members, or is back on it. */
+  | { readonly kind: "listing"; readonly isDelisted: boolean }
+  /** Datagrams are sealed under this boot from now on, including those of this step. */
+  | { readonly kind: "reboot"; readonly boot: Boot }
   /**
    * The lease in this slot is valid until `deadline` (monotonic ms) or `wallDeadline` (wall clock ms), whichever comes
    * first.

@@ -6,20 +6,23 @@
 
 import { requestTo } from "./election/asking.ts";
 import { abandon, ask, countGrants, isExhausted, isUnanswered, owesVote } from "./election/candidate.ts";
+import { isWilling } from "./election/eligibility.ts";
 import { awaitsAnswers, owesAnswer as owesNamedAnswer } from "./election/named/bids.ts";
 import { sendClaims } from "./election/named/claims.ts";
 import { considerRebalance } from "./election/named/rebalance.ts";
 import { isRollNews } from "./election/named/rolls.ts";
 import { seeksQuorum } from "./election/named/standing.ts";
 import { considerHandOver } from "./election/preemption.ts";
+import { reviewBackoffs } from "./election/recovery.ts";
 import { repeatReleases } from "./election/releases.ts";
 import { remindOfVacancies } from "./election/reminders.ts";
 import { isAboutToStand } from "./election/standing.ts";
-import { isEligible, isQuarantined } from "./election/state.ts";
+import { isQuarantined } from "./election/state.ts";
 import { owedAnswer, owesAnswerTo } from "./election/support.ts";
 import { pullIfDue } from "./membership/anti_entropy.ts";
 import { reviewElectorate } from "./membership/electorate.ts";
 import { tellEligible } from "./membership/gossip.ts";
+import { reviewListing } from "./membership/listing.ts";
 import { reviewLeaving, sweepStrangers } from "./membership/membership.ts";
 import type { Peer } from "./membership/peer.ts";
 import { isAwaited, listAwaited, sendProbe } from "./membership/probing.ts";
@@ -43,13 +46,15 @@ export function heartbeat(self: MemberState): void {
   renewBudget(membership);
   sweepStrangers(membership);
   reviewLeaving(membership);
+  reviewListing(membership);
   reviewElectorate(membership);
+  reviewBackoffs(election);
   considerHandOver(election);
   considerRebalance(election);
   if (election.candidacy !== undefined && isExhausted(election, election.candidacy)) abandon(election);
   repeatReleases(election);
   remindOfVacancies(election);
-  const eligible = isEligible(election);
+  const eligible = isWilling(election);
   if (eligible !== membership.toldEligible) tellEligible(membership, eligible);
   // Check that a quorum is reachable before standing.
   const voters = stands(self) || isAboutToStand(election) || seeksQuorum(election);

@@ -19,20 +19,16 @@ export interface Instant {
 export interface ContestTerms {
   /** Whether members rank by weight. Otherwise they rank by a hash that spreads elections evenly. */
   readonly byWeight: boolean;
-  /**
-   * Whether leadership moves to the top-ranked member once it has been healthy for a while. With `"asked"`, the
-   * application is asked to hand it over.
-   */
-  readonly rebalances: boolean | "asked";
+  /** Whether leadership moves to the top-ranked member once it has been healthy for a while. */
+  readonly rebalances: boolean;
 }
 
 /** The options of a requested resignation. */
 export interface Resignation {
   /**
-   * Defaults to `"requested"`. In a named election, a member that yields (`"outweighed"`) does not stand aside
-   * afterwards.
+   * Defaults to `"requested"`. A member that yields (`"outweighed"`) does not stand aside afterwards.
    */
-  readonly reason?: "requested" | "failed" | "outweighed";
+  readonly reason?: "requested" | "failed" | "outweighed" | "closed";
   /**
    * The id of the successor, which must be able to take over (see `obstacleTo`). Defaults to the heaviest peer that
    * can.
@@ -45,7 +41,12 @@ export interface Resignation {
 }
 
 /** The part of the configuration that can change at run time. Omitted fields keep their values. */
-export type ConfigChanges = Partial<Pick<MemberConfig, "weight" | "eligible" | "metadata" | "sealed">>;
+export type ConfigChanges = Partial<Pick<MemberConfig, "weight" | "eligible" | "metadata" | "sealed" | "hasKey">>;
+
+/** The elections whose work has to end first. The member keeps their leads until it is told to resign. */
+export interface Kept {
+  readonly keep?: readonly ElectionName[];
+}
 
 /** An event for the core to process. */
 export type InputEvent =
@@ -73,7 +74,7 @@ export type InputEvent =
   /** The last discovery result may be stale, or is current again. */
   | { readonly kind: "stale"; readonly isStale: boolean }
   /** The application changes the configuration. */
-  | ({ readonly kind: "update" } & ConfigChanges)
+  | ({ readonly kind: "update" } & ConfigChanges & Kept)
   /** Gives up leadership. */
   | ({ readonly kind: "resign" } & Resignation)
   /** The application has a message for the peer with this boot, which has not issued a cookie yet. */
@@ -85,11 +86,10 @@ export type InputEvent =
   /** Enters a named election, or hands over and withdraws from it. */
   | ({ readonly kind: "enter"; readonly election: ElectionName } & ContestTerms)
   | { readonly kind: "withdraw"; readonly election: ElectionName }
-  /**
-   * The member is about to close: it stops standing, and keeps only the leads whose work the application has to stop
-   * first.
-   */
-  | { readonly kind: "step-down" }
+  /** Whether the member leads an election only while no other member can. */
+  | { readonly kind: "last-resort"; readonly isLastResort: boolean; readonly election?: ElectionName }
+  /** The member is about to close: it stops standing, and hands over. */
+  | ({ readonly kind: "step-down" } & Kept)
   | {
     readonly kind: "close";
     /** Whether to keep voting while the peers lack a quorum without this member, for at most two timeouts. */
@@ -131,6 +131,8 @@ export interface MemberConfig {
   readonly fixedVoters?: boolean;
   /** Whether datagrams are authenticated, so that a member that was not configured can be trusted. */
   readonly sealed: boolean;
+  /** Whether datagrams may be sealed with a key that is derived from the boot. */
+  readonly hasKey?: boolean;
   /** Bytes of rumors that fit into a datagram, see `bytesOf`. */
   readonly rumorBytes: number;
   /** `false` selects plain SWIM, the simulator's baseline for measuring Lifeguard. */

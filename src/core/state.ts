@@ -38,6 +38,8 @@ export interface MemberState {
   /** The beat of the last status sent. */
   beat: number;
   closing: Closing | undefined;
+  /** Whether the clock has jumped under this boot. See `reboot.ts`. */
+  isBootSpent: boolean;
   nextHeartbeat: number;
   /** When the last round of pings or retries was sent. */
   lastRound: number;
@@ -57,6 +59,7 @@ export function createMember(config: MemberConfig, at: Instant): MemberState {
     election,
     beat: 0,
     closing: undefined,
+    isBootSpent: false,
     nextHeartbeat: at.now,
     lastRound: -Infinity,
     dueAt: at.now,

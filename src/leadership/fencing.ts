@@ -12,7 +12,7 @@ export interface MintRequest {
   readonly election?: string;
   /** The leader's term, which increases with every leadership. Without external fencing it serves as the token. */
   readonly term: number;
-  /** Aborts when the leadership ends and the token is no longer needed. */
+  /** Aborts when the leadership ends or the deadline passes, and the token is no longer needed. */
   readonly signal: AbortSignal;
 }
 
@@ -39,7 +39,8 @@ export interface MintRequest {
  */
 export interface Fencing {
   /**
-   * Mints the token of a new leadership. The member does not lead until this resolves, and gives the lead away if it rejects.
+   * Mints the token of a new leadership. The member does not lead until this resolves. It gives the lead away and backs
+   * off if this rejects, or takes longer than five timeouts and five seconds.
    *
    * If the token is above the term, the member raises its term and calls once more. It accepts the second token as it is.
    * Peers know only the term, so their `leader().token` may then be lower than the leader's own `token`.

@@ -25,6 +25,11 @@ export class LeadTasks {
     this.#clock = clock;
   }
 
+  /** The number of tasks that have not returned. */
+  get size(): number {
+    return this.#running.size;
+  }
+
   /**
    * Runs `work` and returns its result. The work's signal aborts on {@linkcode LeadTasks.end}, when `signal` aborts, or
    * when `holds` returns false. `holds` is polled every `period` ms, because a hung worker would not report the loss.

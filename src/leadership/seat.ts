@@ -9,10 +9,10 @@ import type { LeaderInfo, ResignReason } from "../core/effect.ts";
 import type { Resignation } from "../core/input.ts";
 import { describe, HandOverError } from "../errors.ts";
 import { emit, type LifecycleEvents } from "./events.ts";
-import type { Fencing } from "./fencing.ts";
-import { Minting } from "./minting.ts";
+import { type Minter, Minting } from "./minting.ts";
 import type { Requests } from "./requests.ts";
 import type { Self } from "./roster.ts";
+import { RunningWork } from "./running_work.ts";
 import type { ViewHandle } from "./view_handle.ts";
 import { Work } from "./work.ts";
 
@@ -33,7 +33,8 @@ export type ElectionEvents = Pick<LifecycleEvents, "leader" | "elected" | "resig
 
 /** A command from a seat to the loop. */
 export type SeatCommand =
-  | ({ readonly type: "resign"; readonly request: number } & Resignation)
+  | ({ readonly type: "resign"; readonly request: number; readonly isCheck?: boolean } & Resignation)
+  | { readonly type: "last-resort"; readonly isLastResort: boolean; readonly election?: string }
   | { readonly type: "minted"; readonly term: number; readonly token: number; readonly election?: string };
 
 /** The member that has the seat. */
@@ -42,14 +43,16 @@ export interface SeatOwner {
   /** Aborts with a reason when the member closes or fails. */
   readonly over: AbortSignal;
   readonly requests: Requests<string | undefined>;
-  readonly fencing: Fencing | undefined;
+  readonly minter: Minter | undefined;
   readonly clock: Clock;
+  /** The timers that end a hand-over's patience. */
+  readonly timers: Pick<Clock, "after">;
+  /** Called when the application awaits a hand-over that has to wait for work. */
+  readonly onAwaited?: (handOver: Promise<void>) => void;
   /** Time between lease checks, in ms. */
   readonly period: number;
-  /** Whether the member is closing, closed or failed. */
-  isLeaving(): boolean;
   post(command: SeatCommand): void;
-  warn(message: string, error: unknown): void;
+  warn(message: string, error?: unknown): void;
   info(message: string, detail: unknown): void;
 }
 
@@ -59,45 +62,65 @@ export interface SeatOptions {
   readonly election: string | undefined;
   /** Delay between winning an election and starting work, in ms. */
   readonly settle: number;
+  /** How long a hand-over waits for work, in ms. */
+  readonly patience: number;
+  /** A shard counts as owned until its work has ended. Any other lead is hidden as soon as its work is aborted. */
+  readonly isShard?: boolean;
 }
 
 /** A member's seat in one election. */
 export class Seat {
   readonly view: LeadView;
   readonly work: Work;
+  readonly running: RunningWork;
+  /** The name; undefined for the default election. */
+  readonly election: string | undefined;
   /** The last reported leader. */
   known: LeaderInfo | null = null;
   readonly #owner: SeatOwner;
   readonly #target: EventTarget;
-  readonly #election: string | undefined;
+  readonly #isShard: boolean;
   readonly #minting: Minting | undefined;
   /** The leadership for which `elected` has been emitted but `resigned` has not. */
   #office: LifecycleEvents["elected"] | undefined;
-  /** Number of pending resignations. */
-  #resigning = 0;
+  /** The number of hand-overs that the loop has not confirmed. No work begins meanwhile. */
+  #handOvers = 0;
+  /** What to tell the loop once the work has ended. Later requests are merged into it. */
+  #resignation: Resignation | undefined;
+  #hasQuit = false;
+  #isIdle = false;
+  #isLastResort = false;
 
   /** Events are dispatched on `target`. */
-  constructor({ election, settle }: SeatOptions, view: LeadView, target: EventTarget, owner: SeatOwner) {
+  constructor(options: SeatOptions, view: LeadView, target: EventTarget, owner: SeatOwner) {
+    const { election, settle, patience, isShard = false } = options;
+    const { minter, self, over, clock, timers, period, warn } = owner;
     this.view = view;
+    this.election = election;
     this.#owner = owner;
     this.#target = target;
-    this.#election = election;
-    const { fencing, self, over, clock, period } = owner;
-    this.#minting = fencing && new Minting(fencing, { id: self.id, election }, {
+    this.#isShard = isShard;
+    this.#minting = minter && new Minting(minter, { id: self.id, election }, {
       onToken: (term, token) => owner.post({ type: "minted", term, token, ...this.#scope }),
-      onFailure: (term, error) => {
-        owner.warn(`No token could be minted for term ${term}; another member may lead`, error);
-        void this.giveAway({});
+      onFailure: (term, error, aside) => {
+        warn(`No token could be minted for term ${term}; this member stands aside for ${aside} ms`, error);
+        void this.giveAway({ reason: "failed", aside });
       },
+      onChange: () => this.#reviewLastResort(),
     });
+    this.running = new RunningWork({ patience, timers, warn });
     this.work = new Work({
-      token: () => this.token,
+      token: () => this.#handOvers > 0 || this.#hasQuit ? null : this.token,
       giveAway: (reason, aside) => this.giveAway({ reason, aside }),
-    }, { over, clock, period, settle, warn: (message, error) => owner.warn(message, error) });
+      setIdle: (isIdle) => {
+        this.#isIdle = isIdle;
+        this.#reviewLastResort();
+      },
+    }, { over, clock, period, settle, warn, running: isShard ? undefined : this.running });
   }
 
   get #scope(): { readonly election?: string } {
-    return this.#election === undefined ? {} : { election: this.#election };
+    return this.election === undefined ? {} : { election: this.election };
   }
 
   /** The fencing token while the member leads, else `null`. */
@@ -113,43 +136,102 @@ export class Seat {
     return known?.id === id ? null : known;
   }
 
-  /** A status message while the member is elected but waiting for its token, otherwise undefined. */
-  get minting(): string | undefined {
-    const term = this.#minting?.term;
-    return term === undefined ? undefined : `This member was elected and is waiting for the token for term ${term}`;
+  /** Explains why nobody leads. `general` is the explanation that the state of the voters gives. */
+  whyNobody(general: string): string {
+    const { term, failure } = this.#minting ?? {};
+    if (this.#resignation !== undefined) return "This member is handing over, and waits for its work to end";
+    const why = term === undefined ? general : `This member was elected and is waiting for the token for term ${term}`;
+    return failure === undefined ? why : `${why}. This member could not mint its last token: ${failure}`;
   }
 
   /** Resigns at the application's request. */
   resign(options: { readonly to?: unknown } | null | undefined): Promise<void> {
     const to = options?.to;
-    if (to === undefined || typeof to === "string") return this.giveAway({ to });
+    if (to === undefined || typeof to === "string") return awaitable([this], this.#owner, this.giveAway({ to }));
     return Promise.reject(new TypeError(`Cannot resign: "to" must be the id of a member, got ${describe(to)}`));
   }
 
-  /** Resigns if the member leads. */
+  /** Aborts the work, waits for it to end, and resigns if the member leads. */
   async giveAway(resignation: Resignation): Promise<void> {
-    if (this.#owner.isLeaving()) return;
-    const { reason = "requested", to } = resignation;
-    // With a named successor, change nothing until the loop confirms that it can lead.
-    if (to === undefined) {
-      this.view.silence(true);
-      this.work.end(reason);
+    if (this.#hasQuit) return;
+    const { to, reason = "requested" } = resignation;
+    if (to !== undefined) {
+      // Change nothing until the loop confirms that the successor can lead.
+      const isCheck = this.work.isRunning;
+      const obstacle = await this.#ask({ ...resignation, isCheck });
+      if (obstacle !== undefined) throw new HandOverError(`Cannot hand the lead to ${describe(to)}: ${obstacle}`);
+      if (!isCheck) return;
+      // The member began to leave meanwhile, and has yet to name its successor.
+      if (this.#hasQuit) return void (this.#resignation = merged(this.#resignation, resignation));
     }
-    this.#resigning++;
-    const obstacle = await this.#owner.requests.open((request) =>
-      this.#owner.post({ type: "resign", request, ...resignation, ...this.#scope })
-    );
-    this.#resigning--;
-    if (this.#resigning === 0 && !this.#owner.isLeaving()) this.view.silence(false);
-    if (obstacle === undefined) return;
-    throw new HandOverError(`Cannot hand the lead to ${describe(to)}: ${obstacle}`);
+    this.#handOvers += 1;
+    this.#resignation = merged(this.#resignation, resignation);
+    const ended = this.#endWork(reason);
+    if (ended !== undefined) await ended;
+    if (!this.#hasQuit) await this.#resignNow();
+    if (--this.#handOvers > 0 || this.#hasQuit) return;
+    this.view.silence(false);
+    this.work.wake();
   }
 
-  /** Stops leading for good, before the loop confirms it. */
-  quit(reason: ResignReason): void {
-    this.view.silence(true);
+  /** Handles the loop's request to move the lead to member `to`, or to any member. */
+  relocate(to: string | undefined): void {
+    if (this.#handOvers > 0) return;
+    // If the successor is gone, the lead stays, and the loop asks again when there is another.
+    this.giveAway(to === undefined ? {} : { reason: "outweighed", to }).catch(() => {});
+  }
+
+  /** Resigns without waiting for the work, because the process is about to end. */
+  abandon(): void {
+    this.running.abandon();
+    void this.giveAway({ reason: "failed" });
+  }
+
+  /** Aborts the work for good. Returns a promise if the lease has to be kept until the work has ended. */
+  quit(reason: ResignReason): Promise<void> | undefined {
+    this.#hasQuit = true;
+    this.#minting?.stop();
+    return this.#endWork(reason);
+  }
+
+  /** Hands over after {@linkcode quit}, ahead of the member's other leads. */
+  release(reason: "closed" | "requested"): void {
+    this.#resignation = merged(this.#resignation, { reason });
+    void this.#resignNow();
+  }
+
+  /** Whether the application has named a successor that the loop does not know of yet. */
+  get hasSuccessor(): boolean {
+    return this.#resignation?.to !== undefined;
+  }
+
+  #endWork(reason: ResignReason): Promise<void> | undefined {
+    if (!this.#isShard) this.view.silence(true);
     this.work.end(reason);
-    this.mint(null);
+    const ended = this.running.ended();
+    if (ended === undefined) this.view.silence(true);
+    return ended?.then(() => this.view.silence(true));
+  }
+
+  /** The work has ended, so the lead has to end too, even if the successor is gone by now. */
+  async #resignNow(): Promise<void> {
+    const resignation = this.#resignation ?? {};
+    this.#resignation = undefined;
+    if (await this.#ask(resignation) !== undefined) await this.#ask({ ...resignation, to: undefined });
+  }
+
+  /** Resolves with the reason why the named successor cannot lead, if any. */
+  #ask(resignation: Resignation & { readonly isCheck?: boolean }): Promise<string | undefined> {
+    const { over, requests, post } = this.#owner;
+    if (over.aborted) return Promise.resolve(undefined);
+    return requests.open((request) => post({ type: "resign", request, ...resignation, ...this.#scope }));
+  }
+
+  #reviewLastResort(): void {
+    const isLastResort = this.#isIdle || this.#minting?.failure !== undefined;
+    if (isLastResort === this.#isLastResort || this.#hasQuit) return;
+    this.#isLastResort = isLastResort;
+    this.#owner.post({ type: "last-resort", isLastResort, ...this.#scope });
   }
 
   /** Handles this member's election. */
@@ -181,11 +263,28 @@ export class Seat {
 
   /** Requests a token for the term. `null` cancels the request. */
   mint(term: number | null): void {
-    void this.#minting?.request(this.#owner.isLeaving() ? null : term);
+    void this.#minting?.request(this.#hasQuit ? null : term);
   }
 
   #tell<Name extends keyof ElectionEvents>(name: Name, detail: LifecycleEvents[Name]): void {
-    this.#owner.info(this.#election === undefined ? name : `${this.#election}: ${name}`, detail);
+    this.#owner.info(this.election === undefined ? name : `${this.election}: ${name}`, detail);
     emit(this.#target, name, detail);
   }
+}
+
+/** Prepares a hand-over of these seats for the application, whose work may await it. */
+export function awaitable(
+  seats: readonly Seat[],
+  { onAwaited }: Pick<SeatOwner, "onAwaited">,
+  handOver: Promise<void>,
+): Promise<void> {
+  const busy = seats.filter(({ work }) => work.isRunning).map(({ running }) => running);
+  return busy.length === 0 ? handOver : RunningWork.sparingCaller(handOver, busy, onAwaited);
+}
+
+/** Combines two requests to resign. The application's wishes prevail over the loop's. */
+function merged(earlier: Resignation | undefined, later: Resignation): Resignation {
+  if (earlier === undefined || earlier.reason === "outweighed") return later;
+  if (later.reason === "outweighed") return earlier;
+  return { reason: later.reason, to: later.to ?? earlier.to, aside: Math.max(earlier.aside ?? 0, later.aside ?? 0) };
 }

@@ -11,6 +11,7 @@ import type { ResignReason } from "../core/effect.ts";
 import { ClosedError, describe } from "../errors.ts";
 import { BOUNDS, DEFAULTS } from "../limits.ts";
 import { type LeadContext, LeadTasks } from "./lead_tasks.ts";
+import type { RunningWork } from "./running_work.ts";
 
 /**
  * A function that runs while this member leads.
@@ -22,7 +23,10 @@ export type LeadWork<Result> = (lead: LeadContext) => Result | Promise<Result>;
 
 /** Options for `whileLeading`. */
 export interface WhileLeadingOptions {
-  /** Stops the loop. The work's signal aborts, and the member resigns once the work has finished. */
+  /**
+   * Stops the loop. The work's signal aborts, and the member resigns once the work has finished. Until the next call it
+   * then leads only while no other member can.
+   */
   readonly signal?: AbortSignal;
   /**
    * How long the member stays out of the election after a failure, in ms. The delay starts at about `first` and doubles
@@ -40,6 +44,8 @@ export interface Office {
   token(): number | null;
   /** Resigns. If `aside` is set, the member does not lead again for that many ms. */
   giveAway(reason: "requested" | "failed", aside?: number): Promise<void>;
+  /** Tells whether the application has cancelled all of its work, so that a lead here would be idle. */
+  setIdle?(isIdle: boolean): void;
 }
 
 /** The context shared by a member's tasks. */
@@ -51,6 +57,8 @@ export interface WorkContext {
   readonly period: number;
   /** Delay between winning an election and starting work, in ms. */
   readonly settle?: number;
+  /** Runs the work so that hand-overs wait for it. A shard does that for each of its handlers. */
+  readonly running?: Pick<RunningWork, "run">;
   /** Logs a failure that will be retried. */
   warn(message: string, error: unknown): void;
 }
@@ -73,6 +81,8 @@ export class Work {
   /** Whether the last report said that the member leads. */
   #isInOffice = false;
   #withdrawal: ClosedError | undefined;
+  /** Calls of `lead` and `whileLeading` that have not ended. */
+  #calls = 0;
 
   constructor(office: Office, context: WorkContext) {
     this.#office = office;
@@ -80,15 +90,26 @@ export class Work {
     this.#tasks = new LeadTasks(context.clock);
   }
 
+  /** Whether any work has begun and not returned. */
+  get isRunning(): boolean {
+    return this.#tasks.size > 0;
+  }
+
   /** Waits for leadership and runs `work` once. If it throws, resigns before rejecting. */
   async lead<Result>(work: LeadWork<Result>, { signal }: { readonly signal?: AbortSignal } = {}): Promise<Result> {
     checkWork("Cannot lead", work);
-    const token = await this.#elected(signal);
+    let token: number | undefined;
+    let isCancelled = false;
+    this.#enter();
     try {
+      do token = await this.#elected(signal); while (this.#office.token() !== token);
       return await this.#run(work, token, signal);
     } catch (error) {
-      await this.#giveAway(token, signal?.aborted === true ? "requested" : "failed");
+      isCancelled = signal?.aborted === true;
+      if (token !== undefined) await this.#giveAway(token, isCancelled ? "requested" : "failed");
       throw error;
+    } finally {
+      this.#leave(isCancelled);
     }
   }
 
@@ -98,16 +119,27 @@ export class Work {
     const { signal } = options;
     const standAside = readBackoff(this.#context.clock, options.backoff);
     const { over } = this.#context;
-    for (;;) {
-      let token: number;
-      try {
-        token = await this.#elected(signal);
-      } catch {
-        if (over.aborted && !(over.reason instanceof ClosedError)) throw over.reason;
-        return;
+    this.#enter();
+    try {
+      for (;;) {
+        const token = await this.#elected(signal);
+        // A hand-over may have begun since, and would not wait for this work.
+        if (this.#office.token() === token) await this.#serve(work, token, standAside, signal);
       }
-      await this.#serve(work, token, standAside, signal);
+    } catch {
+      if (over.aborted && !(over.reason instanceof ClosedError)) throw over.reason;
+    } finally {
+      this.#leave(signal?.aborted === true);
     }
+  }
+
+  #enter(): void {
+    this.#calls += 1;
+    this.#office.setIdle?.(false);
+  }
+
+  #leave(isCancelled: boolean): void {
+    if (--this.#calls === 0 && isCancelled) this.#office.setIdle?.(true);
   }
 
   /** Called when the member becomes leader. */
@@ -115,20 +147,20 @@ export class Work {
     const { settle = 0 } = this.#context;
     if (settle > 0) this.#settles = { token, at: this.#context.clock.now() + settle };
     this.#isInOffice = true;
-    this.#wake();
+    this.wake();
   }
 
   /** Ends all waits for leadership with this error, now and later. */
   withdraw(error: ClosedError): void {
     this.#withdrawal = error;
-    this.#wake();
+    this.wake();
   }
 
   /** Aborts all work, except the work that runs under the token `spared`. */
   end(reason: ResignReason, spared?: number): void {
     this.#isInOffice = false;
     this.#tasks.end(reason, spared);
-    this.#wake();
+    this.wake();
   }
 
   /** Returns the ms until work may begin under this token, or Infinity if `elected` has not been emitted yet. */
@@ -138,7 +170,8 @@ export class Work {
     return this.#settles.token === token ? this.#settles.at - this.#context.clock.now() : Infinity;
   }
 
-  #wake(): void {
+  /** Makes all waits look at the leadership again. */
+  wake(): void {
     for (const wake of [...this.#waiting]) wake();
   }
 
@@ -186,7 +219,9 @@ export class Work {
       onLapse?.();
       return false;
     };
-    return this.#tasks.run(work, token, { signal, holds, period: this.#context.period });
+    const { running, period } = this.#context;
+    const awaited: LeadWork<Result> = running === undefined ? work : (lead) => running.run(() => work(lead));
+    return this.#tasks.run(awaited, token, { signal, holds, period });
   }
 
   async #giveAway(token: number, reason: "requested" | "failed"): Promise<void> {
@@ -204,7 +239,7 @@ export class Work {
       const nextLook = this.#isInOffice ? this.#context.period : Infinity;
       const wait = token === null ? nextLook : this.#settlesIn(token);
       if (token !== null && wait <= 0) return token;
-      const cancel = wait === Infinity ? undefined : this.#context.clock.after(wait, () => this.#wake());
+      const cancel = wait === Infinity ? undefined : this.#context.clock.after(wait, () => this.wake());
       await this.#change(signal);
       cancel?.();
     }

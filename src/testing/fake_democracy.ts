@@ -19,14 +19,24 @@ import { onPlatform } from "../worker/platform.ts";
 import { localPorts } from "../worker/port.ts";
 import type { LoopCommand, LoopReport } from "../worker/protocol.ts";
 import { randomBoot } from "../worker/random_boot.ts";
-import { FakeLoop, STOPPED_CLOCK } from "./fake_loop.ts";
+import { FakeLoop, REAL_TIMERS, STOPPED_CLOCK } from "./fake_loop.ts";
 import { turn } from "./turn.ts";
 
 /** The options of a member that apply to a fake. `id` defaults to `"self"`, `weight` to 1. */
 export type FakeOptions = Partial<
   Pick<
     Options,
-    "id" | "source" | "weight" | "eligible" | "metadata" | "interval" | "timeout" | "channels" | "signal" | "logger"
+    | "id"
+    | "source"
+    | "weight"
+    | "eligible"
+    | "metadata"
+    | "interval"
+    | "timeout"
+    | "patience"
+    | "channels"
+    | "signal"
+    | "logger"
   >
 >;
 
@@ -76,6 +86,7 @@ export class FakeDemocracy extends Democracy {
     });
     super(onPlatform({ id: "self", source: `127.0.0.1:${FAKE_PORT}`, weight: 1, ...options, peers: [], settle: 0 }, {
       clock: STOPPED_CLOCK,
+      timers: REAL_TIMERS,
       start: () => ({ ...near, terminate: () => Promise.resolve() }),
     }));
     this.#loop = (): FakeLoop => {

@@ -4,10 +4,12 @@
  * @module
  */
 
+import { clearTimeout, setTimeout } from "node:timers";
 import { isDeepStrictEqual } from "node:util";
 import type { Clock } from "../base/clock.ts";
 import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
 import { quorumOf } from "../core/election/lease.ts";
+import { DEFAULT_ELECTION } from "../core/message/message.ts";
 import { metadataField } from "../core/message/metadata.ts";
 import { ClosedError, describe } from "../errors.ts";
 import { NamedView, SharedLeases } from "../leadership/named_view.ts";
@@ -20,6 +22,14 @@ import { randomBoot } from "../worker/random_boot.ts";
 
 /** Time stands still, so a lease never ends and no timer is left behind. */
 export const STOPPED_CLOCK: Clock = { now: () => 0, wall: () => 0, after: () => () => {}, jitter: () => 0 };
+
+/** Real timers, so that work that ignores its signal cannot hold up a hand-over for good. Fake timers leave these alone. */
+export const REAL_TIMERS: Pick<Clock, "after"> = {
+  after(ms, run): () => void {
+    const timer = setTimeout(run, ms);
+    return () => clearTimeout(timer);
+  },
+};
 
 /** The name of an election; `undefined` is the default one. */
 type Name = string | undefined;
@@ -71,7 +81,10 @@ export class FakeLoop {
         return this.#port.post({ type: "done", request: command.request });
       case "step-down":
         this.#isClosed = true;
-        return this.#giveUp(undefined, "closed");
+        for (const election of this.#views.keys()) {
+          if (!command.keep?.includes(election ?? DEFAULT_ELECTION)) this.#giveUp(election, "closed");
+        }
+        return;
       case "send":
         return void this.sent.push(command);
       case "subscribe":
@@ -186,11 +199,11 @@ export class FakeLoop {
     if (this.#leads(election)) this.vacate(election, reason);
   }
 
-  #resign({ request, election, to, reason = "requested" }: Command<"resign">): void {
+  #resign({ request, election, to, isCheck, reason = "requested" }: Command<"resign">): void {
     if (!this.#leads(election)) return this.#port.post({ type: "done", request });
     if (to === this.#self.id) return this.#port.post({ type: "done", request, obstacle: "it is this member" });
     const obstacle = to === undefined ? undefined : this.#obstacle(election, to);
-    if (obstacle === undefined) {
+    if (obstacle === undefined && !isCheck) {
       this.vacate(election, reason);
       if (to !== undefined) this.elect(election, to);
     }

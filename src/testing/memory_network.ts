@@ -125,7 +125,11 @@ export class MemoryNetwork {
     }
     if (this.#members.has(address)) throw new AddressInUseError(`Cannot bind ${address}: another member is using it`);
     const filled: Options = { id: address, weight: this.#clock.jitter(), broadcast: false, logger: NO_LOG, ...options };
-    const member = new Democracy(onPlatform(filled, { clock: this.#clock, start: () => this.#start(address) }));
+    const member = new Democracy(onPlatform(filled, {
+      clock: this.#clock,
+      start: () => this.#start(address),
+      onAwaited: (handOver) => this.#runDuring(handOver),
+    }));
     this.#members.set(address, member);
     this.#options.set(member, filled);
     return member;
@@ -258,6 +262,14 @@ export class MemoryNetwork {
     const options = this.#options.get(member);
     if (options === undefined) throw new TypeError(`Expected a member of this network, got ${describe(member)}`);
     return options;
+  }
+
+  /** A test that awaits a hand-over cannot advance the clock. `patience` bounds the wait. */
+  #runDuring(handOver: Promise<void>): void {
+    let isOver = false;
+    const end = (): void => void (isOver = true);
+    handOver.then(end, end);
+    void this.#clock.run(LONGEST_SPAN, () => isOver);
   }
 
   #start(address: string): Thread<LoopCommand, LoopReport> {

@@ -48,8 +48,8 @@ const URGENT = 1;
 /** Claim flags. */
 const IN_OFFICE = 1;
 const SUCCEEDS = 2;
-/** Released term flag. */
-const UNANSWERED = 1;
+/** The flag of a released term: `unanswered` in the default election, `chosen` in a named one. */
+const RELEASE_FLAG = 1;
 
 /** Decoding reuses these objects to avoid garbage. */
 const request = newRequest();
@@ -134,13 +134,13 @@ function writeVote(writer: ByteWriter, { election, term, refusal, limit }: Vote)
 /** Writes the terms of a release. */
 export function writeTerms(writer: ByteWriter, terms: readonly ReleasedTerm[]): void {
   writeCount(writer, terms, "terms");
-  for (const { election, term, successor, unanswered } of terms) {
+  for (const { election, term, successor, unanswered, chosen } of terms) {
     void ({
       election: writeElection(writer, election),
       term: writer.integer(term, "term"),
       successor: writer.boot(successor ?? "", "successor"),
-      unanswered: writer.u8(unanswered ? UNANSWERED : 0),
-    } satisfies Steps<ReleasedTerm>);
+      unanswered: writer.u8((election === DEFAULT_ELECTION ? unanswered : chosen) ? RELEASE_FLAG : 0),
+    } satisfies Steps<Omit<ReleasedTerm, "chosen">>);
   }
 }
 
@@ -153,7 +153,9 @@ function readTerm(reader: ByteReader, exact: boolean): ReleasedTerm {
   const election = readElection(reader);
   const term = reader.integer();
   const successor = reader.bootOrNone() || undefined;
-  return { election, term, successor, unanswered: (readFlags(reader, UNANSWERED, exact) & UNANSWERED) !== 0 };
+  const isSet = (readFlags(reader, RELEASE_FLAG, exact) & RELEASE_FLAG) !== 0;
+  if (isSet && election !== DEFAULT_ELECTION) return { election, term, successor, unanswered: false, chosen: true };
+  return { election, term, successor, unanswered: isSet };
 }
 
 /** Reads a request, into the same object each time. */

@@ -54,7 +54,9 @@ const received = new Scratch(MAX_UDP_BYTES);
 export class Sealer {
   readonly #crypto = builtin("node:crypto");
   readonly #cluster: string;
-  readonly #boot: Boot;
+  #boot: Boot;
+  /** The secret that seals. */
+  #first: string;
   /** In the order in which they are tried. */
   #secrets: string[];
   #own: KeyObject;
@@ -68,12 +70,14 @@ export class Sealer {
     this.#cluster = cluster;
     this.#boot = boot;
     this.#secrets = [...secrets];
-    this.#own = this.#ownKey(secrets);
+    this.#first = firstOf(secrets);
+    this.#own = this.#deriveKey(this.#first, boot);
   }
 
   /** Replaces the secrets. The sequence and the replay windows go on, so a secret that returns repeats no nonce. */
   rekey(secrets: readonly string[]): void {
-    this.#own = this.#ownKey(secrets);
+    this.#first = firstOf(secrets);
+    this.#own = this.#deriveKey(this.#first, this.#boot);
     this.#secrets = [...secrets];
     for (const sender of this.#senders.values()) {
       sender.keys.clear();
@@ -81,9 +85,10 @@ export class Sealer {
     }
   }
 
-  #ownKey([first]: readonly string[]): KeyObject {
-    if (first === undefined) throw new RangeError(`Cannot seal: "secrets" must hold at least one secret, got none`);
-    return this.#deriveKey(first, this.#boot);
+  /** Seals under the key of a new boot from now on. */
+  reboot(boot: Boot): void {
+    this.#boot = boot;
+    this.#own = this.#deriveKey(this.#first, boot);
   }
 
   /** Number of senders with a replay window. */
@@ -221,4 +226,9 @@ export class Sealer {
     this.#nonce.writeUIntBE(sequence, NONCE_BYTES - 6, 6);
     return this.#nonce;
   }
+}
+
+function firstOf([first]: readonly string[]): string {
+  if (first === undefined) throw new RangeError(`Cannot seal: "secrets" must hold at least one secret, got none`);
+  return first;
 }

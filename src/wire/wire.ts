@@ -84,6 +84,8 @@ export interface Wire {
   notice(bytes: Uint8Array, reason: NoticeReason): Uint8Array | undefined;
   /** Replaces the secrets with a list that has at least one. Both rooms below allow for a seal, so they do not change. */
   rekey(secrets: Secrets): void;
+  /** Continues under a new boot, and so under a new key. */
+  reboot(boot: Boot): void;
   /** Returns the maximum fragment payload, in bytes, for datagrams of at most `maxPacketSize` bytes. */
   payloadRoom(maxPacketSize: number): number;
   /** The bytes left for rumors in every ping, ack and page of the member with that id. */
@@ -115,7 +117,7 @@ const scratch = new Scratch(BOUNDS.maxPacketSize);
 const writer = new ByteWriter(scratch.bytes);
 
 class MemberWire implements Wire {
-  readonly #boot: Boot;
+  #boot: Boot;
   readonly #cluster: string;
   #sealer: Sealer | undefined;
   #sendsSealed = false;
@@ -151,6 +153,12 @@ class MemberWire implements Wire {
     this.#sendsSealed = secrets[0] !== null;
     this.#acceptsUnsealed = !isSealedOnly(secrets);
     this.#prefix = headerPrefix(this.#cluster, this.#boot, this.#sendsSealed ? SEALED : CHECKSUMMED);
+  }
+
+  reboot(boot: Boot): void {
+    this.#boot = boot;
+    this.#sealer?.reboot(boot);
+    this.#prefix = headerPrefix(this.#cluster, boot, this.#sendsSealed ? SEALED : CHECKSUMMED);
   }
 
   seal(cookie: Cookie, payload: Payload): Uint8Array {

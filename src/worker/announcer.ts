@@ -103,11 +103,6 @@ export class Announcer {
     this.#post(report);
   }
 
-  /** Asks the application to hand over a leadership. */
-  relocate({ election, to }: Extract<Effect, { kind: "relocate" }>): void {
-    this.#post({ type: "relocate", election, to });
-  }
-
   close(): void {
     this.#broadcast?.close();
   }

@@ -9,6 +9,7 @@ import type { Clock } from "../base/clock.ts";
 import { advertisedAddress } from "../base/address.ts";
 import {
   createMember,
+  hasClockJumped,
   hasHandedOver,
   type MemberState,
   obstacleTo,
@@ -21,7 +22,6 @@ import type { Effect } from "../core/effect.ts";
 import type { Input, InputEvent } from "../core/input.ts";
 import { type Boot, type Cookie, type Message, NO_COOKIE, UNKNOWN_BOOT } from "../core/message/message.ts";
 import type { Mutable } from "../core/message/blank.ts";
-import { errorToData } from "../errors.ts";
 import { ClockOffset } from "../leadership/clock_offset.ts";
 import { Counters, type DropReason } from "../stats/counters.ts";
 import { type Leadership, NOT_LEADING, SharedView } from "../leadership/shared_view.ts";
@@ -29,20 +29,20 @@ import type { Settings } from "../options.ts";
 import type { Datagram } from "../transport/datagram.ts";
 import type { Payload } from "../wire/codec.ts";
 import { readOrigin } from "../wire/notice.ts";
-import { createWire, isSealedOnly, type Opened, type Wire } from "../wire/wire.ts";
+import { createWire, type Opened, type Wire } from "../wire/wire.ts";
 import { Alarm } from "./alarm.ts";
 import { Announcer } from "./announcer.ts";
 import { Backlog } from "./backlog.ts";
 import { Exchange } from "./exchange.ts";
 import { MintGate } from "./mint_gate.ts";
-import { memberConfig } from "./member_config.ts";
+import { memberConfig, sealingOf } from "./member_config.ts";
 import { Messenger } from "./messenger.ts";
 import { Latch } from "./latch.ts";
 import type { Port } from "./port.ts";
 import { NamedLeads } from "./named_leads.ts";
 import { NoticeBoard } from "./notice_board.ts";
 import { prepareLeave } from "./prepared_leave.ts";
-import { isLatched, type LoopCommand, type LoopReport, transferOf } from "./protocol.ts";
+import { type EncodedMessage, failure, isLatched, type LoopCommand, type LoopReport, transferOf } from "./protocol.ts";
 import { openStateFile, type StateFile } from "./state_file.ts";
 import { Threshold } from "./threshold.ts";
 import { Warnings } from "./warnings.ts";
@@ -53,11 +53,6 @@ export type Command = Exclude<LoopCommand, Start>;
 type PacketInput = Mutable<Extract<Input, { kind: "packet" }>>;
 
 type Refused = Extract<Opened, { ok: false }>;
-
-/** The report of an error that ends the loop. */
-export function failure(error: unknown): LoopReport {
-  return { type: "failed", error: errorToData(error) };
-}
 
 /** One running member. */
 export class Loop {
@@ -173,29 +168,37 @@ export class Loop {
       case "minted":
         return this.#admit(command);
       case "send":
-        return this.#exchange.spread(command, this.#clock.now());
+        return this.#spread(command);
       case "subscribe":
         return this.#messenger.subscribe(command.channel);
       case "unsubscribe":
         return this.#messenger.unsubscribe(command.channel);
       case "step-down":
-        return this.#run({ kind: "step-down" });
+        return this.#run({ kind: "step-down", keep: command.keep });
+      case "last-resort":
+        return this.#named.setLastResort(command);
       case "close":
         if (this.#hasPeers) this.#run({ kind: "close", graceful: command.graceful });
         else this.#end({ type: "closed" });
     }
   }
 
+  #spread(message: EncodedMessage): void {
+    const now = this.#clock.now();
+    if (this.#hasPeers && hasClockJumped(this.#member, { now, wall: this.#clock.wall() })) this.#run({ kind: "tick" });
+    if (!this.#over) this.#exchange.spread(message, now);
+  }
+
   #update({ request, secrets, ...changes }: Extract<Command, { type: "update" }>): void {
     if (secrets !== undefined) this.#wire.rekey(secrets);
-    this.#run({ ...changes, kind: "update", sealed: secrets && isSealedOnly(secrets) });
+    this.#run({ ...changes, kind: "update", ...(secrets && sealingOf(secrets)) });
     this.#port.post({ type: "done", request });
   }
 
-  #resign({ request, ...resignation }: Extract<Command, { type: "resign" }>): void {
+  #resign({ request, isCheck, ...resignation }: Extract<Command, { type: "resign" }>): void {
     const { to, election } = resignation;
     const obstacle = to === undefined ? undefined : obstacleTo(this.#member, to, election);
-    if (this.#hasPeers && obstacle === undefined) this.#run({ ...resignation, kind: "resign" });
+    if (this.#hasPeers && obstacle === undefined && !isCheck) this.#run({ ...resignation, kind: "resign" });
     this.#handingOver = true;
     this.#reviewHandOver();
     this.#port.post({ type: "done", request, obstacle });
@@ -334,7 +337,11 @@ export class Loop {
       case "lease":
         return this.#named.prolong(effect, this.#offset.translate(effect.deadline));
       case "relocate":
-        return this.#announcer.relocate(effect);
+        return this.#port.post({ type: "relocate", election: effect.election, to: effect.to });
+      case "listing":
+        return this.#port.post({ type: "listing", isDelisted: effect.isDelisted });
+      case "reboot":
+        return this.#wire.reboot(effect.boot);
       case "dropped":
         return this.#drop(effect.reason);
       case "mismatch":

@@ -7,7 +7,7 @@
 import type { Clock } from "../base/clock.ts";
 import type { MemberConfig } from "../core/input.ts";
 import type { Settings } from "../options.ts";
-import { isSealedOnly, type Wire } from "../wire/wire.ts";
+import { isSealedOnly, type Secrets, type Wire } from "../wire/wire.ts";
 
 /** Adds the values that are known only at startup, including a seed for jitter. */
 export function memberConfig(
@@ -23,7 +23,12 @@ export function memberConfig(
     ...(settings.anonymous ? { rankKey: start.address } : {}),
     lifeguard: true,
     rumorBytes: wire.rumorRoom(settings.maxPacketSize, settings.id),
-    sealed: isSealedOnly(settings.secrets),
+    ...sealingOf(settings.secrets),
     seed: Math.floor(clock.jitter() * 2 ** 32),
   };
+}
+
+/** Returns what the core has to know about the secrets. */
+export function sealingOf(secrets: Secrets): Pick<MemberConfig, "sealed" | "hasKey"> {
+  return { sealed: isSealedOnly(secrets), hasKey: secrets.some((secret) => secret !== null) };
 }

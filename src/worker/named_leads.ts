@@ -15,6 +15,7 @@ type Lead = Extract<Effect, { kind: "lead" }>;
 type Lease = Extract<Effect, { kind: "lease" }>;
 
 type Enter = Extract<LoopCommand, { type: "enter" }>;
+type LastResort = Extract<LoopCommand, { type: "last-resort" }>;
 
 interface Entry {
   readonly view: NamedView;
@@ -29,7 +30,7 @@ export class NamedLeads {
 
   readonly #run: (event: InputEvent) => void;
   /** Commands queued until the core has its peers, which must be its first input. */
-  #early: Enter[] | undefined = [];
+  #early: (Enter | LastResort)[] | undefined = [];
 
   /** `run` passes an event to the core. `makeGate` is undefined unless tokens are minted externally. */
   constructor(
@@ -46,7 +47,7 @@ export class NamedLeads {
   begin(): void {
     const early = this.#early ?? [];
     this.#early = undefined;
-    for (const command of early) this.enter(command);
+    for (const command of early) command.type === "enter" ? this.enter(command) : this.setLastResort(command);
   }
 
   /** Enters an election. */
@@ -55,6 +56,12 @@ export class NamedLeads {
     const { election, view, byWeight, rebalances } = command;
     this.#entries.set(election, { view: new NamedView(this.#leases, view), gate: this.#makeGate?.(election) });
     this.#run({ kind: "enter", election, byWeight, rebalances });
+  }
+
+  /** Sets whether the member leads an election, which may be the default one, only while no other member can. */
+  setLastResort(command: LastResort): void {
+    if (this.#early === undefined) this.#run({ ...command, kind: "last-resort" });
+    else this.#early.push(command);
   }
 
   /** Withdraws from an election. */

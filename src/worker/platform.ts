@@ -11,6 +11,10 @@ import type { LoopCommand, LoopReport } from "./protocol.ts";
 /** A replacement for the real clock and loop. */
 export interface Platform {
   readonly clock: Clock;
+  /** Ends the patience of hand-overs, if `clock` never would. */
+  readonly timers?: Pick<Clock, "after">;
+  /** Called when the application awaits a hand-over that has to wait for work. */
+  readonly onAwaited?: (handOver: Promise<void>) => void;
   /** Starts the member's loop on this thread. */
   start(): Thread<LoopCommand, LoopReport>;
 }

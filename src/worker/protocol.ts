@@ -5,8 +5,8 @@
  */
 
 import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
-import type { ContestTerms, Resignation } from "../core/input.ts";
-import type { ErrorData } from "../errors.ts";
+import type { ContestTerms, Kept, Resignation } from "../core/input.ts";
+import { type ErrorData, errorToData } from "../errors.ts";
 import type { Tally } from "../leadership/quorum.ts";
 import type { Settings } from "../options.ts";
 import type { SettingsUpdate } from "../options/update.ts";
@@ -58,10 +58,13 @@ export type LoopCommand =
   }
   /** The last `peers` list may be stale, or is current again. */
   | { readonly type: "stale"; readonly isStale: boolean }
-  /** Answered by a `done` with the same `request`, once the loop has resigned or found an obstacle. */
-  | ({ readonly type: "resign"; readonly request: number } & Resignation)
+  /**
+   * Answered by a `done` with the same `request`, once the loop has resigned or found an obstacle. With `isCheck` it only
+   * looks for the obstacle.
+   */
+  | ({ readonly type: "resign"; readonly request: number; readonly isCheck?: boolean } & Resignation)
   /** Answered by a `done` with the same `request`, once the changes are in force. */
-  | ({ readonly type: "update"; readonly request: number } & SettingsUpdate)
+  | ({ readonly type: "update"; readonly request: number } & SettingsUpdate & Kept)
   /** Enters a named election. `view` shows whether this member leads it. See `NamedView`. */
   | ({ readonly type: "enter"; readonly election: string; readonly view: SharedArrayBuffer } & ContestTerms)
   /** Hands over and withdraws from a named election. Answered by a `done` with the same `request`. */
@@ -71,7 +74,8 @@ export type LoopCommand =
   | ({ readonly type: "send" } & EncodedMessage)
   | { readonly type: "subscribe" | "unsubscribe"; readonly channel: string }
   /** See the core's input. */
-  | { readonly type: "step-down" }
+  | ({ readonly type: "step-down" } & Kept)
+  | { readonly type: "last-resort"; readonly isLastResort: boolean; readonly election?: string }
   /** Answered by `closed`; see the core's input. */
   | { readonly type: "close"; readonly graceful?: boolean };
 
@@ -98,8 +102,9 @@ export type LoopReport =
   }
   /** This member won `term` and leads once its token is `minted`. `null` means that it has since lost the term. */
   | { readonly type: "mint"; readonly term: number | null; readonly election?: string }
-  /** Leadership of the election should move to member `to`. */
-  | { readonly type: "relocate"; readonly election: string; readonly to: string }
+  /** The lead should move to member `to`, or to any member. */
+  | { readonly type: "relocate"; readonly election?: string; readonly to?: string }
+  | { readonly type: "listing"; readonly isDelisted: boolean }
   | ({ readonly type: "message"; readonly from: MemberInfo } & EncodedMessage)
   /** The current state of the voters. */
   | { readonly type: "tally"; readonly tally: Tally }
@@ -109,6 +114,11 @@ export type LoopReport =
   | { readonly type: "done"; readonly request: number; readonly obstacle?: string }
   /** The loop has ended and freed its resources. */
   | { readonly type: "closed" };
+
+/** The report of an error that ends the loop. */
+export function failure(error: unknown): LoopReport {
+  return { type: "failed", error: errorToData(error) };
+}
 
 /** Returns the transfer list that moves a message instead of copying it. */
 export function transferOf({ body }: EncodedMessage): ArrayBuffer[] {

@@ -15,6 +15,9 @@ const PATIENCE = 100;
 /** PID 1 in a container is not terminated by unhandled signals. */
 const PROCESS_ONE = 1;
 
+/** Marks the listeners of this library, of which a process may load several copies. */
+const OURS = Symbol.for("@polis/democracy/signal-listener");
+
 const closings = new Map<NodeJS.Signals, Set<Close>>();
 const handlers = new Map<NodeJS.Signals, () => void>();
 
@@ -32,9 +35,10 @@ export function closeOn(signals: readonly NodeJS.Signals[], close: Close): () =>
 
 function listen(name: NodeJS.Signals, closes: Set<Close>): void {
   closings.set(name, closes);
-  const handler = (): void => void end(name, [...closes]);
+  const handler = Object.assign((): void => void end(name, [...closes]), { [OURS]: true });
   handlers.set(name, handler);
-  process.on(name, handler);
+  // A listener that was added with `once` is gone after its turn, so this one has to come first.
+  process.prependListener(name, handler);
 }
 
 function forget(name: NodeJS.Signals, close: Close): void {
@@ -47,9 +51,10 @@ function forget(name: NodeJS.Signals, close: Close): void {
 }
 
 async function end(name: NodeJS.Signals, closes: readonly Close[]): Promise<void> {
+  const isHandled = process.listeners(name).some((listener) => !(OURS in listener));
   await Promise.all(closes.map((close) => close(name)));
   // If the application has its own handlers for the signal, leave the rest to them.
-  if (process.listenerCount(name) > 0) return;
+  if (isHandled || process.listenerCount(name) > 0) return;
   const exit = (): never => process.exit(128 + (builtin("node:os").constants.signals[name] ?? 0));
   if (process.pid === PROCESS_ONE) return exit();
   try {

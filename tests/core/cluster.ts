@@ -4,6 +4,7 @@
  * @module
  */
 
+import { resignationFor } from "../../scripts/harness/relocation.ts";
 import { takeStep } from "../../scripts/harness/examine/examine.ts";
 import { NamedViews } from "../../scripts/harness/named_views.ts";
 import { createMember, type MemberState, step, wakeAt } from "../../src/core/citizen.ts";
@@ -102,6 +103,9 @@ export class Cluster {
 
   /** Decides whether a message sent now is delivered. Takes the numbers of the sender and the receiver. */
   passes: (from: number, to: number) => boolean = () => true;
+
+  /** Whether a lead moves as soon as the core asks for it, as it does without running work. */
+  relocates = true;
 
   /** Called for each sent message with the numbers of the sender and the receiver. */
   onSend: (from: number, to: number, message: Message) => void = () => {};
@@ -247,6 +251,9 @@ export class Cluster {
       if (effect.kind === "lead" && effect.leading) this.#expectAlone(running, effect.election);
       if (effect.kind === "send") this.#send(n, state.ground.config, effect);
       else this.#note(n, effect);
+    }
+    for (const effect of effects) {
+      if (effect.kind === "relocate" && this.relocates) this.#step(running, resignationFor(effect));
     }
   }
 

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { resignationFor } from "../../scripts/harness/relocation.ts";
 import { NamedViews } from "../../scripts/harness/named_views.ts";
 import { keepMessage } from "../../scripts/harness/keep.ts";
 import { createMember, type MemberState, step, wakeAt } from "../../src/core/citizen.ts";
@@ -123,6 +124,7 @@ export class Crowd {
     if (running === undefined) return;
     const { state: { ground: { config } } } = running;
     running.busyUntil = Math.max(running.busyUntil, this.now) + this.cost * electionsIn(event);
+    const relocations = [];
     for (const effect of step(running.state, { ...event, now: this.now, wall: EPOCH + this.now })) {
       running.busyUntil += this.cost;
       running.views.take(effect);
@@ -131,6 +133,7 @@ export class Crowd {
       }
       if (effect.kind === "resigned" && effect.reason === "lease-expired") this.expired += 1;
       if (effect.kind === "save") this.#saved.set(index, effect.state);
+      if (effect.kind === "relocate") relocations.push(effect);
       if (effect.kind !== "send") continue;
       const { address, cookie, message } = effect;
       this.sent.set(message.kind, (this.sent.get(message.kind) ?? 0) + 1);
@@ -139,6 +142,9 @@ export class Crowd {
         at: running.busyUntil + this.delay,
         event: { ...packet, message: keepMessage(message) },
       });
+    }
+    for (const relocation of relocations) {
+      this.#step(index, resignationFor(relocation));
     }
   }
 }

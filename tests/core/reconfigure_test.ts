@@ -122,8 +122,8 @@ Deno.test("update: weights move leads that rebalance, however often they change"
 
 Deno.test("update: an ineligible member keeps a shard until the application gives it away", () => {
   const cluster = settled(3);
-  enterAll(cluster, { byWeight: true, rebalances: "asked" });
-  cluster.command(1, { kind: "update", eligible: false });
+  enterAll(cluster, { byWeight: true, rebalances: true });
+  cluster.command(1, { kind: "update", eligible: false, keep: ["job"] });
   cluster.run(2 * timeout);
   assertEquals(cluster.leadersOf("job"), [1]);
   cluster.command(1, { kind: "resign", election: "job" });

@@ -244,12 +244,12 @@ Deno.test("a member that steps down keeps its shards, and wins no others", () =>
   const cluster = new Cluster([{}, {}, {}]);
   cluster.start();
   const enter = (election: string) =>
-    cluster.command(1, { kind: "enter", election, byWeight: false, rebalances: "asked" });
+    cluster.command(1, { kind: "enter", election, byWeight: false, rebalances: true });
   enter("led");
   enterAll(cluster, ["plain"], [1]);
   cluster.runUntil(() => cluster.shares.get(1) === 2, 3 * TIMEOUT);
   enter("claimed");
-  cluster.command(1, { kind: "step-down" });
+  cluster.command(1, { kind: "step-down", keep: ["led", "claimed"] });
   cluster.run(2 * TIMEOUT);
   assertEquals(["led", "plain", "claimed"].map((name) => cluster.leadersOf(name)), [[1], [], []]);
 });

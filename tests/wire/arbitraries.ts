@@ -98,7 +98,9 @@ const released: fc.Arbitrary<ReleasedTerm> = fc.record({
   term: integer,
   successor: fc.option(boot, { nil: undefined }),
   unanswered: fc.boolean(),
-}, { noNullPrototype: true });
+}, { noNullPrototype: true }).map((term) =>
+  term.election !== "" && term.unanswered ? { ...term, unanswered: false, chosen: true } : term
+);
 const hashes = fc.array(fc.integer({ min: 0, max: 2 ** 32 - 1 }), { maxLength: 9 });
 const voters: fc.Arbitrary<VoterList | undefined> = fc.option(
   fc.record({ listsReceiver: fc.boolean(), isMany: fc.boolean(), hashes }, { noNullPrototype: true }),

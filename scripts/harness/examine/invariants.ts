@@ -4,6 +4,7 @@
  * @module
  */
 
+import { mayLead } from "../../../src/core/election/eligibility.ts";
 import type { MemberState } from "../../../src/core/citizen.ts";
 import { isVoteFor } from "../../../src/core/election/ballot.ts";
 import { leaseFrom, leaseLength, quorumOf, type SendTime } from "../../../src/core/election/lease.ts";
@@ -39,7 +40,7 @@ function checkCandidacy(self: Election, candidacy: Candidacy): void {
     Number.isSafeInteger(term) && term <= self.seenTerm,
     "a candidacy's term is an integer, and at most the highest term seen",
   );
-  expect(config.eligible && !self.stalled && !self.closing, "a stalled, closing or ineligible member does not stand");
+  expect(elected ? !self.stalled : mayLead(self), "a stalled, closing or ineligible member does not stand");
   checkAsking(self);
   if (elected) {
     expect(now < deadline && wall < wallDeadline, "a leader's lease has not expired");
@@ -89,8 +90,8 @@ function voteOf(self: Election, candidacy: Candidacy, peer: Peer): SendTime | un
 function leaseOf(self: Election, candidacy: Candidacy): number {
   const { ground: { config }, membership } = self;
   const own = membership.electorate.votes ? countedFrom(self, candidacy, config.address) : undefined;
-  const byVoters = (counts: (peer: Peer) => boolean) => [
-    ...own === undefined ? [] : [own],
+  const byVoters = (counts: (voter: Pick<Peer, "leaving">) => boolean) => [
+    ...own !== undefined && counts({ leaving: membership.electorate.isLeaving }) ? [own] : [],
     ...membership.voters.items.filter(counts).flatMap((peer) => voteOf(self, candidacy, peer) ?? []),
   ];
   const size = electorateSize(membership);

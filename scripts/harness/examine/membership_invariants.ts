@@ -118,7 +118,7 @@ function checkElectorate({ electorate, voters, ground: { config } }: Membership)
   const { told, votes, isStale } = electorate;
   if (!Number.isFinite(electorate.size)) return;
   const named = voters.items.filter(({ leaving }) => !leaving).map(({ address }) => address);
-  if (votes) named.push(config.address);
+  if (votes && !electorate.isLeaving) named.push(config.address);
   const isMany = isStale || named.length > LIMITS.toldVoters;
   expect(told.isMany === isMany, "the advertised voter list is omitted exactly if it is too long or stale");
   if (told.isMany) return;

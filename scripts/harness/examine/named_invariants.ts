@@ -4,6 +4,7 @@
  * @module
  */
 
+import { mayLead } from "../../../src/core/election/eligibility.ts";
 import { leaseFrom, leaseLength, quorumOf, type SendTime } from "../../../src/core/election/lease.ts";
 import type { Bid, SharedLease } from "../../../src/core/election/named/state.ts";
 import type { Election } from "../../../src/core/election/state.ts";
@@ -13,14 +14,13 @@ import { expect } from "./broken_invariant.ts";
 
 /** Throws a `BrokenInvariant` that names the violated invariant. */
 export function checkNamed(self: Election): void {
-  const { named, stalled, closing, ground: { config } } = self;
+  const { named, stalled } = self;
   if (named.contests.size === 0) return;
   let candidates = 0;
   for (const made of named.bids) {
     if (!made.elected) candidates += 1;
     checkBid(self, made);
-    const isDraining = made.elected && made.contest.rebalances === "asked";
-    expect((config.eligible && !closing) || isDraining, "a closing or ineligible member keeps only its shards");
+    expect(made.elected || mayLead(self), "a closing, ineligible or delisted member does not stand");
   }
   expect(
     candidates === named.candidates && candidates <= LIMITS.candidacies,
@@ -44,7 +44,7 @@ function checkBid(self: Election, made: Bid): void {
   const { named, ground: { now, wall } } = self;
   const { contest, election, term, elected, lease } = made;
   expect(contest.bid === made && named.contests.get(election) === contest, "a bid belongs to its election");
-  expect(term <= Math.max(named.seenTerm, self.seenTerm), "a bid's term is at most the highest term seen");
+  expect(!elected || term <= named.seenTerm, "a lead's term is at most the highest term seen");
   for (const address of lease?.voters ?? []) {
     expect(isBacked(self, made, address), "a lease counts only voters that granted the bid in their current epoch");
   }
@@ -72,7 +72,9 @@ function mostOf({ asking, membership, ground: { config } }: Election, { voters, 
   const counted = voters.filter((address) =>
     address === config.address ? membership.electorate.votes : membership.peers.get(address)?.voter === true
   );
-  const named = counted.filter((address) => membership.peers.get(address)?.leaving !== true);
+  const named = counted.filter((address) =>
+    address === config.address ? !membership.electorate.isLeaving : membership.peers.get(address)?.leaving !== true
+  );
   const size = electorateSize(membership);
   const [first, second] = [
     leaseFrom(named.flatMap(sent), quorumOf(config.quorum, size.named)),

@@ -108,7 +108,8 @@ export function noteBacking({ asking }: Election, address: string, word: Backing
   if (known?.boot === word.boot && known.epoch === word.epoch) {
     if (word.sequence > known.sequence) {
       known.sequence = word.sequence;
-      known.sentAt = word.sentAt;
+      // A request for a shorter lease is backdated, but takes back nothing that was promised before.
+      if (word.sentAt.now >= known.sentAt.now) known.sentAt = word.sentAt;
     }
     return known;
   }

@@ -28,6 +28,7 @@ import { askingTime, backoffAfter, isOutdated, RETRY, WALL_GRAIN } from "./patie
 import { sendRelease } from "./releases.ts";
 import type { PromiseId } from "./promise_id.ts";
 import { type Candidacy, type Election, isQuorum, quorum, type Support } from "./state.ts";
+import { nextTerm, noteDistantTerm } from "./terms.ts";
 import { isVoteFree, release, supportSelf, voteForSelf } from "./voter.ts";
 
 /**
@@ -35,7 +36,7 @@ import { isVoteFree, release, supportSelf, voteForSelf } from "./voter.ts";
  * any.
  */
 export function stand(self: Election, succeeds: TermId | undefined): void {
-  const term = mint(self);
+  const term = nextTerm(self, DEFAULT_ELECTION);
   const before = { seenTerm: self.seenTerm, promisedTerm: self.ballot.promisedTerm };
   self.seenTerm = term;
   self.ballot.promisedTerm = term;
@@ -63,12 +64,6 @@ export function stand(self: Election, succeeds: TermId | undefined): void {
     if (peer.alive && asks) ping(self.membership, peer).request = requestTo(self, peer);
   }
   countGrants(self);
-}
-
-/** Returns a term that is above every term seen and that this member has never used. */
-function mint({ seenTerm, distantTerms, ground: { wall } }: Election): number {
-  const term = Math.max(seenTerm + 1, Math.floor(wall));
-  return distantTerms !== undefined && term >= distantTerms.from ? Math.max(term, distantTerms.to + 1) : term;
 }
 
 /**
@@ -208,7 +203,7 @@ export function endLapsedLease(self: Election): void {
 }
 
 /** Steps down. Clears the view first, then notifies the voters and asks the successor to claim. */
-export function leaveOffice(self: Election, reason: ResignReason, successor: Peer | undefined): void {
+export function leaveOffice(self: Election, reason: ResignReason, successor: Pick<Peer, "boot"> | undefined): void {
   const { candidacy, ground: { config } } = self;
   if (candidacy?.elected !== true) return;
   self.ground.effects.push(
@@ -235,7 +230,10 @@ export function abandon(self: Election): void {
   const isAnswered = isQuorum(self, answered, answered);
   endCandidacy(self, candidacy, { successor: undefined, unanswered: !isAnswered });
   const wait = isAnswered ? RETRY * config.interval : backoffAfter(self, self.failures);
-  if (!isAnswered) self.failures += 1;
+  if (!isAnswered) {
+    self.failures += 1;
+    self.steadySince = undefined;
+  }
   self.standNotBefore = now + wait * (isAnswered ? nextRandom(random) : 0.5 + nextRandom(random) / 2);
 }
 
@@ -246,7 +244,7 @@ export function abandon(self: Election): void {
 function forgetTerm(self: Election, { term, before }: Candidacy): void {
   self.seenTerm = before.seenTerm;
   self.ballot.promisedTerm = before.promisedTerm;
-  self.distantTerms = { from: Math.min(term, self.distantTerms?.from ?? term), to: term };
+  noteDistantTerm(self, term);
 }
 
 /**
@@ -318,7 +316,7 @@ function findCounting(self: Election, candidacy: Candidacy): void {
   empty(counting.all);
   const own = electorate.votes ? countedFrom(self, candidacy, config.address) : undefined;
   if (own !== undefined) {
-    counting.named.push(own);
+    if (!electorate.isLeaving) counting.named.push(own);
     counting.all.push(own);
   }
   const { items } = voters;

@@ -5,13 +5,20 @@
  * @module
  */
 
+import type { Instant } from "../input.ts";
 import { leaveOffice, stepBack } from "./candidate.ts";
 import { endCandidacies, giveUpAll } from "./named/commands.ts";
 import { endAllSupport } from "./support.ts";
 import { type Election, quarantineOf, recordOf } from "./state.ts";
+import { forgetDistantPromise } from "./terms.ts";
 
 /** Threshold for a clock jump, as a fraction of the timeout. */
 const JUMP = 0.5;
+
+/** Whether the clocks have jumped apart since the previous step. */
+export function hasJumped({ skew, ground: { config } }: Election, { now, wall }: Instant): boolean {
+  return Math.abs(wall - now - skew) > JUMP * config.timeout;
+}
 
 /**
  * Compares the clocks with the previous step. After a jump this member may have forgotten promises, so it stops
@@ -19,9 +26,10 @@ const JUMP = 0.5;
  */
 export function noteClocks(self: Election): void {
   const { durability, voting, ground: { config, now, wall } } = self;
+  const isJump = hasJumped(self, self.ground);
   const jump = wall - now - self.skew;
   self.skew = wall - now;
-  if (config.quorum === "none" || Math.abs(jump) <= JUMP * config.timeout) return;
+  if (config.quorum === "none" || !isJump) return;
   voting.quarantineUntil = Math.max(voting.quarantineUntil, now + quarantineOf(config));
   if (durability !== undefined) {
     // The disk may have been set back, too: a restart must not end this quarantine.
@@ -33,8 +41,15 @@ export function noteClocks(self: Election): void {
   voting.deferred = undefined;
   for (const peer of self.membership.voters.items) recordOf(self, peer).toldIdleAt = -Infinity;
   // A restored machine may hold a lease that has since passed to a peer. A backward jump does not affect a lease.
-  if (jump > 0) leaveOffice(self, "suspended", undefined);
+  if (jump > 0) return suspend(self);
   stepBack(self);
-  if (jump > 0) giveUpAll(self, "suspended");
-  else endCandidacies(self);
+  endCandidacies(self);
+  for (const ballot of voting.ballots.values()) if (ballot !== self.ballot) forgetDistantPromise(self, ballot, wall);
+}
+
+/** Ends all leads and candidacies. */
+export function suspend(self: Election): void {
+  leaveOffice(self, "suspended", undefined);
+  stepBack(self);
+  giveUpAll(self, "suspended");
 }

@@ -7,8 +7,11 @@
 
 import { advanceLead, leaveOffice, stand, stepBack } from "./candidate.ts";
 import type { Resignation } from "../input.ts";
-import { giveUpAll, giveUpUnasked } from "./named/commands.ts";
+import { DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
+import { mayLead } from "./eligibility.ts";
+import { endCandidacies, giveUpAll, giveUpExcept } from "./named/commands.ts";
 import { RETIREMENT } from "./patience.ts";
+import { noteOffer } from "./preemption.ts";
 import { type Election, isQuarantined } from "./state.ts";
 import { handOver } from "./succession.ts";
 import { isInForce } from "./support.ts";
@@ -16,7 +19,9 @@ import { isInForce } from "./support.ts";
 /** Hands leadership to a peer and stands aside for a while. Does nothing if this member is not the leader. */
 export function resign(self: Election, { reason = "requested", to, aside = 0 }: Resignation): void {
   if (self.candidacy?.elected !== true) return;
-  self.retiredUntil = self.ground.now + Math.max(aside, RETIREMENT * self.ground.config.timeout);
+  const { now, config } = self.ground;
+  if (reason === "outweighed") noteOffer(self, to);
+  else if (config.eligible) self.retiredUntil = now + Math.max(aside, RETIREMENT * config.timeout);
   handOver(self, reason, to);
 }
 
@@ -29,26 +34,24 @@ export function advanceTerm(self: Election, term: number): void {
   if (self.candidacy === undefined || self.candidacy.term > term) return;
   if (!self.candidacy.elected) return stepBack(self);
   if (self.ground.config.quorum === "none") return advanceLead(self, term);
-  leaveOffice(self, "outweighed", undefined);
-  if (!isQuarantined(self)) stand(self, undefined);
+  if (isQuarantined(self) || !mayLead(self)) return handOver(self, "outweighed");
+  // As its own successor it keeps a heavier member from taking the lead in between.
+  leaveOffice(self, "outweighed", self.ground.config);
+  stand(self, self.successor?.released);
 }
 
 /** Hands over leadership and stops standing because this member is closing. */
 export function withdraw(self: Election, isLeaving: boolean): void {
-  beginClosing(self);
-  giveUpAll(self, "closed", isLeaving);
-}
-
-/** Ends all candidacies and hands over every lead, except those whose work the application must stop first. */
-export function stepDown(self: Election): void {
-  beginClosing(self);
-  giveUpUnasked(self, "closed");
-}
-
-function beginClosing(self: Election): void {
   self.closing = true;
   handOver(self, "closed");
   stepBack(self);
+  giveUpAll(self, "closed", isLeaving);
+}
+
+/** Begins to close. See {@linkcode standDown}. */
+export function stepDown(self: Election, keep: readonly ElectionName[] | undefined): void {
+  self.closing = true;
+  standDown(self, "closed", keep);
 }
 
 /** Stops making promises. Returns true if, as far as this member remembers, none of its promises is in force. */
@@ -67,9 +70,28 @@ export function setStalled(self: Election, stalled: boolean): void {
   giveUpAll(self, "stalled");
 }
 
-/** Hands over and ends all candidacies, because the member is no longer eligible. */
-export function standDown(self: Election): void {
-  handOver(self, "requested");
+/** Ends all candidacies, and hands over every lead except those in `keep`. */
+export function standDown(self: Election, reason: "requested" | "closed", keep: readonly ElectionName[] = []): void {
+  if (!keep.includes(DEFAULT_ELECTION)) handOver(self, reason);
   stepBack(self);
-  giveUpUnasked(self, "requested");
+  giveUpExcept(self, reason, new Set(keep));
+}
+
+/** Once this member is no longer listed, ends its candidacies and asks for all its leads to move. */
+export function reviewDelisting(self: Election): void {
+  const { membership: { electorate: { isDelisted } }, ground: { effects } } = self;
+  if (isDelisted === self.wasDelisted) return;
+  self.wasDelisted = isDelisted;
+  effects.push({ kind: "listing", isDelisted });
+  if (!isDelisted) return;
+  stepBack(self);
+  endCandidacies(self);
+  if (self.candidacy !== undefined) effects.push({ kind: "relocate" });
+  for (const { election } of self.named.bids) effects.push({ kind: "relocate", election });
+}
+
+/** Sets whether this member leads the default election only while no other member can. */
+export function setLastResort(self: Election, isLastResort: boolean): void {
+  self.isLastResort = isLastResort;
+  if (isLastResort) stepBack(self);
 }

@@ -20,6 +20,8 @@ const LONGEST_WAIT = 32;
 const LONGEST_FIRST_WAIT = 30;
 /** Timeouts that a member stands aside after resigning on request. */
 export const RETIREMENT = 2;
+/** Timeouts for which a candidate of last resort leaves a vacancy to the others. */
+export const LAST_RESORT = 2;
 /**
  * Tolerance in ms. The wall clock counts whole ms, so it may reach the end of a lease before the monotonic clock does.
  */

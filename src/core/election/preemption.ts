@@ -1,27 +1,36 @@
 /**
  * With `preempt`, the leader hands over to a heavier member once that member has been healthy long enough. A member
- * whose earlier leaderships were short gets fewer offers.
+ * whose earlier leaderships were short gets fewer offers. A leader of last resort hands over to any member.
  *
  * @module
  */
 
-import { leaveOffice } from "./candidate.ts";
-import { isReady, rivals } from "./standing.ts";
+import type { Peer } from "../membership/peer.ts";
+import { findSuccessor, isReady, rivals } from "./standing.ts";
 import { heaviest, outranks } from "./rank.ts";
 import type { Election } from "./state.ts";
 
-/** Hands leadership to the heaviest qualified peer if it outranks this member. */
+/** Asks for the lead to move if a peer should have it. */
 export function considerHandOver(self: Election): void {
-  const { candidacy, offices, ground: { config, now } } = self;
+  if (self.candidacy?.elected !== true) return;
+  const heir = self.isLastResort ? findSuccessor(self) : findHeavier(self);
+  if (heir !== undefined) self.ground.effects.push({ kind: "relocate", to: heir.id });
+}
+
+/** Records that this member yields to the member `to`. */
+export function noteOffer({ offices, membership, ground: { config } }: Election, to: string | undefined): void {
+  const heir = to === undefined ? undefined : membership.byId.get(to);
+  if (config.preemptAfter !== undefined && heir !== undefined) offices.offer(heir);
+}
+
+function findHeavier(self: Election): Peer | undefined {
+  const { offices, ground: { config, now } } = self;
   const { preemptAfter } = config;
-  if (preemptAfter === undefined || candidacy?.elected !== true) return;
-  const heavier = heaviest(
+  if (preemptAfter === undefined) return undefined;
+  return heaviest(
     rivals(self).filter((peer) =>
       outranks(peer, config) && isReady(self, peer) && now - peer.aliveSince >= preemptAfter &&
       now >= offices.heldBackUntil(peer)
     ),
   );
-  if (heavier === undefined) return;
-  offices.offer(heavier);
-  leaveOffice(self, "outweighed", heavier);
 }

@@ -8,7 +8,7 @@
 import { hashOf } from "../membership/electorate.ts";
 import type { Peer } from "../membership/peer.ts";
 import { ofLate } from "../membership/pace.ts";
-import { isMeshed } from "../membership/state.ts";
+import { isListedVoter, isMeshed } from "../membership/state.ts";
 import { type Election, isQuarantined, isQuorum, recordOf } from "./state.ts";
 
 /**
@@ -38,8 +38,7 @@ function isJoined(self: Election): boolean {
   const { leader, startedAt, ground: { config, now }, membership: { electorate, voters, byBoot } } = self;
   if (electorate.size === Infinity) return false;
   if (config.quorum === "none") return true;
-  const own = electorate.votes ? 1 : 0;
-  let [named, all] = [own, own];
+  let [named, all] = [isListedVoter(self.membership) ? 1 : 0, electorate.votes ? 1 : 0];
   const isPatient = now - startedAt < MOST_TIMEOUTS_UNCOUNTED * config.timeout;
   for (const peer of voters.items) {
     if (!countsThis(self, peer)) {
@@ -59,7 +58,7 @@ function countsThis({ ground: { now, config }, membership }: Election, peer: Pee
   const since = isMeshed(membership) ? now - ofLate(membership) : peer.aliveSince;
   if (!peer.alive || peer.lastHeardBy < since) return false;
   const { voterList } = peer;
-  if (!membership.electorate.votes || voterList === undefined) return true;
+  if (!isListedVoter(membership) || voterList === undefined) return true;
   return voterList.listsReceiver && (voterList.isMany || voterList.hashes.includes(hashOf(config.address)));
 }
 

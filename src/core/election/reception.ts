@@ -6,6 +6,7 @@
 
 import { drop } from "../drop.ts";
 import { votersApart } from "../membership/electorate.ts";
+import { isDelisted } from "../membership/listing.ts";
 import type { Peer } from "../membership/peer.ts";
 import { nameOf } from "../membership/peer.ts";
 import { type Heard, isTrusted } from "../membership/state.ts";
@@ -151,6 +152,7 @@ function takeRequest(self: Election, request: Request, asked: Asked): Answer | u
 function takeClaim(self: Election, known: Support, claim: Claim, { peer, from, nonce, status }: Asked): Vote {
   const { candidacy, ground: { config } } = self;
   if (isAbsurd(self, claim.term)) return refuseFuture(self, peer, claim);
+  if (!claim.inOffice && isDelisted(self.membership, peer)) return answerTo(self, claim, "not-a-voter");
   if (!claim.inOffice && votersApart(self.membership, peer) > 1) return refuseOtherVoters(self, peer, claim);
   if (status === undefined || claim.election !== DEFAULT_ELECTION) {
     return takeNamedClaim(self, peer, claim, () => vote(self, peer, from, known, claim));
@@ -191,14 +193,14 @@ function takeReleased(
   self: Election,
   peer: Peer,
   from: Boot,
-  { election, term, successor, unanswered }: ReleasedTerm,
+  { election, term, successor, unanswered, chosen }: ReleasedTerm,
 ): void {
   const { membership, ground: { now, config } } = self;
   if (isAbsurd(self, term)) return drop(self.ground, "absurd-term");
   release(self, from, election, term);
   noteEnd(self, from, election, term);
   if (election !== DEFAULT_ELECTION) {
-    return takeNamedRelease(self, peer, { from, election, term, successor });
+    return takeNamedRelease(self, peer, { from, election, term, successor, chosen });
   }
   // A release from an earlier process at this address does not apply to the current one.
   const record = recordOf(self, peer);

@@ -5,10 +5,11 @@
  */
 
 import { isVoteFor } from "./ballot.ts";
+import { reviewDelisting } from "./commands.ts";
 import { setLeader } from "./leader.ts";
 import { askForFresh } from "./candidate.ts";
 import { nextBidDue, tellSurrendered } from "./named/bids.ts";
-import { nextTelling, tellChanges } from "./named/rolls.ts";
+import { nextTelling, tellAside, tellChanges } from "./named/rolls.ts";
 import { considerNamed } from "./named/standing.ts";
 import { reviewReadiness } from "./readiness.ts";
 import { considerStanding } from "./standing.ts";
@@ -19,6 +20,7 @@ import { reviewDeferred, reviewQuarantine, reviewVote } from "./voter.ts";
 
 /** Forgets a silent leader, grants the vote if it has become free, and stands when due. */
 export function review(self: Election, anew: boolean): void {
+  reviewDelisting(self);
   const { leader, ground: { now } } = self;
   if (leader !== undefined && isGone(self, leader)) setLeader(self, undefined);
   else if (leader !== undefined && now >= leader.until && !isPromised(self, leader)) setLeader(self, undefined);
@@ -30,6 +32,7 @@ export function review(self: Election, anew: boolean): void {
   considerNamed(self);
   askForFresh(self);
   tellSurrendered(self);
+  tellAside(self);
   tellChanges(self);
   reviewReadiness(self);
 }

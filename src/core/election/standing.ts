@@ -6,15 +6,18 @@
  */
 
 import { isSlow } from "../membership/congestion.ts";
+import { isDelisted } from "../membership/listing.ts";
 import type { Peer } from "../membership/peer.ts";
 import { ofLate } from "../membership/pace.ts";
-import { isMeshed, isTrusted } from "../membership/state.ts";
+import { isListedVoter, isMeshed, isTrusted } from "../membership/state.ts";
 import { gossipIntervals } from "../membership/swim.ts";
 import { nextRandom } from "../random.ts";
 import { stand } from "./candidate.ts";
-import { turnOf } from "./patience.ts";
+import { isEligible } from "./eligibility.ts";
+import { LAST_RESORT, turnOf } from "./patience.ts";
 import { heaviest, outranks } from "./rank.ts";
-import { type Election, isEligible, isQuarantined, isQuorum, recordOf } from "./state.ts";
+import { endBackoff } from "./recovery.ts";
+import { type Election, isQuarantined, isQuorum, recordOf } from "./state.ts";
 import { isVoteFree } from "./voter.ts";
 
 /**
@@ -82,9 +85,7 @@ function noteReach(self: Election): void {
   }
   if (outOfReachSince === undefined) return;
   self.outOfReachSince = undefined;
-  if (now - outOfReachSince < config.timeout) return;
-  self.failures = 0;
-  self.standNotBefore = Math.min(self.standNotBefore, now);
+  if (now - outOfReachSince >= config.timeout) endBackoff(self);
 }
 
 /** Whether this member will stand within an interval, if it can. */
@@ -136,7 +137,7 @@ export function obstacleTo(self: Election, id: string): string | undefined {
   const peer = membership.byId.get(id);
   if (peer === undefined) return "no member with that id is alive";
   if (!peer.eligible) return "it is not eligible";
-  if (!isTrusted(membership, peer)) return "it is not in the list of members";
+  if (!isTrusted(membership, peer) || isDelisted(membership, peer)) return "it is not in the list of members";
   if (!rivals(self).includes(peer)) return "it is suspected to have failed";
   return isReady(self, peer) ? undefined : "it has just started, and does not vote yet";
 }
@@ -156,8 +157,7 @@ export function reachesQuorum(self: Election): boolean {
   const { ground: { now }, membership: { electorate, voters: { items } } } = self;
   // Until discovery has answered, a member hears nobody. Even with quorum "none" it must not lead then.
   if (electorate.size === Infinity) return false;
-  const own = electorate.votes ? 1 : 0;
-  let [named, all] = [own, own];
+  let [named, all] = [isListedVoter(self.membership) ? 1 : 0, electorate.votes ? 1 : 0];
   for (let place = 0; place < items.length; place++) {
     const peer = items[place]!;
     const hears = peer.alive && now - peer.lastHeardBy <= ofLate(self.membership);
@@ -186,12 +186,13 @@ function hearingOf({ membership }: Election): number {
 }
 
 function standingAt(self: Election, vacantSince: number): number {
-  const { now, config: { interval } } = self.ground;
+  const { now, config: { interval, timeout } } = self.ground;
   if (isSuccessor(self)) return vacantSince;
   const rank = waitOf(self.rank, self.lot);
   const inTurn = vacantSince + (rank + hearingOf(self)) * interval;
   const staggered = (self.readySince ?? now) + rank * STAGGER * interval;
-  return Math.max(inTurn, staggered, self.standNotBefore);
+  const deferred = self.isLastResort ? vacantSince + LAST_RESORT * timeout + self.lot * interval : -Infinity;
+  return Math.max(inTurn, staggered, deferred, self.standNotBefore);
 }
 
 /** Returns how many intervals a rank waits. `lot` is a random number in [0, 1) that stays fixed during a vacancy. */
@@ -205,16 +206,20 @@ export function isSuccessor(self: Election): boolean {
   return successor?.boot === config.boot && now < successor.until;
 }
 
-/**
- * Returns the eligible peers that are not suspected, or were heard recently despite a suspicion. Excludes peers rumored
- * to have left.
- */
+/** Returns the peers that may take over the default election. */
 export function rivals(self: Election): Peer[] {
-  const { interval, timeout } = self.ground.config;
+  return healthyPeers(self).filter(({ eligible }) => eligible);
+}
+
+/**
+ * Returns the listed peers that are not suspected, or were heard recently despite a suspicion. Excludes peers rumored to
+ * have left.
+ */
+export function healthyPeers({ membership, ground: { now, config: { interval, timeout } } }: Election): Peer[] {
   const patience = Math.max(2 * interval, timeout / 2);
   const isDoubted = ({ suspicion, lastSign }: Peer): boolean =>
-    suspicion !== undefined && (suspicion.left || self.ground.now - lastSign > patience);
-  return [...self.membership.byBoot.values()].filter((peer) =>
-    peer.eligible && isTrusted(self.membership, peer) && !isDoubted(peer)
+    suspicion !== undefined && (suspicion.left || now - lastSign > patience);
+  return [...membership.byBoot.values()].filter((peer) =>
+    isTrusted(membership, peer) && !isDelisted(membership, peer) && !isDoubted(peer)
   );
 }

@@ -251,6 +251,8 @@ export interface Election {
   failures: number;
   /** When the quorum became unreachable. Undefined while it is reachable. */
   outOfReachSince: number | undefined;
+  /** Since when a quorum has missed no heartbeat while this member backs off. See `recovery.ts`. */
+  steadySince: number | undefined;
   /** The successor named by a leader that released its term. It ranks first until `until`. See `succession.ts`. */
   successor: { readonly boot: Boot; readonly released: TermId; readonly until: number; answerDue?: number } | undefined;
   readonly offices: Offices;
@@ -262,8 +264,12 @@ export interface Election {
   joined: boolean;
   /** The readiness last reported. */
   ready: boolean;
-  /** After resigning on request, this member does not stand until this time. */
+  /** After resigning on request, this member does not stand in the default election until this time. */
   retiredUntil: number;
+  /** Whether it leads the default election only while no other member can. */
+  isLastResort: boolean;
+  /** The value of `electorate.isDelisted` at the last review. */
+  wasDelisted: boolean;
   readonly named: Named;
 }
 
@@ -313,6 +319,7 @@ export function createElection(membership: Membership): Election {
     standNotBefore: -Infinity,
     failures: 0,
     outOfReachSince: now,
+    steadySince: undefined,
     successor: undefined,
     offices: new Offices(config.timeout),
     startedAt: now,
@@ -321,6 +328,8 @@ export function createElection(membership: Membership): Election {
     joined: false,
     ready: false,
     retiredUntil: -Infinity,
+    isLastResort: false,
+    wasDelisted: false,
     named: createNamed(),
   };
 }
@@ -333,11 +342,6 @@ export function quarantineOf({ quarantine, timeout }: MemberConfig): number {
 /** Whether this member withholds its vote, if it has one, because it may have forgotten what it promised. */
 export function isQuarantined({ ground, voting }: Election): boolean {
   return ground.now < voting.quarantineUntil;
-}
-
-/** Whether this member is currently willing to lead. */
-export function isEligible({ ground: { config, now }, stalled, closing, retiredUntil }: Election): boolean {
-  return config.eligible && !stalled && !closing && now >= retiredUntil;
 }
 
 /**

@@ -5,8 +5,9 @@
  */
 
 import type { Peer } from "../membership/peer.ts";
-import { electorateSize, isTrusted } from "../membership/state.ts";
-import { type Election, isEligible, isQuarantined, isQuorum, quarantineOf, quorum, recordOf } from "./state.ts";
+import { electorateSize, isListedVoter, isTrusted } from "../membership/state.ts";
+import { isEligible } from "./eligibility.ts";
+import { type Election, isQuarantined, isQuorum, quarantineOf, quorum, recordOf } from "./state.ts";
 
 /** A voter's state as seen by a member that needs a quorum. */
 export type Attendance =
@@ -50,9 +51,9 @@ export interface Turnout {
 export function turnoutOf(self: Election): Turnout {
   const { membership } = self;
   const { electorate, byBoot, voters: { items } } = membership;
-  const own = electorate.votes ? [ownTurnout(self)] : [];
+  const own = isListedVoter(membership) ? [ownTurnout(self)] : [];
   const others: VoterTurnout[] = [];
-  let [named, all] = [own.length, own.length];
+  let [named, all] = [own.length, electorate.votes ? 1 : 0];
   for (const peer of items) {
     const turnout = turnoutIn(self, peer);
     const answers = turnout.attendance === "votes" || turnout.attendance === "quarantined";

@@ -22,6 +22,7 @@ import { type Ballot, type Holder, isVoteFor, newBallot } from "./ballot.ts";
 import { outranks } from "./rank.ts";
 import { type Election, isQuarantined, type PeerRecord, recordOf, type Support } from "./state.ts";
 import { answerWith, holderOf, isInForce, support } from "./support.ts";
+import { noteNamedTerm } from "./terms.ts";
 
 /** Timeouts after which a wasted vote is forgiven. */
 const FORGIVEN = 10;
@@ -294,8 +295,8 @@ export function noteStood(self: Election, election: ElectionName, term: number):
 
 /** Records that a process released a term, so that late claims for it are refused. */
 export function noteEnd(self: Election, from: Boot, election: ElectionName, term: number): void {
-  const seen = election === DEFAULT_ELECTION ? self : self.named;
-  seen.seenTerm = Math.max(seen.seenTerm, term);
+  if (election === DEFAULT_ELECTION) self.seenTerm = Math.max(self.seenTerm, term);
+  else noteNamedTerm(self, election, term);
   const ballot = ballotOf(self, election) ?? (isCrowded(self) ? undefined : addBallot(self, election));
   if (ballot === undefined) return;
   ballot.promisedTerm = Math.max(ballot.promisedTerm, term);

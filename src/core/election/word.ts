@@ -6,7 +6,8 @@
 
 import type { Lead, Mutable } from "../message/blank.ts";
 import type { LeaderHint, Status } from "../message/message.ts";
-import { type Election, isEligible, isQuarantined } from "./state.ts";
+import { isWilling } from "./eligibility.ts";
+import { type Election, isQuarantined } from "./state.ts";
 
 /** Whether this member is idle: no lease can depend on its claims or promises. */
 function isIdle(self: Election): boolean {
@@ -24,7 +25,7 @@ export type SaidByElection = "eligible" | "idle" | "voting" | "highestTerm" | "l
 /** Fills in the election's fields of a status. */
 export function sayStatus(self: Election, status: Mutable<Status>): void {
   void ({
-    eligible: status.eligible = isEligible(self),
+    eligible: status.eligible = isWilling(self),
     idle: status.idle = isIdle(self),
     voting: status.voting = self.membership.electorate.votes && !isQuarantined(self),
     highestTerm: status.highestTerm = self.seenTerm,

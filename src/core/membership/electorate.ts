@@ -9,7 +9,7 @@ import type { Mismatch } from "../effect.ts";
 import type { VoterList } from "../message/message.ts";
 import { LIMITS } from "../../limits.ts";
 import { nameOf, type Peer } from "./peer.ts";
-import type { Membership } from "./state.ts";
+import { isListedVoter, type Membership } from "./state.ts";
 
 /** Number of times that a new list is sent to each process, to tolerate loss. */
 const TELLINGS = 3;
@@ -32,7 +32,7 @@ export function hashOf(address: string): number {
 export function renewElectorate(self: Membership): void {
   const { electorate, voters, ground: { config } } = self;
   const addresses = voters.items.filter(({ leaving }) => !leaving).map(({ address }) => address);
-  if (electorate.votes) addresses.push(config.address);
+  if (isListedVoter(self)) addresses.push(config.address);
   // A stale list is unfit for comparison, because members missing from it may have joined since.
   const isMany = electorate.isStale || addresses.length > LIMITS.toldVoters;
   const hashes = isMany ? [] : addresses.map(hashOf).sort((a, b) => a - b);
@@ -114,9 +114,10 @@ function compare(self: Membership, peer: Peer): void {
   else if (peer.misfit?.what !== what) peer.misfit = { what, since: self.ground.now };
 }
 
-function misfitOf({ electorate, ground: { config } }: Membership, peer: Peer): Mismatch["what"] | undefined {
+function misfitOf(self: Membership, peer: Peer): Mismatch["what"] | undefined {
+  const { config } = self.ground;
   const { voterList } = peer;
   if (voterList === undefined || voterList.isMany || config.quorum === "none") return undefined;
   if (voterList.hashes.includes(hashOf(peer.address)) && !peer.voter) return "unlisted";
-  return electorate.votes && !voterList.hashes.includes(hashOf(config.address)) ? "own-unlisted" : undefined;
+  return isListedVoter(self) && !voterList.hashes.includes(hashOf(config.address)) ? "own-unlisted" : undefined;
 }

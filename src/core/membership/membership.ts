@@ -11,6 +11,7 @@ import { LIMITS } from "../../limits.ts";
 import { cookieOf } from "./cookie.ts";
 import { lateAfter } from "./congestion.ts";
 import { foreignVoters, renewElectorate } from "./electorate.ts";
+import { placeSelf } from "./listing.ts";
 import { forgetMetadata, storeMetadata } from "./metadata.ts";
 import { infoOf, type Peer, unknownPeer } from "./peer.ts";
 import { noteRoundTrip } from "./round_trip.ts";
@@ -32,9 +33,8 @@ export function setPeers(
   },
 ): void {
   const own = self.ground.config.address;
+  placeSelf(self, addresses, voters);
   resize(self, clusterSize);
-  // With quorum "none", each member needs only its own vote.
-  self.electorate.votes = self.ground.config.quorum === "none" || voters === undefined || voters.includes(own);
   self.electorate.isAll = voters === undefined;
   const voting = new Set(voters ?? addresses);
   const named = new Set([...addresses, ...voting]);
@@ -87,6 +87,7 @@ function configure(self: Membership, address: string, votes: boolean): void {
   const known = peer.voter;
   peer.voter = true;
   peer.leaving = false;
+  peer.abstainsSince = Infinity;
   self.voters.add(peer);
   if (peer.alive && !known) self.ground.effects.push({ kind: "updated", member: infoOf(peer) });
 }
@@ -188,6 +189,7 @@ export function markAlive(self: Membership, peer: Peer, boot: Boot, word: Introd
   peer.voterList = undefined;
   peer.misfit = undefined;
   peer.promisedUntil = -Infinity;
+  peer.abstainsSince = Infinity;
   peer.proved = false;
   peer.expected = expectedOf(self, peer.address, boot);
   self.departed.delete(peer.departed);
@@ -318,13 +320,15 @@ export function reviewLeaving(self: Membership): void {
 
 /**
  * Retires a delisted voter that has been silent for a timeout. A voter that announces its leave is removed immediately,
- * but counts until its promises expire because a leader may still rely on its vote.
+ * but counts until its promises expire because a leader may still rely on its vote. So does one that abstains.
  */
 function retireIfOver(self: Membership, peer: Peer): void {
-  if (peer.alive || self.ground.now < peer.promisedUntil) return;
+  const { now, config } = self.ground;
+  if (now < (peer.alive ? peer.abstainsSince + config.timeout : peer.promisedUntil)) return;
   peer.voter = false;
   peer.leaving = false;
   self.voters.delete(peer);
+  if (peer.alive) self.ground.effects.push({ kind: "updated", member: infoOf(peer) });
   dismiss(self, peer);
 }
 

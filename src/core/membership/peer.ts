@@ -84,6 +84,8 @@ export interface Peer {
   aliveSince: number;
   /** Promises that the peer made before leaving may be in force until this time. */
   promisedUntil: number;
+  /** Since when a leaving voter has said that it does not vote. Otherwise Infinity. */
+  abstainsSince: number;
   /** When the peer was removed. An unlisted peer is forgotten some time later. */
   removedAt: number;
   /** Number of datagrams that have carried this member's voter list to the current process. */
@@ -132,6 +134,7 @@ export function unknownPeer(address: string): Peer {
     lastHeardBy: -Infinity,
     aliveSince: -Infinity,
     promisedUntil: -Infinity,
+    abstainsSince: Infinity,
     removedAt: -Infinity,
     votersTold: 0,
     voterList: undefined,

@@ -293,6 +293,9 @@ function admit(self: Membership, peer: Peer, from: Boot, message: Ack): void {
 function learn(self: Membership, peer: Peer, status: Status, metadata: AliveRumor["metadata"]): boolean {
   if (status.beat <= peer.beat) return false;
   peer.beat = status.beat;
+  // A delisted peer may still be finishing a lead, for which it needs this member's support.
+  const abstains = peer.leaving && !status.voting && (status.idle || self.named.has(peer.address));
+  peer.abstainsSince = abstains ? Math.min(peer.abstainsSince, self.ground.now) : Infinity;
   if (!mayChange(self, peer, status, metadata)) {
     drop(self.ground, "flooded");
     return true;

@@ -72,6 +72,12 @@ export interface Heard {
 export interface Electorate {
   /** Whether this member votes. With quorum "none", every member votes for itself. */
   votes: boolean;
+  /** Whether it votes although it is delisted. Its vote then counts as that of a peer that is `leaving`. */
+  isLeaving: boolean;
+  /** Where this member has been named so far. See `listing.ts`. */
+  listedBy: "own-list" | "voters" | undefined;
+  /** Whether it was listed and no longer is. It must then hand over and stay out. */
+  isDelisted: boolean;
   /**
    * Whether every possible candidate is also a voter. Only then do idle voters prove that no election is in progress.
    */
@@ -171,6 +177,9 @@ export function createMembership(ground: Ground): Membership {
     // No number of grants is a quorum until options or discovery provide the size.
     electorate: {
       votes: true,
+      isLeaving: false,
+      listedBy: undefined,
+      isDelisted: false,
       isAll: true,
       isStale: false,
       size: Infinity,
@@ -231,10 +240,15 @@ export function electorateSize(
   const { before } = electorate;
   const size = now < before.until ? Math.max(electorate.size, before.size) : electorate.size;
   const own = electorate.votes ? 1 : 0;
-  let leaving = 0;
+  let leaving = electorate.isLeaving ? 1 : 0;
   for (let place = 0; place < items.length; place++) if (items[place]!.leaving) leaving += 1;
   const all = items.length + own;
   return { named: Math.max(size, all - leaving), all: Math.max(size, all) };
+}
+
+/** Whether this member is one of the listed voters. */
+export function isListedVoter({ electorate }: Membership): boolean {
+  return electorate.votes && !electorate.isLeaving;
 }
 
 /**

@@ -142,8 +142,10 @@ export interface ReleasedTerm {
   readonly term: number;
   /** The member that should claim immediately. */
   readonly successor: Boot | undefined;
-  /** Whether the candidate gave up because no quorum answered, which means that votes or claims are being lost. */
+  /** Whether a candidate in the default election gave up because no quorum answered, which means that votes or claims are being lost. */
   readonly unanswered: boolean;
+  /** Set if the application chose the successor of a named election. Rebalancing then leaves the lead there. */
+  readonly chosen?: true;
 }
 
 /** A member is alive in this incarnation. */

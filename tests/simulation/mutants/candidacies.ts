@@ -69,7 +69,7 @@ export const CANDIDACIES: readonly Mutant[] = [
   },
   {
     bug: "a process stands with the same term each time",
-    changes: [{ of: "mint", instead: "(real, self) => self.onlyTerm ??= real(self)" }],
+    changes: [{ of: "nextTerm", instead: "(real, self, election) => self.onlyTerm ??= real(self, election)" }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
 ];

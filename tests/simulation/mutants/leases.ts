@@ -151,11 +151,11 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "terms ignore those that were seen",
-    changes: [{ of: "mint", instead: "(real, self) => Math.floor(self.ground.wall)" }],
+    changes: [{ of: "nextTerm", instead: "(real, self) => Math.floor(self.ground.wall)" }],
   },
   {
     bug: "terms ignore the wall clock",
-    changes: [{ of: "mint", instead: "(real, self) => self.seenTerm + 1" }],
+    changes: [{ of: "nextTerm", instead: "(real, self) => self.seenTerm + 1" }],
     byTests: "tests/core/election_test.ts",
   },
   {
@@ -188,12 +188,12 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "no hold-off follows a preemption",
-    changes: [{ of: "considerHandOver", without: ["heldBackUntil"] }],
+    changes: [{ of: "findHeavier", without: ["heldBackUntil"] }],
     byTests: "tests/sweeps/preemption_test.ts",
   },
   {
     bug: "the lead is handed to a heavier member that has just joined",
-    changes: [{ of: "considerHandOver", without: ["aliveSince"] }],
+    changes: [{ of: "findHeavier", without: ["aliveSince"] }],
     byTests: "tests/sweeps/preemption_test.ts",
   },
   { bug: "nobody stands", changes: [{ of: "considerStanding", instead: "() => {}" }] },
@@ -267,7 +267,7 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "a term that was given up is minted again",
-    changes: [{ of: "mint", instead: "(real, self) => Math.max(self.seenTerm, Math.floor(self.ground.wall))" }],
+    changes: [{ of: "nextTerm", instead: "(real, self) => Math.max(self.seenTerm, Math.floor(self.ground.wall))" }],
     byTests: "tests/core/far_clocks_test.ts",
   },
 ];

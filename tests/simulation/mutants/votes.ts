@@ -31,7 +31,7 @@ export const VOTES: readonly Mutant[] = [
   {
     bug: "a term that is over is granted again after a lapse",
     changes: [
-      { of: "mint", instead: "(real, self) => Math.max(self.seenTerm, 1)" },
+      { of: "nextTerm", instead: "(real, self) => Math.max(self.seenTerm, 1)" },
       { of: "refusalOf", without: ["floorTerm", "promisedTerm"] },
     ],
   },
@@ -39,7 +39,10 @@ export const VOTES: readonly Mutant[] = [
     bug: "a claim of an old term is granted",
     changes: [
       { of: "refusalOf", without: ["floorTerm", "promisedTerm"] },
-      { of: "mint", instead: "(real, self) => Math.max(self.ballot.promisedTerm + 1, Math.floor(self.ground.wall))" },
+      {
+        of: "nextTerm",
+        instead: "(real, self) => Math.max(self.ballot.promisedTerm + 1, Math.floor(self.ground.wall))",
+      },
     ],
     byTests: "tests/core/support_test.ts",
   },

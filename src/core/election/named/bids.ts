@@ -8,7 +8,7 @@ import { LIMITS } from "../../../limits.ts";
 import type { ResignReason } from "../../effect.ts";
 import { drop } from "../../drop.ts";
 import { nameOf, type Peer } from "../../membership/peer.ts";
-import type { Boot, ElectionName, TermId, Vote } from "../../message/message.ts";
+import type { ElectionName, Vote } from "../../message/message.ts";
 import { nextRandom } from "../../random.ts";
 import { backingOf } from "../asking.ts";
 import { isAbsurd } from "../leader.ts";
@@ -17,29 +17,31 @@ import { askingTime, backoffAfter, isOutdated, RETRY, turnOf, WALL_GRAIN } from 
 import { sendReleases } from "../releases.ts";
 import type { PromiseId } from "../promise_id.ts";
 import { type Election, isQuorum, type Support } from "../state.ts";
-import { noteStood, release, voteForSelf } from "../voter.ts";
+import { forgetDistantPromise, nextTerm, noteNamedTerm } from "../terms.ts";
+import { ballotOf, noteStood, release, voteForSelf } from "../voter.ts";
 import { adjustWindow, claimOf } from "./claims.ts";
 import { countLease, isGranted, leanAnew, leave } from "./leases.ts";
-import { enrol, reviewLead } from "./rolls.ts";
-import type { Bid, Contest, SharedLease } from "./state.ts";
+import { enrolIn, noteUnrest, reviewLead } from "./rolls.ts";
+import type { Bid, Contest, Heir, SharedLease } from "./state.ts";
 
-/** Starts a bid for `term`. `succeeds` is the term released to this member, if any. */
-export function bid(self: Election, contest: Contest, term: number, succeeds: TermId | undefined): void {
+/** Starts a bid with a new term. `heir` is set if the last leader named this member. */
+export function bid(self: Election, contest: Contest, heir: Pick<Heir, "released" | "chosen"> | undefined): void {
   const { named, ground: { now }, membership: { voters } } = self;
   const { election } = contest;
-  self.named.seenTerm = Math.max(self.named.seenTerm, term);
+  const term = nextTerm(self, election);
   const made: Bid = {
     ...{
       contest,
       election,
       term,
-      succeeds,
+      succeeds: heir?.released,
+      chosen: heir?.chosen === true,
       startedAt: now,
       granted: new Map(),
       claimed: new Map(),
       answered: new Set(),
     },
-    ...{ elected: false, lease: undefined, told: undefined },
+    ...{ refusedAt: undefined, elected: false, lease: undefined, told: undefined },
   };
   noteStood(self, election, term);
   contest.bid = made;
@@ -120,6 +122,7 @@ function countVote(
     }
     return;
   }
+  if (refusal === "future-term") return noteDistant(self, made, peer, limit);
   made.answered.add(peer.address);
   if (refusal === undefined) {
     if (promise === undefined) return;
@@ -128,7 +131,7 @@ function countVote(
     touched.add(made);
     return;
   }
-  if (refusal === "forgotten" || refusal === "stale-term") learnTerm(self, limit);
+  if (refusal === "forgotten" || refusal === "stale-term") learnTerm(self, election, limit);
   if (refusal === "too-many") {
     self.ground.effects.push({
       kind: "mismatch",
@@ -137,15 +140,19 @@ function countVote(
       value: LIMITS.elections,
     });
   }
-  if (made.elected) return;
-  if (refusal === "future-term") abandon(self, made);
-  else if (refusal === "forgotten" || refusal === "stale-term") standHigher(self, made);
+  if (!made.elected && (refusal === "forgotten" || refusal === "stale-term")) standHigher(self, made);
+}
+
+/** Records that the term is far ahead of a voter's clock, which reads `wall`. The other voters may still elect it. */
+function noteDistant({ ground }: Election, made: Bid, peer: Peer, wall: number): void {
+  made.refusedAt = wall;
+  ground.effects.push({ kind: "mismatch", what: "own-clock-ahead", member: nameOf(peer), value: ground.wall - wall });
 }
 
 /** Records a term that a voter requires claims to exceed. */
-function learnTerm(self: Election, term: number): void {
+function learnTerm(self: Election, election: ElectionName, term: number): void {
   if (isAbsurd(self, term)) drop(self.ground, "absurd-term");
-  else self.named.seenTerm = Math.max(self.named.seenTerm, term);
+  else noteNamedTerm(self, election, term);
 }
 
 /** Retries after a short delay. The next term will exceed the one that the voter has promised. */
@@ -213,8 +220,11 @@ function takeOffice(self: Election, made: Bid, lease: SharedLease): void {
   named.isDirty = true;
   tellLease(self, made, lease);
   effects.push({ kind: "elected", election: made.election, id: config.id, token: made.term });
-  enrol(self, { election: made.election, stands: true, term: made.term });
+  noteNamedTerm(self, made.election, made.term);
+  enrolIn(self, made.contest);
   reviewLead(self, made.election);
+  // A higher-ranked member may have missed its turn without ever being removed.
+  noteUnrest(self);
 }
 
 /**
@@ -225,7 +235,7 @@ export function vacate(
   self: Election,
   made: Bid,
   reason: ResignReason,
-  heir: Boot | undefined,
+  heir: Pick<Heir, "boot" | "chosen"> | undefined,
   isLeaving = false,
 ): void {
   const { contest, term, election } = made;
@@ -235,10 +245,10 @@ export function vacate(
     { kind: "resigned", election, id: config.id, token: term, reason },
   );
   end(self, made, heir, isLeaving);
-  enrol(self, { election, stands: self.named.roll.entries.get(election)?.stands ?? false, term: 0 });
+  enrolIn(self, contest);
   reviewLead(self, election);
   if (heir === undefined) contest.notBefore = Math.max(contest.notBefore, now + config.interval);
-  else contest.heir = { boot: heir, released: { term, boot: config.boot }, until: now + config.interval };
+  else contest.heir = { boot: heir.boot, released: { term, boot: config.boot }, until: now + config.interval };
 }
 
 /**
@@ -252,7 +262,10 @@ export function abandon(self: Election, made: Bid): void {
   if (!isAnswered) adjustWindow(self, made);
   end(self, made, undefined, false);
   const wait = isAnswered ? RETRY * turnOf(self) : backoffAfter(self, contest.failures);
-  if (!isAnswered) contest.failures += 1;
+  if (!isAnswered) {
+    contest.failures += 1;
+    self.steadySince = undefined;
+  }
   contest.notBefore = now + wait * (isAnswered ? nextRandom(random) : 0.5 + nextRandom(random) / 2);
 }
 
@@ -261,7 +274,7 @@ export function makeWay(self: Election, made: Bid): void {
   if (!made.elected) end(self, made, undefined, false);
 }
 
-function end(self: Election, made: Bid, heir: Boot | undefined, isLeaving: boolean): void {
+function end(self: Election, made: Bid, heir: Pick<Heir, "boot" | "chosen"> | undefined, isLeaving: boolean): void {
   const { named, membership, ground: { config } } = self;
   const { contest, election, term } = made;
   leave(self, made);
@@ -273,11 +286,14 @@ function end(self: Election, made: Bid, heir: Boot | undefined, isLeaving: boole
   if (named.contests.get(election) === contest && contest.openSince !== undefined) named.open.add(contest);
   named.isDirty = true;
   release(self, config.boot, election, term);
+  const ballot = ballotOf(self, election);
+  if (!made.elected && ballot !== undefined) forgetDistantPromise(self, ballot, made.refusedAt ?? self.ground.wall);
   if (isLeaving) return;
   const heard = new Set(made.claimed.keys());
-  const next = heir === undefined ? undefined : membership.byBoot.get(heir);
+  const next = heir === undefined ? undefined : membership.byBoot.get(heir.boot);
   if (next !== undefined) heard.add(next);
-  named.surrendered.push({ released: { election, term, successor: heir, unanswered: false }, told: heard });
+  const released = { election, term, successor: heir?.boot, unanswered: false };
+  named.surrendered.push({ released: heir?.chosen ? { ...released, chosen: true } : released, told: heard });
 }
 
 /** Releases all terms given up in this step, in as few messages as possible. */

@@ -8,10 +8,12 @@ import { LIMITS } from "../../../limits.ts";
 import type { ElectionName } from "../../message/message.ts";
 import type { ContestTerms, Resignation } from "../../input.ts";
 import type { ResignReason } from "../../effect.ts";
+import { mayLead } from "../eligibility.ts";
 import { RETIREMENT } from "../patience.ts";
-import type { Election } from "../state.ts";
+import { type Election, isQuarantined } from "../state.ts";
+import { noteNamedTerm } from "../terms.ts";
 import { bid, leadIn, makeWay, vacate } from "./bids.ts";
-import { enrol, noteUnrest, reviewLead } from "./rolls.ts";
+import { enrol, enrolIn, noteUnrest, reviewLead } from "./rolls.ts";
 import { heirOf, newContest, rankedRivals } from "./standing.ts";
 import type { Bid, Contest } from "./state.ts";
 
@@ -21,7 +23,7 @@ export function enter(self: Election, election: ElectionName, { byWeight, rebala
   if (named.contests.has(election)) return;
   const contest = newContest(self, election, { byWeight, rebalances });
   named.contests.set(election, contest);
-  enrol(self, { election, stands: true, term: 0 });
+  enrolIn(self, contest);
   reviewLead(self, election);
   noteUnrest(self);
 }
@@ -55,9 +57,20 @@ export function resignFrom(
   if (reason !== "outweighed" && config.eligible) {
     contest.retiredUntil = now + Math.max(aside, RETIREMENT * config.timeout);
     self.named.retired.add(contest);
-    enrol(self, { election, stands: false, term: made.term });
   }
-  vacate(self, made, reason, heirOf(self, contest, rankedRivals(self), to)?.boot);
+  const heir = heirOf(self, contest, rankedRivals(self), to);
+  vacate(self, made, reason, heir && { boot: heir.boot, chosen: to !== undefined && reason === "requested" });
+}
+
+/** Sets whether this member leads a named election only while no other member can. */
+export function setLastResortIn(self: Election, election: ElectionName, isLastResort: boolean): void {
+  const contest = self.named.contests.get(election);
+  if (contest === undefined) return;
+  contest.isLastResort = isLastResort;
+  if (isLastResort && contest.bid !== undefined) makeWay(self, contest.bid);
+  enrolIn(self, contest);
+  noteUnrest(self);
+  self.named.isDirty = true;
 }
 
 /** Returns the reason why leadership of an election cannot be handed to member `id`, or undefined if it can. */
@@ -78,9 +91,9 @@ export function giveUpAll(self: Election, reason: ResignReason, isLeaving = fals
   if (isLeaving) self.named.roll.told = self.named.roll.version;
 }
 
-/** Gives up all candidacies, and the leads that may move without asking the application. */
-export function giveUpUnasked(self: Election, reason: ResignReason): void {
-  const bids = [...self.named.bids].filter(({ elected, contest }) => !elected || contest.rebalances !== "asked");
+/** Gives up all candidacies, and all leads except those in `keep`. */
+export function giveUpExcept(self: Election, reason: ResignReason, keep: ReadonlySet<ElectionName>): void {
+  const bids = [...self.named.bids].filter(({ elected, election }) => !elected || !keep.has(election));
   giveUp(self, bids, reason, false);
 }
 
@@ -90,7 +103,7 @@ function giveUp(self: Election, bids: readonly Bid[], reason: ResignReason, isLe
   for (const made of bids) {
     if (!made.elected) makeWay(self, made);
     else {
-      const heir = reason === "suspended" ? undefined : heirOf(self, made.contest, others)?.boot;
+      const heir = reason === "suspended" ? undefined : heirOf(self, made.contest, others);
       vacate(self, made, reason, heir, isLeaving);
     }
   }
@@ -106,7 +119,7 @@ export function endCandidacies(self: Election): void {
  * one.
  */
 export function advanceTermIn(self: Election, election: ElectionName, term: number): void {
-  self.named.seenTerm = Math.max(self.named.seenTerm, term);
+  noteNamedTerm(self, election, term);
   const contest = self.named.contests.get(election);
   const made = contest?.bid;
   if (contest === undefined || made === undefined || made.term > term) return;
@@ -114,21 +127,25 @@ export function advanceTermIn(self: Election, election: ElectionName, term: numb
   standAnew(self, contest, made);
 }
 
+/** As its own successor, the member keeps a higher-ranked one from taking the lead in between. */
 function standAnew(self: Election, contest: Contest, made: Bid): void {
-  if (made.elected) vacate(self, made, "outweighed", undefined);
+  const { boot } = self.ground.config;
+  const stands = mayLead(self) && !isQuarantined(self);
+  if (made.elected) vacate(self, made, "outweighed", stands ? { boot } : undefined);
   else makeWay(self, made);
-  if (self.closing || !self.ground.config.eligible || self.named.candidates >= LIMITS.candidacies) return;
-  bid(self, contest, Math.max(self.seenTerm, self.named.seenTerm) + 1, undefined);
+  if (!stands) return;
+  contest.heir &&= { ...contest.heir, chosen: made.chosen };
+  if (self.named.candidates < LIMITS.candidacies) bid(self, contest, contest.heir);
 }
 
 /** Continues leading under a higher term. With quorum "none" there are no votes to lose. */
 export function advanceBid(self: Election, made: Bid, term: number): void {
   const { election, lease } = made;
   made.term = term;
-  self.named.seenTerm = Math.max(self.named.seenTerm, term);
+  noteNamedTerm(self, election, term);
   if (!made.elected || lease === undefined) return;
   const { slot, generation } = lease;
   self.ground.effects.push({ kind: "lead", election, leading: true, term, slot, generation });
-  enrol(self, { election, stands: true, term });
+  enrolIn(self, made.contest);
   reviewLead(self, election);
 }

@@ -102,7 +102,8 @@ function leansOn(lease: SharedLease, voters: readonly string[]): boolean {
 
 /** Classifies the voter at `address` as listed (`"named"`) or leaving. Returns undefined if its vote does not count. */
 function countsAs({ membership, ground: { config } }: Election, address: string): "named" | "leaving" | undefined {
-  if (address === config.address) return membership.electorate.votes ? "named" : undefined;
+  const { votes, isLeaving } = membership.electorate;
+  if (address === config.address) return votes ? (isLeaving ? "leaving" : "named") : undefined;
   const peer = membership.peers.get(address);
   if (peer?.voter !== true) return undefined;
   return peer.leaving ? "leaving" : "named";

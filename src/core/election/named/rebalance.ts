@@ -7,8 +7,8 @@
 import { LIMITS } from "../../../limits.ts";
 import { isReady } from "../standing.ts";
 import type { Election } from "../state.ts";
-import { vacate } from "./bids.ts";
 import { precedes } from "./rank.ts";
+import { noteUnrest } from "./rolls.ts";
 import { candidatesOf, ownRank, rankedRivals, type Rival } from "./standing.ts";
 import type { Bid } from "./state.ts";
 
@@ -21,19 +21,23 @@ const STEADY = 10;
  */
 const PACE = { least: 8, part: 1 / 8, most: LIMITS.candidacies / 2 };
 
-/** Moves the leaderships that are due to move. Call it on every heartbeat. */
+/** Asks for the leaderships that are due to move. Call it on every heartbeat. */
 export function considerRebalance(self: Election): void {
   const { named, ground: { now, config } } = self;
   if (now < named.rebalanceAt) return;
   named.rebalanceAt = Infinity;
+  // A suspected member is passed over, and nothing tells when it has refuted the suspicion.
+  if (self.membership.suspects.size > 0) noteUnrest(self);
   const others = rankedRivals(self);
   const moves: { readonly made: Bid; readonly heir: Rival }[] = [];
   for (const made of named.bids) {
-    if (!made.elected || made.contest.rebalances === false) continue;
+    const { rebalances, isLastResort } = made.contest;
+    if (!made.elected || !(isLastResort || (rebalances && !made.chosen))) continue;
     const heir = firstBefore(self, made, others);
     if (heir === undefined) continue;
-    if (now < healthyAt(self, heir)) named.rebalanceAt = Math.min(named.rebalanceAt, healthyAt(self, heir));
-    else if (isReady(self, heir.peer)) moves.push({ made, heir });
+    if (!isLastResort && now < healthyAt(self, heir)) {
+      named.rebalanceAt = Math.min(named.rebalanceAt, healthyAt(self, heir));
+    } else if (isReady(self, heir.peer)) moves.push({ made, heir });
     else named.rebalanceAt = Math.min(named.rebalanceAt, now + config.timeout);
   }
   const most = Math.min(Math.max(PACE.least, Math.ceil(moves.length * PACE.part)), PACE.most);
@@ -41,23 +45,20 @@ export function considerRebalance(self: Election): void {
   if (moves.length > most) named.rebalanceAt = Math.min(named.rebalanceAt, now + config.interval);
 }
 
-/**
- * Hands a leadership to the successor, or asks the application to. The application may be slow, so the request is
- * repeated later.
- */
-function move(self: Election, made: Bid, { boot, id }: Rival): void {
+/** The successor may be gone by the time the application answers, so the request is repeated later. */
+function move(self: Election, made: Bid, { id }: Rival): void {
   const { named, ground: { effects, now, config } } = self;
-  if (made.contest.rebalances !== "asked") return vacate(self, made, "outweighed", boot);
   effects.push({ kind: "relocate", election: made.election, to: id });
   named.rebalanceAt = Math.min(named.rebalanceAt, now + STEADY * config.timeout);
 }
 
 /** Returns the top-ranked member of the election, or undefined if this member ranks first. */
 function firstBefore(self: Election, { contest }: Bid, others: readonly Rival[]): Rival | undefined {
-  const own = ownRank(self);
+  const own = contest.isLastResort ? undefined : ownRank(self);
   let first: Rival | undefined;
   for (const rival of candidatesOf(self, contest, others)) {
-    if (precedes(contest, rival, first ?? own)) first = rival;
+    const best = first ?? own;
+    if (best === undefined || precedes(contest, rival, best)) first = rival;
   }
   return first;
 }

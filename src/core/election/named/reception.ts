@@ -8,6 +8,7 @@ import type { Peer } from "../../membership/peer.ts";
 import { isTrusted } from "../../membership/state.ts";
 import type { Boot, Claim, ReleasedTerm, Vote } from "../../message/message.ts";
 import type { Election } from "../state.ts";
+import { noteNamedTerm } from "../terms.ts";
 import { makeWay } from "./bids.ts";
 import { precedes } from "./rank.ts";
 import { noteReleased } from "./rolls.ts";
@@ -18,7 +19,7 @@ import { ownRank } from "./standing.ts";
  */
 export function takeNamedClaim(self: Election, peer: Peer, claim: Claim, vote: () => Vote): Vote {
   const { named, voting } = self;
-  named.seenTerm = Math.max(named.seenTerm, claim.term);
+  noteNamedTerm(self, claim.election, claim.term);
   const made = named.contests.get(claim.election)?.bid;
   if (made !== undefined && !made.elected) {
     const { id, weight, boot } = peer;
@@ -36,13 +37,13 @@ export function takeNamedClaim(self: Election, peer: Peer, claim: Claim, vote: (
 export function takeNamedRelease(
   self: Election,
   peer: Peer,
-  { from, election, term, successor }: Pick<ReleasedTerm, "election" | "term" | "successor"> & { readonly from: Boot },
+  { from, election, term, successor, chosen }: Omit<ReleasedTerm, "unanswered"> & { readonly from: Boot },
 ): void {
   const { named, membership, ground: { now, config } } = self;
   if (peer.boot !== from || !isTrusted(membership, peer)) return;
   noteReleased(self, from, election, term);
   const contest = named.contests.get(election);
   if (contest === undefined || successor === undefined || named.leads.has(election)) return;
-  contest.heir = { boot: successor, released: { term, boot: from }, until: now + config.interval };
+  contest.heir = { boot: successor, released: { term, boot: from }, until: now + config.interval, chosen };
   named.isDirty = true;
 }

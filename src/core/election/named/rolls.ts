@@ -14,11 +14,13 @@ import { send } from "../../membership/sending.ts";
 import { audience, isTrusted } from "../../membership/state.ts";
 import { fanout, isMesh } from "../../membership/swim.ts";
 import { ENTRY_BYTES, textBytes } from "../../message/size.ts";
-import type { Boot, ElectionName, Roll, RollEntry } from "../../message/message.ts";
+import { type Boot, DEFAULT_ELECTION, type ElectionName, type Roll, type RollEntry } from "../../message/message.ts";
 import { metadataField } from "../../message/metadata.ts";
+import { isWilling, mayLead } from "../eligibility.ts";
 import { isAbsurd } from "../leader.ts";
 import type { Election } from "../state.ts";
-import type { KnownLead, OwnRoll, PeerRoll } from "./state.ts";
+import { noteNamedTerm } from "../terms.ts";
+import type { Contest, KnownLead, OwnRoll, PeerRoll } from "./state.ts";
 
 /** Minimum time between two announcements of changes, as a fraction of the interval. */
 const TOGETHER = 1 / 40;
@@ -33,6 +35,24 @@ export function enrol({ named, named: { roll }, ground }: Election, { election, 
   roll.entries.set(election, { election, stands, term, version: ++roll.version });
   named.enrolledAt = ground.now;
   forgetWithdrawals(roll);
+}
+
+/** Brings this member's roll entry up to date with its contest. */
+export function enrolIn(self: Election, contest: Contest): void {
+  const { election, bid, isLastResort } = contest;
+  const stands = !isLastResort && !self.named.retired.has(contest);
+  enrol(self, { election, stands, term: bid?.elected === true ? bid.term : 0 });
+}
+
+/**
+ * Tells peers whether this member stands in named elections although its status says that it is not eligible. The entry
+ * without a name carries that, which release 0.1 ignores.
+ */
+export function tellAside(self: Election): void {
+  const { contests, roll } = self.named;
+  const stands = contests.size > 0 && mayLead(self) && !isWilling(self);
+  if (stands === (roll.entries.get(DEFAULT_ELECTION)?.stands ?? false)) return;
+  enrol(self, { election: DEFAULT_ELECTION, stands, term: 0 });
 }
 
 /**
@@ -145,6 +165,7 @@ function applyRoll(self: Election, roll: PeerRoll, { since, through, key, entrie
   self.named.isDirty = true;
   self.named.rollChanges += 1;
   if (since === 0) {
+    roll.isAside = false;
     for (const { election } of [...roll.entries.values()]) clear(self, roll, election);
   }
   // A change of leader alone does not trigger rebalancing.
@@ -158,12 +179,12 @@ function applyRoll(self: Election, roll: PeerRoll, { since, through, key, entrie
 
 function takeEntry(self: Election, roll: PeerRoll, entry: RollEntry): void {
   const { election, stands, term } = entry;
-  if (election === "") return;
+  if (election === DEFAULT_ELECTION) return void (roll.isAside = stands);
   if (isAbsurd(self, term)) return drop(self.ground, "absurd-term");
   if (!stands && term === 0) return clear(self, roll, election);
   if (!roll.entries.has(election) && roll.entries.size >= LIMITS.elections) return;
   roll.entries.set(election, entry);
-  self.named.seenTerm = Math.max(self.named.seenTerm, term);
+  noteNamedTerm(self, election, term);
   reviewLead(self, election);
 }
 
@@ -185,6 +206,7 @@ function rollOf({ named: { rolls }, ground: { now } }: Election, boot: Boot): Pe
     boot,
     since: now,
     key: "",
+    isAside: false,
     known: 0,
     newest: 0,
     askedAt: -Infinity,
@@ -215,18 +237,15 @@ export function forgetGone(self: Election): void {
 /** How long a departure is remembered, in timeouts. */
 const MEMORY = 10;
 
-/** Schedules a rebalance for when a change in members or candidates has settled. */
-export function noteUnrest(self: Election): void {
-  const { named, ground: { now, config } } = self;
-  named.rebalanceAt = now + config.timeout;
+/** Schedules a rebalance within a timeout. It never postpones one, because the changes may never stop. */
+export function noteUnrest({ named, ground: { now, config } }: Election): void {
+  named.rebalanceAt = Math.min(named.rebalanceAt, now + config.timeout);
 }
 
-/**
- * Schedules a rebalance after a change of weight or eligibility. Unlike {@linkcode noteUnrest}, it never postpones one,
- * because weights may change constantly.
- */
-export function noteRankChange({ named, ground: { now, config } }: Election): void {
-  named.rebalanceAt = Math.min(named.rebalanceAt, now + config.timeout);
+/** Handles a change of the members, or of a weight or an eligibility. */
+export function noteRankChange(self: Election): void {
+  const { named } = self;
+  noteUnrest(self);
   named.isDirty = true;
   named.rollChanges += 1;
 }

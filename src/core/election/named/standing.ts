@@ -8,13 +8,15 @@
 import type { Peer } from "../../membership/peer.ts";
 import { isMeshed, isTrusted } from "../../membership/state.ts";
 import { nextRandom } from "../../random.ts";
-import { turnOf } from "../patience.ts";
-import { isReady, isSearchDue, reachesQuorum, rivals, waitOf } from "../standing.ts";
-import { type Election, isEligible, isQuarantined } from "../state.ts";
+import { mayLead } from "../eligibility.ts";
+import { LAST_RESORT, turnOf } from "../patience.ts";
+import { endNamedBackoffs } from "../recovery.ts";
+import { healthyPeers, isReady, isSearchDue, reachesQuorum, waitOf } from "../standing.ts";
+import { type Election, isQuarantined } from "../state.ts";
 import { forceEnds } from "../support.ts";
 import { bid, endExhausted, recount } from "./bids.ts";
 import { precedes, type Ranked } from "./rank.ts";
-import { enrol, forgetGone, keyOf, noteRankChange, noteUnrest } from "./rolls.ts";
+import { enrolIn, forgetGone, keyOf, noteRankChange } from "./rolls.ts";
 import type { Contest } from "./state.ts";
 
 /** Intervals that a new member is given to report which elections it stands in. */
@@ -30,9 +32,7 @@ export function considerNamed(self: Election): void {
     named.seenChanges = membership.changes;
     forgetGone(self);
     recount(self);
-    noteUnrest(self);
-    named.isDirty = true;
-    named.rollChanges += 1;
+    noteRankChange(self);
   }
   if (membership.rankChanges !== named.seenRankChanges) {
     named.seenRankChanges = membership.rankChanges;
@@ -56,7 +56,7 @@ export function considerNamed(self: Election): void {
  */
 export function seeksQuorum(self: Election): boolean {
   const { named: { open }, membership, ground: { now } } = self;
-  if (open.size === 0 || isMeshed(membership) || !isEligible(self)) return false;
+  if (open.size === 0 || isMeshed(membership) || !mayLead(self)) return false;
   const others = rankedRivals(self);
   return [...open].some((contest) =>
     isSearchDue(self, rankIn(self, contest, others), contest.lot, now - (contest.openSince ?? now))
@@ -77,11 +77,7 @@ function noteReadiness(self: Election): void {
   named.readySince ??= now;
   const wasOut = named.notReadySince !== undefined && now - named.notReadySince >= config.timeout;
   named.notReadySince = undefined;
-  if (!wasOut) return;
-  for (const contest of named.open) {
-    contest.failures = 0;
-    contest.notBefore = Math.min(contest.notBefore, now);
-  }
+  if (wasOut) endNamedBackoffs(self);
 }
 
 /**
@@ -105,13 +101,7 @@ function standWhereDue(self: Election, readySince: number): void {
 }
 
 function stand(self: Election, contest: Contest): void {
-  const { wall } = self.ground;
-  bid(
-    self,
-    contest,
-    Math.max(self.seenTerm, self.named.seenTerm, Math.floor(wall) - 1) + 1,
-    isHeir(self, contest) ? contest.heir?.released : undefined,
-  );
+  bid(self, contest, isHeir(self, contest) ? contest.heir : undefined);
 }
 
 function standingAt(self: Election, contest: Contest, others: readonly Rival[], readySince: number): number {
@@ -127,7 +117,10 @@ function standingAt(self: Election, contest: Contest, others: readonly Rival[], 
   // The top-ranked member may have many elections to stand in, and it handles them in batches.
   const crowd = rank > 0 ? self.named.open.size / self.named.window : 0;
   const inTurn = Math.max(openSince, readySince) + (waitOf(rank, contest.lot) + crowd) * turnOf(self);
-  return Math.max(inTurn, notBefore, contest.retiredUntil, freeAt);
+  const deferred = contest.isLastResort
+    ? inTurn + LAST_RESORT * config.timeout + contest.lot * config.interval
+    : inTurn;
+  return Math.max(deferred, notBefore, contest.retiredUntil, freeAt);
 }
 
 /** Returns how many members outrank this one in an election. The result is cached until it may have changed. */
@@ -152,11 +145,12 @@ function introducedBy({ named: { rolls }, membership, ground: { config } }: Elec
   return by;
 }
 
-/** Returns the {@linkcode rivals} with the inputs to their ranks. */
+/** Returns the peers that may lead named elections, with the inputs to their ranks. */
 export function rankedRivals(self: Election): Rival[] {
-  return rivals(self).flatMap((peer) => {
-    const key = self.named.rolls.get(peer.boot)?.key;
-    return key === undefined ? [] : [{ peer, key, boot: peer.boot, id: peer.id, weight: peer.weight }];
+  return healthyPeers(self).flatMap((peer) => {
+    const { boot, id, weight, eligible } = peer;
+    const roll = self.named.rolls.get(boot);
+    return roll !== undefined && (eligible || roll.isAside) ? [{ peer, key: roll.key, boot, id, weight }] : [];
   });
 }
 
@@ -182,7 +176,7 @@ export function heirOf(self: Election, contest: Contest, others: readonly Rival[
 
 /** Whether this member may lead any named election now. */
 function mayStand(self: Election): boolean {
-  if (!isEligible(self) || isQuarantined(self)) return false;
+  if (!mayLead(self) || isQuarantined(self)) return false;
   // A hand-over in a large cluster must not wait until the heir has met the voters.
   return reachesQuorum(self) || (!isMeshed(self.membership) && [...self.named.open].some((each) => isHeir(self, each)));
 }
@@ -196,11 +190,11 @@ function isHeir({ ground: { now, config } }: Election, { heir }: Contest): boole
 function returnFromRetirement(self: Election): void {
   const { named, ground: { now } } = self;
   for (const contest of named.retired) {
-    const { election, retiredUntil } = contest;
+    const { retiredUntil } = contest;
     if (now < retiredUntil) named.dueAt = Math.min(named.dueAt, retiredUntil);
     else {
       named.retired.delete(contest);
-      enrol(self, { election, stands: true, term: 0 });
+      enrolIn(self, contest);
     }
   }
 }
@@ -209,7 +203,7 @@ function returnFromRetirement(self: Election): void {
 export function newContest(self: Election, election: string, terms: Pick<Contest, "byWeight" | "rebalances">): Contest {
   return {
     ...{ ...terms, election, bid: undefined, openSince: undefined, lot: nextRandom(self.ground.random) },
-    ...{ notBefore: -Infinity, retiredUntil: -Infinity, failures: 0, heir: undefined },
+    ...{ notBefore: -Infinity, retiredUntil: -Infinity, isLastResort: false, failures: 0, heir: undefined },
     rank: { before: 0, at: -Infinity, changes: -1 },
   };
 }

@@ -15,6 +15,8 @@ export interface Heir {
   readonly boot: Boot;
   readonly released: TermId;
   readonly until: number;
+  /** Whether the application chose it. */
+  readonly chosen?: boolean;
 }
 
 /** An election in which this member stands. Times are monotonic ms. */
@@ -29,6 +31,8 @@ export interface Contest extends ContestTerms {
   notBefore: number;
   /** After resigning on request, this member does not stand until this time. */
   retiredUntil: number;
+  /** Whether this member leads only while no other member can. */
+  isLastResort: boolean;
   /** Consecutive candidacies that no quorum answered. */
   failures: number;
   heir: Heir | undefined;
@@ -47,8 +51,12 @@ export interface Bid {
   readonly granted: Map<string, PromiseId>;
   /** The voters to which this term was ever claimed, with the sequence of the last request that did. */
   readonly claimed: Map<Peer, number>;
-  /** The voters that have answered, granted or not. */
+  /** The voters that have answered, granted or not, except those that found the term far ahead. */
   readonly answered: Set<string>;
+  /** The wall clock of a voter that refused the term as far ahead. */
+  refusedAt: number | undefined;
+  /** Whether the application chose this member, so that rebalancing leaves the lead here. */
+  readonly chosen: boolean;
   elected: boolean;
   lease: SharedLease | undefined;
   /** The lease that the application's view points to. */
@@ -89,6 +97,8 @@ export interface PeerRoll {
   /** When this member first learned that the peer stands in an election. */
   readonly since: number;
   key: string;
+  /** Whether the peer is ineligible in the default election only. */
+  isAside: boolean;
   /** The version applied so far, and the newest version that the peer has advertised. */
   known: number;
   newest: number;
@@ -132,10 +142,12 @@ export interface Named {
   /** Indexed by slot. A slot without bids is free. */
   readonly leases: (SharedLease | undefined)[];
   /**
-   * The highest term seen in any named election. It is separate from the default election's, whose leader would
+   * The highest term that a peer has used, or this member has won, in any named election. It is separate from the default election's, whose leader would
    * otherwise have to keep up with it under quorum "none".
    */
   seenTerm: number;
+  /** The elections that have reached that term. The others may still use it. */
+  readonly atSeenTerm: Set<ElectionName>;
   /** Incremented for each new lease. */
   generation: number;
   readonly roll: OwnRoll;
@@ -178,6 +190,7 @@ export function createNamed(): Named {
     leases: [],
     generation: 0,
     seenTerm: 0,
+    atSeenTerm: new Set(),
     roll: { version: 0, floor: 0, told: 0, toldAt: -Infinity, entries: new Map() },
     rolls: new Map(),
     leads: new Map(),

@@ -1,0 +1,22 @@
+/**
+ * Whether this member may lead, and wants to.
+ *
+ * @module
+ */
+
+import type { Election } from "./state.ts";
+
+/** Whether this member may begin to lead any election. */
+export function mayLead({ ground: { config }, membership, stalled, closing }: Election): boolean {
+  return config.eligible && !stalled && !closing && !membership.electorate.isDelisted;
+}
+
+/** Whether it may stand in the default election. */
+export function isEligible(self: Election): boolean {
+  return mayLead(self) && self.ground.now >= self.retiredUntil;
+}
+
+/** Whether peers should wait for it, or hand over to it, in the default election. They know this as `eligible`. */
+export function isWilling(self: Election): boolean {
+  return isEligible(self) && !self.isLastResort;
+}

@@ -1,0 +1,23 @@
+/**
+ * A new boot after a clock jump. The machine may have been restored from a snapshot, and then repeats nonces under the
+ * key of its boot. Peers see a restart.
+ *
+ * @module
+ */
+
+import { suspend } from "./election/clock_jump.ts";
+import { drawBoot, startOver } from "./membership/new_boot.ts";
+import type { MemberState } from "./state.ts";
+
+/** Replaces the boot if it has outlived a clock jump and has a key. */
+export function reviewBoot(self: MemberState): void {
+  const { ground, membership, election } = self;
+  if (!self.isBootSpent || ground.config.hasKey !== true) return;
+  self.isBootSpent = false;
+  suspend(election);
+  const boot = drawBoot(membership);
+  ground.config = { ...ground.config, boot };
+  ground.effects.unshift({ kind: "reboot", boot });
+  startOver(membership);
+  self.nextHeartbeat = ground.now;
+}
