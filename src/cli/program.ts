@@ -11,15 +11,14 @@
 import complete from "@bomb.sh/tab/commander";
 import { Argument, Command, CommanderError } from "commander";
 import { HELP } from "./help.ts";
+import { misspeltVariables, readSettings } from "./read_settings.ts";
 import {
   CORDON_SETTINGS,
   type Environment,
   EXEC_SETTINGS,
   MANIFEST_SETTINGS,
   MEMBER_SETTINGS,
-  misspeltVariables,
   optionsOf,
-  readSettings,
   SIDECAR_SETTINGS,
   STATUS_SETTINGS,
 } from "./settings.ts";

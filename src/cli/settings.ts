@@ -1,15 +1,11 @@
 /**
- * CLI settings. Flags override environment variables, which override the configuration file.
+ * The settings of each command, and their names as flags and environment variables.
  *
  * @module
  */
 
 import { Option } from "commander";
-import { closestTo } from "../base/closest.ts";
-import { describe } from "../errors.ts";
 import type { Options } from "../options.ts";
-import { readConfig } from "./config_file.ts";
-import { UsageError } from "./usage_error.ts";
 import {
   parseAddress,
   parseBoolean,
@@ -24,10 +20,10 @@ import {
   parseQuorum,
   parseSecret,
   parseSecrets,
-  parseText,
 } from "./values.ts";
 
-interface Setting<Name extends string = string> {
+/** One setting of a command. */
+export interface Setting<Name extends string = string> {
   /** The key in the configuration file. The flag and variable names derive from it. */
   readonly name: Name;
   /** The value placeholder in the help. Square brackets mean that the bare flag is `true`. */
@@ -302,7 +298,8 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
   { name: "output", value: "<folder>", help: "where to write files, with --format kustomize" },
 ];
 
-const ALL_SETTINGS: readonly Setting[] = [
+/** The settings of all commands. */
+export const ALL_SETTINGS: readonly Setting[] = [
   ...MEMBER_SETTINGS,
   ...SIDECAR_SETTINGS,
   ...EXEC_SETTINGS,
@@ -354,51 +351,4 @@ export function optionsOf(settings: readonly Setting[]): Option[] {
       }
     }),
   ];
-}
-
-/**
- * Returns warnings for variables that look like misspelled settings. The variables that Kubernetes injects for a
- * Service named "democracy" do not match.
- */
-export function misspeltVariables(environment: Environment): readonly string[] {
-  const known = ["DEMOCRACY_CONFIG", ...ALL_SETTINGS.map(({ name }) => variableOf(name))];
-  const others = Object.keys(environment).filter((name) => name.startsWith("DEMOCRACY_") && !known.includes(name));
-  return others.flatMap((name) => {
-    const parts = known.map((each) => each.slice("DEMOCRACY_".length));
-    const meant = closestTo(name.slice("DEMOCRACY_".length), parts);
-    return meant === undefined ? [] : [`${name} is not a setting; did you mean DEMOCRACY_${meant}?`];
-  });
-}
-
-/**
- * Merges settings from flags, environment variables and the configuration file. The file may contain settings of other
- * commands, so one file can serve all of them.
- *
- * @throws {UsageError} If a value is invalid. The message names its origin.
- */
-export async function readSettings(
-  settings: readonly Setting[],
-  flags: Values,
-  environment: Environment,
-): Promise<Values> {
-  const path = flags.config ?? environment.DEMOCRACY_CONFIG;
-  const file = typeof path === "string" && path !== ""
-    ? await readConfig(path, ALL_SETTINGS.map(({ name }) => name))
-    : {};
-  const values: Record<string, unknown> = {};
-  for (const { name, choices, isForOther, parse = parseText } of settings) {
-    const shared = [
-      { label: variableOf(name), value: environment[variableOf(name)] || undefined },
-      { label: `${name} in ${path}`, value: file[name] },
-    ].filter(({ value }) => isForOther?.(value) !== true);
-    const source = [{ label: flagOf(name), value: flags[name] }, ...shared].find(({ value }) => value !== undefined);
-    if (source === undefined) continue;
-    const { label, value } = source;
-    const read = parse(value, label);
-    if (choices?.some((choice) => choice === read) === false) {
-      throw new UsageError(`${label} must be one of ${choices.join(", ")}, got ${describe(read)}`);
-    }
-    values[name] = read;
-  }
-  return values;
 }

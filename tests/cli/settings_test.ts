@@ -1,12 +1,11 @@
 import process from "node:process";
 import { assertEquals, assertRejects } from "@std/assert";
+import { misspeltVariables, readSettings } from "../../src/cli/read_settings.ts";
 import {
   EXEC_SETTINGS,
   flagOf,
   MANIFEST_SETTINGS,
   MEMBER_SETTINGS,
-  misspeltVariables,
-  readSettings,
   SECRET_VARIABLES,
   SIDECAR_SETTINGS,
   variableOf,
