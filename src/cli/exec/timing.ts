@@ -4,7 +4,9 @@
  * @module
  */
 
-import { DEFAULTS } from "../../limits.ts";
+import { leaseLength } from "../../core/election/lease.ts";
+import { BOUNDS, DEFAULTS } from "../../limits.ts";
+import { checkNumber } from "../../options/checks.ts";
 
 /** Command timings derived from the member's timings, in ms. */
 export interface Timing {
@@ -16,16 +18,31 @@ export interface Timing {
   readonly period: number;
 }
 
+/** The member's timings and the requested grace period, in ms. */
+export interface Pace {
+  readonly interval: number;
+  readonly timeout: number;
+  /** A fraction of `timeout`. */
+  readonly drift?: number;
+  readonly grace?: number;
+}
+
 /** Leaves time for a kill to take effect on a busy machine. */
 const LEAST_MARGIN = 50;
 const MOST_MARGIN = 1000;
+const SHORTEST_PERIOD = 10;
 const LONGEST_PERIOD = 250;
-/** Number of late lease renewals tolerated before SIGTERM is sent. */
-const LATE_RENEWALS = 2.5;
+/** The intervals between two renewals if one heartbeat is lost. That must not cause a SIGTERM. */
+const RENEWAL_GAP = 2;
+/** Further intervals for the round trip and the guard's polling. */
+const SLACK = 0.5;
+/** Timings that fit with this drift are valid with any, so that raising the drift never stops a program from starting. */
+const VALIDATED_DRIFT = 0.01;
 
 /**
  * Computes the timings and validates the grace period. SIGTERM, the grace period and SIGKILL must fit into the lease
- * time that remains after renewals stop. `grace` defaults to half of that time.
+ * time that remains after renewals stop. `grace` defaults to half of that time. It is shortened, and `warn` is called,
+ * if it would fit only with a smaller drift.
  *
  * @throws {RangeError} If they do not fit. The message states the available time.
  *
@@ -33,29 +50,48 @@ const LATE_RENEWALS = 2.5;
  * ```ts
  * import { timingOf } from "./timing.ts";
  *
- * console.log(timingOf({ interval: 1000, timeout: 10_000 }).grace); // 3200
+ * console.log(timingOf({ interval: 1000, timeout: 10_000 }).grace); // 2475
  * ```
  */
-export function timingOf(
-  { interval, timeout, grace }: { readonly interval: number; readonly timeout: number; readonly grace?: number },
-): Timing {
-  const lease = timeout * (1 - DEFAULTS.drift);
-  const margin = Math.min(MOST_MARGIN, Math.max(LEAST_MARGIN, timeout / 10));
-  const room = Math.floor(lease - margin - LATE_RENEWALS * interval);
+export function timingOf(pace: Pace, warn: (message: string) => void = () => {}): Timing {
+  const { interval, timeout, grace } = pace;
+  const drift = checkNumber("drift", pace.drift ?? DEFAULTS.drift, BOUNDS.drift);
+  const fullMargin = Math.min(MOST_MARGIN, Math.max(LEAST_MARGIN, timeout / 10));
+  const longestLease = leaseLength(timeout, Math.min(drift, VALIDATED_DRIFT));
+  const allowed = Math.floor(longestLease - fullMargin - (RENEWAL_GAP + SLACK) * interval);
   const given = `with "timeout" ${timeout} and "interval" ${interval}`;
-  if (room <= 0) {
+  if (allowed <= 0) {
     throw new RangeError(
       `Cannot run a command: there is no time to end it before the lease could pass to another member ${given}; ` +
         "choose a longer timeout, or a shorter interval",
     );
   }
-  if (grace !== undefined && !(grace >= 0 && grace <= room)) {
+  const { room, margin, period } = divide(leaseLength(timeout, drift), interval, fullMargin);
+  if (grace !== undefined && !(grace >= 0 && grace <= Math.max(room, allowed))) {
     throw new RangeError(
       `Cannot run a command: "grace" must be from 0 to ${room} ms ${given}, so that SIGKILL comes before the lease ` +
         `could pass to another member, got ${grace}; a longer timeout allows more`,
     );
   }
-  return { grace: grace ?? Math.floor(room / 2), margin, period: Math.min(LONGEST_PERIOD, interval / 4) };
+  if (grace !== undefined && grace > room) {
+    warn(
+      `The grace period is shortened from ${grace} to ${room} ms, which is what the lease leaves ${given}. ` +
+        `Choose a longer --timeout, or a --drift below ${drift} if no time daemon slews the clocks that much`,
+    );
+  }
+  return { grace: Math.min(room, grace ?? Math.floor(room / 2)), margin, period };
+}
+
+/**
+ * Divides what a lost heartbeat leaves of the lease among the margin, the slack and the room for the grace period. In a
+ * tight lease all three give way, the margin by half at most.
+ */
+function divide(lease: number, interval: number, fullMargin: number): Omit<Timing, "grace"> & { room: number } {
+  const spare = Math.max(0, lease - RENEWAL_GAP * interval);
+  const margin = Math.min(fullMargin, Math.max(fullMargin / 2, spare - SLACK * interval / 2));
+  const slack = Math.min(SLACK * interval, (spare - margin) / 2);
+  const period = Math.min(LONGEST_PERIOD, interval / 4, Math.max(SHORTEST_PERIOD, slack / 2));
+  return { room: Math.max(0, Math.floor(spare - margin - slack)), margin, period };
 }
 
 /** The lease deadline on this process's monotonic clock and wall clock. */
