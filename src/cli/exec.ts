@@ -4,13 +4,16 @@
  * @module
  */
 
+import { once } from "node:events";
 import process from "node:process";
 import { BOUNDS, DEFAULTS } from "../limits.ts";
 import type { PreparedLeave } from "../worker/prepared_leave.ts";
 import { CheckedDemocracy } from "./check/checked_democracy.ts";
-import { execute } from "./exec/execute.ts";
+import { execute, type Execution } from "./exec/execute.ts";
 import { yieldToInit } from "./exec/init.ts";
-import { timingOf } from "./exec/timing.ts";
+import { SignalRelay } from "./exec/signal_relay.ts";
+import { exitCodeOf } from "./exec/signals.ts";
+import { type Pace, timingOf } from "./exec/timing.ts";
 import { startMember } from "./member.ts";
 import type { Environment, Values } from "./settings.ts";
 import { complain } from "./terminal.ts";
@@ -26,44 +29,61 @@ export async function exec(command: readonly string[], values: Values, environme
     );
   }
   if (values.quorum === "none") complain('with quorum "none" each side of a partition runs the command');
-  const { interval, timeout } = paceOf(values);
-  const { grace } = values;
-  const timing = timingOf({ interval, timeout, ...(typeof grace === "number" ? { grace } : {}) });
-  const stallTimeout = stallTimeoutOf(values.stallTimeout, timeout);
+  const pace = paceOf(values);
+  const warnings: string[] = [];
+  const timing = timingOf(pace, (message) => warnings.push(message));
+  const stallTimeout = stallTimeoutOf(values.stallTimeout, pace.timeout);
+  // A hand-over must keep the lease for as long as the guard counts on it. It still ends as soon as the command has.
+  const patience = Math.max(pace.timeout, typeof values.patience === "number" ? values.patience : 0);
+  // This may start the program again, which would repeat the warnings.
   yieldToInit(complain);
+  for (const warning of warnings) complain(warning);
+  const signals = new SignalRelay(pace.timeout);
+  signals.listen();
+  try {
+    return await joinAndRun({ command, timing, signals }, { ...values, stallTimeout, patience }, environment);
+  } finally {
+    signals.release();
+  }
+}
+
+async function joinAndRun(
+  job: Pick<Execution, "command" | "timing" | "signals">,
+  values: Values,
+  environment: Environment,
+): Promise<number> {
+  const { signals } = job;
   // Here `election` is a named election, not the cluster name as in the leader-elector sidecar.
   const { election: name, ...others } = values;
   let leave: PreparedLeave = [];
-  const { democracy } = await startMember({ ...others, stallTimeout }, environment, (prepared) => leave = prepared);
-  // Close gracefully only on SIGTERM, which comes from a platform that starts a replacement. A user at a terminal
-  // should not have to wait.
-  let graceful = false;
-  const replaced = (): void => void (graceful = true);
-  process.once("SIGTERM", replaced);
+  const { democracy } = await startMember(others, environment, (prepared) => leave = prepared);
   try {
-    await democracy.ready;
+    if (!signals.stopped.aborted) await Promise.race([democracy.ready, once(signals.stopped, "abort")]);
+    if (signals.request !== undefined) return exitCodeOf(signals.request);
     // Rebalancing would kill the command.
     const election = name === undefined ? democracy : democracy.election(String(name), { rebalance: false });
     return await execute({
+      ...job,
       election,
       source: democracy.source,
-      command,
-      timing,
       leave: () => leave,
       once: values.once === true,
       checked: democracy instanceof CheckedDemocracy ? democracy : undefined,
       tell: complain,
     });
   } finally {
-    process.off("SIGTERM", replaced);
-    await democracy.close({ graceful });
+    signals.releaseEnding();
+    // A user at a terminal should not have to wait for a graceful close.
+    await democracy.close({ graceful: signals.isReplaced });
   }
 }
 
-function paceOf({ interval, timeout }: Values): { readonly interval: number; readonly timeout: number } {
+function paceOf({ interval, timeout, drift, grace }: Values): Pace {
   return {
     interval: typeof interval === "number" ? interval : DEFAULTS.interval,
     timeout: typeof timeout === "number" ? timeout : DEFAULTS.timeout,
+    drift: typeof drift === "number" ? drift : undefined,
+    grace: typeof grace === "number" ? grace : undefined,
   };
 }
 

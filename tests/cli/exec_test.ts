@@ -98,10 +98,12 @@ Deno.test("exec leaves no process behind, including background ones", async () =
   });
 });
 
-Deno.test("a signal ends a waiting exec without running the command", async () => {
-  const command = new Command(["exec", "--eligible=false", ...ALONE.slice(1), "echo", "never"]);
+Deno.test("a waiting exec ignores a reload, and SIGTERM ends it without running the command", async () => {
+  const command = new Command(["exec", "--eligible=false", "--grace=2400ms", ...ALONE.slice(1), "echo", "never"]);
   try {
     await until("it waits", () => command.stderr.includes("Waiting for the lead"), 20_000);
+    assertMatch(command.stderr, /shortened from 2400 to 1985 ms.*--drift/u);
+    for (const name of ["SIGHUP", "SIGUSR1", "SIGUSR2", "SIGWINCH"] as const) command.signal(name);
     await sleep(500);
     command.signal("SIGTERM");
     assertEnded({ ...command.output, ...await command.ended }, 143);
@@ -123,6 +125,23 @@ Deno.test("the member is killed: the command is asked to end, and killed when it
   } finally {
     await command.kill();
   }
+});
+
+Deno.test("a program behind a wrapper finishes its clean-up when the member gets SIGTERM or is killed", async () => {
+  const program = 'trap "sleep 0.2; echo cleaned; exit" TERM; echo on; while :; do sleep 0.05; done';
+  // The grace period fits only if the drift is passed on.
+  const flags = [...ALONE.slice(0, -1), "--timeout=30s", "--drift=0.01", "--grace=28s", "--"];
+  await Promise.all((["SIGTERM", "SIGKILL"] as const).map(async (signal) => {
+    const command = new Command([...flags, "sh", "-c", 'sh -c "$0"; true', program]);
+    try {
+      await until("it runs", () => command.stdout === "on\n", 20_000);
+      command.signal(signal);
+      await command.ended;
+      assertEquals([command.stdout, command.stderr.includes("shortened")], ["on\ncleaned\n", false], signal);
+    } finally {
+      await command.kill();
+    }
+  }));
 });
 
 Deno.test("exec --election runs its command under the lead of that election, with its token", async () => {

@@ -13,23 +13,26 @@
  */
 
 import process from "node:process";
-import { clearInterval, setInterval } from "node:timers";
+import { clearTimeout, setTimeout } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { ResignReason } from "../../core/effect.ts";
 import type { Election } from "../../election.ts";
 import type { PreparedLeave } from "../../worker/prepared_leave.ts";
 import type { CheckedDemocracy } from "../check/checked_democracy.ts";
-import { ENDING_SIGNALS, exitCodeOf, OTHER_SIGNALS } from "./signals.ts";
-import type { Timing } from "./timing.ts";
+import type { SignalRelay } from "./signal_relay.ts";
+import { exitCodeOf } from "./signals.ts";
+import { type Lease, leftOf, type Timing } from "./timing.ts";
 import { GuardedCommand, type Outcome, type Renewal } from "./guarded_command.ts";
 
 /** The command to run and its settings. */
 export interface Execution {
-  readonly election: Election;
+  readonly election: Pick<Election, "id" | "token" | "isLeader" | "remaining" | "lead" | "resign">;
   /** This member's address, for display. */
   readonly source: string;
   /** The program and its arguments. */
   readonly command: readonly string[];
   readonly timing: Timing;
+  readonly signals: SignalRelay;
   /** Returns the newest leave that the member has prepared. */
   readonly leave: () => PreparedLeave;
   /** Whether to exit with {@linkcode LOST} on losing leadership instead of waiting to lead again. */
@@ -51,33 +54,22 @@ const WHY: Readonly<Record<string, string>> = {
 };
 
 /** Runs the command each time this member leads, until the command exits on its own. Resolves with the exit code. */
-export async function execute(execution: Execution): Promise<number> {
-  const run = new Run(execution);
-  try {
-    return await run.untilOver();
-  } finally {
-    run.release();
-  }
+export function execute(execution: Execution): Promise<number> {
+  return new Run(execution).untilOver();
 }
 
 class Run {
   readonly #execution: Execution;
-  readonly #stop = new AbortController();
-  readonly #handlers = new Map<NodeJS.Signals, () => void>();
-  #stoppedBy: string | undefined;
   #guarded: GuardedCommand | undefined;
 
   constructor(execution: Execution) {
     this.#execution = execution;
     const { checked, timing } = execution;
     if (checked !== undefined) checked.drain = () => this.#guarded?.terminate(timing.grace);
-    for (const name of ENDING_SIGNALS) this.#handlers.set(name, () => this.#end(name));
-    for (const name of OTHER_SIGNALS) this.#handlers.set(name, () => this.#guarded?.signal(name, { ends: false }));
-    for (const [name, handler] of this.#handlers) process.on(name, handler);
   }
 
   async untilOver(): Promise<number> {
-    const { election, source, once, tell } = this.#execution;
+    const { election, source, signals, once, tell } = this.#execution;
     for (;;) {
       if (!election.isLeader()) tell(`Waiting for the lead as ${election.id} at ${source}`);
       const outcome = await this.#next();
@@ -87,57 +79,72 @@ class Run {
         tell(`Cannot run ${JSON.stringify(this.#execution.command[0])}: ${why}`);
         return outcome.code === "ENOENT" ? NOT_FOUND : NOT_RUNNABLE;
       }
-      if (this.#stoppedBy !== undefined) return outcome?.code ?? exitCodeOf(outcome?.signal ?? this.#stoppedBy);
+      const { request } = signals;
+      if (request !== undefined) return outcome?.code ?? exitCodeOf(outcome?.signal ?? request);
       // The command is gone, so let a healthier member lead.
       await election.resign();
       if (once) return LOST;
     }
   }
 
-  release(): void {
-    for (const [name, handler] of this.#handlers) process.off(name, handler);
-  }
-
   /** Waits for leadership and runs the command once. Returns undefined if a signal interrupts the wait. */
   async #next(): Promise<Outcome | undefined> {
+    const { election, signals: { stopped } } = this.#execution;
     try {
-      return await this.#execution.election.lead(({ token, signal }) => this.#runLeading(token, signal), {
-        signal: this.#stop.signal,
-      });
+      return await election.lead(({ token, signal }) => this.#runLeading(token, signal), { signal: stopped });
     } catch (error) {
-      if (this.#stop.signal.aborted) return undefined;
+      if (stopped.aborted) return undefined;
       throw error;
     }
   }
 
   async #runLeading(token: number, lost: AbortSignal): Promise<Outcome> {
-    const { command, election, timing, tell } = this.#execution;
-    const given = (): Renewal => {
-      const remaining = election.token === token ? election.remaining() : 0;
-      return { remaining, token: remaining > 0 ? token : 0, leave: this.#execution.leave() };
-    };
+    const { command, signals, timing, tell } = this.#execution;
     // After an immediate handover, the previous leader may still be killing its command.
     await sleep(timing.margin, undefined, { signal: lost }).catch(() => {});
     if (lost.aborted) return { kind: "lost" };
     tell(`Leading with token ${token}: running ${command.join(" ")}`);
+    const given = this.#renewals(token, lost);
     const guarded = new GuardedCommand({ member: process.pid, command, timing }, given);
-    this.#guarded = guarded;
-    const kill = (): void => guarded.kill();
-    lost.addEventListener("abort", kill);
+    this.#guarded = signals.recipient = guarded;
+    const end = (): void => isHandOver(lost) ? void guarded.terminate(timing.grace) : guarded.kill();
+    lost.addEventListener("abort", end);
+    let timer: ReturnType<typeof setTimeout> | undefined;
     // A fallback in case the guard has been stopped.
-    const watch = setInterval(() => given().remaining > timing.margin / 2 || guarded.kill(), timing.period);
+    const watch = (): void => {
+      const left = given().remaining - timing.margin / 2;
+      if (left <= 0) guarded.kill();
+      else timer = setTimeout(watch, Math.min(left, timing.period));
+    };
+    watch();
     guarded.arm();
     const outcome = await guarded.outcome;
-    clearInterval(watch);
-    lost.removeEventListener("abort", kill);
-    this.#guarded = undefined;
-    if (outcome.kind === "lost" && this.#stoppedBy === undefined) tell(`Lost the lead (token ${token})`);
+    clearTimeout(timer);
+    lost.removeEventListener("abort", end);
+    this.#guarded = signals.recipient = undefined;
+    if (guarded.cancelledBy !== undefined) signals.receive(guarded.cancelledBy);
+    if (outcome.kind === "lost" && signals.request === undefined) tell(`Lost the lead (token ${token})`);
     return outcome;
   }
 
-  #end(name: NodeJS.Signals): void {
-    this.#stoppedBy ??= name;
-    if (this.#guarded === undefined) this.#stop.abort();
-    else this.#guarded.signal(name, { ends: true });
+  /** Returns the source of the answers to the guard. */
+  #renewals(token: number, lost: AbortSignal): () => Renewal {
+    const { election, leave } = this.#execution;
+    let last: Lease = { until: -Infinity, wallUntil: -Infinity };
+    return () => {
+      const [now, wall] = [performance.now(), Date.now()];
+      // A member that hands over reports no lease, but keeps the last one while the command ends.
+      if (!isHandOver(lost)) {
+        const reported = election.token === token ? election.remaining() : 0;
+        last = { until: now + reported, wallUntil: wall + reported };
+      }
+      const remaining = Math.max(0, leftOf(last, now, wall));
+      return { remaining, token: remaining > 0 ? token : 0, leave: leave() };
+    };
   }
+}
+
+/** Whether the work was aborted for a voluntary hand-over. After any other loss, another member may lead at once. */
+function isHandOver({ aborted, reason }: AbortSignal): boolean {
+  return aborted && reason instanceof Error && reason.message.endsWith(`: ${"requested" satisfies ResignReason}`);
 }

@@ -11,11 +11,17 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import process from "node:process";
 import { clearTimeout, setInterval, setTimeout } from "node:timers";
+import { setTimeout as sleep } from "node:timers/promises";
+import { codeOf } from "../../base/error_code.ts";
 import type { PreparedLeave } from "../../worker/prepared_leave.ts";
 import { COURIER, ERRAND_VARIABLE, runErrand, startCourier } from "./courier.ts";
+import { Group } from "./group.ts";
 import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";
-import { GUARDED_SIGNALS } from "./signals.ts";
+import { ENDING_SIGNALS, GUARDED_SIGNALS } from "./signals.ts";
 import { type Lease, leftOf } from "./timing.ts";
+
+/** The polling interval for the command's children, in ms. */
+const DRAIN_PERIOD = 10;
 
 class Guard {
   readonly #assignment: Assignment;
@@ -25,6 +31,9 @@ class Guard {
   #leave: PreparedLeave = [];
   #armed = false;
   #orphaned = false;
+  #drained = false;
+  /** When the group last got each signal, from any sender. */
+  readonly #signalledAt = new Map<NodeJS.Signals, number>();
   /** The SIGKILL deadline once SIGTERM has been sent. The lease may force an earlier kill. */
   #killAt = Infinity;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -34,8 +43,8 @@ class Guard {
   }
 
   serve(): void {
-    // Ignore signals sent to the group. They are meant for the command.
-    for (const signal of GUARDED_SIGNALS) process.on(signal, () => {});
+    // Signals to the group are meant for the command.
+    for (const signal of GUARDED_SIGNALS) process.on(signal, () => this.#signalledAt.set(signal, performance.now()));
     process.on("message", (command: GuardCommand) => this.#obey(command));
     process.on("disconnect", () => this.#abandon());
     // Never leave the command unguarded, even if the guard crashes.
@@ -76,8 +85,8 @@ class Guard {
     const [program = "", ...args] = command;
     this.#token = token;
     const failed = (error: unknown): void => {
-      const code = error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
-      this.#say({ type: "failed", code, message: error instanceof Error ? error.message : String(error) });
+      const message = error instanceof Error ? error.message : String(error);
+      this.#say({ type: "failed", code: codeOf(error), message });
     };
     let child: ChildProcess;
     try {
@@ -92,11 +101,36 @@ class Guard {
     child.on("spawn", () => this.#say({ type: "started" }));
     child.on("error", failed);
     child.on("exit", (code, signal) => {
-      // Leftover processes in the group must not outlive the lease. The member normally kills them, but it may be gone.
-      if (this.#orphaned) this.#kill();
-      else this.#say({ type: "exited", code, signal });
+      this.#say({ type: "exited", code, signal });
+      void this.#drain();
     });
     this.#watch();
+  }
+
+  /** Gives the command's children their grace period. The real program is one of them if the command is a wrapper. */
+  async #drain(): Promise<void> {
+    const group = new Group(process.pid);
+    const limit = performance.now() + this.#assignment.timing.grace;
+    if (await group.isBusy()) {
+      this.#askToStop(ENDING_SIGNALS);
+      do await sleep(DRAIN_PERIOD); while (performance.now() < limit && await group.isBusy());
+    }
+    this.#drained = true;
+    // A living member does the killing, so that it cannot see the guard's end before the command's exit code.
+    if (this.#orphaned) this.#kill();
+    else this.#say({ type: "drained" });
+  }
+
+  /**
+   * Sends SIGTERM, unless one of `equivalents` came within the last grace period. Many programs take a second signal as
+   * the order to skip their clean-up.
+   */
+  #askToStop(equivalents: readonly NodeJS.Signals[]): void {
+    const now = performance.now();
+    const since = now - this.#assignment.timing.grace;
+    if (equivalents.some((name) => (this.#signalledAt.get(name) ?? -Infinity) > since)) return;
+    this.#signalledAt.set("SIGTERM", now);
+    process.kill(-process.pid, "SIGTERM");
   }
 
   /** Stops the command when the lease has just enough time left for that. */
@@ -115,7 +149,7 @@ class Guard {
     if (this.#killAt !== Infinity) return;
     this.#killAt = performance.now() + this.#assignment.timing.grace;
     if (!this.#orphaned) this.#say({ type: "ending" });
-    process.kill(-process.pid, "SIGTERM");
+    this.#askToStop(["SIGTERM"]);
   }
 
   /** Handles the death of the member's process, which ends lease renewals. */
@@ -127,7 +161,7 @@ class Guard {
     if (this.#leave.length > 0 && patience > 2 * this.#assignment.timing.margin) {
       startCourier(import.meta.url, { group: process.pid, patience, leave: this.#leave });
     }
-    if (this.#child === undefined || this.#child.exitCode !== null || this.#child.signalCode !== null) this.#kill();
+    if (this.#child?.pid === undefined || this.#drained) this.#kill();
     this.#terminate();
     this.#watch();
   }

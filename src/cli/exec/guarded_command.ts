@@ -9,6 +9,7 @@ import process from "node:process";
 import { clearTimeout, setTimeout } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { withoutSecrets } from "../settings.ts";
+import { Group } from "./group.ts";
 import { guardEntry } from "./guard_entry.ts";
 import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";
 import { scriptArguments } from "./script_arguments.ts";
@@ -43,6 +44,7 @@ export class GuardedCommand {
   #said: Outcome | undefined;
   /** Whether the guard has reported the command's start. The command may run before the report arrives. */
   #started = false;
+  #endingSignal: NodeJS.Signals | undefined;
   #buried = false;
 
   /** Starts the guard; the command waits for {@linkcode GuardedCommand.arm}. */
@@ -71,6 +73,11 @@ export class GuardedCommand {
     });
   }
 
+  /** The signal that kept the command from starting, if any. */
+  get cancelledBy(): NodeJS.Signals | undefined {
+    return this.#started ? undefined : this.#endingSignal;
+  }
+
   /** Allows the command to start. Called once this member leads. */
   arm(): void {
     this.#tell({ type: "arm" });
@@ -81,6 +88,11 @@ export class GuardedCommand {
    * starting.
    */
   signal(name: NodeJS.Signals, { ends }: { readonly ends: boolean }): void {
+    if (ends) this.#endingSignal = name;
+    this.#forward(name, ends);
+  }
+
+  #forward(name: NodeJS.Signals, ends: boolean): void {
     if (this.#started) return void this.#signal(name);
     // A starting guard has no signal handlers yet, and only the guard knows whether the command has started.
     this.#tell({ type: "signal", name, ends });
@@ -89,8 +101,9 @@ export class GuardedCommand {
 
   /** Stops the command as if leadership were lost: SIGTERM, then SIGKILL after `grace` ms. */
   terminate(grace: number): Promise<Outcome> {
+    // With a verdict, the group has had its signal already.
+    if (this.#said === undefined) this.#forward("SIGTERM", true);
     this.#said ??= { kind: "lost" };
-    this.signal("SIGTERM", { ends: true });
     const limit = setTimeout(() => this.kill(), grace);
     return this.outcome.finally(() => clearTimeout(limit));
   }
@@ -116,6 +129,8 @@ export class GuardedCommand {
           code: report.code,
           signal: report.signal,
         };
+        return;
+      case "drained":
         return this.kill();
       case "failed":
         this.#said ??= { kind: "failed", code: report.code, message: report.message };
@@ -141,7 +156,8 @@ export class GuardedCommand {
 
   async #bury(): Promise<void> {
     const limit = performance.now() + BURIAL;
-    while (this.#signal(0) && performance.now() < limit) await sleep(5);
+    const group = new Group(this.#child.pid ?? 0);
+    while (this.#signal(0) && performance.now() < limit && await group.isBusy()) await sleep(5);
     this.#buried = true;
   }
 }

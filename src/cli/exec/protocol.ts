@@ -16,8 +16,10 @@ export type GuardReport =
   | { readonly type: "ask"; readonly at: number; readonly wall: number }
   /** The command has started. */
   | { readonly type: "started" }
-  /** The command has exited. */
+  /** The command has exited. Its children may still run. */
   | { readonly type: "exited"; readonly code: number | null; readonly signal: string | null }
+  /** The command's children have exited too, or have used up the grace period. */
+  | { readonly type: "drained" }
   /** The command cannot be started. */
   | { readonly type: "failed"; readonly code: string | undefined; readonly message: string }
   /** The guard is stopping the command because the lease is about to expire or is lost. */

@@ -6,14 +6,19 @@
 
 import { constants } from "node:os";
 
-/** Signals that are expected to terminate the command and then this program. */
-export const ENDING_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
+/** Signals that ask the command, and then this program, to stop. */
+export const ENDING_SIGNALS = ["SIGINT", "SIGTERM", "SIGQUIT"] as const;
 
-/** Other signals that the command may handle. */
-export const OTHER_SIGNALS = ["SIGUSR1", "SIGUSR2", "SIGWINCH"] as const;
+/** Signals that concern only the command. */
+const OTHER_SIGNALS = ["SIGHUP", "SIGUSR1", "SIGUSR2", "SIGWINCH"] as const;
 
 /** All forwarded signals. */
 export const GUARDED_SIGNALS = [...ENDING_SIGNALS, ...OTHER_SIGNALS] as const;
+
+/** Whether the signal is one of {@linkcode ENDING_SIGNALS}. */
+export function isEnding(signal: string): boolean {
+  return ENDING_SIGNALS.some((name) => name === signal);
+}
 
 /** Returns the shell exit code for a program terminated by a signal: 128 plus the signal number. */
 export function exitCodeOf(signal: string): number {

@@ -147,6 +147,40 @@ test("exec passes on token, exit code and signals", async () => {
   }
 });
 
+test("exec lets a program behind a wrapper clean up, and survives a reload", async () => {
+  const program = 'trap "sleep 0.2; echo cleaned; exit" TERM; echo on; while :; do sleep 0.05; done';
+  const wrapper = 'trap "" HUP; sh -c "$0"; true';
+  const command = new Command(["exec", ...ALONE, "--timeout=30s", "--", "sh", "-c", wrapper, program]);
+  try {
+    await until(() => command.stdout.includes("on"), "the command");
+    command.child.kill("SIGHUP");
+    command.child.kill("SIGTERM");
+    await command.endsWith(143);
+    assert.equal(command.stdout, "on\ncleaned\n");
+  } finally {
+    await command.kill();
+  }
+});
+
+test("a waiting exec ends when its terminal closes", {
+  skip: spawnSync("script", ["-qc", "true", "/dev/null"]).status !== 0 && "needs util-linux's script",
+}, async () => {
+  const line = `echo "pid $$"; exec "$NODE" "$PROGRAM" exec ${ALONE.join(" ")} --eligible=false -- true`;
+  const env = { ...process.env, SHELL: "/bin/sh", NODE: process.execPath, PROGRAM };
+  const terminal = spawn("script", ["-qc", line, "/dev/null"], { env });
+  let output = "";
+  terminal.stdout.on("data", (chunk) => output += chunk);
+  const pid = Number(await until(() => /pid (\d+)\s/.exec(output)?.[1], "the pid"));
+  try {
+    await until(() => output.includes("Waiting for the lead"), "the member");
+    terminal.kill("SIGKILL");
+    await until(() => !isThere(pid), "the end of exec");
+  } finally {
+    terminal.kill("SIGKILL");
+    if (isThere(pid)) process.kill(pid, "SIGKILL");
+  }
+});
+
 test("exec hands over when its member is killed", async () => {
   const peers = await freeAddresses(3);
   const options = { peers, timeout: 300_000, quarantine: "until-idle", broadcast: false };

@@ -1,0 +1,87 @@
+/**
+ * Finds out whether anything still runs in a process group. Signal 0 cannot tell: it also counts the guard, and zombies
+ * that nobody reaps.
+ *
+ * @module
+ */
+
+import { execFile } from "node:child_process";
+import { readdir, readFile } from "node:fs/promises";
+import process from "node:process";
+import { codeOf } from "../../base/error_code.ts";
+
+/** How many times one search lists the processes, to find those that were forked meanwhile. */
+const MOST_LISTINGS = 8;
+
+/** The process group of a guard and its command. */
+export class Group {
+  readonly #id: number;
+  /** The process that the last search found. While it runs, no search is needed. */
+  #witness: string | undefined;
+
+  /** `id` is the pid of the guard. */
+  constructor(id: number) {
+    this.#id = id;
+  }
+
+  /** Whether a process other than the guard runs in the group. True if that cannot be found out. */
+  async isBusy(): Promise<boolean> {
+    try {
+      return process.platform === "linux" ? await this.#searchProc() : await isBusyByPs(this.#id);
+    } catch {
+      return true;
+    }
+  }
+
+  async #searchProc(): Promise<boolean> {
+    if (this.#witness !== undefined && await this.#runs(this.#witness)) return true;
+    // The /proc of another PID namespace numbers processes differently.
+    if (Number.parseInt(await readFile("/proc/self/stat", "utf8")) !== process.pid) return true;
+    const seen = new Set([String(this.#id)]);
+    for (let listing = 0; listing < MOST_LISTINGS; listing++) {
+      const unseen = (await readdir("/proc")).filter((name) => /^\d+$/u.test(name) && !seen.has(name));
+      if (unseen.length === 0) return false;
+      for (const pid of unseen.reverse()) {
+        seen.add(pid);
+        if (!await this.#runs(pid)) continue;
+        this.#witness = pid;
+        return true;
+      }
+    }
+    return true;
+  }
+
+  async #runs(pid: string): Promise<boolean> {
+    try {
+      return runsIn(this.#id, await readFile(`/proc/${pid}/stat`, "utf8"));
+    } catch (error) {
+      // Only a lack of resources leaves the question open. Otherwise the process has ended, or is another user's.
+      if (["EMFILE", "ENFILE", "ENOMEM"].includes(codeOf(error) ?? "")) throw error;
+      return false;
+    }
+  }
+}
+
+/** Whether the process with this `/proc/PID/stat` runs in the group. */
+export function runsIn(group: number, stat: string): boolean {
+  // The name before the fields may contain spaces and parentheses.
+  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  const [state, , itsGroup] = fields;
+  const threads = Number(fields[17]);
+  // A process also shows as a zombie if only its first thread has ended.
+  return Number(itsGroup) === group && (state !== "Z" || threads > 1);
+}
+
+/** {@linkcode Group.isBusy} for systems without `/proc`. Rejects if `ps` fails. */
+export function isBusyByPs(group: number): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const ps = execFile("ps", ["-A", "-o", "pid=", "-o", "pgid=", "-o", "stat="], (error, table) => {
+      if (error) return reject(error);
+      const rows = table.split("\n").map((row) => row.trim().split(/\s+/u));
+      resolve(rows.some(([pid, itsGroup, state = ""]) => {
+        const isOwn = Number(pid) === group || Number(pid) === ps.pid;
+        return Number(itsGroup) === group && !isOwn && !state.startsWith("Z");
+      }));
+    });
+  });
+}

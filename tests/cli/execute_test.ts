@@ -1,0 +1,154 @@
+/** Runs real guards and commands under a scripted election, with signals and their clock supplied by the test. */
+
+import { existsSync, readFileSync } from "node:fs";
+import { assertEquals } from "@std/assert";
+import { until } from "../../scripts/harness/waiting.ts";
+import { execute, type Execution, LOST } from "../../src/cli/exec/execute.ts";
+import { SignalRelay } from "../../src/cli/exec/signal_relay.ts";
+import type { ResignReason } from "../../src/core/effect.ts";
+import { LeadTasks } from "../../src/leadership/lead_tasks.ts";
+
+const TIMEOUT = 1000;
+const PATIENCE = 30_000;
+/** So long that a run which waits for it fails the test. */
+const ENDLESS = 600_000;
+const LOOP = "echo on; while :; do sleep 0.02; done";
+/** Logs each SIGTERM, and ends once the test allows it. */
+const CLEANS_UP = `trap "echo TERM" TERM; echo on; until [ -e go ]; do sleep 0.02; done; echo cleaned`;
+const WRAPPED = `sh -c '${CLEANS_UP}'; true`;
+
+/** One `exec --once` of a shell script. */
+class Trial {
+  now = 0;
+  remaining = 2 * ENDLESS;
+  code: number | undefined;
+  readonly signals = new SignalRelay(TIMEOUT, () => this.now);
+  readonly checked: NonNullable<Execution["checked"]> = { drain: () => undefined };
+  readonly #folder = Deno.makeTempDirSync({ prefix: "democracy_" });
+  readonly #tasks = new LeadTasks();
+  readonly #ended: Promise<unknown>;
+
+  constructor(script: string, grace = ENDLESS) {
+    this.#ended = execute({
+      election: {
+        id: "m0",
+        token: 1,
+        isLeader: () => true,
+        remaining: () => this.remaining,
+        resign: () => Promise.resolve(),
+        lead: (work, { signal } = {}) => this.#tasks.run(work, 1, { signal, holds: () => true, period: ENDLESS }),
+      },
+      source: "127.0.0.1:0",
+      command: ["sh", "-c", `cd "$0"; exec >log 2>/dev/null; ${script}`, this.#folder],
+      timing: { grace, margin: 10, period: 20 },
+      signals: this.signals,
+      leave: () => [],
+      once: true,
+      checked: this.checked,
+      tell: () => {},
+    }).then((code) => this.code = code);
+  }
+
+  get log(): string {
+    const path = `${this.#folder}/log`;
+    return existsSync(path) ? readFileSync(path, "utf8").trim().replaceAll("\n", " ") : "";
+  }
+
+  async logs(text: string): Promise<void> {
+    await until(`the command logs "${text}"`, () => this.log === text, PATIENCE);
+  }
+
+  lose(reason: ResignReason): void {
+    this.remaining = 0;
+    this.#tasks.end(reason);
+  }
+
+  async endsWith(code: number, log: string): Promise<void> {
+    await until("exec ends", () => this.code !== undefined, PATIENCE);
+    assertEquals([this.code, this.log], [code, log]);
+  }
+
+  /** Lets the command finish its clean-up, which exec must have waited for. */
+  async finishesWith(code: number, log: string): Promise<void> {
+    await this.logs(log);
+    assertEquals(this.code, undefined, "exec keeps the lead during the clean-up");
+    await Deno.writeTextFile(`${this.#folder}/go`, "");
+    await this.endsWith(code, `${log} cleaned`);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.lose("lease-expired");
+    await this.#ended;
+    await Deno.remove(this.#folder, { recursive: true });
+  }
+}
+
+const CAUSES: Readonly<Record<string, readonly [cause: (trial: Trial) => unknown, code: number]>> = {
+  "SIGTERM": [(trial) => trial.signals.receive("SIGTERM"), 143],
+  "a failed check": [(trial) => trial.checked.drain(), LOST],
+  "a lease that is running out": [(trial) => trial.remaining = ENDLESS / 2, LOST],
+  "a voluntary hand-over": [(trial) => trial.lose("requested"), LOST],
+};
+
+for (const [name, [cause, code]] of Object.entries(CAUSES)) {
+  Deno.test(`after ${name}, a program behind a wrapper gets one SIGTERM and time to clean up`, async () => {
+    await using trial = new Trial(WRAPPED);
+    await trial.logs("on");
+    cause(trial);
+    await trial.finishesWith(code, "on TERM");
+  });
+}
+
+Deno.test("the children of a command that exits get SIGTERM and time to clean up, and its exit code counts", async () => {
+  await using trial = new Trial(`sh -c '${CLEANS_UP}' & until [ -s log ]; do sleep 0.02; done; exit 7`);
+  await trial.finishesWith(7, "on TERM");
+});
+
+Deno.test("children that ignore SIGTERM are killed after the grace period", async () => {
+  await using trial = new Trial(`trap "" TERM; sleep 600 & exit 7`, 50);
+  await trial.endsWith(7, "");
+});
+
+Deno.test("a lead that ends without notice leaves no grace period", async () => {
+  await using trial = new Trial(WRAPPED);
+  await trial.logs("on");
+  trial.lose("suspended");
+  await trial.endsWith(LOST, "on");
+});
+
+Deno.test("a lost lead is not blamed on a signal that the command has survived", async () => {
+  await using trial = new Trial(`trap "echo got" HUP INT QUIT TERM; ${LOOP}`);
+  let log = "on";
+  await trial.logs(log);
+  for (const [name, wait] of [["SIGTERM", 90_000], ["SIGINT", 0], ["SIGQUIT", 2 * TIMEOUT], ["SIGHUP", 0]] as const) {
+    trial.signals.receive(name);
+    await trial.logs(log += " got");
+    trial.now += wait;
+  }
+  trial.lose("lease-expired");
+  await trial.endsWith(LOST, log);
+  assertEquals(trial.signals.isReplaced, false);
+});
+
+Deno.test("a lead that is lost during a slow shutdown ends exec as the signal asked", async () => {
+  await using trial = new Trial(CLEANS_UP);
+  await trial.logs("on");
+  trial.signals.receive("SIGTERM");
+  await trial.logs("on TERM");
+  trial.now += 60_000;
+  trial.lose("lease-expired");
+  await trial.endsWith(143, "on TERM");
+  assertEquals(trial.signals.isReplaced, true);
+});
+
+Deno.test("before the command starts, a reload is dropped and a request to stop stands", async () => {
+  await using trial = new Trial(LOOP);
+  // Too little for the guard to start the command.
+  trial.remaining = ENDLESS / 2;
+  trial.signals.receive("SIGHUP");
+  await until("the guard exists", () => trial.signals.recipient !== undefined, PATIENCE);
+  trial.signals.receive("SIGHUP");
+  trial.signals.receive("SIGINT");
+  trial.now += ENDLESS;
+  await trial.endsWith(130, "");
+});
