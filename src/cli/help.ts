@@ -36,8 +36,11 @@ The command gets the fencing token as DEMOCRACY_TOKEN. When the lead is lost the
 after the grace period, SIGKILL, before the lease could pass to another member. This member then waits to lead again.
 Exits with the command's exit code, 128 plus the number of the signal that ended it, or 75 if the lead is lost with --once.
 
+Every member runs the command when its turn comes, also with --once: when the command exits, the next member starts it.
+So exec suits a service that must run on one machine at a time, not a job that must run only once.
+
 Examples:
-  democracy exec --source 10.0.0.7:12345 --peers ${PEERS} -- ./migrate.sh --all
+  democracy exec --source 10.0.0.7:12345 --peers ${PEERS} -- ./consumer.sh --all
   democracy exec --config member.yaml --interval 1s --timeout 10s --grace 3s -- node scheduler.js`,
   sidecar: `
 Endpoints: / (like the leader-elector sidecar), /leader, /elections, /elections/NAME/leader, /healthz, /readyz, /members, /state, /events, /sse, /metrics, and

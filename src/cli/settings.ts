@@ -214,10 +214,15 @@ export const EXEC_SETTINGS: readonly Setting[] = [
   {
     name: "grace",
     value: "<duration>",
-    help: "time between SIGTERM and SIGKILL when the lead is lost",
+    help: "time that the command and its children have between SIGTERM and SIGKILL; default: half of what fits",
     parse: parseDuration,
   },
-  { name: "once", value: "[boolean]", help: "exit with 75 when the lead is lost", parse: parseBoolean },
+  {
+    name: "once",
+    value: "[boolean]",
+    help: "exit with 75 when the lead is lost, instead of waiting again; other members still run the command",
+    parse: parseBoolean,
+  },
 ];
 
 /** Settings of `democracy status`. */
