@@ -1,6 +1,7 @@
 /** Runs real guards and commands under a scripted election, with signals and their clock supplied by the test. */
 
 import { existsSync, readFileSync } from "node:fs";
+import process from "node:process";
 import { assertEquals } from "@std/assert";
 import { until } from "../../scripts/harness/waiting.ts";
 import { execute, type Execution, LOST } from "../../src/cli/exec/execute.ts";
@@ -113,6 +114,13 @@ Deno.test("a lead that ends without notice leaves no grace period", async () => 
   await using trial = new Trial(WRAPPED);
   await trial.logs("on");
   trial.lose("suspended");
+  await trial.endsWith(LOST, "on");
+});
+
+Deno.test("a member that crashes kills the group before its other exit listeners hand over", async () => {
+  await using trial = new Trial(WRAPPED);
+  await trial.logs("on");
+  process.listeners("exit")[0]?.(1);
   await trial.endsWith(LOST, "on");
 });
 

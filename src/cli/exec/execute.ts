@@ -109,6 +109,9 @@ class Run {
     this.#guarded = signals.recipient = guarded;
     const end = (): void => isHandOver(lost) ? void guarded.terminate(timing.grace) : guarded.kill();
     lost.addEventListener("abort", end);
+    // A member that crashes hands over on its way out, which leaves no time for a grace period.
+    const kill = (): void => guarded.kill();
+    process.prependListener("exit", kill);
     let timer: ReturnType<typeof setTimeout> | undefined;
     // A fallback in case the guard has been stopped.
     const watch = (): void => {
@@ -120,6 +123,7 @@ class Run {
     guarded.arm();
     const outcome = await guarded.outcome;
     clearTimeout(timer);
+    process.off("exit", kill);
     lost.removeEventListener("abort", end);
     this.#guarded = signals.recipient = undefined;
     if (guarded.cancelledBy !== undefined) signals.receive(guarded.cancelledBy);
