@@ -86,6 +86,7 @@ class Trial {
 
 const CAUSES: Readonly<Record<string, readonly [cause: (trial: Trial) => unknown, code: number]>> = {
   "SIGTERM": [(trial) => trial.signals.receive("SIGTERM"), 143],
+  "SIGTERM and then a hand-over": [(trial) => [trial.signals.receive("SIGTERM"), trial.lose("requested")], 143],
   "a failed check": [(trial) => trial.checked.drain(), LOST],
   "a lease that is running out": [(trial) => trial.remaining = ENDLESS / 2, LOST],
   "a voluntary hand-over": [(trial) => trial.lose("requested"), LOST],

@@ -64,8 +64,8 @@ class Run {
 
   constructor(execution: Execution) {
     this.#execution = execution;
-    const { checked, timing } = execution;
-    if (checked !== undefined) checked.drain = () => this.#guarded?.terminate(timing.grace);
+    const { checked } = execution;
+    if (checked !== undefined) checked.drain = () => this.#guarded?.terminate();
   }
 
   async untilOver(): Promise<number> {
@@ -107,7 +107,7 @@ class Run {
     const given = this.#renewals(token, lost);
     const guarded = new GuardedCommand({ member: process.pid, command, timing }, given);
     this.#guarded = signals.recipient = guarded;
-    const end = (): void => isHandOver(lost) ? void guarded.terminate(timing.grace) : guarded.kill();
+    const end = (): void => isHandOver(lost) ? void guarded.terminate() : guarded.kill();
     lost.addEventListener("abort", end);
     // A member that crashes hands over on its way out, which leaves no time for a grace period.
     const kill = (): void => guarded.kill();

@@ -17,7 +17,7 @@ import type { PreparedLeave } from "../../worker/prepared_leave.ts";
 import { COURIER, ERRAND_VARIABLE, runErrand, startCourier } from "./courier.ts";
 import { Group } from "./group.ts";
 import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";
-import { ENDING_SIGNALS, GUARDED_SIGNALS } from "./signals.ts";
+import { GUARDED_SIGNALS } from "./signals.ts";
 import { type Lease, leftOf } from "./timing.ts";
 
 /** The polling interval for the command's children, in ms. */
@@ -32,8 +32,8 @@ class Guard {
   #armed = false;
   #orphaned = false;
   #drained = false;
-  /** When the group last got each signal, from any sender. */
-  readonly #signalledAt = new Map<NodeJS.Signals, number>();
+  /** When the group last got SIGTERM, from any sender. */
+  #terminatedAt = -Infinity;
   /** The SIGKILL deadline once SIGTERM has been sent. The lease may force an earlier kill. */
   #killAt = Infinity;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -44,7 +44,8 @@ class Guard {
 
   serve(): void {
     // Signals to the group are meant for the command.
-    for (const signal of GUARDED_SIGNALS) process.on(signal, () => this.#signalledAt.set(signal, performance.now()));
+    for (const signal of GUARDED_SIGNALS) process.on(signal, () => {});
+    process.on("SIGTERM", () => this.#terminatedAt = performance.now());
     process.on("message", (command: GuardCommand) => this.#obey(command));
     process.on("disconnect", () => this.#abandon());
     // Never leave the command unguarded, even if the guard crashes.
@@ -111,26 +112,11 @@ class Guard {
   async #drain(): Promise<void> {
     const group = new Group(process.pid);
     const limit = performance.now() + this.#assignment.timing.grace;
-    if (await group.isBusy()) {
-      this.#askToStop(ENDING_SIGNALS);
-      do await sleep(DRAIN_PERIOD); while (performance.now() < limit && await group.isBusy());
-    }
+    while (performance.now() < limit && await group.isBusy()) await sleep(DRAIN_PERIOD);
     this.#drained = true;
     // A living member does the killing, so that it cannot see the guard's end before the command's exit code.
     if (this.#orphaned) this.#kill();
     else this.#say({ type: "drained" });
-  }
-
-  /**
-   * Sends SIGTERM, unless one of `equivalents` came within the last grace period. Many programs take a second signal as
-   * the order to skip their clean-up.
-   */
-  #askToStop(equivalents: readonly NodeJS.Signals[]): void {
-    const now = performance.now();
-    const since = now - this.#assignment.timing.grace;
-    if (equivalents.some((name) => (this.#signalledAt.get(name) ?? -Infinity) > since)) return;
-    this.#signalledAt.set("SIGTERM", now);
-    process.kill(-process.pid, "SIGTERM");
   }
 
   /** Stops the command when the lease has just enough time left for that. */
@@ -147,9 +133,11 @@ class Guard {
   /** Sends SIGTERM. SIGKILL follows even if the lease is renewed. */
   #terminate(): void {
     if (this.#killAt !== Infinity) return;
-    this.#killAt = performance.now() + this.#assignment.timing.grace;
+    const { grace } = this.#assignment.timing;
+    this.#killAt = performance.now() + grace;
     if (!this.#orphaned) this.#say({ type: "ending" });
-    this.#askToStop(["SIGTERM"]);
+    // Many programs take a second signal as the order to skip their clean-up.
+    if (performance.now() - this.#terminatedAt >= grace) process.kill(-process.pid, "SIGTERM");
   }
 
   /** Handles the death of the member's process, which ends lease renewals. */

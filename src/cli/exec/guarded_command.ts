@@ -41,15 +41,19 @@ export class GuardedCommand {
   readonly #child: ChildProcess;
   /** Returns this run's token and the remaining lease time under it, in ms. */
   readonly #lease: () => Renewal;
+  readonly #grace: number;
+  /** Once this is set, the group has been asked to stop. */
   #said: Outcome | undefined;
   /** Whether the guard has reported the command's start. The command may run before the report arrives. */
   #started = false;
-  #endingSignal: NodeJS.Signals | undefined;
+  /** The latest request to stop. */
+  #request: { readonly name: NodeJS.Signals; readonly at: number } | undefined;
   #buried = false;
 
   /** Starts the guard; the command waits for {@linkcode GuardedCommand.arm}. */
   constructor(assignment: Assignment, lease: () => Renewal) {
     this.#lease = lease;
+    this.#grace = assignment.timing.grace;
     this.#child = startGuard(assignment);
     this.#child.on("message", (report: GuardReport) => this.#hear(report));
     const gone = new Promise<void>((resolve) => {
@@ -75,7 +79,7 @@ export class GuardedCommand {
 
   /** The signal that kept the command from starting, if any. */
   get cancelledBy(): NodeJS.Signals | undefined {
-    return this.#started ? undefined : this.#endingSignal;
+    return this.#started ? undefined : this.#request?.name;
   }
 
   /** Allows the command to start. Called once this member leads. */
@@ -88,7 +92,7 @@ export class GuardedCommand {
    * starting.
    */
   signal(name: NodeJS.Signals, { ends }: { readonly ends: boolean }): void {
-    if (ends) this.#endingSignal = name;
+    if (ends) this.#request = { name, at: performance.now() };
     this.#forward(name, ends);
   }
 
@@ -99,12 +103,11 @@ export class GuardedCommand {
     if (ends) setTimeout(() => this.#started || this.kill(), OBEDIENCE_TIME).unref();
   }
 
-  /** Stops the command as if leadership were lost: SIGTERM, then SIGKILL after `grace` ms. */
-  terminate(grace: number): Promise<Outcome> {
-    // With a verdict, the group has had its signal already.
-    if (this.#said === undefined) this.#forward("SIGTERM", true);
+  /** Stops the command as if leadership were lost: SIGTERM, then SIGKILL after the grace period. */
+  terminate(): Promise<Outcome> {
+    if (this.#said === undefined && !this.#justGot("SIGTERM")) this.#forward("SIGTERM", true);
     this.#said ??= { kind: "lost" };
-    const limit = setTimeout(() => this.kill(), grace);
+    const limit = setTimeout(() => this.kill(), this.#grace);
     return this.outcome.finally(() => clearTimeout(limit));
   }
 
@@ -124,6 +127,7 @@ export class GuardedCommand {
         this.#started = true;
         return;
       case "exited":
+        if (this.#said === undefined && !this.#justGot(this.#request?.name)) this.#signal("SIGTERM");
         this.#said = {
           kind: this.#said?.kind === "lost" ? "lost" : "exited",
           code: report.code,
@@ -136,6 +140,12 @@ export class GuardedCommand {
         this.#said ??= { kind: "failed", code: report.code, message: report.message };
         return this.kill();
     }
+  }
+
+  /** Whether the group is within the grace period of this request to stop. A second signal could cut its clean-up. */
+  #justGot(name: NodeJS.Signals | undefined): boolean {
+    const request = this.#request;
+    return request !== undefined && request.name === name && performance.now() - request.at < this.#grace;
   }
 
   #tell(command: GuardCommand): void {
