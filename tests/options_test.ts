@@ -388,11 +388,7 @@ Deno.test("reserved and impossible channel names are refused", () => {
 });
 
 Deno.test("values that resist formatting are still shown", () => {
-  const hostile = {
-    toString(): string {
-      throw new Error("no");
-    },
-  };
+  const hostile = { toString: () => assert(false, "no") };
   refused([
     [{ id: hostile }, TypeError, '"id" must be a string, got an object'],
     [{ weight: Symbol("x") }, TypeError, '"weight" must be a number, got a symbol'],

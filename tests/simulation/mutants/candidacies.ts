@@ -29,7 +29,7 @@ export const CANDIDACIES: readonly Mutant[] = [
   },
   {
     bug: "a candidacy goes on while closing",
-    changes: [{ of: "beginClosing", without: ["stepBack"] }],
+    changes: [{ of: "withdraw", without: ["stepBack"] }, { of: "standDown", without: ["stepBack"] }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
   {
@@ -39,12 +39,12 @@ export const CANDIDACIES: readonly Mutant[] = [
   },
   {
     bug: "a stalled member stands again",
-    changes: [{ of: "isEligible", without: ["stalled"] }],
+    changes: [{ of: "mayLead", without: ["stalled"] }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
   {
     bug: "a closing member stands again",
-    changes: [{ of: "isEligible", without: ["closing"] }],
+    changes: [{ of: "mayLead", without: ["closing"] }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
   {
@@ -64,7 +64,7 @@ export const CANDIDACIES: readonly Mutant[] = [
   },
   {
     bug: "a named term is minted twice",
-    changes: [{ of: "bid", without: ["seenTerm"] }],
+    changes: [{ of: "leastNamedTerm", instead: "() => 0" }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
   {
