@@ -178,7 +178,7 @@ export class Democracy extends TypedEvents implements Election {
    *
    * @param names The shard names. Each shard is a separate election.
    * @param handlers `start` and `stop` are called for each shard that this member owns.
-   * @param options `patience` is how long a moving shard waits for `stop`, in ms.
+   * @param options `patience` is how long a moving shard waits for `start` and `stop`, and `settle` delays `start`, in ms.
    * @returns A handle for looking up owners and changing the set of shards.
    * @throws {TypeError | RangeError} If a name, handler or option is invalid.
    * @throws {ClosedError} If the member is closed.
@@ -225,9 +225,9 @@ export class Democracy extends TypedEvents implements Election {
   }
 
   /**
-   * Waits until this member leads, then runs `work` once. The member stays leader afterwards. If `work` throws, the
-   * member resigns with reason `failed` before the promise rejects, so that the cluster is not left with an idle
-   * leader.
+   * Waits until this member leads, then runs `work` once in this process. Other members run theirs when they lead. The
+   * member stays leader afterwards. If `work` throws, the member resigns with reason `failed` before the promise
+   * rejects, so that the cluster is not left with an idle leader.
    *
    * @param work Receives the fencing token and a signal that aborts when leadership is lost. The abort reason is an
    *   Error that explains the loss.
@@ -290,6 +290,7 @@ export class Democracy extends TypedEvents implements Election {
    * for two timeouts. Does nothing if this member is not the leader.
    *
    * Without `to`, `isLeader()` is false as soon as the call returns. With `to`, it is false once the promise resolves.
+   * Running work is aborted, and the next leader begins when it has ended, or after `patience`.
    *
    * @param options `to` is the id of the next leader.
    * @returns A promise that resolves once the peers have been notified.
@@ -305,7 +306,7 @@ export class Democracy extends TypedEvents implements Election {
    * Changes the weight, eligibility, metadata or secrets of this member without a restart. Up to ten members learn of it
    * within two intervals, more by gossip; each emits `updated`. Secrets are never sent.
    *
-   * With `eligible: false`, `isLeader()` is false when the call returns, and each shard moves once its `stop` has ended.
+   * With `eligible: false`, `isLeader()` is false when the call returns, and each lead moves once its work has ended.
    *
    * @param options The options to change. Omitted options keep their values.
    * @returns Resolves when the changes are in force here and, with `eligible: false`, all leads are given up.
@@ -389,14 +390,15 @@ export class Democracy extends TypedEvents implements Election {
   }
 
   /**
-   * Leaves the cluster at once. In this form the method can be a callback for any argument.
+   * Leaves the cluster. In this form the method can be a callback for any argument.
    *
    * @returns A promise that resolves once the socket, worker, timers and channels are released.
    */
   close(): Promise<void>;
   /**
    * Leaves the cluster, hands over leadership and notifies the peers. `isLeader()` is false as soon as the call
-   * returns. It is safe to call this more than once.
+   * returns. Running work is aborted, and each lead moves when its work has ended, or after `patience`. It is safe to
+   * call this more than once.
    *
    * @param options Set `graceful` for a process that is being replaced. The member then keeps voting, for at most two
    *   timeouts, while another member could lead but the other active voters do not form a quorum. A later call without

@@ -55,7 +55,7 @@ export interface Election {
    */
   leader(): LeaderInfo | null;
   /**
-   * Waits until this member leads, then runs `work` once.
+   * Waits until this member leads, then runs `work` once in this process.
    *
    * @param work Receives the fencing token and a signal that aborts when leadership is lost.
    * @param options `signal` cancels the wait and aborts the signal passed to `work`.

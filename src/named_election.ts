@@ -107,7 +107,7 @@ export class NamedElection extends TypedEvents implements Election {
   }
 
   /**
-   * Waits until this member leads, and then runs `work` once; see {@linkcode Democracy.lead}.
+   * Waits until this member leads, and then runs `work` once in this process; see {@linkcode Democracy.lead}.
    *
    * @param work Receives the fencing token, and a signal that aborts when the lead is lost.
    * @param options `signal` cancels the wait, and aborts the signal of `work`.
@@ -134,7 +134,7 @@ export class NamedElection extends TypedEvents implements Election {
 
   /**
    * Hands leadership to the next-ranked member, or to the member named by `to`. This member then leaves leadership to
-   * others for two timeouts.
+   * others for two timeouts. Rebalancing does not take the lead from the member that `to` names.
    *
    * @param options `to` is the id of the next leader.
    * @returns A promise that resolves once the peers have been notified.
@@ -146,7 +146,7 @@ export class NamedElection extends TypedEvents implements Election {
   }
 
   /**
-   * Hands over leadership and stops being a candidate. This member still votes. A later `democracy.election(name)` call
+   * Hands over once running work has ended, and stops being a candidate. This member still votes. A later `democracy.election(name)` call
    * creates a new object.
    *
    * @returns A promise that resolves once the member has withdrawn.

@@ -84,6 +84,7 @@ interface Record {
 }
 
 class LeaseFencing implements Fencing {
+  readonly mintTimeout: number;
   readonly #name: string;
   readonly #namespace: string | undefined;
   readonly #patience: number;
@@ -104,6 +105,8 @@ class LeaseFencing implements Fencing {
       throw new RangeError(`"patience" must be from 100 to 3600000 ms, got ${describe(patience)}`);
     }
     this.#patience = patience;
+    // The error that ends the patience names the cause, so it has to come first.
+    this.mintTimeout = patience + 1000;
     this.#client = new ApiClient(options);
   }
 

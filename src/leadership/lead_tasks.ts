@@ -12,7 +12,7 @@ import type { ResignReason } from "../core/effect.ts";
 export interface LeadContext {
   /** The fencing token of this leadership: send it along with every write. */
   readonly token: number;
-  /** Aborts when leadership is lost. The reason is an Error that explains the loss. */
+  /** Aborts when leadership is lost, or is about to be handed over. The reason is an Error that explains the loss. */
   readonly signal: AbortSignal;
 }
 

@@ -12,7 +12,7 @@ import { describe } from "../errors.ts";
 import { LIMITS } from "../limits.ts";
 import type { Fencing, MintRequest } from "./fencing.ts";
 
-/** The first deadline: this many timeouts, and at least `least` ms. It doubles up to `most` ms, or stays if it is longer. */
+/** The default deadline is this many timeouts, and at least `least` ms. Doubling ends at `most` ms. */
 const DEADLINE = { timeouts: 5, least: 5000, most: 60_000 };
 /** The longest time that a member stands aside after a failed mint, in ms. It bounds the recovery of a whole cluster. */
 const LONGEST_ASIDE = 30_000;
@@ -34,7 +34,7 @@ export class Minter {
     this.clock = clock;
     this.#fencing = fencing;
     this.#timeout = timeout;
-    this.#deadline = Math.max(DEADLINE.least, DEADLINE.timeouts * timeout);
+    this.#deadline = fencing.mintTimeout ?? Math.max(DEADLINE.least, DEADLINE.timeouts * timeout);
   }
 
   /** Returns the waits after failures. None is below the two timeouts that follow every resignation. */

@@ -111,7 +111,7 @@ export class Seat {
     this.running = new RunningWork({ patience, timers, warn });
     this.work = new Work({
       token: () => this.#handOvers > 0 || this.#hasQuit ? null : this.token,
-      giveAway: (reason, aside) => this.giveAway({ reason, aside }),
+      giveAway: (reason, aside) => awaitable([this], owner, this.giveAway({ reason, aside })),
       setIdle: (isIdle) => {
         this.#isIdle = isIdle;
         this.#reviewLastResort();

@@ -240,8 +240,10 @@ export function readLogger(value: unknown): Logger {
 
 /** Reads `fencing`. */
 export function readFencing(fencing: unknown): Fencing | undefined {
-  if (fencing === undefined || isFencing(fencing)) return fencing;
-  throw wrongType("fencing", "an object with a mint method", fencing);
+  if (fencing === undefined) return undefined;
+  if (!isFencing(fencing)) throw wrongType("fencing", "an object with a mint method", fencing);
+  checkNumber("fencing.mintTimeout", fencing.mintTimeout ?? 1, { min: 1, max: BOUNDS.maxBackoff, unit: "ms" });
+  return fencing;
 }
 
 function isFencing(value: unknown): value is Fencing {

@@ -78,3 +78,34 @@ Deno.test("a voter whose clock goes wrong still renews the incumbent", () => {
   cluster.run(5 * TIMEOUT);
   assertEquals([cluster.leaders, cluster.since(from, "m3")], [["m3"], []]);
 });
+
+const JOB = { kind: "enter", election: "job", byWeight: true, rebalances: true } as const;
+
+Deno.test("a named election recovers from a member whose clock was years ahead, whenever it is corrected", () => {
+  for (const ms of [1001, 1500, 2300, 9000]) {
+    const cluster = clusterOf(1, 2, 9);
+    cluster.skews.set(3, YEARS);
+    cluster.start();
+    for (const n of [1, 2, 3]) cluster.command(n, JOB);
+    cluster.run(ms);
+    cluster.skews.delete(3);
+    cluster.runUntil(() => cluster.leadersOf("job")[0] === 3, 8 * TIMEOUT);
+    assertLess(cluster.state(3).election.named.leads.get("job")!.term, EPOCH + cluster.now + TIMEOUT);
+  }
+});
+
+Deno.test("a member whose clock is years ahead still votes in a named election", () => {
+  const cluster = clusterOf(1, 2, 9);
+  cluster.skews.set(3, YEARS);
+  cluster.start(1, 3);
+  for (const n of [1, 3]) cluster.command(n, JOB);
+  cluster.runUntil(() => cluster.leadersOf("job")[0] === 1, 8 * TIMEOUT);
+});
+
+Deno.test("one voter whose clock is days behind stops no named election", () => {
+  const cluster = clusterOf(1, 2, 9);
+  cluster.skews.set(1, -10 * LIMITS.clockLead);
+  cluster.start();
+  cluster.command(3, JOB);
+  cluster.runUntil(() => cluster.leadersOf("job")[0] === 3, 3 * TIMEOUT);
+});

@@ -88,6 +88,22 @@ export function describeEndings(name, start) {
       });
     }
 
+    it("a signal lets the work end first, and leaves the exit to a listener of process.once", async () => {
+      const alone = await member({ signals: ["SIGTERM"], patience: 300_000 });
+      alone.ask("drain");
+      await until(() => alone.last("working"), "it to work");
+      alone.child.kill("SIGTERM");
+      assert.deepEqual(await alone.exited, { code: 3, signal: null });
+      assert.equal(alone.last("drained")?.resigned, false);
+    });
+
+    it("work that closes its member does not wait for itself", async () => {
+      const alone = await member({ patience: 300_000 });
+      alone.ask("close from work");
+      await until(() => alone.child.exitCode !== null, "it to end");
+      assert.equal(alone.child.exitCode, 4);
+    });
+
     it("a signal also ends the process as PID 1", { skip: spaceless() }, async () => {
       const { program = process.execPath, args = [], env } = start;
       const alone = await member({ signals: ["SIGTERM"] }, {

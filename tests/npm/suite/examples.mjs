@@ -6,6 +6,7 @@ import { it } from "node:test";
 import { promisify } from "node:util";
 import { ClosedError, Democracy } from "@polis/democracy";
 import { FakeDemocracy } from "@polis/democracy/testing";
+import { assertFinishesJob } from "./recipes.mjs";
 import { importExample } from "./support.mjs";
 
 await importExample("cluster.test.mjs");
@@ -60,4 +61,16 @@ it("the operator stops within a round, and resumes at its next lead", async () =
   await fake.close();
   await running;
   assert.deepEqual(done, ["a1", "a2", "b2"]);
+});
+
+it("the HTTP server and the operator finish their running job before they hand over", async () => {
+  const put = async (fake, job) => {
+    const server = createApp(fake, { write: job });
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    await fetch(`http://127.0.0.1:${server.address().port}/`, { method: "PUT" });
+    server.close();
+    server.closeAllConnections();
+  };
+  await assertFinishesJob(put);
+  await assertFinishesJob((fake, job) => operate(fake, { list: () => ["a"], reconcile: job }));
 });

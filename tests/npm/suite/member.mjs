@@ -1,7 +1,9 @@
 // A member program for Node and Deno. It prints events as JSON lines and reads commands from standard input. When the
 // input ends, it closes the member and must then exit on its own.
+import { once } from "node:events";
 import process from "node:process";
 import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
 
 const { Democracy } = await import(process.env.DEMOCRACY_MODULE ?? "@polis/democracy");
 const say = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
@@ -23,6 +25,24 @@ function die(way) {
   setTimeout(dies[way], 0);
 }
 
+// Work and a signal handler that both take a while. The handler ends the process after the member has closed.
+function drain() {
+  const closed = democracy.lead(async ({ signal }) => {
+    await once(signal, "abort");
+    await sleep(20);
+    say({ type: "drained", resigned });
+  }).then(() => democracy.close());
+  let resigned = false;
+  democracy.on("resigned", () => resigned = true);
+  process.once("SIGTERM", () => closed.then(() => sleep(200)).then(() => process.exit(3)));
+  say({ type: "working" });
+}
+
+// Work that closes its own member, after its asynchronous context has passed a timer.
+function closeFromWork() {
+  void democracy.lead(() => sleep(1).then(async () => await democracy.close())).then(() => process.exit(4));
+}
+
 function status() {
   const candidates = Object.values(democracy.nodes()).filter(({ eligible }) => eligible).length;
   return { leading: democracy.isLeader(), token: democracy.token, ready: democracy.isReady(), candidates };
@@ -36,6 +56,8 @@ async function main() {
     if (line === "resign") democracy.resign();
     if (line.startsWith("die ")) die(line.slice("die ".length));
     if (line === "stand") await democracy.update({ eligible: true });
+    if (line === "drain") drain();
+    if (line === "close from work") closeFromWork();
     if (line === "status") say({ type: "status", ...status() });
     if (line.startsWith("send ")) democracy.send("ciao", line.slice("send ".length));
   }

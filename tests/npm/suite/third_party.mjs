@@ -7,6 +7,7 @@ import { join, relative } from "node:path";
 import { it } from "node:test";
 import { promisify } from "node:util";
 import { memoryNetwork } from "@polis/democracy/testing";
+import { assertFinishesJob } from "./recipes.mjs";
 import { importExample, until } from "./support.mjs";
 
 const { consume } = await importExample("consume.mjs");
@@ -55,6 +56,7 @@ it("the vitest example passes", async () => {
 
 it("croner runs its schedule on the leader only", async () => {
   await assertJobsFollowTheLead((member, job) => schedule(member, "* * * * * *", job));
+  await assertFinishesJob((fake, job) => schedule(fake, "* * * * * *", job));
 });
 
 const skip = spawnSync("redis-server", ["--version"]).status !== 0 &&
@@ -76,6 +78,8 @@ it("BullMQ hands its jobs to the leader only", { skip }, async () => {
       (member, job) => consume(member, "mail", connection, (_, lead) => job(lead)),
       () => queue.add("send", {}),
     );
+    await queue.add("send", {});
+    await assertFinishesJob((fake, job) => consume(fake, "mail", connection, job));
   } finally {
     await queue?.close();
     redis.kill("SIGKILL");
