@@ -113,7 +113,7 @@ export class LocalMember {
       minter: fencing && new Minter(fencing, settings.timeout, this.host.clock),
       clock: this.host.clock,
       timers: platform?.timers ?? this.host.clock,
-      onAwaited: platform?.onAwaited,
+      watch: platform?.watch,
       period: settings.interval,
       post: (command) => this.host.post(command),
       warn: (message, error) => error === undefined ? logger.warn(message) : logger.warn(message, error),
@@ -131,7 +131,10 @@ export class LocalMember {
     if (signals.length > 0) {
       onAbort(
         this.#over.signal,
-        closeOn(signals, (name) => this.#end({ graceful: name === REPLACED })),
+        closeOn(signals, (name, isInsistent) => {
+          if (isInsistent) { for (const { running } of this.#seats()) running.abandon(); }
+          return this.#end({ graceful: name === REPLACED });
+        }),
       );
     }
     if (signal !== undefined) onAbort(this.#over.signal, onAbort(signal, () => this.#end({ graceful: false, signal })));
@@ -158,7 +161,7 @@ export class LocalMember {
     const seats = changes.eligible === false ? this.#seats() : [];
     const keep = keptBy(seats);
     const applied = this.#resignations.open((request) => this.host.post({ type: "update", request, keep, ...changes }));
-    const handOvers = seats.map((seat) => seat.giveAway({}));
+    const handOvers = seats.map((seat) => seat.giveAway({ aside: 0 }));
     return this.awaitable(seats, Promise.all([applied, ...handOvers]).then(() => {}));
   }
 

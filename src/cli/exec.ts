@@ -41,7 +41,11 @@ export async function exec(command: readonly string[], values: Values, environme
   const signals = new SignalRelay(pace.timeout);
   signals.listen();
   try {
-    return await joinAndRun({ command, timing, signals }, { ...values, stallTimeout, patience }, environment);
+    return await joinAndRun({ command, timing: { ...timing, patience }, signals }, {
+      ...values,
+      stallTimeout,
+      patience,
+    }, environment);
   } finally {
     signals.release();
   }

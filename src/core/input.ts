@@ -34,7 +34,7 @@ export interface Resignation {
    * can.
    */
   readonly to?: string;
-  /** How long this member stands aside, in ms. The minimum is two timeouts. */
+  /** How long this member stands aside, in ms: at least two timeouts, or 0 for not at all. */
   readonly aside?: number;
   /** The named election. Omit it for the default election. */
   readonly election?: ElectionName;

@@ -47,8 +47,8 @@ export interface SeatOwner {
   readonly clock: Clock;
   /** The timers that end a hand-over's patience. */
   readonly timers: Pick<Clock, "after">;
-  /** Called when the application awaits a hand-over that has to wait for work. */
-  readonly onAwaited?: (handOver: Promise<void>) => void;
+  /** Wraps the promise of a hand-over that has to wait for work. */
+  readonly watch?: (handOver: Promise<void>) => Promise<void>;
   /** Time between lease checks, in ms. */
   readonly period: number;
   post(command: SeatCommand): void;
@@ -110,13 +110,18 @@ export class Seat {
     });
     this.running = new RunningWork({ patience, timers, warn });
     this.work = new Work({
-      token: () => this.#handOvers > 0 || this.#hasQuit ? null : this.token,
-      giveAway: (reason, aside) => awaitable([this], owner, this.giveAway({ reason, aside })),
+      token: () => this.token,
+      isHandingOver: () => this.#handOvers > 0 || this.#hasQuit,
+      giveAway: (reason, aside) => {
+        const handOver = this.giveAway({ reason, aside });
+        // The other work may be waiting for this call.
+        return this.work.isRunning ? Promise.resolve() : handOver;
+      },
       setIdle: (isIdle) => {
         this.#isIdle = isIdle;
         this.#reviewLastResort();
       },
-    }, { over, clock, period, settle, warn, running: isShard ? undefined : this.running });
+    }, { over, clock, period, settle, patience, warn, running: isShard ? undefined : this.running });
   }
 
   get #scope(): { readonly election?: string } {
@@ -155,28 +160,31 @@ export class Seat {
   async giveAway(resignation: Resignation): Promise<void> {
     if (this.#hasQuit) return;
     const { to, reason = "requested" } = resignation;
-    if (to !== undefined) {
-      // Change nothing until the loop confirms that the successor can lead.
-      const isCheck = this.work.isRunning;
-      const obstacle = await this.#ask({ ...resignation, isCheck });
-      if (obstacle !== undefined) throw new HandOverError(`Cannot hand the lead to ${describe(to)}: ${obstacle}`);
-      if (!isCheck) return;
-      // The member began to leave meanwhile, and has yet to name its successor.
-      if (this.#hasQuit) return void (this.#resignation = merged(this.#resignation, resignation));
-    }
     this.#handOvers += 1;
-    this.#resignation = merged(this.#resignation, resignation);
-    const ended = this.#endWork(reason);
-    if (ended !== undefined) await ended;
-    if (!this.#hasQuit) await this.#resignNow();
-    if (--this.#handOvers > 0 || this.#hasQuit) return;
-    this.view.silence(false);
-    this.work.wake();
+    try {
+      if (to !== undefined) {
+        // Abort nothing until the loop confirms that the successor can lead.
+        const isCheck = this.work.isRunning;
+        const obstacle = await this.#ask({ ...resignation, isCheck });
+        if (obstacle !== undefined) throw new HandOverError(`Cannot hand the lead to ${describe(to)}: ${obstacle}`);
+        if (!isCheck) return;
+      }
+      // If the member began to leave meanwhile, it has yet to name its successor.
+      this.#resignation = merged(this.#resignation, resignation);
+      const ended = this.#hasQuit ? undefined : this.#endWork(reason);
+      if (ended !== undefined) await ended;
+      if (!this.#hasQuit) await this.#resignNow();
+    } finally {
+      if (--this.#handOvers === 0 && !this.#hasQuit) {
+        this.view.silence(false);
+        this.work.wake();
+      }
+    }
   }
 
   /** Handles the loop's request to move the lead to member `to`, or to any member. */
   relocate(to: string | undefined): void {
-    if (this.#handOvers > 0) return;
+    if (to !== undefined && this.#handOvers > 0) return;
     // If the successor is gone, the lead stays, and the loop asks again when there is another.
     this.giveAway(to === undefined ? {} : { reason: "outweighed", to }).catch(() => {});
   }
@@ -275,16 +283,18 @@ export class Seat {
 /** Prepares a hand-over of these seats for the application, whose work may await it. */
 export function awaitable(
   seats: readonly Seat[],
-  { onAwaited }: Pick<SeatOwner, "onAwaited">,
+  { watch }: Pick<SeatOwner, "watch">,
   handOver: Promise<void>,
 ): Promise<void> {
   const busy = seats.filter(({ work }) => work.isRunning).map(({ running }) => running);
-  return busy.length === 0 ? handOver : RunningWork.sparingCaller(handOver, busy, onAwaited);
+  if (busy.length === 0) return handOver;
+  return RunningWork.forCaller(handOver, busy) ?? watch?.(handOver) ?? handOver;
 }
 
 /** Combines two requests to resign. The application's wishes prevail over the loop's. */
 function merged(earlier: Resignation | undefined, later: Resignation): Resignation {
   if (earlier === undefined || earlier.reason === "outweighed") return later;
   if (later.reason === "outweighed") return earlier;
-  return { reason: later.reason, to: later.to ?? earlier.to, aside: Math.max(earlier.aside ?? 0, later.aside ?? 0) };
+  const aside = Math.max(earlier.aside ?? 1, later.aside ?? 1);
+  return { reason: later.reason, to: later.to ?? earlier.to, aside };
 }

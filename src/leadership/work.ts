@@ -42,9 +42,11 @@ export interface WhileLeadingOptions {
 export interface Office {
   /** The token while it leads, else `null`. */
   token(): number | null;
+  /** Whether the lead is on its way out, so that no work may begin. */
+  isHandingOver?(): boolean;
   /** Resigns. If `aside` is set, the member does not lead again for that many ms. */
   giveAway(reason: "requested" | "failed", aside?: number): Promise<void>;
-  /** Tells whether the application has cancelled all of its work, so that a lead here would be idle. */
+  /** Tells whether all of the work is cancelled or stuck, so that a lead here would be idle. */
   setIdle?(isIdle: boolean): void;
 }
 
@@ -57,6 +59,8 @@ export interface WorkContext {
   readonly period: number;
   /** Delay between winning an election and starting work, in ms. */
   readonly settle?: number;
+  /** How long aborted work may take to end, in ms. */
+  readonly patience?: number;
   /** Runs the work so that hand-overs wait for it. A shard does that for each of its handlers. */
   readonly running?: Pick<RunningWork, "run">;
   /** Logs a failure that will be retried. */
@@ -102,10 +106,10 @@ export class Work {
     let isCancelled = false;
     this.#enter();
     try {
-      do token = await this.#elected(signal); while (this.#office.token() !== token);
+      do token = await this.#elected(signal); while (this.#openToken() !== token);
       return await this.#run(work, token, signal);
     } catch (error) {
-      isCancelled = signal?.aborted === true;
+      isCancelled = token !== undefined && signal?.aborted === true;
       if (token !== undefined) await this.#giveAway(token, isCancelled ? "requested" : "failed");
       throw error;
     } finally {
@@ -124,7 +128,7 @@ export class Work {
       for (;;) {
         const token = await this.#elected(signal);
         // A hand-over may have begun since, and would not wait for this work.
-        if (this.#office.token() === token) await this.#serve(work, token, standAside, signal);
+        if (this.#openToken() === token) await this.#serve(work, token, standAside, signal);
       }
     } catch {
       if (over.aborted && !(over.reason instanceof ClosedError)) throw over.reason;
@@ -133,13 +137,39 @@ export class Work {
     }
   }
 
+  /** Returns the token if work may begin under it. */
+  #openToken(): number | null {
+    return this.#office.isHandingOver?.() === true ? null : this.#office.token();
+  }
+
+  /** A loop whose work outlives its lead cannot serve the next one, so it does not count as a call meanwhile. */
+  #watchingEnd(work: LeadWork<unknown>, stop: AbortSignal | undefined): LeadWork<unknown> {
+    const { clock, over, running, period, patience = 0 } = this.#context;
+    if (running === undefined) return work;
+    return async (lead) => {
+      let isStuck = false;
+      const callOffs: (() => void)[] = [];
+      callOffs.push(onAbort(lead.signal, () => {
+        if (stop?.aborted === true) return;
+        const cancel = clock.after(Math.max(patience, period), () => this.#leave(isStuck = true));
+        callOffs.push(cancel, onAbort(over, cancel));
+      }));
+      try {
+        await work(lead);
+      } finally {
+        for (const callOff of callOffs) callOff();
+        if (isStuck) this.#enter();
+      }
+    };
+  }
+
   #enter(): void {
     this.#calls += 1;
     this.#office.setIdle?.(false);
   }
 
-  #leave(isCancelled: boolean): void {
-    if (--this.#calls === 0 && isCancelled) this.#office.setIdle?.(true);
+  #leave(leavesIdle: boolean): void {
+    if (--this.#calls === 0 && leavesIdle) this.#office.setIdle?.(true);
   }
 
   /** Called when the member becomes leader. */
@@ -185,7 +215,7 @@ export class Work {
     const startedAt = this.#context.clock.now();
     let hasLapsed = false;
     try {
-      await this.#run(work, token, signal, () => hasLapsed = true);
+      await this.#run(this.#watchingEnd(work, signal), token, signal, () => hasLapsed = true);
       waits.reset();
     } catch (error) {
       // Aborted work may throw, which is not a failure.
@@ -234,7 +264,7 @@ export class Work {
       if (this.#withdrawal !== undefined) throw this.#withdrawal;
       this.#context.over.throwIfAborted();
       signal?.throwIfAborted();
-      const token = this.#office.token();
+      const token = this.#openToken();
       // A lease that seems over may be renewed at the last moment, and no report says so.
       const nextLook = this.#isInOffice ? this.#context.period : Infinity;
       const wait = token === null ? nextLook : this.#settlesIn(token);

@@ -13,6 +13,7 @@ import { serve } from "../worker/serve.ts";
 import { onPlatform } from "../worker/platform.ts";
 import { localPorts, type Thread } from "../worker/port.ts";
 import type { LoopCommand, LoopReport } from "../worker/protocol.ts";
+import { onAwait } from "./on_await.ts";
 import { Switchboard } from "./switchboard.ts";
 import { turn } from "./turn.ts";
 import { VirtualClock } from "./virtual_clock.ts";
@@ -128,7 +129,7 @@ export class MemoryNetwork {
     const member = new Democracy(onPlatform(filled, {
       clock: this.#clock,
       start: () => this.#start(address),
-      onAwaited: (handOver) => this.#runDuring(handOver),
+      watch: (handOver) => onAwait(handOver, () => this.#runDuring(handOver)),
     }));
     this.#members.set(address, member);
     this.#options.set(member, filled);

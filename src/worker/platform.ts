@@ -13,8 +13,8 @@ export interface Platform {
   readonly clock: Clock;
   /** Ends the patience of hand-overs, if `clock` never would. */
   readonly timers?: Pick<Clock, "after">;
-  /** Called when the application awaits a hand-over that has to wait for work. */
-  readonly onAwaited?: (handOver: Promise<void>) => void;
+  /** Wraps the promise of a hand-over that has to wait for work. */
+  readonly watch?: (handOver: Promise<void>) => Promise<void>;
   /** Starts the member's loop on this thread. */
   start(): Thread<LoopCommand, LoopReport>;
 }

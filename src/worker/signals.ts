@@ -8,10 +8,13 @@ import process from "node:process";
 import { setTimeout } from "node:timers";
 import { builtin } from "../base/builtin.ts";
 
-type Close = (name: NodeJS.Signals) => Promise<void>;
+/** `isInsistent` means that a user has pressed Ctrl-C again, and no longer wants to wait. */
+type Close = (name: NodeJS.Signals, isInsistent: boolean) => Promise<void>;
 
 /** How long to wait for a re-raised signal to end the process before exiting explicitly, in ms. */
 const PATIENCE = 100;
+/** A launcher such as npm repeats Ctrl-C at once. One that comes this many ms later is the user's. */
+const INSISTENCE = 1000;
 /** PID 1 in a container is not terminated by unhandled signals. */
 const PROCESS_ONE = 1;
 
@@ -19,7 +22,7 @@ const PROCESS_ONE = 1;
 const OURS = Symbol.for("@polis/democracy/signal-listener");
 
 const closings = new Map<NodeJS.Signals, Set<Close>>();
-const handlers = new Map<NodeJS.Signals, () => void>();
+const callOffs = new Map<NodeJS.Signals, () => void>();
 
 /** Calls `close` on any of these signals. Returns a function that unregisters it. */
 export function closeOn(signals: readonly NodeJS.Signals[], close: Close): () => void {
@@ -35,26 +38,44 @@ export function closeOn(signals: readonly NodeJS.Signals[], close: Close): () =>
 
 function listen(name: NodeJS.Signals, closes: Set<Close>): void {
   closings.set(name, closes);
-  const handler = Object.assign((): void => void end(name, [...closes]), { [OURS]: true });
-  handlers.set(name, handler);
-  // A listener that was added with `once` is gone after its turn, so this one has to come first.
-  process.prependListener(name, handler);
+  let firstAt: number | undefined;
+  // A listener that was added with `once` is gone by the time this one's turn comes.
+  let hasJustLeft = false;
+  const onRemoval = (event: string | symbol, listener: object): void => {
+    if (event !== name || OURS in listener) return;
+    hasJustLeft = true;
+    setTimeout(() => hasJustLeft = false).unref();
+  };
+  const handler = Object.assign((): void => {
+    firstAt ??= performance.now();
+    const isInsistent = name === "SIGINT" && performance.now() - firstAt >= INSISTENCE;
+    const isHandled = hasJustLeft || process.listeners(name).filter((each) => !(OURS in each)).length > exitHooks();
+    void Promise.all([...closes].map((close) => close(name, isInsistent))).then(() => isHandled || end(name));
+  }, { [OURS]: true });
+  process.on("removeListener", onRemoval).on(name, handler);
+  callOffs.set(name, () => process.off("removeListener", onRemoval).off(name, handler));
 }
 
 function forget(name: NodeJS.Signals, close: Close): void {
   const closes = closings.get(name);
   if (closes?.delete(close) !== true || closes.size > 0) return;
   closings.delete(name);
-  const handler = handlers.get(name);
-  handlers.delete(name);
-  if (handler !== undefined) process.off(name, handler);
+  callOffs.get(name)?.();
+  callOffs.delete(name);
 }
 
-async function end(name: NodeJS.Signals, closes: readonly Close[]): Promise<void> {
-  const isHandled = process.listeners(name).some((listener) => !(OURS in listener));
-  await Promise.all(closes.map((close) => close(name)));
-  // If the application has its own handlers for the signal, leave the rest to them.
-  if (isHandled || process.listenerCount(name) > 0) return;
+/** Counts the listeners of the package signal-exit, versions 4 and 3. They end the process only if they are alone. */
+function exitHooks(): number {
+  const emitters = [
+    Reflect.get(globalThis, Symbol.for("signal-exit: emitter")),
+    Reflect.get(process, "__signal_exit_emitter__"),
+  ];
+  return emitters.reduce((sum, emitter) => sum + (Number(emitter?.count) || 0), 0);
+}
+
+function end(name: NodeJS.Signals): void {
+  // The application has begun to listen since, or another copy of this library is still closing.
+  if (process.listenerCount(name) > exitHooks()) return;
   const exit = (): never => process.exit(128 + (builtin("node:os").constants.signals[name] ?? 0));
   if (process.pid === PROCESS_ONE) return exit();
   try {

@@ -29,7 +29,7 @@ class Trial {
   readonly #tasks = new LeadTasks();
   readonly #ended: Promise<unknown>;
 
-  constructor(script: string, grace = ENDLESS) {
+  constructor(script: string, grace = ENDLESS, patience = grace) {
     this.#ended = execute({
       election: {
         id: "m0",
@@ -41,7 +41,7 @@ class Trial {
       },
       source: "127.0.0.1:0",
       command: ["sh", "-c", `cd "$0"; exec >log 2>/dev/null; ${script}`, this.#folder],
-      timing: { grace, margin: 10, period: 20 },
+      timing: { grace, patience, margin: 10, period: 20 },
       signals: this.signals,
       leave: () => [],
       once: true,
@@ -104,6 +104,21 @@ for (const [name, [cause, code]] of Object.entries(CAUSES)) {
 Deno.test("the children of a command that exits get SIGTERM and time to clean up, and its exit code counts", async () => {
   await using trial = new Trial(`sh -c '${CLEANS_UP}' & until [ -s log ]; do sleep 0.02; done; exit 7`);
   await trial.finishesWith(7, "on TERM");
+});
+
+Deno.test("a program outlives its wrapper by more than the grace period, and gets no second SIGTERM", async () => {
+  await using trial = new Trial(`trap "sleep 0.1; exit 9" TERM; sh -c '${CLEANS_UP}' & wait`, 1, ENDLESS);
+  await trial.logs("on");
+  trial.signals.receive("SIGTERM");
+  await new Promise((resolve) => setTimeout(resolve, 300));
+  await trial.finishesWith(9, "on TERM");
+});
+
+Deno.test("a background job, which ignores SIGINT, gets SIGTERM before it is killed", async () => {
+  await using trial = new Trial(`sh -c 'trap "echo TERM; exit" TERM; ${LOOP}' & wait`, 1, 3000);
+  await trial.logs("on");
+  trial.signals.receive("SIGINT");
+  await trial.endsWith(130, "on TERM");
 });
 
 Deno.test("children that ignore SIGTERM are killed after the grace period", async () => {

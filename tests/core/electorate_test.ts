@@ -201,7 +201,7 @@ Deno.test("differing lists are reported on both sides after ten timeouts, not be
   ]);
 });
 
-Deno.test("a smaller number of voters counts a timeout later, a greater one at once", () => {
+Deno.test("the quorum of all voters follows a smaller number a timeout later, a greater one at once", () => {
   const solo = new Solo([puppetOf(2), puppetOf(3)], { clusterSize: 5 });
   const addresses = solo.puppets.map(({ address }) => address);
   const size = (): unknown => electorateSize(solo.state.membership);
@@ -209,7 +209,7 @@ Deno.test("a smaller number of voters counts a timeout later, a greater one at o
   solo.advance(TIMEOUT);
   resize(3);
   solo.advance(TIMEOUT - 1);
-  assertEquals(size(), { named: 5, all: 5 });
+  assertEquals(size(), { named: 3, all: 5 });
   solo.advance(1);
   assertEquals(size(), { named: 3, all: 3 });
   resize(7);
@@ -218,7 +218,7 @@ Deno.test("a smaller number of voters counts a timeout later, a greater one at o
   solo.advance(TIMEOUT / 2);
   resize(3);
   solo.advance(TIMEOUT - 1);
-  assertEquals(size(), { named: 7, all: 7 }, "the largest earlier size should apply");
+  assertEquals(size(), { named: 3, all: 7 }, "the largest earlier size should apply");
   solo.advance(1);
   assertEquals(size(), { named: 3, all: 3 });
 });

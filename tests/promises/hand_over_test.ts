@@ -74,18 +74,68 @@ Deno.test("work that closes the member while it is being closed does not wait fo
   assertLess((await scene.next()).began - scene.first.aborted, AT_ONCE);
 });
 
-Deno.test("work that closes the member without awaiting it is waited for, as is the other work", async () => {
-  for (const awaits of [false, true]) {
-    await using scene = await working("default", { windDown: awaits ? 400 : 0 });
+Deno.test("work that asks for a hand-over keeps the lease until it ends, whether or not it awaits the call", async () => {
+  for (const ask of [(member) => member.resign(), (member) => void member.close().catch(() => {})]) {
+    await using scene = await working("default", { windDown: 0 });
     let ended;
     void scene.member.lead(async () => {
-      const closed = scene.member.close();
-      await (awaits ? closed : scene.network.sleep(400));
-      ended ??= scene.network.now;
+      await ask(scene.member);
+      await scene.network.sleep(400);
+      ended = scene.network.now;
     });
-    assertGreaterOrEqual((await scene.next()).began, awaits ? scene.first.ended : ended);
+    assertGreaterOrEqual((await scene.next()).began, ended);
     assertEquals(scene.warnings, []);
   }
+});
+
+Deno.test("a close() in one work returns after the other work, and its lead() after the member has closed", async () => {
+  await using scene = await working("default");
+  const { network, member, first } = scene;
+  assertEquals(await member.lead(() => member.close().then(() => network.now)), first.aborted + 400);
+  assertEquals(Object.keys(member.nodes()).filter((id) => id !== member.id), []);
+});
+
+Deno.test("work that names a successor that cannot lead learns of it", async () => {
+  await using scene = await working("default");
+  await scene.member.lead(() => assertRejects(() => scene.member.resign({ to: "nobody" }), HandOverError));
+  assertEquals([scene.first.aborted, scene.job.leads()], [undefined, true]);
+});
+
+Deno.test("no work begins while the lead is on its way to a named successor", async () => {
+  const fake = new FakeDemocracy();
+  await fake.addPeer("next");
+  await fake.elect();
+  let began = false;
+  fake.lead(() => began = true).catch(() => {});
+  await fake.resign({ to: "next" });
+  assertEquals([began, fake.leader().id], [false, "next"]);
+  await fake.close();
+});
+
+Deno.test("the last voter of a quorum stays, although it closes, for a leader whose work is still ending", async () => {
+  await using scene = await working("default", { windDown: 1800, options: { patience: 5000 } });
+  let reason;
+  scene.member.on("resigned", (event) => reason = event.reason);
+  const closed = scene.member.close({ graceful: true });
+  for (const member of scene.members.slice(1)) await member.close({ graceful: true });
+  await closed;
+  assertEquals(reason, "closed");
+});
+
+Deno.test("a member that is eligible again before its work has ended does not stand aside", async () => {
+  await using scene = await working("named", { only: [0] });
+  void scene.member.update({ eligible: false });
+  void scene.member.update({ eligible: true });
+  assertLess((await scene.next()).began - scene.first.ended, 2 * INTERVAL);
+});
+
+Deno.test("a member whose work is stuck does not get the lead back until that work has ended", async () => {
+  await using scene = await working("named", { windDown: 20 * TIMEOUT });
+  void scene.job.election.resign();
+  const next = await scene.next();
+  await scene.network.advance(15 * TIMEOUT);
+  assertEquals(next.aborted, undefined);
+  await scene.network.until(scene.job.leads, { within: 10 * TIMEOUT });
 });
 
 Deno.test("preemption waits for the work", async () => {

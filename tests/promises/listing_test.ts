@@ -91,6 +91,21 @@ for (const [name, shape] of Object.entries(SHAPES)) {
   });
 }
 
+Deno.test("a list that shrinks to its last live voters expires no lease", async () => {
+  for (const [size, down] of [[2, 0], [4, 1]]) {
+    await using network = memoryNetwork();
+    const { members, keep } = listed(network, size, SHAPES["with every member"]);
+    const reasons = [];
+    members[0].on("resigned", ({ reason }) => reasons.push(reason));
+    serve("default", members[0], ({ signal }) => aborted(signal).then(() => network.sleep(800)));
+    await network.advance(3 * TIMEOUT);
+    if (down > 0) await members.at(-1).close();
+    keep(1);
+    await network.until(() => members[1].isLeader());
+    assertEquals(reasons, ["requested"]);
+  }
+});
+
 Deno.test("a member that waits for its work in close() still follows the list", async () => {
   await using network = memoryNetwork();
   const { members, keep } = listed(network, 5, SHAPES["with every member"], { patience: 60 * TIMEOUT });

@@ -1,6 +1,6 @@
 /** What the default election promises, each named election and shard promises too. */
 
-import { assert, assertEquals, assertGreater, assertLess, assertLessOrEqual, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertGreater, assertLess, assertLessOrEqual } from "@std/assert";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { aborted, KINDS, serve, TIMEOUT, working } from "./kinds.ts";
 
@@ -89,6 +89,8 @@ for (const kind of ["default", "named"]) {
       stops[0]();
       assertEquals(await leaderAfter(20), 1);
       stops.slice(1).forEach((stop) => stop());
+      // A lead() that is cancelled while it waits leaves its member a candidate.
+      if (call === "lead") return assertEquals(await leaderAfter(1), 2);
       assert(await leaderAfter(6) >= 0, "with no work anywhere, events and isLeader() still get a leader");
       start(elections[2]);
       assertEquals(await leaderAfter(3), 2);
@@ -122,13 +124,6 @@ for (const kind of KINDS) {
     }
   });
 }
-
-Deno.test("a lead() that is cancelled while it waits rejects with the reason", async () => {
-  await using network = memoryNetwork();
-  const [member] = network.cluster(1);
-  await assertRejects(() => member.lead(() => {}, { signal: AbortSignal.abort(new Error("no")) }), Error, "no");
-  await network.until(() => member.isLeader(), { within: 5 * TIMEOUT });
-});
 
 Deno.test("the tokens of thousands of shards stay with the clock, so that a restart lowers none", async () => {
   await using network = memoryNetwork();

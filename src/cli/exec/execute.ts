@@ -126,6 +126,9 @@ class Run {
     process.off("exit", kill);
     lost.removeEventListener("abort", end);
     this.#guarded = signals.recipient = undefined;
+    if (guarded.hasKilledChildren) {
+      tell("Killed the processes that the command left running; --patience gives them longer");
+    }
     if (guarded.cancelledBy !== undefined) signals.receive(guarded.cancelledBy);
     if (outcome.kind === "lost" && signals.request === undefined) tell(`Lost the lead (token ${token})`);
     return outcome;

@@ -108,15 +108,24 @@ class Guard {
     this.#watch();
   }
 
-  /** Gives the command's children their grace period. The real program is one of them if the command is a wrapper. */
+  /** Gives the command's children time to end. The real program is one of them if the command is a wrapper. */
   async #drain(): Promise<void> {
     const group = new Group(process.pid);
-    const limit = performance.now() + this.#assignment.timing.grace;
-    while (performance.now() < limit && await group.isBusy()) await sleep(DRAIN_PERIOD);
+    const { grace, patience = grace } = this.#assignment.timing;
+    const began = performance.now();
+    let isBusy: boolean;
+    while ((isBusy = await group.isBusy()) && performance.now() < began + patience) {
+      // A shell's background jobs ignore SIGINT and SIGQUIT.
+      if (this.#terminatedAt === -Infinity && performance.now() >= began + patience / 2) {
+        this.#terminatedAt = performance.now();
+        process.kill(-process.pid, "SIGTERM");
+      }
+      await sleep(DRAIN_PERIOD);
+    }
     this.#drained = true;
     // A living member does the killing, so that it cannot see the guard's end before the command's exit code.
     if (this.#orphaned) this.#kill();
-    else this.#say({ type: "drained" });
+    else this.#say({ type: "drained", isBusy });
   }
 
   /** Stops the command when the lease has just enough time left for that. */

@@ -38,6 +38,8 @@ const OBEDIENCE_TIME = 5000;
 export class GuardedCommand {
   /** Resolves when the command and its whole process group have exited. */
   readonly outcome: Promise<Outcome>;
+  /** Whether children of the command were still running when their time was up. */
+  hasKilledChildren = false;
   readonly #child: ChildProcess;
   /** Returns this run's token and the remaining lease time under it, in ms. */
   readonly #lease: () => Renewal;
@@ -127,7 +129,8 @@ export class GuardedCommand {
         this.#started = true;
         return;
       case "exited":
-        if (this.#said === undefined && !this.#justGot(this.#request?.name)) this.#signal("SIGTERM");
+        // A second signal could cut their clean-up.
+        if (this.#said === undefined && this.#request === undefined) this.#signal("SIGTERM");
         this.#said = {
           kind: this.#said?.kind === "lost" ? "lost" : "exited",
           code: report.code,
@@ -135,6 +138,7 @@ export class GuardedCommand {
         };
         return;
       case "drained":
+        this.hasKilledChildren = report.isBusy;
         return this.kill();
       case "failed":
         this.#said ??= { kind: "failed", code: report.code, message: report.message };
@@ -143,7 +147,7 @@ export class GuardedCommand {
   }
 
   /** Whether the group is within the grace period of this request to stop. A second signal could cut its clean-up. */
-  #justGot(name: NodeJS.Signals | undefined): boolean {
+  #justGot(name: NodeJS.Signals): boolean {
     const request = this.#request;
     return request !== undefined && request.name === name && performance.now() - request.at < this.#grace;
   }

@@ -18,8 +18,8 @@ export type GuardReport =
   | { readonly type: "started" }
   /** The command has exited. Its children may still run. */
   | { readonly type: "exited"; readonly code: number | null; readonly signal: string | null }
-  /** The command's children have exited too, or have used up the grace period. */
-  | { readonly type: "drained" }
+  /** The command's children have exited too, or have used up their time and are still busy. */
+  | { readonly type: "drained"; readonly isBusy: boolean }
   /** The command cannot be started. */
   | { readonly type: "failed"; readonly code: string | undefined; readonly message: string }
   /** The guard is stopping the command because the lease is about to expire or is lost. */

@@ -12,6 +12,8 @@ import { checkNumber } from "../../options/checks.ts";
 export interface Timing {
   /** Time between SIGTERM and SIGKILL. */
   readonly grace: number;
+  /** How long the children of a command that has exited may go on while the lease lasts. At least `grace`. */
+  readonly patience?: number;
   /** How long before lease expiry the command is killed. A new leader waits equally long before starting it. */
   readonly margin: number;
   /** How often the guard polls the lease. */

@@ -17,11 +17,11 @@ import { handOver } from "./succession.ts";
 import { isInForce } from "./support.ts";
 
 /** Hands leadership to a peer and stands aside for a while. Does nothing if this member is not the leader. */
-export function resign(self: Election, { reason = "requested", to, aside = 0 }: Resignation): void {
+export function resign(self: Election, { reason = "requested", to, aside = 1 }: Resignation): void {
   if (self.candidacy?.elected !== true) return;
   const { now, config } = self.ground;
   if (reason === "outweighed") noteOffer(self, to);
-  else if (config.eligible) self.retiredUntil = now + Math.max(aside, RETIREMENT * config.timeout);
+  else if (aside > 0) self.retiredUntil = now + Math.max(aside, RETIREMENT * config.timeout);
   handOver(self, reason, to);
 }
 

@@ -63,8 +63,8 @@ function countsThis({ ground: { now, config }, membership }: Election, peer: Pee
 }
 
 /**
- * Whether the peers need this closing member's vote: an eligible peer exists, and the other active voters are not a
- * quorum.
+ * Whether the peers need this closing member's vote: the other active voters are not a quorum, and a peer is eligible or
+ * still holds a vote of this member. A closing leader does while its work ends.
  */
 export function isVoteWanted(self: Election): boolean {
   const { ground: { now, config }, membership: { electorate, voters, byBoot } } = self;
@@ -76,6 +76,10 @@ export function isVoteWanted(self: Election): boolean {
     if (!peer.leaving) named += 1;
   }
   if (isQuorum(self, named, all)) return false;
-  for (const peer of byBoot.values()) if (peer.eligible && peer.suspicion === undefined) return true;
+  for (const { boot, eligible, suspicion } of byBoot.values()) {
+    const support = self.voting.supports.get(boot);
+    const holdsVote = support !== undefined && support.elections > 0 && now < support.expiresAt;
+    if ((eligible || holdsVote) && suspicion === undefined) return true;
+  }
   return false;
 }

@@ -231,7 +231,7 @@ export function nextNonce({ nonces }: Membership, peer: Peer): number {
 
 /**
  * Returns the number of voters: the size from options or discovery, or the number of known voters if that is larger.
- * `all` includes delisted voters until they fall silent. A smaller size takes effect after one timeout, because until
+ * `all` includes delisted voters until they fall silent. A smaller size applies to it after one timeout, because until
  * then a peer may lead on votes counted under the larger size.
  */
 export function electorateSize(
@@ -243,7 +243,7 @@ export function electorateSize(
   let leaving = electorate.isLeaving ? 1 : 0;
   for (let place = 0; place < items.length; place++) if (items[place]!.leaving) leaving += 1;
   const all = items.length + own;
-  return { named: Math.max(size, all - leaving), all: Math.max(size, all) };
+  return { named: Math.max(electorate.size, all - leaving), all: Math.max(size, all) };
 }
 
 /** Whether this member is one of the listed voters. */

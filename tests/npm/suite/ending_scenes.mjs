@@ -88,13 +88,26 @@ export function describeEndings(name, start) {
       });
     }
 
-    it("a signal lets the work end first, and leaves the exit to a listener of process.once", async () => {
-      const alone = await member({ signals: ["SIGTERM"], patience: 300_000 });
-      alone.ask("drain");
+    for (const method of ["once", "prependOnceListener"]) {
+      it(`a signal lets the work end first, and leaves the exit to a listener of process.${method}`, async () => {
+        const alone = await member({ signals: ["SIGTERM"], patience: 300_000 });
+        alone.ask(`drain ${method}`);
+        await until(() => alone.last("working"), "it to work");
+        alone.child.kill("SIGTERM");
+        assert.deepEqual(await alone.exited, { code: 3, signal: null });
+        assert.equal(alone.last("drained")?.resigned, false);
+      });
+    }
+
+    it("Ctrl-C again ends the wait for work that is stuck, also beside signal-exit", async () => {
+      const alone = await member({ signals: ["SIGINT"], patience: 300_000 });
+      alone.ask("stick");
       await until(() => alone.last("working"), "it to work");
-      alone.child.kill("SIGTERM");
-      assert.deepEqual(await alone.exited, { code: 3, signal: null });
-      assert.equal(alone.last("drained")?.resigned, false);
+      const again = setInterval(() => alone.child.kill("SIGINT"), 400);
+      await until(() => alone.child.signalCode ?? alone.child.exitCode, "it to end").finally(() =>
+        clearInterval(again)
+      );
+      assert.equal(alone.last("resigned")?.reason, "closed");
     });
 
     it("work that closes its member does not wait for itself", async () => {

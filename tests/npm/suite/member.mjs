@@ -26,7 +26,7 @@ function die(way) {
 }
 
 // Work and a signal handler that both take a while. The handler ends the process after the member has closed.
-function drain() {
+function drain(method) {
   const closed = democracy.lead(async ({ signal }) => {
     await once(signal, "abort");
     await sleep(20);
@@ -34,8 +34,15 @@ function drain() {
   }).then(() => democracy.close());
   let resigned = false;
   democracy.on("resigned", () => resigned = true);
-  process.once("SIGTERM", () => closed.then(() => sleep(200)).then(() => process.exit(3)));
+  process[method]("SIGTERM", () => closed.then(() => sleep(200)).then(() => process.exit(3)));
   say({ type: "working" });
+}
+
+// Work that never ends, and a listener like that of signal-exit, which ends the process only if it is alone.
+function stick() {
+  globalThis[Symbol.for("signal-exit: emitter")] = { count: 1 };
+  process.on("SIGINT", () => {});
+  void democracy.lead(() => new Promise(() => say({ type: "working" })));
 }
 
 // Work that closes its own member, after its asynchronous context has passed a timer.
@@ -56,7 +63,8 @@ async function main() {
     if (line === "resign") democracy.resign();
     if (line.startsWith("die ")) die(line.slice("die ".length));
     if (line === "stand") await democracy.update({ eligible: true });
-    if (line === "drain") drain();
+    if (line.startsWith("drain ")) drain(line.slice("drain ".length));
+    if (line === "stick") stick();
     if (line === "close from work") closeFromWork();
     if (line === "status") say({ type: "status", ...status() });
     if (line.startsWith("send ")) democracy.send("ciao", line.slice("send ".length));

@@ -13,7 +13,7 @@ export async function assertFinishesJob(start) {
   let closed;
   const running = start(fake, async () => {
     steps.push("began");
-    await until(() => closed, "the member to begin to close");
+    await until(() => closed !== undefined, "the member to begin to close");
     await sleep(50);
     steps.push("ended");
   });

@@ -48,13 +48,13 @@ export function withdrawFrom(self: Election, election: ElectionName): void {
 export function resignFrom(
   self: Election,
   election: ElectionName,
-  { reason = "requested", to, aside = 0 }: Resignation,
+  { reason = "requested", to, aside = 1 }: Resignation,
 ): void {
   const { ground: { now, config } } = self;
   const made = leadIn(self, election);
   if (made === undefined) return;
   const { contest } = made;
-  if (reason !== "outweighed" && config.eligible) {
+  if (reason !== "outweighed" && aside > 0) {
     contest.retiredUntil = now + Math.max(aside, RETIREMENT * config.timeout);
     self.named.retired.add(contest);
   }
@@ -79,7 +79,7 @@ export function obstacleIn(self: Election, election: ElectionName, id: string): 
   if (contest === undefined || heirOf(self, contest, rankedRivals(self), id) !== undefined) return undefined;
   if (id === self.ground.config.id) return "it is this member itself";
   return self.membership.byId.has(id)
-    ? "it is not a candidate in that election, or is not ready to lead"
+    ? "it is not a candidate in that election, has just resigned, or is not ready to lead"
     : "no member with that id is alive";
 }
 
