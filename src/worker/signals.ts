@@ -67,7 +67,7 @@ function forget(name: NodeJS.Signals, close: Close): void {
 /** Counts the listeners of the package signal-exit, versions 4 and 3. They end the process only if they are alone. */
 function exitHooks(): number {
   const emitters = [
-    Reflect.get(globalThis, Symbol.for("signal-exit: emitter")),
+    Reflect.get(globalThis, Symbol.for("signal-exit emitter")),
     Reflect.get(process, "__signal_exit_emitter__"),
   ];
   return emitters.reduce((sum, emitter) => sum + (Number(emitter?.count) || 0), 0);

@@ -40,7 +40,7 @@ function drain(method) {
 
 // Work that never ends, and a listener like that of signal-exit, which ends the process only if it is alone.
 function stick() {
-  globalThis[Symbol.for("signal-exit: emitter")] = { count: 1 };
+  globalThis[Symbol.for("signal-exit emitter")] = { count: 1 };
   process.on("SIGINT", () => {});
   void democracy.lead(() => new Promise(() => say({ type: "working" })));
 }
