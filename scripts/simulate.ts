@@ -117,10 +117,11 @@ async function show(seed: number, port: number): Promise<boolean> {
 /** Replays one seed with a readable trace. */
 function replay(seed: number, explore: boolean, verbose: boolean): boolean {
   const plan: WorldPlan = explore ? walkPlanOf(seed) : planOf(seed);
-  const { machines, interval, timeout, quorum, preemptAfter, quarantine = timeout } = plan;
+  const { machines, interval, timeout, quorum, preemptAfter, quarantine = timeout, drift, work, lists } = plan;
   console.log(
     `${explore ? "walk" : "seed"} ${seed}: interval ${interval}, timeout ${timeout}, quorum ${quorum}, ` +
-      `preempt ${preemptAfter !== undefined}, quarantine ${quarantine}`,
+      `preempt ${preemptAfter !== undefined}, quarantine ${quarantine}, drift ${drift}` +
+      (work === undefined ? "" : `, work ${work}, lists ${JSON.stringify(lists)}`),
   );
   for (const { name, weight, eligible, voter, configured, rate, skew } of machines) {
     const place = configured ? voter ? "" : ", does not vote" : ", not in the others' configuration";

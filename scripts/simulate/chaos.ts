@@ -4,13 +4,15 @@
  * @module
  */
 
+import { Applications } from "./application.ts";
 import type { Machine } from "./machine.ts";
 import type { Delay, Weather } from "./network.ts";
 import { Random } from "./random.ts";
 import { later, restart, type Scene, span } from "./scene.ts";
 import { rollOut } from "./rollout.ts";
-import type { SeedPlan } from "./seed_plan.ts";
+import { type SeedPlan, wallRateOf } from "./seed_plan.ts";
 import type { World } from "./world.ts";
+import { entryTo } from "./world_plan.ts";
 
 /** Starts all machines, some of them late, and lets faults happen until `plan.faultsEnd`. */
 export function unleash<MemberState>(world: World<MemberState>, plan: SeedPlan, random: Random): void {
@@ -25,6 +27,11 @@ export function unleash<MemberState>(world: World<MemberState>, plan: SeedPlan, 
   // Use a separate generator so that the rest of the seed is unaffected.
   const named = { world, plan, random: new Random(plan.seed ^ 0xe1ec7) };
   if ((plan.elections ?? []).length > 0) repeat(named, plan.machinePace, () => troubleElection(named));
+  if (plan.work === undefined) return;
+  const own = { world, plan, random: new Random(plan.seed ^ 0xa991) };
+  const applications = new Applications(world, own.random, plan.faultsEnd);
+  repeat(own, plan.machinePace, () => applications.trouble());
+  if (plan.rollouts) repeat(own, 2 * plan.timeout, () => rollOut(own));
 }
 
 /** Ends all faults. Links heal and paused machines resume. Crashed machines may restart or stay down. */
@@ -43,13 +50,9 @@ export function makePeace<MemberState>(world: World<MemberState>, plan: SeedPlan
   }
 }
 
-/** Whether a quorum of voters and an eligible member are running. */
-export function canElect<MemberState>(world: World<MemberState>): boolean {
-  // Quorum "none" needs no votes, so even an unlisted member may lead.
-  const plain = world.plan.quorum === "none";
-  const votes = plain ? 1 : world.voters.filter((machine) => machine.alive).length;
-  return votes >= world.quorum &&
-    world.machines.some(({ alive, plan }) => alive && plan.eligible && (plain || plan.configured));
+/** Whether a quorum of voters is running. */
+export function hasQuorum<MemberState>(world: World<MemberState>): boolean {
+  return world.plan.quorum === "none" || world.voters.filter((machine) => machine.alive).length >= world.quorum;
 }
 
 function repeat<MemberState>(scene: Scene<MemberState>, pace: number, act: () => void): void {
@@ -65,7 +68,8 @@ function repeat<MemberState>(scene: Scene<MemberState>, pace: number, act: () =>
   next();
 }
 
-function troubleElection<MemberState>({ world, plan: { elections = [], timeout }, random }: Scene<MemberState>): void {
+function troubleElection<MemberState>({ world, plan, random }: Scene<MemberState>): void {
+  const { elections = [], timeout } = plan;
   const election = random.pick(elections);
   const machine = random.pick(world.machines);
   const [leader] = world.machines.filter((other) => other.termIn(election, world.now) !== undefined);
@@ -77,13 +81,11 @@ function troubleElection<MemberState>({ world, plan: { elections = [], timeout }
       return term === undefined ? undefined : world.command(leader!, { kind: "advance-term", election, term });
     }
     case "withdraw": {
-      if (!machine.standsIn(election)) return;
+      if (!machine.intent.stances.has(election)) return;
       world.command(machine, { kind: "withdraw", election });
       const { boot } = machine;
       world.timeline.after(random.between(0, 2) * timeout, () => {
-        if (machine.boot === boot) {
-          world.command(machine, { kind: "enter", election, byWeight: false, rebalances: true });
-        }
+        if (machine.boot === boot) world.command(machine, entryTo(plan, election));
       });
     }
   }
@@ -111,8 +113,10 @@ function troubleMachine<MemberState>(scene: Scene<MemberState>): void {
     case "stall":
       world.command(machine, { kind: "stall", stalled: true });
       return later(scene, span(random, timeout), () => world.command(machine, { kind: "stall", stalled: false }));
-    case "rate":
-      return world.setRates(machine, rate(scene), rate(scene));
+    case "rate": {
+      const [rate, other] = [rateOf(scene), rateOf(scene)];
+      return world.setRates(machine, rate, wallRateOf(plan.slew, rate, other));
+    }
     case "raise": {
       // Simulate an external token at or slightly above the newest term.
       const newest = Math.max(0, ...world.judge.leaderships.map(({ term }) => term));
@@ -128,8 +132,8 @@ function troubleMachine<MemberState>(scene: Scene<MemberState>): void {
   }
 }
 
-function rate<MemberState>({ plan, random }: Scene<MemberState>): number {
-  return 1 + random.pick([-1, 0, 1, random.between(-1, 1)]) * plan.drift / 2;
+function rateOf<MemberState>({ plan, random }: Scene<MemberState>): number {
+  return 1 + random.pick([-1, 0, 1, random.between(-1, 1)]) * plan.slew;
 }
 
 function troubleLinks<MemberState>(scene: Scene<MemberState>): void {

@@ -73,9 +73,11 @@ export class Enrolment {
   peersOf({ address, configured }: MachinePlan): Peers {
     // An unlisted member still counts itself as a voter.
     const own = configured ? [] : [address];
-    const addresses = [...this.#roll.named, ...own];
+    const { namesSelf = true, namesVoters = false } = this.#plan.lists ?? {};
+    const addresses = [...this.#roll.named, ...own].filter((each) => namesSelf || each !== address);
     const voters = [...this.#roll.voters, ...own];
-    return { kind: "peers", addresses, voters: this.isAll ? undefined : voters, clusterSize: voters.length };
+    const isImplied = this.isAll && !namesVoters;
+    return { kind: "peers", addresses, voters: isImplied ? undefined : voters, clusterSize: voters.length };
   }
 }
 

@@ -24,6 +24,10 @@ export type Check =
   | "stale"
   /** There is no leader although one could be elected. */
   | "liveness"
+  /** A lead does not move to the member that should have it. */
+  | "balance"
+  /** A member that was removed from the list leads. */
+  | "delisted"
   /** A member's state or message is invalid. See `invariants.ts`. */
   | "invariant"
   | "throws"

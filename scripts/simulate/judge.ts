@@ -51,7 +51,7 @@ export class Judge<MemberState> {
 
   constructor(readonly plan: WorldPlan, readonly machines: readonly Machine<MemberState>[]) {
     this.#told = machines.map(() => undefined);
-    this.#ledger = new Ledger(plan.drift);
+    this.#ledger = new Ledger(Math.max(plan.drift, 2 * (plan.slew ?? 0)));
     this.named = new NamedJudge(plan, machines, this.#ledger);
     if (plan.base !== undefined) this.raised(plan.base, 0);
   }
@@ -276,7 +276,7 @@ export class Judge<MemberState> {
     if (!view.leading || view.term !== token) {
       throw new Failure(time, "events", `${name} elected before its view says so`);
     }
-    if (!machine.plan.eligible) throw new Failure(time, "events", `${name} elected, though it is not eligible`);
+    if (!machine.intent.mayLead) throw new Failure(time, "events", `${name} elected, though it may not lead`);
     if (this.calm) throw new Failure(time, "stability", `${name} elected, though there was a leader`);
     if (token <= told.lastToken) {
       throw new Failure(time, "token", `${name} has token ${token} after its own ${told.lastToken}`);

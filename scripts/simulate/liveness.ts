@@ -1,7 +1,7 @@
 /**
  * Checks liveness. Suppose that an eligible voter stays connected to a quorum of voters that are out of quarantine, and
  * that all earlier leases have expired. Some member must then lead within five timeouts, regardless of other links and
- * weights.
+ * weights. This holds in every election. A member that is no longer listed must give up all its leads.
  *
  * @module
  */
@@ -10,11 +10,10 @@ import { DEFAULT_ELECTION, type ElectionName } from "../../src/core/message/mess
 import { Failure } from "./failure.ts";
 import type { Machine } from "./machine.ts";
 import type { World } from "./world.ts";
+import { slowly } from "./world_plan.ts";
 
 /** The liveness bound in timeouts. */
 const BOUND = 5;
-/** Timeouts until any earlier lease has expired, allowing for a slow clock. */
-const LEASE = 1.02;
 /** Maximum delay on a healthy link, as a fraction of the interval. */
 const PROMPT = 0.25;
 
@@ -31,9 +30,9 @@ export class Liveness<MemberState> {
   /** Schedules checks until `end`. */
   watch(end: number): void {
     const { world } = this;
-    if (world.plan.quorum === "none") return;
     const look = (): void => {
-      this.#look();
+      for (const machine of world.machines) this.#expectHandOver(machine);
+      if (world.plan.quorum !== "none") this.#look();
       if (world.now + world.plan.interval <= end) world.timeline.after(world.plan.interval, look);
     };
     world.timeline.after(world.plan.interval, look);
@@ -41,28 +40,37 @@ export class Liveness<MemberState> {
 
   #look(): void {
     const { world: { now, judge, machines, plan: { elections = [] } } } = this;
-    const vacancy = this.#vacancyOf(DEFAULT_ELECTION, judge.believers(now).length > 0, () => true);
+    const vacancy = this.#vacancyOf(DEFAULT_ELECTION, judge.believers(now).length > 0);
     this.worst = Math.max(this.worst, vacancy);
     for (const election of elections) {
       const isLed = machines.some((machine) => machine.termIn(election, now) !== undefined);
-      const named = this.#vacancyOf(election, isLed, (machine) => machine.standsIn(election));
+      const named = this.#vacancyOf(election, isLed);
       this.worstNamed = Math.max(this.worstNamed, named);
     }
+  }
+
+  /** A member whose own list does not tell it that it was removed has until the end of the rollout to find out. */
+  #expectHandOver(machine: Machine<MemberState>): void {
+    const { world: { now, enrolment, plan: { work = 0, timeout } } } = this;
+    if (!machine.alive || !enrolment.isRemoved(machine.plan) || machine.roll !== enrolment.roll) return;
+    const since = Math.max(Math.min(machine.intent.delistedSince, enrolment.settlesAt), machine.settledSince);
+    if (now <= since + work + timeout || !(machine.believes(now) || machine.ledAt(now).length > 0)) return;
+    throw new Failure(now, "delisted", `${machine.plan.name} still leads, though it was removed from the list`);
   }
 
   /**
    * Returns how many timeouts an election has been vacant although a candidate could have won. Throws if that exceeds
    * the bound.
    */
-  #vacancyOf(election: ElectionName, isLed: boolean, stands: (machine: Machine<MemberState>) => boolean): number {
-    const { world: { now, voters, plan: { timeout } } } = this;
+  #vacancyOf(election: ElectionName, isLed: boolean): number {
+    const { world: { now, voters, plan, plan: { timeout } } } = this;
+    const lease = slowly(plan, timeout);
     if (isLed) this.#ledAt.set(election, now);
     const ledAt = this.#ledAt.get(election) ?? 0;
-    if (now - ledAt <= LEASE * timeout) return 0;
+    if (now - ledAt <= lease) return 0;
     let longest = 0;
     for (const machine of voters) {
-      if (!stands(machine)) continue;
-      const since = Math.max(ledAt, this.#ableSince(machine)) + LEASE * timeout;
+      const since = Math.max(ledAt, machine.intent.willingSince(election), this.#ableSince(machine)) + lease;
       const vacancy = (now - since) / timeout;
       longest = Math.max(longest, vacancy);
       if (vacancy <= BOUND) continue;
@@ -78,7 +86,7 @@ export class Liveness<MemberState> {
   /** Returns the time since which a voter has been electable, or Infinity. */
   #ableSince(machine: Machine<MemberState>): number {
     const { world: { voters, quorum, network, enrolment, plan: { interval } } } = this;
-    if (!machine.plan.eligible || machine.settledSince === Infinity) return Infinity;
+    if (machine.settledSince === Infinity) return Infinity;
     const most = PROMPT * interval;
     const reached = voters.flatMap((other) => {
       if (other === machine || other.settledSince === Infinity) return [];

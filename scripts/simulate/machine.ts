@@ -10,6 +10,8 @@ import type { Core } from "./core.ts";
 import { keepMessage } from "../harness/keep.ts";
 import { NamedViews } from "../harness/named_views.ts";
 import { takeStep } from "../harness/examine/examine.ts";
+import { DEFAULT_ELECTION, type ElectionName } from "../../src/core/message/message.ts";
+import { Intent } from "./intent.ts";
 import { MachineClock } from "./machine_clock.ts";
 import type { Roll } from "./roll.ts";
 
@@ -73,8 +75,8 @@ export class Machine<MemberState> {
   settlesAt = 0;
   readonly inbox: InputEvent[] = [];
   readonly outbox: Outgoing[] = [];
-  /** The named elections in which its member stands. */
-  readonly #contests = new Set<string>();
+  /** What its current or last process has been told. */
+  intent: Intent;
   #named = new NamedViews();
   #state: MemberState | undefined;
   #view: View = NO_VIEW;
@@ -87,6 +89,7 @@ export class Machine<MemberState> {
     readonly core: Core<MemberState>,
     readonly pace = 1,
   ) {
+    this.intent = new Intent(plan);
     this.clock = new MachineClock({
       origin: plan.origin,
       wall: EPOCH + plan.skew,
@@ -114,7 +117,7 @@ export class Machine<MemberState> {
     this.#empty();
     this.#view = NO_VIEW;
     this.#named = new NamedViews();
-    this.#contests.clear();
+    this.intent = new Intent(config);
     this.#state = this.core.createMember(
       { ...config, storage: config.storage && { ...config.storage } },
       this.#instant(time),
@@ -130,14 +133,12 @@ export class Machine<MemberState> {
     this.#empty();
     this.#view = NO_VIEW;
     this.#named = new NamedViews();
-    this.#contests.clear();
     this.#state = undefined;
   }
 
   /** Feeds an event to the core and returns its effects. */
   step(time: number, event: InputEvent): Effect[] {
-    if (event.kind === "enter") this.#contests.add(event.election);
-    if (event.kind === "withdraw") this.#contests.delete(event.election);
+    this.intent.take(event, time);
     const thoroughly = this.#steps++ % this.pace === 0;
     return takeStep(this.core.step, this.#member(), this.#inputOf(event, time), thoroughly);
   }
@@ -180,9 +181,14 @@ export class Machine<MemberState> {
     return this.#named.ledAt(this.clock.monotonicAt(time), this.clock.wallAt(time));
   }
 
-  /** Whether its member stands in that election. */
-  standsIn(election: string): boolean {
-    return this.#contests.has(election);
+  /** Whether it reports leading an election, the default one included. */
+  leads(election: ElectionName, time: number): boolean {
+    return election === DEFAULT_ELECTION ? this.believes(time) : this.termIn(election, time) !== undefined;
+  }
+
+  /** Returns why it cannot hand a lead to the member `id`, or undefined if it can. */
+  obstacleTo(id: string, election: ElectionName | undefined): string | undefined {
+    return this.core.obstacleTo(this.#member(), id, election);
   }
 
   /** Name and token of the leader of a named election that this member knows. */

@@ -84,27 +84,19 @@ export class NamedJudge<MemberState> {
     }
   }
 
-  /** Describes the problem if an election with candidates lacks a single leader that all running members agree on. */
-  disagreement(time: number): string | undefined {
-    for (const election of this.#plan.elections ?? []) {
-      const running = this.#machines.filter(({ alive, plan }) =>
-        alive && (plan.configured || this.#plan.quorum === "none")
-      );
-      const candidates = running.filter((machine) => machine.plan.eligible && machine.standsIn(election));
-      if (candidates.length === 0) continue;
-      const leaders = running.filter((machine) => machine.termIn(election, time) !== undefined);
-      const [leader] = leaders;
-      if (leader === undefined || leaders.length > 1) {
-        return `${leaders.length} leaders of "${election}" instead of one: ${
-          leaders.map(({ plan }) => plan.name).join(", ")
-        }`;
-      }
-      const name = `${leader.plan.name} ${leader.termIn(election, time)}`;
-      for (const machine of running) {
-        const known = machine.leaderIn(election);
-        const text = known === undefined ? "nobody" : `${known.id} ${known.token}`;
-        if (text !== name) return `${machine.plan.name} follows ${text} in "${election}" instead of ${name}`;
-      }
+  /** Describes the problem if an election lacks a single leader that all of `running` agree on. */
+  disagreement(election: string, running: readonly Machine<MemberState>[], time: number): string | undefined {
+    const leaders = running.filter((machine) => machine.termIn(election, time) !== undefined);
+    const [leader] = leaders;
+    if (leader === undefined || leaders.length > 1) {
+      const names = leaders.map(({ plan }) => plan.name).join(", ");
+      return `${leaders.length} leaders of "${election}" instead of one: ${names}`;
+    }
+    const name = `${leader.plan.name} ${leader.termIn(election, time)}`;
+    for (const machine of running) {
+      const known = machine.leaderIn(election);
+      const text = known === undefined ? "nobody" : `${known.id} ${known.token}`;
+      if (text !== name) return `${machine.plan.name} follows ${text} in "${election}" instead of ${name}`;
     }
     return undefined;
   }
@@ -137,12 +129,12 @@ export class NamedJudge<MemberState> {
   }
 
   #elected(machine: Machine<MemberState>, told: ToldOfElection, election: string, token: number, time: number): void {
-    const { plan: { name, eligible }, boot } = machine;
+    const { plan: { name }, intent, boot } = machine;
     if (told.token !== undefined) throw new Failure(time, "events", `${name} elected twice in "${election}"`);
     if (machine.termIn(election, time) !== token) {
       throw new Failure(time, "events", `${name} elected in "${election}" before its view says so`);
     }
-    if (!eligible) throw new Failure(time, "events", `${name} elected in "${election}", though it is not eligible`);
+    if (!intent.mayLead) throw new Failure(time, "events", `${name} elected in "${election}", though it may not lead`);
     if (token <= told.lastToken) {
       throw new Failure(time, "token", `${name} has token ${token} in "${election}" after its own ${told.lastToken}`);
     }

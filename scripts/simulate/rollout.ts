@@ -1,6 +1,6 @@
 /**
  * Safe configuration rollouts:
- * - Adding or removing one voter at a time.
+ * - Adding or removing one voter at a time. With a discovery, a removed member may keep running.
  * - Changing the timeout, with a quarantine of the longest timeout that any member had.
  * - Any change while all members are stopped.
  *
@@ -10,6 +10,7 @@
 import type { Machine } from "./machine.ts";
 import type { Roll } from "./roll.ts";
 import { later, restart, type Scene } from "./scene.ts";
+import type { World } from "./world.ts";
 
 /** Timeouts after a rollout until removed voters stop counting. */
 const AFTERWARDS = 3;
@@ -33,7 +34,7 @@ export function rollOut<MemberState>(scene: Scene<MemberState>): void {
   }
 }
 
-/** Applies the change to one member at a time. Delisted members are stopped by the end. */
+/** Applies the change to one member at a time. Delisted members are told or stopped by the end. */
 function spread<MemberState>(scene: Scene<MemberState>, kind: string, change: Partial<Roll>, within: number): void {
   const { world, random } = scene;
   const { enrolment } = world;
@@ -55,11 +56,19 @@ function spread<MemberState>(scene: Scene<MemberState>, kind: string, change: Pa
 function convey<MemberState>(scene: Scene<MemberState>, machine: Machine<MemberState>, mayBeTold: boolean): void {
   const { world, plan, random } = scene;
   if (!machine.alive || machine.roll === world.enrolment.roll) return;
-  if (world.enrolment.isRemoved(machine.plan)) {
+  const isReachable = mayBeTold && machine.phase === "running" && !machine.closing;
+  if (isReachable && mayKeepRunning(world, machine)) world.tell(machine);
+  else if (world.enrolment.isRemoved(machine.plan)) {
     // It may keep running with the old list for a while.
     if (!mayBeTold || random.chance(0.5)) world.crash(machine);
-  } else if (mayBeTold && machine.phase === "running" && !machine.closing && random.chance(0.5)) world.tell(machine);
+  } else if (isReachable && random.chance(0.5)) world.tell(machine);
   else restart(scene, machine, random.between(0, 0.5) * plan.timeout);
+}
+
+/** Whether a discovery brings the list. With quorum "none", only its own list can tell a member that it was removed. */
+function mayKeepRunning<MemberState>({ plan, enrolment }: World<MemberState>, machine: Machine<MemberState>): boolean {
+  return plan.lists !== undefined &&
+    (plan.lists.namesSelf || plan.quorum !== "none" || !enrolment.isRemoved(machine.plan));
 }
 
 /** Stops all members, then starts them with a new configuration. */
@@ -76,7 +85,8 @@ function beginAnew<MemberState>(scene: Scene<MemberState>, within: number): void
   for (const machine of world.machines) later(scene, random.between(0, within), () => world.start(machine));
 }
 
-function oneVoter<MemberState>({ world, random }: Scene<MemberState>): Partial<Roll> {
+/** Picks a change that adds or removes one voter. Where only some members vote, it may remain a member. */
+export function oneVoter<MemberState>({ world, random }: Pick<Scene<MemberState>, "world" | "random">): Partial<Roll> {
   const { enrolment } = world;
   const { named, voters } = enrolment.roll;
   const configured = world.machines.filter(({ plan }) => plan.configured).map(({ plan }) => plan.address);
@@ -85,7 +95,10 @@ function oneVoter<MemberState>({ world, random }: Scene<MemberState>): Partial<R
   const changed = isRemoval ? random.pick(voters) : others.length > 0 ? random.pick(others) : undefined;
   if (changed === undefined) return {};
   const next = isRemoval ? voters.filter((address) => address !== changed) : [...voters, changed];
-  return { voters: next, named: enrolment.isAll ? next : named };
+  if (enrolment.isAll) return { voters: next, named: next };
+  const rest = named.filter((address) => address !== changed);
+  const isDelisted = isRemoval && world.plan.lists !== undefined && random.chance(0.5);
+  return { voters: next, named: isDelisted ? rest : named.includes(changed) ? named : [...rest, changed] };
 }
 
 function anyTimeout<MemberState>({ plan, random }: Scene<MemberState>): number {

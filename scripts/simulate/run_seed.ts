@@ -4,13 +4,15 @@
  * @module
  */
 
+import { DEFAULT_ELECTION } from "../../src/core/message/message.ts";
 import { adversaryOf } from "./adversary.ts";
-import { canElect, makePeace, unleash } from "./chaos.ts";
+import { imbalanceOf, ranksAbove } from "./balance.ts";
+import { hasQuorum, makePeace, unleash } from "./chaos.ts";
 import type { Core } from "./core.ts";
 import { type Check, Failure } from "./failure.ts";
 import type { Agreement } from "./judge.ts";
 import { Liveness } from "./liveness.ts";
-import type { MachinePlan } from "./machine.ts";
+import type { Machine } from "./machine.ts";
 import { Random } from "./random.ts";
 import { planOf, type SeedPlan } from "./seed_plan.ts";
 import type { Carry, Spectator } from "./spectator.ts";
@@ -36,6 +38,8 @@ const LOOKS = 20;
 /** Timeouts allowed after the faults for members to reconnect, and to agree on a leader. */
 const REUNION = 1;
 const AGREEMENT = 5;
+/** Timeouts allowed after the faults for leads to move. A member that has flapped receives none for ten. */
+const BALANCE = 15;
 
 /** Runs a seed. A violation is returned as an outcome, not thrown. */
 export function runSeed<MemberState>(
@@ -76,18 +80,33 @@ function runChaos<MemberState>(world: World<MemberState>, plan: SeedPlan, livene
   world.timeline.runUntil(plan.faultsEnd + REUNION * plan.timeout);
   world.judge.settled = true;
   world.timeline.runUntil(plan.faultsEnd + AGREEMENT * plan.timeout);
-  if (canElect(world)) stays(world, plan.end);
+  if (hasQuorum(world) && world.candidatesIn(DEFAULT_ELECTION).length > 0) stays(world, plan.end);
   else remainsLeaderless(world, plan.end);
   world.judge.complete(world.now);
-  if (canElect(world)) agreesOnAll(world);
+  if (!hasQuorum(world)) return;
+  agreesOnAll(world);
+  balances(world, plan.faultsEnd + BALANCE * plan.timeout);
 }
 
 /** Checks that every named election has an agreed leader. Retries because a rebalance may be in progress. */
 function agreesOnAll<MemberState>(world: World<MemberState>): void {
+  const { plan: { elections = [], quorum }, enrolment: { roll }, judge } = world;
+  const running = world.machines.filter(({ alive, plan }) =>
+    alive && (quorum === "none" || roll.named.includes(plan.address))
+  );
   for (let look = 1; look <= LOOKS; look++) {
-    const reason = world.judge.named.disagreement(world.now);
+    const wanted = elections.filter((election) => world.candidatesIn(election).length > 0);
+    const reason = wanted.map((election) => judge.named.disagreement(election, running, world.now)).find(Boolean);
     if (reason === undefined) return;
     if (look === LOOKS) throw new Failure(world.now, "convergence", reason);
+    world.timeline.runUntil(world.now + world.plan.interval);
+  }
+}
+
+/** Checks that every named election is led by the member that should lead it, by `deadline` at the latest. */
+function balances<MemberState>(world: World<MemberState>, deadline: number): void {
+  for (let reason = imbalanceOf(world); reason !== undefined; reason = imbalanceOf(world)) {
+    if (world.now >= deadline) throw new Failure(world.now, "balance", reason);
     world.timeline.runUntil(world.now + world.plan.interval);
   }
 }
@@ -105,6 +124,7 @@ function runCalm<MemberState>(world: World<MemberState>, plan: SeedPlan): void {
   else world.timeline.runUntil(plan.end);
   world.judge.complete(world.now);
   agreesOnAll(world);
+  if (plan.treatment === "calm") balances(world, plan.end);
   const { elections } = world.judge;
   // Quorum "none" may start with two leaders that have not heard from each other yet.
   if (elections > 1 && plan.preemptAfter === undefined && plan.quorum !== "none") {
@@ -118,11 +138,15 @@ function stays<MemberState>(world: World<MemberState>, end: number): void {
   for (let look = 1; look <= LOOKS; look++) {
     world.timeline.runUntil(begin + (end - begin) * look / LOOKS);
     const next = lookForLeader(world);
-    const passedOn = world.plan.preemptAfter !== undefined && outranks(next.machine.plan, leader.machine.plan);
+    const passedOn = isLastResort(leader.machine) ||
+      (world.plan.preemptAfter !== undefined && ranksAbove(DEFAULT_ELECTION, next.machine, leader.machine));
     if (next.name !== leader.name && !passedOn) {
       throw new Failure(world.now, "convergence", `${next.name} leads instead of ${leader.name}`);
     }
     leader = next;
+  }
+  if (isLastResort(leader.machine) && !world.candidatesIn(DEFAULT_ELECTION).every(isLastResort)) {
+    throw new Failure(world.now, "balance", `${leader.name} leads as a last resort, though another member could`);
   }
 }
 
@@ -137,8 +161,8 @@ function lookForLeader<MemberState>(world: World<MemberState>): Agreement<Member
   }
 }
 
-function outranks(a: MachinePlan, b: MachinePlan): boolean {
-  return a.weight > b.weight || (a.weight === b.weight && a.name > b.name);
+function isLastResort<MemberState>({ intent }: Machine<MemberState>): boolean {
+  return intent.stances.get(DEFAULT_ELECTION)!.isLastResort;
 }
 
 function remainsLeaderless<MemberState>(world: World<MemberState>, end: number): void {

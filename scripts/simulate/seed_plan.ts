@@ -4,6 +4,7 @@
  * @module
  */
 
+import { DEFAULTS } from "../../src/limits.ts";
 import { EPOCH, type MachinePlan } from "./machine.ts";
 import type { Delay, Weather } from "./network.ts";
 import { Random } from "./random.ts";
@@ -16,6 +17,7 @@ export type Treatment = "chaos" | "calm" | "lossy";
 /** The parameters derived from a seed. */
 export interface SeedPlan extends WorldPlan {
   readonly treatment: Treatment;
+  readonly slew: number;
   /** When the faults end, in ms. */
   readonly faultsEnd: number;
   readonly end: number;
@@ -32,8 +34,9 @@ export interface SeedPlan extends WorldPlan {
   readonly spite: number;
 }
 
-/** The default bound on clock drift. */
-const DRIFT = 0.01;
+/** The default allowance with the rates at which chrony slews, and a narrowed one with those of oscillators. */
+const SLEWED = { drift: DEFAULTS.drift, slew: 1 / 12 };
+const STEADY = { drift: 0.01, slew: 0.005 };
 
 /** How far consecutive terms are ahead of all clocks, in ms. No clock error is larger. */
 const AHEAD = 21_600_000;
@@ -57,13 +60,15 @@ export function planOf(seed: number): SeedPlan {
   const fair = fairWeather(random, interval);
   const span = chaos ? Math.min(Math.max(12_000, 12 * timeout), 40_000) : CALM;
   const strangers = chaos && random.chance(0.1) ? 1 : 0;
+  const clocks = seed % 3 === 0 ? STEADY : SLEWED;
   return {
     seed,
     treatment,
-    machines: withVoters(machinesOf(random, size, strangers, chaos), crowd?.voters),
+    machines: withVoters(machinesOf(random, size, strangers, chaos, clocks.slew), crowd?.voters),
     interval,
     timeout,
-    drift: DRIFT,
+    ...clocks,
+    ...(chaos && applicationOf(seed, timeout)),
     quorum: quorumOf(random, crowd?.voters.size ?? size),
     preemptAfter: random.chance(0.3) ? timeout : undefined,
     quarantine: quarantineOf(seed, timeout),
@@ -83,6 +88,19 @@ export function planOf(seed: number): SeedPlan {
     elections: namesOf(seed),
     disks: seed >= FIRST_SEED_WITH_DISKS,
   };
+}
+
+/** Returns the rate of a wall clock. A time daemon slews it with the monotonic one, but oscillators are independent. */
+export function wallRateOf(slew: number, monotonic: number, independent: number): number {
+  return slew > STEADY.slew ? monotonic : independent;
+}
+
+/** Gives half of the seeds applications with work, and a discovery that keeps removed members running. */
+function applicationOf(seed: number, timeout: number): Pick<WorldPlan, "work" | "lists"> {
+  const random = new Random(seed ^ 0xa99);
+  if (random.chance(0.5)) return {};
+  const lists = { namesSelf: random.chance(0.5), namesVoters: random.chance(0.3) };
+  return { work: random.pick([0, 0.2, 1]) * timeout, lists };
 }
 
 /** Returns a seed's named elections: often none, occasionally many. */
@@ -145,27 +163,29 @@ function quorumOf(random: Random, size: number): "majority" | "none" | number {
   return kind < 0.2 ? random.whole(Math.floor(size / 2) + 1, size) : "majority";
 }
 
-function machinesOf(random: Random, size: number, strangers: number, chaos: boolean): MachinePlan[] {
+function machinesOf(random: Random, size: number, strangers: number, chaos: boolean, slew: number): MachinePlan[] {
   const alike = random.chance(0.15);
   const watchers = random.chance(0.3);
   const clocks = random.pick(["extreme", "extreme", "spread", "equal"]);
   const skew = random.pick([0, 5, 1000, 3_600_000]);
   const rate = (): number => {
     if (clocks === "equal") return 1;
-    return 1 + (clocks === "extreme" ? random.pick([-1, 1]) : random.between(-1, 1)) * DRIFT / 2;
+    return 1 + (clocks === "extreme" ? random.pick([-1, 1]) : random.between(-1, 1)) * slew;
   };
-  return Array.from({ length: size + strangers }, (_, index): MachinePlan => ({
-    name: `m${index + 1}`,
-    address: `10.0.0.${index + 1}:7000`,
-    weight: alike ? 1 : random.pick([random.unit(), random.whole(-2, 5)]),
-    eligible: index === 0 || !(watchers && random.chance(chaos ? 0.4 : 0.2)),
-    voter: index < size,
-    configured: index < size,
-    rate: rate(),
-    wallRate: clocks === "equal" ? 1 : 1 + random.between(-1, 1) * DRIFT / 2,
-    skew: random.between(-skew, skew),
-    origin: random.between(0, 1e8),
-  }));
+  return Array.from({ length: size + strangers }, (_, index): MachinePlan => {
+    const weight = alike ? 1 : random.pick([random.unit(), random.whole(-2, 5)]);
+    const eligible = index === 0 || !(watchers && random.chance(chaos ? 0.4 : 0.2));
+    const monotonic = rate();
+    return {
+      ...{ name: `m${index + 1}`, address: `10.0.0.${index + 1}:7000`, weight, eligible },
+      voter: index < size,
+      configured: index < size,
+      rate: monotonic,
+      wallRate: wallRateOf(slew, monotonic, clocks === "equal" ? 1 : 1 + random.between(-1, 1) * slew),
+      skew: random.between(-skew, skew),
+      origin: random.between(0, 1e8),
+    };
+  });
 }
 
 function fairWeather(random: Random, interval: number): Weather {

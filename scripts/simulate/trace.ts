@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { InputEvent } from "../../src/core/input.ts";
 import type { Effect } from "../../src/core/effect.ts";
 import {
   type Answer,
@@ -126,4 +127,10 @@ export function describeEffect<MemberState>(
     case "introduced":
       return undefined;
   }
+}
+
+/** Describes a command of the application. */
+export function describeCommand({ kind, ...rest }: InputEvent): string {
+  const details = JSON.stringify(rest);
+  return details === "{}" ? kind : `${kind} ${details}`;
 }

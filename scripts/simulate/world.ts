@@ -7,6 +7,7 @@
 import { resignationFor } from "../harness/relocation.ts";
 import type { InputEvent } from "../../src/core/input.ts";
 import type { Effect } from "../../src/core/effect.ts";
+import { DEFAULT_ELECTION, type ElectionName } from "../../src/core/message/message.ts";
 import { BrokenInvariant } from "../harness/examine/broken_invariant.ts";
 import type { Core } from "./core.ts";
 import { Delivery } from "./delivery.ts";
@@ -20,8 +21,8 @@ import { Network } from "./network.ts";
 import { Random } from "./random.ts";
 import type { Carry, Spectator } from "./spectator.ts";
 import { Timeline } from "./timeline.ts";
-import { describeEffect, describeMessage } from "./trace.ts";
-import type { WorldPlan } from "./world_plan.ts";
+import { describeCommand, describeEffect, describeMessage } from "./trace.ts";
+import { contestsOf, entryTo, slowly, type WorldPlan } from "./world_plan.ts";
 
 /** Called after a step's effects have been applied. It may inject faults. */
 export type Adversary<MemberState> = (machine: Machine<MemberState>, effect: Effect) => void;
@@ -29,20 +30,11 @@ export type Adversary<MemberState> = (machine: Machine<MemberState>, effect: Eff
 /** Slack for rounding when a local time is turned into a true one, in ms. */
 const ROUNDING = 1e-6;
 
-/** The quarantine after a start and the wait after a resignation, in timeouts, allowing for a slow clock. */
-const QUARANTINES = 1.02;
-const RETIREMENT = 2.04;
+/** The shortest wait after a resignation, in timeouts. */
+const RETIREMENT = 2;
 
 /** The largest cluster in which every step is checked. The cost of a check grows with the size. */
 const LOOKED_AT = 32;
-
-/** The options for named elections. */
-const CONTEST = { byWeight: false, rebalances: true };
-
-/** Returns the named elections that a member enters: the first, and two thirds of the rest. */
-function contestsOf({ elections = [] }: WorldPlan, index: number): string[] {
-  return elections.filter((_, place) => place === 0 || (place + index) % 3 !== 0);
-}
 
 /** The simulated cluster. */
 export class World<MemberState> {
@@ -53,6 +45,9 @@ export class World<MemberState> {
   readonly disks: Disks | undefined;
   readonly faults = new Map<string, number>();
   adversary: Adversary<MemberState> | undefined;
+  /** Answers a member's request to move a lead. By default it has no work to wait for. */
+  relocate = (machine: Machine<MemberState>, effect: Extract<Effect, { kind: "relocate" }>): void =>
+    this.#receive(machine, resignationFor(effect));
   /** Datagrams of an earlier era are lost. */
   era = 0;
   steps = 0;
@@ -94,6 +89,15 @@ export class World<MemberState> {
     return quorumOf(this.plan.quorum, this.enrolment.roll.voters.length);
   }
 
+  /** Returns the running members that want to lead an election, and are allowed to. */
+  candidatesIn(election: ElectionName): Machine<MemberState>[] {
+    // Quorum "none" needs no votes, so even an unlisted member may lead.
+    return this.machines.filter(({ alive, plan, intent }) =>
+      alive && intent.willingSince(election) <= this.now &&
+      (this.plan.quorum === "none" || this.enrolment.roll.named.includes(plan.address))
+    );
+  }
+
   /** Counts and traces a fault. */
   fault(kind: string, member: string, text: string): void {
     this.faults.set(kind, (this.faults.get(kind) ?? 0) + 1);
@@ -105,7 +109,7 @@ export class World<MemberState> {
     const { plan } = machine;
     if (machine.alive || this.enrolment.isRemoved(plan)) return;
     machine.start(this.now, this.enrolment.configOf(plan, this.#random, this.disks?.mount(machine.index)));
-    machine.settlesAt = this.now + QUARANTINES * this.plan.timeout;
+    machine.settlesAt = this.now + slowly(this.plan, this.plan.timeout);
     machine.roll = this.enrolment.roll;
     this.spectator.line?.(this.now, plan.name, "starts");
     this.judge.started(machine, this.now);
@@ -113,7 +117,7 @@ export class World<MemberState> {
     const { base } = this.plan;
     if (base !== undefined && machine.phase === "running") this.#handle(machine, { kind: "advance-term", term: base });
     for (const election of contestsOf(this.plan, machine.index)) {
-      if (machine.phase === "running") this.#handle(machine, { kind: "enter", election, ...CONTEST });
+      if (machine.phase === "running") this.#handle(machine, entryTo(this.plan, election));
     }
   }
 
@@ -139,10 +143,10 @@ export class World<MemberState> {
     if (event.kind === "close") machine.closing = true;
     if (event.kind === "stall") machine.stalled = event.stalled;
     if (event.kind === "advance-term") this.judge.raised(event.term, this.now);
-    machine.settle(this.now + (event.kind === "resign" ? RETIREMENT : 0) * this.plan.timeout);
+    if (event.kind === "stall" || event.kind === "advance-term") machine.settle(this.now);
     if (event.kind === "stall" && !event.stalled) {
       this.spectator.line?.(this.now, machine.plan.name, "application: moves again");
-    } else this.fault(event.kind, machine.plan.name, `application: ${event.kind}`);
+    } else this.fault(event.kind, machine.plan.name, `application: ${describeCommand(event)}`);
     this.#receive(machine, event);
   }
 
@@ -172,8 +176,7 @@ export class World<MemberState> {
     const { phase } = machine;
     if (phase === "suspended") machine.clock.resume(this.now);
     machine.phase = "running";
-    machine.settle(this.now + (phase === "suspended" ? QUARANTINES : 0) * this.plan.timeout);
-    if (machine.inbox.some(({ kind }) => kind === "resign")) machine.settle(this.now + RETIREMENT * this.plan.timeout);
+    machine.settle(this.now + (phase === "suspended" ? slowly(this.plan, this.plan.timeout) : 0));
     machine.spell++;
     this.spectator.line?.(this.now, machine.plan.name, "resumes");
     if (phase === "suspended") this.judge.woke(machine, this.now, this.now - machine.asleepSince);
@@ -222,7 +225,7 @@ export class World<MemberState> {
   stepWall(machine: Machine<MemberState>, by: number): void {
     this.fault("wall-step", machine.plan.name, `wall clock steps by ${by.toFixed(0)} ms`);
     machine.clock.stepWall(this.now, by);
-    machine.settle(this.now + QUARANTINES * this.plan.timeout);
+    machine.settle(this.now + slowly(this.plan, this.plan.timeout));
     this.judge.changed(machine, this.now);
     this.#notice(machine);
   }
@@ -270,6 +273,12 @@ export class World<MemberState> {
     }
     if (!this.#save(machine, effects)) return;
     if (lapsed) this.judge.demotes(machine, effects, this.now);
+    if (event.kind === "resign" && event.reason !== "outweighed" && effects.some(({ kind }) => kind === "resigned")) {
+      const aside = Math.max(event.aside ?? 0, RETIREMENT * this.plan.timeout);
+      if (machine.intent.eligibleSince < Infinity) {
+        machine.intent.standAside(event.election ?? DEFAULT_ELECTION, this.now + slowly(this.plan, aside));
+      }
+    }
     const { boot } = machine;
     for (const effect of effects) this.#carryOut(machine, effect);
     this.#notice(machine);
@@ -279,7 +288,7 @@ export class World<MemberState> {
     }
     if (machine.phase === "running" && machine.boot === boot) this.#planTick(machine);
     for (const effect of effects) {
-      if (effect.kind === "relocate" && machine.boot === boot) this.#receive(machine, resignationFor(effect));
+      if (effect.kind === "relocate" && machine.boot === boot) this.relocate(machine, effect);
     }
   }
 

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { InputEvent } from "../../src/core/input.ts";
 import type { MachinePlan } from "./machine.ts";
 import type { Weather } from "./network.ts";
 
@@ -14,6 +15,12 @@ export interface WorldPlan {
   readonly interval: number;
   readonly timeout: number;
   readonly drift: number;
+  /** The most by which a clock runs fast or slow, as a fraction. Defaults to 0. */
+  readonly slew?: number;
+  /** How long aborted work may take to end, in ms. If undefined, members have no work and no `update`. */
+  readonly work?: number;
+  /** Whether lists name the member that receives them, and name the voters even if all vote. Defaults to the former. */
+  readonly lists?: { readonly namesSelf: boolean; readonly namesVoters: boolean };
   readonly quorum: "majority" | "none" | number;
   /** How long a heavier member must be healthy before it preempts the leader, in ms. Undefined disables preemption. */
   readonly preemptAfter: number | undefined;
@@ -36,4 +43,20 @@ export interface WorldPlan {
   readonly pace?: number;
   /** Bytes of gossip per datagram. Defaults to the space in a default-sized datagram. */
   readonly rumorBytes?: number;
+}
+
+/** Returns the longest true time, in ms, that a member may need to count `ms` and notice it. */
+export function slowly({ slew = 0 }: WorldPlan, ms: number): number {
+  return ms * Math.max(1.02, 1.01 / (1 - slew));
+}
+
+/** Returns the input that enters a named election. Most rank by hash and rebalance. */
+export function entryTo({ elections = [] }: WorldPlan, election: string): InputEvent {
+  const place = elections.indexOf(election);
+  return { kind: "enter", election, byWeight: place % 4 === 1, rebalances: place % 5 !== 2 };
+}
+
+/** Returns the named elections that a member enters: the first, and two thirds of the rest. */
+export function contestsOf({ elections = [] }: WorldPlan, index: number): string[] {
+  return elections.filter((_, place) => place === 0 || (place + index) % 3 !== 0);
 }

@@ -1,12 +1,14 @@
 /**
- * The moves of a random walk: link changes, restarts, reconfigurations, resignations and term increases. All stay
+ * The moves of a random walk: link changes, restarts, reconfigurations, resignations, term increases and failing work. All stay
  * within what the README documents as safe.
  *
  * @module
  */
 
+import type { Applications } from "../application.ts";
 import type { Machine } from "../machine.ts";
 import type { Random } from "../random.ts";
+import { oneVoter } from "../rollout.ts";
 import type { World } from "../world.ts";
 
 /** Timeouts until removed voters stop counting. */
@@ -53,6 +55,8 @@ export interface Walk<MemberState> {
   readonly world: World<MemberState>;
   readonly random: Random;
   readonly habits: Habits;
+  /** Set if members have work, and follow a discovery. */
+  readonly applications: Applications<MemberState> | undefined;
 }
 
 /** Picks the habits of one walk. */
@@ -66,7 +70,10 @@ export function habitsOf(random: Random): Habits {
 
 /** Makes one move. */
 export function move<MemberState>(walk: Walk<MemberState>): void {
-  walk.random.pick(walk.habits.moves)(walk);
+  const { random, habits, applications } = walk;
+  if (applications === undefined || random.chance(0.5)) random.pick(habits.moves)(walk);
+  else if (random.chance(0.3)) applications.trouble();
+  else relist(walk);
 }
 
 /** Returns the delay until the next move, in ms. */
@@ -202,6 +209,26 @@ function shrink<MemberState>(walk: Walk<MemberState>): void {
   world.enrolment.change({ named: next, voters: next });
   world.enrolment.settlesAt = Infinity;
   world.fault("shorter list", "rollout", `from now on without ${gone}`);
+}
+
+/** Tells some outdated members the latest list, or changes it by one voter. A removed member keeps running. */
+function relist<MemberState>(walk: Walk<MemberState>): void {
+  const { world, world: { enrolment }, random } = walk;
+  if (isSettled(walk)) {
+    enrolment.change(oneVoter(walk));
+    enrolment.settlesAt = Infinity;
+    world.fault("discovery", "rollout", `from now on: ${enrolment.roll.named.join(" ")}`);
+    for (const machine of world.machines) world.start(machine);
+  }
+  const behind = world.machines.filter(({ alive, roll }) => alive && roll !== enrolment.roll);
+  // Only a restart changes the timeout.
+  const told = behind.filter(({ roll, closing }) =>
+    roll?.timeout === enrolment.roll.timeout && !closing && random.chance(0.7)
+  );
+  for (const machine of told) world.tell(machine);
+  if (enrolment.settlesAt === Infinity && told.length === behind.length) {
+    enrolment.settlesAt = world.now + AFTERWARDS * world.plan.timeout;
+  }
 }
 
 /** Starts a rollout of a shorter timeout. The quarantine remains the longest timeout that any member had. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { Applications } from "../application.ts";
 import type { Core } from "../core.ts";
 import { Failure } from "../failure.ts";
 import { Liveness } from "../liveness.ts";
@@ -29,7 +30,8 @@ export function runWalk<MemberState>(
   const world = new World(plan, core, carry, spectator);
   const liveness = new Liveness(world);
   const random = new Random(seed ^ 0x11a7e);
-  const walk = { world, random, habits: habitsOf(random) };
+  const applications = plan.work === undefined ? undefined : new Applications(world, random);
+  const walk = { world, random, habits: habitsOf(random), applications };
   const { timeline } = world;
   let failure: Outcome["failure"];
   try {

@@ -38,6 +38,9 @@ export function walkPlanOf(seed: number): WalkPlan {
     socketBuffer: 64,
     lateness: random.pick([0, 1]),
     elections: seed % 5 === 4 ? ["invoices", "reports"] : [],
+    ...(seed % 10 === 1 || seed % 10 === 4
+      ? { work: (seed % 3) * timeout / 2, lists: { namesSelf: seed % 20 < 10, namesVoters: seed % 7 < 2 } }
+      : {}),
     // Terms based on the wall clock almost never collide.
     base: random.chance(0.7) ? EPOCH + AHEAD : undefined,
   };

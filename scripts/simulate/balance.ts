@@ -1,0 +1,36 @@
+/**
+ * Checks who leads once the faults have ended and the leads have had time to move.
+ *
+ * @module
+ */
+
+import { affinity } from "../../src/core/election/named/rank.ts";
+import type { ElectionName } from "../../src/core/message/message.ts";
+import type { Machine } from "./machine.ts";
+import type { World } from "./world.ts";
+
+/** Describes the first named election that is led by another member than it should. */
+export function imbalanceOf<MemberState>(world: World<MemberState>): string | undefined {
+  for (const election of world.plan.elections ?? []) {
+    const leader = world.machines.find((machine) => machine.leads(election, world.now));
+    const stance = leader?.intent.stances.get(election);
+    const keen = world.candidatesIn(election).filter(({ intent }) => !intent.stances.get(election)!.isLastResort);
+    if (keen.length === 0) continue;
+    if (leader === undefined || stance === undefined) return `nobody leads "${election}"`;
+    if (!stance.isLastResort && (!stance.rebalances || leader.intent.chosen.has(election))) continue;
+    const first = keen.reduce((best, next) => ranksAbove(election, next, best) ? next : best);
+    if (leader !== first) return `${leader.plan.name} leads "${election}" instead of ${first.plan.name}`;
+  }
+  return undefined;
+}
+
+/** Whether `a` ranks above `b` in an election in which both stand. */
+export function ranksAbove<MemberState>(
+  election: ElectionName,
+  a: Machine<MemberState>,
+  b: Machine<MemberState>,
+): boolean {
+  const scoreOf = ({ intent, plan }: Machine<MemberState>): number =>
+    intent.stances.get(election)?.byWeight ? intent.weight : affinity(election, plan.name);
+  return scoreOf(a) > scoreOf(b) || (scoreOf(a) === scoreOf(b) && a.plan.name > b.plan.name);
+}
