@@ -18,7 +18,7 @@ export class Enrolment {
   /** Configurations may differ until this time. Infinity during a rollout. */
   settlesAt = 0;
   readonly #plan: WorldPlan;
-  /** Whether all listed members vote, in which case no voter list is passed. */
+  /** Whether all listed members always vote, in which case no voter list is passed. */
   readonly isAll: boolean;
   #roll: Roll;
   /** The longest timeout that any member may have had. */
@@ -27,7 +27,7 @@ export class Enrolment {
   constructor(plan: WorldPlan) {
     this.#plan = plan;
     const named = plan.machines.filter(({ configured }) => configured);
-    this.isAll = named.every(({ voter }) => voter);
+    this.isAll = plan.lists?.namesVoters !== true && named.every(({ voter }) => voter);
     this.#roll = {
       named: named.map(({ address }) => address),
       voters: plan.machines.filter(({ voter }) => voter).map(({ address }) => address),
@@ -73,11 +73,10 @@ export class Enrolment {
   peersOf({ address, configured }: MachinePlan): Peers {
     // An unlisted member still counts itself as a voter.
     const own = configured ? [] : [address];
-    const { namesSelf = true, namesVoters = false } = this.#plan.lists ?? {};
+    const { namesSelf = true } = this.#plan.lists ?? {};
     const addresses = [...this.#roll.named, ...own].filter((each) => namesSelf || each !== address);
     const voters = [...this.#roll.voters, ...own];
-    const isImplied = this.isAll && !namesVoters;
-    return { kind: "peers", addresses, voters: isImplied ? undefined : voters, clusterSize: voters.length };
+    return { kind: "peers", addresses, voters: this.isAll ? undefined : voters, clusterSize: voters.length };
   }
 }
 

@@ -92,7 +92,11 @@ export function oneVoter<MemberState>({ world, random }: Pick<Scene<MemberState>
   const configured = world.machines.filter(({ plan }) => plan.configured).map(({ plan }) => plan.address);
   const others = configured.filter((address) => !voters.includes(address));
   const isRemoval = voters.length > 2 && (others.length === 0 || random.chance(0.5));
-  const changed = isRemoval ? random.pick(voters) : others.length > 0 ? random.pick(others) : undefined;
+  const leaders = world.judge.believers(world.now).map(({ plan }) => plan.address).filter((each) =>
+    voters.includes(each)
+  );
+  const removable = world.plan.lists !== undefined && leaders.length > 0 && random.chance(0.5) ? leaders : voters;
+  const changed = isRemoval ? random.pick(removable) : others.length > 0 ? random.pick(others) : undefined;
   if (changed === undefined) return {};
   const next = isRemoval ? voters.filter((address) => address !== changed) : [...voters, changed];
   if (enrolment.isAll) return { voters: next, named: next };

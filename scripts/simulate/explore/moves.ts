@@ -203,7 +203,7 @@ function isSettled<MemberState>({ world: { machines, enrolment, now } }: Walk<Me
 function shrink<MemberState>(walk: Walk<MemberState>): void {
   const { world, random } = walk;
   const { voters } = world.enrolment.roll;
-  if (!isSettled(walk) || voters.length < 2) return;
+  if (!isSettled(walk) || voters.length < 2 || !world.enrolment.isAll) return;
   const gone = random.pick(voters);
   const next = voters.filter((address) => address !== gone);
   world.enrolment.change({ named: next, voters: next });
