@@ -1,6 +1,6 @@
 /**
- * Tracks the known leader. A member learns it from the leader's status and forgets it when the lease would have
- * expired.
+ * Tracks the known leader. A member learns it from the leader's status and forgets it about when the votes would
+ * have expired.
  *
  * @module
  */
@@ -18,6 +18,12 @@ import { metadataField } from "../message/metadata.ts";
 import { LIMITS } from "../../limits.ts";
 import { outranks } from "./rank.ts";
 import { type Election, type KnownLeader, recordOf } from "./state.ts";
+
+/**
+ * The part of the drift allowance by which a follower forgets a leader before the votes expire. With all of it, one late
+ * ping would make a member that has not voted for a healthy leader forget it.
+ */
+const FOLLOWED_DRIFT = 0.01;
 
 /** Returns the current leader with its fencing token. */
 export function leaderOf(self: Election): LeaderInfo | undefined {
@@ -87,7 +93,10 @@ function follow(self: Election, peer: Peer, { term, remaining }: Lead, beat: num
     leading.beat = beat;
   }
   const leaseEnd = now + Math.min(remaining, config.timeout);
-  const until = isMeshed(self.membership) ? leaseEnd : now + config.timeout;
+  const grace = remaining > 0 ? Math.max(0, config.drift - FOLLOWED_DRIFT) * config.timeout : 0;
+  // A voter remembers its leader for as long as its vote, and a non-voter should be no quicker to forget.
+  const followsLease = isMeshed(self.membership) && (self.membership.electorate.votes || remaining === 0);
+  const until = Math.min(followsLease ? leaseEnd + grace : Infinity, now + config.timeout);
   if (until <= now) return;
   if (known !== undefined && known.boot !== peer.boot && now < known.until) {
     const supersedes = config.quorum === "none" ? outranksKnown(self, peer, known) : term > known.term;

@@ -2,6 +2,9 @@
  * Whether this member is still on the list. A list need not name the member that receives it, so only a member that was
  * once named can tell from its own list that it was removed. Any other learns it from the voters' lists.
  *
+ * A member that was named only as a voter cannot tell a removal from the loss of its vote. It hands over in both cases,
+ * and returns if the voters still list it once they have retired it as a voter.
+ *
  * @module
  */
 
@@ -9,31 +12,45 @@ import { hashOf, renewElectorate } from "./electorate.ts";
 import type { Peer } from "./peer.ts";
 import type { Membership } from "./state.ts";
 
+/** Timeouts within which the voters retire a former voter that leads nothing. */
+const RETIRING = 3;
+
 /** Applies what a new list says about this member. `voters` is undefined if all members vote. */
 export function placeSelf(self: Membership, addresses: readonly string[], voters: readonly string[] | undefined): void {
-  const { electorate, ground: { config: { address, quorum } } } = self;
-  const isNamed = addresses.includes(address) || voters?.includes(address) === true;
-  if (isNamed) electorate.listedBy = "own-list";
-  if (electorate.listedBy === "own-list") electorate.isDelisted = !isNamed;
+  const { electorate, ground: { now, config: { address, quorum, timeout } } } = self;
+  const isVoter = voters?.includes(address) === true;
+  if (addresses.includes(address)) electorate.listedBy = "own-list";
+  if (electorate.listedBy === "own-list") electorate.isDelisted = !isVoter && !addresses.includes(address);
+  else if (isVoter) {
+    electorate.listedBy = "voters";
+    electorate.isDelisted = false;
+  } else if (voters !== undefined && electorate.votes && electorate.listedBy === "voters" && quorum !== "none") {
+    electorate.isDelisted = true;
+    electorate.inDoubtUntil = now + RETIRING * timeout;
+  }
   // With quorum "none", each member needs only its own vote.
   electorate.votes = quorum === "none" || voters === undefined || voters.includes(address);
   // Peers count a delisted voter as long as it lives, so it goes on answering them.
   electorate.isLeaving = electorate.votes && electorate.isDelisted && quorum !== "none";
 }
 
-/** Follows the live voters' lists if this member's own has never named it. */
+/** Follows the live voters' lists if this member's own does not tell. */
 export function reviewListing(self: Membership): void {
-  const { electorate, voters: { items }, ground: { config } } = self;
-  if (electorate.listedBy === "own-list" || !electorate.isAll) return;
+  const { electorate, electorate: { isAll, listedBy }, voters: { items }, ground: { now, config } } = self;
+  if (listedBy === "own-list" || now < electorate.inDoubtUntil) return;
+  if (!isAll && (electorate.votes || listedBy === undefined)) return;
   const own = hashOf(config.address);
   let isListed: boolean | undefined;
   for (let place = 0; place < items.length && isListed !== true; place++) {
     const { alive, leaving, voterList } = items[place]!;
-    if (alive && !leaving && voterList?.isMany === false) isListed = voterList.hashes.includes(own);
+    if (!alive || leaving || voterList === undefined) continue;
+    if (!isAll) isListed = voterList.listsReceiver;
+    else if (!voterList.isMany) isListed = voterList.hashes.includes(own);
   }
   if (isListed === true) electorate.listedBy = "voters";
   if (isListed === undefined || electorate.listedBy === undefined || isListed !== electorate.isDelisted) return;
-  electorate.isDelisted = electorate.isLeaving = !isListed;
+  electorate.isDelisted = !isListed;
+  electorate.isLeaving = electorate.votes && !isListed;
   renewElectorate(self);
 }
 

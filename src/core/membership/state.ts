@@ -76,6 +76,8 @@ export interface Electorate {
   isLeaving: boolean;
   /** Where this member has been named so far. See `listing.ts`. */
   listedBy: "own-list" | "voters" | undefined;
+  /** Until this time the voters may still know it as a former voter, whether or not they list it. */
+  inDoubtUntil: number;
   /** Whether it was listed and no longer is. It must then hand over and stay out. */
   isDelisted: boolean;
   /**
@@ -179,6 +181,7 @@ export function createMembership(ground: Ground): Membership {
       votes: true,
       isLeaving: false,
       listedBy: undefined,
+      inDoubtUntil: -Infinity,
       isDelisted: false,
       isAll: true,
       isStale: false,
