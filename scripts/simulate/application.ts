@@ -43,9 +43,8 @@ export class Applications<MemberState> {
         return this.#pauseEligibility(machine);
       case "work": {
         const aside = random.between(0, 4) * timeout;
-        const isOver = world.now + aside < this.#faultsEnd && random.chance(0.8);
-        world.fault("failed work", machine.plan.name, `its work in "${election ?? ""}" fails`);
-        return this.#giveAway(machine, { election, reason: "failed", aside: isOver ? aside : FOR_GOOD * timeout });
+        if (world.now + aside < this.#faultsEnd && random.chance(0.6)) return this.#fail(machine, election, aside);
+        return this.#failEverywhere(election, world.machines.length);
       }
       case "mint":
         world.command(machine, { kind: "last-resort", election, isLastResort: true });
@@ -59,6 +58,20 @@ export class Applications<MemberState> {
       case "close":
         return this.#close(machine);
     }
+  }
+
+  #fail(machine: Machine<MemberState>, election: ElectionName | undefined, aside: number): void {
+    this.#world.fault("failed work", machine.plan.name, `its work${election ? ` in ${election}` : ""} fails`);
+    this.#giveAway(machine, { election, reason: "failed", aside });
+  }
+
+  /** Lets the work fail for good on one leader after the other, as a bug in it would. */
+  #failEverywhere(election: ElectionName | undefined, times: number): void {
+    const { now, machines, timeline, plan: { timeout, interval, work = 0 } } = this.#world;
+    if (times === 0 || now >= this.#faultsEnd) return;
+    const leader = machines.find((each) => each.leads(election ?? DEFAULT_ELECTION, now));
+    if (leader !== undefined) this.#fail(leader, election, FOR_GOOD * timeout);
+    timeline.after(work + interval, () => this.#failEverywhere(election, times - 1));
   }
 
   #pauseEligibility(machine: Machine<MemberState>): void {

@@ -132,5 +132,5 @@ export function describeEffect<MemberState>(
 /** Describes a command of the application. */
 export function describeCommand({ kind, ...rest }: InputEvent): string {
   const details = JSON.stringify(rest);
-  return details === "{}" ? kind : `${kind} ${details}`;
+  return details === "{}" || kind === "stall" ? kind : `${kind} ${details}`;
 }
