@@ -60,9 +60,8 @@ Deno.test(`every promise holds in walks ${FIRST} to ${FIRST + WALKS - 1}`, () =>
   }
   assert(elections > WALKS, `${elections} elections in ${WALKS} walks`);
   assert(worst > 0, "the liveness checker should have seen an avoidable vacancy");
-  for (
-    const kind of ["links", "sides", "crash", "shorter list", "shorter timeout", "resign", "advance-term", "close"]
-  ) {
+  const kinds = ["links", "sides", "crash", "shorter list", "shorter timeout", "resign", "advance-term", "close"];
+  for (const kind of [...kinds, "discovery", "failed work", "update"]) {
     assert((made.get(kind) ?? 0) > 0, `no ${kind} in ${WALKS} walks`);
   }
 });

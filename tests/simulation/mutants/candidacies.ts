@@ -65,7 +65,7 @@ export const CANDIDACIES: readonly Mutant[] = [
   {
     bug: "a named term is minted twice",
     changes: [{ of: "leastNamedTerm", instead: "() => 0" }],
-    byTests: "tests/core/candidacy_end_test.ts",
+    byTests: "tests/core/voter_lists_test.ts",
   },
   {
     bug: "a process stands with the same term each time",

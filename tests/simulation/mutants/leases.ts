@@ -30,7 +30,7 @@ export const LEASES: readonly Mutant[] = [
     changes: [{
       of: "noteBacking",
       instead:
-        "(real, self, address, word) => { const known = self.asking.backings.get(address); if (known?.epoch === word.epoch) known.sequence = 0; return real(self, address, word); }",
+        "(real, self, address, word) => { const known = self.asking.backings.get(address); if (known?.epoch === word.epoch) Object.assign(known, word); return real(self, address, word); }",
     }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
@@ -269,5 +269,10 @@ export const LEASES: readonly Mutant[] = [
     bug: "a term that was given up is minted again",
     changes: [{ of: "nextTerm", instead: "(real, self) => Math.max(self.seenTerm, Math.floor(self.ground.wall))" }],
     byTests: "tests/core/far_clocks_test.ts",
+  },
+  {
+    bug: "a lease allows for 1 % of drift, whatever the option says",
+    changes: [{ of: "leaseLength", instead: "(real, timeout, drift) => real(timeout, Math.min(drift, 0.01))" }],
+    first: [82, 128, 173],
   },
 ];

@@ -9,6 +9,7 @@ import { DATAGRAMS } from "./datagrams.ts";
 import { DURABILITY } from "./durability.ts";
 import { GUARDS } from "./guards.ts";
 import { LEASES } from "./leases.ts";
+import { LISTING } from "./listing.ts";
 import { MEMBERSHIP } from "./membership.ts";
 import { MESSAGES } from "./messages.ts";
 import type { Mutant } from "./mutant.ts";
@@ -20,6 +21,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...VOTES,
   ...LEASES,
   ...MEMBERSHIP,
+  ...LISTING,
   ...NAMED,
   ...MESSAGES,
   ...DURABILITY,

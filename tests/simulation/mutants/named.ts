@@ -72,6 +72,21 @@ export const NAMED: readonly Mutant[] = [
   },
   { bug: "named leases that have lapsed are not ended", changes: [{ of: "endLapsedLeases", instead: "() => {}" }] },
   {
+    bug: "a lead that was won out of turn is never rebalanced",
+    changes: [{ of: "takeOffice", in: "bids", without: ["noteUnrest"] }],
+    first: [10, 148, 215],
+  },
+  {
+    bug: "standing aside in the default election blocks the named ones",
+    changes: [{ of: "mayStand", instead: "(real, self) => self.ground.now >= self.retiredUntil && real(self)" }],
+    first: [42],
+  },
+  {
+    bug: "a backoff outlives the packet loss that caused it",
+    changes: [{ of: "reviewBackoffs", instead: "() => {}" }],
+    byTests: "tests/promises/liveness_test.ts",
+  },
+  {
     bug: "rolls are not sent",
     changes: [{ of: "tellChanges", instead: "() => {}" }],
     byTests: "tests/core/roll_order_test.ts",

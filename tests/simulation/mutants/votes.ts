@@ -114,7 +114,7 @@ export const VOTES: readonly Mutant[] = [
   {
     bug: "the quarantine ends though a voter is not there",
     changes: [{ of: "reviewQuarantine", without: ["length", "electorateSize"] }],
-    byTests: "tests/core/electorate_test.ts",
+    byTests: "tests/core/voter_lists_test.ts",
   },
   {
     bug: "a member calls itself idle while it leads",

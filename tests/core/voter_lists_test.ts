@@ -1,0 +1,35 @@
+/** Tests the guards that depend on who is listed, and on the terms of one election. */
+
+import { assert, assertEquals } from "@std/assert";
+import { addressOf, claimOf, INTERVAL, ofKind, puppetOf, Solo } from "./harness.ts";
+
+Deno.test("a voter refuses a new claim of a former voter that is no longer listed", () => {
+  const [removed, other] = [puppetOf(2), puppetOf(3)];
+  const solo = new Solo([removed, other], { eligible: false });
+  for (const puppet of solo.puppets) solo.introduce(puppet);
+  solo.input({ kind: "peers", addresses: [addressOf(1), other.address], clusterSize: 2 });
+  assertEquals([solo.claim(removed, claimOf(10)), solo.claim(other, claimOf(11))], ["not-a-voter", "granted"]);
+});
+
+Deno.test("idle voters do not end the quarantine while discovery lacks another voter", () => {
+  const idle = puppetOf(2);
+  const solo = new Solo([idle], { eligible: false, clusterSize: 3, quarantine: "until-idle" });
+  solo.introduce(idle);
+  assertEquals(solo.claim(idle, claimOf(10)), "quarantined");
+});
+
+Deno.test("each candidacy in a named election has a new term, also ahead of the clock", () => {
+  const solo = new Solo([2, 3].map((n) => puppetOf(n, { eligible: false })));
+  const ahead = solo.wall + 60_000;
+  solo.input({ kind: "advance-term", election: "jobs", term: ahead });
+  solo.input({ kind: "enter", election: "jobs", byWeight: true, rebalances: false });
+  const termAfter = (ms: number): number => {
+    const sent = ofKind(solo.advance(ms), "send");
+    const claims = sent.flatMap(({ message }) => "request" in message ? message.request?.claims ?? [] : []);
+    return claims.findLast(({ election }) => election === "jobs")!.term;
+  };
+  const first = termAfter(2 * INTERVAL);
+  solo.input({ kind: "stall", stalled: true });
+  solo.input({ kind: "stall", stalled: false });
+  assert(ahead < first && first < termAfter(2 * INTERVAL));
+});

@@ -1,0 +1,38 @@
+/**
+ * Bugs with members that are removed from the list while they run.
+ *
+ * @module
+ */
+
+import type { Mutant } from "./mutant.ts";
+
+export const LISTING: readonly Mutant[] = [
+  {
+    bug: "a delisted member counts its own vote as that of a listed voter",
+    changes: [{
+      of: "findCounting",
+      instead:
+        "(real, self, candidacy) => { const { electorate } = self.membership; const { isLeaving } = electorate; electorate.isLeaving = false; real(self, candidacy); electorate.isLeaving = isLeaving; }",
+    }],
+    first: [11, 31, 34],
+  },
+  {
+    bug: "a member does not notice that its list no longer names it",
+    changes: [{
+      of: "placeSelf",
+      instead:
+        "(real, self, ...lists) => { real(self, ...lists); self.electorate.isDelisted = self.electorate.isLeaving = false; }",
+    }],
+    first: [21, 104, 144],
+  },
+  {
+    bug: "a voter grants a new claim of a delisted member",
+    changes: [{ of: "takeClaim", without: ["isDelisted", "inOffice", "answerTo"] }],
+    byTests: "tests/core/voter_lists_test.ts",
+  },
+  {
+    bug: "a member does not learn from the voters whether it is listed",
+    changes: [{ of: "reviewListing", instead: "() => {}" }],
+    byTests: "tests/core/non_voters_test.ts",
+  },
+];
