@@ -13,7 +13,7 @@ Deno.test("a harmless change is found neither by the simulator nor by tests", as
 
 Deno.test("the liveness checker watches the seeds of the sweep", async () => {
   const changes = [{ of: "takeRequest", instead: "() => undefined" }];
-  const found = await simulateWith(changes, { count: 50, only: "seeds", check: "liveness" });
+  const found = await simulateWith(changes, { first: [19], count: 50, only: "seeds", check: "liveness" });
   assert(found !== null, "the liveness checker should notice that nobody is ever elected");
 });
 

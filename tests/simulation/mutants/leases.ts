@@ -152,6 +152,7 @@ export const LEASES: readonly Mutant[] = [
   {
     bug: "terms ignore those that were seen",
     changes: [{ of: "nextTerm", instead: "(real, self) => Math.floor(self.ground.wall)" }],
+    first: [6],
   },
   {
     bug: "terms ignore the wall clock",
@@ -196,7 +197,7 @@ export const LEASES: readonly Mutant[] = [
     changes: [{ of: "findHeavier", without: ["aliveSince"] }],
     byTests: "tests/sweeps/preemption_test.ts",
   },
-  { bug: "nobody stands", changes: [{ of: "considerStanding", instead: "() => {}" }] },
+  { bug: "nobody stands", changes: [{ of: "considerStanding", instead: "() => {}" }], first: [6] },
   {
     bug: "a stalled or closing member stands",
     changes: [{ of: "isEligible", instead: "(real, self) => self.ground.config.eligible" }],

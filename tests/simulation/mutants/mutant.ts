@@ -41,7 +41,7 @@ export interface Mutant {
   readonly changes: readonly Change[];
   /** The bug shows only in clusters too large for a full mesh, so only those seeds run. */
   readonly crowd?: boolean;
-  /** Seeds to run first, for a bug that needs a feature that only those seeds have. */
+  /** Seeds to run first, because they are known to find the bug. If they no longer do, the others follow. */
   readonly first?: readonly number[];
   /** The test file or folder that finds the bug. Leave it out only if the first few seeds or walks find it. */
   readonly byTests?: string;

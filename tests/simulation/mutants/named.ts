@@ -52,6 +52,7 @@ export const NAMED: readonly Mutant[] = [
   {
     bug: "terms of named elections are never released",
     changes: [{ of: "tellSurrendered", instead: "() => {}" }],
+    first: [7],
   },
   { bug: "a candidate of a named election never gives up", changes: [{ of: "endExhausted", instead: "() => {}" }] },
   {

@@ -159,6 +159,7 @@ export const VOTES: readonly Mutant[] = [
       instead:
         "(real, self, isReplaced) => { for (const [boot, known] of self.voting.supports) if (boot !== self.ground.config.boot && !self.membership.byBoot.has(boot)) known.expiresAt = -Infinity; real(self, isReplaced); }",
     }],
+    first: [8],
   },
   {
     bug: "nobody ever gets a vote",
@@ -167,8 +168,9 @@ export const VOTES: readonly Mutant[] = [
       instead:
         "(real, self, peer, from, known, claim) => ({ election: claim.election, term: claim.term, refusal: 'held', limit: 0 })",
     }],
+    first: [6],
   },
-  { bug: "a voter answers no request", changes: [{ of: "takeRequest", instead: "() => undefined" }] },
+  { bug: "a voter answers no request", changes: [{ of: "takeRequest", instead: "() => undefined" }], first: [6] },
   {
     bug: "a voter grants a lease longer than it promises",
     changes: [
