@@ -48,6 +48,8 @@ export const BOUNDS = {
   maxSecrets: 8,
   /** Shorter secrets are accepted with a warning. */
   wiseSecretBytes: 16,
+  /** A configuration file or a secret file. Parsing YAML takes several hundred times its size in memory. */
+  maxSettingsFileBytes: 262_144,
   maxConfiguredPeers: 1024,
   /** All configured peers plus this member. */
   maxClusterSize: 1025,

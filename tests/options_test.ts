@@ -269,7 +269,6 @@ Deno.test("a cluster size or quorum under which two could lead, or nobody, is re
     [{ clusterSize: 2 }, RangeError, '"clusterSize" must be at least 3, counting "peers" and this member, got 2'],
     [{ clusterSize: 0 }, RangeError, '"clusterSize" must be a whole number from 1 to 1025, got 0'],
     [{ clusterSize: 3.5 }, RangeError, '"clusterSize" must be a whole number from 1 to 1025, got 3.5'],
-    [{ clusterSize: "3" }, TypeError, '"clusterSize" must be a whole number, got "3"'],
     [
       { peers: ["a:1", "b:1", "c:1"], clusterSize: 2 },
       RangeError,
@@ -295,7 +294,6 @@ Deno.test("an invalid identity is refused", () => {
     [{ id: null }, TypeError, '"id" must be a string, got null'],
     [{ id: "ä".repeat(65) }, RangeError, '"id" must be at most 128 bytes long, got 130 bytes'],
     [{ id: "a\ud800" }, TypeError, '"id" must be well-formed text, without lone surrogates, got "a\\ud800"'],
-    [{ weight: "1" }, TypeError, '"weight" must be a number, got "1"'],
     [{ weight: null }, TypeError, '"weight" must be a number, got null'],
     [{ weight: 1n }, TypeError, '"weight" must be a number, got 1n'],
     [{ weight: NaN }, RangeError, '"weight" must be a finite number, got NaN'],
@@ -314,7 +312,6 @@ Deno.test("inconsistent durations are refused", () => {
     [{ interval: 9 }, RangeError, '"interval" must be a number from 10 to 1200000 ms, got 9'],
     [{ interval: -1 }, RangeError, '"interval" must be a number from 10 to 1200000 ms, got -1'],
     [{ interval: NaN }, RangeError, '"interval" must be a number from 10 to 1200000 ms, got NaN'],
-    [{ interval: "200" }, TypeError, '"interval" must be a number of ms, got "200"'],
     [{ timeout: 300 }, RangeError, `${relation(200)}, got 300`],
     [{ interval: 500 }, RangeError, `${relation(500)}, got 1000`],
     [{ timeout: 0 }, RangeError, '"timeout" must be a number from 30 to 3600000 ms, got 0'],

@@ -31,9 +31,9 @@ export const DEPENDENCIES: readonly string[] = ["@hono/node-server", "@opentelem
 
 /**
  * Packages inlined into the bundles. Loading all of LogTape would cost every process 15 ms and 6 MB, and
- * `@bomb.sh/tab` has no CommonJS form.
+ * `@bomb.sh/tab` and `strip-json-comments` have no CommonJS form.
  */
-export const INLINED: readonly string[] = ["@bomb.sh/tab", "@logtape/logtape", "devalue"];
+export const INLINED: readonly string[] = ["@bomb.sh/tab", "@logtape/logtape", "devalue", "strip-json-comments"];
 
 /**
  * Where the worker's module was before version 0.1.0, for a `workerUrl` that still points there: in the package's

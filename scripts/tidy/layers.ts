@@ -25,7 +25,7 @@ const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
   kubernetes: [],
   metrics: ["@opentelemetry/api"],
   sidecar: ["hono", "@hono/node-server"],
-  cli: ["commander", "@bomb.sh/tab", "yaml"],
+  cli: ["commander", "@bomb.sh/tab", "strip-json-comments", "yaml"],
   manifests: ["kubernetes-models"],
   testing: [],
   ui: [],

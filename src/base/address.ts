@@ -38,7 +38,7 @@ export const IPV6_GROUPS = 8;
 
 /**
  * Parses `host:port`, `ip:port` or `[ipv6]:port`. An IPv4-mapped address (`::ffff:10.0.0.7`) is converted to IPv4, so
- * that each member has only one address.
+ * that each member has only one address. White space around the address is ignored.
  *
  * @throws {TypeError} If the value is not an address.
  * @throws {RangeError} If the port is out of range.
@@ -51,14 +51,16 @@ export const IPV6_GROUPS = 8;
  * console.log(address); // { host: "fd00::7", port: 12345, kind: "ipv6" }
  * ```
  */
-export function parseAddress(text: unknown, rules: AddressRules): Address {
+export function parseAddress(value: unknown, rules: AddressRules): Address {
   const fail = (why: string): TypeError => new TypeError(`${rules.action ?? "Cannot join"}: "${rules.label}" ${why}`);
-  if (typeof text !== "string") throw fail(`must be ${SHAPE}, got ${describe(text)}`);
+  if (typeof value !== "string") throw fail(`must be ${SHAPE}, got ${describe(value)}`);
+  const text = value.trim();
   const got = `got ${describe(text)}`;
   if (text.length > LONGEST_ADDRESS) throw fail(`must be at most ${LONGEST_ADDRESS} characters long, ${got}`);
   if (text === "") throw fail(`must be ${SHAPE}, got an empty string`);
   if (/[,;]/u.test(text)) throw fail(`must be one address (use a separate string for each), ${got}`);
   if (/\s/u.test(text)) throw fail(`must not contain white space, ${got}`);
+  if (/["'“”‘’]/u.test(text)) throw fail(`must not contain quotes, ${got}`);
   if (/^[a-z][a-z0-9+.-]*:\/\//iu.test(text) || text.includes("/")) {
     throw fail(`must be ${SHAPE}, without a protocol or path, ${got}`);
   }

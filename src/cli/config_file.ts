@@ -4,28 +4,60 @@
  * @module
  */
 
-import { readFile } from "node:fs/promises";
-import { parseDocument, YAMLError } from "yaml";
+import stripJsonComments from "strip-json-comments";
+import { type Document, isScalar, LineCounter, parseDocument, visit, YAMLError, YAMLParseError } from "yaml";
 import { closestTo } from "../base/closest.ts";
+import { textOfFile } from "../options/text_file.ts";
 import { UsageError } from "./usage_error.ts";
 
-async function readConfigText(path: string): Promise<string> {
+function readConfigText(path: string): string {
+  let text: string;
   try {
-    return await readFile(path, "utf8");
+    text = textOfFile(path, "the configuration");
   } catch (error) {
-    throw new UsageError(`Cannot read the configuration ${path}: ${error instanceof Error ? error.message : error}`);
+    throw new UsageError((error as Error).message);
+  }
+  if (!text.includes("\0")) return text;
+  throw new UsageError(`Cannot read the configuration ${path}: it is not UTF-8, or UTF-16 with a byte order mark`);
+}
+
+/** Blanks the comments and trailing commas of JSON. YAML stays as it is, because there `//` is text. */
+function withoutJsonComments(text: string): string {
+  const json = stripJsonComments(text, { trailingCommas: true });
+  try {
+    JSON.parse(json);
+    return json;
+  } catch {
+    return text;
   }
 }
 
+/** Throws at a repeated key. The parser's own check takes quadratic time. */
+function refuseDuplicateKeys(document: Document): void {
+  visit(document, {
+    Map(_, { items }): void {
+      const seen = new Set<unknown>();
+      for (const { key } of items) {
+        if (!isScalar(key)) continue;
+        const [start = 0] = key.range ?? [];
+        if (seen.has(key.value)) throw new YAMLParseError([start, start], "DUPLICATE_KEY", "Map keys must be unique");
+        seen.add(key.value);
+      }
+    },
+  });
+}
+
 function parseConfig(text: string, path: string): unknown {
+  const lineCounter = new LineCounter();
   try {
-    const document = parseDocument(text, { logLevel: "error", prettyErrors: true });
+    const document = parseDocument(text, { logLevel: "error", prettyErrors: false, uniqueKeys: false, lineCounter });
     // Warnings count too: the parser drops a tag that it does not know, so `secret: !vault x` would become "x".
     const [problem] = [...document.errors, ...document.warnings];
     if (problem !== undefined) throw problem;
+    refuseDuplicateKeys(document);
     return document.toJS();
   } catch (error) {
-    const [start] = error instanceof YAMLError ? error.linePos ?? [] : [];
+    const start = error instanceof YAMLError ? lineCounter.linePos(error.pos[0]) : undefined;
     const where = start === undefined ? "" : ` at line ${start.line}, column ${start.col}`;
     const what = error instanceof YAMLError ? ` (${error.code})` : "";
     throw new UsageError(`Cannot read the configuration ${path}: it is not plain YAML or JSON${where}${what}`);
@@ -54,8 +86,8 @@ function problemOf(name: string, value: unknown, names: readonly string[]): stri
  *
  * @throws {UsageError} If the file cannot be read or is no such mapping.
  */
-export async function readConfig(path: string, names: readonly string[]): Promise<Readonly<Record<string, unknown>>> {
-  const content = parseConfig(await readConfigText(path), path);
+export function readConfig(path: string, names: readonly string[]): Readonly<Record<string, unknown>> {
+  const content = parseConfig(withoutJsonComments(readConfigText(path)), path);
   if (content === null) return {};
   if (typeof content !== "object" || Array.isArray(content)) {
     throw new UsageError(`The configuration ${path} must be a mapping, like "source: 10.0.0.7:12345"`);

@@ -19,8 +19,10 @@ import {
   MANIFEST_SETTINGS,
   MEMBER_SETTINGS,
   optionsOf,
+  type Setting,
   SIDECAR_SETTINGS,
   STATUS_SETTINGS,
+  type Values,
 } from "./settings.ts";
 import { complain, complainOf } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
@@ -45,9 +47,9 @@ export async function run(args: readonly string[], environment: Environment): Pr
 }
 
 /** Warns about misspelled environment variables, then reads the settings. */
-function readAll(...wanted: Parameters<typeof readSettings>): ReturnType<typeof readSettings> {
-  for (const text of misspeltVariables(wanted[2])) complain(text);
-  return readSettings(...wanted);
+function readAll(settings: readonly Setting[], flags: Values, environment: Environment): Values {
+  for (const text of misspeltVariables(environment)) complain(text);
+  return readSettings(settings, flags, environment, complain);
 }
 
 function build(environment: Environment, start: Start): Command {
@@ -84,7 +86,7 @@ function addJoining(program: Command, environment: Environment, start: Start): v
     for (const option of optionsOf(settings)) command.addOption(option);
     command.action((flags) =>
       start(async () => {
-        const values = await readAll(settings, flags, environment);
+        const values = readAll(settings, flags, environment);
         const { join } = await import("./join.ts");
         return join({ values, environment, serves });
       })
@@ -100,7 +102,7 @@ function addExec(program: Command, environment: Environment, start: Start): void
   for (const option of optionsOf(settings)) command.addOption(option);
   command.action((words: string[], flags) =>
     start(async () => {
-      const values = await readAll(settings, flags, environment);
+      const values = readAll(settings, flags, environment);
       const { exec } = await import("./exec.ts");
       return exec(words, values, environment);
     })
@@ -113,7 +115,7 @@ function addStatus(program: Command, environment: Environment, start: Start): vo
   for (const option of optionsOf(STATUS_SETTINGS)) command.addOption(option);
   command.action((address: string | undefined, flags) =>
     start(async () => {
-      const { http, json } = await readAll(
+      const { http, json } = readAll(
         STATUS_SETTINGS,
         { ...flags, http: address ?? flags.http },
         environment,
@@ -135,7 +137,7 @@ function addCordon(program: Command, environment: Environment, start: Start): vo
     for (const option of optionsOf(CORDON_SETTINGS)) command.addOption(option);
     command.action((address: string | undefined, flags) =>
       start(async () => {
-        const values = await readAll(CORDON_SETTINGS, { ...flags, http: address ?? flags.http }, environment);
+        const values = readAll(CORDON_SETTINGS, { ...flags, http: address ?? flags.http }, environment);
         const { cordon } = await import("./cordon.ts");
         return cordon(name, values);
       })
@@ -148,7 +150,7 @@ function addManifests(program: Command, environment: Environment, start: Start):
   for (const option of optionsOf(MANIFEST_SETTINGS)) command.addOption(option);
   command.action((flags) =>
     start(async () => {
-      const values = await readAll(MANIFEST_SETTINGS, flags, environment);
+      const values = readAll(MANIFEST_SETTINGS, flags, environment);
       const { printManifests } = await import("./manifests.ts");
       return printManifests(values);
     })

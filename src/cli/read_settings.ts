@@ -6,18 +6,18 @@
 
 import { closestTo } from "../base/closest.ts";
 import { describe } from "../errors.ts";
+import { isServiceLink, settingIn, verbatimIn } from "../options/variables.ts";
 import { readConfig } from "./config_file.ts";
 import { ALL_SETTINGS, type Environment, flagOf, type Setting, type Values, variableOf } from "./settings.ts";
 import { UsageError } from "./usage_error.ts";
-import { parseText } from "./values.ts";
+import { parsePath, parseText, type Warn, wordOf } from "./values.ts";
 
-/**
- * Returns warnings for variables that look like misspelled settings. The variables that Kubernetes injects for a
- * Service named "democracy" do not match.
- */
+/** Returns warnings for variables that look like misspelled settings. */
 export function misspeltVariables(environment: Environment): readonly string[] {
   const known = ["DEMOCRACY_CONFIG", ...ALL_SETTINGS.map(({ name }) => variableOf(name))];
-  const others = Object.keys(environment).filter((name) => name.startsWith("DEMOCRACY_") && !known.includes(name));
+  const others = Object.keys(environment).filter((name) =>
+    name.startsWith("DEMOCRACY_") && !known.includes(name) && !isServiceLink(name, environment[name] ?? "")
+  );
   return others.flatMap((name) => {
     const parts = known.map((each) => each.slice("DEMOCRACY_".length));
     const meant = closestTo(name.slice("DEMOCRACY_".length), parts);
@@ -31,27 +31,27 @@ export function misspeltVariables(environment: Environment): readonly string[] {
  *
  * @throws {UsageError} If a value is invalid. The message names its origin.
  */
-export async function readSettings(
+export function readSettings(
   settings: readonly Setting[],
   flags: Values,
   environment: Environment,
-): Promise<Values> {
-  const path = flags.config ?? environment.DEMOCRACY_CONFIG;
-  const file = typeof path === "string" && path !== ""
-    ? await readConfig(path, ALL_SETTINGS.map(({ name }) => name))
-    : {};
+  warn: Warn,
+): Values {
+  const path = parsePath(flags.config ?? settingIn(environment, "DEMOCRACY_CONFIG") ?? "", "--config");
+  const file = path === "" ? {} : readConfig(path, ALL_SETTINGS.map(({ name }) => name));
   const values: Record<string, unknown> = {};
-  for (const { name, choices, isForOther, parse = parseText } of settings) {
+  for (const { name, choices, isForOther, isVerbatim, parse = parseText } of settings) {
+    const variable = variableOf(name);
     const shared = [
-      { label: variableOf(name), value: environment[variableOf(name)] || undefined },
+      { label: variable, value: isVerbatim ? verbatimIn(environment, variable) : settingIn(environment, variable) },
       { label: `${name} in ${path}`, value: file[name] },
-    ].filter(({ value }) => isForOther?.(value) !== true);
+    ].filter(({ value }) => isForOther?.(wordOf(value)) !== true);
     const source = [{ label: flagOf(name), value: flags[name] }, ...shared].find(({ value }) => value !== undefined);
     if (source === undefined) continue;
     const { label, value } = source;
-    const read = parse(value, label);
+    const read = parse(choices === undefined ? value : wordOf(value), label, warn);
     if (choices?.some((choice) => choice === read) === false) {
-      throw new UsageError(`${label} must be one of ${choices.join(", ")}, got ${describe(read)}`);
+      throw new UsageError(`${label} must be one of ${choices.join(", ")}, got ${describe(value)}`);
     }
     values[name] = read;
   }

@@ -6,20 +6,27 @@
 
 import { Option } from "commander";
 import type { Options } from "../options.ts";
+import { secretLinesIn } from "../options/secret_text.ts";
 import {
   parseAddress,
+  parseAddresses,
   parseBoolean,
   parseBroadcast,
+  parseCheck,
   parseDuration,
+  parseIdentity,
   parseJson,
   parseLease,
-  parseList,
+  parseName,
+  parseNames,
   parseNumber,
+  parsePath,
   parsePreempt,
   parseQuarantine,
   parseQuorum,
-  parseSecret,
   parseSecrets,
+  parseToken,
+  type Warn,
 } from "./values.ts";
 
 /** One setting of a command. */
@@ -32,7 +39,9 @@ export interface Setting<Name extends string = string> {
   /** The allowed values, if they are a fixed set. */
   readonly choices?: readonly string[];
   /** Parses a string or a value from the file. The library validates the result. Defaults to `parseText`. */
-  readonly parse?: (value: unknown, label: string) => unknown;
+  readonly parse?: (value: unknown, label: string, warn: Warn) => unknown;
+  /** Whether the variable counts even if it is `""`. Running members may share that value. */
+  readonly isVerbatim?: true;
   /** Whether a value is meant for another command's setting of this name. Commands share variables and the file. */
   readonly isForOther?: (value: unknown) => boolean;
 }
@@ -63,20 +72,20 @@ export const MEMBER_SETTINGS = [
     name: "peers",
     value: "<list>",
     help: "comma-separated host:port of all members; or dns:<host>:<port>, one name for all of them",
-    parse: parseList,
+    parse: parseAddresses,
   },
   {
     name: "voters",
     value: "<list>",
     help: "addresses of the voters; default: all members up to 9, otherwise 7",
-    parse: parseList,
+    parse: parseAddresses,
   },
   {
     name: "advertise",
     value: "<address>",
     help: "address that other members use; required if the source is a wildcard",
   },
-  { name: "id", value: "<name>", help: "name of this member; random unless set" },
+  { name: "id", value: "<name>", help: "name of this member; random unless set", parse: parseIdentity },
   { name: "weight", value: "<number>", help: "the highest weight wins; random unless set", parse: parseNumber },
   { name: "interval", value: "<duration>", help: "time between heartbeats; default 200ms", parse: parseDuration },
   { name: "timeout", value: "<duration>", help: "length of a lease; default 1s", parse: parseDuration },
@@ -87,14 +96,27 @@ export const MEMBER_SETTINGS = [
     help: "number of voters; default: the number of members",
     parse: parseNumber,
   },
-  { name: "check", value: "<command|url>", help: "lead only while this shell command or GET request succeeds" },
+  {
+    name: "check",
+    value: "<command|url>",
+    help: "lead only while this shell command or GET request succeeds",
+    parse: parseCheck,
+  },
   { name: "checkInterval", value: "<duration>", help: "time between checks; default 1s", parse: parseDuration },
   { name: "checkTimeout", value: "<duration>", help: "time limit of a check; default 5s", parse: parseDuration },
-  { name: "cluster", value: "<name>", help: "name of the cluster; default democracy" },
+  {
+    name: "cluster",
+    value: "<name>",
+    help: "name of the cluster; default democracy",
+    parse: parseIdentity,
+    isVerbatim: true,
+  },
   {
     name: "election",
     value: "<name>",
     help: "for exec, the named election to follow; otherwise an alias of --cluster, as in leader-elector",
+    parse: parseName,
+    isVerbatim: true,
   },
   {
     name: "secret",
@@ -102,11 +124,13 @@ export const MEMBER_SETTINGS = [
     help:
       "encrypts datagrams; to rotate, give one per line. Other users can see flags, so prefer the variable or a file",
     parse: parseSecrets,
+    isVerbatim: true,
   },
   {
     name: "secretFile",
     value: "<file>",
     help: "file with the secret; to rotate, give one per line. Changes apply without a restart",
+    parse: parsePath,
   },
   { name: "metadata", value: "<json>", help: "JSON object that all members see; at most 512 bytes", parse: parseJson },
   { name: "eligible", value: "[boolean]", help: "false: votes, but never leads", parse: parseBoolean },
@@ -128,14 +152,19 @@ export const MEMBER_SETTINGS = [
     help: "how much slower this clock may run than a voter's; shortens the lease; default 0.155",
     parse: parseNumber,
   },
-  { name: "state", value: "<file>", help: "keeps votes and terms, so that a restart needs no quarantine" },
+  {
+    name: "state",
+    value: "<file>",
+    help: "keeps votes and terms, so that a restart needs no quarantine",
+    parse: parsePath,
+  },
   {
     name: "stallTimeout",
     value: "<duration>",
     help: "how long the program may hang before it resigns; default 10s",
     parse: parseDuration,
   },
-  { name: "channels", value: "<list>", help: "channels to subscribe to", parse: parseList },
+  { name: "channels", value: "<list>", help: "channels to subscribe to", parse: parseNames },
   { name: "maxPacketSize", value: "<bytes>", help: "largest datagram; default 1200", parse: parseNumber },
   { name: "broadcast", value: "<name>", help: "name of the BroadcastChannel, or false", parse: parseBroadcast },
   {
@@ -184,19 +213,19 @@ export const SIDECAR_SETTINGS: readonly Setting[] = [
     name: "httpHosts",
     value: "<list>",
     help: "allowed Host headers besides IP addresses and localhost; .example for its subdomains, or * for any",
-    parse: parseList,
+    parse: parseAddresses,
   },
   {
     name: "resignToken",
     value: "<token>",
     help: "bearer token for POST /resign, /cordon and /uncordon, which are off without one",
-    parse: parseSecret,
+    parse: parseToken,
   },
   {
     name: "elections",
     value: "<list>",
     help: "named elections to join besides the default one; listed at /elections",
-    parse: parseList,
+    parse: parseNames,
   },
   { name: "ui", value: "[boolean]", help: "serves a status page at /ui/", parse: parseBoolean },
   { name: "ttl", value: "<duration>", help: "sets timeout, and interval to a fifth of it", parse: parseDuration },
@@ -239,7 +268,7 @@ export const STATUS_SETTINGS: readonly Setting[] = [
 /** Settings of `democracy cordon` and `democracy uncordon`. */
 export const CORDON_SETTINGS: readonly Setting[] = [
   ...STATUS_SETTINGS.filter(({ name }) => name === "http"),
-  { name: "resignToken", value: "<token>", help: "the sidecar's bearer token; required", parse: parseSecret },
+  { name: "resignToken", value: "<token>", help: "the sidecar's bearer token; required", parse: parseToken },
 ];
 
 /** Settings of `democracy manifests`. */
@@ -300,7 +329,7 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
     choices: MANIFEST_FORMATS,
     isForOther: (value) => EVENT_FORMATS.some((format) => format === value),
   },
-  { name: "output", value: "<folder>", help: "where to write files, with --format kustomize" },
+  { name: "output", value: "<folder>", help: "where to write files, with --format kustomize", parse: parsePath },
 ];
 
 /** The settings of all commands. */
@@ -314,7 +343,7 @@ export const ALL_SETTINGS: readonly Setting[] = [
 
 /** Secret environment variables that a child command must not inherit. */
 export const SECRET_VARIABLES: readonly string[] = ALL_SETTINGS
-  .filter(({ name, parse }) => parse === parseSecret || parse === parseSecrets || name === "secretFile")
+  .filter(({ name, parse }) => parse === parseToken || parse === parseSecrets || name === "secretFile")
   .map(({ name }) => variableOf(name));
 
 /** Environment variables. */
@@ -346,14 +375,14 @@ export function optionsOf(settings: readonly Setting[]): Option[] {
     ...settings.map(({ name, value, help, choices, parse }) => {
       const option = new Option(`${flagOf(name)} ${value}`, `${help} (env ${variableOf(name)})`);
       if (choices !== undefined) option.choices(choices);
-      const isList = parse === parseList || parse === parseSecrets;
-      return isList
-        ? option.argParser((text, before?: string) => before === undefined ? text : join(before, text))
-        : option;
-
-      function join(before: string, text: string): string {
-        return before + (parse === parseSecrets ? "\n" : ",") + text;
+      if (parse === parseSecrets) {
+        // Each flag is read alone: a secret that begins with "#" would be ambiguous beside another.
+        return option.argParser((text, before: string[] = []) => [...before, ...secretLinesIn(text, flagOf(name))]);
       }
+      const isList = parse === parseAddresses || parse === parseNames;
+      return isList
+        ? option.argParser((text, before?: string) => before === undefined ? text : `${before},${text}`)
+        : option;
     }),
   ];
 }

@@ -7,13 +7,23 @@
 import { describe } from "../errors.ts";
 import { DURATION, millisecondsIn } from "../options/duration_text.ts";
 import { secretOfLine, secretsIn } from "../options/secret_text.ts";
+import { pathAsMeant } from "../options/text_file.ts";
+import { adviceOnTyping, cleaned, numberIn, withoutLineEnd } from "../options/typed_text.ts";
 import { UsageError } from "./usage_error.ts";
+
+/** Reports a value that is accepted but looks mistyped. */
+export type Warn = (message: string) => void;
+
+/** Returns text in the form in which it is compared with a fixed word. Other values stay as they are. */
+export function wordOf(value: unknown): unknown {
+  return typeof value === "string" ? cleaned(value).toLowerCase() : value;
+}
 
 function wrong(label: string, must: string, value: unknown): UsageError {
   return new UsageError(`${label} must be ${must}, got ${describe(value)}`);
 }
 
-/** Parses a Go-style duration (`500`, `500ms`, `10s`, `1m30s` or `1.5h`) into ms. */
+/** Parses a duration, such as `500`, `500ms` or `1m30s`, into ms. */
 export function parseDuration(value: unknown, label: string): number {
   if (typeof value === "number") return value;
   const ms = typeof value === "string" ? millisecondsIn(value) : undefined;
@@ -24,24 +34,66 @@ export function parseDuration(value: unknown, label: string): number {
 /** Parses a decimal number, including exponents such as `1e9`. */
 export function parseNumber(value: unknown, label: string): number {
   if (typeof value === "number") return value;
-  const isNumber = typeof value === "string" && /^-?\d+(\.\d+)?(e[+-]?\d+)?$/iu.test(value.trim());
-  if (isNumber && Number.isFinite(Number(value))) return Number(value);
-  throw wrong(label, "a number", value);
+  const number = typeof value === "string" ? numberIn(value) : undefined;
+  if (number === undefined) throw wrong(label, "a number", value);
+  return number;
 }
 
 /** Parses `true`, `false` and their common synonyms. A bare flag is true. */
 export function parseBoolean(value: unknown, label: string): boolean {
   if (typeof value === "boolean") return value;
-  const text = typeof value === "string" ? value.toLowerCase() : "";
+  const text = typeof value === "string" ? cleaned(value).toLowerCase() : "";
   if (["true", "yes", "on", "1"].includes(text)) return true;
   if (["false", "no", "off", "0"].includes(text)) return false;
   throw wrong(label, "true or false", value);
 }
 
-/** Parses a string. In a file it may need quotes. */
-export function parseText(value: unknown, label: string): string {
+function asTyped(value: unknown, label: string): string {
   if (typeof value === "string") return value;
   throw wrong(label, "text, in quotes if it looks like another type", value);
+}
+
+/** Parses a string, without quotes and white space around it. In a file it may need quotes. */
+export function parseText(value: unknown, label: string): string {
+  return cleaned(asTyped(value, label));
+}
+
+/** Parses the path of a file or folder. */
+export function parsePath(value: unknown, label: string): string {
+  return pathAsMeant(asTyped(value, label));
+}
+
+/** Parses the id or the cluster name, about which the library warns. See {@linkcode parseName}. */
+export function parseIdentity(value: unknown, label: string): string {
+  return withoutLineEnd(asTyped(value, label));
+}
+
+/** Parses a name that other members must spell the same. It is not cleaned, which could split a running cluster. */
+export function parseName(value: unknown, label: string, warn: Warn): string {
+  const name = parseIdentity(value, label);
+  adviceOnTyping(label, name).forEach((advice) => warn(advice));
+  return name;
+}
+
+/** Parses comma-separated names or a list from a file. See {@linkcode parseName}. */
+export function parseNames(value: unknown, label: string, warn: Warn): string[] {
+  if (Array.isArray(value)) return value.map((item) => parseName(item, label, warn));
+  const names = asTyped(value, label).split(",").map((item) => item.trim()).filter((item) => item !== "");
+  if (names.some((name) => /^["'[]/u.test(name))) {
+    warn(`${label} has quotes or brackets, which count as part of the names; separate plain names by commas`);
+  }
+  return names;
+}
+
+/** Parses a health check: a URL, or a command, whose quotes the shell reads. */
+export function parseCheck(value: unknown, label: string, warn: Warn): string {
+  const text = parseText(value, label);
+  if (/^\w+:\/\//u.test(text)) return text;
+  const command = withoutLineEnd(asTyped(value, label));
+  if (text !== command.trim() && /\s/u.test(text)) {
+    warn(`${label} has quotes around it, so the shell takes all of it as the name of a program`);
+  }
+  return command;
 }
 
 /** Parses an address. In a file, a bare port is a number. */
@@ -49,29 +101,37 @@ export function parseAddress(value: unknown, label: string): string {
   return typeof value === "number" ? String(value) : parseText(value, label);
 }
 
-/** Parses a comma-separated string or a list from a file. */
-export function parseList(value: unknown, label: string): string[] {
+/** Parses addresses or hosts: a list from a file, a JSON array, or text with commas, semicolons or white space. */
+export function parseAddresses(value: unknown, label: string): string[] {
   if (Array.isArray(value)) return value.map((item) => parseText(item, label));
-  return parseText(value, label).split(",").map((item) => item.trim()).filter((item) => item !== "");
+  const text = parseText(value, label).replaceAll(/\\?["']/gu, "");
+  // Brackets may also enclose an IPv6 address.
+  const isArray = /^\[.*\]$/su.test(text) && !/^\[[\da-f]*:[\da-f]*:[\da-f:.]*\]/iu.test(text);
+  return (isArray ? text.slice(1, -1) : text).split(/[\s,;]+/u).filter((item) => item !== "");
 }
 
-/** Parses a secret. Error messages never include the value. */
-export function parseSecret(value: unknown, label: string): string {
+/** Error messages never include the value. */
+function asSecret(value: unknown, label: string): string {
   if (typeof value === "string") return value;
   throw new UsageError(`${label} must be text, in quotes if it looks like another type`);
 }
 
-/** Parses secrets, one per line or as a list from a file. A secret may contain any character except a newline. */
+/** Parses a bearer token. A header cannot carry white space around it, but clients may already send its quotes. */
+export function parseToken(value: unknown, label: string, warn: Warn): string {
+  return parseName(asSecret(value, label).trim(), label, warn);
+}
+
+/** Parses secrets, one per line or as a list. A secret may contain any character except a newline. */
 export function parseSecrets(value: unknown, label: string): (string | null)[] {
-  if (Array.isArray(value)) return value.map((item) => secretOfLine(parseSecret(item, label)));
-  return secretsIn(parseSecret(value, label));
+  if (Array.isArray(value)) return value.map((item) => secretOfLine(asSecret(item, label)));
+  return secretsIn(asSecret(value, label), label);
 }
 
 /** Parses JSON text, or a mapping from a file. */
 export function parseJson(value: unknown, label: string): unknown {
   if (typeof value !== "string") return value;
   try {
-    return JSON.parse(value);
+    return JSON.parse(cleaned(value));
   } catch {
     throw wrong(label, 'a JSON object, like {"url":"http://10.0.0.7:8080"}', value);
   }
@@ -80,29 +140,30 @@ export function parseJson(value: unknown, label: string): unknown {
 /** Parses a quorum name or number. */
 export function parseQuorum(value: unknown, label: string): string | number {
   if (typeof value === "number") return value;
-  const text = parseText(value, label);
+  const text = parseText(value, label).toLowerCase();
   return /^\d+$/u.test(text) ? Number(text) : text;
 }
 
 /** Parses a boolean or a preemption delay. */
 export function parsePreempt(value: unknown, label: string): boolean | { readonly after: number } {
   if (typeof value === "boolean") return value;
-  const isDuration = typeof value === "number" || (typeof value === "string" && /^\d.*[a-z]$/u.test(value));
+  const isDuration = typeof value === "number" || (typeof value === "string" && /^\d./u.test(cleaned(value)));
   return isDuration ? { after: parseDuration(value, label) } : parseBoolean(value, label);
 }
 
 /** Parses a duration or `until-idle`. */
 export function parseQuarantine(value: unknown, label: string): number | "until-idle" {
-  return value === "until-idle" ? value : parseDuration(value, label);
+  return wordOf(value) === "until-idle" ? "until-idle" : parseDuration(value, label);
 }
 
 /** Parses a BroadcastChannel name or `false`. */
 export function parseBroadcast(value: unknown, label: string): string | false {
-  return value === "false" || value === false ? false : parseText(value, label);
+  return wordOf(value) === "false" || value === false ? false : parseText(value, label);
 }
 
 /** Parses a Lease name or a boolean. */
 export function parseLease(value: unknown, label: string): string | boolean {
-  if (value === "true" || value === "false") return value === "true";
+  const word = wordOf(value);
+  if (word === "true" || word === "false") return word === "true";
   return typeof value === "boolean" ? value : parseText(value, label);
 }

@@ -8,6 +8,8 @@ import { env } from "node:process";
 import { type Address, canonicalHost, formatAddress } from "../base/address.ts";
 import { describe } from "../errors.ts";
 import { DURATION, millisecondsIn } from "../options/duration_text.ts";
+import { cleaned } from "../options/typed_text.ts";
+import { settingIn } from "../options/variables.ts";
 
 /** Environment variables by name. */
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -114,18 +116,24 @@ export function checkPort(label: string, value: unknown): number {
   return value;
 }
 
+/** Reads a variable without the quotes and white space around it, or undefined if it is unset. */
+export function textOf(variables: Environment, name: string): string | undefined {
+  const text = settingIn(variables, name);
+  return text === undefined ? undefined : cleaned(text);
+}
+
 /** Reads a whole number from a variable, or undefined if it is unset. Throws a RangeError if it is invalid. */
 export function numberOf(variables: Environment, name: string): number | undefined {
-  const text = variables[name];
-  if (!text) return undefined;
+  const text = textOf(variables, name);
+  if (text === undefined) return undefined;
   if (!/^\d{1,9}$/u.test(text)) throw new RangeError(`${name} must be a whole number, got ${describe(text)}`);
   return Number(text);
 }
 
 /** Reads a duration in ms from a variable, or undefined if it is unset. Throws a RangeError if it is invalid. */
 export function durationOf(variables: Environment, name: string): number | undefined {
-  const text = variables[name];
-  if (!text) return undefined;
+  const text = textOf(variables, name);
+  if (text === undefined) return undefined;
   const ms = millisecondsIn(text);
   if (ms === undefined) throw new RangeError(`${name} must be ${DURATION}, got ${describe(text)}`);
   return ms;

@@ -14,6 +14,9 @@ import { ALL_VOTE, CHOSEN, CHOSEN_QUORUM } from "../options/chosen_voters.ts";
 import { followSecretFile } from "../options/secret_file.ts";
 import { secretFrom } from "../options/secret_source.ts";
 import { refuseEmptySecret, secretsIn, secretsOfFile } from "../options/secret_text.ts";
+import { pathAsMeant } from "../options/text_file.ts";
+import { numberIn } from "../options/typed_text.ts";
+import { settingIn, verbatimIn } from "../options/variables.ts";
 import { API_OPTIONS, type ApiOptions } from "./api_client.ts";
 import {
   checkName,
@@ -26,6 +29,7 @@ import {
   podAddress,
   type PodIdentity,
   podIdentity,
+  textOf,
 } from "./environment.ts";
 import { kubernetesLease } from "./lease.ts";
 import { endpointsPeers, kubernetesPeers } from "./service_peers.ts";
@@ -169,7 +173,7 @@ export function kubernetes(options: KubernetesOptions = {}): KubernetesMember {
   const pod = podIdentity(variables);
   const port = checkPort("port", options.port ?? numberOf(variables, "DEMOCRACY_PORT") ?? PORT);
   const secret = readSecret(variables);
-  const lease = options.lease ?? variables["DEMOCRACY_LEASE"];
+  const lease = options.lease ?? textOf(variables, "DEMOCRACY_LEASE");
   const { quorum } = options;
   const service = readService(options, variables);
   const replicas = readClusterSize(options, variables);
@@ -181,7 +185,7 @@ export function kubernetes(options: KubernetesOptions = {}): KubernetesMember {
   return {
     source: podAddress(pod, port),
     id: pod.name,
-    cluster: options.cluster ?? (variables["DEMOCRACY_CLUSTER"] || clusterOf(pod.namespace, service)),
+    cluster: options.cluster ?? verbatimIn(variables, "DEMOCRACY_CLUSTER") ?? clusterOf(pod.namespace, service),
     ...paceOf(variables),
     ...weightOf(variables, pod),
     ...electorateOf(options, variables, { pod, service, port, voters, size: quorum === "none" ? ANY : size }),
@@ -197,24 +201,30 @@ function apiOf({ server, serviceAccount, environment }: ApiOptions): ApiOptions 
 }
 
 function readService(options: KubernetesOptions, variables: Environment): string {
-  const service = options.service ?? variables["DEMOCRACY_SERVICE"];
+  const service = options.service ?? textOf(variables, "DEMOCRACY_SERVICE");
   if (service) return checkName("service", service);
   throw new TypeError(
     'Cannot find the peers: set "service", or DEMOCRACY_SERVICE, to the headless Service that selects the pods',
   );
 }
 
+function discoveryOf(options: KubernetesOptions, variables: Environment): string {
+  return options.discovery ?? textOf(variables, "DEMOCRACY_DISCOVERY")?.toLowerCase() ?? "api";
+}
+
 /** Reads secrets from a variable or a file, one per line. */
 function readSecret(variables: Environment): Pick<KubernetesMember, "secret"> {
-  const { DEMOCRACY_SECRET: text, DEMOCRACY_SECRET_FILE: path } = variables;
-  if (text && path) {
+  const text = verbatimIn(variables, "DEMOCRACY_SECRET");
+  const typedPath = settingIn(variables, "DEMOCRACY_SECRET_FILE");
+  const path = typedPath === undefined ? undefined : pathAsMeant(typedPath);
+  if (text !== undefined && path !== undefined) {
     throw new TypeError("Cannot join: only one of DEMOCRACY_SECRET and DEMOCRACY_SECRET_FILE may be set");
   }
-  if (!text && !path) {
+  if (text === undefined && path === undefined) {
     refuseEmptySecret(variables);
     return {};
   }
-  const secrets = path ? secretsOfFile(path) : secretsIn(text ?? "");
+  const secrets = path === undefined ? secretsIn(text ?? "", "DEMOCRACY_SECRET") : secretsOfFile(path);
   const [first, ...others] = secrets;
   if (first === undefined) {
     throw new TypeError("Cannot join: DEMOCRACY_SECRET must contain at least one secret, one per line");
@@ -235,9 +245,10 @@ function paceOf(variables: Environment): Pick<KubernetesMember, "interval" | "ti
 }
 
 function weightOf(variables: Environment, pod: PodIdentity): Pick<KubernetesMember, "weight"> {
-  const text = variables["DEMOCRACY_WEIGHT"];
-  if (text) {
-    if (/^-?\d{1,15}(\.\d{1,15})?$/u.test(text)) return { weight: Number(text) };
+  const text = textOf(variables, "DEMOCRACY_WEIGHT");
+  if (text !== undefined) {
+    const weight = numberIn(text);
+    if (weight !== undefined) return { weight };
     throw new RangeError(`DEMOCRACY_WEIGHT must be a number, got ${describe(text)}`);
   }
   const ordinal = ordinalOf(pod.name);
@@ -259,7 +270,7 @@ function electorateOf(
   variables: Environment,
   { pod, service, port, voters, size }: Place,
 ): Pick<KubernetesMember, "peers" | "voters"> {
-  const discovery = options.discovery ?? (variables["DEMOCRACY_DISCOVERY"] || "api");
+  const discovery = discoveryOf(options, variables);
   const sized = (peers: Discovery): Discovery => size === undefined ? new SizedByService(peers, service) : peers;
   const api = { service, port, namespace: pod.namespace, voters, ...apiOf(options) };
   switch (discovery) {
@@ -281,11 +292,11 @@ function electorateOf(
 }
 
 function readClusterSize(options: KubernetesOptions, variables: Environment): number | undefined {
-  const { clusterSize, quorum, discovery } = options;
+  const { clusterSize, quorum } = options;
   const size = clusterSize ?? numberOf(variables, "CLUSTER_SIZE");
   if (size !== undefined || quorum === "none") return size;
   const given = options.voters ?? numberOf(variables, "DEMOCRACY_VOTERS");
-  const tells = (discovery ?? (variables["DEMOCRACY_DISCOVERY"] || "api")) !== "dns";
+  const tells = discoveryOf(options, variables) !== "dns";
   if (given !== undefined || (tells && typeof quorum !== "number")) return undefined;
   throw new TypeError(
     'Cannot join: "clusterSize", or CLUSTER_SIZE, must be set to the number of replicas, because counting ' +

@@ -8,24 +8,31 @@ import { isMesh } from "../core/membership/swim.ts";
 import { BOUNDS } from "../limits.ts";
 import type { Secrets } from "../wire/wire.ts";
 import { CHOSEN } from "./chosen_voters.ts";
+import { adviceOnTyping } from "./typed_text.ts";
 
 const encoder = new TextEncoder();
 
+/** The options that {@linkcode adviceOn} reads. */
+interface Advised {
+  readonly secrets?: Secrets;
+  readonly maxPacketSize?: number;
+  readonly cluster?: string;
+  readonly id?: string;
+}
+
 /** Returns warnings about the options. They never include a secret. */
-export function adviceOn(given: { readonly secrets?: Secrets; readonly maxPacketSize?: number }): readonly string[] {
-  const { secrets = [], maxPacketSize = BOUNDS.minPacketSize } = given;
-  const advice: string[] = [];
+export function adviceOn(given: Advised): readonly string[] {
+  const { secrets = [], maxPacketSize = BOUNDS.minPacketSize, cluster = "", id = "" } = given;
+  const advice = [...adviceOnTyping('"cluster"', cluster), ...adviceOnTyping('"id"', id)];
   if (maxPacketSize < BOUNDS.minPacketSize) {
     advice.push(
       `"maxPacketSize" is raised from ${maxPacketSize} to ${BOUNDS.minPacketSize} bytes, which the protocol needs; ` +
         "smaller values are deprecated",
     );
   }
-  if (secrets.some((secret) => secret !== null && encoder.encode(secret).length < BOUNDS.wiseSecretBytes)) {
-    advice.push(
-      `"secret" has fewer than ${BOUNDS.wiseSecretBytes} bytes: anyone who captures a datagram can guess it offline; generate a ` +
-        'random one with "openssl rand -base64 32"',
-    );
+  for (const [index, secret] of secrets.entries()) {
+    const label = secrets.length === 1 ? '"secret"' : `"secret" (entry ${index + 1} of ${secrets.length})`;
+    if (secret !== null) advice.push(...adviceOnTyping(label, secret), ...adviceOnLength(label, secret));
   }
   if (secrets.includes(null)) {
     advice.push(
@@ -33,6 +40,14 @@ export function adviceOn(given: { readonly secrets?: Secrets; readonly maxPacket
     );
   }
   return advice;
+}
+
+function adviceOnLength(label: string, secret: string): readonly string[] {
+  if (encoder.encode(secret).length >= BOUNDS.wiseSecretBytes) return [];
+  return [
+    `${label} has fewer than ${BOUNDS.wiseSecretBytes} bytes: anyone who captures a datagram can guess it offline, and ` +
+    'whoever guesses it can join; generate a random one with "openssl rand -base64 32"',
+  ];
 }
 
 /** A warning if named elections are costly in a cluster of this size. */

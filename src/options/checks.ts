@@ -7,12 +7,21 @@
 import { describe } from "../errors.ts";
 import { closestTo } from "../base/closest.ts";
 import { isPrintable } from "../base/printable.ts";
+import { millisecondsIn } from "./duration_text.ts";
+import { numberIn } from "./typed_text.ts";
 
 const encoder = new TextEncoder();
 
 /** Creates a TypeError for an option. */
 export function wrongType(name: string, must: string, value: unknown): TypeError {
   return new TypeError(`Cannot join: "${name}" must be ${must}, got ${describe(value)}`);
+}
+
+/** Creates a TypeError for an option that is not a number. Text, as from `process.env`, gets the way to convert it. */
+export function notNumber(name: string, must: string, value: unknown): TypeError {
+  const error = wrongType(name, must, value);
+  const meant = typeof value === "string" ? numberIn(value) ?? millisecondsIn(value) : undefined;
+  return meant === undefined ? error : new TypeError(`${error.message}, which is text; pass the number ${meant}`);
 }
 
 /** Creates a RangeError for an option. */
@@ -34,7 +43,7 @@ export interface NumberRules {
 export function checkNumber(name: string, value: unknown, rules: NumberRules): number {
   const unit = rules.unit === undefined ? "" : ` ${rules.unit}`;
   const kind = rules.whole === true ? "a whole number" : "a number";
-  if (typeof value !== "number") throw wrongType(name, `${kind}${unit === "" ? "" : ` of${unit}`}`, value);
+  if (typeof value !== "number") throw notNumber(name, `${kind}${unit === "" ? "" : ` of${unit}`}`, value);
   const inside = value >= rules.min && value <= rules.max;
   if (!inside || (rules.whole === true && !Number.isInteger(value))) {
     throw outOfRange(name, `${kind} from ${rules.min} to ${rules.max}${unit}`, value);
@@ -44,8 +53,8 @@ export function checkNumber(name: string, value: unknown, rules: NumberRules): n
 
 /** Validates a boolean. Throws a TypeError for anything else. */
 export function checkBoolean(name: string, value: unknown): boolean {
-  if (typeof value !== "boolean") throw wrongType(name, "true or false", value);
-  return value;
+  if (typeof value === "boolean") return value;
+  throw wrongType(name, typeof value === "string" ? "true or false, not text" : "true or false", value);
 }
 
 /** Validates a nonempty, printable string. Throws a RangeError if it is too long and a TypeError otherwise. */

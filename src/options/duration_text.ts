@@ -4,13 +4,21 @@
  * @module
  */
 
-const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+import { cleaned } from "./typed_text.ts";
+
+/** The spellings of each unit, and its length in ms. */
+const UNITS: readonly (readonly [RegExp, number])[] = [
+  [/^(ms|msecs?|millis(econds?)?)$/u, 1],
+  [/^(s|secs?|seconds?)$/u, 1000],
+  [/^(m|mins?|minutes?)$/u, 60_000],
+  [/^(h|hours?)$/u, 3_600_000],
+];
 
 /** Describes the accepted format in error messages. */
 export const DURATION = "a duration like 500ms, 10s or 1m30s, or a number of ms";
 
 /**
- * Parses a Go-style duration (`500`, `500ms`, `10s`, `1m30s` or `1.5h`) into ms. Returns undefined if it is invalid.
+ * Parses a duration (`500`, `500ms`, `1m30s`, `1.5h`, `5 s` or `10 seconds`) into ms. Returns undefined if it is invalid.
  *
  * @example
  * ```ts
@@ -19,9 +27,14 @@ export const DURATION = "a duration like 500ms, 10s or 1m30s, or a number of ms"
  * console.log(millisecondsIn("1m30s"), millisecondsIn("soon")); // 90000 undefined
  * ```
  */
-export function millisecondsIn(text: string): number | undefined {
+export function millisecondsIn(typed: string): number | undefined {
+  const text = cleaned(typed).toLowerCase();
   if (/^\d+(\.\d+)?$/u.test(text)) return Number(text);
-  if (!/^(\d+(\.\d+)?(ms|s|m|h))+$/u.test(text)) return undefined;
-  const parts = text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/gu);
-  return Array.from(parts, ([, digits, unit]) => Number(digits) * (UNITS[unit ?? ""] ?? 0)).reduce((a, b) => a + b);
+  let total = 0;
+  let length = 0;
+  for (const [part, digits, unit = ""] of text.matchAll(/(\d+(?:\.\d+)?|\.\d+)\s*([a-z]+)\s*/guy)) {
+    total += Number(digits) * (UNITS.find(([spelling]) => spelling.test(unit))?.[1] ?? NaN);
+    length += part.length;
+  }
+  return length > 0 && length === text.length && Number.isFinite(total) ? total : undefined;
 }

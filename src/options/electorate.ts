@@ -6,7 +6,7 @@
 
 import { type Address, formatAddress, isUnicast, isWildcard, parseAddress } from "../base/address.ts";
 import { describe } from "../errors.ts";
-import { checkNumber, outOfRange, wrongType } from "./checks.ts";
+import { checkNumber, notNumber, outOfRange, wrongType } from "./checks.ts";
 import { ALL_VOTE, CHOSEN, chosenQuorum, chosenVoters } from "./chosen_voters.ts";
 import type { Discovery } from "../discovery/discovery.ts";
 import type { SourceSearch } from "../discovery/find_source.ts";
@@ -217,7 +217,7 @@ function isDiscovery(value: unknown): value is Discovery {
 function readQuorum(value: unknown): "majority" | "none" | number {
   if (value === undefined || value === "majority") return "majority";
   if (value === "none") return "none";
-  if (typeof value !== "number") throw wrongType("quorum", '"majority", "none" or a number', value);
+  if (typeof value !== "number") throw notNumber("quorum", '"majority", "none" or a number', value);
   return checkNumber("quorum", value, { min: 1, max: BOUNDS.maxClusterSize, whole: true });
 }
 

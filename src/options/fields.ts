@@ -12,7 +12,7 @@ import { checkMessageName } from "../leadership/events.ts";
 import { BOUNDS, DEFAULTS } from "../limits.ts";
 import { defaultLogger, isLogger, type Logger } from "../logger.ts";
 import type { Secrets } from "../wire/wire.ts";
-import { checkBoolean, checkChoice, checkNumber, checkText, outOfRange, wrongType } from "./checks.ts";
+import { checkBoolean, checkChoice, checkNumber, checkText, notNumber, outOfRange, wrongType } from "./checks.ts";
 
 /** A member's identity. */
 export interface Identity {
@@ -38,7 +38,7 @@ export function readIdentity(given: { readonly [Name in Exclude<keyof Identity, 
 
 /** Reads `weight`. */
 export function readWeight(weight: unknown): number {
-  if (typeof weight !== "number") throw wrongType("weight", "a number", weight);
+  if (typeof weight !== "number") throw notNumber("weight", "a number", weight);
   if (!Number.isFinite(weight)) throw outOfRange("weight", "a finite number", weight);
   // Normalize -0 to 0, because they rank equally.
   return weight + 0;
@@ -95,7 +95,7 @@ export function readDurations(given: { readonly [Name in DurationOption]?: unkno
 function readQuarantine(value: unknown, timeout: number): number | "until-idle" {
   if (value === undefined) return timeout;
   if (value === "until-idle") return value;
-  if (typeof value !== "number") throw wrongType("quarantine", 'a number of ms or "until-idle"', value);
+  if (typeof value !== "number") throw notNumber("quarantine", 'a number of ms or "until-idle"', value);
   const quarantine = checkNumber("quarantine", value, { min: 0, max: BOUNDS.maxTimeout, unit: "ms" });
   if (quarantine < timeout) {
     throw outOfRange(

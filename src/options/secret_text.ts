@@ -1,49 +1,81 @@
 /**
- * Parses secrets from environment variables and files.
+ * Parses secrets from environment variables and files. Any one secret admits a member, so a line that nobody meant as
+ * a secret must not become one.
  *
  * @module
  */
 
-import { readFileSync } from "node:fs";
-import { codeOf } from "../base/error_code.ts";
+import { isPrintable } from "../base/printable.ts";
+import { BOUNDS } from "../limits.ts";
+import { textOfFile } from "./text_file.ts";
+import { isEmptyValue, type Variables } from "./variables.ts";
 
 /** The line that stands for `null` in the option `secret`. */
 const UNSEALED = "(unsealed)";
+/** Begins a line whose rest is a secret, whatever it looks like. */
+const LITERAL = "(secret) ";
+
+const COMMENT = /^\s*#+(\s|$)/u;
 
 /**
- * Parses one secret per line, ignoring a byte order mark, trailing whitespace and empty lines. The first secret
- * encrypts, and all can decrypt.
+ * Parses one secret per line, ignoring a byte order mark, trailing whitespace, empty lines and comments. The first
+ * secret encrypts, and all can decrypt. `origin` names the text in errors.
+ *
+ * @throws {TypeError} If a line may or may not be a secret. The message gives its number, never its contents.
  *
  * @example
  * ```ts
  * import { secretsIn } from "./secret_text.ts";
  *
- * console.log(secretsIn("new secret, since May\nold secret\n").length); // 2
+ * console.log(secretsIn("# since May\nthe new secret\nthe old secret\n", "DEMOCRACY_SECRET").length); // 2
  * ```
  */
-export function secretsIn(text: string): (string | null)[] {
-  const lines = text.replace(/^\uFEFF/u, "").split("\n");
-  return lines.map((line) => line.trimEnd()).filter((line) => line !== "").map(secretOfLine);
+export function secretsIn(text: string, origin: string): (string | null)[] {
+  return secretLinesIn(text, origin).map(secretOfLine);
+}
+
+/** Returns the lines from which {@linkcode secretsIn} takes the secrets. */
+export function secretLinesIn(text: string, origin: string): string[] {
+  const lines = text.replace(/^\uFEFF/u, "").split("\n").map((line) => line.trimEnd());
+  const written = lines.filter((line) => line !== "");
+  // The only line must be the secret, and secrets may begin with "#".
+  if (written.length === 1) return written;
+  return lines.filter((line, index) => {
+    if (line === "" || COMMENT.test(line)) return false;
+    const doubt = doubtAbout(line);
+    if (doubt === undefined) return true;
+    throw new TypeError(
+      `Cannot tell whether line ${index + 1} of ${origin} is a secret: ${doubt}. Remove the line, begin it with "# " ` +
+        `if it is a comment, or with "${LITERAL}" if it is a secret`,
+    );
+  });
+}
+
+/** Says why a line that stands beside others may not be a secret. */
+function doubtAbout(line: string): string | undefined {
+  if (line === UNSEALED || line.startsWith(LITERAL)) return undefined;
+  const text = line.trimStart();
+  if (/^(#|<!--|(\/\/+|\/\*+|;+|--)\s)/u.test(text)) return "it begins like a comment";
+  if (/^\W*unsealed\W*$/iu.test(text)) return `it is almost "${UNSEALED}"`;
+  if (/^(-----(BEGIN|END) |[\p{L} _-]+:$|\[[\p{L} _.-]+\]$)/u.test(text)) return "it looks like a heading";
+  if (line.length >= BOUNDS.wiseSecretBytes && !/^(.)\1*$/su.test(text)) return undefined;
+  if (!isPrintable(text) || text.includes("\uFFFD")) return "it is not UTF-8 text";
+  return /[\p{L}\p{N}]/u.test(text) ? undefined : "it has no letter or digit";
 }
 
 /** The entry of the option `secret` that a line stands for. */
 export function secretOfLine(line: string): string | null {
+  if (line.startsWith(LITERAL)) return line.slice(LITERAL.length);
   return line === UNSEALED ? null : line;
 }
 
 /**
  * Reads secrets from a file. See {@linkcode secretsIn}.
  *
- * @throws {TypeError} If the file is unreadable or has no secrets. The message never includes its contents.
+ * @throws {TypeError} If the file is unreadable, ambiguous or has no secrets. The message never includes its contents.
  */
 export function secretsOfFile(path: string): (string | null)[] {
-  let text: string;
-  try {
-    text = readFileSync(path, "utf8");
-  } catch (error) {
-    throw new TypeError(`Cannot read the secret file ${path}: ${codeOf(error) ?? error}`, { cause: error });
-  }
-  const secrets = secretsIn(text);
+  const secrets = secretsIn(textOfFile(path, "the secret file"), `the secret file ${path}`);
   if (secrets.length === 0) throw new TypeError(`The secret file ${path} has no secret: it must contain one per line`);
   return secrets;
 }
@@ -53,8 +85,10 @@ export function secretsOfFile(path: string): (string | null)[] {
  *
  * @throws {TypeError} If a secret variable is set but empty.
  */
-export function refuseEmptySecret(variables: Readonly<Record<string, string | undefined>>): void {
-  const name = ["DEMOCRACY_SECRET", "DEMOCRACY_SECRET_FILE"].find((name) => variables[name] === "");
+export function refuseEmptySecret(variables: Variables): void {
+  const name = ["DEMOCRACY_SECRET", "DEMOCRACY_SECRET_FILE"].find((name) =>
+    variables[name] !== undefined && isEmptyValue(variables[name])
+  );
   if (name === undefined) return;
   throw new TypeError(`Cannot join: ${name} is set but empty; give it a value, or unset it to send unsealed datagrams`);
 }

@@ -56,8 +56,9 @@ const BAD: readonly [text: unknown, why: string][] = [
   ["", `${SHAPE}, got an empty string`],
   ["10.0.0.7:1,10.0.0.8:1", `${ONE}, got "10.0.0.7:1,10.0.0.8:1"`],
   ["10.0.0.7:1; 10.0.0.8:1", `${ONE}, got "10.0.0.7:1; 10.0.0.8:1"`],
-  [" 10.0.0.7:1", 'must not contain white space, got " 10.0.0.7:1"'],
-  ["10.0.0.7:1\n", 'must not contain white space, got "10.0.0.7:1\\n"'],
+  ["10.0.0.7: 1", 'must not contain white space, got "10.0.0.7: 1"'],
+  ["10.0.0.7:1\n10.0.0.8:1", 'must not contain white space, got "10.0.0.7:1\\n10.0.0.8:1"'],
+  ["'10.0.0.7:1", `must not contain quotes, got "'10.0.0.7:1"`],
   ["http://10.0.0.7:1", `${SHAPE}, without a protocol or path, got "http://10.0.0.7:1"`],
   ["10.0.0.7:1/x", `${SHAPE}, without a protocol or path, got "10.0.0.7:1/x"`],
   [

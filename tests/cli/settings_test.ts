@@ -1,6 +1,6 @@
 import process from "node:process";
-import { assertEquals, assertRejects } from "@std/assert";
-import { misspeltVariables, readSettings } from "../../src/cli/read_settings.ts";
+import { assertEquals, assertThrows } from "@std/assert";
+import { misspeltVariables, readSettings as readAndWarn } from "../../src/cli/read_settings.ts";
 import {
   EXEC_SETTINGS,
   flagOf,
@@ -12,18 +12,20 @@ import {
 } from "../../src/cli/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 
-async function withFile(content: string, test: (path: string) => Promise<void>): Promise<void> {
+const readSettings = (settings, flags, environment) => readAndWarn(settings, flags, environment, () => {});
+
+async function withFile(content: string, test: (path: string) => void): Promise<void> {
   const path = await Deno.makeTempFile({ prefix: "democracy_", suffix: ".yaml" });
   try {
     await Deno.writeTextFile(path, content);
-    await test(path);
+    test(path);
   } finally {
     await Deno.remove(path);
   }
 }
 
 Deno.test("flags override variables, which override the file", async () => {
-  await withFile("timeout: 10s\ninterval: 300\nweight: 3\npeers: [a:1, b:2]\ngrace: 1s\n", async (path) => {
+  await withFile("timeout: 10s\ninterval: 300\nweight: 3\npeers: [a:1, b:2]\ngrace: 1s\n", (path) => {
     const flags = { config: path, timeout: "2s" };
     const environment = {
       DEMOCRACY_TIMEOUT: "5s",
@@ -31,38 +33,38 @@ Deno.test("flags override variables, which override the file", async () => {
       DEMOCRACY_CLUSTER_SIZE: "5",
       DEMOCRACY_ID: "",
     };
-    assertEquals(await readSettings(MEMBER_SETTINGS, flags, environment), {
+    assertEquals(readSettings(MEMBER_SETTINGS, flags, environment), {
       peers: ["a:1", "b:2"],
       weight: 7,
       interval: 300,
       timeout: 2000,
       clusterSize: 5,
     });
-    assertEquals(await readSettings(EXEC_SETTINGS, {}, { DEMOCRACY_CONFIG: path }), { grace: 1000 });
+    assertEquals(readSettings(EXEC_SETTINGS, {}, { DEMOCRACY_CONFIG: path }), { grace: 1000 });
   });
 });
 
 Deno.test("a file may be JSON, or empty", async () => {
-  await withFile('{"source": "127.0.0.1:1", "eligible": false}', async (config) => {
-    assertEquals(await readSettings(MEMBER_SETTINGS, { config }, {}), { source: "127.0.0.1:1", eligible: false });
+  await withFile('{"source": "127.0.0.1:1", "eligible": false}', (config) => {
+    assertEquals(readSettings(MEMBER_SETTINGS, { config }, {}), { source: "127.0.0.1:1", eligible: false });
   });
-  await withFile("", async (config) => assertEquals(await readSettings(MEMBER_SETTINGS, { config }, {}), {}));
+  await withFile("", (config) => assertEquals(readSettings(MEMBER_SETTINGS, { config }, {}), {}));
 });
 
 Deno.test("an invalid file is reported with its name and the problem", async () => {
-  await withFile("timout: 10s", async (config) => {
-    const error = await assertRejects(
+  await withFile("timout: 10s", (config) => {
+    const error = assertThrows(
       () => readSettings(MEMBER_SETTINGS, { config }, {}),
       UsageError,
       'mean "timeout"?',
     );
     assertEquals(error.message.startsWith(config), true);
   });
-  await withFile("- a", async (config) => {
-    await assertRejects(() => readSettings(MEMBER_SETTINGS, { config }, {}), UsageError, "must be a mapping");
+  await withFile("- a", (config) => {
+    assertThrows(() => readSettings(MEMBER_SETTINGS, { config }, {}), UsageError, "must be a mapping");
   });
-  await withFile("a: [", async (config) => {
-    await assertRejects(
+  await withFile("a: [", (config) => {
+    assertThrows(
       () => readSettings(MEMBER_SETTINGS, { config }, {}),
       UsageError,
       `Cannot read the configuration`,
@@ -77,19 +79,19 @@ Deno.test("an invalid file is reported with its name and the problem", async () 
     ["resignToken: 12345", "resignToken in CONFIG must be text, in quotes if it looks like another type"],
   ];
   for (const [content, message] of types) {
-    await withFile(content, async (config) => {
+    await withFile(content, (config) => {
       const read = () => readSettings([...MEMBER_SETTINGS, ...SIDECAR_SETTINGS], { config }, {});
-      await assertRejects(read, UsageError, message.replace("CONFIG", config));
+      assertThrows(read, UsageError, message.replace("CONFIG", config));
     });
   }
-  await withFile("weight: heavy", async (config) => {
-    await assertRejects(
+  await withFile("weight: heavy", (config) => {
+    assertThrows(
       () => readSettings(MEMBER_SETTINGS, { config }, {}),
       UsageError,
       `weight in ${config} must be a number`,
     );
   });
-  await assertRejects(() => readSettings(MEMBER_SETTINGS, { config: "/none/such" }, {}), UsageError, "ENOENT");
+  assertThrows(() => readSettings(MEMBER_SETTINGS, { config: "/none/such" }, {}), UsageError, "ENOENT");
 });
 
 Deno.test("an unreadable file is not quoted, and causes no warning", async () => {
@@ -120,9 +122,9 @@ Deno.test("an unreadable file is not quoted, and causes no warning", async () =>
   const warned = (warning: unknown): void => void warnings.push(warning);
   process.on("warning", warned);
   for (const content of broken) {
-    await withFile(content, async (config) => {
-      const read = readSettings(MEMBER_SETTINGS, { config }, {});
-      const { message } = await assertRejects(() => read, UsageError);
+    await withFile(content, (config) => {
+      const read = () => readSettings(MEMBER_SETTINGS, { config }, {});
+      const { message } = assertThrows(read, UsageError);
       assertEquals(message.includes("hunter"), false, `${JSON.stringify(content)}: ${message}`);
       assertEquals(message.includes(config), true, message);
     });
@@ -130,8 +132,8 @@ Deno.test("an unreadable file is not quoted, and causes no warning", async () =>
   await new Promise((resolve) => setTimeout(resolve, 20));
   process.off("warning", warned);
   assertEquals(warnings, []);
-  await withFile("id: x\nsecret: @hunter2", async (config) => {
-    await assertRejects(
+  await withFile("id: x\nsecret: @hunter2", (config) => {
+    assertThrows(
       () => readSettings(MEMBER_SETTINGS, { config }, {}),
       UsageError,
       `Cannot read the configuration ${config}: it is not plain YAML or JSON at line 2, column 9 (BAD_SCALAR_START)`,
@@ -160,14 +162,14 @@ Deno.test("a misspelled variable is reported, and unrelated ones are ignored", (
 });
 
 Deno.test("a command ignores another command's form of a shared setting, except in a flag", async () => {
-  await withFile("voters: [alpha:1, beta:1]\nformat: json", async (config) => {
-    assertEquals(await readSettings(MANIFEST_SETTINGS, { config }, {}), {});
+  await withFile("voters: [alpha:1, beta:1]\nformat: json", (config) => {
+    assertEquals(readSettings(MANIFEST_SETTINGS, { config }, {}), {});
   });
-  await withFile("voters: 3\nformat: kustomize", async (config) => {
+  await withFile("voters: 3\nformat: kustomize", (config) => {
     const environment = { DEMOCRACY_VOTERS: "alpha:1,beta:1", DEMOCRACY_FORMAT: "text" };
-    assertEquals(await readSettings(MANIFEST_SETTINGS, { config }, environment), { voters: 3, format: "kustomize" });
-    assertEquals(await readSettings(SIDECAR_SETTINGS, { config }, {}), {});
+    assertEquals(readSettings(MANIFEST_SETTINGS, { config }, environment), { voters: 3, format: "kustomize" });
+    assertEquals(readSettings(SIDECAR_SETTINGS, { config }, {}), {});
   });
-  await assertRejects(() => readSettings(MANIFEST_SETTINGS, { voters: "alpha:1" }, {}), UsageError, "--voters");
-  await assertRejects(() => readSettings(MANIFEST_SETTINGS, {}, { DEMOCRACY_FORMAT: "xml" }), UsageError, "one of");
+  assertThrows(() => readSettings(MANIFEST_SETTINGS, { voters: "alpha:1" }, {}), UsageError, "--voters");
+  assertThrows(() => readSettings(MANIFEST_SETTINGS, {}, { DEMOCRACY_FORMAT: "xml" }), UsageError, "one of");
 });

@@ -1,16 +1,16 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import {
   parseAddress,
+  parseAddresses,
   parseBoolean,
   parseBroadcast,
   parseDuration,
   parseLease,
-  parseList,
   parseNumber,
   parseQuorum,
-  parseSecret,
   parseSecrets,
   parseText,
+  parseToken,
 } from "../../src/cli/values.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 
@@ -22,9 +22,14 @@ Deno.test("durations are read as Go's flags and as plain ms", () => {
     "10s": 10_000,
     "1m30s": 90_000,
     "1.5h": 5_400_000,
+    "5 s": 5000,
+    "5S": 5000,
+    ".5s": 500,
+    "1 min 30 sec": 90_000,
+    "250 milliseconds": 250,
   };
   for (const [text, ms] of Object.entries(cases)) assertEquals(parseDuration(text, "--timeout"), ms, text);
-  for (const text of ["", "s", "10 s", "-1s", "1d", "10seconds", "1s!"]) {
+  for (const text of ["", "s", "1 0s", "-1s", "1d", "10 secondz", "1s!", "1m30", "1,5s", "1.s", "s1"]) {
     assertThrows(() => parseDuration(text, "--timeout"), UsageError, "--timeout must be a duration");
   }
 });
@@ -37,7 +42,7 @@ Deno.test("other invalid values are reported with the expected form", () => {
   assertThrows(() => parseNumber(" ", "--weight"), UsageError);
   assertEquals([parseNumber("1e9", "--weight"), parseNumber("-2.5E-3", "--weight")], [1e9, -0.0025]);
   assertThrows(() => parseNumber("1e400", "--weight"), UsageError, '--weight must be a number, got "1e400"');
-  assertEquals(parseList(" a, b,,c ", "--peers"), ["a", "b", "c"]);
+  assertEquals(parseAddresses(" a, b,,c ", "--peers"), ["a", "b", "c"]);
   assertEquals(parseSecrets("one, with comma\ntwo\n\n", "secret"), ["one, with comma", "two"]);
   assertEquals([parseQuorum("3", "q"), parseQuorum("none", "q")], [3, "none"]);
 });
@@ -50,7 +55,7 @@ Deno.test("a file may hold non-string values, and wrong types are reported", () 
     false,
     "jobs",
   ]);
-  assertEquals([parseList(["a", "b,c"], "l"), parseSecrets(["a\nb"], "s")], [["a", "b,c"], ["a\nb"]]);
+  assertEquals([parseAddresses(["a", "b,c"], "l"), parseSecrets(["a\nb"], "s")], [["a", "b,c"], ["a\nb"]]);
   assertEquals(parseAddress(4040, "http"), "4040");
   const wrong: readonly (() => unknown)[] = [
     () => parseDuration([1], "x"),
@@ -61,7 +66,7 @@ Deno.test("a file may hold non-string values, and wrong types are reported", () 
     () => parseBoolean(1, "x"),
     () => parseText(5, "x"),
     () => parseAddress({}, "x"),
-    () => parseList([1], "x"),
+    () => parseAddresses([1], "x"),
     () => parseQuorum([], "x"),
     () => parseBroadcast(true, "x"),
   ];
@@ -69,7 +74,7 @@ Deno.test("a file may hold non-string values, and wrong types are reported", () 
 });
 
 Deno.test("no message reveals a secret", () => {
-  for (const parse of [parseSecret, parseSecrets]) {
+  for (const parse of [parseToken, parseSecrets]) {
     const error = assertThrows(() => parse(12345, "secret"), UsageError, "secret must be text");
     assertEquals(error.message.includes("12345"), false);
   }

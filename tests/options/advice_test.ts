@@ -8,7 +8,27 @@ Deno.test("a secret shorter than 16 bytes (not characters) causes a warning", ()
   assertEquals([adviceFor(undefined), adviceFor("0123456789abcdef"), adviceFor("üüüüüüüü")], [[], [], []]);
   for (const short of ["0123456789abcde", ["0123456789abcdef", "old"]]) {
     const [advice = "", ...more] = adviceFor(short);
-    assertEquals([more.length, /^"secret" has fewer than 16 bytes/u.test(advice)], [0, true]);
+    assertEquals([more.length, /^"secret" (\(entry 2 of 2\) )?has fewer than 16 bytes/u.test(advice)], [0, true]);
     assertEquals([short].flat().some((secret) => advice.includes(secret)), false);
+  }
+});
+
+Deno.test("a mistyped secret, cluster or id is kept, with a warning that does not quote it", () => {
+  const plain = "hunter-0123456789";
+  const cases = [
+    [`"${plain}"`, "has quotes around it"],
+    [`${plain} `, "begins or ends with white space"],
+    [`${plain} # since May`, "seems to contain a comment"],
+    ["${THE_CLUSTER_SECRET}", "looks like a variable"],
+  ];
+  for (const option of ["secret", "cluster", "id"]) {
+    const resolved = (value) => resolveOptions({ source: "127.0.0.1:0", peers: [], [option]: value }).settings;
+    assertEquals(adviceOn(resolved(plain)), []);
+    for (const [value, cause] of cases) {
+      const settings = resolved(value);
+      const [advice, ...more] = adviceOn(settings);
+      assertEquals(settings[option] ?? settings.secrets[0], value);
+      assertEquals([advice.startsWith(`"${option}" ${cause}`), advice.includes("hunter"), more], [true, false, []]);
+    }
   }
 });

@@ -24,7 +24,11 @@ Deno.test("invalid preempt and quarantine values are refused", () => {
     [{ preempt: "yes" }, TypeError, '"preempt" must be true, false, or { after: ms }, got "yes"'],
     [{ preempt: null }, TypeError, '"preempt" must be true, false, or { after: ms }, got null'],
     [{ preempt: {} }, TypeError, '"preempt" must be true, false, or { after: ms }, got an object'],
-    [{ preempt: { after: "1s" } }, TypeError, '"preempt.after" must be a number of ms, got "1s"'],
+    [
+      { preempt: { after: "1s" } },
+      TypeError,
+      '"preempt.after" must be a number of ms, got "1s", which is text; pass the number 1000',
+    ],
     [{ preempt: { after: -1 } }, RangeError, '"preempt.after" must be a number from 0 to 86400000 ms, got -1'],
     [{ quarantine: "idle" }, TypeError, '"quarantine" must be a number of ms or "until-idle", got "idle"'],
     [

@@ -122,7 +122,7 @@ describe("package", () => {
       assert.equal(JSON.parse(await readFile(join(root, name), "utf8")).sourcesContent, undefined, name);
     }
     const licenses = await readFile(join(root, "THIRD_PARTY_LICENSES"), "utf8");
-    for (const name of ["@bomb.sh/tab", "@logtape/logtape", "devalue"]) {
+    for (const name of ["@bomb.sh/tab", "@logtape/logtape", "devalue", "strip-json-comments"]) {
       assert.match(licenses, new RegExp(`^${name} [\\d.]+ \\(MIT\\)$`, "m"));
     }
   });

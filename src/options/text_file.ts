@@ -1,0 +1,47 @@
+/**
+ * Reads the files that people write: configurations and secrets.
+ *
+ * @module
+ */
+
+import { Buffer } from "node:buffer";
+import { existsSync } from "node:fs";
+import { codeOf } from "../base/error_code.ts";
+import { readAtMost } from "../base/read_at_most.ts";
+import { describe } from "../errors.ts";
+import { BOUNDS } from "../limits.ts";
+import { cleaned } from "./typed_text.ts";
+
+/** Returns the path without quotes and white space around it, unless a file really has that name. */
+export function pathAsMeant(typed: string): string {
+  const path = cleaned(typed);
+  return path === typed || existsSync(typed) ? typed : path;
+}
+
+/**
+ * Reads a file as UTF-8, or as UTF-16 if its byte order mark says so. `what` names the file in errors.
+ *
+ * @throws {TypeError} If it is unreadable, too large or cut off. The message never includes its contents.
+ */
+export function textOfFile(path: string, what: string): string {
+  const failed = `Cannot read ${what} ${path === cleaned(path) ? path : describe(path)}`;
+  let read: Uint8Array | undefined;
+  try {
+    read = readAtMost(path, BOUNDS.maxSettingsFileBytes);
+  } catch (error) {
+    throw new TypeError(`${failed}: ${codeOf(error) ?? error}`, { cause: error });
+  }
+  if (read === undefined) {
+    throw new TypeError(
+      `${failed}: it exceeds the limit of ${BOUNDS.maxSettingsFileBytes / 1024} KiB; check the path`,
+    );
+  }
+  const bytes = Buffer.from(read);
+  const mark = bytes.toString("hex", 0, 2);
+  // Bytes that are not UTF-8 become U+FFFD and are no error: a secret may be binary.
+  if (mark !== "fffe" && mark !== "feff") return bytes.toString("utf8").replace(/^\uFEFF/u, "");
+  if (bytes.length % 2 !== 0) {
+    throw new TypeError(`${failed}: it begins as UTF-16, but is cut off or mixes encodings; save it as UTF-8`);
+  }
+  return (mark === "feff" ? bytes.swap16() : bytes).toString("utf16le", 2);
+}

@@ -1,0 +1,56 @@
+/**
+ * Reads values as people type them. `docker --env-file` keeps quotes and trailing spaces, and a file from Windows adds
+ * a carriage return to each line.
+ *
+ * @module
+ */
+
+import { isPrintable } from "../base/printable.ts";
+
+/** A pair of straight or typographic quotes around the whole text. */
+const QUOTED = /^(?:"([^"]*)"|'([^']*)'|“([^“”]*)”|‘([^‘’]*)’)$/u;
+
+/**
+ * Returns the text without the white space and the quotes around it.
+ *
+ * @example
+ * ```ts
+ * import { cleaned } from "./typed_text.ts";
+ *
+ * console.log(cleaned('"5s" \r')); // 5s
+ * ```
+ */
+export function cleaned(text: string): string {
+  const trimmed = text.trim();
+  return QUOTED.test(trimmed) ? trimmed.slice(1, -1).trim() : trimmed;
+}
+
+/** Returns the text without its line end, which no name may contain. */
+export function withoutLineEnd(text: string): string {
+  return text.replace(/\r?\n$|\r$/u, "");
+}
+
+/** Parses a finite decimal number, which may have an exponent. Returns undefined if it is invalid. */
+export function numberIn(text: string): number | undefined {
+  const digits = cleaned(text);
+  const isNumber = /^[+-]?(\d+(\.\d+)?|\.\d+)(e[+-]?\d+)?$/iu.test(digits) && Number.isFinite(Number(digits));
+  return isNumber ? Number(digits) : undefined;
+}
+
+/**
+ * Warns about a value that looks mistyped but cannot be cleaned, because running members may already share it as it is.
+ * The warning never quotes the value.
+ */
+export function adviceOnTyping(label: string, text: string): readonly string[] {
+  const oddity = oddityOf(text);
+  return oddity === undefined ? [] : [`${label} ${oddity}; it is used exactly as given`];
+}
+
+function oddityOf(text: string): string | undefined {
+  if (QUOTED.test(text.trim())) return "has quotes around it, which count as part of it";
+  if (text.trim() !== text) return "begins or ends with white space or a line end, which counts as part of it";
+  if (!isPrintable(text) || text.includes("\uFFFD")) return "has control characters, or bytes that are not UTF-8";
+  if (/(^|\s)#\s/u.test(text)) return "seems to contain a comment, which counts as part of it";
+  if (/^\$(\{\w+\}|\(.+\)|[A-Z_]+)$/u.test(text)) return "looks like a variable or command that no shell expanded";
+  return undefined;
+}
