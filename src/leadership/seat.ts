@@ -192,7 +192,8 @@ export class Seat {
   /** Resigns without waiting for the work, because the process is about to end. */
   abandon(): void {
     this.running.abandon();
-    void this.giveAway({ reason: "failed" });
+    if (this.#hasQuit) this.release("closed");
+    else void this.giveAway({ reason: "failed" });
   }
 
   /** Aborts the work for good. Returns a promise if the lease has to be kept until the work has ended. */

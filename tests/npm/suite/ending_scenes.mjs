@@ -10,6 +10,7 @@ const LONG_LEASE = { interval: 100, timeout: 300_000, quarantine: "until-idle" }
 const ENDINGS = {
   exception: { code: 1, says: /boom/ },
   rejection: { code: 1, says: /boom/ },
+  "exception while closing": { code: 1, says: /boom/ },
   exit: { code: 7, says: /^$/ },
 };
 

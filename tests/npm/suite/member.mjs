@@ -21,6 +21,8 @@ function die(way) {
     },
     rejection: () => void Promise.reject(new Error("boom")),
     exit: () => process.exit(7),
+    "exception while closing": () =>
+      democracy.lead(() => new Promise(() => setTimeout(() => (democracy.close(), die("exception")), 0))),
   };
   setTimeout(dies[way], 0);
 }
