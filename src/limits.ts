@@ -70,6 +70,8 @@ export const LIMITS = {
   /** Elections whose grants a voter remembers, and elections per request, reply or release. */
   elections: 10_000,
   electionsPerMessage: 64,
+  /** The size of a state file. Votes in 10,000 elections take 0.5 MB, and 4.3 MB with the longest escaped names. */
+  stateFileBytes: 67_108_864,
   /** Parts of one request. A voter tracks them as the bits of an integer. */
   requestParts: 31,
   /** Concurrent candidacies of one member in named elections. */

@@ -9,7 +9,8 @@ import { close, nextClosingDue, reviewClosing } from "./closing.ts";
 import { countGrants, endLapsedLease } from "./election/candidate.ts";
 import { hasJumped, noteClocks } from "./election/clock_jump.ts";
 import { advanceTerm, resign, setLastResort, setStalled, stepDown } from "./election/commands.ts";
-import { restoreVotes, saveState } from "./election/durability.ts";
+import { noteSave, restoreVotes, saveState } from "./election/durability.ts";
+import { retractStep } from "./election/failed_save.ts";
 import { leaderOf as electedLeader } from "./election/leader.ts";
 import { endLapsedLeases, recount } from "./election/named/bids.ts";
 import {
@@ -58,6 +59,23 @@ export function step(self: MemberState, input: Input): readonly Effect[] {
   self.dueAt = nextTick(self);
   speak(self);
   return self.ground.effects;
+}
+
+/**
+ * Takes the outcome of the `save` that leads the last step's effects, and returns the effects to apply in their place.
+ * After a failure the member withholds its vote, and saves again with every heartbeat.
+ */
+export function afterSave(self: MemberState, isSaved: boolean): readonly Effect[] {
+  const { election, ground: { effects } } = self;
+  // A member that withheld its vote during the step has promised nothing in it, so further failures change nothing.
+  if (!noteSave(election, isSaved)) return effects;
+  if (!isSaved) {
+    retractStep(election);
+    review(election, true);
+    self.dueAt = nextTick(self);
+  }
+  speak(self);
+  return effects;
 }
 
 function obey(self: MemberState, input: Input): void {

@@ -119,7 +119,10 @@ export interface Mismatch {
 
 /** An action for the core's driver to perform. */
 export type Effect =
-  /** Always the first effect of its step. No other may be carried out until the state is on the disk. */
+  /**
+   * Always the first effect of its step. No other may be carried out until the state is on the disk. A driver whose
+   * writes can fail reports each outcome to `afterSave`.
+   */
   | { readonly kind: "save"; readonly state: SavedState }
   | { readonly kind: "send"; readonly address: string; readonly cookie: Cookie; readonly message: Message }
   /** Leads in `term` until `deadline` (monotonic ms) or `wallDeadline` (wall clock ms), whichever ends first. */

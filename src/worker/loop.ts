@@ -14,7 +14,6 @@ import {
   type MemberState,
   obstacleTo,
   peersOf,
-  step,
   turnoutOf,
   wakeAt,
 } from "../core/citizen.ts";
@@ -43,7 +42,8 @@ import { NamedLeads } from "./named_leads.ts";
 import { NoticeBoard } from "./notice_board.ts";
 import { prepareLeave } from "./prepared_leave.ts";
 import { type EncodedMessage, failure, isLatched, type LoopCommand, type LoopReport, transferOf } from "./protocol.ts";
-import { openStateFile, type StateFile } from "./state_file.ts";
+import { Saver } from "./saver.ts";
+import { openStateFile } from "./state_file.ts";
 import { Threshold } from "./threshold.ts";
 import { Warnings } from "./warnings.ts";
 
@@ -69,7 +69,7 @@ export class Loop {
   readonly #boot: Boot;
   readonly #member: MemberState;
   readonly #wire: Wire;
-  readonly #stateFile: StateFile | undefined;
+  readonly #saver: Saver;
   readonly #messenger: Messenger;
   readonly #exchange: Exchange;
   readonly #announcer: Announcer;
@@ -117,9 +117,10 @@ export class Loop {
     this.#latch = new Latch(start.latch);
     this.#offset = new ClockOffset(watched ? start.sentAt : now, now);
     this.#wire = createWire({ cluster: settings.cluster, boot: this.#boot, secrets: settings.secrets });
-    this.#stateFile = openStateFile(settings, address, this.#boot);
-    const config = memberConfig(settings, { ...start.entropy, address, storage: this.#stateFile }, this.#wire, clock);
+    const storage = openStateFile(settings, address, this.#boot);
+    const config = memberConfig(settings, { ...start.entropy, address, storage }, this.#wire, clock);
     this.#member = createMember(config, { now, wall: clock.wall() });
+    this.#saver = new Saver(this.#member, storage, (text) => port.post({ type: "warning", text }));
     this.#messenger = new Messenger(this.#wire.payloadRoom(settings.maxPacketSize), settings.channels);
     this.#exchange = new Exchange(this.#member, this.#messenger, new Backlog(start.backlog), settings.timeout, {
       send: (to, cookie, piece) => this.#send(to, cookie, piece),
@@ -297,7 +298,7 @@ export class Loop {
   #step(input: Input): void {
     if (this.#over) return;
     try {
-      for (const effect of step(this.#member, input)) {
+      for (const effect of this.#saver.step(input)) {
         // Sends need no token, so they bypass the gate, which allocates an array per pass.
         const isFree = this.#gate === undefined || effect.kind === "send" || effect.kind === "lease";
         const gate = isFree ? undefined : this.#gateOf("election" in effect ? effect.election : undefined);
@@ -327,7 +328,8 @@ export class Loop {
       case "send":
         return this.#send(effect.address, effect.cookie, effect.message);
       case "save":
-        return this.#stateFile?.save(effect.state);
+        // The saver has carried it out.
+        return;
       case "introduced":
         return this.#exchange.introduced(effect.boot);
       case "view":

@@ -5,23 +5,16 @@
  * @module
  */
 
-import {
-  closeSync,
-  fsyncSync,
-  lstatSync,
-  openSync,
-  readFileSync,
-  readlinkSync,
-  realpathSync,
-  renameSync,
-  writeFileSync,
-} from "node:fs";
-import { dirname, resolve, sep, win32 } from "node:path";
+import { Buffer } from "node:buffer";
+import { dirname } from "node:path";
 import { codeOf } from "../base/error_code.ts";
+import { readAtMost } from "../base/read_at_most.ts";
 import type { SavedState, Storage } from "../core/saved_state.ts";
 import { describe, PermissionError, StateError } from "../errors.ts";
+import { LIMITS } from "../limits.ts";
 import type { Settings } from "../options.ts";
 import { crc32 } from "../wire/checksum.ts";
+import { replaceFile } from "./replace_file.ts";
 
 /** The process that writes a state file. */
 export interface StateOwner {
@@ -34,6 +27,13 @@ export interface StateOwner {
 
 const FORMAT = "democracy-state 1";
 const START_ANEW = "delete the file, and the member starts with a quarantine";
+const SIZE_LIMIT = `the limit of ${LIMITS.stateFileBytes / 2 ** 20} MiB`;
+const DISK_FULL: ReadonlySet<string | undefined> = new Set(["ENOSPC", "EDQUOT"]);
+/**
+ * How long a rename may be refused, in ms. A running member must not miss its heartbeats, and tries again with the next.
+ * At the start, a lasting refusal is a mistake, such as a file that is mounted into a container without its directory.
+ */
+const RENAME_PATIENCE = { atStart: 2000, later: 50 } as const;
 
 /** Opens the state file of a process that is bound to `address`; undefined if the settings name none. */
 export function openStateFile(settings: Settings, address: string, boot: string): StateFile | undefined {
@@ -45,51 +45,75 @@ export function openStateFile(settings: Settings, address: string, boot: string)
 /** The state file of one member. */
 export class StateFile implements Storage {
   readonly saved: SavedState | undefined;
-  readonly #path: string;
+  readonly path: string;
   readonly #owner: StateOwner;
-  /** The content that this process last read or wrote. */
-  #text: string | undefined;
+  /** The content that this process last found in the file, and the last that it tried to write. */
+  #found: string | undefined;
+  #written: string | undefined;
 
   /**
    * Reads the file and takes it over. Bind the socket first: that keeps a second process with the same address out.
+   * On a full disk, the first save that succeeds takes the file over.
    *
-   * @throws {StateError} If the file is damaged, belongs to another member, or cannot be read or written.
+   * @throws {StateError} If the file is damaged or too large, belongs to another member, or cannot be read or written.
    * @throws {PermissionError} If Deno lacks a permission.
    */
   constructor(path: string, owner: StateOwner) {
-    this.#path = path;
+    this.path = path;
     this.#owner = owner;
-    this.#text = this.#read();
-    this.saved = this.#text === undefined ? undefined : this.#parse(this.#text);
-    this.save(this.saved);
+    try {
+      this.#found = this.#read();
+    } catch (error) {
+      throw this.#explain(error);
+    }
+    this.saved = this.#found === undefined ? undefined : this.#parse(this.#found);
+    try {
+      this.#write(this.saved, RENAME_PATIENCE.atStart);
+    } catch (error) {
+      if (!DISK_FULL.has(codeOf(error))) throw this.#explain(error);
+    }
   }
 
   /**
    * Blocks until the state is on the disk.
    *
-   * @throws {StateError} If the write fails, or another process has taken the file over.
+   * @returns The reason if the write has failed. The file then has the state before, or this one.
+   * @throws {StateError} If another process has taken the file over.
    */
-  save(saved: SavedState | undefined): void {
+  save(saved: SavedState): string | undefined {
+    try {
+      this.#write(saved, RENAME_PATIENCE.later);
+      return undefined;
+    } catch (error) {
+      if (error instanceof StateError) throw error;
+      return messageOf(error);
+    }
+  }
+
+  #write(saved: SavedState | undefined, patience: number): void {
     const found = this.#read();
-    if (found !== undefined && found !== this.#text) {
+    if (found !== undefined && found !== this.#found && found !== this.#written) {
       throw this.#error("another process has written it; give each member a file of its own");
     }
+    this.#found = found;
     const text = withHeader(`${JSON.stringify({ ...this.#owner, saved })}\n`);
-    try {
-      replaceFile(linkTarget(this.#path), text);
-    } catch (error) {
-      throw this.#explain(error);
-    }
-    this.#text = text;
+    // The next start could not read it.
+    if (Buffer.byteLength(text) > LIMITS.stateFileBytes) throw new RangeError(`the votes exceed ${SIZE_LIMIT}`);
+    this.#written = text;
+    replaceFile(this.path, text, patience);
+    this.#found = text;
   }
 
   #read(): string | undefined {
+    let bytes: Uint8Array | undefined;
     try {
-      return readFileSync(this.#path, "utf8");
+      bytes = readAtMost(this.path, LIMITS.stateFileBytes);
     } catch (error) {
       if (codeOf(error) === "ENOENT") return undefined;
-      throw this.#explain(error);
+      throw error;
     }
+    if (bytes === undefined) throw this.#error(`it is larger than ${SIZE_LIMIT}; check the path in "state"`);
+    return new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes);
   }
 
   #parse(text: string): SavedState | undefined {
@@ -110,18 +134,22 @@ export class StateFile implements Storage {
   }
 
   #explain(cause: unknown): Error {
-    const { name, message } = cause instanceof Error ? cause : new Error(String(cause));
-    const folder = dirname(this.#path);
-    if (name === "NotCapable") {
+    if (cause instanceof StateError) return cause;
+    const folder = dirname(this.path);
+    if (cause instanceof Error && cause.name === "NotCapable") {
       const remedy = `run Deno with --allow-read and --allow-write for ${folder}`;
-      return new PermissionError(`Cannot use the state file ${this.#path}: ${remedy}`);
+      return new PermissionError(`Cannot use the state file ${this.path}: ${remedy}`);
     }
-    return this.#error(`${message}; "state" must name a file in a directory that exists, is writable and has space`);
+    return this.#error(`${messageOf(cause)}; "state" must name a file in a directory that exists and is writable`);
   }
 
   #error(reason: string): StateError {
-    return new StateError(`Cannot use the state file ${this.#path}: ${reason}`);
+    return new StateError(`Cannot use the state file ${this.path}: ${reason}`);
   }
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }
 
 function ownerName({ member, cluster }: StateOwner): string {
@@ -130,29 +158,4 @@ function ownerName({ member, cluster }: StateOwner): string {
 
 function withHeader(body: string): string {
   return `${FORMAT} ${crc32(new TextEncoder().encode(body)).toString(16)}\n${body}`;
-}
-
-/** Follows symbolic links, dangling ones too. A rename would replace the link, and leave outdated votes in its target. */
-function linkTarget(path: string): string {
-  if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return path;
-  return linkTarget(resolve(realpathSync(dirname(path)), readlinkSync(path)));
-}
-
-function replaceFile(path: string, text: string): void {
-  const draft = `${path}.tmp`;
-  writeFileSync(draft, text);
-  syncPath(draft, "r+");
-  renameSync(draft, path);
-  // A rename is durable once its directory is synced. Windows cannot open a directory.
-  if (sep === win32.sep) syncPath(path, "r+");
-  else syncPath(dirname(path), "r");
-}
-
-function syncPath(path: string, flags: string): void {
-  const descriptor = openSync(path, flags);
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
 }

@@ -7,9 +7,9 @@
 import { resignationFor } from "../../scripts/harness/relocation.ts";
 import { takeStep } from "../../scripts/harness/examine/examine.ts";
 import { NamedViews } from "../../scripts/harness/named_views.ts";
-import { createMember, type MemberState, step, wakeAt } from "../../src/core/citizen.ts";
+import { afterSave, createMember, type MemberState, step, wakeAt } from "../../src/core/citizen.ts";
 import type { Effect, Mismatch } from "../../src/core/effect.ts";
-import type { InputEvent, MemberConfig } from "../../src/core/input.ts";
+import type { Input, InputEvent, MemberConfig } from "../../src/core/input.ts";
 import type { Message } from "../../src/core/message/message.ts";
 import type { SavedState } from "../../src/core/saved_state.ts";
 import { bootOf, configOf, EPOCH, keepEvent, leadsAt, type Send } from "./harness.ts";
@@ -36,6 +36,8 @@ export class Cluster {
   readonly happenings: Happening[] = [];
   /** The saved states by member number, oldest first. A member with `storage` starts from its last entry. */
   readonly saves = new Map<number, SavedState[]>();
+  /** The numbers of the members whose saves fail. */
+  readonly fullDisks = new Set<number>();
   readonly tokens: number[] = [];
   now = 0;
   delay = 1;
@@ -244,7 +246,11 @@ export class Cluster {
 
   #step(running: Running, event: InputEvent): void {
     const { state, n } = running;
-    const effects = takeStep(step, state, { ...keepEvent(event), now: this.now, wall: this.#wallOf(n) });
+    const effects = takeStep((_, input) => this.#stepAndSave(running, input), state, {
+      ...keepEvent(event),
+      now: this.now,
+      wall: this.#wallOf(n),
+    });
     running.effects.push(...effects.filter(({ kind }) => KEPT.includes(kind)));
     for (const effect of effects) {
       running.named.take(effect);
@@ -255,6 +261,15 @@ export class Cluster {
     for (const effect of effects) {
       if (effect.kind === "relocate" && this.relocates) this.#step(running, resignationFor(effect));
     }
+  }
+
+  #stepAndSave({ state, n }: Running, input: Input): readonly Effect[] {
+    const effects = step(state, input);
+    const first = effects[0];
+    if (first?.kind !== "save") return effects;
+    const isSaved = !this.fullDisks.has(n);
+    if (isSaved) this.saves.set(n, [...this.saves.get(n) ?? [], first.state]);
+    return afterSave(state, isSaved);
   }
 
   #send(n: number, { address: source, boot: from }: MemberConfig, { address, cookie, message }: Send): void {
@@ -271,7 +286,6 @@ export class Cluster {
     const election = "election" in effect && effect.election !== undefined ? ` ${effect.election}` : "";
     if (effect.kind === "leader") note(`leader ${effect.leader?.id ?? "none"}${election}`);
     if (effect.kind === "resigned") note(`resigned ${effect.reason}${election}`);
-    if (effect.kind === "save") this.saves.set(n, [...this.saves.get(n) ?? [], effect.state]);
     if (effect.kind === "closed") note("closed");
     if (effect.kind === "mismatch") this.mismatches.push({ at: this.now, by: `m${n}`, ...effect });
     if (effect.kind !== "elected") return;

@@ -1,9 +1,11 @@
-import { assertEquals, assertInstanceOf, assertRejects, assertThrows } from "@std/assert";
+import { assertEquals, assertInstanceOf, assertMatch, assertRejects, assertThrows } from "@std/assert";
+import fs from "node:fs";
 import { AddressInUseError, Democracy, StateError } from "../../mod.ts";
 import { freeAddresses } from "../../scripts/harness/addresses.ts";
 import { QUICK, quiet } from "../../scripts/harness/members.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 import type { SavedState } from "../../src/core/saved_state.ts";
+import { BOUNDS, LIMITS } from "../../src/limits.ts";
 import { resolveOptions } from "../../src/options.ts";
 import { StateFile } from "../../src/worker/state_file.ts";
 
@@ -74,7 +76,7 @@ test("a process at another address takes the term but not the votes, and the fir
   assertThrows(() => first.save(STATE), StateError, "another process has written it");
 });
 
-test("a second start leaves the file alone, and a member that cannot write ends without leading", async (state) => {
+test("a second start leaves the file alone, and a member whose file another has written ends", async (state) => {
   const [source = ""] = await freeAddresses(1);
   const options = { ...QUICK, source, peers: [source], state, logger: quiet, broadcast: false } as const;
   await using member = new Democracy({ ...options, timeout: 60_000, quarantine: "until-idle" });
@@ -87,11 +89,82 @@ test("a second start leaves the file alone, and a member that cannot write ends 
   await assertRejects(() => twin.ready, AddressInUseError);
   assertEquals(Deno.readTextFileSync(state), written, "the file after the second start");
 
-  Deno.mkdirSync(`${state}.tmp`);
+  Deno.writeTextFileSync(state, `${written} `);
   member.election("jobs").on("elected", () => events.push("elected"));
   await until("the write fails", () => events.length > 0);
   assertInstanceOf(events[0], StateError);
   assertEquals(member.isLeader(), false, "whether the member leads after the failed write");
+});
+
+test("a member that starts on a full disk, or whose write fails later, warns and recovers", async (state) => {
+  if (Deno.build.os !== "linux") return;
+  const [source = ""] = await freeAddresses(1);
+  const warnings: string[] = [];
+  const logger = { ...quiet, warn: (text: string) => void (text.includes("state file") && warnings.push(text)) };
+  Deno.symlinkSync("/dev/full", `${state}.tmp`);
+  const options = { ...QUICK, source, peers: [source], state, logger, broadcast: false } as const;
+  await using member = new Democracy({ ...options, quarantine: "until-idle" });
+  await member.ready;
+  await until("the member warns", () => warnings.length === 1);
+  assertMatch(warnings[0]!, /no space left on device.*withholds its vote/iu);
+  assertEquals([member.isLeader(), member.isReady()], [false, false]);
+  Deno.removeSync(`${state}.tmp`);
+  await until("the member leads", () => member.isLeader());
+
+  Deno.mkdirSync(`${state}.tmp`);
+  const jobs = member.election("jobs");
+  await until("the member has lost its own vote", () => !member.isLeader());
+  assertEquals(jobs.isLeader(), false, "whether the member leads without having saved its vote");
+  Deno.removeSync(`${state}.tmp`);
+  await until("the member leads both", () => member.isLeader() && jobs.isLeader());
+  await until("it has said so", () => warnings.length >= 4);
+  assertEquals(warnings.map((text) => text.endsWith("can be written again")), [false, true, false, true]);
+});
+
+/** Makes the next `times` calls of a function fail with `code`, after `spared` calls that succeed. */
+function failing(name: "renameSync" | "fsyncSync", code: string, times: number, spared = 0): Disposable {
+  const real = fs[name];
+  let calls = 0;
+  Reflect.set(fs, name, (...args: unknown[]) => {
+    if (++calls > spared && calls <= spared + times) throw Object.assign(new Error(`${code}: refused`), { code });
+    return Reflect.apply(real, fs, args);
+  });
+  return { [Symbol.dispose]: () => void Reflect.set(fs, name, real) };
+}
+
+test("a rename that is refused for a moment is repeated, and a lasting refusal is reported", (path) => {
+  for (const code of ["EPERM", "EBUSY", "EACCES"]) {
+    const file = ((): StateFile => {
+      using _atStart = failing("renameSync", code, 3);
+      return new StateFile(path, OWNER);
+    })();
+    using _later = failing("renameSync", code, 3);
+    assertEquals(file.save(STATE), undefined, code);
+  }
+  const file = new StateFile(path, OWNER);
+  using _ = failing("renameSync", "EBUSY", Infinity);
+  assertMatch(file.save(STATE) ?? "", /EBUSY/u);
+  assertThrows(() => new StateFile(path, NEXT), StateError, "EBUSY");
+});
+
+test("a write that fails after its rename is not taken for that of another process", (path) => {
+  const file = new StateFile(path, OWNER);
+  using _ = failing("fsyncSync", "EIO", 2, 1);
+  for (const term of [8, 9]) assertMatch(file.save({ ...STATE, term }) ?? "", /EIO/u);
+  assertEquals(file.save(STATE), undefined);
+});
+
+test("a file over the size limit is refused and left alone, and the largest real one opens", (path) => {
+  Deno.writeTextFileSync(path, "a database");
+  Deno.truncateSync(path, 2 ** 32);
+  assertThrows(() => new StateFile(path, OWNER), StateError, "larger than the limit of 64 MiB");
+  assertEquals(Deno.statSync(path).size, 2 ** 32);
+  Deno.removeSync(path);
+  const vote = ["\u0001".repeat(BOUNDS.maxElectionBytes), LIMITS.maxTerm, OWNER.boot] as const;
+  const file = new StateFile(path, OWNER);
+  assertEquals(file.save({ ...STATE, votes: Array(LIMITS.elections).fill(vote) }), undefined);
+  assertMatch(file.save({ ...STATE, electorate: "x".repeat(LIMITS.stateFileBytes) }) ?? "", /limit of 64 MiB/u);
+  assertEquals(new StateFile(path, NEXT).saved?.votes.length, LIMITS.elections);
 });
 
 Deno.test("state file: the option needs a path and a quorum", () => {

@@ -68,7 +68,7 @@ function checkStatus({ beat, membership, election, ground: { config, now } }: Me
   expect(status.id === config.id && status.address === config.address, "a status identifies its sender");
   expect(status.weight === config.weight, "a status has the member's weight");
   expect(status.highestTerm === election.seenTerm, "a status reports the highest term");
-  const votes = membership.electorate.votes && now >= voting.quarantineUntil;
+  const votes = membership.electorate.votes && now >= voting.quarantineUntil && election.durability?.isFailing !== true;
   expect(status.voting === votes, "a status reports whether the member votes");
   expect(
     status.leading?.term === (candidacy?.elected ? candidacy.term : undefined),

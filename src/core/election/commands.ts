@@ -6,13 +6,14 @@
  */
 
 import { advanceLead, leaveOffice, stand, stepBack } from "./candidate.ts";
+import type { ResignReason } from "../effect.ts";
 import type { Resignation } from "../input.ts";
 import { DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
 import { mayLead } from "./eligibility.ts";
 import { endCandidacies, giveUpAll, giveUpExcept } from "./named/commands.ts";
 import { RETIREMENT } from "./patience.ts";
 import { noteOffer } from "./preemption.ts";
-import { type Election, isQuarantined } from "./state.ts";
+import { type Election, isQuarantined, isWithholding } from "./state.ts";
 import { handOver } from "./succession.ts";
 import { isInForce } from "./support.ts";
 
@@ -34,7 +35,7 @@ export function advanceTerm(self: Election, term: number): void {
   if (self.candidacy === undefined || self.candidacy.term > term) return;
   if (!self.candidacy.elected) return stepBack(self);
   if (self.ground.config.quorum === "none") return advanceLead(self, term);
-  if (isQuarantined(self) || !mayLead(self)) return handOver(self, "outweighed");
+  if (isWithholding(self) || !mayLead(self)) return handOver(self, "outweighed");
   // As its own successor it keeps a heavier member from taking the lead in between.
   leaveOffice(self, "outweighed", self.ground.config);
   stand(self, self.successor?.released);
@@ -71,7 +72,7 @@ export function setStalled(self: Election, stalled: boolean): void {
 }
 
 /** Ends all candidacies, and hands over every lead except those in `keep`. */
-export function standDown(self: Election, reason: "requested" | "closed", keep: readonly ElectionName[] = []): void {
+export function standDown(self: Election, reason: ResignReason, keep: readonly ElectionName[] = []): void {
   if (!keep.includes(DEFAULT_ELECTION)) handOver(self, reason);
   stepBack(self);
   giveUpExcept(self, reason, new Set(keep));

@@ -25,7 +25,10 @@ import { restoreVote } from "./voter.ts";
 export function loadState(self: Election, { saved }: Storage): void {
   const { voting, ground: { config, now } } = self;
   const term = saved?.term ?? 0;
-  self.durability = { term, restorable: undefined, saved, holders: [], isStale: true, isUrgent: false };
+  self.durability = {
+    ...{ term, restorable: undefined, saved, before: undefined, holders: [] },
+    ...{ isStale: true, isUrgent: false, isFailing: false },
+  };
   if (saved === undefined) return;
   self.seenTerm = term;
   voting.forgottenTerm = term;
@@ -64,8 +67,15 @@ export function saveState(self: Election, mayCatchUp: boolean): void {
   }
 }
 
-function hasChanged(self: Election, { isStale, saved, holders }: Durability): boolean {
-  if (isStale || saved?.electorate !== electorateFingerprint(self)) return true;
+/** Records the outcome of a save. Returns whether it differs from that of the save before. */
+export function noteSave({ durability }: Election, isSaved: boolean): boolean {
+  if (durability === undefined || durability.isFailing === !isSaved) return false;
+  durability.isFailing = !isSaved;
+  return true;
+}
+
+function hasChanged(self: Election, { isStale, isFailing, saved, holders }: Durability): boolean {
+  if (isStale || isFailing || saved?.electorate !== electorateFingerprint(self)) return true;
   return (saved.quarantine > 0 && !isQuarantined(self)) || holders.some((each) => forceEnds(self, each) === -Infinity);
 }
 
@@ -82,6 +92,7 @@ function takeSnapshot(self: Election, durability: Durability): SavedState {
   }
   durability.holders = [...holders];
   durability.isStale = durability.isUrgent = false;
+  durability.before = durability.saved;
   return durability.saved = {
     term: durability.term,
     votes,

@@ -9,7 +9,7 @@ import { hashOf } from "../membership/electorate.ts";
 import type { Peer } from "../membership/peer.ts";
 import { ofLate } from "../membership/pace.ts";
 import { isListedVoter, isMeshed } from "../membership/state.ts";
-import { type Election, isQuarantined, isQuorum, recordOf } from "./state.ts";
+import { type Election, isQuorum, isWithholding, recordOf } from "./state.ts";
 
 /**
  * Emits `readiness` when it changes. A member is ready if it has joined, can vote if it is a voter, and is not closing.
@@ -17,7 +17,7 @@ import { type Election, isQuarantined, isQuorum, recordOf } from "./state.ts";
  */
 export function reviewReadiness(self: Election): void {
   if (!self.joined && !self.closing) self.joined = isJoined(self);
-  const withholds = self.membership.electorate.votes && isQuarantined(self);
+  const withholds = self.membership.electorate.votes && isWithholding(self);
   const ready = self.joined && !self.closing && !withholds;
   if (ready === self.ready) return;
   self.ready = ready;
@@ -68,7 +68,7 @@ function countsThis({ ground: { now, config }, membership }: Election, peer: Pee
  */
 export function isVoteWanted(self: Election): boolean {
   const { ground: { now, config }, membership: { electorate, voters, byBoot } } = self;
-  if (config.quorum === "none" || !electorate.votes || isQuarantined(self)) return false;
+  if (config.quorum === "none" || !electorate.votes || isWithholding(self)) return false;
   let [named, all] = [0, 0];
   for (const peer of voters.items) {
     if (!peer.alive || now - peer.lastSign > config.timeout || !recordOf(self, peer).voting) continue;

@@ -17,7 +17,7 @@ import { isEligible } from "./eligibility.ts";
 import { LAST_RESORT, turnOf } from "./patience.ts";
 import { heaviest, outranks } from "./rank.ts";
 import { endBackoff } from "./recovery.ts";
-import { type Election, isQuarantined, isQuorum, recordOf } from "./state.ts";
+import { type Election, isQuorum, isWithholding, recordOf } from "./state.ts";
 import { isVoteFree } from "./voter.ts";
 
 /**
@@ -149,7 +149,7 @@ export function isReady(self: Election, peer: Peer): boolean {
 
 /** Whether this member knows no leader and may lead. */
 function isVacant(self: Election): boolean {
-  return isEligible(self) && self.leader === undefined && !isQuarantined(self);
+  return isEligible(self) && self.leader === undefined && !isWithholding(self);
 }
 
 /** Whether a quorum of voters, including this member, can vote and has recently confirmed hearing this member. */

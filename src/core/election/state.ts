@@ -84,13 +84,17 @@ export interface Durability {
   term: number;
   /** The state loaded at startup. It is kept as long as it can replace the quarantine. */
   restorable: SavedState | undefined;
+  /** The newest snapshot, and the one before it. */
   saved: SavedState | undefined;
+  before: SavedState | undefined;
   /** The holders of the saved votes. */
   holders: Holder[];
   /** Whether a vote has changed since the last save. */
   isStale: boolean;
   /** Whether this step must save before it has any other effect. */
   isUrgent: boolean;
+  /** Whether the last save has failed. */
+  isFailing: boolean;
 }
 
 /** A voter's promise to this process, as last reported. */
@@ -339,9 +343,14 @@ export function quarantineOf({ quarantine, timeout }: MemberConfig): number {
   return quarantine === "until-idle" ? timeout : quarantine;
 }
 
-/** Whether this member withholds its vote, if it has one, because it may have forgotten what it promised. */
+/** Whether this member may have forgotten what it promised. */
 export function isQuarantined({ ground, voting }: Election): boolean {
   return ground.now < voting.quarantineUntil;
+}
+
+/** Whether this member neither votes nor stands: it is quarantined, or cannot save what it would promise. */
+export function isWithholding(self: Election): boolean {
+  return isQuarantined(self) || self.durability?.isFailing === true;
 }
 
 /**

@@ -7,12 +7,12 @@
 import type { Peer } from "../membership/peer.ts";
 import { electorateSize, isListedVoter, isTrusted } from "../membership/state.ts";
 import { isEligible } from "./eligibility.ts";
-import { type Election, isQuarantined, isQuorum, quarantineOf, quorum, recordOf } from "./state.ts";
+import { type Election, isQuarantined, isQuorum, isWithholding, quarantineOf, quorum, recordOf } from "./state.ts";
 
 /** A voter's state as seen by a member that needs a quorum. */
 export type Attendance =
   | "votes"
-  /** The voter started recently or its clock jumped. It withholds its vote because it may have forgotten a promise. */
+  /** The voter withholds its vote: it started recently, its clock jumped, or it cannot save its votes. */
   | "quarantined"
   /** This member hears the voter, but the voter has not heard this member for a full timeout without a leader. */
   | "one-way"
@@ -76,11 +76,10 @@ export function turnoutOf(self: Election): Turnout {
 
 function ownTurnout(self: Election): VoterTurnout {
   const { startedAt, voting, ground: { config: { address, id } } } = self;
-  const isWithheld = isQuarantined(self);
   return {
     ...{ address, id, self: true, since: startedAt },
-    attendance: isWithheld ? "quarantined" : "votes",
-    until: isWithheld ? voting.quarantineUntil : undefined,
+    attendance: isWithholding(self) ? "quarantined" : "votes",
+    until: isQuarantined(self) ? voting.quarantineUntil : undefined,
   };
 }
 

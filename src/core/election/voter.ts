@@ -20,7 +20,7 @@ import {
 import { LIMITS } from "../../limits.ts";
 import { type Ballot, type Holder, isVoteFor, newBallot } from "./ballot.ts";
 import { outranks } from "./rank.ts";
-import { type Election, isQuarantined, type PeerRecord, recordOf, type Support } from "./state.ts";
+import { type Election, isQuarantined, isWithholding, type PeerRecord, recordOf, type Support } from "./state.ts";
 import { answerWith, holderOf, isInForce, support } from "./support.ts";
 import { noteNamedTerm } from "./terms.ts";
 
@@ -32,7 +32,7 @@ const BLANK: Readonly<Ballot> = newBallot();
 
 /** Whether this member's vote is available. */
 export function isVoteFree(self: Election): boolean {
-  return !isQuarantined(self) && !isInForce(self, self.ballot);
+  return !isWithholding(self) && !isInForce(self, self.ballot);
 }
 
 /**
@@ -84,6 +84,8 @@ export interface Voteless {
  */
 export function obstacleFor(self: Election, peer: Peer, { lease }: Request): Refusal | undefined {
   if (!peer.configured || !self.membership.electorate.votes) return "not-a-voter";
+  // Saved votes are not prolonged either: peers stop counting a delisted voter a timeout after it has ceased to vote.
+  if (self.durability?.isFailing === true) return "quarantined";
   // The candidate's lease would outlast this voter's promise, or its quarantine after a restart.
   return lease > self.ground.config.timeout ? "longer-lease" : undefined;
 }
@@ -127,11 +129,11 @@ export function tellTimeout({ ground }: Election, peer: Peer, what: MismatchKind
 }
 
 /**
- * Supports this process under the same rules as for peers. Returns undefined if this member is not a voter or is
- * quarantined.
+ * Supports this process under the same rules as for peers. Returns undefined if this member is not a voter or
+ * withholds its vote.
  */
 export function supportSelf(self: Election, sequence: number): Support | undefined {
-  if (!self.membership.electorate.votes || isQuarantined(self)) return undefined;
+  if (!self.membership.electorate.votes || isWithholding(self)) return undefined;
   return support(self, self.ground.config.boot, { sequence, part: 0 });
 }
 

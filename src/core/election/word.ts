@@ -7,7 +7,7 @@
 import type { Lead, Mutable } from "../message/blank.ts";
 import type { LeaderHint, Status } from "../message/message.ts";
 import { isWilling } from "./eligibility.ts";
-import { type Election, isQuarantined } from "./state.ts";
+import { type Election, isWithholding } from "./state.ts";
 
 /** Whether this member is idle: no lease can depend on its claims or promises. */
 function isIdle(self: Election): boolean {
@@ -27,7 +27,7 @@ export function sayStatus(self: Election, status: Mutable<Status>): void {
   void ({
     eligible: status.eligible = isWilling(self),
     idle: status.idle = isIdle(self),
-    voting: status.voting = self.membership.electorate.votes && !isQuarantined(self),
+    voting: status.voting = self.membership.electorate.votes && !isWithholding(self),
     highestTerm: status.highestTerm = self.seenTerm,
     leading: status.leading = ownLead(self),
     roll: status.roll = self.named.roll.version,

@@ -10,7 +10,7 @@ import type { ContestTerms, Resignation } from "../../input.ts";
 import type { ResignReason } from "../../effect.ts";
 import { mayLead } from "../eligibility.ts";
 import { RETIREMENT } from "../patience.ts";
-import { type Election, isQuarantined } from "../state.ts";
+import { type Election, isWithholding } from "../state.ts";
 import { noteNamedTerm } from "../terms.ts";
 import { bid, leadIn, makeWay, vacate } from "./bids.ts";
 import { enrol, enrolIn, noteUnrest, reviewLead } from "./rolls.ts";
@@ -130,7 +130,7 @@ export function advanceTermIn(self: Election, election: ElectionName, term: numb
 /** As its own successor, the member keeps a higher-ranked one from taking the lead in between. */
 function standAnew(self: Election, contest: Contest, made: Bid): void {
   const { boot } = self.ground.config;
-  const stands = mayLead(self) && !isQuarantined(self);
+  const stands = mayLead(self) && !isWithholding(self);
   if (made.elected) vacate(self, made, "outweighed", stands ? { boot } : undefined);
   else makeWay(self, made);
   if (!stands) return;

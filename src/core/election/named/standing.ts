@@ -12,7 +12,7 @@ import { mayLead } from "../eligibility.ts";
 import { LAST_RESORT, turnOf } from "../patience.ts";
 import { endNamedBackoffs } from "../recovery.ts";
 import { healthyPeers, isReady, isSearchDue, reachesQuorum, waitOf } from "../standing.ts";
-import { type Election, isQuarantined } from "../state.ts";
+import { type Election, isWithholding } from "../state.ts";
 import { forceEnds } from "../support.ts";
 import { bid, endExhausted, recount } from "./bids.ts";
 import { precedes, type Ranked } from "./rank.ts";
@@ -176,7 +176,7 @@ export function heirOf(self: Election, contest: Contest, others: readonly Rival[
 
 /** Whether this member may lead any named election now. */
 function mayStand(self: Election): boolean {
-  if (!mayLead(self) || isQuarantined(self)) return false;
+  if (!mayLead(self) || isWithholding(self)) return false;
   // A hand-over in a large cluster must not wait until the heir has met the voters.
   return reachesQuorum(self) || (!isMeshed(self.membership) && [...self.named.open].some((each) => isHeir(self, each)));
 }

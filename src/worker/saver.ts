@@ -1,0 +1,49 @@
+/**
+ * Steps the core and carries out its saves, so that the loop sees only effects that are safe to apply.
+ *
+ * @module
+ */
+
+import { afterSave, type MemberState, step } from "../core/citizen.ts";
+import type { Effect } from "../core/effect.ts";
+import type { Input } from "../core/input.ts";
+import { AGAIN } from "./outages.ts";
+import type { StateFile } from "./state_file.ts";
+
+/** Keeps the state of one member in its file, if it has one. */
+export class Saver {
+  readonly #member: MemberState;
+  readonly #file: StateFile | undefined;
+  readonly #warn: (text: string) => void;
+  /** When the current failure was last reported, in monotonic ms. Undefined while writes succeed. */
+  #saidAt: number | undefined;
+
+  constructor(member: MemberState, file: StateFile | undefined, warn: (text: string) => void) {
+    this.#member = member;
+    this.#file = file;
+    this.#warn = warn;
+  }
+
+  /** Processes one input. Throws a StateError if another process has taken the file over. */
+  step(input: Input): readonly Effect[] {
+    const effects = step(this.#member, input);
+    const first = effects[0];
+    if (first?.kind !== "save" || this.#file === undefined) return effects;
+    const failure = this.#file.save(first.state);
+    this.#report(this.#file.path, failure, input.now);
+    return afterSave(this.#member, failure === undefined);
+  }
+
+  #report(path: string, failure: string | undefined, now: number): void {
+    if (failure === undefined) {
+      if (this.#saidAt !== undefined) this.#warn(`The state file ${path} can be written again`);
+      this.#saidAt = undefined;
+    } else if (this.#saidAt === undefined || now - this.#saidAt >= AGAIN) {
+      this.#saidAt = now;
+      this.#warn(
+        `Cannot write the state file ${path}: ${failure}; this member withholds its vote and does not stand for ` +
+          "election until a write succeeds",
+      );
+    }
+  }
+}
