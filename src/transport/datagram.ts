@@ -11,8 +11,10 @@ export interface DatagramHandlers {
    * a small view of a large buffer.
    */
   onDatagram(bytes: Uint8Array, from: string): void;
-  /** Called if the socket fails after binding. It may or may not keep receiving. */
+  /** Called if the socket is lost for good. A failed send or receive is only a lost datagram. */
   onError(error: Error): void;
+  /** Called once for a problem that is being retried. */
+  readonly onWarning?: (text: string) => void;
 }
 
 /** A bound socket. */

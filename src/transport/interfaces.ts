@@ -16,6 +16,11 @@ export function localHosts(): ReadonlySet<string> {
   return new Set(localInterfaces().map(({ address }) => canonicalHost(address)?.host ?? address));
 }
 
+/** Whether the result of {@linkcode localHosts} has only loopback and link-local addresses, as early in a boot. */
+export function isOffline(hosts: ReadonlySet<string>): boolean {
+  return hosts.size > 0 && [...hosts].every((host) => /^(?:127\.|169\.254\.|::1$|fe80:)/u.test(host));
+}
+
 /** The same addresses with their subnets. */
 export function localInterfaces(): NetworkInterfaceInfo[] {
   if (!mayAsk()) return [];

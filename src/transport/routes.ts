@@ -9,7 +9,7 @@ import { once } from "node:events";
 import { type Address, canonicalHost } from "../base/address.ts";
 import { builtin } from "../base/builtin.ts";
 import { localInterfaces } from "./interfaces.ts";
-import { release } from "./udp.ts";
+import { release } from "./open_socket.ts";
 
 /** Whether a socket can be bound to the IP address. */
 export async function canBind(address: Address): Promise<boolean> {

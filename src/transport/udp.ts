@@ -7,26 +7,14 @@
 import { Buffer } from "node:buffer";
 import type { RemoteInfo, Socket } from "node:dgram";
 import process from "node:process";
-import { canonicalHost, parseAddress } from "../base/address.ts";
-import { builtin } from "../base/builtin.ts";
-import { AddressInUseError, BindError, PermissionError } from "../errors.ts";
+import { canonicalHost } from "../base/address.ts";
 import { LIMITS } from "../limits.ts";
 import { sleep } from "../base/sleep.ts";
 import type { Datagram, DatagramHandlers } from "./datagram.ts";
-import { localHosts } from "./interfaces.ts";
+import { openSocket, release } from "./open_socket.ts";
 import { canonicalSource, Sources } from "./sources.ts";
 import { remember } from "../base/remembered.ts";
 
-const SYSTEM_BUFFER_BYTES = 1_048_576;
-/** Linux doubles this size. */
-const DATAGRAM_BUFFER_BYTES = 8192;
-/** Deno reports a socket as closed before its port is free. Retry, so that a restarting service does not fail. */
-const IN_USE = { tries: 10, pause: 20 } as const;
-/**
- * A new IPv6 address cannot be bound until duplicate address detection (RFC 4862) completes, which takes a second or
- * two. Retry, so that services on a freshly booted machine do not fail.
- */
-const TENTATIVE = { tries: 50, pause: 100 } as const;
 const NEVER: AbortSignal = new AbortController().signal;
 
 /** A destination in the form that the socket expects. */
@@ -37,8 +25,9 @@ interface Target {
 
 /**
  * Binds a UDP socket to `source`, a canonical `ip:port` (`[ip]:port` for IPv6; port 0 lets the system choose). A socket
- * on `[::]` also handles IPv4. Incoming datagrams over `longest` bytes may be truncated. A recently released port or a
- * tentative IPv6 address is retried for up to 5 s, or until `signal` aborts.
+ * on `[::]` also handles IPv4. Incoming datagrams over `longest` bytes may be truncated. A recently released port or an
+ * address that is not up yet is retried for up to 5 s, or until `signal` aborts. A failed send or receive counts as a
+ * lost datagram.
  *
  * @throws {TypeError | RangeError} If `source` is not such an address.
  * @throws {AddressInUseError} If another socket is bound to the address.
@@ -63,27 +52,12 @@ export async function bindUdp(
   longest: number,
   signal: AbortSignal = NEVER,
 ): Promise<Datagram> {
-  const { host, port, kind } = parseAddress(source, { action: "Cannot bind", label: "source", portZero: true });
-  if (kind === "name") throw new TypeError(`Cannot bind: "source" must be an IP address and a port, got "${source}"`);
-  const ipv6 = kind === "ipv6";
-  for (let tries = 1;; tries++) {
-    const socket = builtin("node:dgram").createSocket({ type: ipv6 ? "udp6" : "udp4", lookup: answerLiteral });
-    try {
-      await bound(socket, host, port);
-      setReceiveBuffer(socket, longest);
-      return new UdpDatagram(socket, ipv6, handlers);
-    } catch (error) {
-      release(socket);
-      const passing = passingOf(error, host, ipv6);
-      if (passing === undefined || tries >= passing.tries || signal.aborted) throw explain(error, source);
-      await sleep(passing.pause, signal);
-    }
-  }
+  const socket = await openSocket(source, longest, signal, handlers.onWarning);
+  return new UdpDatagram(socket, handlers, longest);
 }
 
 /**
- * Delivery errors that the system may report on the next use of the socket. Bun surfaces them. They do not mean that
- * the socket is broken, and any remote host can trigger them.
+ * Delivery errors that the system may report on the next use of the socket. Bun surfaces them.
  */
 const UNDELIVERED: ReadonlySet<string> = new Set([
   ...["ECONNREFUSED", "ECONNRESET", "EHOSTDOWN", "EHOSTUNREACH", "ENETDOWN", "ENETUNREACH", "EMSGSIZE", "EPERM"],
@@ -97,50 +71,103 @@ const BLAMES_NEXT_SEND = "bun" in process.versions;
 /** Each failure uses up one ICMP error, so each attempt halves what remains of a burst. This covers 2048 datagrams. */
 const SEND_ATTEMPTS = 12;
 
+/**
+ * The runtimes receive again right after an error, so a socket that fails forever would take a whole core. Such a socket
+ * is replaced after a pause in ms. It is told by its failures beyond one for each datagram sent, which Windows reports for
+ * closed ports. A replacement that has received nothing yet is allowed few.
+ */
+const BROKEN = { failures: 2048, failuresAgain: 16, pause: 200 } as const;
+
 class UdpDatagram implements Datagram {
   readonly address: string;
-  readonly #socket: Socket;
+  /** Undefined while it is being replaced. */
+  #socket: Socket | undefined;
+  readonly #handlers: DatagramHandlers;
+  readonly #longest: number;
   readonly #ipv6: boolean;
   /**
    * Parsed destinations. Parsing an address costs more than sending to it, and members keep talking to the same peers.
    */
   readonly #targets = new Map<string, Target>();
   readonly #sources = new Sources();
+  readonly #stop = new AbortController();
+  /** The failures that are left until the socket counts as broken. */
+  #allowance: number = BROKEN.failures;
+  /** Whether nothing has arrived since a socket broke. */
+  #isDeaf = false;
+  #replaced: Promise<void> | undefined;
   #closed: Promise<void> | undefined;
 
-  constructor(socket: Socket, ipv6: boolean, handlers: DatagramHandlers) {
-    this.#socket = socket;
-    this.#ipv6 = ipv6;
+  constructor(socket: Socket, handlers: DatagramHandlers, longest: number) {
+    this.#handlers = handlers;
+    this.#longest = longest;
     const { address, port } = socket.address();
+    this.#ipv6 = address.includes(":");
     this.address = canonicalSource(address, port);
-    socket.on("message", (message: Uint8Array, remote: RemoteInfo) => {
-      if (this.#closed === undefined) handlers.onDatagram(message, this.#sources.of(remote.address, remote.port));
-    });
-    socket.on("error", (error: Error & { readonly code?: string }) => {
-      if (this.#closed === undefined && !UNDELIVERED.has(error.code ?? "")) handlers.onError(error);
-    });
+    this.#listen(socket);
   }
 
   send(bytes: Uint8Array, to: string): void {
     const target = this.#targets.get(to) ?? this.#learn(to);
+    if (target === undefined || this.#closed !== undefined) return;
+    if (this.#allowance < BROKEN.failures) this.#allowance += 1;
     // The system may read the datagram after this call has returned, so it gets a copy.
-    if (target !== undefined && this.#closed === undefined) this.#send(Buffer.from(bytes), target, SEND_ATTEMPTS);
+    this.#send(Buffer.from(bytes), target, SEND_ATTEMPTS);
   }
 
   close(): Promise<void> {
-    this.#closed ??= new Promise((resolve) => {
+    this.#stop.abort();
+    const socket = this.#socket;
+    this.#closed ??= socket === undefined ? Promise.resolve(this.#replaced) : new Promise((resolve) => {
       // Retries finish within this turn of the event loop, and the leave message may be among them.
-      if (BLAMES_NEXT_SEND) setTimeout(() => this.#socket.close(resolve));
-      else this.#socket.close(resolve);
+      if (BLAMES_NEXT_SEND) setTimeout(() => socket.close(resolve));
+      else socket.close(resolve);
     });
     return this.#closed;
+  }
+
+  #listen(socket: Socket): void {
+    this.#socket = socket;
+    socket.on("message", (message: Uint8Array, remote: RemoteInfo) => {
+      this.#allowance = BROKEN.failures;
+      this.#isDeaf = false;
+      if (this.#closed === undefined) this.#handlers.onDatagram(message, this.#sources.of(remote.address, remote.port));
+    });
+    // The code says nothing about the socket: Deno reports every failed receive as UNKNOWN.
+    socket.on("error", (error: Error) => {
+      if (this.#closed !== undefined || this.#socket !== socket || --this.#allowance > 0) return;
+      this.#replaced = this.#replace(socket, error);
+    });
+  }
+
+  async #replace(broken: Socket, { message }: Error): Promise<void> {
+    const { signal } = this.#stop;
+    this.#socket = undefined;
+    release(broken);
+    if (!this.#isDeaf) {
+      this.#handlers.onWarning?.(
+        `The socket at ${this.address} keeps failing (${message}); binding it anew until it works`,
+      );
+    }
+    this.#isDeaf = true;
+    await sleep(BROKEN.pause, signal);
+    if (signal.aborted) return;
+    try {
+      const socket = await openSocket(this.address, this.#longest, signal, this.#handlers.onWarning);
+      this.#allowance = BROKEN.failuresAgain;
+      if (signal.aborted) release(socket);
+      else this.#listen(socket);
+    } catch (error) {
+      // Another process may vote at this address now, so waiting for it would be unsafe.
+      if (!signal.aborted) this.#handlers.onError(error as Error);
+    }
   }
 
   #send(datagram: Uint8Array, target: Target, attempts: number): void {
     try {
       // A callback would add a tenth to a member's CPU time in Node.
-      if (!BLAMES_NEXT_SEND) return this.#socket.send(datagram, target.port, target.host);
-      this.#socket.send(datagram, target.port, target.host, (error: NodeJS.ErrnoException | null) => {
+      if (!BLAMES_NEXT_SEND) return this.#socket?.send(datagram, target.port, target.host);
+      this.#socket?.send(datagram, target.port, target.host, (error: NodeJS.ErrnoException | null) => {
         if (attempts > 1 && UNDELIVERED.has(error?.code ?? "")) this.#send(datagram, target, attempts - 1);
       });
     } catch {
@@ -151,95 +178,6 @@ class UdpDatagram implements Datagram {
   #learn(to: string): Target | undefined {
     const target = parseTarget(to, this.#ipv6);
     return target && remember(this.#targets, LIMITS.cachedAddresses, to, target);
-  }
-}
-
-function bound(socket: Socket, address: string, port: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    socket.once("error", reject);
-    // Bind exclusively and never with reuseAddr. If two sockets silently share a port, one receives nothing.
-    socket.bind({ address, port, exclusive: true }, () => {
-      socket.off("error", reject);
-      resolve();
-    });
-  });
-}
-
-/**
- * Skips the lookup, because every host is an IP address by now. A resolver would cost an event loop turn or a thread.
- */
-function answerLiteral(
-  host: string,
-  _options: unknown,
-  callback: (error: null, address: string, family: number) => void,
-): void {
-  callback(null, host, host.includes(":") ? 6 : 4);
-}
-
-/** Returns the retry count and delay for a transient bind error, or undefined for other errors. */
-function passingOf(error: unknown, host: string, ipv6: boolean): typeof IN_USE | typeof TENTATIVE | undefined {
-  const { code } = error as { code?: string };
-  if (code === "EADDRINUSE") return IN_USE;
-  if (code !== "EADDRNOTAVAIL" || !ipv6) return undefined;
-  const local = localHosts();
-  // Fail immediately if the interfaces are known and none has the address.
-  return local.size === 0 || local.has(host) ? TENTATIVE : undefined;
-}
-
-function explain(error: unknown, source: string): Error {
-  const { name, code, message } = error as { name?: string; code?: string; message?: string };
-  const options = { cause: error };
-  if (name === "NotCapable" || name === "PermissionDenied") {
-    return new PermissionError(
-      `Cannot bind ${source}: Deno has no permission for it; run with --allow-net, or with --allow-net=${source} ` +
-        "and the addresses of all peers",
-      options,
-    );
-  }
-  if (code === "EADDRINUSE") {
-    return new AddressInUseError(
-      `Cannot bind ${source}: the address is in use; stop the process that uses it or give "source" another port`,
-      options,
-    );
-  }
-  if (code === "EADDRNOTAVAIL") {
-    return new BindError(
-      `Cannot bind ${source}: no interface of this machine has that address; bind a wildcard such as 0.0.0.0 and give ` +
-        'the address that others see as "advertise"',
-      options,
-    );
-  }
-  if (code === "EACCES" || code === "EPERM") {
-    return new PermissionError(
-      `Cannot bind ${source}: the system does not permit it; ports below 1024 need privileges, so use a higher one`,
-      options,
-    );
-  }
-  return new BindError(`Cannot bind ${source}: ${message ?? String(error)}`, options);
-}
-
-/** Closes a socket, whether it was opened or not. */
-export function release(socket: Socket): void {
-  try {
-    socket.close();
-  } catch {
-    // Closing a socket that never opened throws.
-  }
-}
-
-/**
- * Sets the receive buffer size. In Node this sizes the system's buffer. In Deno it instead sizes the buffer that Deno
- * allocates for every datagram (doubled on Linux). At the default of 64 KiB, Deno spends half its time collecting those
- * buffers.
- */
-function setReceiveBuffer(socket: Socket, longest: number): void {
-  const isDeno = "deno" in process.versions;
-  // Windows reports an error instead of truncating an oversized datagram, and any sender could trigger that.
-  if (isDeno && process.platform === "win32") return;
-  try {
-    socket.setRecvBufferSize(isDeno ? Math.max(longest, DATAGRAM_BUFFER_BYTES) : SYSTEM_BUFFER_BYTES);
-  } catch {
-    // The default buffer holds a few hundred heartbeats.
   }
 }
 

@@ -35,6 +35,7 @@ async function open(start: Start, port: LoopPort, bind: Bind, clock: Clock, stop
   const handlers: DatagramHandlers = {
     onDatagram: (bytes, from) => loop?.receive(bytes, from),
     onError: (error) => loop?.fail(error),
+    onWarning: (text) => port.post({ type: "warning", text }),
   };
   const socket = await bind(source, handlers, maxPacketSize, stop);
   try {
