@@ -100,8 +100,9 @@ export class LocalMember {
     const { id, advertise: source, weight, eligible } = settings;
     this.roster = new Roster({ id, source, weight, eligible, voter: true, ...metadataField(settings.metadata) });
     this.ready = new WatchedPromise((resolve, reject) => this.#settle = { resolve, reject });
-    const start = { workerUrl, fenced: fencing !== undefined, platform };
-    this.host = new Host(settings, { ...start, findSource: search && ((signal) => findSource(search, signal)) }, {
+    const warn = (text: string): void => logger.warn(text);
+    const find = search && ((signal: AbortSignal) => findSource(search, { signal, warn }));
+    this.host = new Host(settings, { workerUrl, fenced: fencing !== undefined, platform, findSource: find }, {
       onReport: (news) => this.#hear(news),
       onLeave: leaveListenerOf(options),
       onDeath: (error) => this.#die(error),
@@ -120,7 +121,7 @@ export class LocalMember {
       info: (message, detail) => logger.info(message, detail),
     };
     this.seat = new Seat({ election: undefined, ...waits }, this.host.view, listener.target, this.#owner);
-    this.named = new NamedSeats(this.host, this.#owner, (text) => logger.warn(text));
+    this.named = new NamedSeats(this.host, this.#owner, warn);
     secretSourceOf(options)?.follow({
       signal: this.#over.signal,
       update: (changes) => this.update(changes),

@@ -5,8 +5,10 @@
  */
 
 import { type Address, canonicalHost, formatAddress } from "../base/address.ts";
+import { Backoff } from "../base/backoff.ts";
+import { sleep } from "../base/sleep.ts";
 import { SourceError } from "../errors.ts";
-import { localHosts } from "../transport/interfaces.ts";
+import { isOffline, localHosts } from "../transport/interfaces.ts";
 import { isLocalhost } from "../transport/name_files.ts";
 import { systemNames } from "../transport/names.ts";
 import { canBind, routeFrom } from "../transport/routes.ts";
@@ -41,12 +43,55 @@ interface Comparison {
   readonly own: Address | undefined;
 }
 
-/** The `ip:port` to bind. Rejects with a SourceError that lists what was compared, unless exactly one candidate is this machine. */
-export async function findSource(
+/** Why a search has found no address. */
+interface Miss {
+  /** The problem, and what was compared. */
+  readonly text: string;
+  /** Whether a late DNS record or a late interface could explain it. */
+  readonly mayPass: boolean;
+}
+
+/** Options for {@linkcode findSource}. */
+export interface FindOptions {
+  readonly signal: AbortSignal;
+  /** Called once, if the search has to be repeated. */
+  readonly warn: (text: string) => void;
+  /** How long the search is repeated, in ms. */
+  readonly patience?: number;
+  readonly network?: LocalNetwork;
+}
+
+/** Outlasts a missing or outdated record in the cache of CoreDNS, which keeps it for 30 s. In ms. */
+const SEARCH_PATIENCE = 40_000;
+/** The first and the longest pause between two searches, in ms. */
+const SEARCH_PAUSE = { first: 100, longest: 1000 } as const;
+
+/**
+ * The `ip:port` to bind. Rejects with a SourceError that lists what was compared, unless exactly one candidate is this
+ * machine. If that may only be a matter of time, it warns and searches again first.
+ */
+export async function findSource(search: SourceSearch, options: FindOptions): Promise<string> {
+  const { signal, warn, patience = SEARCH_PATIENCE, network = THIS_MACHINE } = options;
+  const deadline = performance.now() + patience;
+  const backoff = new Backoff(SEARCH_PAUSE.first, SEARCH_PAUSE.longest);
+  while (true) {
+    const found = await searchOnce(search, signal, network);
+    signal.throwIfAborted();
+    if (typeof found === "string") return found;
+    if (!found.mayPass || performance.now() >= deadline) {
+      throw new SourceError(`Cannot join: ${found.text}. Set "source" to this member's ip:port`);
+    }
+    if (backoff.failures === 0) warn(`Cannot join yet: ${found.text}. Trying again for ${patience / 1000} s`);
+    await sleep(backoff.next(), signal);
+    signal.throwIfAborted();
+  }
+}
+
+async function searchOnce(
   { name, peers }: SourceSearch,
   signal: AbortSignal,
-  network: LocalNetwork = THIS_MACHINE,
-): Promise<string> {
+  network: LocalNetwork,
+): Promise<string | Miss> {
   const hosts = network.hosts();
   const family = peers?.find(({ kind }) => kind !== "name")?.kind ?? "ipv4";
   const compareAll = async (entries: readonly Address[] = []): Promise<Comparison[]> => {
@@ -62,7 +107,10 @@ export async function findSource(
   const matches = candidates.filter(({ own }) => own !== undefined);
   if (matches.length !== 1) {
     const count = matches.length === 0 ? 'none of "peers" is' : `${matches.length} of "peers" are`;
-    throw sourceError(`${name === undefined ? count : '"source" is not'} this machine`, candidates, hosts);
+    const text = missText(`${name === undefined ? count : '"source" is not'} this machine`, candidates, hosts);
+    // A name that resolves may still have the address of the container that this one replaces.
+    const hasNames = candidates.some(({ entry }) => entry.kind === "name");
+    return { text, mayPass: matches.length === 0 && (hasNames || isOffline(hosts)) };
   }
   const { entry } = matches[0]!;
   const own = matches[0]!.own!;
@@ -74,11 +122,10 @@ export async function findSource(
     const host = await network.routeFrom(target);
     if (host !== undefined) return formatAddress({ ...target, host, port: own.port });
   }
-  throw sourceError(
-    `${entry.host} is a loopback address here, and no route to a peer shows another`,
-    candidates,
-    hosts,
-  );
+  return {
+    text: missText(`${entry.host} is a loopback address here, and no route to a peer shows another`, candidates, hosts),
+    mayPass: isOffline(hosts) || remote.some(({ addresses }) => addresses.length === 0),
+  };
 }
 
 /** The IP addresses of an entry: those of the preferred family, if it has any. */
@@ -110,7 +157,7 @@ async function ownAmong(
   return others[0] ?? loopback;
 }
 
-function sourceError(problem: string, compared: readonly Comparison[], hosts: ReadonlySet<string>): SourceError {
+function missText(problem: string, compared: readonly Comparison[], hosts: ReadonlySet<string>): string {
   const entries = compared.map(({ entry, addresses, own }) => {
     const resolved = addresses.map(({ host }) => host).join(" and ") || "does not resolve";
     const notes = [...entry.kind === "name" ? [resolved] : [], ...own === undefined ? [] : ["this machine"]];
@@ -119,7 +166,5 @@ function sourceError(problem: string, compared: readonly Comparison[], hosts: Re
   const local = hosts.size > 0
     ? `the local addresses ${[...hosts].join(", ")}`
     : "the addresses that can be bound here (--allow-sys=networkInterfaces lets Deno list the local addresses)";
-  return new SourceError(
-    `Cannot join: ${problem}. Compared ${entries.join(", ")} with ${local}. Set "source" to this member's ip:port`,
-  );
+  return `${problem}. Compared ${entries.join(", ")} with ${local}`;
 }

@@ -1,24 +1,30 @@
-import { assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { ClosedError, Democracy, type Options, SourceError } from "../../mod.ts";
 import { freeAddresses } from "../../scripts/harness/addresses.ts";
 import { QUICK, quiet } from "../../scripts/harness/members.ts";
 import { parseAddress } from "../../src/base/address.ts";
-import { findSource } from "../../src/discovery/find_source.ts";
+import { type FindOptions, findSource, type LocalNetwork } from "../../src/discovery/find_source.ts";
 import { resolveOptions } from "../../src/options.ts";
 import { canBind, routeFrom } from "../../src/transport/routes.ts";
 import { readmeBlock } from "../readme.ts";
 
 const NAMES = { alpha: ["10.0.0.1"], beta: ["10.0.0.2"], gamma: ["10.0.0.3"] };
+const NEVER = new AbortController().signal;
 const peers = ["alpha:7", "beta:7", "gamma:7"];
 
 /** Returns the source that these options select on a simulated machine with the addresses `own`. */
 function sourceOn(own: string[], options: Options, names: Record<string, string[]> = NAMES, canList = true) {
-  return findSource(resolveOptions(options).search!, new AbortController().signal, {
+  const network = machine(own, names, canList);
+  return findSource(resolveOptions(options).search!, { signal: NEVER, warn: () => {}, patience: 0, network });
+}
+
+function machine(own: string[], names: Record<string, string[]>, canList = true): LocalNetwork {
+  return {
     hosts: () => new Set(canList ? own : []),
     resolve: (host) => host in names ? Promise.resolve(names[host]!) : Promise.reject(new Error("unknown")),
     canBind: ({ host }) => Promise.resolve(own.includes(host)),
     routeFrom: () => Promise.resolve(own[0]),
-  });
+  };
 }
 
 Deno.test("source: the examples for Compose, systemd and Nomad give each machine its own address", async () => {
@@ -64,6 +70,49 @@ Deno.test("source: none or several matches are an error that lists what was comp
     [() => sourceOn(NAMES.alpha, { peers }, { alpha: ["127.0.1.1"] }), "alpha is a loopback address here"],
   ];
   for (const [find, text] of cases) await assertRejects(find, SourceError, text);
+});
+
+Deno.test("source: a late name, an outdated record and a late interface are waited for, with one warning", async () => {
+  const cases: Record<string, [Options, own: string[], Record<string, string[]>]> = {
+    "its entry does not resolve yet": [{ peers }, NAMES.beta, { alpha: NAMES.alpha }],
+    "its source does not resolve yet": [{ peers, source: "beta:7" }, NAMES.beta, {}],
+    "its name has the address of its predecessor": [{ peers }, NAMES.beta, { ...NAMES, beta: ["10.0.0.9"] }],
+    "its name is loopback, and no peer resolves yet": [{ peers }, NAMES.beta, { beta: ["127.0.1.1"] }],
+    "the machine has no network yet": [{ peers: ["10.0.0.1:7", "10.0.0.2:7"] }, ["127.0.0.1", "fe80::1"], {}],
+  };
+  await Promise.all(
+    Object.entries(cases).map(async ([what, [options, own, names]]) => {
+      const warnings: string[] = [];
+      const network = machine(own, names);
+      const { hosts } = network;
+      let searches = 0;
+      network.hosts = () => {
+        if (++searches === 3) Object.assign(network, machine(NAMES.beta, NAMES));
+        return hosts();
+      };
+      const warn = (text: string): void => void warnings.push(text);
+      assertEquals(
+        await findSource(resolveOptions(options).search!, { signal: NEVER, warn, network }),
+        "10.0.0.2:7",
+        what,
+      );
+      assertEquals(warnings.length, 1, what);
+      assertMatch(warnings[0]!, /^Cannot join yet: .* Compared .* Trying again for 40 s$/u);
+    }),
+  );
+});
+
+Deno.test("source: the wait ends with the patience or an abort, and a certain mistake has none", async () => {
+  const network = machine(NAMES.alpha, NAMES);
+  const find = (peers: string[], options: Partial<FindOptions>) =>
+    findSource(resolveOptions({ peers }).search!, { signal: NEVER, warn: () => {}, network, ...options });
+  await assertRejects(() => find(["delta:7"], { patience: 50 }), SourceError, "delta:7 (does not resolve)");
+  const stop = new AbortController();
+  const warn = (): void => stop.abort(new RangeError("waited"));
+  for (const peers of [["10.0.0.2:7"], ["alpha:7", "alpha:8", "delta:7"]]) {
+    await assertRejects(() => find(peers, { signal: stop.signal, warn }), SourceError);
+  }
+  await assertRejects(() => find(["delta:7"], { signal: stop.signal, warn }), RangeError, "waited");
 });
 
 Deno.test("source: it is required where there is nothing to search", () => {
