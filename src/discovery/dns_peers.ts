@@ -10,6 +10,7 @@ import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "./discovery.t
 import { localHosts } from "../transport/interfaces.ts";
 import { systemNames } from "../transport/names.ts";
 import { isOwnAddress } from "./own_addresses.ts";
+import { PartialAnswers } from "./partial_answers.ts";
 import { sleep } from "../base/sleep.ts";
 
 /**
@@ -70,6 +71,9 @@ const FIRST_RETRY = 200;
  * Discovers peers by polling DNS. Uses all addresses that have the same IP family as this member. Known peers are kept
  * while the name does not resolve.
  *
+ * A reply may hold only a part of the list. An address that still answers is therefore dropped only after 20 replies in
+ * a row without it, times the number of known addresses, divided by the number in the reply.
+ *
  * In Kubernetes, point it at a headless Service with `publishNotReadyAddresses`. This needs no permissions. Because of
  * DNS caching, new pods are found within 5 to 30 s.
  *
@@ -127,12 +131,13 @@ class DnsPeers implements Discovery {
   }
 
   async *watch(context: DiscoveryContext): AsyncGenerator<DiscoveryUpdate, void, void> {
-    const { signal, logger } = context;
+    const { signal, logger, source, isAlive } = context;
+    const answers = new PartialAnswers((address) => address === source || isAlive?.(address) === true);
     let before: string | undefined;
     let failures = 0;
     while (!signal.aborted) {
       try {
-        const peers = await this.#look(context);
+        const peers = answers.take(await this.#look(context));
         if (signal.aborted) return;
         if (failures > 0) logger.info(`"${this.#host}" resolves again`);
         if (failures > 0) context.onStale?.(false);
@@ -160,7 +165,7 @@ class DnsPeers implements Discovery {
       : addressesOf(await this.#resolver.addresses(this.#host, signal), this.#port);
     const kind = source.startsWith("[") ? "ipv6" : "ipv4";
     const peers = [...found].filter((address) => address.startsWith("[") === (kind === "ipv6"));
-    if (peers.length > 0) return withSelf(peers, source).sort();
+    if (peers.length > 0) return withSelf(peers, source);
     throw new Error(found.size === 0 ? "It has no address" : `It has ${found.size} addresses, but none is ${kind}`);
   }
 

@@ -76,11 +76,16 @@ export class NamedPeer {
     return isSelf;
   }
 
-  /** Records a lookup result at `now` (monotonic ms). Throws if it contains no IP address. */
+  /** Records a lookup result at `now` (monotonic ms). Throws if it contains no usable IP address. */
   answered(answers: readonly string[], now: number, surroundings: Surroundings): void {
     const { source, logger } = surroundings;
     const found = addressesOf(answers, this.address.port, source);
     if (found.length === 0) throw new Error(`No IP address among ${answers.length} answers`);
+    const isReachable = (address: string): boolean => address.startsWith("[") === source.startsWith("[");
+    // A and AAAA records are separate queries, and one may fail alone.
+    if (this.#answers.some(isReachable) && !found.some(isReachable)) {
+      throw new Error("It has no address of this member's IP family any more");
+    }
     this.#answers = found;
     this.failures = 0;
     this.review(now, surroundings);
