@@ -16,7 +16,8 @@ export interface VoterInfo {
    * The voter's state.
    *
    * - `"votes"`: it is reachable and voting.
-   * - `"quarantined"`: it is reachable but withholds its vote until any grant that it may have forgotten has expired.
+   * - `"quarantined"`: it is reachable but withholds its vote until any grant that it may have forgotten has expired,
+   *   or until it can write its state file.
    * - `"one-way"`: its datagrams arrive, but during a leaderless `timeout` it has not shown that it receives this
    *   member's.
    * - `"ignored"`: datagrams arrive, but one side drops them. See `reason`.
@@ -75,7 +76,7 @@ export function reasonOf(tally: Tally, now: number): string {
   if (!isQuorum) return unreachableText(tally, needed, size, now);
   const voting = voters.filter(({ state }) => state === "votes").length;
   if (voting < needed) {
-    const waiting = list(voters, "quarantined", ({ until }) => `for up to ${secondsOf((until ?? now) - now)} more`);
+    const waiting = list(voters, "quarantined", (voter) => withholdingText(voter, now));
     return `Nobody can be elected yet: ${voting} of ${size} voters ${voting === 1 ? "votes" : "vote"}, ${needed} ${
       needed === 1 ? "is" : "are"
     } needed; in quarantine after starting: ${waiting}`;
@@ -84,6 +85,11 @@ export function reasonOf(tally: Tally, now: number): string {
     return 'There is no candidate: every reachable member is not "eligible", has just resigned, is stalled, or is closing';
   }
   return "An election is under way";
+}
+
+function withholdingText({ until }: VoterInfo, now: number): string {
+  if (until !== null && until >= now) return `for up to ${secondsOf(until - now)} more`;
+  return "for longer than a start explains: it cannot write its state file, or its clock has jumped";
 }
 
 function unreachableText({ reachable, voters }: Tally, needed: number, size: number, now: number): string {
