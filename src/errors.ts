@@ -169,7 +169,10 @@ export class HandOverError extends DemocracyError {
   }
 }
 
-/** The file that the option `state` names is damaged, belongs to another member, or cannot be read or written. */
+/**
+ * The file that the option `state` names is damaged or too large, belongs to another member, or cannot be read or
+ * written at the start. A full disk, or a later write that fails, only makes the member withhold its vote.
+ */
 export class StateError extends DemocracyError {
   /**
    * Creates the error.
