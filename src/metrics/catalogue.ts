@@ -95,7 +95,7 @@ export const NUMBERS: readonly NumberMetric[] = [
     name: "democracy.token",
     kind: "gauge",
     unit: "{token}",
-    description: "Fencing token of the leader known to this member; absent if no leader is known",
+    description: "Fencing token of the leader known to this member; absent or 0 if no leader is known",
     read({ democracy }): NumberPoint[] {
       const leader = democracy.leader();
       return leader === null ? [] : alone(leader.token);

@@ -15,6 +15,7 @@ import {
   type Source,
 } from "./catalogue.ts";
 import { LeaderChanges } from "./leader_changes.ts";
+import { Levels } from "./levels.ts";
 
 /** Options for {@linkcode instrument}. */
 export interface InstrumentOptions {
@@ -38,7 +39,7 @@ export interface InstrumentOptions {
  *
  * @param democracy The member to observe.
  * @param options The meter provider and common attributes.
- * @returns A function that stops reporting.
+ * @returns A function that stops reporting. The next collection sets every gauge and up-down counter to 0.
  *
  * @example
  * ```ts
@@ -56,25 +57,41 @@ export function instrument(democracy: Democracy, options: InstrumentOptions = {}
   const meter = meterProvider.getMeter("@polis/democracy");
   const changes = new LeaderChanges(democracy);
   const source: Source = { democracy, changes: changes.counts };
-  const observables = NUMBERS.map((metric) => {
-    const observable = createObservable(meter, metric);
-    return { observable, observe: observer(metric, source, attributes) };
-  });
+  const reports = NUMBERS.map((metric) => report(meter, metric, source, attributes));
   const replays = DURATIONS.map((metric) => replayer(meter, metric, source, attributes));
-  const [carrier] = observables;
-  for (const { observable, observe } of observables) observable.addCallback(observe);
+  const [carrier] = reports;
   for (const replay of replays) carrier?.observable.addCallback(replay);
   return (): void => {
-    for (const { observable, observe } of observables) observable.removeCallback(observe);
+    for (const { stop } of reports) stop();
     for (const replay of replays) carrier?.observable.removeCallback(replay);
     changes.stop();
   };
 }
 
-function observer(metric: NumberMetric, source: Source, common: Attributes): ObservableCallback {
-  return (result): void => {
-    for (const { attributes, value } of metric.read(source)) result.observe(value, { ...common, ...attributes });
+interface Report {
+  readonly observable: Observable;
+  readonly stop: () => void;
+}
+
+/** Observes a metric until it is stopped. A gauge or sum is then observed once more, to end its series. */
+function report(meter: Meter, metric: NumberMetric, source: Source, common: Attributes): Report {
+  const observable = createObservable(meter, metric);
+  const levels = metric.kind === "counter" ? undefined : new Levels(meter, metric.name);
+  let isStopped = false;
+  const remove = (): void => observable.removeCallback(observe);
+  const observe: ObservableCallback = (result): void => {
+    const read = isStopped ? [] : metric.read(source);
+    const points = read.map(({ attributes, value }) => ({ attributes: { ...common, ...attributes }, value }));
+    for (const { attributes, value } of levels?.next(points) ?? points) result.observe(value, attributes);
+    // The SDK is iterating over its callbacks, and would skip the next one if this one were removed now.
+    if (isStopped) queueMicrotask(remove);
   };
+  observable.addCallback(observe);
+  const stop = (): void => {
+    isStopped = true;
+    if (levels === undefined || levels.isEmpty) remove();
+  };
+  return { observable, stop };
 }
 
 function createObservable(meter: Meter, { name, kind, unit, description }: NumberMetric): Observable {

@@ -1,27 +1,10 @@
 import { assert, assertEquals, assertGreater, assertLess } from "@std/assert";
-import { DataPointType, MeterProvider, type MetricData, MetricReader } from "@opentelemetry/sdk-metrics";
+import { DataPointType, MeterProvider } from "@opentelemetry/sdk-metrics";
 import { DURATIONS, NUMBERS } from "../../src/metrics/catalogue.ts";
 import { instrument } from "../../src/metrics/instrument.ts";
 import { until } from "../../scripts/harness/waiting.ts";
+import { Collector } from "./collector.ts";
 import { withLoner } from "./loner.ts";
-
-/** Collects metrics on demand. */
-class Collector extends MetricReader {
-  async read(): Promise<Map<string, MetricData>> {
-    const { resourceMetrics, errors } = await this.collect();
-    assertEquals(errors, []);
-    const metrics = resourceMetrics.scopeMetrics.flatMap((scope) => scope.metrics);
-    return new Map(metrics.map((metric) => [metric.descriptor.name, metric]));
-  }
-
-  protected onForceFlush(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  protected onShutdown(): Promise<void> {
-    return Promise.resolve();
-  }
-}
 
 Deno.test("OpenTelemetry's SDK collects every metric, histograms with exact counts and sums", async () => {
   await withLoner(async (member) => {
