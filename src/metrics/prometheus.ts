@@ -3,7 +3,7 @@
  *
  * This is handwritten because the values are already counted. The OpenTelemetry SDK with its Prometheus exporter takes
  * 20 MB and needs a newer Node than this library, and prom-client would duplicate every value. Names follow
- * OpenTelemetry's Prometheus compatibility specification, so dashboards work with both.
+ * OpenTelemetry's Prometheus compatibility specification. That exporter departs from it by omitting units.
  *
  * @module
  */

@@ -121,6 +121,16 @@ tests:
           - exp_labels: { severity: warning, democracy_cluster: jobs }
             exp_annotations: { summary: "jobs: members do not see the same peers" }
 
+  - name: a process has stopped reporting its member, and OpenTelemetry's SDK keeps the zeros
+    interval: 15s
+    input_series:
+      - series: 'democracy_members{democracy_cluster="jobs", democracy_state="citizen", instance="a"}'
+        values: "3x4 2x36"
+      - series: 'democracy_members{democracy_cluster="jobs", democracy_state="citizen", instance="b"}'
+        values: "3x4 0x36"
+    alert_rule_test:
+      - { eval_time: 8m, alertname: DemocracyMembersDisagree }
+
   - name: an application thread and an election thread each stall once a minute
     interval: 15s
     input_series:

@@ -8,6 +8,7 @@ import { agreed, withCluster } from "../../scripts/harness/members.ts";
 import { capture, ROOT } from "../../scripts/harness/process.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 import { type Tool, toolTest } from "../tools.ts";
+import { respell, respellings, scrapes } from "./scrapes.ts";
 
 const PROMTOOL: Tool = { program: "promtool", probe: ["--version"], debian: "prometheus" };
 
@@ -44,12 +45,14 @@ function namesIn(expression: string): readonly string[] {
   return bare.match(/\bdemocracy_\w+/gu) ?? [];
 }
 
-Deno.test("the dashboard queries exactly the metrics in the catalogue", async () => {
+Deno.test("the dashboard queries exactly the metrics in the catalogue, in both spellings", async () => {
   const dashboard = await readDashboard();
   const numbers = NUMBERS.map(prometheusName);
   const buckets = DURATIONS.map((metric) => `${prometheusName(metric)}_bucket`);
   const asked = new Set(expressionsOf(dashboard).flatMap(namesIn));
-  assertEquals([...asked].sort(), [...numbers, ...buckets].sort());
+  const names = respellings(await scrapes());
+  const exported = new Set([...numbers, ...buckets].flatMap((name) => [name, respell(name, names)]));
+  assertEquals([...asked].sort(), [...exported].sort());
 });
 
 Deno.test("the dashboard queries only labels that exist", async () => {
@@ -92,18 +95,35 @@ Deno.test("the dashboard's panels have unique ids, and do not overlap", async ()
   }
 });
 
-await toolTest(PROMTOOL, "promtool understands each expression of the dashboard", async () => {
-  const expressions = expressionsOf(await readDashboard()).filter((each) => !each.startsWith("label_values"));
-  const rules = expressions.map((expression, place) => ({
-    record: `panel:${place}`,
-    expr: expression.replaceAll("$__rate_interval", "1m").replaceAll("$__interval", "1m").replaceAll("$cluster", ".*"),
+/** A scenario for `promtool test rules`: each expression has a result, or has none, after ten scrapes like `text`. */
+function story(text: string, values: string, expressions: readonly string[], hasResult: boolean): unknown {
+  const series = Array.from(text.matchAll(/^(democracy_\w+\{.*\}) \S+$/gmu), ([, series]) => ({ series, values }));
+  const tests = expressions.map((expression) => ({
+    expr: `count(${expression.replace(/\$__\w*interval/gu, "1m").replaceAll("$cluster", "jobs")}) > bool 0`,
+    eval_time: "2m",
+    exp_samples: hasResult ? [{ labels: "{}", value: 1 }] : [],
   }));
+  return { interval: "15s", input_series: series, promql_expr_test: tests };
+}
+
+async function play(stories: readonly unknown[]): Promise<void> {
   const file = await Deno.makeTempFile({ prefix: "democracy_dashboard_", suffix: ".yaml" });
   try {
-    await Deno.writeTextFile(file, stringify({ groups: [{ name: "dashboard", rules }] }));
-    const { ok, stdout, stderr } = await capture("promtool", ["check", "rules", file], { timeout: 60_000 });
-    assert(ok, `promtool should accept all:\n${stdout}${stderr}`);
+    await Deno.writeTextFile(file, stringify({ tests: stories }));
+    const { ok, stdout, stderr } = await capture("promtool", ["test", "rules", file], { timeout: 60_000 });
+    assert(ok, `${stdout}${stderr}`);
   } finally {
     await Deno.remove(file);
   }
+}
+
+await toolTest(PROMTOOL, "each query of the dashboard finds data in both spellings", async () => {
+  const expressions = expressionsOf(await readDashboard()).filter((each) => !each.startsWith("label_values"));
+  await play(Object.values(await scrapes()).map((text) => story(text, "1+1x9", expressions, true)));
+});
+
+await toolTest(PROMTOOL, "the dashboard takes the 0 of an ended series for no token and no view", async () => {
+  const expressions = expressionsOf(await readDashboard()).filter((each) => /democracy_token|^min by/u.test(each));
+  assertEquals(expressions.length, 3);
+  await play([story((await scrapes()).exporter, "1x6 0x2", expressions, false)]);
 });

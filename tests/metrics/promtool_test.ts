@@ -3,9 +3,9 @@ import { parse } from "yaml";
 import { PrometheusText } from "../../src/metrics/mod.ts";
 import { capture, ROOT } from "../../scripts/harness/process.ts";
 import { agreed, withCluster } from "../../scripts/harness/members.ts";
-import { until } from "../../scripts/harness/waiting.ts";
 import { readmeBlock } from "../readme.ts";
 import { type Tool, toolTest } from "../tools.ts";
+import { respell, respellings, scrapes } from "./scrapes.ts";
 
 const PROMTOOL: Tool = { program: "promtool", probe: ["--version"], debian: "prometheus" };
 
@@ -43,6 +43,20 @@ await toolTest(PROMTOOL, "promtool fires each of the documented alerts only when
   });
 });
 
+await toolTest(PROMTOOL, "the alerts fire alike with the names of OpenTelemetry's exporter", async () => {
+  const stories = respell(await Deno.readTextFile(STORIES), respellings(await scrapes()));
+  await withFiles(async (folder) => {
+    await Deno.writeTextFile(`${folder}/alert_stories.yaml`, stories);
+    await promtool(folder, "test", "rules", "alert_stories.yaml");
+  });
+});
+
+Deno.test("the README lists the names that OpenTelemetry's exporter spells differently", async () => {
+  const readme = await Deno.readTextFile(`${ROOT}/src/metrics/README.md`);
+  const rows = readme.matchAll(/^\| `(democracy_\w+)` +\| `(democracy_\w+)` +\|$/gmu);
+  assertEquals(new Map(Array.from(rows, ([, name, other]) => [name!, other!])), respellings(await scrapes()));
+});
+
 await toolTest(PROMTOOL, "promtool finds no problems in a member's metrics", async () => {
   await withCluster({}, async (members) => {
     const text = new PrometheusText(await agreed(members), { "democracy.cluster": "jobs" });
@@ -73,24 +87,19 @@ Deno.test("the documented alerts query exported metrics, and each has a scenario
   assert(group !== undefined);
   const { tests } = parse(await Deno.readTextFile(STORIES)) as Stories;
   const told = tests.flatMap(({ alert_rule_test }) => alert_rule_test);
-  await withCluster({}, async (members) => {
-    const text = new PrometheusText(await agreed(members), { "democracy.cluster": "jobs" });
-    await until("it has been elected", () => text.render().includes('democracy_reason="elected"'));
-    const rendered = text.render();
-    text.stop();
-    for (const { alert, expr } of group.rules) {
-      for (const [name] of expr.matchAll(/\bdemocracy_\w+/gu)) {
-        assert(rendered.includes(`\n${name}{`) || rendered.includes(`${name}="`), name);
-      }
-      for (const [, labels = ""] of expr.matchAll(/\{([^}]*)\}/gu)) {
-        for (const [, label, values = ""] of labels.matchAll(/(\w+)=~?"([^"]*)"/gu)) {
-          if (label === "job") continue;
-          for (const value of values.split("|")) assert(rendered.includes(`${label}="${value}"`), `${label} ${value}`);
-        }
-      }
-      const stories = told.filter(({ alertname }) => alertname === alert);
-      assertGreater(stories.filter(({ exp_alerts = [] }) => exp_alerts.length > 0).length, 0, `${alert} fires`);
-      assertGreater(stories.filter(({ exp_alerts = [] }) => exp_alerts.length === 0).length, 0, `${alert} is silent`);
+  const rendered = Object.values(await scrapes()).join("");
+  for (const { alert, expr } of group.rules) {
+    for (const [name] of expr.matchAll(/\bdemocracy_\w+/gu)) {
+      assert(rendered.includes(`\n${name}{`) || rendered.includes(`${name}="`), name);
     }
-  });
+    for (const [, labels = ""] of expr.matchAll(/\{([^}]*)\}/gu)) {
+      for (const [, label, values = ""] of labels.matchAll(/(\w+)=~?"([^"]*)"/gu)) {
+        if (label === "job") continue;
+        for (const value of values.split("|")) assert(rendered.includes(`${label}="${value}"`), `${label} ${value}`);
+      }
+    }
+    const stories = told.filter(({ alertname }) => alertname === alert);
+    assertGreater(stories.filter(({ exp_alerts = [] }) => exp_alerts.length > 0).length, 0, `${alert} fires`);
+    assertGreater(stories.filter(({ exp_alerts = [] }) => exp_alerts.length === 0).length, 0, `${alert} is silent`);
+  }
 });

@@ -1,0 +1,58 @@
+/**
+ * One member's metrics in both spellings.
+ *
+ * @module
+ */
+
+import { PrometheusExporter, PrometheusSerializer } from "@opentelemetry/exporter-prometheus";
+import { MeterProvider } from "@opentelemetry/sdk-metrics";
+import { instrument, PrometheusText } from "../../src/metrics/mod.ts";
+import { agreed, withCluster } from "../../scripts/harness/members.ts";
+import { until } from "../../scripts/harness/waiting.ts";
+
+/** Prometheus text from `PrometheusText`, and from OpenTelemetry's exporter. */
+export type Scrapes = Readonly<Record<"own" | "exporter", string>>;
+
+let scraped: Promise<Scrapes> | undefined;
+
+/** Returns the scrapes of a leader in the cluster `jobs`, with every metric present. */
+export function scrapes(): Promise<Scrapes> {
+  return scraped ??= scrape();
+}
+
+async function scrape(): Promise<Scrapes> {
+  const texts = { own: "", exporter: "" };
+  await withCluster({}, async (members) => {
+    const leader = await agreed(members);
+    const attributes = { "democracy.cluster": "jobs" };
+    const exporter = new PrometheusExporter({ preventServerStart: true });
+    const meterProvider = new MeterProvider({ readers: [exporter] });
+    const text = new PrometheusText(leader, attributes);
+    instrument(leader, { meterProvider, attributes });
+    leader.election("invoices");
+    const samples = (): number[] => {
+      const { roundTrips, workerLateness, mainLateness } = leader.stats();
+      return [roundTrips, workerLateness, mainLateness].map(({ counts }) => counts.reduce((sum, count) => sum + count));
+    };
+    const before = samples();
+    await until("each histogram has a new sample", () => samples().every((count, place) => count > before[place]!));
+    texts.own = text.render();
+    texts.exporter = new PrometheusSerializer().serialize((await exporter.collect()).resourceMetrics);
+    await meterProvider.shutdown();
+  });
+  return texts;
+}
+
+/** Returns the exporter's name for each metric that it spells differently. Metrics are paired by their description. */
+export function respellings({ own, exporter }: Scrapes): Map<string, string> {
+  const names = (text: string): Map<string, string> =>
+    new Map(Array.from(text.matchAll(/^# HELP (\w+) (.*)$/gmu), ([, name, help]) => [help!, name!]));
+  const theirs = names(exporter);
+  const pairs = Array.from(names(own), ([help, name]) => [name, theirs.get(help) ?? "missing"] as const);
+  return new Map(pairs.filter(([name, other]) => name !== other));
+}
+
+/** Replaces the project's names in `text` by the exporter's. */
+export function respell(text: string, names: ReadonlyMap<string, string>): string {
+  return [...names].reduce((result, [name, other]) => result.replaceAll(name, other), text);
+}
