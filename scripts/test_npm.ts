@@ -28,6 +28,7 @@ const SUITE = [
   "lifecycle.mjs",
   "update.mjs",
   "cli.mjs",
+  "proxy.mjs",
   "manifests.mjs",
   "readme.mjs",
   "threads.mjs",

@@ -13,13 +13,13 @@ type CordonAnswer = { readonly id: string; readonly eligible: boolean } | { read
 
 /** Sends the command to a sidecar; resolves with the exit code. */
 export async function cordon(command: "cordon" | "uncordon", { http, resignToken }: Values): Promise<number> {
-  // Checked here, because the error of an invalid header would quote the token.
+  // Checked here, because the token is written into a header as it is.
   if (typeof resignToken !== "string" || !/^[!-~]+$/u.test(resignToken)) {
     throw new UsageError(
       `Cannot ${command} without the sidecar's token, in ASCII without spaces: set DEMOCRACY_RESIGN_TOKEN or --resign-token`,
     );
   }
-  const request = { method: "POST", headers: { authorization: `Bearer ${resignToken}` } };
+  const request = { method: "POST", headers: { authorization: `Bearer ${resignToken}` } } as const;
   const answer = await askSidecar(http, `/${command}`, isCordonAnswer, request);
   if (answer === undefined) return UNAVAILABLE;
   if ("error" in answer) {

@@ -1,10 +1,11 @@
 /**
- * Requests to a running sidecar.
+ * Requests to a running sidecar. They go direct on any host, so that no proxy sees the token.
  *
  * @module
  */
 
 import { DEFAULT_HTTP, formatHttpAddress, parseHttpAddress } from "../sidecar/http_address.ts";
+import { type DirectRequest, directText } from "./direct_request.ts";
 import { complain } from "./terminal.ts";
 
 /** The exit code when no sidecar answers: `EX_UNAVAILABLE` of sysexits.h. */
@@ -19,26 +20,21 @@ export async function askSidecar<Answer>(
   address: unknown,
   path: string,
   isAnswer: (body: unknown) => body is Answer,
-  init?: RequestInit,
+  request?: Omit<DirectRequest, "signal">,
 ): Promise<Answer | undefined> {
   // The sidecar prints its address as a URL.
   const http = address === undefined ? DEFAULT_HTTP : parseHttpAddress(String(address).replace(/^http:\/\/|\/$/gu, ""));
   const url = `http://${formatHttpAddress(http)}${path}`;
   try {
-    const response = await fetch(url, { ...init, signal: AbortSignal.timeout(ANSWER_TIME) });
-    const body: unknown = await response.json();
+    const text = await directText(new URL(url), { ...request, signal: AbortSignal.timeout(ANSWER_TIME) });
+    const body: unknown = JSON.parse(text);
     if (!isAnswer(body)) throw new Error("it is not a democracy sidecar");
     return body;
   } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
     complain(
-      `No member answers at ${url}: ${reasonOf(error)}; start one with "democracy sidecar", or name its --http address`,
+      `No member answers at ${url}: ${reason}; start one with "democracy sidecar", or name its --http address`,
     );
     return undefined;
   }
-}
-
-/** Prefers the error's cause, because Node's message is only "fetch failed". */
-function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  return error.cause instanceof Error && error.cause.message !== "" ? error.cause.message : error.message;
 }

@@ -8,7 +8,10 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import process from "node:process";
 import { onAbort } from "../../base/abort.ts";
+import { canonicalHost } from "../../base/address.ts";
+import { isLoopback } from "../../discovery/own_addresses.ts";
 import { describe } from "../../errors.ts";
+import { directStatus } from "../direct_request.ts";
 import { type Environment, withoutSecrets } from "../settings.ts";
 import { UsageError } from "../usage_error.ts";
 
@@ -22,15 +25,28 @@ export function probeOf(target: string, environment: Environment): Probe {
   if (/^\w+:\/\/[^/]*@/u.test(target)) {
     throw new UsageError('The URL of "check" must have no user or password; use a command such as curl for that');
   }
-  if (/^https?:/iu.test(target) && URL.canParse(target)) return (signal) => requestCheck(target, signal);
+  if (/^https?:/iu.test(target) && URL.canParse(target)) return (signal) => requestCheck(new URL(target), signal);
   throw new UsageError(`The URL of "check" must be a valid http: or https: URL, got ${describe(target)}`);
 }
 
-async function requestCheck(url: string, signal: AbortSignal): Promise<void> {
+async function requestCheck(url: URL, signal: AbortSignal): Promise<void> {
+  const status = await (isThisMachine(url) ? directStatus(url, { signal }) : fetchStatus(url, signal));
+  if (status >= 400) throw new Error(`status ${status}`);
+}
+
+/** Whether the host means "this machine". A proxy would take it to mean its own. */
+export function isThisMachine({ hostname }: URL): boolean {
+  const host = canonicalHost(hostname.replace(/^\[|\]$/gu, ""))?.host;
+  if (host === undefined) return /(?:^|\.)localhost\.?$/u.test(hostname);
+  return isLoopback(host) || host === "0.0.0.0" || host === "::";
+}
+
+/** Follows the runtime's proxy settings, because another host may be reachable only through a proxy. */
+async function fetchStatus(url: URL, signal: AbortSignal): Promise<number> {
   // Do not reuse connections. The server could close one at the wrong moment, which would fail a healthy application.
   const response = await fetch(url, { signal, redirect: "manual", headers: { connection: "close" } });
   await response.body?.cancel();
-  if (response.status >= 400) throw new Error(`status ${response.status}`);
+  return response.status;
 }
 
 async function runCheck(command: string, environment: Environment, signal: AbortSignal): Promise<void> {

@@ -1,0 +1,63 @@
+/** Tests which requests follow the proxy variables in Deno. `tests/npm/suite/proxy.mjs` does so in Node and Bun. */
+
+import { assertEquals } from "@std/assert";
+import { Command, runCli } from "../../scripts/harness/command.ts";
+import { until } from "../../scripts/harness/waiting.ts";
+import { isThisMachine } from "../../src/cli/check/probe.ts";
+
+const ALONE = ["--source=127.0.0.1:0", "--peers=", "--interval=50ms", "--timeout=2m", "--quarantine=until-idle"];
+
+/** A server that answers every request itself, and lists them. It also poses as a proxy. */
+function recorder(body: unknown = {}) {
+  const seen: string[] = [];
+  const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, ({ method, url, headers }) => {
+    seen.push(`${method} ${url} ${headers.get("authorization") ?? ""}`.trimEnd());
+    return Response.json(body);
+  });
+  return { seen, url: `http://127.0.0.1:${server.addr.port}`, [Symbol.asyncDispose]: () => server.shutdown() };
+}
+
+function through(url: string): Record<string, string> {
+  const variables = { HTTP_PROXY: url, http_proxy: url, ALL_PROXY: url, NO_PROXY: "", no_proxy: "" };
+  return { ...variables, NODE_USE_ENV_PROXY: "1", DENO_NO_UPDATE_CHECK: "1" };
+}
+
+async function passCheck(url: string, environment: Record<string, string>): Promise<void> {
+  const command = new Command(["join", ...ALONE, `--check=${url}`, "--check-interval=1m"], environment);
+  await until("the check passes", () => command.stderr.includes("The check passes"), 60_000)
+    .finally(() => command.kill());
+}
+
+// Fills Deno's module cache, which it could not do through the mock proxy.
+await runCli(["--version"]);
+
+Deno.test("status, cordon and uncordon go direct", async () => {
+  await using proxy = recorder();
+  await using sidecar = recorder({ id: "m0", eligible: false, members: [], leading: false, leader: null });
+  const environment = { ...through(proxy.url), DEMOCRACY_RESIGN_TOKEN: "sesame" };
+  const ends = await Promise.all(
+    ["status", "cordon", "uncordon"].map((verb) => runCli([verb, sidecar.url], environment)),
+  );
+  assertEquals(proxy.seen, []);
+  assertEquals(ends.map(({ code }) => code), [3, 0, 0]);
+  assertEquals(sidecar.seen.sort(), [
+    `GET ${sidecar.url}/state`,
+    `POST ${sidecar.url}/cordon Bearer sesame`,
+    `POST ${sidecar.url}/uncordon Bearer sesame`,
+  ]);
+});
+
+Deno.test("a check goes direct to this machine, and through the proxy to another host", async () => {
+  await using proxy = recorder();
+  await using application = recorder();
+  const local = `${application.url.replace("127.0.0.1", "localhost")}/healthz?deep=1`;
+  await Promise.all([local, "http://app.invalid/healthz"].map((url) => passCheck(url, through(proxy.url))));
+  assertEquals([application.seen, proxy.seen], [[`GET ${local}`], ["GET http://app.invalid/healthz"]]);
+});
+
+Deno.test("this machine is known by each of its spellings", () => {
+  const names = ["localhost", "LOCALHOST.", "app.localhost"];
+  const own = [...names, "127.0.0.1", "127.9.8.7", "127.1", "0.0.0.0", "[::]", "[0::1]", "[::ffff:127.0.0.1]"];
+  const others = ["10.0.0.7", "[fd00::1]", "127.example", "localhost.example", "notlocalhost"];
+  assertEquals([...own, ...others].filter((host) => isThisMachine(new URL(`http://${host}/`))), own);
+});
