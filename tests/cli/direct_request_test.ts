@@ -1,7 +1,6 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { directStatus, directText } from "../../src/cli/direct_request.ts";
 import { MOST_RESPONSE_BYTES, ResponseReader } from "../../src/cli/response_reader.ts";
-import { makeCertificate } from "../kubernetes/fake/certificate.ts";
 
 const OK = "HTTP/1.1 200 OK\r\n";
 const CHUNKED = `${OK}Transfer-Encoding: chunked\r\n\r\n`;
@@ -60,11 +59,9 @@ Deno.test("the status does not wait for the body, and an abort ends the wait for
   await assertRejects(() => directText(url, { method: "POST", signal: stop.signal }), Error, "enough");
 });
 
-Deno.test("an unknown certificate and a closed port are refused with the reason", async () => {
-  const { certificate, key } = makeCertificate();
-  const server = Deno.serve({ ...LOOPBACK, cert: certificate, key }, () => new Response());
-  const { port } = server.addr;
-  await assertRejects(() => directStatus(new URL(`https://127.0.0.1:${port}/`), { signal }), Error, "certificate")
-    .finally(() => server.shutdown());
-  await assertRejects(() => directStatus(new URL(`http://localhost:${port}/`), { signal }), Error, "ECONNREFUSED");
+Deno.test("a closed port is refused with the reason", async () => {
+  const server = Deno.serve(LOOPBACK, () => new Response());
+  const url = new URL(`http://localhost:${server.addr.port}/`);
+  await server.shutdown();
+  await assertRejects(() => directStatus(url, { signal }), Error, "ECONNREFUSED");
 });

@@ -1,10 +1,14 @@
 /** Tests which requests follow the proxy variables in Deno. `tests/npm/suite/proxy.mjs` does so in Node and Bun. */
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import { Command, runCli } from "../../scripts/harness/command.ts";
+import { capture } from "../../scripts/harness/process.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 import { isThisMachine } from "../../src/cli/check/probe.ts";
+import { directStatus } from "../../src/cli/direct_request.ts";
+import { type Tool, toolTest } from "../tools.ts";
 
+const OPENSSL: Tool = { program: "openssl", probe: ["version"], debian: "openssl" };
 const ALONE = ["--source=127.0.0.1:0", "--peers=", "--interval=50ms", "--timeout=2m", "--quarantine=until-idle"];
 
 /** A server that answers every request itself, and lists them. It also poses as a proxy. */
@@ -18,7 +22,7 @@ function recorder(body: unknown = {}) {
 }
 
 function through(url: string): Record<string, string> {
-  const variables = { HTTP_PROXY: url, http_proxy: url, ALL_PROXY: url, NO_PROXY: "", no_proxy: "" };
+  const variables = { HTTP_PROXY: url, http_proxy: url, HTTPS_PROXY: url, ALL_PROXY: url, NO_PROXY: "", no_proxy: "" };
   return { ...variables, NODE_USE_ENV_PROXY: "1", DENO_NO_UPDATE_CHECK: "1" };
 }
 
@@ -53,6 +57,25 @@ Deno.test("a check goes direct to this machine, and through the proxy to another
   const local = `${application.url.replace("127.0.0.1", "localhost")}/healthz?deep=1`;
   await Promise.all([local, "http://app.invalid/healthz"].map((url) => passCheck(url, through(proxy.url))));
   assertEquals([application.seen, proxy.seen], [[`GET ${local}`], ["GET http://app.invalid/healthz"]]);
+});
+
+await toolTest(OPENSSL, "a check over TLS goes direct to this machine, and verifies the certificate", async () => {
+  const cwd = await Deno.makeTempDir({ prefix: "democracy_" });
+  try {
+    await capture("openssl", [
+      ...["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=app", "-keyout", "key", "-out", "cert"],
+      ...["-addext", "subjectAltName=IP:127.0.0.1", "-addext", "basicConstraints=critical,CA:FALSE"],
+    ], { cwd });
+    const tls = { cert: await Deno.readTextFile(`${cwd}/cert`), key: await Deno.readTextFile(`${cwd}/key`) };
+    await using proxy = recorder();
+    await using server = Deno.serve({ hostname: "127.0.0.1", port: 0, ...tls, onListen() {} }, () => new Response());
+    const url = `https://127.0.0.1:${server.addr.port}/`;
+    await assertRejects(() => directStatus(new URL(url), new AbortController()), Error, "certificate");
+    await passCheck(url, { ...through(proxy.url), DENO_CERT: `${cwd}/cert` });
+    assertEquals(proxy.seen, []);
+  } finally {
+    await Deno.remove(cwd, { recursive: true });
+  }
 });
 
 Deno.test("this machine is known by each of its spellings", () => {

@@ -25,13 +25,19 @@ export function probeOf(target: string, environment: Environment): Probe {
   if (/^\w+:\/\/[^/]*@/u.test(target)) {
     throw new UsageError('The URL of "check" must have no user or password; use a command such as curl for that');
   }
-  if (/^https?:/iu.test(target) && URL.canParse(target)) return (signal) => requestCheck(new URL(target), signal);
+  if (/^https?:/iu.test(target) && URL.canParse(target)) return requestProbe(new URL(target), environment);
   throw new UsageError(`The URL of "check" must be a valid http: or https: URL, got ${describe(target)}`);
 }
 
-async function requestCheck(url: URL, signal: AbortSignal): Promise<void> {
-  const status = await (isThisMachine(url) ? directStatus(url, { signal }) : fetchStatus(url, signal));
-  if (status >= 400) throw new Error(`status ${status}`);
+function requestProbe(url: URL, environment: Environment): Probe {
+  // Without a proxy `fetch` goes direct too, and it accepts more: Deno's flag to ignore certificate errors, and in Bun
+  // names under `localhost` that the system does not know.
+  const hasProxy = Object.entries(environment).some(([name, value]) => /^(?:https?|all)_proxy$/iu.test(name) && value);
+  const bypassesProxy = hasProxy && isThisMachine(url);
+  return async (signal) => {
+    const status = await (bypassesProxy ? directStatus(url, { signal }) : fetchStatus(url, signal));
+    if (status >= 400) throw new Error(`status ${status}`);
+  };
 }
 
 /** Whether the host means "this machine". A proxy would take it to mean its own. */
