@@ -152,7 +152,8 @@ export interface Options {
   /**
    * The path of a file in which this member keeps its votes and terms. After a restart it then needs no quarantine, and
    * tokens cannot fall if every voter has such a file. The directory must exist, and each member needs its own file.
-   * If the file cannot be used, the member ends with a `StateError`. Not for quorum `"none"`.
+   * While the file cannot be written, as on a full disk, the member warns and withholds its
+   * vote. A wrong path or a damaged file ends it with a `StateError`. Not for quorum `"none"`.
    *
    * @default undefined, nothing is written
    */
