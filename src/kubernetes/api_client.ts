@@ -47,7 +47,7 @@ export const API_OPTIONS: readonly string[] = ["environment", "server", "service
 
 /** A request to the API server. */
 export interface ApiRequest {
-  readonly method?: "GET" | "POST" | "PUT";
+  readonly method?: "GET" | "PUT";
   readonly path: string;
   readonly query?: Readonly<Record<string, string>>;
   readonly body?: JsonObject;

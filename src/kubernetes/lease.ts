@@ -48,11 +48,11 @@ const MOST_TRANSITIONS = 2 ** 31 - 1;
 /**
  * Mints fencing tokens on a Lease (coordination.k8s.io/v1). Each leadership costs one compare-and-swap on the resource
  * version, with no calls in between. `kubectl get lease` shows the leader, and `leaseTransitions` counts the changes.
- * The pods' service account needs `get` and `update` on the Lease. It also needs `create` on leases unless the Lease
- * already exists.
+ * The pods' service account needs `get` and `update` on the Lease, and `create` in case it is missing. The Role can
+ * restrict all three to the Lease's name.
  *
- * A token is the previous token plus one, or the term if that is greater. Terms follow the wall clock, so tokens keep
- * increasing even if the Lease is deleted.
+ * A token is the previous token plus one, or the term if that is greater. If the Lease was deleted, the previous token
+ * is the highest that this member has seen. Terms follow the wall clock, so tokens keep increasing unless that is behind.
  *
  * An established leader does not need the API server. A new leader waits up to `patience` for it. `mint` rejects with a
  * PermissionError if access is forbidden, and with an Error if a later leader holds the Lease or the server does not
@@ -89,7 +89,7 @@ class LeaseFencing implements Fencing {
   readonly #namespace: string | undefined;
   readonly #patience: number;
   readonly #client: ApiClient;
-  /** The highest known token by Lease name. It survives deletion of the Lease. */
+  /** The highest token read or written, by Lease name. It survives deletion of the Lease. */
   readonly #highest = new Map<string, number>();
 
   constructor(options: KubernetesLeaseOptions) {
@@ -132,8 +132,8 @@ class LeaseFencing implements Fencing {
         if (!mayPass(error, performance.now() - started)) {
           throw explain(error, leaseNameOf(this.#name, request.election));
         }
-        contested ||= hasStatus(error, 409);
-        const wait = hasStatus(error, 409) ? 10 * Math.random() : backoff.next();
+        contested ||= isConflict(error);
+        const wait = isConflict(error) ? 10 * Math.random() : backoff.next();
         if (performance.now() - started + wait >= this.#patience) {
           throw new Error(`Cannot mint a token: gave up after ${this.#patience} ms`, { cause: error });
         }
@@ -145,13 +145,13 @@ class LeaseFencing implements Fencing {
   }
 
   async #attempt({ id, term, election, signal }: MintRequest, contested: boolean, limit: AbortSignal): Promise<number> {
-    const folder = await this.#folder();
     const name = leaseNameOf(this.#name, election);
-    const path = `${folder}/${name}`;
+    const path = `${await this.#folder()}/${name}`;
     const lease = await this.#read(path, limit);
     const before = lease === undefined ? undefined : recordOf(lease);
+    const highest = this.#keep(name, before?.token ?? 0);
     // An earlier write succeeded, but its response was lost.
-    if (before !== undefined && before.term === term && before.holder === id) return this.#keep(name, before.token);
+    if (before?.term === term && before.holder === id && before.token === highest) return highest;
     if (contested && before !== undefined && before.term > term) {
       throw new SupersededError(
         `Cannot mint a token for term ${term}: ${
@@ -159,21 +159,21 @@ class LeaseFencing implements Fencing {
         } has the Lease "${name}" for term ${before.term}`,
       );
     }
-    const token = Math.max((before?.token ?? 0) + 1, (this.#highest.get(name) ?? 0) + 1, term);
-    if (!Number.isSafeInteger(token)) throw new SupersededError(`Cannot mint a token greater than ${before?.token}`);
+    const token = Math.max(highest + 1, term);
+    if (!Number.isSafeInteger(token)) throw new SupersededError(`Cannot mint a token greater than ${highest}`);
     const body = leaseOf({ lease, name, election, id, term, token, before });
     signal.throwIfAborted();
-    await this.#client.request(
-      lease === undefined
-        ? { method: "POST", path: folder, body, signal: limit }
-        : { method: "PUT", path, body, signal: limit },
-    );
-    return this.#keep(name, token);
+    // PUT also creates a missing Lease. Unlike POST, it has the name in its path, so a Role can restrict it by name.
+    await this.#client.request({ method: "PUT", path, body, signal: limit });
+    this.#keep(name, token);
+    return token;
   }
 
+  /** Notes a token, and returns the highest so far. */
   #keep(name: string, token: number): number {
-    this.#highest.set(name, Math.max(this.#highest.get(name) ?? 0, token));
-    return token;
+    const highest = Math.max(this.#highest.get(name) ?? 0, token);
+    this.#highest.set(name, highest);
+    return highest;
   }
 
   async #folder(): Promise<string> {
@@ -210,19 +210,27 @@ export function leaseNameOf(name: string, election: string | undefined): string 
 /** Another member leads, so retrying will not help. */
 class SupersededError extends Error {}
 
-/** Whether the error is retryable: a conflict, a deleted Lease (404), overload, or a network or credential failure. */
+/**
+ * Whether the Lease changed between the read and the write. If it was created meanwhile, the server takes the write for
+ * an update that lacks its resource version.
+ */
+function isConflict(error: unknown): boolean {
+  return hasStatus(error, 409) || (hasStatus(error, 422) && error.message.includes("metadata.resourceVersion"));
+}
+
+/** Whether the error is retryable: a conflict, overload, or a network or credential failure. */
 function mayPass(error: unknown, elapsed: number): boolean {
   if (error instanceof DiscoveryError || error instanceof SupersededError) return false;
   if (hasStatus(error, 403)) return elapsed < START_UP;
-  return !hasStatus(error, 400, 405, 415, 422);
+  return isConflict(error) || !hasStatus(error, 400, 405, 415, 422);
 }
 
 function explain(error: unknown, name: string): unknown {
   if (!hasStatus(error, 403)) return error;
   return new PermissionError(
     `Cannot mint a token: the API server forbids it (${error.message}); bind the pods' service account to a Role with the ` +
-      `rule { apiGroups: ["coordination.k8s.io"], resources: ["leases"], resourceNames: ["${name}"], verbs: ["get", "update"] }, ` +
-      `and create the Lease "${name}", as "democracy manifests" does, or also allow "create" on leases`,
+      `rule { apiGroups: ["coordination.k8s.io"], resources: ["leases"], resourceNames: ["${name}"], ` +
+      'verbs: ["get", "create", "update"] }, as "democracy manifests" does',
     { cause: error },
   );
 }
@@ -256,7 +264,7 @@ interface NextLease {
 
 /**
  * Builds the updated Lease and preserves fields written by others. The resource version makes the write a
- * compare-and-swap.
+ * compare-and-swap. The uid makes it fail if the Lease was deleted, which the server would otherwise create again.
  */
 function leaseOf({ lease, name, election, id, term, token, before }: NextLease): JsonObject {
   const now = microTime();

@@ -87,7 +87,7 @@ function rulesFor({ discovery, lease, name }: ManifestOptions): readonly Rule[] 
   }
   if (lease !== undefined) {
     const leases = { apiGroups: ["coordination.k8s.io"], resources: ["leases"] };
-    rules.push({ ...leases, resourceNames: [lease], verbs: ["get", "update"] });
+    rules.push({ ...leases, resourceNames: [lease], verbs: ["get", "create", "update"] });
   }
   return rules;
 }
@@ -106,9 +106,7 @@ function roleAndBinding(options: ManifestOptions, rules: readonly Rule[]): reado
   ];
 }
 
-/**
- * Returns an empty Lease for the first leader to fill in. Creating it here means that pods need no `create` permission.
- */
+/** Returns an empty Lease. Pods could create it, but this way kustomize renames it and `kubectl delete -f` removes it. */
 function lease(options: ManifestOptions, name: string): Manifest {
   return new Lease({ metadata: metadataOf(options, name) });
 }

@@ -36,7 +36,7 @@ Deno.test("kubernetesLease creates the Lease, and replaces it with one read and 
   assertEquals(await mint(fencing(api), "app-0", 1000), 1000);
   assertEquals((api.get(LEASE)?.spec as Json).leaseTransitions, 0);
   assertEquals(await mint(fencing(api), "app-1", 1005), 1005);
-  assertEquals(api.seen.map(({ method }) => method), ["GET", "POST", "GET", "PUT"]);
+  assertEquals(api.seen.map(({ method }) => method), ["GET", "PUT", "GET", "PUT"]);
   const { holderIdentity, leaseTransitions, acquireTime } = api.get(LEASE)?.spec as Json;
   assertEquals({ holderIdentity, leaseTransitions }, { holderIdentity: "app-1", leaseTransitions: 1 });
   assertMatch(String(acquireTime), /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/);
@@ -94,15 +94,51 @@ Deno.test("kubernetesLease handles concurrent creation and deletion of the Lease
     if (step === 2) api.delete(LEASE);
   };
   assertEquals(await mint(fencing(api), "app-0", 1000), 1000);
-  assertEquals(api.requests("write").map(({ method }) => method), ["POST", "PUT", "POST"]);
+  const hasUid = api.requests("write").map(({ body }) => "uid" in (body?.metadata as Json));
+  assertEquals(hasUid, [false, true, false], "only the update should carry a uid");
+});
+
+Deno.test("kubernetesLease gives up if a later leader creates the Lease first", async () => {
+  await using api = await FakeApiServer.start();
+  api.before = (request) => void (isWrite(request) && api.put(LEASE, leaseOf("app-8", 2000)));
+  await assertRejects(() => mint(fencing(api), "app-0", 1000), Error, '"app-8" has the Lease "app" for term 2000');
+});
+
+Deno.test("kubernetesLease does not retry a write that is invalid", async () => {
+  await using api = await FakeApiServer.start();
+  const invalid = { status: 422, body: statusOf(422, "Invalid", "metadata.name: Invalid value") };
+  api.fault = (request) => isWrite(request) ? invalid : undefined;
+  await assertRejects(() => mint(fencing(api), "app-0", 1000), Error, "metadata.name: Invalid value");
+  assertEquals(api.requests("write").length, 1);
+});
+
+Deno.test("kubernetesLease stays above a token that it only read, if the Lease is then deleted or emptied", async () => {
+  for (const isAppliedAgain of [false, true]) {
+    await using api = await FakeApiServer.start();
+    api.put(LEASE, leaseOf("app-9", 5000, 900));
+    api.before = (request) => {
+      if (!isWrite(request) || api.requests("write").length > 1) return;
+      api.delete(LEASE);
+      if (isAppliedAgain) api.put(LEASE, { metadata: { name: "app" } });
+    };
+    assertEquals(await mint(fencing(api), "app-0", 1000), 5001);
+  }
+});
+
+Deno.test("kubernetesLease does not repeat its token from a Lease that was restored from a backup", async () => {
+  await using api = await FakeApiServer.start();
+  const one = fencing(api);
+  assertEquals(await mint(one, "app-0", 2000), 2000);
+  api.put(LEASE, leaseOf("app-0", 1000));
+  assertEquals(await mint(one, "app-0", 1000), 2001);
 });
 
 Deno.test("kubernetesLease does not write twice when an answer was lost", async () => {
   await using api = await FakeApiServer.start();
   api.before = (request) => {
-    if (request.method === "POST") api.put(LEASE, request.body as Json);
+    if (isWrite(request)) api.put(LEASE, request.body as Json);
   };
-  api.fault = ({ method }) => method === "POST" ? "break" : undefined;
+  api.fault = (request) => isWrite(request) ? "break" : undefined;
   assertEquals(await mint(fencing(api), "app-0", 1000), 1000);
   assertEquals(api.requests("write").length, 1);
 });
@@ -145,7 +181,10 @@ Deno.test("kubernetesLease says which permission is missing, and forgives a serv
   assertEquals(await mint(fencing(api), "app-0", 1000), 1000);
   api.fault = () => forbidden;
   const error = await assertRejects(() => mint(fencing(api), "app-1", 1001), PermissionError);
-  assertMatch(error.message, /cannot get resource "leases".*resourceNames: \["app"\], verbs: \["get", "update"\]/);
+  assertMatch(
+    error.message,
+    /cannot get resource "leases".*resourceNames: \["app"\], verbs: \["get", "create", "update"\]/,
+  );
 });
 
 Deno.test("kubernetesLease refuses wrong options early", () => {

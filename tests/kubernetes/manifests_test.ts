@@ -120,7 +120,7 @@ Deno.test("the Role allows what is needed and no more", async () => {
   assertEquals((await objectsOf()).Role?.rules, [endpointSlices]);
   for (const [lease, name] of [[true, "app"], ["jobs", "jobs"]]) {
     assertEquals((await objectsOf({ discovery: "dns", lease })).Role?.rules, [
-      { ...leases, resourceNames: [name], verbs: ["get", "update"] },
+      { ...leases, resourceNames: [name], verbs: ["get", "create", "update"] },
     ]);
   }
   const dns = await objectsOf({ discovery: "dns" });
@@ -192,7 +192,7 @@ Deno.test("the namespace appears only if requested", async () => {
   assertEquals([RoleBinding?.subjects[0]?.namespace, Lease?.metadata.namespace], ["shop", "shop"]);
 });
 
-Deno.test("the manifests include an empty Lease, so pods need no permission to create one", async () => {
+Deno.test("the manifests include an empty Lease, which leaves the tokens alone when applied again", async () => {
   assertEquals((await objectsOf()).Lease, undefined);
   const { Lease } = await objectsOf({ lease: "jobs" });
   assertEquals(Lease?.metadata.name, "jobs");

@@ -1,9 +1,9 @@
-import { assert, assertEquals, assertGreater, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertGreater, assertMatch, assertRejects } from "@std/assert";
 import { TOKEN } from "../../../src/kubernetes/labels.ts";
 import type { Json } from "../../../scripts/kubernetes/admin_client.ts";
 import type { ControlPlane } from "../../../scripts/kubernetes/control_plane.ts";
 import { Proxy } from "../proxy.ts";
-import { allow, LEASES, makePodAccess, planeTest } from "./plane.ts";
+import { allow, LEASES, makeNamespace, makePodAccess, planeTest } from "./plane.ts";
 import { type Line, type Pod, PodStarter, type Runtime } from "./pods.ts";
 
 interface Scene {
@@ -134,13 +134,38 @@ async function saysWhatIsForbidden({ plane, starter, runtime, namespace }: Scene
     const { error, message } = await pod.next(({ id }) => id === "app-0");
     assertEquals(error, "PermissionError");
     assertMatch(String(message), /cannot get resource "leases"/);
-    assertMatch(String(message), /Role .* resourceNames: \["app"\], verbs: \["get", "update"\]/);
+    assertMatch(String(message), /Role .* resourceNames: \["app"\], verbs: \["get", "create", "update"\]/);
     await allow(plane, namespace, [LEASES]);
     // The API server applies RBAC changes asynchronously, so a denied request is retried for up to 2 s.
     assert(await mint(pod, "app-1", 1001) === 1001);
   } finally {
     await Promise.all([pod.stop(), mount.remove()]);
   }
+}
+
+/** Earlier manifests have a Role without `create`, and an empty Lease. */
+async function needsNoCreate({ plane, starter, runtime, namespace }: Scene): Promise<void> {
+  const mount = await makePodAccess(plane, namespace, [{ ...LEASES, verbs: ["get", "update"] }]);
+  const folder = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`;
+  await plane.admin.call("POST", folder, { metadata: { name: "app" } });
+  const pod = starter.start(runtime, task(mount.folder, plane.port));
+  try {
+    assertEquals(await mint(pod, "app-0", 1000), 1000);
+  } finally {
+    await Promise.all([pod.stop(), mount.remove()]);
+  }
+}
+
+/** The fake server gives the same answers. */
+async function refusesStaleWrites(plane: ControlPlane): Promise<void> {
+  await makeNamespace(plane, "stale");
+  const path = "/apis/coordination.k8s.io/v1/namespaces/stale/leases/app";
+  const fresh = { metadata: { name: "app" } };
+  const created = await plane.admin.call("PUT", path, fresh);
+  await assertRejects(() => plane.admin.call("PUT", path, fresh), Error, "metadata.resourceVersion");
+  assertEquals((await plane.admin.request("PUT", path, fresh)).status, 422);
+  await plane.admin.call("DELETE", path);
+  assertEquals((await plane.admin.request("PUT", path, created)).status, 409);
 }
 
 planeTest("tokens on a Lease", async (plane, t) => {
@@ -151,7 +176,9 @@ planeTest("tokens on a Lease", async (plane, t) => {
       "candidates that race": racesFairly,
       "the API server away": waitsForTheApiServer,
       "what RBAC forbids": saysWhatIsForbidden,
+      "a Role that cannot create": needsNoCreate,
     };
+    await t.step("a write fails if the Lease was created or deleted meanwhile", () => refusesStaleWrites(plane));
     for (const [index, [name, scene]] of Object.entries(scenes).entries()) {
       for (const runtime of starter.runtimes) {
         await t.step(

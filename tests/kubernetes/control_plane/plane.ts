@@ -45,7 +45,12 @@ export function planeTest(name: string, body: (plane: ControlPlane, t: Deno.Test
 }
 
 /** An RBAC rule for a test's service account. */
-export type Rule = { readonly apiGroups: string[]; readonly resources: string[]; readonly verbs: string[] };
+export type Rule = {
+  readonly apiGroups: string[];
+  readonly resources: string[];
+  readonly resourceNames?: string[];
+  readonly verbs: string[];
+};
 
 /** Allows listing and watching EndpointSlices. */
 export const SLICES: Rule = {
@@ -55,10 +60,11 @@ export const SLICES: Rule = {
 };
 /** Allows listing and watching Endpoints. */
 export const ENDPOINTS: Rule = { apiGroups: [""], resources: ["endpoints"], verbs: ["list", "watch"] };
-/** Allows minting tokens on Leases. */
+/** Allows minting tokens on the Lease `app`. */
 export const LEASES: Rule = {
   apiGroups: ["coordination.k8s.io"],
   resources: ["leases"],
+  resourceNames: ["app"],
   verbs: ["get", "create", "update"],
 };
 

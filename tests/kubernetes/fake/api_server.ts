@@ -85,8 +85,10 @@ export class FakeApiServer {
 
   /** Creates or replaces an object and notifies watchers. */
   put(path: string, object: Json): Json {
-    const type = this.#objects.has(path) ? "MODIFIED" : "ADDED";
-    const metadata = { ...object.metadata as Json, resourceVersion: String(++this.#version) };
+    const before = this.#objects.get(path)?.metadata as Json | undefined;
+    const type = before === undefined ? "ADDED" : "MODIFIED";
+    const uid = before?.uid ?? crypto.randomUUID();
+    const metadata = { ...object.metadata as Json, uid, resourceVersion: String(++this.#version) };
     const stored = { ...object, metadata };
     this.#objects.set(path, stored);
     this.#tell(path, { type, object: stored });
@@ -193,17 +195,21 @@ export class FakeApiServer {
     this.#watchers.add({ collection: path, response });
   }
 
+  /** Serves a POST, or a PUT of a kind that an update may create, such as a Lease. */
   #write({ method, path, body = {} }: Seen, response: ServerResponse): void {
     const metadata = body.metadata as Json;
     const target = method === "POST" ? `${path}/${metadata.name}` : path;
-    const stored = this.#objects.get(target);
-    const version = (stored?.metadata as Json | undefined)?.resourceVersion;
-    if (method === "POST" && stored !== undefined) return this.#answer(response, 409, statusOf(409, "AlreadyExists"));
-    if (method === "PUT" && stored === undefined) return this.#answer(response, 404, statusOf(404, "NotFound"));
-    if (method === "PUT" && metadata.resourceVersion !== version) {
-      return this.#answer(response, 409, statusOf(409, "Conflict"));
+    const stored = this.#objects.get(target)?.metadata as Json | undefined;
+    const refuse = (code: number, reason: string, message?: string): void =>
+      this.#answer(response, code, statusOf(code, reason, message));
+    if (metadata.uid !== undefined && metadata.uid !== stored?.uid) return refuse(409, "Conflict");
+    if (stored === undefined) return this.#answer(response, 201, this.put(target, body));
+    if (method === "POST") return refuse(409, "AlreadyExists");
+    if (metadata.resourceVersion === undefined) {
+      return refuse(422, "Invalid", "metadata.resourceVersion: Invalid value: 0: must be specified for an update");
     }
-    this.#answer(response, method === "POST" ? 201 : 200, this.put(target, body));
+    if (metadata.resourceVersion !== stored.resourceVersion) return refuse(409, "Conflict");
+    this.#answer(response, 200, this.put(target, body));
   }
 
   #tell(path: string, event: Json): void {
