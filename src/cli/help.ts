@@ -58,8 +58,14 @@ Examples:
   cordon: cordonHelp("cordon"),
   uncordon: cordonHelp("uncordon"),
   manifests: `
-Prints a ServiceAccount, a minimal Role, a headless Service, the workload, a PodDisruptionBudget and a
-NetworkPolicy, checked against Kubernetes' own schemas. With npm, also install the package kubernetes-models.
+Prints a ServiceAccount, a minimal Role, a headless Service, the workload and a PodDisruptionBudget, checked
+against Kubernetes' own schemas. With npm, also install the package kubernetes-models.
+A Deployment needs Kubernetes 1.21, a StatefulSet 1.23, and --sidecar 1.29.
+
+Network policies add up, so choose --network-policy by what the namespace already denies:
+  open-namespace        nothing. Opens every TCP port to everybody, which would cancel a default-deny.
+  default-deny-ingress  incoming traffic. Admits only the election.
+  default-deny-all      outgoing traffic too. Also lets the election out; allow DNS or the API server yourself.
 
 Examples:
   democracy manifests --name app --image registry.example/app:1 --lease | kubectl apply -f -

@@ -5,6 +5,7 @@
  */
 
 import { Option } from "commander";
+import { NETWORK_POLICIES, UPDATE_STRATEGIES } from "../manifests/manifest_options.ts";
 import type { Options } from "../options.ts";
 import { secretLinesIn } from "../options/secret_text.ts";
 import {
@@ -278,7 +279,7 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
   {
     name: "sidecar",
     value: "<image>",
-    help: "image of a sidecar that joins the election on behalf of the application",
+    help: "image of a sidecar that joins the election on behalf of the application; needs Kubernetes 1.29",
   },
   { name: "namespace", value: "<name>", help: "namespace of every object; default: chosen when you apply them" },
   { name: "replicas", value: "<number>", help: "number of pods; default 3", parse: parseNumber },
@@ -296,7 +297,7 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
   {
     name: "discovery",
     value: "<way>",
-    help: "how pods find each other: EndpointSlices (default), Endpoints (before 1.21), or DNS (no permissions)",
+    help: "how pods find each other: EndpointSlices (default), Endpoints, or DNS (no permissions)",
     choices: ["api", "endpoints", "dns"],
   },
   {
@@ -309,6 +310,18 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
     name: "secretName",
     value: "<name>",
     help: 'existing Secret whose key "secret" encrypts the datagrams; to rotate, give one per line',
+  },
+  {
+    name: "networkPolicy",
+    value: "<kind>",
+    help: "adds a NetworkPolicy for the UDP port that suits the namespace's own policies; default none",
+    choices: NETWORK_POLICIES,
+  },
+  {
+    name: "updateStrategy",
+    value: "<kind>",
+    help: "default rolling; with on-delete you evict a StatefulSet's pods yourself, which always keeps the quorum",
+    choices: UPDATE_STRATEGIES,
   },
   {
     name: "probePort",

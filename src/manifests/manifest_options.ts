@@ -4,6 +4,12 @@
  * @module
  */
 
+/** The kinds of NetworkPolicy, named after the policies that the namespace already has. */
+export const NETWORK_POLICIES = ["none", "open-namespace", "default-deny-ingress", "default-deny-all"] as const;
+
+/** Who replaces the pods after a change: the workload's controller, or whoever evicts them. */
+export const UPDATE_STRATEGIES = ["rolling", "on-delete"] as const;
+
 /** Application-specific manifest settings. */
 export interface ManifestOptions {
   /** The name of every object, at most 52 characters. */
@@ -26,6 +32,9 @@ export interface ManifestOptions {
   /** How pods find each other; `"dns"` needs no permission. */
   readonly discovery: "api" | "endpoints" | "dns";
   readonly workload: "statefulset" | "deployment";
+  /** `"on-delete"` is for a StatefulSet only. */
+  readonly updateStrategy: typeof UPDATE_STRATEGIES[number];
+  readonly networkPolicy: typeof NETWORK_POLICIES[number];
   /** The name of the Lease on which the API server mints the tokens. */
   readonly lease: string | undefined;
   /**
