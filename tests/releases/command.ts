@@ -155,9 +155,11 @@ async function printedFacts(project: Project, subject: string, program: string):
   return stdout.trim().split("\n").map((line) => `${subject} ${line}`);
 }
 
-async function otherFacts(project: Project): Promise<string[]> {
+async function otherFacts(project: Project, help: Help): Promise<string[]> {
   const manifests = ["manifests", "--name", "app", "--image", "app:1"];
-  const { code, stdout } = await runIn(project, [COMMAND, ...manifests]);
+  // Releases without this flag always print that policy, which cancels a namespace's default-deny.
+  const policy = help.get("manifests")!.includes("--network-policy") ? ["--network-policy", "open-namespace"] : [];
+  const { code, stdout } = await runIn(project, [COMMAND, ...manifests, ...policy]);
   const shared = { source: "127.0.0.1:1", peers: ["127.0.0.1:1"], voters: ["127.0.0.1:1"], format: "json" };
   await Deno.writeTextFile(`${project.cwd}/shared.json`, JSON.stringify(shared));
   const withShared = await runIn(project, [COMMAND, ...manifests, "--config", "shared.json"]);
@@ -177,7 +179,7 @@ export async function factsOf(project: Project, asked: Help): Promise<Set<string
   const parts = await Promise.all([
     sidecarFacts(project, asked),
     execFacts(project),
-    (async () => [...helpFacts(await helpOf(project)), ...await otherFacts(project)])(),
+    helpOf(project).then(async (help) => [...helpFacts(help), ...await otherFacts(project, help)]),
   ]);
   return new Set(parts.flat());
 }
