@@ -10,7 +10,7 @@ import { stringify } from "yaml";
 import { codeOf } from "../base/error_code.ts";
 import { describe } from "../errors.ts";
 import { BOUNDS, DEFAULTS } from "../limits.ts";
-import type { ManifestOptions } from "../manifests/mod.ts";
+import { type ManifestOptions, NETWORK_POLICIES, UPDATE_STRATEGIES } from "../manifests/manifest_options.ts";
 import { ALL_VOTE, CHOSEN } from "../options/chosen_voters.ts";
 import { flagOf, type Values } from "./settings.ts";
 import { complain, say } from "./terminal.ts";
@@ -46,7 +46,6 @@ const MOST_REPLICAS = 1025;
 /** Prints the manifests that the settings describe, or writes them into files; resolves with the exit code. */
 export async function printManifests(values: Values): Promise<number> {
   const options = manifestOptions(values);
-  for (const advice of adviceOn(options)) complain(advice);
   const { output, format = "yaml" } = values;
   if ((format === "kustomize") !== (output !== undefined)) {
     throw new UsageError(
@@ -55,16 +54,31 @@ export async function printManifests(values: Values): Promise<number> {
   }
   if (typeof output === "string") await writeKustomization(options, output);
   else say(...(await manifestYaml(options)).trimEnd().split("\n"));
+  for (const advice of adviceOn(options)) complain(advice);
   return 0;
 }
 
-/** Returns warnings for settings that are valid but not fault tolerant. */
-function adviceOn({ replicas }: ManifestOptions): readonly string[] {
-  if (replicas > 2) return [];
-  const what = replicas === 1
-    ? "With 1 replica no other pod can take over"
-    : "With 2 replicas both are needed for a leader";
-  return [`${what}: 3 survive the loss of one`];
+/** Returns warnings for settings that are valid but risky or incomplete. */
+function adviceOn({ replicas, secretName, networkPolicy, port, discovery, lease }: ManifestOptions): readonly string[] {
+  const advice: string[] = [];
+  if (replicas === 1) advice.push("With 1 replica no other pod can take over: 3 survive the loss of one");
+  if (replicas === 2) advice.push("With 2 replicas both are needed for a leader: 3 survive the loss of one");
+  if (secretName === undefined && networkPolicy === "none") {
+    advice.push(
+      `Nothing here protects the election from other pods that can reach UDP port ${port}: ` +
+        "add --secret-name, --network-policy, or both",
+    );
+  }
+  if (networkPolicy === "default-deny-all") {
+    const dns = discovery === "dns" ? ["DNS"] : [];
+    const api = discovery !== "dns" || lease !== undefined ? ["the API server"] : [];
+    advice.push(
+      `The NetworkPolicy lets only the election out: another policy must let the pods reach ${
+        [...dns, ...api].join(" and ")
+      }`,
+    );
+  }
+  return advice;
 }
 
 /** Returns all objects as YAML. Throws a UsageError if `kubernetes-models` is not installed. */
@@ -109,6 +123,8 @@ export function manifestOptions(values: Values): ManifestOptions {
     ...paceOf(values),
     port: wholeNumber("port", values.port ?? 12_345, 65_535),
     workload,
+    updateStrategy: updateStrategyOf(values.updateStrategy, workload),
+    networkPolicy: choice("networkPolicy", values.networkPolicy ?? "none", NETWORK_POLICIES),
     discovery: choice("discovery", values.discovery ?? "api", ["api", "endpoints", "dns"]),
     lease: lease === undefined || lease === false
       ? undefined
@@ -132,6 +148,14 @@ function votersOf(given: unknown, replicas: number, workload: string): number | 
       voters ?? CHOSEN
     } would vote, chosen by lowest ordinal, but ` +
       `its pods have no ordinals; use --workload statefulset, or --voters ${replicas}, so that all vote`,
+  );
+}
+
+function updateStrategyOf(given: unknown, workload: string): ManifestOptions["updateStrategy"] {
+  const strategy = choice("updateStrategy", given ?? "rolling", UPDATE_STRATEGIES);
+  if (strategy === "rolling" || workload === "statefulset") return strategy;
+  throw new UsageError(
+    "--update-strategy on-delete needs --workload statefulset; a Deployment's rollout already waits for pods that are down",
   );
 }
 

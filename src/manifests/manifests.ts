@@ -45,11 +45,11 @@ export function manifests(options: ManifestOptions): readonly Manifest[] {
     workload(options),
     new PodDisruptionBudget({
       metadata: metadataOf(options),
-      // Evict one voter at a time to preserve the majority. An unready pod does not vote, so it should not block a node
-      // drain.
-      spec: { maxUnavailable: 1, unhealthyPodEvictionPolicy: "AlwaysAllow", selector: selectorOf(options) },
+      // Evict one voter at a time to preserve the majority. An unready pod may still vote, so the budget covers it too,
+      // as it does unless `unhealthyPodEvictionPolicy` is "AlwaysAllow".
+      spec: { maxUnavailable: 1, selector: selectorOf(options) },
     }),
-    networkPolicy(options),
+    ...(options.networkPolicy === "none" ? [] : [networkPolicy(options)]),
   ];
   for (const object of objects) object.validate();
   return objects;
@@ -156,25 +156,30 @@ function workload(options: ManifestOptions): Manifest {
       minReadySeconds: settlingOf(options),
       serviceName: name,
       selector: selectorOf(options),
-      // With ordered startup, one failing pod would block all later ones.
+      // "OrderedReady" would deadlock: it creates no pod until the lower ones are ready, and they need a quorum for that.
       podManagementPolicy: "Parallel",
-      updateStrategy: { type: "RollingUpdate" },
+      updateStrategy: { type: options.updateStrategy === "rolling" ? "RollingUpdate" : "OnDelete" },
       template,
     },
   });
 }
 
-/** Restricts election traffic to the application's pods. TCP stays open to all. */
+/**
+ * Admits election traffic among the application's pods. A policy closes all else in the directions that it names, and
+ * what it opens no other policy can close. So an open namespace needs a rule for TCP that a locked one must not get.
+ */
 function networkPolicy(options: ManifestOptions): Manifest {
+  const members = [{ podSelector: selectorOf(options) }];
+  const ports = [{ protocol: "UDP" as const, port: options.port }];
+  const anyTcp = options.networkPolicy === "open-namespace" ? [{ ports: [{ protocol: "TCP" as const }] }] : [];
   return new NetworkPolicy({
     metadata: metadataOf(options),
     spec: {
       podSelector: selectorOf(options),
-      policyTypes: ["Ingress"],
-      ingress: [
-        { from: [{ podSelector: selectorOf(options) }], ports: [{ protocol: "UDP", port: options.port }] },
-        { ports: [{ protocol: "TCP" }] },
-      ],
+      ingress: [{ from: members, ports }, ...anyTcp],
+      ...(options.networkPolicy === "default-deny-all"
+        ? { policyTypes: ["Ingress", "Egress"], egress: [{ to: members, ports }] }
+        : { policyTypes: ["Ingress"] }),
     },
   });
 }

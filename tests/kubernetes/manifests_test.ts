@@ -90,9 +90,9 @@ interface Objects {
   readonly StatefulSet?: Workload;
   readonly Deployment?: Workload;
   readonly PodDisruptionBudget: {
-    readonly spec: { readonly selector: Labelled; readonly unhealthyPodEvictionPolicy: string };
+    readonly spec: { readonly selector: Labelled };
   };
-  readonly NetworkPolicy: { readonly spec: { readonly ingress: readonly unknown[] } };
+  readonly NetworkPolicy?: { readonly spec: unknown };
 }
 
 async function objectsOf(values: Values = {}): Promise<Objects> {
@@ -107,7 +107,7 @@ function workloadOf({ StatefulSet, Deployment }: Objects): Workload {
 }
 
 Deno.test("every variant of the manifests fits its schema", () => {
-  for (const values of manifestVariants("shop")) assert(manifests(manifestOptions(values)).length >= 5);
+  for (const values of manifestVariants("shop")) assert(manifests(manifestOptions(values)).length >= 4);
 });
 
 Deno.test("manifests that do not fit their schema are refused", () => {
@@ -143,9 +143,57 @@ Deno.test("the Service is headless, lists pods that are not ready, and selects t
     assertEquals(spec.selector, labels);
     assertEquals(selector.matchLabels, labels);
     assertEquals(objects.PodDisruptionBudget.spec.selector.matchLabels, labels);
-    const [election] = objects.NetworkPolicy.spec.ingress;
-    assertEquals(election, { from: [{ podSelector: { matchLabels: labels } }], ports: [{ protocol: "UDP", port: 7 }] });
   }
+});
+
+Deno.test("there is a NetworkPolicy only on request, and only the one for an open namespace opens TCP", async () => {
+  const specOf = async (networkPolicy?: string): Promise<unknown> =>
+    (await objectsOf({ networkPolicy, port: 7 })).NetworkPolicy?.spec;
+  const podSelector = workloadOf(await objectsOf()).spec.selector;
+  const [members, ports] = [[{ podSelector }], [{ protocol: "UDP", port: 7 }]];
+  const closed = { podSelector, policyTypes: ["Ingress"], ingress: [{ from: members, ports }] };
+  assertEquals([await specOf(), await specOf("none")], [undefined, undefined]);
+  assertEquals(await specOf("default-deny-ingress"), closed);
+  assertEquals(await specOf("default-deny-all"), {
+    ...closed,
+    policyTypes: ["Ingress", "Egress"],
+    egress: [{ to: members, ports }],
+  });
+  assertEquals(await specOf("open-namespace"), {
+    ...closed,
+    ingress: [...closed.ingress, { ports: [{ protocol: "TCP" }] }],
+  });
+});
+
+Deno.test("an unprotected election causes a warning, and so does a policy that shuts in the pods", async () => {
+  const cases: readonly [readonly string[], RegExp][] = [
+    [[], /^democracy: Nothing here protects .* UDP port 12345: add --secret-name, --network-policy, or both\n$/],
+    [["--secret-name=s"], /^$/],
+    [["--network-policy=default-deny-all"], /^[^\n]*must let the pods reach the API server\n$/],
+    [["--network-policy=default-deny-all", "--discovery=dns", "--lease"], /reach DNS and the API server\n$/],
+  ];
+  await Promise.all(cases.map(async ([flags, warning]) => {
+    const { code, stderr } = await runCli(["manifests", "--name=app", "--image=app:1", ...flags]);
+    assertEquals(code, 0);
+    assertMatch(stderr, warning);
+  }));
+});
+
+Deno.test("the budget also covers unready pods, because they may vote", async () => {
+  const { PodDisruptionBudget: { spec } } = await objectsOf();
+  assertEquals<unknown>(spec, { maxUnavailable: 1, selector: spec.selector });
+});
+
+Deno.test("the update strategy changes no immutable field of a StatefulSet", async () => {
+  const rolling = workloadOf(await objectsOf()).spec;
+  assertEquals([at(rolling, "podManagementPolicy"), at(rolling, "updateStrategy", "type")], [
+    "Parallel",
+    "RollingUpdate",
+  ]);
+  assertEquals<unknown>(workloadOf(await objectsOf({ updateStrategy: "on-delete" })).spec, {
+    ...rolling,
+    updateStrategy: { type: "OnDelete" },
+  });
 });
 
 Deno.test("a pod of the manifests has the environment that a member needs", async () => {
@@ -218,7 +266,6 @@ Deno.test("rollout delay grows with discovery latency, and the grace period with
   const grace = async (values: Values): Promise<number> =>
     workloadOf(await objectsOf(values)).spec.template.spec.terminationGracePeriodSeconds;
   assertEquals([await grace({}), await grace({ timeout: 60_000 })], [30, 240]);
-  assertEquals((await objectsOf()).PodDisruptionBudget.spec.unhealthyPodEvictionPolicy, "AlwaysAllow");
 });
 
 Deno.test("the sidecar is the member, and starts before the application and stops after it", async () => {
@@ -332,6 +379,8 @@ Deno.test("invalid settings are reported", () => {
     ],
     [{ ...FINE, workload: "deployment", voters: 2 }, /A Deployment could never start: of 3 replicas 2 would vote/],
     [{ ...FINE, workload: "job" }, /--workload must be one of statefulset, deployment, got "job"/],
+    [{ ...FINE, networkPolicy: true }, /--network-policy must be one of none, open-namespace, .*got true/],
+    [{ ...FINE, workload: "deployment", updateStrategy: "on-delete" }, /on-delete needs --workload statefulset/],
     [{ ...FINE, lease: "A B" }, /--lease must be .*got "A B"/],
     [{ ...FINE, secretName: "a..b" }, /--secret-name must be .*got "a..b"/],
   ];
@@ -347,10 +396,11 @@ Deno.test("democracy manifests prints them, by flag, variable and file", async (
     await Deno.writeTextFile(config, 'name: app\nsecret: "a-secret"\nreplicas: 5\nlease: jobs\n');
     const { code, stdout, stderr } = await runCli(["manifests", "--config", config, "--workload", "deployment"], {
       DEMOCRACY_IMAGE: "registry.example/app:2",
+      DEMOCRACY_NETWORK_POLICY: "open-namespace",
     });
     assertEquals([code, stderr], [0, ""]);
     const expected = { ...FINE, image: "registry.example/app:2", replicas: 5, lease: "jobs", workload: "deployment" };
-    assertEquals(stdout, await manifestYaml(manifestOptions(expected)));
+    assertEquals(stdout, await manifestYaml(manifestOptions({ ...expected, networkPolicy: "open-namespace" })));
   } finally {
     await Deno.remove(config);
   }

@@ -1,5 +1,5 @@
 /**
- * Every combination of manifest options.
+ * Combinations of manifest options.
  *
  * @module
  */
@@ -13,11 +13,20 @@ const CHOICES: readonly (readonly Values[])[] = [
   [{}, { secretName: "app-secret" }],
 ];
 
+/** Each of these changes one object, whatever the other settings are. */
+const SINGLES: readonly Values[] = [
+  { networkPolicy: "open-namespace" },
+  { networkPolicy: "default-deny-ingress" },
+  { networkPolicy: "default-deny-all" },
+  { updateStrategy: "on-delete" },
+];
+
 /** The settings of every variant. */
 export function manifestVariants(namespace: string): readonly Values[] {
   const fixed: Values = { name: "app", image: "registry.example/app:1", namespace };
-  return CHOICES.reduce<readonly Values[]>(
+  const combinations = CHOICES.reduce<readonly Values[]>(
     (variants, choices) => variants.flatMap((variant) => choices.map((choice) => ({ ...variant, ...choice }))),
     [fixed],
   );
+  return [...combinations, ...SINGLES.map((single) => ({ ...fixed, ...single }))];
 }

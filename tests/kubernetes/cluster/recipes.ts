@@ -7,11 +7,14 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { parse } from "yaml";
 import { follow } from "../../../scripts/harness/process.ts";
+import { sleep } from "../../../scripts/harness/waiting.ts";
 import { at, listAt } from "../../../src/kubernetes/json.ts";
 import { readmeBlock } from "../../readme.ts";
 import type { Application } from "./application.ts";
 import type { Cluster } from "./cluster.ts";
 import { eventually } from "./eventually.ts";
+import { PAUSE } from "./node.ts";
+import { TIMEOUT } from "./timing.ts";
 
 /** Follows src/kubernetes/README.md from an empty namespace to a rolling restart. */
 export async function walkThrough(app: Application): Promise<void> {
@@ -50,6 +53,33 @@ export async function changeSecret(app: Application): Promise<void> {
       () => pods.every(({ name }) => app.hasLogged(name, "Loaded the secrets", since)),
     );
   }
+  await app.apply();
+}
+
+/** Changes the template while a pod is down. The documented evictions must wait for that pod, then replace all. */
+export async function rollOutByEviction(app: Application): Promise<void> {
+  const uids = async (): Promise<readonly string[]> =>
+    (await app.shell("kubectl get pods -o jsonpath='{.items[*].metadata.uid}'")).split(" ");
+  const down = (await app.leader()).pod === "app-0" ? "app-1" : "app-0";
+  const before = await uids();
+  await app.apply({ updateStrategy: "on-delete" });
+  await app.shell(`kubectl set image pod/${down} app=${PAUSE}
+    kubectl wait pdb/app --for=jsonpath='{.status.currentHealthy}'=2 --timeout=2m`);
+  await app.restart();
+  const recipe = await readmeBlock("sh", "kubectl get pods -l");
+  const mend = async (): Promise<void> => {
+    await sleep(2 * TIMEOUT);
+    const others = (await app.pods()).filter(({ name }) => name !== down);
+    assertEquals(others.map(({ isReady, isTerminating }) => isReady && !isTerminating), [true, true]);
+    assertEquals(await uids(), before, "no pod should be replaced while one is down");
+    await app.deletePod(down);
+  };
+  await Promise.all([app.shell(recipe), mend()]);
+  await eventually("every pod is replaced", async () => {
+    const now = await uids();
+    return now.length === 3 && now.every((uid) => !before.includes(uid));
+  });
+  // Only a rolling update reports that it is complete.
   await app.apply();
 }
 

@@ -23,7 +23,14 @@ import {
 import { IMAGES } from "./images.ts";
 import type { Expectation } from "./judge.ts";
 import { PAUSE } from "./node.ts";
-import { applyWithPrefix, changeSecret, forwardToPage, replaceElector, walkThrough } from "./recipes.ts";
+import {
+  applyWithPrefix,
+  changeSecret,
+  forwardToPage,
+  replaceElector,
+  rollOutByEviction,
+  walkThrough,
+} from "./recipes.ts";
 import { INTERVAL, TIMEOUT } from "./timing.ts";
 
 /** A scenario to run against an application. */
@@ -60,6 +67,7 @@ export const SCENES: readonly Scene[] = [
   { name: "Secret added, rotated, removed", short: true, play: changeSecret, expected: { ...GRACEFUL, moves: 4 } },
   { name: "scale 3 to 5 to 3, by DNS", values: DNS, play: scale, expected: UNTOUCHED },
   { name: "rollout restart", short: true, play: restart, expected: RESTART },
+  { name: "rollout by eviction, with a pod down", play: rollOutByEviction, expected: RESTART },
   { name: "rollout restart, in Deno", values: DENO, play: restart, expected: RESTART },
   { name: "Deployment with surge", values: DEPLOYMENT, play: restart, expected: { ...GRACEFUL, moves: 3 } },
   { name: "the chapter's commands", short: true, start: walkThrough },

@@ -32,7 +32,8 @@ planeTest("kubectl apply --dry-run=server accepts every variant of the manifests
         assertEquals({ ok: result.ok, stderr: result.stderr, objects: lines.length }, {
           ok: true,
           stderr: "",
-          objects: (permitted ? 7 : 5) + (options.lease === undefined ? 0 : 1),
+          objects: (permitted ? 6 : 4) + (options.lease === undefined ? 0 : 1) +
+            (options.networkPolicy === "none" ? 0 : 1),
         });
       });
     }

@@ -27,7 +27,6 @@ for (const major of [4, 5]) {
       "Service",
       "StatefulSet",
       "PodDisruptionBudget",
-      "NetworkPolicy",
     ]);
     assert.match(stdout, /image: registry\.example\/app:1$/m);
     assert.doesNotMatch(stderr, /democracy:/);
