@@ -40,4 +40,4 @@ WORKDIR /
 USER 10001:10001
 EXPOSE 4040/tcp 12345/udp
 ENTRYPOINT ["/nodejs/bin/node", "/democracy/node_modules/.bin/democracy"]
-CMD ["sidecar", "--http=0.0.0.0:4040"]
+CMD ["sidecar", "--http=:4040"]

@@ -48,7 +48,7 @@ POST /resign, /cordon and /uncordon with --resign-token, and a status page at /u
 
 Examples:
   democracy sidecar --source 10.0.0.7:12345 --peers ${PEERS}
-  democracy sidecar --election=jobs --id=pod-1 --http=0.0.0.0:4040 --ttl=10s --service=jobs`,
+  democracy sidecar --election=jobs --id=pod-1 --http=:4040 --ttl=10s --service=jobs`,
   status: `
 Exits with 0 if a leader is known, 3 if none is, and 69 if no member answers.
 

@@ -95,7 +95,7 @@ function containersOf(options: ManifestOptions): Pick<PodSpec, "containers" | "i
       name: "democracy",
       image: sidecar,
       restartPolicy: "Always",
-      args: ["sidecar", `--http=0.0.0.0:${probePort}`],
+      args: ["sidecar", `--http=:${probePort}`],
       ...memberOf(options),
     }],
     containers: [{

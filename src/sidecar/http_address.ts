@@ -10,13 +10,15 @@ export interface HttpAddress {
   readonly host: string;
   /** 0 lets the system choose. */
   readonly port: number;
+  /** Whether to listen on every IPv6 address too, if the system has IPv6. `host` is then `0.0.0.0`. */
+  readonly isDualStack?: boolean;
 }
 
 /** Loopback, on the port that leader-elector clients expect. */
 export const DEFAULT_HTTP: HttpAddress = { host: "127.0.0.1", port: 4040 };
 
 /**
- * Parses `127.0.0.1:4040`, `[::1]:4040`, `4040` (loopback) or the Go-style `:4040` (all interfaces). Throws a TypeError
+ * Parses `127.0.0.1:4040`, `[::1]:4040`, `4040` (loopback) or the Go-style `:4040` (all IPv4 and IPv6 addresses). Throws a TypeError
  * or RangeError for anything else.
  */
 export function parseHttpAddress(text: string): HttpAddress {
@@ -27,7 +29,8 @@ export function parseHttpAddress(text: string): HttpAddress {
   const port = Number(digits);
   if (port > 65_535) throw new RangeError(`The port of an HTTP address must be at most 65535, got ${port}`);
   if (ipv6 === undefined && name === undefined) return { host: DEFAULT_HTTP.host, port };
-  return { host: ipv6 ?? (name || "0.0.0.0"), port };
+  const host = ipv6 ?? name;
+  return host ? { host, port } : { host: "0.0.0.0", port, isDualStack: true };
 }
 
 /** Formats the address for display and URLs. */

@@ -7,10 +7,12 @@
  * @module
  */
 
+import { once } from "node:events";
 import { Server } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Socket } from "node:net";
 import { createAdaptorServer, type Http2Bindings, type HttpBindings } from "@hono/node-server";
+import { codeOf } from "../base/error_code.ts";
 import { clientOf, PerClient } from "./client.ts";
 import type { HttpAddress } from "./http_address.ts";
 import { formatHttpAddress } from "./http_address.ts";
@@ -48,16 +50,27 @@ export async function listen(answer: Answer, address: HttpAddress): Promise<List
     if (perClient.add(client)) socket.once("close", () => perClient.remove(client));
     else socket.destroy();
   });
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", (error: Error) => reject(explain(error, address)));
-    server.listen(address.port, address.host, resolve);
-  });
+  await bind(server, address).catch((error: Error) => Promise.reject(explain(error, address)));
+  // A failure to accept one connection must not end the process.
+  server.on("error", () => {});
   const bound = server.address();
   const port = typeof bound === "object" && bound !== null ? bound.port : address.port;
   return {
     address: formatHttpAddress({ ...address, port }),
     close: () => close(server),
   };
+}
+
+async function bind(server: ReturnType<typeof createAdaptorServer>, address: HttpAddress): Promise<void> {
+  const bindTo = (host: string): Promise<unknown> => once(server.listen(address.port, host), "listening");
+  try {
+    // A socket on "::" also accepts IPv4.
+    await bindTo(address.isDualStack ? "::" : address.host);
+  } catch (error) {
+    // Systems without IPv6 fail in various ways. A taken port is no reason to serve only one family.
+    if (!address.isDualStack || codeOf(error) === "EADDRINUSE") throw error;
+    await bindTo(address.host);
+  }
 }
 
 /** Closes the server after briefly draining in-flight responses. */
@@ -72,8 +85,6 @@ async function close(server: ReturnType<typeof createAdaptorServer>): Promise<vo
 }
 
 function explain(error: Error, address: HttpAddress): Error {
-  const reason = "code" in error && error.code === "EADDRINUSE"
-    ? 'the address is in use; choose another with "--http"'
-    : error.message;
+  const reason = codeOf(error) === "EADDRINUSE" ? 'the address is in use; choose another with "--http"' : error.message;
   return new Error(`Cannot serve HTTP on ${formatHttpAddress(address)}: ${reason}`, { cause: error });
 }

@@ -275,7 +275,7 @@ Deno.test("the sidecar is the member, and starts before the application and stop
   const [member] = initContainers!;
   assertEquals([member.image, member.restartPolicy, member.args], [sidecar, "Always", [
     "sidecar",
-    "--http=0.0.0.0:4040",
+    "--http=:4040",
   ]]);
   assertEquals(member.readinessProbe?.httpGet.path, "/readyz");
   assert(member.env.some(({ name }) => name === "DEMOCRACY_SERVICE") && member.volumeMounts?.length === 1);

@@ -1,7 +1,9 @@
-import { connect, type Socket } from "node:net";
+import { connect, Server, type Socket } from "node:net";
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { parseHttpAddress } from "../../src/sidecar/http_address.ts";
 import { listen } from "../../src/sidecar/mod.ts";
 import { sleep } from "../../scripts/harness/waiting.ts";
+import { HAS_IPV6 } from "../kubernetes/loopbacks.ts";
 
 const ANY = { host: "127.0.0.1", port: 0 } as const;
 
@@ -92,4 +94,44 @@ Deno.test("an address in use is reported with advice", async () => {
   } finally {
     await close();
   }
+});
+
+/** Listens on `text`, and returns the client's key as seen over IPv4 and over IPv6, or undefined for no answer. */
+async function clientsOf(text: string): Promise<readonly (string | undefined)[]> {
+  const { address, close } = await listen((_, client) => new Response(client), parseHttpAddress(text));
+  const ask = (host: string): Promise<string | undefined> =>
+    fetch(`http://${host}:${address.split(":").at(-1)}/`).then((response) => response.text(), () => undefined);
+  try {
+    return [await ask("127.0.0.1"), await ask("[::1]")];
+  } finally {
+    await close();
+  }
+}
+
+Deno.test(
+  "an address without a host serves both IP families, and 0.0.0.0 only IPv4",
+  { ignore: !HAS_IPV6 },
+  async () => {
+    assertEquals(await clientsOf(":0"), ["127.0.0.1", "0:0:0:0"]);
+    assertEquals(await clientsOf("0.0.0.0:0"), ["127.0.0.1", undefined]);
+  },
+);
+
+Deno.test("an address without a host serves IPv4 on a system without IPv6", async () => {
+  const { listen: original } = Server.prototype;
+  Server.prototype.listen = function (this: Server, ...args: unknown[]): Server {
+    if (args[1] !== "::") return Reflect.apply(original, this, args);
+    queueMicrotask(() => this.emit("error", Object.assign(new Error("no IPv6"), { code: "EAFNOSUPPORT" })));
+    return this;
+  };
+  try {
+    assertEquals(await clientsOf(":0"), ["127.0.0.1", undefined]);
+  } finally {
+    Server.prototype.listen = original;
+  }
+});
+
+Deno.test("a port that is taken on IPv6 is reported, not served on IPv4 alone", { ignore: !HAS_IPV6 }, async () => {
+  using taken = Deno.listen({ hostname: "::1", port: 0 });
+  await assertRejects(() => clientsOf(`:${taken.addr.port}`), Error, "the address is in use");
 });

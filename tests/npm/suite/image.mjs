@@ -107,7 +107,7 @@ async function endsWith(child, code, said) {
 test("the sidecar's image starts without a home, answers its probes, and ends when it is told to", async () => {
   const folder = build("sidecar-packages", "/democracy", { PACKAGE: TARBALL });
   const port = await freePort();
-  const args = JSON.parse(only("sidecar", "CMD")).map((each) => each.replace("0.0.0.0:4040", `127.0.0.1:${port}`));
+  const args = JSON.parse(only("sidecar", "CMD")).map((each) => each.replace(":4040", `127.0.0.1:${port}`));
   const [source] = await freeAddresses(1);
   args.push(`--source=${source}`, "--peers=");
   let said = "";
