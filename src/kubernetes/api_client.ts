@@ -7,10 +7,12 @@
  */
 
 import { Buffer } from "node:buffer";
+import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import type { ClientRequest, IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
-import type { LookupFunction } from "node:net";
+import { isIPv6, type LookupFunction } from "node:net";
+import type { PeerCertificate } from "node:tls";
 import { onAbort } from "../base/abort.ts";
 import { systemNames } from "../transport/names.ts";
 import { describe, DiscoveryError } from "../errors.ts";
@@ -142,6 +144,7 @@ export class ApiClient {
         ca,
         // Always verify the certificate to protect the token, regardless of NODE_TLS_REJECT_UNAUTHORIZED.
         rejectUnauthorized: true,
+        ...(isIPv6(this.#hostname) ? { checkServerIdentity: (_, peer) => checkAddress(this.#hostname, peer) } : {}),
         agent: false,
         // The server is usually an IP address. If it is a name, the lookup must not block a thread or delay process
         // exit.
@@ -199,6 +202,15 @@ function serverOf(given: string | undefined, variables: Environment): URL {
     );
   }
   return new URL(`https://${host.includes(":") ? `[${host}]` : host}:${port}`);
+}
+
+/**
+ * Returns an error unless the certificate is for this IP address. Node 22.23 takes an IPv6 address for a host name, so
+ * its own check rejects a valid certificate. The runtime still verifies the chain.
+ */
+function checkAddress(address: string, { raw, subjectaltname }: PeerCertificate): Error | undefined {
+  if (new X509Certificate(raw).checkIP(address) !== undefined) return undefined;
+  return new Error(`The API server's certificate is not for ${address}, but for ${describe(subjectaltname ?? "")}`);
 }
 
 /** Resolves names the same way as peer names (see `systemNames`). */

@@ -19,10 +19,10 @@ export class Proxy {
     this.#server = createServer((socket) => this.#accept(socket));
   }
 
-  /** Listens on a free loopback port and forwards connections to the port `target`. */
-  static async listen(target: number): Promise<Proxy> {
+  /** Listens on a free port of the loopback address `host` and forwards connections to the port `target`. */
+  static async listen(target: number, host = "127.0.0.1"): Promise<Proxy> {
     const proxy = new Proxy(target);
-    await new Promise<void>((resolve) => proxy.#server.listen(0, "127.0.0.1", resolve));
+    await new Promise<void>((resolve) => proxy.#server.listen(0, host, resolve));
     return proxy;
   }
 

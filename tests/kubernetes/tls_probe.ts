@@ -6,7 +6,13 @@
  */
 
 import process from "node:process";
+import tls from "node:tls";
+import { domainToASCII } from "node:url";
 import { ApiClient } from "../../src/kubernetes/api_client.ts";
+
+// Gives every Node the fault of 22.23, which loses an IPv6 address in this conversion.
+const check = tls.checkServerIdentity;
+tls.checkServerIdentity = (host, certificate) => check(domainToASCII(host), certificate);
 
 const [server, serviceAccount] = process.argv.slice(2);
 const client = new ApiClient({ server, serviceAccount, environment: {} });

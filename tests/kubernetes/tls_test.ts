@@ -3,6 +3,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { capture } from "../../scripts/harness/process.ts";
 import { FakeApiServer } from "./fake/api_server.ts";
 import { makeCertificate } from "./fake/certificate.ts";
+import { HAS_IPV6 } from "./loopbacks.ts";
 
 const PROBE = new URL("./tls_probe.ts", import.meta.url).pathname;
 /** Environment variables that users set to work around TLS errors. */
@@ -41,5 +42,20 @@ Deno.test("the API server's certificate is verified, whatever variable is set", 
       assertStringIncludes(await ask(), "refused: ", what);
       assertEquals(api.seen.length, before, `${what}: no token was shown to a server that is not the real one`);
     }
+  }
+});
+
+Deno.test("an API server on IPv6 needs a trusted certificate for its address", { ignore: !HAS_IPV6 }, async () => {
+  await using valid = await FakeApiServer.start("::1");
+  await using elsewhere = await FakeApiServer.start("::1", makeCertificate(2));
+  await using untrusted = await FakeApiServer.start("::1", makeCertificate());
+  await Deno.copyFile(`${valid.folder}/ca.crt`, `${untrusted.folder}/ca.crt`);
+  for await (const { name, command: [program = "", ...args] } of runtimes(valid.folder)) {
+    const ask = async ({ options, folder }: FakeApiServer): Promise<string> =>
+      (await capture(program, [...args, options.server, folder], { env: CARELESS[1] })).stdout;
+    assertStringIncludes(await ask(valid), "answered", name);
+    assertStringIncludes(await ask(elsewhere), "refused: The API server's certificate is not for ::1", name);
+    assertStringIncludes(await ask(untrusted), "refused: ", name);
+    assertEquals([elsewhere.seen, untrusted.seen], [[], []], `${name}: no token was shown to either`);
   }
 });

@@ -2,6 +2,8 @@ import { assertEquals } from "@std/assert";
 import { until } from "../../../scripts/harness/waiting.ts";
 import type { ControlPlane } from "../../../scripts/kubernetes/control_plane.ts";
 import { readmeBlock } from "../../readme.ts";
+import { LOOPBACKS } from "../loopbacks.ts";
+import { Proxy } from "../proxy.ts";
 import { makePodAccess, planeTest } from "./plane.ts";
 import { PodStarter } from "./pods.ts";
 
@@ -30,19 +32,19 @@ planeTest("the documented recipe labels the pod of the leader, and no other", as
   try {
     await Deno.writeTextFile(
       `${folder}/leader_label.mjs`,
-      await readmeBlock("js", 'import { readFile } from "node:fs/'),
+      await readmeBlock("js", "import { X509Certificate }"),
     );
-    for (const runtime of starter.runtimes) {
-      await t.step(runtime, async () => {
-        const namespace = `label-${runtime}`;
+    const pairs = starter.runtimes.flatMap((runtime) => LOOPBACKS.map((host) => ({ runtime, host })));
+    for (const [index, { runtime, host }] of pairs.entries()) {
+      await t.step(`${runtime}, with the API server at ${host}`, async () => {
+        const namespace = `label-${index}`;
+        const proxy = await Proxy.listen(plane.port, host);
         const mount = await makePodAccess(plane, namespace, [PODS]);
         await makePod(plane, namespace, "app-0", { app: "x" });
         await makePod(plane, namespace, "app-1", LOST);
         const pod = starter.start(runtime, { do: "label", recipe: `file://${folder}/leader_label.mjs` }, {
-          KUBERNETES_SERVICE_HOST: "127.0.0.1",
-          KUBERNETES_SERVICE_PORT: String(plane.port),
-          NODE_EXTRA_CA_CERTS: `${mount.folder}/ca.crt`,
-          DENO_CERT: `${mount.folder}/ca.crt`,
+          KUBERNETES_SERVICE_HOST: host,
+          KUBERNETES_SERVICE_PORT: String(proxy.port),
           SERVICE_ACCOUNT: mount.folder,
           POD_NAME: "app-0",
           POD_NAMESPACE: namespace,
@@ -56,7 +58,7 @@ planeTest("the documented recipe labels the pod of the leader, and no other", as
         await asking;
         await pod.stop();
         assertEquals(await leaders(plane, namespace), [], "a closing leader removes its label");
-        await mount.remove();
+        await Promise.all([mount.remove(), proxy.close()]);
       });
     }
   } finally {

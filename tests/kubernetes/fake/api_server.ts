@@ -32,7 +32,7 @@ interface Watcher {
   readonly response: ServerResponse;
 }
 
-let certificate: Certificate | undefined;
+let shared: Certificate | undefined;
 
 /** A fake API server. Start one with {@linkcode FakeApiServer.start}. */
 export class FakeApiServer {
@@ -55,21 +55,24 @@ export class FakeApiServer {
   }
 
   /** Listens, and writes `token`, `ca.crt` and `namespace`. */
-  static async start(): Promise<FakeApiServer> {
-    certificate ??= makeCertificate();
+  static async start(
+    host = "127.0.0.1",
+    certificate: Certificate = shared ??= makeCertificate(),
+  ): Promise<FakeApiServer> {
     const folder = await mkdtemp(`${tmpdir()}/democracy_fake_`);
     const server = new FakeApiServer(folder, certificate);
     await writeFile(`${folder}/ca.crt`, certificate.certificate);
     await writeFile(`${folder}/namespace`, "shop\n");
     await server.writeToken("first");
-    await new Promise<void>((resolve) => server.#server.listen(0, "127.0.0.1", resolve));
+    await new Promise<void>((resolve) => server.#server.listen(0, host, resolve));
     return server;
   }
 
   /** The connection options for discovery and leases. */
   get options(): { readonly server: string; readonly serviceAccount: string; readonly namespace: string } {
-    const { port } = this.#server.address() as AddressInfo;
-    return { server: `https://127.0.0.1:${port}`, serviceAccount: this.folder, namespace: "shop" };
+    const { address, port } = this.#server.address() as AddressInfo;
+    const host = address.includes(":") ? `[${address}]` : address;
+    return { server: `https://${host}:${port}`, serviceAccount: this.folder, namespace: "shop" };
   }
 
   /** Replaces the token atomically. */

@@ -1,5 +1,5 @@
 /**
- * Generates a certificate for 127.0.0.1, so the tests need no committed key and no external tool.
+ * Generates a certificate for loopback, so the tests need no committed key and no external tool.
  *
  * @module
  */
@@ -29,12 +29,12 @@ const ECDSA_WITH_SHA256 = sequence(hex("06082a8648ce3d040302"));
 const COMMON_NAME = hex("0603550403");
 const SUBJECT_ALT_NAME = hex("0603551d11");
 
-/** Creates a self-signed certificate (RFC 5280) that is valid from 2020 through 2049. */
-export function makeCertificate(): Certificate {
+/** Creates a self-signed certificate (RFC 5280) that is valid from 2020 through 2049, for 127.0.0.1 and `::<ipv6>`. */
+export function makeCertificate(ipv6 = 1): Certificate {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "prime256v1" });
   const name = sequence(der(0x31, sequence(COMMON_NAME, text(0x0c, "fake-api-server"))));
   const validity = sequence(text(0x17, "200101000000Z"), text(0x17, "491231235959Z"));
-  const addresses = sequence(der(0x87, Buffer.from([127, 0, 0, 1])));
+  const addresses = sequence(der(0x87, Buffer.from([127, 0, 0, 1])), der(0x87, Buffer.alloc(15), Buffer.from([ipv6])));
   const body = sequence(
     der(0xa0, hex("020102")),
     hex("020101"),
