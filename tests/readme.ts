@@ -75,7 +75,9 @@ const INLINE_COMMAND = /(?<=`)(?:bun|curl|democracy|deno|docker|kubectl|node|npm
  */
 export async function readmeCommands(): Promise<string[]> {
   const lines = (await readmeBlocks()).filter(({ language }) => language === "sh")
-    .flatMap(({ text }) => text.replaceAll("\\\n", "").replaceAll(/(^| )#.*$/gmu, "").split(/\n| \| | && /u));
+    // A script with a loop runs only as a whole, so it counts as one command.
+    .map(({ text }) => /^ *done$/mu.test(text) ? text.split(/ \||\n/u)[0]! : text)
+    .flatMap((text) => text.replaceAll("\\\n", "").replaceAll(/(^| )#.*$/gmu, "").split(/\n| \| | && /u));
   const texts = [...(await readChapters()).values(), await Deno.readTextFile(`${ROOT}/.github/CONTRIBUTING.md`)];
   const inline = texts.flatMap((text) => text.match(INLINE_COMMAND) ?? []);
   const commands = [...lines, ...inline].map((line) =>
