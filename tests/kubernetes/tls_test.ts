@@ -3,7 +3,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { capture } from "../../scripts/harness/process.ts";
 import { FakeApiServer } from "./fake/api_server.ts";
 import { makeCertificate } from "./fake/certificate.ts";
-import { HAS_IPV6 } from "./loopbacks.ts";
+import { HAS_IPV6 } from "../../scripts/harness/loopbacks.ts";
 
 const PROBE = new URL("./tls_probe.ts", import.meta.url).pathname;
 /** Environment variables that users set to work around TLS errors. */

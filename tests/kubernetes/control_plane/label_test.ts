@@ -2,7 +2,7 @@ import { assertEquals } from "@std/assert";
 import { until } from "../../../scripts/harness/waiting.ts";
 import type { ControlPlane } from "../../../scripts/kubernetes/control_plane.ts";
 import { readmeBlock } from "../../readme.ts";
-import { LOOPBACKS } from "../loopbacks.ts";
+import { LOOPBACKS } from "../../../scripts/harness/loopbacks.ts";
 import { Proxy } from "../proxy.ts";
 import { makePodAccess, planeTest } from "./plane.ts";
 import { PodStarter } from "./pods.ts";
