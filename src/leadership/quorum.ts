@@ -92,7 +92,17 @@ function withholdingText({ until }: VoterInfo, now: number): string {
   return "for longer than a start explains: it cannot write its state file, or its clock has jumped";
 }
 
-function unreachableText({ reachable, voters }: Tally, needed: number, size: number, now: number): string {
+/** Whether there would be no quorum even if every voter with a known address answered. */
+export function listsTooFew({ needed, voters }: Tally): boolean {
+  return needed !== null && listedIn(voters) < needed;
+}
+
+function listedIn(voters: readonly VoterInfo[]): number {
+  return voters.filter(({ state }) => state !== "unresolved").length;
+}
+
+function unreachableText(tally: Tally, needed: number, size: number, now: number): string {
+  const { reachable, voters } = tally;
   const since = ({ since }: VoterInfo): string => since === null ? "never heard" : `for ${secondsOf(now - since)}`;
   const unknown = size - voters.length;
   const missing = [
@@ -100,13 +110,25 @@ function unreachableText({ reachable, voters }: Tally, needed: number, size: num
     ["ignored", list(voters, "ignored", ({ reason }) => reason ?? "")],
     ["heard, but they do not hear this member", list(voters, "one-way", () => "")],
     ["host names without an address", list(voters, "unresolved", since)],
-    ["not known yet", unknown > 0 ? `the addresses of ${unknown}` : ""],
+    ["not known yet", unknown > 0 && !listsTooFew(tally) ? `the addresses of ${unknown}` : ""],
   ].filter(([, names]) => names !== "").map((parts) => parts.join(": "));
-  const answers = reachable === 1 ? "answers" : "answer";
-  return `This member has no quorum: ${reachable} of ${size} voters ${answers}, ${needed} are needed; ${
-    missing.join("; ")
-  }. ` +
-    'Check that they are running, have the same "cluster" and "secret", and list this member, and that UDP passes both ways';
+  const count = `${reachable} of ${size} voters ${reachable === 1 ? "answers" : "answer"}, ${needed} are needed`;
+  return `This member has no quorum: ${[count, ...missing].join("; ")}. ${adviceOn(tally)}`;
+}
+
+function adviceOn(tally: Tally): string {
+  const { voters } = tally;
+  if (listsTooFew(tally)) {
+    return `Discovery lists fewer voters than the quorum needs, only ${listedIn(voters)}. Start more members, and ` +
+      'check that "peers" finds them; if the cluster was scaled down for good, lower its size on every member ' +
+      '("clusterSize" or "voters"; in Kubernetes, apply the manifests with the new --replicas)';
+  }
+  // A fixed list, or a cached answer, goes on naming members that are gone.
+  const missing = voters.filter(({ state }) => state !== "votes" && state !== "quarantined");
+  if (missing.length > 0 && missing.every(({ state, since }) => state === "silent" && since !== null)) {
+    return "They answered before: check whether they were stopped, scaled away or cut off";
+  }
+  return 'Check that they are running, have the same "cluster" and "secret", and list this member, and that UDP passes both ways';
 }
 
 function list(voters: readonly VoterInfo[], state: VoterInfo["state"], detail: (voter: VoterInfo) => string): string {

@@ -1,11 +1,11 @@
 /**
  * Warns that a cluster cannot elect a leader, and why. The warning appears once per outage and repeats if the outage
- * persists.
+ * persists or if discovery turns out to list too few voters.
  *
  * @module
  */
 
-import { reasonOf, type Tally } from "../leadership/quorum.ts";
+import { listsTooFew, reasonOf, type Tally } from "../leadership/quorum.ts";
 import { AGAIN } from "./outages.ts";
 
 /** Timeouts without a quorum before the first warning, since members start at different times. */
@@ -17,6 +17,8 @@ export class QuorumWatch {
   /** When the current period without a quorum began. */
   #since: number | undefined;
   #saidAt: number | undefined;
+  /** Whether the last warning blamed discovery. */
+  #saidTooFew = false;
 
   /** `timeout` is the member's timeout, in ms. */
   constructor(timeout: number) {
@@ -31,8 +33,11 @@ export class QuorumWatch {
     }
     this.#since ??= now;
     if (now - this.#since < this.#patience) return undefined;
-    if (this.#saidAt !== undefined && now - this.#saidAt < AGAIN) return undefined;
+    // Discovery may drop the members long after they fell silent.
+    const isNews = listsTooFew(tally) && !this.#saidTooFew;
+    if (this.#saidAt !== undefined && now - this.#saidAt < AGAIN && !isNews) return undefined;
     this.#saidAt = now;
+    this.#saidTooFew = listsTooFew(tally);
     return reasonOf(tally, wall);
   }
 }

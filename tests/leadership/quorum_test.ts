@@ -68,3 +68,21 @@ Deno.test("a quorum reports whether it has an eligible candidate", () => {
 Deno.test("the voters are not known yet", () => {
   assertMatch(reasonOf(NO_TALLY, NOW), /discovery has not reported/);
 });
+
+Deno.test("too few listed voters are the cause, not secrets or UDP", () => {
+  const alone = reasonOf(tally([{ self: true }], { size: 3 }), NOW);
+  assertMatch(
+    alone,
+    /1 of 3 voters answers, 2 are needed\. Discovery lists fewer voters than the quorum needs, only 1\./,
+  );
+  const named = reasonOf(tally([{ self: true }, { source: "b:1", state: "unresolved" }]), NOW);
+  assertMatch(named, /without an address: b:1 \(for 5 s\)\. Discovery lists fewer voters .* only 1\./);
+  for (const why of [alone, named]) assertEquals(why.match(/secret|UDP/), null);
+});
+
+Deno.test("secrets are suspected only if a voter has never answered", () => {
+  const why = (since: number | null): string =>
+    reasonOf(tally([{ self: true }, { state: "silent" }, { state: "silent", since }]), NOW);
+  assertMatch(why(NOW - 5000), /\. They answered before: check whether they were stopped, scaled away or cut off$/);
+  assertMatch(why(null), /\. Check that they are running, have the same "cluster" and "secret"/);
+});

@@ -42,3 +42,12 @@ Deno.test("a new outage is reported again, and a brief one is not", () => {
   assertEquals(look(watch, SILENT, 6000), undefined);
   assertEquals(look(watch, SILENT, 8000) === undefined, false, "the third outage lasts long enough to be reported");
 });
+
+Deno.test("an outage is reported once more when discovery drops the silent voters, even if its answers flap", () => {
+  const watch = new QuorumWatch(1000);
+  const dropped: Tally = { ...SILENT, voters: [silent(8, null)] };
+  look(watch, SILENT, 0);
+  assertMatch(look(watch, SILENT, 2000) ?? "", /Check that/);
+  assertMatch(look(watch, dropped, 30_000) ?? "", /Discovery lists fewer voters than the quorum needs/);
+  assertEquals([look(watch, SILENT, 31_000), look(watch, dropped, 32_000)], [undefined, undefined]);
+});

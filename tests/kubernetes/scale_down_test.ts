@@ -1,0 +1,61 @@
+import { assertEquals } from "@std/assert";
+import { Democracy, type Discovery } from "../../mod.ts";
+import { freeAddresses } from "../../scripts/harness/addresses.ts";
+import { until } from "../../scripts/harness/waiting.ts";
+import { dnsPeers } from "../../src/discovery/dns_peers.ts";
+import { endpointsPeers, kubernetesPeers } from "../../src/kubernetes/mod.ts";
+import { FakeApiServer } from "./fake/api_server.ts";
+
+const SLICE = "/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices/app-x";
+const ENDPOINTS = "/api/v1/namespaces/shop/endpoints/app";
+const PODS = ["127.0.0.1", "127.0.0.2", "127.0.0.3"];
+
+// Only Linux assigns all of 127.0.0.0/8 to loopback.
+Deno.test(
+  "after scaling below the quorum, the last pod blames the list",
+  { ignore: Deno.build.os !== "linux" },
+  async (t) => {
+    await using api = await FakeApiServer.start();
+    let listed: readonly string[] = [];
+    const scale = (replicas: number): void => {
+      listed = PODS.slice(0, replicas);
+      const endpoints = listed.map((ip) => ({ addresses: [ip] }));
+      api.put(SLICE, { metadata: { name: "app-x" }, addressType: "IPv4", endpoints });
+      api.put(ENDPOINTS, { metadata: { name: "app" }, subsets: [{ addresses: listed.map((ip) => ({ ip })) }] });
+    };
+    const resolver = { addresses: () => Promise.resolve(listed), services: () => Promise.resolve([]) };
+    const kinds: Readonly<Record<string, (port: number) => Discovery>> = {
+      api: (port) => kubernetesPeers({ service: "app", port, ...api.options }),
+      endpoints: (port) => endpointsPeers({ service: "app", port, ...api.options }),
+      dns: (port) => dnsPeers({ host: "app.shop.svc", port, refresh: 100, resolver }),
+    };
+    for (const [kind, discover] of Object.entries(kinds)) {
+      await t.step(kind, async () => {
+        const port = Number((await freeAddresses(1))[0]!.split(":")[1]);
+        const warnings: string[] = [];
+        const quiet = { debug() {}, info() {}, warn() {}, error() {} };
+        scale(3);
+        const [last, ...others] = PODS.map((ip, index) =>
+          new Democracy({
+            ...{ source: `${ip}:${port}`, peers: discover(port), clusterSize: 3, interval: 50, timeout: 300 },
+            isolation: "none",
+            logger: index === 0 ? { ...quiet, warn: (text: string) => void warnings.push(text) } : quiet,
+          })
+        ) as [Democracy, ...Democracy[]];
+        try {
+          await until("the first pod is ready", () => last.isReady(), 20_000);
+          await Promise.all(others.map((other) => other.close()));
+          warnings.length = 0;
+          scale(1);
+          const isCause = (text: string): boolean =>
+            text.includes("Discovery lists fewer voters than the quorum needs");
+          await until("it names the cause", () => warnings.some(isCause), 20_000);
+          assertEquals(isCause(last.quorum().why ?? ""), true);
+          assertEquals(warnings.filter((text) => /secret|UDP/.test(text)), []);
+        } finally {
+          await Promise.all([last, ...others].map((member) => member.close()));
+        }
+      });
+    }
+  },
+);
