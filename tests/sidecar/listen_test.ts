@@ -133,5 +133,10 @@ Deno.test("an address without a host serves IPv4 on a system without IPv6", asyn
 
 Deno.test("a port that is taken on IPv6 is reported, not served on IPv4 alone", { ignore: !HAS_IPV6 }, async () => {
   using taken = Deno.listen({ hostname: "::1", port: 0 });
-  await assertRejects(() => clientsOf(`:${taken.addr.port}`), Error, "the address is in use");
+  const address = parseHttpAddress(`:${taken.addr.port}`);
+  await assertRejects(
+    () => listen(() => new Response(), address).then(({ close }) => close()),
+    Error,
+    "the address is in use",
+  );
 });
