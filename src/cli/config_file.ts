@@ -28,7 +28,8 @@ function withoutJsonComments(text: string): string {
     JSON.parse(json);
     return json;
   } catch {
-    return text;
+    // In broken JSON the parser should find the mistake, and not stumble over a comment.
+    return /^\s*\{\s*"/u.test(json) && /(^|[\s{,])\/[/*]/u.test(text) ? json : text;
   }
 }
 

@@ -10,6 +10,7 @@
 
 import complete from "@bomb.sh/tab/commander";
 import { Argument, Command, CommanderError } from "commander";
+import { optionsOf } from "./flags.ts";
 import { HELP } from "./help.ts";
 import { misspeltVariables, readSettings } from "./read_settings.ts";
 import {
@@ -18,7 +19,6 @@ import {
   EXEC_SETTINGS,
   MANIFEST_SETTINGS,
   MEMBER_SETTINGS,
-  optionsOf,
   type Setting,
   SIDECAR_SETTINGS,
   STATUS_SETTINGS,

@@ -4,10 +4,8 @@
  * @module
  */
 
-import { Option } from "commander";
 import { NETWORK_POLICIES, UPDATE_STRATEGIES } from "../manifests/manifest_options.ts";
 import type { Options } from "../options.ts";
-import { secretLinesIn } from "../options/secret_text.ts";
 import {
   parseAddress,
   parseAddresses,
@@ -378,24 +376,4 @@ export function variableOf(name: string): string {
 /** Returns the flag for a setting. */
 export function flagOf(name: string): string {
   return `--${name.replace(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`)}`;
-}
-
-/** Converts settings to Commander options. */
-export function optionsOf(settings: readonly Setting[]): Option[] {
-  const config = new Option("--config <file>", `YAML or JSON file with any of these options (env DEMOCRACY_CONFIG)`);
-  return [
-    config,
-    ...settings.map(({ name, value, help, choices, parse }) => {
-      const option = new Option(`${flagOf(name)} ${value}`, `${help} (env ${variableOf(name)})`);
-      if (choices !== undefined) option.choices(choices);
-      if (parse === parseSecrets) {
-        // Each flag is read alone: a secret that begins with "#" would be ambiguous beside another.
-        return option.argParser((text, before: string[] = []) => [...before, ...secretLinesIn(text, flagOf(name))]);
-      }
-      const isList = parse === parseAddresses || parse === parseNames;
-      return isList
-        ? option.argParser((text, before?: string) => before === undefined ? text : `${before},${text}`)
-        : option;
-    }),
-  ];
 }

@@ -8,7 +8,7 @@ import { statSync } from "node:fs";
 import { clearInterval, setInterval } from "node:timers";
 import { onAbort } from "../base/abort.ts";
 import type { SecretFollower } from "./secret_source.ts";
-import { secretsOfFile } from "./secret_text.ts";
+import { isComment, secretsOfFile } from "./secret_text.ts";
 
 /** The polling interval in ms. Polling also notices the swapped symlinks of a Kubernetes volume. */
 const POLL = 500;
@@ -54,5 +54,6 @@ function readOrError(path: string): (string | null)[] | Error {
 
 async function applySecrets(secret: (string | null)[] | Error, follower: SecretFollower): Promise<void> {
   if (secret instanceof Error) throw secret;
+  if (secret.length === 1 && isComment(secret[0] ?? "")) throw new TypeError("The secret file has only a comment");
   await follower.update({ secret });
 }

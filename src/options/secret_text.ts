@@ -15,7 +15,10 @@ const UNSEALED = "(unsealed)";
 /** Begins a line whose rest is a secret, whatever it looks like. */
 const LITERAL = "(secret) ";
 
-const COMMENT = /^\s*#+(\s|$)/u;
+/** Whether a line is a comment, provided that it stands beside another. */
+export function isComment(line: string): boolean {
+  return /^\s*#+(\s|$)/u.test(line);
+}
 
 /**
  * Parses one secret per line, ignoring a byte order mark, trailing whitespace, empty lines and comments. The first
@@ -41,7 +44,7 @@ export function secretLinesIn(text: string, origin: string): string[] {
   // The only line must be the secret, and secrets may begin with "#".
   if (written.length === 1) return written;
   return lines.filter((line, index) => {
-    if (line === "" || COMMENT.test(line)) return false;
+    if (line === "" || isComment(line)) return false;
     const doubt = doubtAbout(line);
     if (doubt === undefined) return true;
     throw new TypeError(

@@ -49,8 +49,10 @@ export function adviceOnTyping(label: string, text: string): readonly string[] {
 function oddityOf(text: string): string | undefined {
   if (QUOTED.test(text.trim())) return "has quotes around it, which count as part of it";
   if (text.trim() !== text) return "begins or ends with white space or a line end, which counts as part of it";
+  if (text.includes("\n")) return "has several lines, which count as one value; several values go into an array";
+  if (text.startsWith("# ")) return "looks like a comment, which anyone may guess";
   if (!isPrintable(text) || text.includes("\uFFFD")) return "has control characters, or bytes that are not UTF-8";
-  if (/(^|\s)#\s/u.test(text)) return "seems to contain a comment, which counts as part of it";
+  if (/\s#\s/u.test(text)) return "seems to contain a comment, which counts as part of it";
   if (/^\$(\{\w+\}|\(.+\)|[A-Z_]+)$/u.test(text)) return "looks like a variable or command that no shell expanded";
   return undefined;
 }

@@ -190,7 +190,7 @@ Deno.test("a secret comes from a flag, a variable or a file, and a short one cau
       ])
     ) {
       assertEquals(outcome.code, 0, outcome.stderr);
-      assertStringIncludes(outcome.stderr, 'democracy: "secret" has fewer than 16 bytes');
+      assertMatch(outcome.stderr, /democracy: "secret" (\(entry 2 of 2\) )?has fewer than 16 bytes/u);
     }
     const both = await run(["--secret-file", path], { DEMOCRACY_SECRET: "0123456789abcdef" });
     assertEquals(both.code, 2);

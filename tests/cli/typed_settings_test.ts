@@ -1,8 +1,9 @@
 import { Buffer } from "node:buffer";
 import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { Command } from "commander";
+import { optionsOf } from "../../src/cli/flags.ts";
 import { misspeltVariables, readSettings } from "../../src/cli/read_settings.ts";
-import { MANIFEST_SETTINGS, MEMBER_SETTINGS, optionsOf, SIDECAR_SETTINGS } from "../../src/cli/settings.ts";
+import { MANIFEST_SETTINGS, MEMBER_SETTINGS, SIDECAR_SETTINGS } from "../../src/cli/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 import { kubernetes } from "../../src/kubernetes/kubernetes.ts";
 
@@ -139,6 +140,7 @@ Deno.test("a configuration may be UTF-16, or JSON with comments", () => {
   }
   assertThrows(() => readFile(Buffer.from(yaml, "utf16le")), UsageError, "not UTF-8, or UTF-16 with a byte order mark");
   assertThrows(() => readFile('{"id": "a", // one\n"id": "b"}'), UsageError, "line 2, column 1 (DUPLICATE_KEY)");
+  assertThrows(() => readFile('{// one\n"id": "a"\n"weight": 1}'), UsageError, "line 3, column 1");
 });
 
 Deno.test("a configuration above the limit is refused", () => {

@@ -19,6 +19,7 @@ Deno.test("a mistyped secret, cluster or id is kept, with a warning that does no
     [`"${plain}"`, "has quotes around it"],
     [`${plain} `, "begins or ends with white space"],
     [`${plain} # since May`, "seems to contain a comment"],
+    ["# put the secret here", "looks like a comment"],
     ["${THE_CLUSTER_SECRET}", "looks like a variable"],
   ];
   for (const option of ["secret", "cluster", "id"]) {
