@@ -14,6 +14,7 @@ import { capture, ROOT } from "../scripts/harness/process.ts";
 import { parseArguments as parseSimulate } from "../scripts/simulate.ts";
 import { parseScale } from "../scripts/simulate/scale/arguments.ts";
 import { isIn, modulesIn, testFiles } from "../scripts/test/groups.ts";
+import { optionsOf } from "../src/cli/flags.ts";
 import * as cli from "../src/cli/settings.ts";
 import { type Block, commandsLike, readChapters, readmeBlock, readmeBlocks, readmeCommands } from "./readme.ts";
 
@@ -139,7 +140,7 @@ Deno.test("every documented task exists and accepts its arguments", async () => 
   }
 });
 
-const SETTINGS: Readonly<Record<string, Parameters<typeof cli.optionsOf>[0]>> = {
+const SETTINGS: Readonly<Record<string, Parameters<typeof optionsOf>[0]>> = {
   exec: [...cli.MEMBER_SETTINGS, ...cli.EXEC_SETTINGS],
   join: [...cli.MEMBER_SETTINGS, ...cli.SIDECAR_SETTINGS],
   sidecar: [...cli.MEMBER_SETTINGS, ...cli.SIDECAR_SETTINGS],
@@ -152,7 +153,7 @@ Deno.test("the documented commands and the sidecar container use only flags that
   const commands = (await readmeCommands()).filter((each) => each.startsWith("democracy "));
   for (const command of [...commands, `democracy ${container.args.join(" ")}`]) {
     const [, name = "", ...args] = command.replace(/ -- .*/u, "").split(/[ =]/u);
-    const known = cli.optionsOf(SETTINGS[name] ?? []).map(({ long }) => long);
+    const known = optionsOf(SETTINGS[name] ?? []).map(({ long }) => long);
     assertEquals(
       args.filter((arg) => arg.startsWith("--") && !known.includes(arg)),
       [],

@@ -37,7 +37,7 @@ export function readSettings(
   environment: Environment,
   warn: Warn,
 ): Values {
-  const path = parsePath(flags.config ?? settingIn(environment, "DEMOCRACY_CONFIG") ?? "", "--config");
+  const path = parsePath(flags.config ?? settingIn(environment, "DEMOCRACY_CONFIG") ?? "", "--config", warn);
   const file = path === "" ? {} : readConfig(path, ALL_SETTINGS.map(({ name }) => name));
   const values: Record<string, unknown> = {};
   for (const { name, choices, isForOther, isVerbatim, parse = parseText } of settings) {

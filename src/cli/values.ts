@@ -59,8 +59,10 @@ export function parseText(value: unknown, label: string): string {
 }
 
 /** Parses the path of a file or folder. */
-export function parsePath(value: unknown, label: string): string {
-  return pathAsMeant(asTyped(value, label));
+export function parsePath(value: unknown, label: string, warn: Warn): string {
+  const path = pathAsMeant(asTyped(value, label));
+  adviceOnTyping(label, path).forEach((advice) => warn(advice));
+  return path;
 }
 
 /** Parses the id or the cluster name, about which the library warns. See {@linkcode parseName}. */

@@ -131,8 +131,8 @@ class DnsPeers implements Discovery {
   }
 
   async *watch(context: DiscoveryContext): AsyncGenerator<DiscoveryUpdate, void, void> {
-    const { signal, logger, source, isAlive } = context;
-    const answers = new PartialAnswers((address) => address === source || isAlive?.(address) === true);
+    const { signal, logger, source, isAlive, clusterSize } = context;
+    const answers = new PartialAnswers((address) => address === source || isAlive?.(address) === true, clusterSize);
     let before: string | undefined;
     let failures = 0;
     while (!signal.aborted) {

@@ -64,8 +64,8 @@ export async function followDiscovery(discovery: Discovery, options: FollowOptio
 }
 
 function watch(discovery: Discovery, options: DiscoveryContext): AsyncIterator<DiscoveryUpdate> {
-  const { signal, source, logger, isAlive, onStale, patience } = options;
-  return discovery.watch({ signal, source, logger, isAlive, onStale, patience })[Symbol.asyncIterator]();
+  const { signal, source, logger, isAlive, onStale, patience, clusterSize } = options;
+  return discovery.watch({ signal, source, logger, isAlive, onStale, patience, clusterSize })[Symbol.asyncIterator]();
 }
 
 /** Yields from the iterator until the signal aborts. Abandons an iterator that is stuck. */

@@ -33,6 +33,11 @@ export function adviceOn(given: Advised): readonly string[] {
   for (const [index, secret] of secrets.entries()) {
     const label = secrets.length === 1 ? '"secret"' : `"secret" (entry ${index + 1} of ${secrets.length})`;
     if (secret !== null) advice.push(...adviceOnTyping(label, secret), ...adviceOnLength(label, secret));
+    if (secret !== null && isSentence(secret) && secrets.some((other) => other !== null && !isSentence(other))) {
+      advice.push(
+        `${label} is made of words, unlike the others: if it is a title or a note, anyone who guesses it can join`,
+      );
+    }
   }
   if (secrets.includes(null)) {
     advice.push(
@@ -40,6 +45,10 @@ export function adviceOn(given: Advised): readonly string[] {
     );
   }
   return advice;
+}
+
+function isSentence(secret: string): boolean {
+  return /\S \S/u.test(secret);
 }
 
 function adviceOnLength(label: string, secret: string): readonly string[] {

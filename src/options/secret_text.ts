@@ -17,7 +17,8 @@ const LITERAL = "(secret) ";
 
 /** Whether a line is a comment, provided that it stands beside another. */
 export function isComment(line: string): boolean {
-  return /^\s*#+(\s|$)/u.test(line);
+  // A single word with unusual signs is more likely the rest of a generated password.
+  return /^\s*#+($|\s+([\p{L}\p{N}+/=_.:-]+$|\S+\s))/u.test(line);
 }
 
 /**
@@ -43,6 +44,9 @@ export function secretLinesIn(text: string, origin: string): string[] {
   const written = lines.filter((line) => line !== "");
   // The only line must be the secret, and secrets may begin with "#".
   if (written.length === 1) return written;
+  if (written.length > 1 && written.every(isComment)) {
+    throw new TypeError(`Cannot join: ${origin} has no secret, because every line of it is a comment`);
+  }
   return lines.filter((line, index) => {
     if (line === "" || isComment(line)) return false;
     const doubt = doubtAbout(line);
@@ -58,11 +62,11 @@ export function secretLinesIn(text: string, origin: string): string[] {
 function doubtAbout(line: string): string | undefined {
   if (line === UNSEALED || line.startsWith(LITERAL)) return undefined;
   const text = line.trimStart();
-  if (/^(#|<!--|(\/\/+|\/\*+|;+|--)\s)/u.test(text)) return "it begins like a comment";
+  if (/^(#|<!--|(\/\/|\/\*|;|--|REM\b|<{7}|>{7}).*\s)/u.test(text)) return "it begins like a comment";
   if (/^\W*unsealed\W*$/iu.test(text)) return `it is almost "${UNSEALED}"`;
-  if (/^(-----(BEGIN|END) |[\p{L} _-]+:$|\[[\p{L} _.-]+\]$)/u.test(text)) return "it looks like a heading";
-  if (line.length >= BOUNDS.wiseSecretBytes && !/^(.)\1*$/su.test(text)) return undefined;
-  if (!isPrintable(text) || text.includes("\uFFFD")) return "it is not UTF-8 text";
+  if (/^(-----(BEGIN|END) |[\p{L}_-]+:$|.* .*:$|\[[\p{L}\p{N} _.-]+\]$)/u.test(text)) return "it looks like a heading";
+  const isBinary = !isPrintable(text) || text.includes("\uFFFD");
+  if (isBinary && line.length < BOUNDS.wiseSecretBytes) return "it is not UTF-8 text";
   return /[\p{L}\p{N}]/u.test(text) ? undefined : "it has no letter or digit";
 }
 

@@ -53,6 +53,8 @@ function oddityOf(text: string): string | undefined {
   if (text.startsWith("# ")) return "looks like a comment, which anyone may guess";
   if (!isPrintable(text) || text.includes("\uFFFD")) return "has control characters, or bytes that are not UTF-8";
   if (/\s#\s/u.test(text)) return "seems to contain a comment, which counts as part of it";
+  if (/^[A-Z]+(_[A-Z\d]+)+=/u.test(text)) return "begins like a line of an env file, and the name counts as part of it";
+  if (/^(None|null|undefined)$/u.test(text)) return "looks like a value that a template did not have";
   if (/^\$(\{\w+\}|\(.+\)|[A-Z_]+)$/u.test(text)) return "looks like a variable or command that no shell expanded";
   return undefined;
 }

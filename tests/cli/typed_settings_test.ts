@@ -109,6 +109,10 @@ Deno.test("what members and clients must spell alike keeps its quotes, and loses
   }
 });
 
+Deno.test("a template's word for no value causes a warning in a path", () => {
+  assertMatch(read({ DEMOCRACY_STATE: "None" }).warnings.join(), /^DEMOCRACY_STATE looks like a value that/u);
+});
+
 Deno.test("a path keeps its odd name if the file exists", { ignore: Deno.build.os === "windows" }, () => {
   const folder = Deno.makeTempDirSync();
   try {

@@ -1,6 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { sample } from "../../src/core/random.ts";
 import { dnsPeers } from "../../src/discovery/dns_peers.ts";
+import { followDiscovery } from "../../src/discovery/follow.ts";
 import { PartialAnswers } from "../../src/discovery/partial_answers.ts";
 import { quiet } from "../../scripts/harness/members.ts";
 
@@ -59,4 +60,37 @@ Deno.test("partial answers: dnsPeers keeps the member itself and the peers that 
     assertEquals(peers, ["10.0.0.1:7", "10.0.0.2:7", "10.0.0.4:7"]);
     break;
   }
+});
+
+Deno.test("partial answers: running members that were replaced go at once, unless the reply may be capped", () => {
+  const cases = [
+    // The cluster's size, the part of the fleet in the second reply, and the length of the list then.
+    [3, [2, 5], 3],
+    [3, [3, 5], 2],
+    [3, [1, 3], 3],
+    [8, [5, 13], 8],
+    [12, [7, 19], 12],
+    [16, [9, 17], 17],
+    [3, [1, 9], 9],
+  ] as const;
+  for (const [size, [from, to], length] of cases) {
+    const answers = new PartialAnswers(() => true, size);
+    answers.take(fleet(size));
+    assertEquals(answers.take(fleet(to).slice(from)).length, length, `${from} to ${to} after ${size}`);
+  }
+});
+
+Deno.test("partial answers: a member tells dnsPeers its cluster size", async () => {
+  const replies = [["10.0.0.1", "10.0.0.2", "10.0.0.3"], ["10.0.0.3", "10.0.0.4", "10.0.0.5"]];
+  const resolver = { addresses: () => Promise.resolve(replies.shift() ?? []), services: () => Promise.resolve([]) };
+  const stop = new AbortController();
+  let listed;
+  await followDiscovery(dnsPeers({ host: "app", port: 7, refresh: 10, resolver }), {
+    ...{ signal: stop.signal, source: "10.0.0.1:7", logger: quiet, isAlive: () => true, clusterSize: 3 },
+    onVoters({ addresses }) {
+      listed = addresses;
+      if (replies.length === 0) stop.abort();
+    },
+  });
+  assertEquals(listed, ["10.0.0.3:7", "10.0.0.4:7", "10.0.0.5:7"]);
 });

@@ -20,6 +20,7 @@ Deno.test("a mistyped secret, cluster or id is kept, with a warning that does no
     [`${plain} `, "begins or ends with white space"],
     [`${plain} # since May`, "seems to contain a comment"],
     ["# put the secret here", "looks like a comment"],
+    ["DEMOCRACY_SECRET=hunter", "begins like a line of an env file"],
     ["${THE_CLUSTER_SECRET}", "looks like a variable"],
   ];
   for (const option of ["secret", "cluster", "id"]) {
@@ -32,4 +33,10 @@ Deno.test("a mistyped secret, cluster or id is kept, with a warning that does no
       assertEquals([advice.startsWith(`"${option}" ${cause}`), advice.includes("hunter"), more], [true, false, []]);
     }
   }
+});
+
+Deno.test("a title beside a generated secret causes a warning, and two passphrases do not", () => {
+  const [advice, ...more] = adviceOn({ secrets: ["Production cluster secret", "0123456789abcdef"] });
+  assertEquals([advice.startsWith('"secret" (entry 1 of 2) is made of words'), more], [true, []]);
+  assertEquals(adviceOn({ secrets: ["the first secret of all", "the second secret of all"] }), []);
 });

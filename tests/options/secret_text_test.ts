@@ -44,7 +44,8 @@ Deno.test("an ambiguous line is refused by its number, unless it is marked as a 
   const lines = [
     ...[`#${OLD}`, "#comment without a space", "// a comment of another kind", "; a comment of another kind"],
     ...["Unsealed", " (unsealed)", "production secrets:", "[production secrets]", "-----BEGIN PRIVATE KEY-----"],
-    ...["---", "}", "=".repeat(40), "\0", "a\0b"],
+    ...["//rotated in May 2026", "Rotated on 2026-05-01:", "[production-eu-west-1]", "# x9$Lk2@pQ7zR4!vB8nM"],
+    ...["-=".repeat(12), "---", "}", "=".repeat(40), "\0", "a\0b"],
   ];
   for (const line of lines) {
     const { message } = assertThrows(() => secretsIn(`${NEW}\n\n${line}\n`, "X"), TypeError);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Democracy, type Fencing } from "@polis/democracy";
+import { Democracy, type DiscoveryContext, type Fencing } from "@polis/democracy";
 import { FakeDemocracy } from "@polis/democracy/testing";
 
 const fencing: Fencing = { mint: ({ term }) => Promise.resolve(term), mintTimeout: 60_000 };
@@ -23,3 +23,5 @@ await democracy.close();
 assert.deepEqual(steps, ["work"]);
 await new FakeDemocracy({ patience: 0 }).close();
 console.log("done");
+
+export const sizeOf = ({ clusterSize }: DiscoveryContext): number | undefined => clusterSize;
