@@ -34,12 +34,12 @@
  * @module
  */
 
-export { Democracy, Democracy as default } from "./src/democracy.ts";
-export type { Election } from "./src/election.ts";
-export { NamedElection } from "./src/named_election.ts";
-export { type Shard, Spread, type SpreadHandlers, type SpreadOptions } from "./src/spread.ts";
+export { Democracy, Democracy as default } from "./src/api/democracy.ts";
+export type { Election } from "./src/api/election.ts";
+export { NamedElection } from "./src/api/named_election.ts";
+export { type Shard, Spread, type SpreadHandlers, type SpreadOptions } from "./src/api/spread.ts";
 export type { ElectionOptions } from "./src/options/election_options.ts";
-export type { ElectionEvents } from "./src/leadership/seat.ts";
+export type { ElectionEvents } from "./src/host/election_handle.ts";
 export type { LeaderInfo, MemberInfo, ResignReason } from "./src/core/effect.ts";
 export type { Discovery, DiscoveryContext, DiscoveryUpdate } from "./src/discovery/discovery.ts";
 export {
@@ -54,19 +54,19 @@ export {
   SourceError,
   StateError,
   WorkerError,
-} from "./src/errors.ts";
+} from "./src/base/errors.ts";
 export type {
   BroadcastChange,
   BroadcastPost,
   BroadcastScope,
   BroadcastSender,
   BroadcastState,
-} from "./src/leadership/broadcast.ts";
-export type { DropReason, Stats } from "./src/stats/counters.ts";
+} from "./src/ipc/broadcast.ts";
+export type { DropReason, Stats } from "./src/ipc/counters.ts";
 export type { CoreDrop } from "./src/core/effect.ts";
 export type { WireDrop } from "./src/wire/header.ts";
 export type { FragmentDrop } from "./src/wire/reassembler.ts";
-export type { DurationStats } from "./src/stats/durations.ts";
+export type { DurationStats } from "./src/ipc/durations.ts";
 export {
   CustomMessageEvent,
   type EventHandler,
@@ -74,15 +74,15 @@ export {
   type LifecycleHandler,
   type MessageHandler,
   TypedEvents,
-} from "./src/leadership/events.ts";
-export type { Fencing, MintRequest } from "./src/leadership/fencing.ts";
-export type { QuorumInfo, VoterInfo } from "./src/leadership/quorum.ts";
-export type { NodeInfo } from "./src/leadership/roster.ts";
-export type { LeadContext } from "./src/leadership/lead_tasks.ts";
-export type { ViewHandle } from "./src/leadership/view_handle.ts";
-export type { LeadWork, WhileLeadingOptions } from "./src/leadership/work.ts";
-export type { Logger } from "./src/logger.ts";
-export type { Options } from "./src/options.ts";
+} from "./src/host/events/events.ts";
+export type { Fencing, MintRequest } from "./src/host/fencing.ts";
+export type { QuorumInfo, VoterInfo } from "./src/ipc/quorum.ts";
+export type { NodeInfo } from "./src/host/roster.ts";
+export type { LeadContext } from "./src/host/work/lead_tasks.ts";
+export type { ViewHandle } from "./src/ipc/view_handle.ts";
+export type { LeadWork, WhileLeadingOptions } from "./src/host/work/work.ts";
+export type { Logger } from "./src/base/logger.ts";
+export type { Options } from "./src/options/options.ts";
 export type { UpdateOptions } from "./src/options/update.ts";
 export type { JsonValue, Metadata } from "./src/core/message/metadata.ts";
-export type { Change, Durations, Lead, Node, Post, Sender, State } from "./src/deprecated.ts";
+export type { Change, Durations, Lead, Node, Post, Sender, State } from "./src/api/deprecated.ts";

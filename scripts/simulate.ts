@@ -4,7 +4,7 @@
  * @module
  */
 
-import * as core from "../src/core/citizen.ts";
+import * as core from "../src/core/step.ts";
 import { carryOf } from "./simulate/carry.ts";
 import { runWalk } from "./simulate/explore/run_walk.ts";
 import { walkPlanOf } from "./simulate/explore/walk_plan.ts";

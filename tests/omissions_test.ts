@@ -22,15 +22,15 @@ const BLANK = "src/core/message/blank.ts";
 
 const ADDITIONS: readonly Addition[] = [
   {
-    file: "src/leadership/events.ts",
+    file: "src/host/events/events.ts",
     to: "LifecycleEvents",
     wanted: [
-      ...["src/cli/report.ts", "src/leadership/events.ts", "src/sidecar/sidecar.ts", "src/ui/member_page.ts"],
+      ...["src/cli/report.ts", "src/host/events/events.ts", "src/sidecar/sidecar.ts", "src/ui/member_page.ts"],
       "src/worker/announcer.ts",
     ],
   },
-  { file: "src/options.ts", to: "Options", wanted: ["src/cli/settings.ts", "src/options.ts"] },
-  { file: "src/options.ts", to: "Settings", wanted: ["src/options.ts"] },
+  { file: "src/options/options.ts", to: "Options", wanted: ["src/cli/settings.ts", "src/options/options.ts"] },
+  { file: "src/options/options.ts", to: "Settings", wanted: ["src/options/options.ts"] },
 ];
 
 /** A compiler error. */

@@ -2,8 +2,8 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { DURATIONS, NUMBERS } from "../src/metrics/catalogue.ts";
-import { resolveOptions } from "../src/options.ts";
-import { Counters, SUSPICIOUS } from "../src/stats/counters.ts";
+import { resolveOptions } from "../src/options/options.ts";
+import { Counters, SUSPICIOUS } from "../src/ipc/counters.ts";
 import { readChapters } from "./readme.ts";
 
 const ROOT = new URL("../", import.meta.url);

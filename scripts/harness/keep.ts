@@ -40,7 +40,7 @@ export function keepMessage(message: Message): Message {
 
 /** Copies the fields of a status, and no others. */
 export function keepStatus(status: Status): Status {
-  const { beat, incarnation, id, address, weight, eligible, idle, voting, highestTerm, leading, roll } = status;
+  const { beat, incarnation, id, address, weight, eligible, idle, voting, highestTerm, leading, list } = status;
   const lead = leading === undefined ? undefined : { term: leading.term, remaining: leading.remaining };
   const { hasMetadata } = status;
   return {
@@ -54,7 +54,7 @@ export function keepStatus(status: Status): Status {
     voting,
     highestTerm,
     leading: lead,
-    roll,
+    list,
     hasMetadata,
   };
 }

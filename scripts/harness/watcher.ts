@@ -5,7 +5,7 @@
  */
 
 import type { Discovery } from "../../src/discovery/discovery.ts";
-import type { Logger } from "../../src/logger.ts";
+import type { Logger } from "../../src/base/logger.ts";
 
 /** A log entry. */
 export interface Logged {

@@ -52,7 +52,7 @@ export const BUILT: readonly string[] = [
 /** The module that adds `process.getBuiltinModule`, without its extension. */
 export const POLYFILL = "get-builtin-module";
 
-/** Optional peer dependencies and their tested versions. See src/manifests/mod.ts for the rationale. */
+/** Optional peer dependencies and their tested versions. See src/kubernetes/manifests/mod.ts for the rationale. */
 export const OPTIONAL_PEERS: Packages = { "kubernetes-models": "^4.5 || ^5" };
 
 /** The environment variable that gives the repository URL in a checkout without a remote. */

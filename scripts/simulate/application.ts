@@ -98,7 +98,7 @@ export class Applications<MemberState> {
     return elections.filter((election) => machine.leads(election, this.#world.now) && this.#random.chance(0.7));
   }
 
-  /** Resigns once the work has ended, as `Seat.giveAway` does. */
+  /** Resigns once the work has ended, as `ElectionHandle.giveAway` does. */
   #giveAway(machine: Machine<MemberState>, resignation: Resignation): void {
     const { election = DEFAULT_ELECTION, to, reason = "requested" } = resignation;
     const { ending } = machine.intent;

@@ -7,7 +7,7 @@
 import type { Input, Instant, MemberConfig } from "../../src/core/input.ts";
 import type { Effect, LeaderInfo } from "../../src/core/effect.ts";
 
-/** The functions of `src/core/citizen.ts`. The member state is opaque. */
+/** The functions of `src/core/step.ts`. The member state is opaque. */
 export interface Core<MemberState> {
   createMember(config: MemberConfig, at: Instant): MemberState;
   step(state: MemberState, input: Input): readonly Effect[];

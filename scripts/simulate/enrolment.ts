@@ -7,7 +7,7 @@
 import type { InputEvent, MemberConfig } from "../../src/core/input.ts";
 import type { MachinePlan } from "./machine.ts";
 import type { Random } from "./random.ts";
-import type { Roll } from "./roll.ts";
+import type { MemberList } from "./member_list.ts";
 import type { WorldPlan } from "./world_plan.ts";
 import type { Storage } from "../../src/core/saved_state.ts";
 
@@ -20,7 +20,7 @@ export class Enrolment {
   readonly #plan: WorldPlan;
   /** Whether all listed members always vote, in which case no voter list is passed. */
   readonly isAll: boolean;
-  #roll: Roll;
+  #list: MemberList;
   /** The longest timeout that any member may have had. */
   #longest: number;
 
@@ -28,7 +28,7 @@ export class Enrolment {
     this.#plan = plan;
     const named = plan.machines.filter(({ configured }) => configured);
     this.isAll = plan.lists?.namesVoters !== true && named.every(({ voter }) => voter);
-    this.#roll = {
+    this.#list = {
       named: named.map(({ address }) => address),
       voters: plan.machines.filter(({ voter }) => voter).map(({ address }) => address),
       timeout: plan.timeout,
@@ -37,30 +37,30 @@ export class Enrolment {
   }
 
   /** The latest configuration. */
-  get roll(): Roll {
-    return this.#roll;
+  get list(): MemberList {
+    return this.#list;
   }
 
   /** Changes the configuration for members that start from now on. */
-  change(next: Partial<Roll>): void {
-    this.#roll = { ...this.#roll, ...next };
-    this.#longest = Math.max(this.#longest, this.#roll.timeout);
+  change(next: Partial<MemberList>): void {
+    this.#list = { ...this.#list, ...next };
+    this.#longest = Math.max(this.#longest, this.#list.timeout);
   }
 
   /** Whether a machine has been delisted and must not start. */
   isRemoved({ address, configured }: MachinePlan): boolean {
-    return configured && !this.#roll.named.includes(address);
+    return configured && !this.#list.named.includes(address);
   }
 
   /** Creates a member's configuration and draws all of its random values. */
   configOf({ name, address, weight, eligible }: MachinePlan, random: Random, storage?: Storage): MemberConfig {
     // A member that finds its state knows its earlier timeout without being told.
-    const longest = storage?.saved === undefined ? this.#longest : this.#roll.timeout;
+    const longest = storage?.saved === undefined ? this.#longest : this.#list.timeout;
     const { interval, drift, quorum, lifeguard = true, rumorBytes = RUMOR_BYTES } = this.#plan;
     const { preemptAfter, quarantine = longest } = this.#plan;
     return {
       ...{ id: name, boot: random.boot(), address, weight, eligible },
-      ...{ preemptAfter, interval, timeout: this.#roll.timeout, drift, quorum, lifeguard, rumorBytes },
+      ...{ preemptAfter, interval, timeout: this.#list.timeout, drift, quorum, lifeguard, rumorBytes },
       quarantine: quarantine === "until-idle" ? quarantine : Math.max(quarantine, longest),
       storage,
       sealed: true,
@@ -74,8 +74,8 @@ export class Enrolment {
     // An unlisted member still counts itself as a voter.
     const own = configured ? [] : [address];
     const { namesSelf = true } = this.#plan.lists ?? {};
-    const addresses = [...this.#roll.named, ...own].filter((each) => namesSelf || each !== address);
-    const voters = [...this.#roll.voters, ...own];
+    const addresses = [...this.#list.named, ...own].filter((each) => namesSelf || each !== address);
+    const voters = [...this.#list.voters, ...own];
     return { kind: "peers", addresses, voters: this.isAll ? undefined : voters, clusterSize: voters.length };
   }
 }

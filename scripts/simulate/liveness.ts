@@ -52,7 +52,7 @@ export class Liveness<MemberState> {
   /** A member whose own list does not tell it that it was removed has until the end of the rollout to find out. */
   #expectHandOver(machine: Machine<MemberState>): void {
     const { world: { now, enrolment, plan: { work = 0, timeout } } } = this;
-    if (!machine.alive || !enrolment.isRemoved(machine.plan) || machine.roll !== enrolment.roll) return;
+    if (!machine.alive || !enrolment.isRemoved(machine.plan) || machine.list !== enrolment.list) return;
     const since = Math.max(Math.min(machine.intent.delistedSince, enrolment.settlesAt), machine.settledSince);
     if (now <= since + work + timeout || !(machine.believes(now) || machine.ledAt(now).length > 0)) return;
     throw new Failure(now, "delisted", `${machine.plan.name} still leads, though it was removed from the list`);

@@ -13,7 +13,7 @@ import { takeStep } from "../harness/examine/examine.ts";
 import { DEFAULT_ELECTION, type ElectionName } from "../../src/core/message/message.ts";
 import { Intent } from "./intent.ts";
 import { MachineClock } from "./machine_clock.ts";
-import type { Roll } from "./roll.ts";
+import type { MemberList } from "./member_list.ts";
 
 /** Properties that persist across restarts. */
 export interface MachinePlan {
@@ -68,7 +68,7 @@ export class Machine<MemberState> {
   /** Whether network I/O is blocked while it runs. Datagrams queue in both directions. */
   blocked = false;
   /** The configuration that its member has. */
-  roll: Roll | undefined;
+  list: MemberList | undefined;
   /** Whether its application's thread hangs. */
   stalled = false;
   /** Until this time, an earlier fault may keep it from voting or standing. */

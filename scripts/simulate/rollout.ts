@@ -8,7 +8,7 @@
  */
 
 import type { Machine } from "./machine.ts";
-import type { Roll } from "./roll.ts";
+import type { MemberList } from "./member_list.ts";
 import { later, restart, type Scene } from "./scene.ts";
 import type { World } from "./world.ts";
 
@@ -35,12 +35,17 @@ export function rollOut<MemberState>(scene: Scene<MemberState>): void {
 }
 
 /** Applies the change to one member at a time. Delisted members are told or stopped by the end. */
-function spread<MemberState>(scene: Scene<MemberState>, kind: string, change: Partial<Roll>, within: number): void {
+function spread<MemberState>(
+  scene: Scene<MemberState>,
+  kind: string,
+  change: Partial<MemberList>,
+  within: number,
+): void {
   const { world, random } = scene;
   const { enrolment } = world;
   enrolment.change(change);
   enrolment.settlesAt = Infinity;
-  const { named, voters, timeout } = enrolment.roll;
+  const { named, voters, timeout } = enrolment.list;
   const text = `from now on: ${named.length} members, of which ${voters.length} vote, timeout ${timeout}`;
   world.fault(kind, "rollout", text);
   for (const machine of world.machines) {
@@ -55,7 +60,7 @@ function spread<MemberState>(scene: Scene<MemberState>, kind: string, change: Pa
 /** Updates a running member in place if that is allowed, or restarts it with the new configuration. */
 function convey<MemberState>(scene: Scene<MemberState>, machine: Machine<MemberState>, mayBeTold: boolean): void {
   const { world, plan, random } = scene;
-  if (!machine.alive || machine.roll === world.enrolment.roll) return;
+  if (!machine.alive || machine.list === world.enrolment.list) return;
   const isReachable = mayBeTold && machine.phase === "running" && !machine.closing;
   if (isReachable && mayKeepRunning(world, machine)) world.tell(machine);
   else if (world.enrolment.isRemoved(machine.plan)) {
@@ -86,9 +91,11 @@ function beginAnew<MemberState>(scene: Scene<MemberState>, within: number): void
 }
 
 /** Picks a change that adds or removes one voter. Where only some members vote, it may remain a member. */
-export function oneVoter<MemberState>({ world, random }: Pick<Scene<MemberState>, "world" | "random">): Partial<Roll> {
+export function oneVoter<MemberState>(
+  { world, random }: Pick<Scene<MemberState>, "world" | "random">,
+): Partial<MemberList> {
   const { enrolment } = world;
-  const { named, voters } = enrolment.roll;
+  const { named, voters } = enrolment.list;
   const configured = world.machines.filter(({ plan }) => plan.configured).map(({ plan }) => plan.address);
   const others = configured.filter((address) => !voters.includes(address));
   const isRemoval = voters.length > 2 && (others.length === 0 || random.chance(0.5));

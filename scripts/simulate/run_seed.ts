@@ -90,9 +90,9 @@ function runChaos<MemberState>(world: World<MemberState>, plan: SeedPlan, livene
 
 /** Checks that every named election has an agreed leader. Retries because a rebalance may be in progress. */
 function agreesOnAll<MemberState>(world: World<MemberState>): void {
-  const { plan: { elections = [], quorum }, enrolment: { roll }, judge } = world;
+  const { plan: { elections = [], quorum }, enrolment: { list }, judge } = world;
   const running = world.machines.filter(({ alive, plan }) =>
-    alive && (quorum === "none" || roll.named.includes(plan.address))
+    alive && (quorum === "none" || list.named.includes(plan.address))
   );
   for (let look = 1; look <= LOOKS; look++) {
     const wanted = elections.filter((election) => world.candidatesIn(election).length > 0);

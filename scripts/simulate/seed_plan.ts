@@ -4,7 +4,7 @@
  * @module
  */
 
-import { DEFAULTS } from "../../src/limits.ts";
+import { DEFAULTS } from "../../src/base/limits.ts";
 import { EPOCH, type MachinePlan } from "./machine.ts";
 import type { Delay, Weather } from "./network.ts";
 import { Random } from "./random.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 
-import * as core from "../../src/core/citizen.ts";
+import * as core from "../../src/core/step.ts";
 import { carryOf } from "./carry.ts";
 import { runWalk } from "./explore/run_walk.ts";
 import { runSeed } from "./run_seed.ts";

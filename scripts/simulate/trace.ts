@@ -45,9 +45,9 @@ export function describeMessage(message: Message): string {
       return describeRequest(message.request).join(", ");
     case "votes":
       return describeAnswer(message.answer).join(", ");
-    case "roll-call":
+    case "list-request":
       return `asks for changes since ${message.known}`;
-    case "roll":
+    case "list":
       return `stands in ${
         message.entries.filter(({ stands }) => stands).length
       } elections, changed since ${message.since}`;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import * as core from "../../src/core/citizen.ts";
+import * as core from "../../src/core/step.ts";
 import type { Story } from "../../src/ui/page/change.ts";
 import { type PageServer, servePage } from "../harness/serve_page.ts";
 import { carryOf } from "./carry.ts";

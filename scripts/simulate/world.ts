@@ -80,13 +80,13 @@ export class World<MemberState> {
 
   /** The voters in the latest configuration. */
   get voters(): Machine<MemberState>[] {
-    const { voters } = this.enrolment.roll;
+    const { voters } = this.enrolment.list;
     return this.machines.filter(({ plan }) => voters.includes(plan.address));
   }
 
   /** The number of votes that a leader needs. */
   get quorum(): number {
-    return quorumOf(this.plan.quorum, this.enrolment.roll.voters.length);
+    return quorumOf(this.plan.quorum, this.enrolment.list.voters.length);
   }
 
   /** Returns the running members that want to lead an election, and are allowed to. */
@@ -94,7 +94,7 @@ export class World<MemberState> {
     // Quorum "none" needs no votes, so even an unlisted member may lead.
     return this.machines.filter(({ alive, plan, intent }) =>
       alive && intent.willingSince(election) <= this.now &&
-      (this.plan.quorum === "none" || this.enrolment.roll.named.includes(plan.address))
+      (this.plan.quorum === "none" || this.enrolment.list.named.includes(plan.address))
     );
   }
 
@@ -110,7 +110,7 @@ export class World<MemberState> {
     if (machine.alive || this.enrolment.isRemoved(plan)) return;
     machine.start(this.now, this.enrolment.configOf(plan, this.#random, this.disks?.mount(machine.index)));
     machine.settlesAt = this.now + slowly(this.plan, this.plan.timeout);
-    machine.roll = this.enrolment.roll;
+    machine.list = this.enrolment.list;
     this.spectator.line?.(this.now, plan.name, "starts");
     this.judge.started(machine, this.now);
     this.#handle(machine, this.enrolment.peersOf(plan));
@@ -124,7 +124,7 @@ export class World<MemberState> {
   /** Sends the latest lists to a running member. */
   tell(machine: Machine<MemberState>): void {
     this.command(machine, this.enrolment.peersOf(machine.plan));
-    machine.roll = this.enrolment.roll;
+    machine.list = this.enrolment.list;
   }
 
   /** Kills the process without notifying its peers. */

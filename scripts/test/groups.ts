@@ -72,13 +72,14 @@ export const REST: readonly Rest[] = [
  */
 export const TIMED: readonly string[] = [
   "tests/cli/",
-  "tests/democracy_test.ts",
+  "tests/api/democracy_test.ts",
   "tests/end_to_end/",
-  "tests/fencing_test.ts",
+  "tests/api/fencing_test.ts",
+  "tests/ipc/",
   "tests/kubernetes/cluster/",
   "tests/kubernetes/control_plane/",
   "tests/kubernetes/secret_file_test.ts",
-  "tests/logger_test.ts",
+  "tests/base/logger_test.ts",
   "tests/metrics/",
   "tests/netns/",
   "tests/npm/",
@@ -89,10 +90,10 @@ export const TIMED: readonly string[] = [
   "tests/scripts/bench_scale_test.ts",
   "tests/scripts/demo_test.ts",
   "tests/sidecar/",
-  "tests/spread_test.ts",
+  "tests/api/spread_test.ts",
   "tests/ui/browser/",
   "tests/ui/member_page_test.ts",
-  "tests/update_test.ts",
+  "tests/api/update_test.ts",
   "tests/worker/",
 ];
 

@@ -1,6 +1,6 @@
 /**
- * Import rules. Imports follow the library's flow: options -> discovery -> worker -> transport -> wire -> core ->
- * leadership -> stats. A module may import the type of a value that it receives from any layer, because types are
+ * Import rules. Imports follow the library's flow: api -> host -> options -> discovery -> worker -> transport ->
+ * ipc -> wire -> core. A module may import the type of a value that it receives from any layer, because types are
  * erased. The rule against cycles still applies to type imports.
  *
  * @module
@@ -9,10 +9,7 @@
 import type { Facts, Import } from "./facts.ts";
 
 /** From first to last; a module imports from its own layer and those after it. */
-const LAYERS = ["entry", "options", "discovery", "worker", "transport", "wire", "core", "leadership", "stats", "base"];
-
-/** Modules that every layer may use. They import only each other. */
-const BASE = /^src\/(base\/|(errors|limits|logger)\.ts$)/;
+const LAYERS = ["entry", "api", "host", "options", "discovery", "worker", "transport", "ipc", "wire", "core", "base"];
 
 /** Packages that published code may import, in addition to `node:` modules. */
 const DEPENDENCIES = ["@logtape/logtape", "devalue"];
@@ -22,19 +19,16 @@ const DEPENDENCIES = ["@logtape/logtape", "devalue"];
  * run a process, so they may read its environment.
  */
 const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
-  kubernetes: [],
+  kubernetes: ["kubernetes-models"],
   metrics: ["@opentelemetry/api"],
   sidecar: ["hono", "@hono/node-server"],
   cli: ["commander", "@bomb.sh/tab", "strip-json-comments", "yaml"],
-  manifests: ["kubernetes-models"],
   testing: [],
   ui: [],
   view: [],
 };
 
 function layerOf(path: string): number {
-  if (BASE.test(path)) return LAYERS.indexOf("base");
-  if (/^src\/options(\.ts$|\/)/.test(path)) return LAYERS.indexOf("options");
   const folder = /^src\/([^/]+)\//.exec(path)?.[1];
   const layer = LAYERS.indexOf(folder ?? "entry");
   return layer === -1 ? LAYERS.indexOf("entry") : layer;
@@ -57,31 +51,20 @@ const CORE_FLOORS = [
   /^src\/core\/election\//,
   /^src\/core\/membership\//,
   /^src\/core\/message\//,
+  /^src\/core\/util\//,
 ];
 
 /** Files in the core's top directory that belong to its bottom layer. */
-const CORE_GROUND = [
-  "bucket",
-  "drop",
-  "effect",
-  "ground",
-  "input",
-  "nonce",
-  "random",
-  "saved_state",
-  "siphash",
-  "small_set",
-]
-  .map((name) => `src/core/${name}.ts`);
+const CORE_BOTTOM = ["context", "drop", "effect", "input", "saved_state"].map((name) => `src/core/${name}.ts`);
 
 function coreProblem(path: string, target: string): string | undefined {
-  if (!path.startsWith("src/core/") || CORE_GROUND.includes(target)) return undefined;
+  if (!path.startsWith("src/core/") || CORE_BOTTOM.includes(target)) return undefined;
   const floorOf = (file: string): number =>
-    CORE_GROUND.includes(file) ? CORE_FLOORS.length : CORE_FLOORS.findIndex((floor) => floor.test(file));
+    CORE_BOTTOM.includes(file) ? CORE_FLOORS.length : CORE_FLOORS.findIndex((floor) => floor.test(file));
   const [from, to] = [floorOf(path), floorOf(target)];
   // Effects contain messages.
-  const isGround = from === CORE_FLOORS.length && target.startsWith("src/core/message/");
-  return to >= from || isGround ? undefined : `imports ${target}: that file is in a higher layer`;
+  const isBottom = from === CORE_FLOORS.length && /^src\/core\/(message|util)\//.test(target);
+  return to >= from || isBottom ? undefined : `imports ${target}: that file is in a higher layer`;
 }
 
 /** Matches an area of the scripts or tests. Shared code belongs in `scripts/harness/` or directly in `tests/`. */
@@ -118,17 +101,17 @@ export function targetOf(path: string, specifier: string): string | undefined {
 
 function layerProblem(path: string, imported: Import, target: string): string | undefined {
   if (!isPublished(target)) return `published code imports ${target}, which is not published`;
-  if (path.startsWith("src/core/") && !target.startsWith("src/core/") && target !== "src/limits.ts") {
-    return `the core imports ${target}: it may import only itself and src/limits.ts`;
+  if (path.startsWith("src/core/") && !target.startsWith("src/core/") && target !== "src/base/limits.ts") {
+    return `the core imports ${target}: it may import only itself and src/base/limits.ts`;
   }
-  const core = target === "src/limits.ts" ? undefined : coreProblem(path, target);
+  const core = target === "src/base/limits.ts" ? undefined : coreProblem(path, target);
   if (core !== undefined) return core;
   if (companionOf(target) !== undefined && companionOf(path) === undefined) {
     return `imports ${target}: the library never loads its companions`;
   }
   const from = layerOf(path);
   const to = layerOf(target);
-  if (imported.kind === "type" && LAYERS[from] !== "base" && LAYERS[to] !== "entry") return undefined;
+  if (imported.kind === "type" && LAYERS[from] !== "base" && to > LAYERS.indexOf("api")) return undefined;
   return to >= from ? undefined : `imports ${target}: ${LAYERS[from]} comes after ${LAYERS[to]}`;
 }
 
@@ -170,7 +153,7 @@ export function staleRules(files: readonly Facts[]): string[] {
     ...packages,
     ...rooms,
     ...LAYERS.filter((_, layer) => !files.some(({ path }) => isPublished(path) && layerOf(path) === layer)),
-    ...CORE_GROUND.filter((name) => !files.some(({ path }) => path === name)),
+    ...CORE_BOTTOM.filter((name) => !files.some(({ path }) => path === name)),
   ];
 }
 

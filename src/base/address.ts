@@ -5,7 +5,7 @@
  * @module
  */
 
-import { describe } from "../errors.ts";
+import { describe } from "./errors.ts";
 
 /** The kind of host in an address. */
 export type HostKind = "ipv4" | "ipv6" | "name";

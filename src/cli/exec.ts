@@ -6,8 +6,8 @@
 
 import { once } from "node:events";
 import process from "node:process";
-import { BOUNDS, DEFAULTS } from "../limits.ts";
-import type { PreparedLeave } from "../worker/prepared_leave.ts";
+import { BOUNDS, DEFAULTS } from "../base/limits.ts";
+import type { PreparedLeave } from "../ipc/prepared_leave.ts";
 import { CheckedDemocracy } from "./check/checked_democracy.ts";
 import { execute, type Execution } from "./exec/execute.ts";
 import { yieldToInit } from "./exec/init.ts";

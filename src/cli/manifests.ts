@@ -8,9 +8,9 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { stringify } from "yaml";
 import { codeOf } from "../base/error_code.ts";
-import { describe } from "../errors.ts";
-import { BOUNDS, DEFAULTS } from "../limits.ts";
-import { type ManifestOptions, NETWORK_POLICIES, UPDATE_STRATEGIES } from "../manifests/manifest_options.ts";
+import { describe } from "../base/errors.ts";
+import { BOUNDS, DEFAULTS } from "../base/limits.ts";
+import { type ManifestOptions, NETWORK_POLICIES, UPDATE_STRATEGIES } from "../kubernetes/manifests/manifest_options.ts";
 import { ALL_VOTE, CHOSEN } from "../options/chosen_voters.ts";
 import { flagOf, type Values } from "./settings.ts";
 import { complain, say } from "./terminal.ts";
@@ -205,9 +205,9 @@ function told(value: unknown): string {
   return value === undefined ? "nothing" : describe(value);
 }
 
-async function load(): Promise<typeof import("../manifests/mod.ts")> {
+async function load(): Promise<typeof import("../kubernetes/manifests/mod.ts")> {
   try {
-    return await import("../manifests/mod.ts");
+    return await import("../kubernetes/manifests/mod.ts");
   } catch (error) {
     if (!isMissing(error)) throw error;
     throw new UsageError(

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { Democracy } from "../democracy.ts";
+import { Democracy } from "../api/democracy.ts";
 import type { Discovery } from "../discovery/discovery.ts";
-import { DEFAULTS } from "../limits.ts";
-import type { Logger } from "../logger.ts";
-import type { Options } from "../options.ts";
+import { DEFAULTS } from "../base/limits.ts";
+import type { Logger } from "../base/logger.ts";
+import type { Options } from "../options/options.ts";
 import { followSecretFile } from "../options/secret_file.ts";
 import { refuseEmptySecret, secretsOfFile } from "../options/secret_text.ts";
-import { type LeaveListener, withLeaveListener } from "../worker/prepared_leave.ts";
+import { type LeaveListener, withLeaveListener } from "../ipc/prepared_leave.ts";
 import { CheckedDemocracy } from "./check/checked_democracy.ts";
 import { readCheck } from "./check/health_check.ts";
 import { type Environment, type Indirect, MEMBER_SETTINGS, type Values, withoutSecrets } from "./settings.ts";

@@ -5,7 +5,7 @@
  */
 
 import { closestTo } from "../base/closest.ts";
-import { describe } from "../errors.ts";
+import { describe } from "../base/errors.ts";
 import { isServiceLink, settingIn, verbatimIn } from "../options/variables.ts";
 import { readConfig } from "./config_file.ts";
 import { ALL_SETTINGS, type Environment, flagOf, type Setting, type Values, variableOf } from "./settings.ts";

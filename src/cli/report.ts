@@ -5,8 +5,8 @@
  */
 
 import type { MemberInfo } from "../core/effect.ts";
-import type { Democracy } from "../democracy.ts";
-import { onEach } from "../leadership/events.ts";
+import type { Democracy } from "../api/democracy.ts";
+import { onEach } from "../host/events/events.ts";
 
 /** The output format: human-readable text, or one JSON object per line. */
 export type Format = "text" | "json";

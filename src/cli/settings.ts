@@ -4,8 +4,8 @@
  * @module
  */
 
-import { NETWORK_POLICIES, UPDATE_STRATEGIES } from "../manifests/manifest_options.ts";
-import type { Options } from "../options.ts";
+import { NETWORK_POLICIES, UPDATE_STRATEGIES } from "../kubernetes/manifests/manifest_options.ts";
+import type { Options } from "../options/options.ts";
 import {
   parseAddress,
   parseAddresses,

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { describe } from "../errors.ts";
+import { describe } from "../base/errors.ts";
 import { DURATION, millisecondsIn } from "../options/duration_text.ts";
 import { secretOfLine, secretsIn } from "../options/secret_text.ts";
 import { pathAsMeant } from "../options/text_file.ts";

@@ -10,14 +10,14 @@ import { isVoteWanted } from "./election/readiness.ts";
 import { repeatReleases } from "./election/releases.ts";
 import { cookieTo } from "./membership/sending.ts";
 import { audience, nextNonce } from "./membership/state.ts";
-import { sample } from "./random.ts";
-import type { Closing, Farewell, MemberState } from "./state.ts";
+import { sample } from "./util/random.ts";
+import type { Closing, Departure, MemberState } from "./state.ts";
 
 /** Maximum time that a closing member stays because its peers need its vote, in timeouts. */
 export const STAY = 2;
 /** Leave messages sent per interval, and the number of intervals to keep sending them. */
-const FAREWELLS = 4;
-const FAREWELL_INTERVALS = 2;
+const LEAVES = 4;
+const LEAVE_INTERVALS = 2;
 /** Number of peers notified besides the voters when the cluster is not a full mesh. They gossip to the rest. */
 const TOLD = 10;
 
@@ -26,18 +26,18 @@ const TOLD = 10;
  * peers form a quorum without this member. A later non-graceful call ends that wait. The `closed` effect follows.
  */
 export function close(self: MemberState, graceful: boolean): void {
-  const { election, ground: { now, config } } = self;
+  const { election, context: { now, config } } = self;
   const staysUntil = graceful ? now + STAY * config.timeout : now;
   if (self.closing === undefined) {
-    self.closing = { staysUntil, farewell: undefined };
+    self.closing = { staysUntil, departure: undefined };
     withdraw(election, !graceful);
   } else self.closing.staysUntil = Math.min(self.closing.staysUntil, staysUntil);
 }
 
 /** Returns when the shutdown next needs a review. */
-export function nextClosingDue({ staysUntil, farewell }: Closing): number {
-  if (farewell === undefined) return staysUntil;
-  return farewell.done ? Infinity : farewell.nextTry;
+export function nextClosingDue({ staysUntil, departure }: Closing): number {
+  if (departure === undefined) return staysUntil;
+  return departure.done ? Infinity : departure.nextTry;
 }
 
 /**
@@ -45,44 +45,44 @@ export function nextClosingDue({ staysUntil, farewell }: Closing): number {
  * it or time runs out.
  */
 export function reviewClosing(self: MemberState): void {
-  const { closing, ground: { now } } = self;
+  const { closing, context: { now } } = self;
   if (closing === undefined) return;
-  if (closing.farewell === undefined) {
+  if (closing.departure === undefined) {
     if (now < closing.staysUntil && isVoteWanted(self.election)) return;
-    closing.farewell = beginFarewell(self);
+    closing.departure = beginDeparture(self);
   }
-  goOn(self, closing.farewell);
+  goOn(self, closing.departure);
 }
 
-function beginFarewell({ membership, election, ground: { now, config, random } }: MemberState): Farewell {
-  const farewell: Farewell = {
+function beginDeparture({ membership, election, context: { now, config, random } }: MemberState): Departure {
+  const departure: Departure = {
     idle: endVoting(election),
     pending: new Map(),
-    until: now + FAREWELL_INTERVALS * config.interval,
+    until: now + LEAVE_INTERVALS * config.interval,
     nextTry: -Infinity,
     done: false,
   };
   const told = new Set([...audience(membership), ...sample(random, [...membership.byBoot.values()], TOLD)]);
   for (const peer of told) {
     const leave = { boot: peer.boot, cookie: cookieTo(peer), nonce: nextNonce(membership, peer) };
-    farewell.pending.set(peer.address, leave);
+    departure.pending.set(peer.address, leave);
   }
-  return farewell;
+  return departure;
 }
 
-function goOn(self: MemberState, farewell: Farewell): void {
-  const { now, config, effects } = self.ground;
-  if (farewell.done) return;
-  if (farewell.pending.size === 0 || now >= farewell.until) {
-    farewell.done = true;
+function goOn(self: MemberState, departure: Departure): void {
+  const { now, config, effects } = self.context;
+  if (departure.done) return;
+  if (departure.pending.size === 0 || now >= departure.until) {
+    departure.done = true;
     effects.push({ kind: "closed" });
     return;
   }
-  if (now < farewell.nextTry) return;
-  const again = farewell.nextTry !== -Infinity;
-  farewell.nextTry = now + config.interval / FAREWELLS;
+  if (now < departure.nextTry) return;
+  const again = departure.nextTry !== -Infinity;
+  departure.nextTry = now + config.interval / LEAVES;
   if (again) repeatReleases(self.election);
-  for (const [address, { cookie, nonce }] of farewell.pending) {
-    effects.push({ kind: "send", address, cookie, message: { kind: "leave", nonce, idle: farewell.idle } });
+  for (const [address, { cookie, nonce }] of departure.pending) {
+    effects.push({ kind: "send", address, cookie, message: { kind: "leave", nonce, idle: departure.idle } });
   }
 }

@@ -5,9 +5,9 @@
  */
 
 import type { CoreDrop } from "./effect.ts";
-import type { Ground } from "./ground.ts";
+import type { Context } from "./context.ts";
 
 /** Counts a packet, or a part of it, as ignored. */
-export function drop({ effects }: Ground, reason: CoreDrop): undefined {
+export function drop({ effects }: Context, reason: CoreDrop): undefined {
   effects.push({ kind: "dropped", reason });
 }

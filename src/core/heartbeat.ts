@@ -10,7 +10,7 @@ import { isWilling } from "./election/eligibility.ts";
 import { awaitsAnswers, owesAnswer as owesNamedAnswer } from "./election/named/bids.ts";
 import { sendClaims } from "./election/named/claims.ts";
 import { considerRebalance } from "./election/named/rebalance.ts";
-import { isRollNews } from "./election/named/rolls.ts";
+import { isListNews } from "./election/announce/lists.ts";
 import { seeksQuorum } from "./election/named/standing.ts";
 import { considerHandOver } from "./election/preemption.ts";
 import { reviewBackoffs } from "./election/recovery.ts";
@@ -38,9 +38,9 @@ const NOT_AWAITED: readonly Peer[] = [];
 
 /** Pings the peers that are due, renews the lease and checks on silent peers. */
 export function heartbeat(self: MemberState): void {
-  const { membership, election, ground: { now } } = self;
+  const { membership, election, context: { now } } = self;
   self.nextHeartbeat = now + untilNextBeat(self);
-  if (self.closing?.farewell !== undefined) return;
+  if (self.closing?.departure !== undefined) return;
   prolongSuspicions(membership);
   lookUpCondemned(membership);
   renewBudget(membership);
@@ -61,7 +61,7 @@ export function heartbeat(self: MemberState): void {
   findTurns(membership, {
     voters,
     absent: membership.electorate.votes && isQuarantined(election),
-    fullPace: !follows(self) || isRollNews(election),
+    fullPace: !follows(self) || isListNews(election),
     isClose: (peer) => isClose(self, peer),
   });
   round(self, true);
@@ -73,7 +73,7 @@ export function heartbeat(self: MemberState): void {
  * datagram then costs a quarter of an interval instead of the leadership.
  */
 export function repeat(self: MemberState): void {
-  const { membership, ground: { now } } = self;
+  const { membership, context: { now } } = self;
   const awaits = awaitsVotes(self);
   const isLate = now >= self.lastRound + patience(self, membership.localHealth);
   findRepeats(membership, (peer) => awaits && owesAnswer(self, peer), isLate ? listAwaited(membership) : NOT_AWAITED);
@@ -85,8 +85,8 @@ export function repeat(self: MemberState): void {
  * most of a large cluster within a few round trips.
  */
 export function catchUp(self: MemberState): void {
-  const { membership, closing, ground: { now } } = self;
-  if (membership.skippedTurns === 0 || membership.broadcasts.size === 0 || closing?.farewell !== undefined) return;
+  const { membership, closing, context: { now } } = self;
+  if (membership.skippedTurns === 0 || membership.broadcasts.size === 0 || closing?.departure !== undefined) return;
   self.lastRound = now;
   findSkipped(membership);
   for (const peer of membership.turns.items) sendProbe(membership, peer);
@@ -94,7 +94,7 @@ export function catchUp(self: MemberState): void {
 
 /** Whether it is time to {@linkcode repeat}. */
 export function isRepeatDue(self: MemberState): boolean {
-  return self.ground.now >= nextRepeatDue(self);
+  return self.context.now >= nextRepeatDue(self);
 }
 
 /** Returns when {@linkcode repeat} is next due, or Infinity if no peer owes an answer. */
@@ -112,7 +112,7 @@ export function nextRepeatDue(self: MemberState): number {
  * assume perfect health.
  */
 function repeatsWith(self: MemberState): number | undefined {
-  if (self.closing?.farewell !== undefined) return undefined;
+  if (self.closing?.departure !== undefined) return undefined;
   if (awaitsVotes(self) && owesVotes(self)) return 0;
   return isAwaited(self.membership) ? self.membership.localHealth : undefined;
 }
@@ -121,14 +121,14 @@ function repeatsWith(self: MemberState): number | undefined {
  * Returns the delay between two rounds, in ms. It allows time for answers and grows as local health worsens. Faster
  * retries would add load to an already overloaded network or CPU.
  */
-function patience({ ground, membership }: MemberState, localHealth: number): number {
-  const { interval } = ground.config;
+function patience({ context, membership }: MemberState, localHealth: number): number {
+  const { interval } = context.config;
   return Math.max(interval / ROUNDS * (1 + localHealth), Math.min(answerTime(membership.roundTrips), interval));
 }
 
 /** Pings the peers in `turns`. `all` means that they include every voter while this member is requesting votes. */
 function round(self: MemberState, all: boolean): void {
-  const { membership, election, ground: { now } } = self;
+  const { membership, election, context: { now } } = self;
   self.lastRound = now;
   const asks = stands(self) && ask(election, all);
   for (const peer of membership.turns.items) {
@@ -164,7 +164,7 @@ function owesVotes(self: MemberState): boolean {
 }
 
 /** Whether a peer leads, and news of it arrives in time. */
-function follows({ election: { leader }, ground: { now, config } }: MemberState): boolean {
+function follows({ election: { leader }, context: { now, config } }: MemberState): boolean {
   return leader !== undefined && leader.boot !== config.boot && leader.until - now > config.timeout / 2;
 }
 

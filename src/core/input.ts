@@ -99,7 +99,7 @@ export type InputEvent =
 /** An event and its time. */
 export type Input = Instant & InputEvent;
 
-/** A member's configuration, validated by `src/options.ts`. */
+/** A member's configuration, validated by `src/options/options.ts`. */
 export interface MemberConfig {
   readonly id: string;
   /** The key for ranking in named elections. Defaults to the id. Set to the address if no id was configured. */

@@ -11,13 +11,13 @@ import type { MemberState } from "./state.ts";
 
 /** Replaces the boot if it has outlived a clock jump and has a key. */
 export function reviewBoot(self: MemberState): void {
-  const { ground, membership, election } = self;
-  if (!self.isBootSpent || ground.config.hasKey !== true) return;
+  const { context, membership, election } = self;
+  if (!self.isBootSpent || context.config.hasKey !== true) return;
   self.isBootSpent = false;
   suspend(election);
   const boot = drawBoot(membership);
-  ground.config = { ...ground.config, boot };
-  ground.effects.unshift({ kind: "reboot", boot });
+  context.config = { ...context.config, boot };
+  context.effects.unshift({ kind: "reboot", boot });
   startOver(membership);
-  self.nextHeartbeat = ground.now;
+  self.nextHeartbeat = context.now;
 }

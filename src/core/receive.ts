@@ -15,19 +15,19 @@ import { take } from "./membership/reception.ts";
 import { ack, send } from "./membership/sending.ts";
 import { type Ack, type Boot, UNKNOWN_BOOT } from "./message/message.ts";
 import { takeCue } from "./rhythm.ts";
-import type { Farewell, MemberState } from "./state.ts";
+import type { Departure, MemberState } from "./state.ts";
 
 type Packet = Extract<InputEvent, { kind: "packet" }>;
 
 /** Handles one packet. */
 export function receive(self: MemberState, packet: Packet): void {
-  const { membership, election, ground } = self;
-  const farewell = self.closing?.farewell;
+  const { membership, election, context } = self;
+  const departure = self.closing?.departure;
   const { from, message } = packet;
-  if (from === ground.config.boot || from === UNKNOWN_BOOT) return drop(ground, "misdirected");
+  if (from === context.config.boot || from === UNKNOWN_BOOT) return drop(context, "misdirected");
   if (message.kind === "ack") acknowledgeRelease(election, from, message.nonce);
-  if (farewell !== undefined && message.kind === "ping") return;
-  if (farewell !== undefined && message.kind === "ack") return noteFarewell(farewell, from, message);
+  if (departure !== undefined && message.kind === "ping") return;
+  if (departure !== undefined && message.kind === "ack") return noteDeparture(departure, from, message);
   const heard = take(membership, packet);
   if (heard === undefined) return;
   const answer = respond(election, heard);
@@ -44,7 +44,7 @@ export function receive(self: MemberState, packet: Packet): void {
 }
 
 /** Marks a leave message as acknowledged if the ack matches it. */
-function noteFarewell({ pending }: Farewell, from: Boot, { nonce, status: { address } }: Ack): void {
+function noteDeparture({ pending }: Departure, from: Boot, { nonce, status: { address } }: Ack): void {
   const leave = pending.get(address);
   if (leave?.boot === from && leave.nonce === nonce) pending.delete(address);
 }

@@ -6,7 +6,7 @@
 
 import { standDown } from "./election/commands.ts";
 import { isWilling } from "./election/eligibility.ts";
-import { noteRankChange } from "./election/named/rolls.ts";
+import { noteRankChange } from "./election/announce/lists.ts";
 import type { ConfigChanges, Kept } from "./input.ts";
 import { tellEligible } from "./membership/gossip.ts";
 import { reviewCredibility } from "./membership/membership.ts";
@@ -15,10 +15,10 @@ import { metadataField } from "./message/metadata.ts";
 import type { MemberState } from "./state.ts";
 
 /** Applies the changes. Those that peers must know start a new incarnation, which the next heartbeat announces. */
-export function reconfigure({ ground, membership, election }: MemberState, changes: ConfigChanges & Kept): void {
-  const old = ground.config;
+export function reconfigure({ context, membership, election }: MemberState, changes: ConfigChanges & Kept): void {
+  const old = context.config;
   const { weight = old.weight, eligible = old.eligible, metadata = old.metadata, sealed = old.sealed } = changes;
-  ground.config = { ...old, weight, eligible, metadata, sealed, hasKey: changes.hasKey ?? old.hasKey };
+  context.config = { ...old, weight, eligible, metadata, sealed, hasKey: changes.hasKey ?? old.hasKey };
   if (sealed !== old.sealed) reviewCredibility(membership);
   const changesRank = weight !== old.weight || eligible !== old.eligible;
   if (!changesRank && metadata === old.metadata) return;
@@ -26,5 +26,5 @@ export function reconfigure({ ground, membership, election }: MemberState, chang
   if (changesRank) noteRankChange(election);
   tellEligible(membership, isWilling(election));
   const identity = { id: old.id, boot: old.boot, source: old.address, voter: isListedVoter(membership) };
-  ground.effects.push({ kind: "updated", member: { ...identity, weight, eligible, ...metadataField(metadata) } });
+  context.effects.push({ kind: "updated", member: { ...identity, weight, eligible, ...metadataField(metadata) } });
 }

@@ -19,7 +19,7 @@ const EARLY = 1 / 2;
 
 /** Returns the ms from this heartbeat to the next. A wrong wall clock only costs wake-ups. */
 export function untilNextBeat(self: MemberState): number {
-  const { now, wall, config: { interval } } = self.ground;
+  const { now, wall, config: { interval } } = self.context;
   const leader = cueingLeader(self);
   if (leader !== undefined && now - leader.lastPinged < interval) return (1 + GRACE) * interval;
   const wait = interval - wall % interval;
@@ -28,14 +28,14 @@ export function untilNextBeat(self: MemberState): number {
 
 /** Brings the next heartbeat forward to now if a ping from `peer` is its cue. Returns whether it was. */
 export function takeCue(self: MemberState, peer: Peer): boolean {
-  const { now, config } = self.ground;
+  const { now, config } = self.context;
   if (self.nextHeartbeat - now > EARLY * config.interval || peer !== cueingLeader(self)) return false;
   self.nextHeartbeat = Math.min(self.nextHeartbeat, now);
   return true;
 }
 
 /** Returns the leader if it is a peer that pings this member in every interval. */
-function cueingLeader({ membership, election: { leader }, ground: { config } }: MemberState): Peer | undefined {
+function cueingLeader({ membership, election: { leader }, context: { config } }: MemberState): Peer | undefined {
   return leader !== undefined && config.lifeguard && isMeshed(membership)
     ? membership.byBoot.get(leader.boot)
     : undefined;

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { type SaidByElection, sayLeader, sayStatus } from "./election/word.ts";
+import { type SaidByElection, sayLeader, sayStatus } from "./election/announce/status.ts";
 import type { Mutable } from "./message/blank.ts";
 import type { Gossip, Status } from "./message/message.ts";
 import type { MemberState } from "./state.ts";
 
 /** Completes the heartbeats that the step sends. */
 export function speak(self: MemberState): void {
-  const { election, ground: { pool: { heartbeats } } } = self;
+  const { election, context: { pool: { heartbeats } } } = self;
   if (heartbeats.length === 0) return;
   completeStatus(self);
   const leaderHint = sayLeader(election);
@@ -26,7 +26,7 @@ export function speak(self: MemberState): void {
 
 /** Fills in this member's status with a new beat. */
 function completeStatus(self: MemberState): void {
-  const { config, pool: { status } } = self.ground;
+  const { config, pool: { status } } = self.context;
   void ({
     beat: status.beat = ++self.beat,
     incarnation: status.incarnation = self.membership.incarnation,

@@ -1,18 +1,18 @@
 /**
- * A member's full state: membership, election, their shared ground, and the scheduling that drives them.
+ * A member's full state: membership, election, their shared context, and the scheduling that drives them.
  *
  * @module
  */
 
 import { loadState } from "./election/durability.ts";
-import { createElection, type Election } from "./election/state.ts";
-import { createGround, type Ground } from "./ground.ts";
+import { createElection, type ElectionState } from "./election/state.ts";
+import { type Context, createContext } from "./context.ts";
 import type { Instant, MemberConfig } from "./input.ts";
 import { createMembership, type Membership } from "./membership/state.ts";
 import type { Boot, Cookie } from "./message/message.ts";
 
 /** The progress of announcing that this member is leaving. */
-export interface Farewell {
+export interface Departure {
   /** Nonces of leaves that were not acknowledged, by address. */
   readonly pending: Map<string, { readonly boot: Boot; readonly cookie: Cookie; readonly nonce: number }>;
   readonly until: number;
@@ -27,14 +27,14 @@ export interface Closing {
   /** The latest time until which the member stays if its peers need its vote. */
   staysUntil: number;
   /** Undefined until the member starts announcing its leave. */
-  farewell: Farewell | undefined;
+  departure: Departure | undefined;
 }
 
 /** The whole state of one member. Times are monotonic ms. */
 export interface MemberState {
-  readonly ground: Ground;
+  readonly context: Context;
   readonly membership: Membership;
-  readonly election: Election;
+  readonly election: ElectionState;
   /** The beat of the last status sent. */
   beat: number;
   closing: Closing | undefined;
@@ -49,12 +49,12 @@ export interface MemberState {
 
 /** Creates a newly started member. It knows no peers and may have forgotten a grant. */
 export function createMember(config: MemberConfig, at: Instant): MemberState {
-  const ground = createGround(config, at);
-  const membership = createMembership(ground);
+  const context = createContext(config, at);
+  const membership = createMembership(context);
   const election = createElection(membership);
   if (config.storage !== undefined) loadState(election, config.storage);
   return {
-    ground,
+    context,
     membership,
     election,
     beat: 0,

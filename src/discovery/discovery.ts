@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Logger } from "../logger.ts";
+import type { Logger } from "../base/logger.ts";
 
 /** A snapshot of the cluster's members. */
 export interface DiscoveryUpdate {

@@ -5,7 +5,7 @@
  */
 
 import { canonicalHost, formatAddress, parseAddress } from "../base/address.ts";
-import { describe } from "../errors.ts";
+import { describe } from "../base/errors.ts";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "./discovery.ts";
 import { localHosts } from "../transport/interfaces.ts";
 import { systemNames } from "../transport/names.ts";

@@ -7,7 +7,7 @@
 import { type Address, canonicalHost, formatAddress } from "../base/address.ts";
 import { Backoff } from "../base/backoff.ts";
 import { sleep } from "../base/sleep.ts";
-import { SourceError } from "../errors.ts";
+import { SourceError } from "../base/errors.ts";
 import { isOffline, localHosts } from "../transport/interfaces.ts";
 import { isLocalhost } from "../transport/name_files.ts";
 import { systemNames } from "../transport/names.ts";

@@ -7,10 +7,10 @@
 import { onAbort } from "../base/abort.ts";
 import { canonicalAddress } from "../base/address.ts";
 import { Backoff } from "../base/backoff.ts";
-import { describe } from "../errors.ts";
-import { BOUNDS } from "../limits.ts";
+import { describe } from "../base/errors.ts";
+import { BOUNDS } from "../base/limits.ts";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "./discovery.ts";
-import type { Logger } from "../logger.ts";
+import type { Logger } from "../base/logger.ts";
 import { sleep } from "../base/sleep.ts";
 
 /** The member list passed to the core. */

@@ -5,7 +5,7 @@
  */
 
 import { type Address, canonicalHost, formatAddress } from "../base/address.ts";
-import type { Logger } from "../logger.ts";
+import type { Logger } from "../base/logger.ts";
 import { isOwnAddress } from "./own_addresses.ts";
 
 const NOWHERE: ReadonlySet<string> = new Set();

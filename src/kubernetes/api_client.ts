@@ -15,7 +15,7 @@ import { isIPv6, type LookupFunction } from "node:net";
 import type { PeerCertificate } from "node:tls";
 import { onAbort } from "../base/abort.ts";
 import { systemNames } from "../transport/names.ts";
-import { describe, DiscoveryError } from "../errors.ts";
+import { describe, DiscoveryError } from "../base/errors.ts";
 import { errorOfAnswer } from "./api_error.ts";
 import { type Environment, environment } from "./environment.ts";
 import { type JsonObject, parseObject } from "./json.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { describe } from "../errors.ts";
+import { describe } from "../base/errors.ts";
 import { escapeUnprintable } from "../base/printable.ts";
 import { numberAt, parseObject, textAt } from "./json.ts";
 import { API_LIMITS } from "./limits.ts";

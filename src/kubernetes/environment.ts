@@ -6,7 +6,7 @@
 
 import { env } from "node:process";
 import { type Address, canonicalHost, formatAddress } from "../base/address.ts";
-import { describe } from "../errors.ts";
+import { describe } from "../base/errors.ts";
 import { DURATION, millisecondsIn } from "../options/duration_text.ts";
 import { cleaned } from "../options/typed_text.ts";
 import { settingIn } from "../options/variables.ts";

@@ -6,10 +6,10 @@
 
 import type { Discovery } from "../discovery/discovery.ts";
 import { SizedByService } from "./sized_by_service.ts";
-import { BOUNDS } from "../limits.ts";
+import { BOUNDS } from "../base/limits.ts";
 import { dnsPeers } from "../discovery/dns_peers.ts";
-import { describe } from "../errors.ts";
-import type { Fencing } from "../leadership/fencing.ts";
+import { describe } from "../base/errors.ts";
+import type { Fencing } from "../host/fencing.ts";
 import { ALL_VOTE, CHOSEN, CHOSEN_QUORUM } from "../options/chosen_voters.ts";
 import { followSecretFile } from "../options/secret_file.ts";
 import { secretFrom } from "../options/secret_source.ts";

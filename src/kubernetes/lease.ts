@@ -7,8 +7,8 @@
 import { createHash } from "node:crypto";
 import { onAbort } from "../base/abort.ts";
 import { sleep } from "../base/sleep.ts";
-import { describe, DiscoveryError, PermissionError } from "../errors.ts";
-import type { Fencing, MintRequest } from "../leadership/fencing.ts";
+import { describe, DiscoveryError, PermissionError } from "../base/errors.ts";
+import type { Fencing, MintRequest } from "../host/fencing.ts";
 import { API_OPTIONS, ApiClient, type ApiOptions } from "./api_client.ts";
 import { hasStatus } from "./api_error.ts";
 import { Backoff } from "../base/backoff.ts";
@@ -64,7 +64,7 @@ const MOST_TRANSITIONS = 2 ** 31 - 1;
  *
  * @example Inside a pod, `server` and `namespace` are optional
  * ```ts
- * import type { Options } from "../options.ts";
+ * import type { Options } from "../options/options.ts";
  * import { kubernetesLease } from "./mod.ts";
  *
  * const fencing = kubernetesLease({ name: "app", namespace: "shop", server: "https://10.96.0.1:443" });

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { DiscoveryError } from "../errors.ts";
-import type { Logger } from "../logger.ts";
+import { DiscoveryError } from "../base/errors.ts";
+import type { Logger } from "../base/logger.ts";
 import { sleep } from "../base/sleep.ts";
 import type { ApiClient } from "./api_client.ts";
 import { type ApiError, errorOfStatus, hasStatus } from "./api_error.ts";

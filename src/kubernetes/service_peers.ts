@@ -5,7 +5,7 @@
  */
 
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "../discovery/discovery.ts";
-import { describe, DiscoveryError } from "../errors.ts";
+import { describe, DiscoveryError } from "../base/errors.ts";
 import { API_OPTIONS, ApiClient, type ApiOptions } from "./api_client.ts";
 import { type EndpointRules, type Found, type Including, readEndpoints, readSlices } from "./endpoints.ts";
 import { checkName, checkPort, ordinalOf } from "./environment.ts";
@@ -67,7 +67,7 @@ const SERVICE_OPTIONS = ["service", "namespace", "port", "including", "voters", 
  *
  * @example Inside a pod, `server` and `namespace` are optional
  * ```ts
- * import type { Options } from "../options.ts";
+ * import type { Options } from "../options/options.ts";
  * import { kubernetesPeers, podAddress, podIdentity } from "./mod.ts";
  *
  * const pod = podIdentity({ POD_NAME: "app-0", POD_IP: "10.0.0.7", POD_NAMESPACE: "shop" });

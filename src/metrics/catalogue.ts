@@ -5,8 +5,8 @@
  * @module
  */
 
-import type { Democracy } from "../democracy.ts";
-import type { DurationStats } from "../stats/durations.ts";
+import type { Democracy } from "../api/democracy.ts";
+import type { DurationStats } from "../ipc/durations.ts";
 
 /** The attributes of a data point, using OpenTelemetry names. */
 export type Attributes = Readonly<Record<string, string>>;

@@ -5,7 +5,7 @@
  */
 
 import { type Meter, type MeterProvider, metrics, type Observable, type ObservableCallback } from "@opentelemetry/api";
-import type { Democracy } from "../democracy.ts";
+import type { Democracy } from "../api/democracy.ts";
 import {
   type Attributes,
   DURATIONS,

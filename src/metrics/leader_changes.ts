@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { Democracy } from "../democracy.ts";
-import type { LifecycleEvents } from "../leadership/events.ts";
+import type { Democracy } from "../api/democracy.ts";
+import type { LifecycleEvents } from "../host/events/events.ts";
 
 /** Counts the changes of leader that a member sees, until it is stopped. */
 export class LeaderChanges {

@@ -8,7 +8,7 @@
  * @module
  */
 
-import type { Democracy } from "../democracy.ts";
+import type { Democracy } from "../api/democracy.ts";
 import {
   type Attributes,
   DURATIONS,

@@ -5,7 +5,7 @@
  */
 
 import { isMesh } from "../core/membership/swim.ts";
-import { BOUNDS } from "../limits.ts";
+import { BOUNDS } from "../base/limits.ts";
 import type { Secrets } from "../wire/wire.ts";
 import { CHOSEN } from "./chosen_voters.ts";
 import { adviceOnTyping } from "./typed_text.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { describe } from "../errors.ts";
+import { describe } from "../base/errors.ts";
 import { closestTo } from "../base/closest.ts";
 import { isPrintable } from "../base/printable.ts";
 import { millisecondsIn } from "./duration_text.ts";

@@ -6,8 +6,8 @@
 
 import type { ContestTerms } from "../core/input.ts";
 import { isPrintable } from "../base/printable.ts";
-import { describe } from "../errors.ts";
-import { BOUNDS } from "../limits.ts";
+import { describe } from "../base/errors.ts";
+import { BOUNDS } from "../base/limits.ts";
 import { checkBoolean, checkChoice, checkKnown, checkNumber, wrongType } from "./checks.ts";
 
 /** Options for a named election. All members should use the same values. */

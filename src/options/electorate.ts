@@ -5,14 +5,14 @@
  */
 
 import { type Address, formatAddress, isUnicast, isWildcard, parseAddress } from "../base/address.ts";
-import { describe } from "../errors.ts";
+import { describe } from "../base/errors.ts";
 import { checkNumber, notNumber, outOfRange, wrongType } from "./checks.ts";
 import { ALL_VOTE, CHOSEN, chosenQuorum, chosenVoters } from "./chosen_voters.ts";
 import type { Discovery } from "../discovery/discovery.ts";
 import type { SourceSearch } from "../discovery/find_source.ts";
 import { StaticPeers } from "../discovery/static_peers.ts";
 import { WithVoters } from "../discovery/with_voters.ts";
-import { BOUNDS } from "../limits.ts";
+import { BOUNDS } from "../base/limits.ts";
 
 /** Maximum characters of an invalid value that are reused in the suggested fix. */
 const LONGEST_EXAMPLE = 80;

@@ -6,11 +6,11 @@
 
 import { resolve } from "node:path";
 import { builtin } from "../base/builtin.ts";
-import { describe } from "../errors.ts";
-import type { Fencing } from "../leadership/fencing.ts";
-import { checkMessageName } from "../leadership/events.ts";
-import { BOUNDS, DEFAULTS } from "../limits.ts";
-import { defaultLogger, isLogger, type Logger } from "../logger.ts";
+import { describe } from "../base/errors.ts";
+import type { Fencing } from "../host/fencing.ts";
+import { checkMessageName } from "../base/message_name.ts";
+import { BOUNDS, DEFAULTS } from "../base/limits.ts";
+import { defaultLogger, isLogger, type Logger } from "../base/logger.ts";
 import type { Secrets } from "../wire/wire.ts";
 import { checkBoolean, checkChoice, checkNumber, checkText, notNumber, outOfRange, wrongType } from "./checks.ts";
 

@@ -5,7 +5,7 @@
  */
 
 import { metadataBytes, textBytes } from "../core/message/size.ts";
-import { BOUNDS } from "../limits.ts";
+import { BOUNDS } from "../base/limits.ts";
 import { outOfRange, wrongType } from "./checks.ts";
 
 /** Reads `metadata` as JSON text, and checks that it fits into a datagram of `maxPacketSize` bytes. */

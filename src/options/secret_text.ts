@@ -6,7 +6,7 @@
  */
 
 import { isPrintable } from "../base/printable.ts";
-import { BOUNDS } from "../limits.ts";
+import { BOUNDS } from "../base/limits.ts";
 import { textOfFile } from "./text_file.ts";
 import { isEmptyValue, type Variables } from "./variables.ts";
 

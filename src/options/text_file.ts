@@ -8,8 +8,8 @@ import { Buffer } from "node:buffer";
 import { existsSync } from "node:fs";
 import { codeOf } from "../base/error_code.ts";
 import { readAtMost } from "../base/read_at_most.ts";
-import { describe } from "../errors.ts";
-import { BOUNDS } from "../limits.ts";
+import { describe } from "../base/errors.ts";
+import { BOUNDS } from "../base/limits.ts";
 import { cleaned } from "./typed_text.ts";
 
 /** Returns the path without quotes and white space around it, unless a file really has that name. */

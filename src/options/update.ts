@@ -5,8 +5,8 @@
  */
 
 import type { Metadata } from "../core/message/metadata.ts";
-import { describe } from "../errors.ts";
-import type { Settings } from "../options.ts";
+import { describe } from "../base/errors.ts";
+import type { Settings } from "./options.ts";
 import { checkBoolean, wrongType } from "./checks.ts";
 import { readSeal, readWeight } from "./fields.ts";
 import { readMetadata } from "./metadata.ts";

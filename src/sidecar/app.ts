@@ -9,8 +9,8 @@
 
 import { createHash, timingSafeEqual } from "node:crypto";
 import { Hono, type HonoRequest } from "hono";
-import type { Election } from "../election.ts";
-import { DemocracyError, HandOverError } from "../errors.ts";
+import type { Election } from "../api/election.ts";
+import { DemocracyError, HandOverError } from "../base/errors.ts";
 import { PROMETHEUS_CONTENT_TYPE } from "../metrics/prometheus.ts";
 import { isKnownHost, readHostNames } from "./host_check.ts";
 import { leaderElectorResponse } from "./leader_elector.ts";

@@ -9,7 +9,7 @@
  */
 
 import { canonicalHost } from "../base/address.ts";
-import { describe } from "../errors.ts";
+import { describe } from "../base/errors.ts";
 
 /** Matches `example.org`, `.example.org` (any subdomain) or `*`. */
 const NAME = /^(?:\*|\.?[a-z0-9_](?:[a-z0-9_-]*[a-z0-9_])?(?:\.[a-z0-9_](?:[a-z0-9_-]*[a-z0-9_])?)*)$/u;

@@ -5,7 +5,7 @@
  */
 
 import { clearInterval, setInterval } from "node:timers";
-import type { Democracy } from "../democracy.ts";
+import type { Democracy } from "../api/democracy.ts";
 
 /** Checks without progress before the loop is considered dead. */
 const LOOKS_IN_VAIN = 3;

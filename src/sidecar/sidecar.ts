@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { Democracy } from "../democracy.ts";
+import type { Democracy } from "../api/democracy.ts";
 import type { LeaderInfo } from "../core/effect.ts";
-import type { Stats } from "../stats/counters.ts";
-import { type LifecycleEvents, onEach } from "../leadership/events.ts";
-import type { QuorumInfo, VoterInfo } from "../leadership/quorum.ts";
-import type { NodeInfo } from "../leadership/roster.ts";
-import type { NamedElection } from "../named_election.ts";
+import type { Stats } from "../ipc/counters.ts";
+import { type LifecycleEvents, onEach } from "../host/events/events.ts";
+import type { QuorumInfo, VoterInfo } from "../ipc/quorum.ts";
+import type { NodeInfo } from "../host/roster.ts";
+import type { NamedElection } from "../api/named_election.ts";
 import { PrometheusText } from "../metrics/prometheus.ts";
 import { Journal } from "./journal.ts";
 import { naisBody } from "./leader_elector.ts";

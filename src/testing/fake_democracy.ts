@@ -5,20 +5,20 @@
  */
 
 import type { MemberInfo, ResignReason } from "../core/effect.ts";
-import { Democracy } from "../democracy.ts";
-import { describe } from "../errors.ts";
-import { checkMessageName } from "../leadership/events.ts";
-import { DEFAULTS } from "../limits.ts";
-import type { NamedElection } from "../named_election.ts";
-import type { Options } from "../options.ts";
+import { Democracy } from "../api/democracy.ts";
+import { describe } from "../base/errors.ts";
+import { checkMessageName } from "../base/message_name.ts";
+import { DEFAULTS } from "../base/limits.ts";
+import type { NamedElection } from "../api/named_election.ts";
+import type { Options } from "../options/options.ts";
 import type { ElectionOptions } from "../options/election_options.ts";
 import { readUpdate, type UpdateOptions } from "../options/update.ts";
-import type { Spread, SpreadHandlers, SpreadOptions } from "../spread.ts";
+import type { Spread, SpreadHandlers, SpreadOptions } from "../api/spread.ts";
 import { decodeValue, encodeValue } from "../wire/value.ts";
-import { onPlatform } from "../worker/platform.ts";
-import { localPorts } from "../worker/port.ts";
-import type { LoopCommand, LoopReport } from "../worker/protocol.ts";
-import { randomBoot } from "../worker/random_boot.ts";
+import { onPlatform } from "../host/platform.ts";
+import { localPorts } from "../ipc/port.ts";
+import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
+import { randomBoot } from "../ipc/random_boot.ts";
 import { FakeLoop, REAL_TIMERS, STOPPED_CLOCK } from "./fake_loop.ts";
 import { turn } from "./turn.ts";
 

@@ -11,14 +11,14 @@ import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
 import { quorumOf } from "../core/election/lease.ts";
 import { DEFAULT_ELECTION } from "../core/message/message.ts";
 import { metadataField } from "../core/message/metadata.ts";
-import { ClosedError, describe } from "../errors.ts";
-import { NamedView, SharedLeases } from "../leadership/named_view.ts";
-import type { VoterInfo } from "../leadership/quorum.ts";
-import { SharedView } from "../leadership/shared_view.ts";
+import { ClosedError, describe } from "../base/errors.ts";
+import { NamedView, SharedLeases } from "../ipc/lease_view.ts";
+import type { VoterInfo } from "../ipc/quorum.ts";
+import { SharedView } from "../ipc/shared_view.ts";
 import type { SettingsUpdate } from "../options/update.ts";
-import type { Port } from "../worker/port.ts";
-import type { EncodedMessage, LoopCommand, LoopReport } from "../worker/protocol.ts";
-import { randomBoot } from "../worker/random_boot.ts";
+import type { Port } from "../ipc/port.ts";
+import type { EncodedMessage, LoopCommand, LoopReport } from "../ipc/protocol.ts";
+import { randomBoot } from "../ipc/random_boot.ts";
 
 /** Time stands still, so a lease never ends and no timer is left behind. */
 export const STOPPED_CLOCK: Clock = { now: () => 0, wall: () => 0, after: () => () => {}, jitter: () => 0 };

@@ -5,14 +5,14 @@
  */
 
 import { formatAddress, isWildcard, parseAddress } from "../base/address.ts";
-import { Democracy } from "../democracy.ts";
-import { AddressInUseError, describe } from "../errors.ts";
-import type { Logger } from "../logger.ts";
-import type { Options } from "../options.ts";
+import { Democracy } from "../api/democracy.ts";
+import { AddressInUseError, describe } from "../base/errors.ts";
+import type { Logger } from "../base/logger.ts";
+import type { Options } from "../options/options.ts";
 import { serve } from "../worker/serve.ts";
-import { onPlatform } from "../worker/platform.ts";
-import { localPorts, type Thread } from "../worker/port.ts";
-import type { LoopCommand, LoopReport } from "../worker/protocol.ts";
+import { onPlatform } from "../host/platform.ts";
+import { localPorts, type Thread } from "../ipc/port.ts";
+import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
 import { onAwait } from "./on_await.ts";
 import { Switchboard } from "./switchboard.ts";
 import { turn } from "./turn.ts";

@@ -5,7 +5,7 @@
  */
 
 import type { Clock } from "../base/clock.ts";
-import { nextRandom, type Random } from "../core/random.ts";
+import { nextRandom, type Random } from "../core/util/random.ts";
 import { turn } from "./turn.ts";
 
 /**

@@ -16,7 +16,7 @@ import process from "node:process";
 import { codeOf } from "../base/error_code.ts";
 import { builtin } from "../base/builtin.ts";
 import { onAbort } from "../base/abort.ts";
-import { LIMITS } from "../limits.ts";
+import { LIMITS } from "../base/limits.ts";
 import { addressesIn, candidatesOf, isLocalhost, searchRulesIn } from "./name_files.ts";
 import { Turns } from "./turns.ts";
 

@@ -9,7 +9,7 @@ import process from "node:process";
 import { parseAddress } from "../base/address.ts";
 import { builtin } from "../base/builtin.ts";
 import { sleep } from "../base/sleep.ts";
-import { AddressInUseError, BindError, PermissionError } from "../errors.ts";
+import { AddressInUseError, BindError, PermissionError } from "../base/errors.ts";
 import { isOffline, localHosts } from "./interfaces.ts";
 
 const SYSTEM_BUFFER_BYTES = 1_048_576;

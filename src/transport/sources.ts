@@ -5,7 +5,7 @@
  */
 
 import { canonicalHost, formatAddress } from "../base/address.ts";
-import { LIMITS } from "../limits.ts";
+import { LIMITS } from "../base/limits.ts";
 
 /** A cache of canonical source addresses. Members keep talking to the same peers. */
 export class Sources {

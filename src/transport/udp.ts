@@ -8,7 +8,7 @@ import { Buffer } from "node:buffer";
 import type { RemoteInfo, Socket } from "node:dgram";
 import process from "node:process";
 import { canonicalHost } from "../base/address.ts";
-import { LIMITS } from "../limits.ts";
+import { LIMITS } from "../base/limits.ts";
 import { sleep } from "../base/sleep.ts";
 import type { Datagram, DatagramHandlers } from "./datagram.ts";
 import { openSocket, release } from "./open_socket.ts";

@@ -6,9 +6,9 @@
 
 import { clearInterval, setInterval } from "node:timers";
 import type { LeaderInfo } from "../core/effect.ts";
-import type { Democracy } from "../democracy.ts";
-import { type LifecycleEvents, onEach } from "../leadership/events.ts";
-import type { NodeInfo } from "../leadership/roster.ts";
+import type { Democracy } from "../api/democracy.ts";
+import { type LifecycleEvents, onEach } from "../host/events/events.ts";
+import type { NodeInfo } from "../host/roster.ts";
 import { Chronicle } from "./chronicle.ts";
 import type { Change } from "./page/change.ts";
 import { pageResponse } from "./respond.ts";

@@ -5,9 +5,9 @@
  */
 
 import { inspect } from "node:util";
-import { NamedView, SharedLeases } from "../leadership/named_view.ts";
-import { SharedView } from "../leadership/shared_view.ts";
-import { VIEW_FORMAT, type ViewHandle } from "../leadership/view_handle.ts";
+import { NamedView, SharedLeases } from "../ipc/lease_view.ts";
+import { SharedView } from "../ipc/shared_view.ts";
+import { VIEW_FORMAT, type ViewHandle } from "../ipc/view_handle.ts";
 import { GuestClock } from "./guest_clock.ts";
 
 /** A member's leadership of one election, read from shared memory. Every `Election` is a `View` too. */

@@ -9,7 +9,7 @@
  * @module
  */
 
-import { LeaseClock } from "../leadership/lease_clock.ts";
+import { LeaseClock } from "../ipc/lease_clock.ts";
 
 /** The distance between a lease's two deadlines varies by this many ms through rounding. */
 const SKEW_NOISE = 2;

@@ -16,5 +16,5 @@
  * @module
  */
 
-export type { ViewHandle } from "../leadership/view_handle.ts";
+export type { ViewHandle } from "../ipc/view_handle.ts";
 export { attach, type View } from "./attach.ts";

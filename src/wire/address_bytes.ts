@@ -7,7 +7,7 @@
 
 import { canonicalAddress, canonicalHost, formatAddress, IPV6_GROUPS, isUnicast } from "../base/address.ts";
 import { remember } from "../base/remembered.ts";
-import { LIMITS } from "../limits.ts";
+import { LIMITS } from "../base/limits.ts";
 import { ByteReader, type ByteWriter } from "./bytes.ts";
 import { Interned } from "./interned.ts";
 

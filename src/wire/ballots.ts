@@ -18,7 +18,7 @@ import {
   type Vote,
 } from "../core/message/message.ts";
 import { CLAIM_BYTES, INTEGER_BYTES, type Sizes, total } from "../core/message/size.ts";
-import { BOUNDS, LIMITS } from "../limits.ts";
+import { BOUNDS, LIMITS } from "../base/limits.ts";
 import { type ByteReader, type ByteWriter, DURATION_BYTES, MICROSECONDS } from "./bytes.ts";
 import type { Steps } from "./fields.ts";
 import { readFlags } from "./flags.ts";

@@ -8,7 +8,7 @@ import { isPrintable } from "../base/printable.ts";
 import { remember } from "../base/remembered.ts";
 import type { Boot } from "../core/message/message.ts";
 import { BOOT_BYTES, DOUBLE_BYTES, INTEGER_BYTES } from "../core/message/size.ts";
-import { LIMITS } from "../limits.ts";
+import { LIMITS } from "../base/limits.ts";
 import { Interned } from "./interned.ts";
 
 const NO_BOOT = "00".repeat(BOOT_BYTES);

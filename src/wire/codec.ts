@@ -9,7 +9,9 @@
 
 import type {
   Claims,
+  ElectionList,
   Leave,
+  ListRequest,
   Message,
   MetadataQuery,
   Nack,
@@ -17,8 +19,6 @@ import type {
   Probe,
   Pull,
   Release,
-  Roll,
-  RollCall,
   Votes,
   Vouch,
 } from "../core/message/message.ts";
@@ -30,7 +30,7 @@ import { readRumors, writeRumors } from "./gossip.ts";
 import { readAnswer, readRequest, readTerms, writeAnswer, writeRequest, writeTerms } from "./ballots.ts";
 import { readFlags } from "./flags.ts";
 import { readAck, readPing, writeAck, writePing } from "./heartbeat.ts";
-import { readRoll, writeRoll } from "./roll.ts";
+import { readElectionList, writeElectionList } from "./election_list.ts";
 
 /** A datagram's payload: a message for the core, or a fragment of an application message. */
 export type Payload = Message | DataFragment;
@@ -48,8 +48,8 @@ const KINDS = {
   page: 10,
   claims: 11,
   votes: 12,
-  "roll-call": 13,
-  roll: 14,
+  "list-request": 13,
+  list: 14,
   "pull-with-metadata": 15,
   "metadata-query": 16,
 } as const;
@@ -75,7 +75,7 @@ export function writeBody(writer: ByteWriter, payload: Payload): void {
 }
 
 /** Messages of named elections. */
-type Named = Claims | Votes | RollCall | Roll;
+type Named = Claims | Votes | ListRequest | ElectionList;
 
 function writeNamed(writer: ByteWriter, message: Named): void {
   switch (message.kind) {
@@ -89,14 +89,14 @@ function writeNamed(writer: ByteWriter, message: Named): void {
         kind: writer.u8(KINDS.votes),
         answer: writeAnswer(writer, message.answer),
       } satisfies Steps<Votes>);
-    case "roll-call":
+    case "list-request":
       return void ({
-        kind: writer.u8(KINDS["roll-call"]),
+        kind: writer.u8(KINDS["list-request"]),
         known: writer.integer(message.known, "known"),
-      } satisfies Steps<RollCall>);
-    case "roll":
-      writer.u8(KINDS.roll);
-      return writeRoll(writer, message);
+      } satisfies Steps<ListRequest>);
+    case "list":
+      writer.u8(KINDS.list);
+      return writeElectionList(writer, message);
   }
 }
 
@@ -104,8 +104,8 @@ function writeOther(writer: ByteWriter, message: Exclude<Payload, { kind: "ping"
   switch (message.kind) {
     case "claims":
     case "votes":
-    case "roll-call":
-    case "roll":
+    case "list-request":
+    case "list":
       return writeNamed(writer, message);
     case "release":
       return void ({
@@ -218,10 +218,10 @@ function readKind(reader: ByteReader, exact: boolean): Payload | undefined {
       return { kind: "claims", request: readRequest(reader, exact) };
     case KINDS.votes:
       return { kind: "votes", answer: readAnswer(reader) };
-    case KINDS["roll-call"]:
-      return { kind: "roll-call", known: reader.integer() };
-    case KINDS.roll:
-      return readRoll(reader, exact);
+    case KINDS["list-request"]:
+      return { kind: "list-request", known: reader.integer() };
+    case KINDS.list:
+      return readElectionList(reader, exact);
     default:
       return undefined;
   }

@@ -8,7 +8,7 @@
  * @module
  */
 
-import { LIMITS } from "../limits.ts";
+import { LIMITS } from "../base/limits.ts";
 
 /** Special indexes for `undefined`, `NaN`, the infinities and `-0`. */
 const CONSTANTS: ReadonlySet<unknown> = new Set([-1, -3, -4, -5, -6]);

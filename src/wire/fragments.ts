@@ -9,7 +9,7 @@
  */
 
 import { INTEGER_BYTES } from "../core/message/size.ts";
-import { BOUNDS, LIMITS } from "../limits.ts";
+import { BOUNDS, LIMITS } from "../base/limits.ts";
 import { ByteReader } from "./bytes.ts";
 import { envelopeBytes } from "./header.ts";
 

@@ -7,7 +7,7 @@
 import type { AliveRumor, DeadRumor, Gossip, LeaderHint, Rumor, SuspectRumor } from "../core/message/message.ts";
 import { newGossip, newLeaderHint, NO_RUMORS } from "../core/message/blank.ts";
 import { BOOT_BYTES, INTEGER_BYTES, type Sizes, total } from "../core/message/size.ts";
-import { BOUNDS } from "../limits.ts";
+import { BOUNDS } from "../base/limits.ts";
 import { readAddress, writeAddress } from "./address_bytes.ts";
 import { type ByteReader, type ByteWriter, DURATION_BYTES, MICROSECONDS } from "./bytes.ts";
 import type { Steps } from "./fields.ts";

@@ -25,7 +25,7 @@
 
 import type { Boot, Cookie } from "../core/message/message.ts";
 import { BOOT_BYTES } from "../core/message/size.ts";
-import { BOUNDS } from "../limits.ts";
+import { BOUNDS } from "../base/limits.ts";
 import { type ByteReader, ByteWriter } from "./bytes.ts";
 
 /** Identifies datagrams of this protocol. */

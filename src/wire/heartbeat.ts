@@ -7,7 +7,7 @@
 import { type Lead, newAck, newLead, newPing, newStatus } from "../core/message/blank.ts";
 import type { Ack, Answer, Gossip, Ping, Status, VoterList } from "../core/message/message.ts";
 import { BOOT_BYTES, DOUBLE_BYTES, INTEGER_BYTES, type Sizes, total } from "../core/message/size.ts";
-import { BOUNDS, LIMITS } from "../limits.ts";
+import { BOUNDS, LIMITS } from "../base/limits.ts";
 import { readAddress, writeAddress } from "./address_bytes.ts";
 import { type ByteReader, type ByteWriter, DURATION_BYTES, MICROSECONDS } from "./bytes.ts";
 import { ANSWER_BYTES, readAnswer, readRequest, REQUEST_BYTES, writeAnswer, writeRequest } from "./ballots.ts";
@@ -28,12 +28,12 @@ const HEARS = 64;
 const VOTERS = 128;
 /** Pings only. */
 const REQUEST = 256;
-/** A nonzero roll version is present. */
-const ROLL = 512;
+/** A nonzero election list version is present. */
+const LIST = 512;
 const HAS_METADATA = 4096;
 /** Acks only. */
 const METADATA = 8192;
-const COMMON_FLAGS = STATUS_ELIGIBLE | IDLE | LEADING | ANSWER | GOSSIP | VOTING | VOTERS | ROLL | HAS_METADATA;
+const COMMON_FLAGS = STATUS_ELIGIBLE | IDLE | LEADING | ANSWER | GOSSIP | VOTING | VOTERS | LIST | HAS_METADATA;
 const ACK_FLAGS = COMMON_FLAGS | METADATA;
 const PING_FLAGS = COMMON_FLAGS | HEARS | REQUEST;
 /** Voter list flags. */
@@ -54,7 +54,7 @@ const LEAD_BYTES = total({ term: INTEGER_BYTES, remaining: DURATION_BYTES } sati
 const STATUS_BYTES = total(
   {
     ...{ beat: INTEGER_BYTES, incarnation: INTEGER_BYTES, highestTerm: INTEGER_BYTES },
-    ...{ address: ADDRESS_BYTES, weight: DOUBLE_BYTES, leading: LEAD_BYTES, roll: INTEGER_BYTES },
+    ...{ address: ADDRESS_BYTES, weight: DOUBLE_BYTES, leading: LEAD_BYTES, list: INTEGER_BYTES },
     // The length prefix only. `statusBytes` adds the id itself.
     id: 1,
     // These are encoded as flags.
@@ -120,7 +120,7 @@ type Flag = "eligible" | "idle" | "voting" | "hasMetadata";
 
 function writeStatus(writer: ByteWriter, status: Status, others: number): void {
   const { leading } = status;
-  let flags = others | (leading === undefined ? 0 : LEADING) | (status.roll === 0 ? 0 : ROLL);
+  let flags = others | (leading === undefined ? 0 : LEADING) | (status.list === 0 ? 0 : LIST);
   void ({
     eligible: flags |= status.eligible ? STATUS_ELIGIBLE : 0,
     idle: flags |= status.idle ? IDLE : 0,
@@ -136,7 +136,7 @@ function writeStatus(writer: ByteWriter, status: Status, others: number): void {
     weight: writer.finite(status.weight, "weight"),
     highestTerm: writer.integer(status.highestTerm, "highestTerm"),
     leading: leading && writeLead(writer, leading),
-    roll: status.roll > 0 && writer.integer(status.roll, "roll"),
+    list: status.list > 0 && writer.integer(status.list, "list"),
   } satisfies Steps<Omit<Status, Flag>>);
 }
 
@@ -208,7 +208,7 @@ function readStatus(reader: ByteReader, flags: number): Status {
     voting: status.voting = (flags & VOTING) !== 0,
     highestTerm: status.highestTerm = reader.integer(),
     leading: status.leading = flags & LEADING ? readLead(reader) : undefined,
-    roll: status.roll = flags & ROLL ? reader.integer() : 0,
+    list: status.list = flags & LIST ? reader.integer() : 0,
     hasMetadata: status.hasMetadata = (flags & HAS_METADATA) !== 0,
   } satisfies Status);
   return status;

@@ -6,7 +6,7 @@
  */
 
 import { remember } from "../base/remembered.ts";
-import { LIMITS } from "../limits.ts";
+import { LIMITS } from "../base/limits.ts";
 
 interface Known {
   readonly bytes: Uint8Array;

@@ -5,7 +5,7 @@
  */
 
 import { parseMetadata } from "../core/message/metadata.ts";
-import { BOUNDS } from "../limits.ts";
+import { BOUNDS } from "../base/limits.ts";
 import type { ByteReader, ByteWriter } from "./bytes.ts";
 
 const encoder = new TextEncoder();

@@ -8,7 +8,7 @@
 
 import type { Boot } from "../core/message/message.ts";
 import { BOOT_BYTES } from "../core/message/size.ts";
-import { BOUNDS } from "../limits.ts";
+import { BOUNDS } from "../base/limits.ts";
 import { isPrintable } from "../base/printable.ts";
 import { ByteReader, ByteWriter, decodeText } from "./bytes.ts";
 import { crc32 } from "./checksum.ts";

@@ -5,7 +5,7 @@
  */
 
 import type { Boot } from "../core/message/message.ts";
-import { BOUNDS, LIMITS } from "../limits.ts";
+import { BOUNDS, LIMITS } from "../base/limits.ts";
 import { chunkOf, type CustomMessage, type DataFragment, split } from "./fragments.ts";
 
 /** Why a fragment was ignored. */

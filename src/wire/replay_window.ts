@@ -4,7 +4,7 @@
  * @module
  */
 
-import { LIMITS } from "../limits.ts";
+import { LIMITS } from "../base/limits.ts";
 
 const SPAN = LIMITS.replaySpan;
 

@@ -5,7 +5,7 @@
  */
 
 import { remember } from "../base/remembered.ts";
-import { LIMITS } from "../limits.ts";
+import { LIMITS } from "../base/limits.ts";
 
 /** Limits on cached views. Datagrams keep using the same few lengths. Longer views are not cached. */
 const { end: END, count: COUNT } = LIMITS.cachedViews;

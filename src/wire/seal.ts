@@ -8,7 +8,7 @@ import { Buffer } from "node:buffer";
 import type { KeyObject } from "node:crypto";
 import { builtin } from "../base/builtin.ts";
 import type { Boot } from "../core/message/message.ts";
-import { BOUNDS, LIMITS } from "../limits.ts";
+import { BOUNDS, LIMITS } from "../base/limits.ts";
 import { TAG_BYTES } from "./header.ts";
 import { ReplayWindow } from "./replay_window.ts";
 import { Scratch } from "./scratch.ts";

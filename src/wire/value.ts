@@ -5,7 +5,7 @@
  */
 
 import { defaultStringifyOperations, stringify, unflatten } from "devalue";
-import { LIMITS } from "../limits.ts";
+import { LIMITS } from "../base/limits.ts";
 import { decodeText } from "./bytes.ts";
 import { faultOf } from "./flat_value.ts";
 

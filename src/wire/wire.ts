@@ -5,7 +5,7 @@
  */
 
 import type { Boot, Cookie } from "../core/message/message.ts";
-import { BOUNDS } from "../limits.ts";
+import { BOUNDS } from "../base/limits.ts";
 import { ByteReader, ByteWriter, isBoot } from "./bytes.ts";
 import { crc32 } from "./checksum.ts";
 import { type Payload, readBody, writeBody } from "./codec.ts";

@@ -5,14 +5,14 @@
  */
 
 import type { Clock } from "../base/clock.ts";
-import { electionsOf, leaderOf, type MemberState, peersOf } from "../core/citizen.ts";
+import { electionsOf, leaderOf, type MemberState, peersOf } from "../core/step.ts";
 import type { Effect, LeaderInfo } from "../core/effect.ts";
-import { Broadcast, type BroadcastChange, type BroadcastState } from "../leadership/broadcast.ts";
-import type { LoopEvent } from "../leadership/events.ts";
-import { type Leadership, NOT_LEADING } from "../leadership/shared_view.ts";
-import type { Settings } from "../options.ts";
+import { Broadcast, type BroadcastChange, type BroadcastState } from "../ipc/broadcast.ts";
+import type { LoopEvent } from "../host/events/events.ts";
+import { type Leadership, NOT_LEADING } from "../ipc/shared_view.ts";
+import type { Settings } from "../options/options.ts";
 import type { MintGate } from "./mint_gate.ts";
-import type { LoopReport } from "./protocol.ts";
+import type { LoopReport } from "../ipc/protocol.ts";
 
 /** The effects that are reported as events. */
 export type Told = Extract<Effect, { kind: LoopEvent }>;

@@ -6,8 +6,8 @@
  */
 
 import { soon } from "../base/soon.ts";
-import type { Port } from "./port.ts";
-import type { LoopCommand, LoopReport } from "./protocol.ts";
+import type { Port } from "../ipc/port.ts";
+import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
 
 /** Wraps the worker's port. Reports keep their order, and none waits longer than the current task. */
 export function batching(port: Port<LoopReport, LoopCommand>): Port<LoopReport, LoopCommand> {

@@ -14,38 +14,45 @@ import {
   type MemberState,
   obstacleTo,
   peersOf,
-  turnoutOf,
+  quorumStatusOf,
   wakeAt,
-} from "../core/citizen.ts";
+} from "../core/step.ts";
 import type { Effect } from "../core/effect.ts";
 import type { Input, InputEvent } from "../core/input.ts";
 import { type Boot, type Cookie, type Message, NO_COOKIE, UNKNOWN_BOOT } from "../core/message/message.ts";
 import type { Mutable } from "../core/message/blank.ts";
-import { ClockOffset } from "../leadership/clock_offset.ts";
-import { Counters, type DropReason } from "../stats/counters.ts";
-import { type Leadership, NOT_LEADING, SharedView } from "../leadership/shared_view.ts";
-import type { Settings } from "../options.ts";
+import { ClockOffset } from "./clock_offset.ts";
+import { Counters, type DropReason } from "../ipc/counters.ts";
+import { type Leadership, NOT_LEADING, SharedView } from "../ipc/shared_view.ts";
+import type { Settings } from "../options/options.ts";
 import type { Datagram } from "../transport/datagram.ts";
 import type { Payload } from "../wire/codec.ts";
 import { readOrigin } from "../wire/notice.ts";
 import { createWire, type Opened, type Wire } from "../wire/wire.ts";
 import { Alarm } from "./alarm.ts";
 import { Announcer } from "./announcer.ts";
-import { Backlog } from "./backlog.ts";
-import { Exchange } from "./exchange.ts";
+import { Backlog } from "../ipc/backlog.ts";
+import { Exchange } from "./messaging/exchange.ts";
 import { MintGate } from "./mint_gate.ts";
 import { memberConfig, sealingOf } from "./member_config.ts";
-import { Messenger } from "./messenger.ts";
-import { Latch } from "./latch.ts";
-import type { Port } from "./port.ts";
+import { Messenger } from "./messaging/messenger.ts";
+import { Latch } from "../ipc/latch.ts";
+import type { Port } from "../ipc/port.ts";
 import { NamedLeads } from "./named_leads.ts";
 import { NoticeBoard } from "./notice_board.ts";
-import { prepareLeave } from "./prepared_leave.ts";
-import { type EncodedMessage, failure, isLatched, type LoopCommand, type LoopReport, transferOf } from "./protocol.ts";
+import { prepareLeave } from "../ipc/prepared_leave.ts";
+import {
+  type EncodedMessage,
+  failure,
+  isLatched,
+  type LoopCommand,
+  type LoopReport,
+  transferOf,
+} from "../ipc/protocol.ts";
 import { Saver } from "./saver.ts";
 import { openStateFile } from "./state_file.ts";
 import { Threshold } from "./threshold.ts";
-import { Warnings } from "./warnings.ts";
+import { Warnings } from "./diagnostics/warnings.ts";
 
 export type LoopPort = Port<LoopReport, LoopCommand>;
 export type Start = Extract<LoopCommand, { type: "start" }>;
@@ -94,8 +101,8 @@ export class Loop {
   readonly #mayDerive = (): boolean => this.#threshold.admits(this.#source ?? "", this.#clock.now());
   /** The core must receive its peers before any other input. */
   #hasPeers = false;
-  /** A settled turnout is not counted again before this time, unless a command or an event comes first. */
-  #turnoutAt = -Infinity;
+  /** A settled quorum status is not counted again before this time, unless a command or an event comes first. */
+  #recountAt = -Infinity;
   #stalled = false;
   #over = false;
 
@@ -268,14 +275,14 @@ export class Loop {
     if (this.#watched) this.#watch();
     this.#exchange.expire(now);
     if (this.#preparesLeave) this.#port.post({ type: "prepared-leave", leave: prepareLeave(this.#member, this.#wire) });
-    if (this.#hasPeers && now >= this.#turnoutAt) this.#reviewTurnout(now, wall);
+    if (this.#hasPeers && now >= this.#recountAt) this.#reviewQuorumStatus(now, wall);
     this.#schedule();
   }
 
-  #reviewTurnout(now: number, wall: number): void {
-    const turnout = turnoutOf(this.#member);
-    this.#warnings.turnout(turnout, now, wall);
-    if (turnout.isSettled) this.#turnoutAt = now + this.#settings.timeout;
+  #reviewQuorumStatus(now: number, wall: number): void {
+    const status = quorumStatusOf(this.#member);
+    this.#warnings.quorumStatus(status, now, wall);
+    if (status.isSettled) this.#recountAt = now + this.#settings.timeout;
   }
 
   #watch(): void {
@@ -290,7 +297,7 @@ export class Loop {
   }
 
   #run(event: InputEvent): void {
-    this.#turnoutAt = -Infinity;
+    this.#recountAt = -Infinity;
     this.#step({ ...event, now: this.#clock.now(), wall: this.#clock.wall() });
     this.#schedule();
   }
@@ -358,7 +365,7 @@ export class Loop {
         return this.#end({ type: "closed" });
       default:
         if (effect.kind === "removed") this.#messenger.forget(effect.member.boot);
-        this.#turnoutAt = -Infinity;
+        this.#recountAt = -Infinity;
         return this.#announcer.tell(effect);
     }
   }

@@ -6,7 +6,7 @@
 
 import type { Clock } from "../base/clock.ts";
 import type { MemberConfig } from "../core/input.ts";
-import type { Settings } from "../options.ts";
+import type { Settings } from "../options/options.ts";
 import { isSealedOnly, type Secrets, type Wire } from "../wire/wire.ts";
 
 /** Adds the values that are known only at startup, including a seed for jitter. */

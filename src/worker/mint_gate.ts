@@ -5,7 +5,7 @@
  */
 
 import type { Effect, LeaderInfo } from "../core/effect.ts";
-import { LIMITS } from "../limits.ts";
+import { LIMITS } from "../base/limits.ts";
 
 /** An effect that reports whether this member leads the default election or a named one. */
 type View = Extract<Effect, { kind: "view" | "lead" }>;

@@ -7,9 +7,9 @@
 
 import type { Effect } from "../core/effect.ts";
 import type { InputEvent } from "../core/input.ts";
-import { NamedView, SharedLeases } from "../leadership/named_view.ts";
+import { NamedView, SharedLeases } from "../ipc/lease_view.ts";
 import type { MintGate } from "./mint_gate.ts";
-import type { LoopCommand } from "./protocol.ts";
+import type { LoopCommand } from "../ipc/protocol.ts";
 
 type Lead = Extract<Effect, { kind: "lead" }>;
 type Lease = Extract<Effect, { kind: "lease" }>;

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { type Bucket, fullBucket, takeToken } from "../core/bucket.ts";
-import { LIMITS } from "../limits.ts";
+import { type Bucket, fullBucket, takeToken } from "../core/util/bucket.ts";
+import { LIMITS } from "../base/limits.ts";
 import type { WireDrop } from "../wire/header.ts";
 import { isNoticeable } from "../wire/notice.ts";
 import type { Wire } from "../wire/wire.ts";

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { afterSave, type MemberState, step } from "../core/citizen.ts";
+import { afterSave, type MemberState, step } from "../core/step.ts";
 import type { Effect } from "../core/effect.ts";
 import type { Input } from "../core/input.ts";
-import { AGAIN } from "./outages.ts";
+import { AGAIN } from "./diagnostics/outages.ts";
 import type { StateFile } from "./state_file.ts";
 
 /** Keeps the state of one member in its file, if it has one. */

@@ -7,7 +7,7 @@
 import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 import type { Bind, DatagramHandlers } from "../transport/datagram.ts";
 import { type Command, Loop, type LoopPort, type Start } from "./loop.ts";
-import { failure } from "./protocol.ts";
+import { failure } from "../ipc/protocol.ts";
 
 /** Runs one member, controlled through `port`, from `start` to `close`. */
 export function serve(port: LoopPort, bind: Bind, clock: Clock = SYSTEM_CLOCK): void {

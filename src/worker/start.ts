@@ -7,8 +7,8 @@
 
 import { bindUdp } from "../transport/udp.ts";
 import { batching } from "./batching.ts";
-import { localPorts, parentPort, type Thread } from "./port.ts";
-import type { LoopCommand, LoopReport } from "./protocol.ts";
+import { localPorts, parentPort, type Thread } from "../ipc/port.ts";
+import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
 import { serve } from "./serve.ts";
 
 /** Starts a loop that the parent of this worker controls. */

@@ -10,9 +10,9 @@ import { dirname } from "node:path";
 import { codeOf } from "../base/error_code.ts";
 import { readAtMost } from "../base/read_at_most.ts";
 import type { SavedState, Storage } from "../core/saved_state.ts";
-import { describe, PermissionError, StateError } from "../errors.ts";
-import { LIMITS } from "../limits.ts";
-import type { Settings } from "../options.ts";
+import { describe, PermissionError, StateError } from "../base/errors.ts";
+import { LIMITS } from "../base/limits.ts";
+import type { Settings } from "../options/options.ts";
 import { crc32 } from "../wire/checksum.ts";
 import { replaceFile } from "./replace_file.ts";
 

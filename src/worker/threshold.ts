@@ -6,9 +6,9 @@
  */
 
 import { remember } from "../base/remembered.ts";
-import { type Bucket, fullBucket, takeToken } from "../core/bucket.ts";
-import { isNamed, isVoter, type MemberState } from "../core/citizen.ts";
-import { LIMITS } from "../limits.ts";
+import { type Bucket, fullBucket, takeToken } from "../core/util/bucket.ts";
+import { isNamed, isVoter, type MemberState } from "../core/step.ts";
+import { LIMITS } from "../base/limits.ts";
 
 /** A rate limit on expensive key derivation. Times are monotonic ms. */
 export class Threshold {
@@ -33,7 +33,7 @@ export class Threshold {
   /** Each voter has one datagram an interval in reserve, so that a flood from one member's address locks out no other. */
   #takeReserve(source: string, now: number): boolean {
     if (!isVoter(this.#member, source)) return false;
-    if (now - (this.#reservedAt.get(source) ?? -Infinity) < this.#member.ground.config.interval) return false;
+    if (now - (this.#reservedAt.get(source) ?? -Infinity) < this.#member.context.config.interval) return false;
     remember(this.#reservedAt, LIMITS.cachedAddresses, source, now);
     return true;
   }

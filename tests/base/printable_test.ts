@@ -1,10 +1,10 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
 import { Democracy } from "../../mod.ts";
-import { describe } from "../../src/errors.ts";
-import { isMessageName } from "../../src/leadership/events.ts";
-import { journalOf, type Logger } from "../../src/logger.ts";
-import { type Options, resolveOptions } from "../../src/options.ts";
+import { describe } from "../../src/base/errors.ts";
+import { isMessageName } from "../../src/base/message_name.ts";
+import { journalOf, type Logger } from "../../src/base/logger.ts";
+import { type Options, resolveOptions } from "../../src/options/options.ts";
 import { escapeUnprintable, isPrintable } from "../../src/base/printable.ts";
 import { quiet } from "../../scripts/harness/members.ts";
 

@@ -7,7 +7,7 @@ import { until } from "../../scripts/harness/waiting.ts";
 import { execute, type Execution, LOST } from "../../src/cli/exec/execute.ts";
 import { SignalRelay } from "../../src/cli/exec/signal_relay.ts";
 import type { ResignReason } from "../../src/core/effect.ts";
-import { LeadTasks } from "../../src/leadership/lead_tasks.ts";
+import { LeadTasks } from "../../src/host/work/lead_tasks.ts";
 
 const TIMEOUT = 1000;
 const PATIENCE = 30_000;

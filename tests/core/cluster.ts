@@ -7,7 +7,7 @@
 import { resignationFor } from "../../scripts/harness/relocation.ts";
 import { takeStep } from "../../scripts/harness/examine/examine.ts";
 import { NamedViews } from "../../scripts/harness/named_views.ts";
-import { afterSave, createMember, type MemberState, step, wakeAt } from "../../src/core/citizen.ts";
+import { afterSave, createMember, type MemberState, step, wakeAt } from "../../src/core/step.ts";
 import type { Effect, Mismatch } from "../../src/core/effect.ts";
 import type { Input, InputEvent, MemberConfig } from "../../src/core/input.ts";
 import type { Message } from "../../src/core/message/message.ts";
@@ -255,7 +255,7 @@ export class Cluster {
     for (const effect of effects) {
       running.named.take(effect);
       if (effect.kind === "lead" && effect.leading) this.#expectAlone(running, effect.election);
-      if (effect.kind === "send") this.#send(n, state.ground.config, effect);
+      if (effect.kind === "send") this.#send(n, state.context.config, effect);
       else this.#note(n, effect);
     }
     for (const effect of effects) {

@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { turnoutOf } from "../../src/core/citizen.ts";
+import { quorumStatusOf } from "../../src/core/step.ts";
 import { sendRelease } from "../../src/core/election/releases.ts";
 import { isSearchDue } from "../../src/core/election/standing.ts";
 import type { MemberConfig } from "../../src/core/input.ts";
@@ -32,7 +32,7 @@ class Member extends Solo {
   /** Moves the clock without a step. */
   skip(ms: number): void {
     this.pause(ms);
-    this.state.ground.now = this.now;
+    this.state.context.now = this.now;
   }
 
   /** Measures a round trip of `ms` to peer `n`. */
@@ -184,7 +184,7 @@ Deno.test("congestion: a voter counts as one-way only if it left a ping unanswer
   member.skip(TIMEOUT);
   ping(member.membership, member.peer(2));
   member.skip(2 * INTERVAL);
-  const deaf = turnoutOf(member.state).voters.filter(({ attendance }) => attendance === "one-way");
+  const deaf = quorumStatusOf(member.state).voters.filter(({ state }) => state === "one-way");
   assertEquals(deaf.map(({ id }) => id), ["m2"]);
 });
 

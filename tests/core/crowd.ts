@@ -7,7 +7,7 @@
 import { resignationFor } from "../../scripts/harness/relocation.ts";
 import { NamedViews } from "../../scripts/harness/named_views.ts";
 import { keepMessage } from "../../scripts/harness/keep.ts";
-import { createMember, type MemberState, step, wakeAt } from "../../src/core/citizen.ts";
+import { createMember, type MemberState, step, wakeAt } from "../../src/core/step.ts";
 import type { InputEvent, MemberConfig } from "../../src/core/input.ts";
 import type { SavedState } from "../../src/core/saved_state.ts";
 import { addressOf, bootOf, configOf, EPOCH } from "./harness.ts";
@@ -122,7 +122,7 @@ export class Crowd {
   #step(index: number, event: InputEvent): void {
     const running = this.#running[index];
     if (running === undefined) return;
-    const { state: { ground: { config } } } = running;
+    const { state: { context: { config } } } = running;
     running.busyUntil = Math.max(running.busyUntil, this.now) + this.cost * electionsIn(event);
     const relocations = [];
     for (const effect of step(running.state, { ...event, now: this.now, wall: EPOCH + this.now })) {

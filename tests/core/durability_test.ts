@@ -75,7 +75,7 @@ Deno.test("state: a leader saves its own vote before it leads", () => {
   cluster.runUntil(() => cluster.leaders.length > 0, 2 * TIMEOUT);
   const { term, votes } = cluster.saves.get(1)!.at(-1)!;
   assert(term >= cluster.tokens[0]!, "m1 saves its term");
-  assertEquals(votes[0], ["", cluster.tokens[0]!, cluster.state(1).ground.config.boot], "the saved vote of m1");
+  assertEquals(votes[0], ["", cluster.tokens[0]!, cluster.state(1).context.config.boot], "the saved vote of m1");
 });
 
 Deno.test("state: after a clean stop a cluster elects at once, and tokens grow though all clocks were set back", () => {

@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import type { TermId } from "../../src/core/message/message.ts";
-import { LIMITS } from "../../src/limits.ts";
+import { LIMITS } from "../../src/base/limits.ts";
 import { Cluster } from "./cluster.ts";
 import {
   claimIn,

@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { hashOf } from "../../src/core/membership/electorate.ts";
 import { electorateSize } from "../../src/core/membership/state.ts";
 import type { VoterList } from "../../src/core/message/message.ts";
-import { leaderOf } from "../../src/core/citizen.ts";
+import { leaderOf } from "../../src/core/step.ts";
 import { Cluster } from "./cluster.ts";
 import { addressOf, INTERVAL, messages, ofKind, type Puppet, puppetOf, Solo, statusOf, TIMEOUT } from "./harness.ts";
 

@@ -4,7 +4,7 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import { BrokenInvariant } from "../../scripts/harness/examine/broken_invariant.ts";
 import { takeStep } from "../../scripts/harness/examine/examine.ts";
 import { checkInvariants } from "../../scripts/harness/examine/invariants.ts";
-import { type MemberState, step } from "../../src/core/citizen.ts";
+import { type MemberState, step } from "../../src/core/step.ts";
 import type { Effect } from "../../src/core/effect.ts";
 import type { Input } from "../../src/core/input.ts";
 import type { Mutable } from "../../src/core/message/blank.ts";
@@ -82,7 +82,7 @@ Deno.test("a step's input and output messages are poisoned afterwards", () => {
     },
     status: {
       ...{ beat: 1e6, incarnation: 1, id: puppet!.id, address: puppet!.address, weight: 0, eligible: true },
-      ...{ idle: true, voting: true, highestTerm: 0, leading: undefined, roll: 0, hasMetadata: false },
+      ...{ idle: true, voting: true, highestTerm: 0, leading: undefined, list: 0, hasMetadata: false },
     },
   };
   let said: readonly Effect[] = [];
@@ -122,7 +122,7 @@ const TAMPERED: Readonly<Record<string, (state: MemberState) => void>> = {
   "a stalled, closing or ineligible member does not stand": ({ election }) => election.stalled = true,
   "a promise lasts at most one timeout": ({ election: { voting } }) =>
     [...voting.supports.values()][0]!.expiresAt += 1e6,
-  "no vote is in force in quarantine": ({ election: { voting }, ground }) => voting.quarantineUntil = ground.now + 1,
+  "no vote is in force in quarantine": ({ election: { voting }, context }) => voting.quarantineUntil = context.now + 1,
   "requests are forgotten after a timeout": ({ election: { asking } }) => {
     const { sent, sequence } = asking;
     const all = [...sent];

@@ -1,7 +1,7 @@
 /** Tests that a wall clock that is off by years neither inflates tokens nor stops elections. */
 
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { LIMITS } from "../../src/limits.ts";
+import { LIMITS } from "../../src/base/limits.ts";
 import { Cluster } from "./cluster.ts";
 import { EPOCH, TIMEOUT } from "./harness.ts";
 

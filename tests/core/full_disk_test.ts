@@ -1,7 +1,7 @@
 /** Members with the option `state` whose saves fail. */
 
 import { assert, assertEquals, assertGreater } from "@std/assert";
-import { nextRandom } from "../../src/core/random.ts";
+import { nextRandom } from "../../src/core/util/random.ts";
 import { Cluster } from "./cluster.ts";
 
 const [INTERVAL, TIMEOUT] = [200, 1000];

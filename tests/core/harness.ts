@@ -6,7 +6,7 @@
 
 import { keepMessage, keepStatus } from "../../scripts/harness/keep.ts";
 import { takeStep } from "../../scripts/harness/examine/examine.ts";
-import { createMember, leaderOf, type MemberState, peersOf, step, wakeAt } from "../../src/core/citizen.ts";
+import { createMember, leaderOf, type MemberState, peersOf, step, wakeAt } from "../../src/core/step.ts";
 import type { Effect } from "../../src/core/effect.ts";
 import type { InputEvent, MemberConfig } from "../../src/core/input.ts";
 import {
@@ -77,7 +77,7 @@ export interface Puppet {
   idle: boolean;
   voting: boolean;
   highestTerm: number;
-  roll: number;
+  list: number;
   leading: Status["leading"];
   /** Whether it acks every ping immediately. */
   answers: boolean;
@@ -101,7 +101,7 @@ export function puppetOf(n: number, overrides: Partial<Puppet> = {}): Puppet {
     voting: true,
     highestTerm: 0,
     leading: undefined,
-    roll: 0,
+    list: 0,
     answers: true,
     grants: false,
     epoch: 1,

@@ -1,7 +1,7 @@
 /** Tests unsolicited rumors about a member. They only raise a suspicion, and the member is then probed directly. */
 
 import { assert, assertEquals } from "@std/assert";
-import { LIMITS } from "../../src/limits.ts";
+import { LIMITS } from "../../src/base/limits.ts";
 import { bootOf, INTERVAL, messages, ofKind, puppetOf, TIMEOUT } from "./harness.ts";
 import { alive, dead, suspect } from "./rumors.ts";
 import { changes, own, reasons, village } from "./village.ts";

@@ -1,7 +1,7 @@
 /** Tests an unlisted process that joins from its own address and tries to change the leader. */
 
 import { assert, assertEquals } from "@std/assert";
-import { LIMITS } from "../../src/limits.ts";
+import { LIMITS } from "../../src/base/limits.ts";
 import { Threshold } from "../../src/worker/threshold.ts";
 import { bootOf, claimOf, EPOCH, messages, ofKind, puppetOf, Solo, statusOf, TIMEOUT, voteFor } from "./harness.ts";
 import { alive } from "./rumors.ts";

@@ -52,7 +52,7 @@ Deno.test("a reused probe keeps no earlier state", () => {
 Deno.test("an ack answers a ping once, and not later than a timeout", () => {
   const { solo: { state: { membership } }, peer } = pair();
   const send = (nonce: number, ago: number) =>
-    Object.assign(peer.pings.add(), { nonce, sentAt: membership.ground.now - ago });
+    Object.assign(peer.pings.add(), { nonce, sentAt: membership.context.now - ago });
   send(7001, 0);
   assertEquals([matchAck(membership, peer, 7001), matchAck(membership, peer, 7001)], [true, false]);
   send(7002, TIMEOUT);
@@ -62,7 +62,7 @@ Deno.test("an ack answers a ping once, and not later than a timeout", () => {
 
 Deno.test("an ack of a ping to the previous process does not admit the new one", () => {
   const { solo, puppet, peer } = pair();
-  Object.assign(peer.pings.add(), { nonce: 7001, sentAt: solo.state.membership.ground.now });
+  Object.assign(peer.pings.add(), { nonce: 7001, sentAt: solo.state.membership.context.now });
   restart(solo, puppet);
   assertEquals(peer.pings.find(7001), undefined);
 });

@@ -1,7 +1,7 @@
 /** Tests members that do not vote, or no longer do. */
 
 import { assertEquals } from "@std/assert";
-import { DEFAULTS } from "../../src/limits.ts";
+import { DEFAULTS } from "../../src/base/limits.ts";
 import { Cluster } from "./cluster.ts";
 import { addressOf, INTERVAL, TIMEOUT } from "./harness.ts";
 

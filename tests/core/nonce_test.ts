@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
-import { createNonces, drawNonce, NONCE_SEED_WORDS } from "../../src/core/nonce.ts";
+import { createNonces, drawNonce, NONCE_SEED_WORDS } from "../../src/core/util/nonce.ts";
 
 const SEED = Array.from({ length: NONCE_SEED_WORDS }, (_, word) => Math.imul(word + 1, 0x9e3779b1) >>> 0);
 

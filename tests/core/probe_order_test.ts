@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { SmallSet } from "../../src/core/small_set.ts";
-import type { Random } from "../../src/core/random.ts";
+import { SmallSet } from "../../src/core/util/small_set.ts";
+import type { Random } from "../../src/core/util/random.ts";
 import { ProbeOrder } from "../../src/core/membership/probe_order.ts";
 
 function ringOf(items: Iterable<number>, seed = 1): { ring: ProbeOrder<number>; random: Random } {

@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { wakeAt } from "../../src/core/citizen.ts";
+import { wakeAt } from "../../src/core/step.ts";
 import type { Effect } from "../../src/core/effect.ts";
 import type { Peer } from "../../src/core/membership/peer.ts";
 import { addressOf, bootOf, INTERVAL, messages, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";

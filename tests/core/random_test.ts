@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
-import { nextRandom, type Random, sample } from "../../src/core/random.ts";
+import { nextRandom, type Random, sample } from "../../src/core/util/random.ts";
 
 function draws(seed: number, count: number): number[] {
   const random: Random = { word: seed };

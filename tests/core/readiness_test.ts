@@ -138,7 +138,7 @@ Deno.test("a graceful close waits only if its vote is needed, and for at most tw
   cluster.run(2 * TIMEOUT - 1);
   assertEquals([isClosed(cluster, 2), cluster.leaders], [false, ["m1"]]);
   cluster.run(1 + 3 * INTERVAL);
-  assert(isClosed(cluster, 2), "two timeouts, and the farewell");
+  assert(isClosed(cluster, 2), "two timeouts, and the departure");
   cluster.crash(2);
   cluster.run(3 * TIMEOUT);
   cluster.command(1, { kind: "close", graceful: true });

@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { createMember, leaderOf, peersOf, step } from "../../src/core/citizen.ts";
+import { createMember, leaderOf, peersOf, step } from "../../src/core/step.ts";
 import type { ContestTerms, MemberConfig } from "../../src/core/input.ts";
 import type { Message } from "../../src/core/message/message.ts";
 import { Cluster } from "./cluster.ts";

@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { obstacleTo } from "../../src/core/citizen.ts";
+import { obstacleTo } from "../../src/core/step.ts";
 import { Cluster } from "./cluster.ts";
 import { INTERVAL, TIMEOUT } from "./harness.ts";
 

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { NamedViews } from "../../scripts/harness/named_views.ts";
-import { LIMITS } from "../../src/limits.ts";
+import { LIMITS } from "../../src/base/limits.ts";
 import { addressOf, bootOf, INTERVAL, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 
 /** A candidate in named elections. Its voters grant only when the test says so. */

@@ -1,5 +1,5 @@
 import { assertEquals, assertNotEquals } from "@std/assert";
-import { siphash, type SipKey } from "../../src/core/siphash.ts";
+import { siphash, type SipKey } from "../../src/core/util/siphash.ts";
 
 /** The key 00 01 02 ... 0f from the paper. Each half is little-endian. */
 const KEY: SipKey = [0x03020100, 0x07060504, 0x0b0a0908, 0x0f0e0d0c];

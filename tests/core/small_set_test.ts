@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { empty, SmallSet } from "../../src/core/small_set.ts";
+import { empty, SmallSet } from "../../src/core/util/small_set.ts";
 
 Deno.test("a small set behaves like a Set, including order", () => {
   const deed = fc.record({ what: fc.constantFrom("add", "add", "delete", "clear"), item: fc.nat({ max: 12 }) });

@@ -1,7 +1,7 @@
 /** Tests the bounds on what unlisted processes can cost a member. */
 
 import { assert, assertEquals } from "@std/assert";
-import { LIMITS } from "../../src/limits.ts";
+import { LIMITS } from "../../src/base/limits.ts";
 import { bootOf, INTERVAL, messages, ofKind, puppetOf, Solo } from "./harness.ts";
 import { reasons } from "./village.ts";
 

@@ -3,7 +3,7 @@ import { transmissions } from "../../src/core/membership/swim.ts";
 import { rumorsFor } from "../../src/core/membership/gossip.ts";
 import type { Peer, Suspicion } from "../../src/core/membership/peer.ts";
 import type { Rumor } from "../../src/core/message/message.ts";
-import { LIMITS } from "../../src/limits.ts";
+import { LIMITS } from "../../src/base/limits.ts";
 import {
   addressOf,
   bootOf,

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { support } from "../../src/core/election/support.ts";
 import { noteStood, voteForSelf } from "../../src/core/election/voter.ts";
-import { LIMITS } from "../../src/limits.ts";
+import { LIMITS } from "../../src/base/limits.ts";
 import {
   bootOf,
   claimOf,

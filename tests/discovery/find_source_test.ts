@@ -4,7 +4,7 @@ import { freeAddresses } from "../../scripts/harness/addresses.ts";
 import { QUICK, quiet } from "../../scripts/harness/members.ts";
 import { parseAddress } from "../../src/base/address.ts";
 import { type FindOptions, findSource, type LocalNetwork } from "../../src/discovery/find_source.ts";
-import { resolveOptions } from "../../src/options.ts";
+import { resolveOptions } from "../../src/options/options.ts";
 import { canBind, routeFrom } from "../../src/transport/routes.ts";
 import { readmeBlock } from "../readme.ts";
 

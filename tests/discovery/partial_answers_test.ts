@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { sample } from "../../src/core/random.ts";
+import { sample } from "../../src/core/util/random.ts";
 import { dnsPeers } from "../../src/discovery/dns_peers.ts";
 import { followDiscovery } from "../../src/discovery/follow.ts";
 import { PartialAnswers } from "../../src/discovery/partial_answers.ts";

@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import type { Democracy } from "../../mod.ts";
-import { LIMITS } from "../../src/limits.ts";
+import { LIMITS } from "../../src/base/limits.ts";
 import { agreed, withCluster } from "../../scripts/harness/members.ts";
 import { block, sleep, until } from "../../scripts/harness/waiting.ts";
 

@@ -1,8 +1,8 @@
 import { assertEquals, assertMatch, assertStringIncludes, assertThrows } from "@std/assert";
 import { kubernetes, type KubernetesOptions, podAddress, podIdentity } from "../../src/kubernetes/mod.ts";
 import { CLUSTER_SIZE } from "../../src/kubernetes/labels.ts";
-import { BOUNDS } from "../../src/limits.ts";
-import { resolveOptions } from "../../src/options.ts";
+import { BOUNDS } from "../../src/base/limits.ts";
+import { resolveOptions } from "../../src/options/options.ts";
 import { FakeApiServer } from "./fake/api_server.ts";
 import { Watcher } from "../../scripts/harness/watcher.ts";
 

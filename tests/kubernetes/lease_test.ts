@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
-import { PermissionError } from "../../src/errors.ts";
+import { PermissionError } from "../../src/base/errors.ts";
 import { ELECTION, TERM, TOKEN } from "../../src/kubernetes/labels.ts";
 import { leaseNameOf } from "../../src/kubernetes/lease.ts";
 import { type Fencing, kubernetesLease } from "../../src/kubernetes/mod.ts";

@@ -1,5 +1,5 @@
 import { assertEquals, assertInstanceOf, assertMatch, assertStringIncludes, assertThrows } from "@std/assert";
-import { DiscoveryError } from "../../src/errors.ts";
+import { DiscoveryError } from "../../src/base/errors.ts";
 import { endpointsPeers, kubernetesPeers } from "../../src/kubernetes/mod.ts";
 import { FakeApiServer, type Json, statusOf } from "./fake/api_server.ts";
 import { Watcher } from "../../scripts/harness/watcher.ts";

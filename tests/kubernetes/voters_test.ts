@@ -1,9 +1,9 @@
 import { assert, assertEquals, assertInstanceOf, assertMatch, assertThrows } from "@std/assert";
 import { quorumOf } from "../../src/core/election/lease.ts";
-import { DiscoveryError } from "../../src/errors.ts";
+import { DiscoveryError } from "../../src/base/errors.ts";
 import { ordinalOf } from "../../src/kubernetes/environment.ts";
 import { endpointsPeers, kubernetes, type KubernetesOptions, kubernetesPeers } from "../../src/kubernetes/mod.ts";
-import { resolveOptions } from "../../src/options.ts";
+import { resolveOptions } from "../../src/options/options.ts";
 import { FakeApiServer, type Json } from "./fake/api_server.ts";
 import { Watcher } from "../../scripts/harness/watcher.ts";
 

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { adviceOn } from "../../src/options/advice.ts";
-import { type Options, resolveOptions } from "../../src/options.ts";
+import { type Options, resolveOptions } from "../../src/options/options.ts";
 
 Deno.test("a secret shorter than 16 bytes (not characters) causes a warning", () => {
   const adviceFor = (secret: unknown): readonly string[] =>

@@ -1,5 +1,5 @@
 import { assertEquals, assertThrows } from "@std/assert";
-import { type Options, resolveOptions, type Settings } from "../../src/options.ts";
+import { type Options, resolveOptions, type Settings } from "../../src/options/options.ts";
 
 function settingsOf(changes: Record<string, unknown>): Settings {
   return resolveOptions({ source: "10.0.0.7:12345", peers: [], ...changes } as Options).settings;

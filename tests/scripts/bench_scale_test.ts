@@ -106,7 +106,7 @@ Deno.test("bench --scale: a profile reports areas within its window, excluding i
     callFrame: { functionName, url, lineNumber: 9 },
   });
   const profile = {
-    nodes: [frame(1, "step", "file:///a/src/core/citizen.ts"), frame(2, "(idle)", ""), frame(3, "(program)", "")],
+    nodes: [frame(1, "step", "file:///a/src/core/step.ts"), frame(2, "(idle)", ""), frame(3, "(program)", "")],
     samples: [1, 2, 1, 3, 1],
     timeDeltas: [1000, 4000, 2000, 3000, 1000],
   };

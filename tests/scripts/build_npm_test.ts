@@ -95,15 +95,15 @@ Deno.test("build:npm: the versions of dependencies come from deno.json", () => {
 });
 
 Deno.test("build:npm: the library's exports are listed by source module, for companions to share", () => {
-  const text = `export { Democracy, Democracy as default } from "./src/democracy.ts";
+  const text = `export { Democracy, Democracy as default } from "./src/api/democracy.ts";
 export type { A } from "./src/a.ts";
 export {
   BError,
   type Code,
-} from "./src/errors.ts";
+} from "./src/base/errors.ts";
 `;
   assertEquals([...sharedNames(text)], [
-    [`${ROOT}/src/democracy.ts`, ["Democracy"]],
-    [`${ROOT}/src/errors.ts`, ["BError"]],
+    [`${ROOT}/src/api/democracy.ts`, ["Democracy"]],
+    [`${ROOT}/src/base/errors.ts`, ["BError"]],
   ]);
 });

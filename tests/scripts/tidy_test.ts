@@ -18,15 +18,15 @@ function lines(count: number, line = "export {};"): string {
 Deno.test("tidy: imports that follow the layering pass", () => {
   assertEquals(
     found({
-      "mod.ts": `export * from "./src/democracy.ts";`,
-      "src/democracy.ts": `import "./options.ts";\nimport { host } from "./worker/host.ts";\nhost();`,
-      "src/worker/host.ts": `import "../leadership/view.ts";\nimport "node:worker_threads";`,
-      "src/worker/main.ts": `import "../transport/udp.ts";\nimport "../core/citizen.ts";`,
-      "src/transport/udp.ts": `import "../wire/codec.ts";\nimport "../errors.ts";\nimport "@logtape/logtape";`,
+      "mod.ts": `export * from "./src/api/democracy.ts";`,
+      "src/api/democracy.ts": `import "../options/options.ts";\nimport { host } from "../host/host.ts";\nhost();`,
+      "src/host/host.ts": `import "../ipc/view.ts";\nimport "node:worker_threads";`,
+      "src/worker/main.ts": `import "../transport/udp.ts";\nimport "../core/step.ts";`,
+      "src/transport/udp.ts": `import "../wire/codec.ts";\nimport "../base/errors.ts";\nimport "@logtape/logtape";`,
       "src/wire/codec.ts": `import type { Message } from "../core/message.ts";\nimport { parse } from "devalue";`,
-      "src/core/citizen.ts": `import "../limits.ts";\nimport "./message.ts";`,
-      "src/worker/loop.ts": `import type { Settings } from "../options.ts";`,
-      "src/leadership/view.ts": `import type { Effect } from "../core/effect.ts";`,
+      "src/core/step.ts": `import "../base/limits.ts";\nimport "./message.ts";`,
+      "src/worker/loop.ts": `import type { Settings } from "../options/options.ts";`,
+      "src/ipc/view.ts": `import type { Effect } from "../core/effect.ts";`,
     }),
     [],
   );
@@ -34,14 +34,18 @@ Deno.test("tidy: imports that follow the layering pass", () => {
 
 Deno.test("tidy: an import against the layering is found", () => {
   assertEquals(found({ "src/wire/codec.ts": `import "../transport/udp.ts";` }), ["layers src/wire/codec.ts:1"]);
-  assertEquals(found({ "src/worker/main.ts": `\nimport "../democracy.ts";` }), ["layers src/worker/main.ts:2"]);
-  assertEquals(found({ "src/errors.ts": `import "./options.ts";` }), ["layers src/errors.ts:1"]);
-  assertEquals(found({ "src/leadership/a.ts": `import "../core/effect.ts";` }), ["layers src/leadership/a.ts:1"]);
-  assertEquals(found({ "src/errors.ts": `import type { Options } from "./options.ts";` }), ["layers src/errors.ts:1"]);
-  assertEquals(found({ "src/wire/a.ts": `import type { Democracy } from "../democracy.ts";` }), [
+  assertEquals(found({ "src/worker/main.ts": `\nimport "../api/democracy.ts";` }), ["layers src/worker/main.ts:2"]);
+  assertEquals(found({ "src/base/errors.ts": `import "../options/options.ts";` }), ["layers src/base/errors.ts:1"]);
+  assertEquals(found({ "src/worker/a.ts": `import "../host/host.ts";` }), ["layers src/worker/a.ts:1"]);
+  assertEquals(found({ "src/base/errors.ts": `import type { Options } from "../options/options.ts";` }), [
+    "layers src/base/errors.ts:1",
+  ]);
+  assertEquals(found({ "src/wire/a.ts": `import type { Democracy } from "../api/democracy.ts";` }), [
     "layers src/wire/a.ts:1",
   ]);
-  assertEquals(found({ "src/discovery/a.ts": `export { x } from "../options.ts";` }), ["layers src/discovery/a.ts:1"]);
+  assertEquals(found({ "src/discovery/a.ts": `export { x } from "../options/options.ts";` }), [
+    "layers src/discovery/a.ts:1",
+  ]);
   assertEquals(found({ "src/a.ts": `import "../tests/assert.ts";` }), ["layers src/a.ts:1"]);
 });
 
@@ -71,29 +75,29 @@ Deno.test("tidy: tests, bench, demo and simulator share only the harness", () =>
 });
 
 Deno.test("tidy: the core knows only itself and the limits", () => {
-  assertEquals(found({ "src/core/a.ts": `import "../errors.ts";` }), ["layers src/core/a.ts:1"]);
+  assertEquals(found({ "src/core/a.ts": `import "../base/errors.ts";` }), ["layers src/core/a.ts:1"]);
   assertEquals(found({ "src/core/a.ts": `import "node:crypto";` }), ["layers src/core/a.ts:1"]);
   assertEquals(found({ "src/core/a.ts": `import "devalue";` }), ["layers src/core/a.ts:1"]);
-  assertEquals(found({ "src/core/a.ts": `import type { View } from "../leadership/view.ts";` }), [
+  assertEquals(found({ "src/core/a.ts": `import type { View } from "../ipc/view.ts";` }), [
     "layers src/core/a.ts:1",
   ]);
 });
 
 Deno.test("tidy: in the core, election depends on membership, and membership on messages", () => {
   const files = {
-    "src/core/citizen.ts": `import "./election/a.ts";\nimport "./membership/a.ts";\nimport "./ground.ts";`,
+    "src/core/step.ts": `import "./election/a.ts";\nimport "./membership/a.ts";\nimport "./context.ts";`,
     "src/core/election/a.ts": `import "../membership/a.ts";\nimport "../message/a.ts";\nimport "../drop.ts";`,
-    "src/core/membership/a.ts": `import "../message/a.ts";\nimport "../../limits.ts";`,
-    "src/core/ground.ts": `import "./message/a.ts";`,
+    "src/core/membership/a.ts": `import "../message/a.ts";\nimport "../../base/limits.ts";`,
+    "src/core/context.ts": `import "./message/a.ts";`,
   };
   assertEquals(found(files), []);
   const backwards = [["membership", "../election/b.ts"], ["message", "../membership/b.ts"], [
     "election",
-    "../citizen.ts",
+    "../step.ts",
   ]];
-  for (const [wing, target] of backwards) {
-    assertEquals(found({ [`src/core/${wing}/a.ts`]: `import type { B } from "${target}";` }), [
-      `layers src/core/${wing}/a.ts:1`,
+  for (const [part, target] of backwards) {
+    assertEquals(found({ [`src/core/${part}/a.ts`]: `import type { B } from "${target}";` }), [
+      `layers src/core/${part}/a.ts:1`,
     ]);
   }
 });
@@ -137,12 +141,15 @@ Deno.test("tidy: published code depends on nothing but its packages and node: mo
 });
 
 Deno.test("tidy: the library never loads its dependents, which have their own packages", () => {
-  assertEquals(found({ "src/democracy.ts": `import type { A } from "./kubernetes/a.ts";` }), [
-    "layers src/democracy.ts:1",
+  assertEquals(found({ "src/api/democracy.ts": `import type { A } from "../kubernetes/a.ts";` }), [
+    "layers src/api/democracy.ts:1",
   ]);
-  assertEquals(found({ "src/kubernetes/a.ts": `import { env } from "node:process";\nimport "../errors.ts";` }), []);
+  assertEquals(
+    found({ "src/kubernetes/a.ts": `import { env } from "node:process";\nimport "../base/errors.ts";` }),
+    [],
+  );
   assertEquals(found({ "src/kubernetes/a.ts": `import "hono";` }), ["layers src/kubernetes/a.ts:1"]);
-  assertEquals(found({ "src/sidecar/a.ts": `import "hono";\nimport "../democracy.ts";` }), []);
+  assertEquals(found({ "src/sidecar/a.ts": `import "hono";\nimport "../api/democracy.ts";` }), []);
 });
 
 Deno.test("tidy: cycles are found, and a dynamic import makes none", () => {
@@ -174,7 +181,7 @@ Deno.test("tidy: only the transport and the worker's port know the runtime", () 
     ]
   ) {
     assertEquals(found({ "src/discovery/a.ts": aware }), ["runtime src/discovery/a.ts:1"], aware);
-    assertEquals(found({ "src/transport/a.ts": aware, "src/worker/port.ts": aware, "scripts/a.ts": aware }), [], aware);
+    assertEquals(found({ "src/transport/a.ts": aware, "src/ipc/port.ts": aware, "scripts/a.ts": aware }), [], aware);
   }
   assertEquals(found({ "src/worker/a.ts": `const a = { process: () => {} };\na.process();` }), []);
 });

@@ -1,5 +1,5 @@
 import { assertEquals, assertGreater } from "@std/assert";
-import * as core from "../../src/core/citizen.ts";
+import * as core from "../../src/core/step.ts";
 import { carryOf } from "../../scripts/simulate/carry.ts";
 import { FIRST_SEED_WITH_DISKS } from "../../scripts/simulate/disks.ts";
 import { runWalk } from "../../scripts/simulate/explore/run_walk.ts";

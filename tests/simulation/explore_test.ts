@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import * as core from "../../src/core/citizen.ts";
+import * as core from "../../src/core/step.ts";
 import { carryOf } from "../../scripts/simulate/carry.ts";
 import { runWalk } from "../../scripts/simulate/explore/run_walk.ts";
 import { replayCommand, seedsFrom } from "../../scripts/simulate/sweep.ts";

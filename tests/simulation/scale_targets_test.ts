@@ -1,6 +1,6 @@
 // Checks the targets of `deno task simulate --scale` with clusters small enough for every test run.
 import { assert, assertEquals } from "@std/assert";
-import * as core from "../../src/core/citizen.ts";
+import * as core from "../../src/core/step.ts";
 import { greatest, median } from "../../scripts/harness/statistics.ts";
 import { INTERVAL, TIMEOUT } from "../../scripts/simulate/scale/cluster_plan.ts";
 import type { Findings, Setting } from "../../scripts/simulate/scale/experiment.ts";

@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import * as core from "../../src/core/citizen.ts";
+import * as core from "../../src/core/step.ts";
 import type { Effect, MemberInfo } from "../../src/core/effect.ts";
 import type { Core } from "../../scripts/simulate/core.ts";
 import { parseScale } from "../../scripts/simulate/scale/arguments.ts";

@@ -5,7 +5,7 @@
  */
 
 import { assert, assertEquals } from "@std/assert";
-import * as core from "../../src/core/citizen.ts";
+import * as core from "../../src/core/step.ts";
 import { replayCommand, seedsFrom, sweep, type Totals } from "../../scripts/simulate/sweep.ts";
 
 /** The first seed and the total number of seeds. */

@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import * as core from "../../src/core/citizen.ts";
+import * as core from "../../src/core/step.ts";
 import { carryOf } from "../../scripts/simulate/carry.ts";
 import { runSeed } from "../../scripts/simulate/run_seed.ts";
 import { planOf } from "../../scripts/simulate/seed_plan.ts";

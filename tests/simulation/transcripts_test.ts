@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import * as core from "../../src/core/citizen.ts";
+import * as core from "../../src/core/step.ts";
 import { play } from "./scenario.ts";
 
 // To regenerate the transcripts, run `UPDATE_TRANSCRIPTS=1 deno task test tests/simulation/transcripts_test.ts`, or

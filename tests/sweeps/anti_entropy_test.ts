@@ -211,7 +211,7 @@ Deno.test("twelve strangers with a secret and one seed peer each find each other
   const cluster = new Cluster(TWELVE, { sealed: true, quorum: "none" });
   cluster.start();
   for (let n = 1; n <= 12; n++) {
-    const next = cluster.state(n % 12 + 1).ground.config.address;
+    const next = cluster.state(n % 12 + 1).context.config.address;
     cluster.command(n, { kind: "peers", addresses: [next], clusterSize: 2 });
   }
   cluster.runUntil(() => present(cluster) === ALL, 10 * TIMEOUT, 12);

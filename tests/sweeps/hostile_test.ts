@@ -4,11 +4,11 @@
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { type MemberState, wakeAt } from "../../src/core/citizen.ts";
+import { type MemberState, wakeAt } from "../../src/core/step.ts";
 import type { InputEvent } from "../../src/core/input.ts";
 import { expectedOf } from "../../src/core/membership/membership.ts";
 import type { Message, Rumor } from "../../src/core/message/message.ts";
-import { LIMITS } from "../../src/limits.ts";
+import { LIMITS } from "../../src/base/limits.ts";
 import { addressOf, bootOf, claimOf, INTERVAL, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "../core/harness.ts";
 
 const RUNS = 150;
@@ -151,9 +151,9 @@ const anyMessage: fc.Arbitrary<Message> = fc.oneof(
   }),
   fc.record({ kind: fc.constant("claims"), request: anyRequest }),
   fc.record({ kind: fc.constant("votes"), answer: anyAnswer }),
-  fc.record({ kind: fc.constant("roll-call"), known: anyTerm }),
+  fc.record({ kind: fc.constant("list-request"), known: anyTerm }),
   fc.record({
-    ...{ kind: fc.constant("roll"), since: anyTerm, through: anyTerm, key: fc.constantFrom("m2", "__proto__") },
+    ...{ kind: fc.constant("list"), since: anyTerm, through: anyTerm, key: fc.constantFrom("m2", "__proto__") },
     entries: fc.array(fc.record({ election: anyElection, stands: fc.boolean(), term: anyTerm }), { maxLength: 3 }),
   }),
   fc.record({ kind: fc.constant("leave"), nonce: anyNonce, idle: fc.boolean() }),

@@ -4,7 +4,7 @@
  */
 
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { nextRandom } from "../../src/core/random.ts";
+import { nextRandom } from "../../src/core/util/random.ts";
 import { Cluster } from "../core/cluster.ts";
 
 const INTERVAL = 200;

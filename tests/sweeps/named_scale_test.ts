@@ -1,7 +1,7 @@
 /** Tests ten thousand elections over one membership of three. */
 
 import { assert, assertEquals } from "@std/assert";
-import { namedLeaderOf } from "../../src/core/citizen.ts";
+import { namedLeaderOf } from "../../src/core/step.ts";
 import { Cluster } from "../core/cluster.ts";
 import { Crowd } from "../core/crowd.ts";
 import { INTERVAL, TIMEOUT } from "../core/harness.ts";
@@ -18,7 +18,7 @@ Deno.test("in steady state a thousand elections cost as many messages as one", (
     crowd.run(10 * TIMEOUT);
     return crowd.sent;
   });
-  const others = ["claims", "votes", "roll", "roll-call", "release"];
+  const others = ["claims", "votes", "list", "list-request", "release"];
   assertEquals(
     others.map((kind) => thousand!.get(kind) ?? 0),
     [0, 0, 0, 0, 0],

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { Offices } from "../../src/core/election/offices.ts";
-import { LIMITS } from "../../src/limits.ts";
+import { FlapDamping } from "../../src/core/election/flap_damping.ts";
+import { LIMITS } from "../../src/base/limits.ts";
 import { Cluster } from "../core/cluster.ts";
 
 const [INTERVAL, TIMEOUT] = [200, 1000];
@@ -79,7 +79,7 @@ const HEAVY = { id: "heavy", address: "10.0.0.1:1", weight: 9 };
 const LIGHT = { id: "light", address: "10.0.0.2:1", weight: 1 };
 
 Deno.test("a member's hold-off doubles with each short tenure, up to 64 timeouts", () => {
-  const offices = new Offices(TIMEOUT);
+  const offices = new FlapDamping(TIMEOUT);
   const holds: number[] = [];
   let now = 0;
   for (let round = 0; round < 8; round++) {
@@ -98,7 +98,7 @@ Deno.test("a member's hold-off doubles with each short tenure, up to 64 timeouts
 });
 
 Deno.test("a member is held back under its id and under its address, and by its own failures only", () => {
-  const offices = new Offices(TIMEOUT);
+  const offices = new FlapDamping(TIMEOUT);
   offices.begin(HEAVY, 0);
   offices.end(100);
   offices.begin(LIGHT, 200);
@@ -110,7 +110,7 @@ Deno.test("a member is held back under its id and under its address, and by its 
 });
 
 Deno.test("a member that was offered the lead and did not take it has failed", () => {
-  const offices = new Offices(TIMEOUT);
+  const offices = new FlapDamping(TIMEOUT);
   offices.begin(LIGHT, 0);
   offices.offer(HEAVY);
   offices.end(50 * TIMEOUT);
@@ -124,12 +124,12 @@ Deno.test("a member that was offered the lead and did not take it has failed", (
 
 Deno.test("a crash is a failure even with a heavier successor; yielding after a long tenure is forgiven", () => {
   const [middle, timeout] = [{ id: "middle", address: "10.0.0.3:1", weight: 5 }, TIMEOUT];
-  const crashed = new Offices(timeout);
+  const crashed = new FlapDamping(timeout);
   crashed.begin(middle, 0);
   crashed.end(timeout / 2);
   crashed.begin(HEAVY, 2 * timeout);
   assertEquals(crashed.heldBackUntil(middle), 2.5 * timeout, "two timeouts from its end");
-  const forgiven = new Offices(timeout);
+  const forgiven = new FlapDamping(timeout);
   forgiven.begin(middle, 0);
   forgiven.end(timeout);
   forgiven.begin(LIGHT, 2 * timeout);
@@ -141,7 +141,7 @@ Deno.test("a crash is a failure even with a heavier successor; yielding after a 
 });
 
 Deno.test("a leader that goes on under another term has not failed", () => {
-  const offices = new Offices(TIMEOUT);
+  const offices = new FlapDamping(TIMEOUT);
   let now = 0;
   for (let term = 0; term < 5; term++) {
     offices.begin(HEAVY, now);
@@ -153,7 +153,7 @@ Deno.test("a leader that goes on under another term has not failed", () => {
 });
 
 Deno.test("the tenure history is bounded", () => {
-  const offices = new Offices(TIMEOUT);
+  const offices = new FlapDamping(TIMEOUT);
   const holder = (n: number) => ({ id: `m${n}`, address: `10.0.${n >> 8}.${n & 255}:1`, weight: -n });
   for (let n = 0; n < 10 * LIMITS.officeRecords; n++) offices.begin(holder(n), n);
   const remembered = Array.from({ length: 10 * LIMITS.officeRecords }, (_, n) => holder(n))

@@ -1,7 +1,7 @@
 /** Tests elections in a cluster too large for a full mesh, in which only some members vote. */
 
 import { assert, assertEquals } from "@std/assert";
-import { leaderOf } from "../../src/core/citizen.ts";
+import { leaderOf } from "../../src/core/step.ts";
 import { gossipIntervals } from "../../src/core/membership/swim.ts";
 import type { MemberConfig } from "../../src/core/input.ts";
 import { Cluster } from "../core/cluster.ts";

@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import type { Rumor } from "../../src/core/message/message.ts";
-import { LIMITS } from "../../src/limits.ts";
+import { LIMITS } from "../../src/base/limits.ts";
 import { addressOf, bootOf, EPOCH, INTERVAL, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "../core/harness.ts";
 import { alive, dead, suspect } from "../core/rumors.ts";
 

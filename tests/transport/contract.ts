@@ -5,7 +5,7 @@
  */
 
 import { assert, assertEquals, assertInstanceOf, assertMatch, assertRejects } from "@std/assert";
-import { AddressInUseError, BindError } from "../../src/errors.ts";
+import { AddressInUseError, BindError } from "../../src/base/errors.ts";
 import { networkInterfaces } from "node:os";
 import type { Bind, Datagram, DatagramHandlers } from "../../src/transport/datagram.ts";
 

@@ -5,7 +5,7 @@
  */
 
 import { canonicalAddress, canonicalHost, formatAddress, isWildcard, parseAddress } from "../../src/base/address.ts";
-import { AddressInUseError, BindError } from "../../src/errors.ts";
+import { AddressInUseError, BindError } from "../../src/base/errors.ts";
 import type { Datagram, DatagramHandlers } from "../../src/transport/datagram.ts";
 
 const LARGEST_DATAGRAM = 65_507;

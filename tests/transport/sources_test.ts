@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { LIMITS } from "../../src/limits.ts";
+import { LIMITS } from "../../src/base/limits.ts";
 import { Sources } from "../../src/transport/sources.ts";
 
 Deno.test("sources: an address has one canonical form, whatever the socket calls it", () => {

@@ -4,7 +4,7 @@ import { assertEquals, assertInstanceOf, assertMatch, assertRejects } from "@std
 import type { Socket, SocketOptions } from "node:dgram";
 import { until } from "../../scripts/harness/waiting.ts";
 import { builtin } from "../../src/base/builtin.ts";
-import { AddressInUseError, BindError } from "../../src/errors.ts";
+import { AddressInUseError, BindError } from "../../src/base/errors.ts";
 import type { Datagram } from "../../src/transport/datagram.ts";
 import { bindUdp } from "../../src/transport/udp.ts";
 

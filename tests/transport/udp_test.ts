@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { setTimeout as delay } from "node:timers/promises";
-import { AddressInUseError, BindError } from "../../src/errors.ts";
+import { AddressInUseError, BindError } from "../../src/base/errors.ts";
 import { bindUdp } from "../../src/transport/udp.ts";
 import { datagramContract, hasIpv6 } from "./contract.ts";
 

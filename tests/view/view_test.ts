@@ -1,8 +1,8 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
-import { LeaseClock } from "../../src/leadership/lease_clock.ts";
-import { NamedView, SharedLeases } from "../../src/leadership/named_view.ts";
-import { SharedView } from "../../src/leadership/shared_view.ts";
+import { LeaseClock } from "../../src/ipc/lease_clock.ts";
+import { NamedView, SharedLeases } from "../../src/ipc/lease_view.ts";
+import { SharedView } from "../../src/ipc/shared_view.ts";
 import { GuestClock } from "../../src/view/guest_clock.ts";
 import { attach } from "../../src/view/mod.ts";
 

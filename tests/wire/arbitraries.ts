@@ -3,11 +3,11 @@ import type {
   Answer,
   Claim,
   Gossip,
+  ListEntry,
   Message,
   Refusal,
   ReleasedTerm,
   Request,
-  RollEntry,
   Rumor,
   Status,
   TermId,
@@ -55,7 +55,7 @@ const status: fc.Arbitrary<Status> = fc.record({
   idle: fc.boolean(),
   voting: fc.boolean(),
   highestTerm: integer,
-  roll: integer,
+  list: integer,
   hasMetadata: fc.boolean(),
   leading: fc.option(fc.record({ term: integer, remaining: duration }, { noNullPrototype: true }), { nil: undefined }),
 }, { noNullPrototype: true });
@@ -138,7 +138,7 @@ const gossip: fc.Arbitrary<Gossip | undefined> = fc.option(
 );
 const cursor = fc.oneof(fc.constant(""), address);
 
-const entry: fc.Arbitrary<RollEntry> = fc.record(
+const entry: fc.Arbitrary<ListEntry> = fc.record(
   { election, stands: fc.boolean(), term: integer },
   { noNullPrototype: true },
 );
@@ -147,10 +147,10 @@ const entry: fc.Arbitrary<RollEntry> = fc.record(
 export const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ kind: fc.constant("claims"), request } as const, { noNullPrototype: true }),
   fc.record({ kind: fc.constant("votes"), answer } as const, { noNullPrototype: true }),
-  fc.record({ kind: fc.constant("roll-call"), known: integer } as const, { noNullPrototype: true }),
+  fc.record({ kind: fc.constant("list-request"), known: integer } as const, { noNullPrototype: true }),
   fc.record(
     {
-      ...{ kind: fc.constant("roll"), since: integer, through: integer, key: name },
+      ...{ kind: fc.constant("list"), since: integer, through: integer, key: name },
       entries: fc.array(entry, { maxLength: 4 }),
     } as const,
     { noNullPrototype: true },

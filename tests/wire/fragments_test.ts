@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertLess, assertThrows } from "@std/assert";
 import fc from "fast-check";
-import { BOUNDS, LIMITS } from "../../src/limits.ts";
+import { BOUNDS, LIMITS } from "../../src/base/limits.ts";
 import { type CustomMessage, type DataFragment, fragment, payloadRoom } from "../../src/wire/fragments.ts";
 import { type Reassembled, Reassembler } from "../../src/wire/reassembler.ts";
 import { name } from "./arbitraries.ts";

@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { bytesOf } from "../../src/core/message/size.ts";
-import { BOUNDS } from "../../src/limits.ts";
+import { BOUNDS } from "../../src/base/limits.ts";
 import { createWire } from "../../src/wire/wire.ts";
 import { ACK, PING } from "./samples.ts";
 

@@ -33,7 +33,7 @@ export const PING: Ping = {
     idle: false,
     voting: true,
     highestTerm: 1_700_000_000_000,
-    roll: 0,
+    list: 0,
     hasMetadata: false,
     leading: { term: 1_700_000_000_000, remaining: 989.5 },
   },
@@ -57,7 +57,7 @@ export const ACK: Ack = {
   metadata: undefined,
   nonce: 7,
   cookie: ALICE,
-  status: { ...PING.status, id: "böb", address: "[fd00::7]:80", idle: true, leading: undefined, roll: 12 },
+  status: { ...PING.status, id: "böb", address: "[fd00::7]:80", idle: true, leading: undefined, list: 12 },
   answer: {
     sequence: 3,
     epoch: 1_700_000_000_004,
@@ -92,9 +92,9 @@ export const SAMPLES: readonly Payload[] = [
   { kind: "claims", request: { ...PING.request!, part: 1 } },
   { kind: "votes", answer: ACK.answer! },
   { kind: "metadata-query" },
-  { kind: "roll-call", known: 7 },
+  { kind: "list-request", known: 7 },
   {
-    ...{ kind: "roll", since: 7, through: 9, key: "alice" },
+    ...{ kind: "list", since: 7, through: 9, key: "alice" },
     entries: [
       { election: "invoices", stands: true, term: 1_700_000_000_002 },
       { election: "reports", stands: false, term: 0 },
@@ -117,7 +117,7 @@ const status = {
   idle: true,
   voting: true,
   highestTerm: MOST,
-  roll: MOST,
+  list: MOST,
   hasMetadata: false,
   leading: { term: MOST, remaining: 3_600_000 },
 };

@@ -2,7 +2,7 @@ import { assert, assertEquals, assertNotEquals, assertThrows } from "@std/assert
 import fc from "fast-check";
 import { Buffer } from "node:buffer";
 import { createCipheriv, hkdfSync } from "node:crypto";
-import { LIMITS } from "../../src/limits.ts";
+import { LIMITS } from "../../src/base/limits.ts";
 import { ReplayWindow } from "../../src/wire/replay_window.ts";
 import { Sealer } from "../../src/wire/seal.ts";
 import { createWire, type Opened, type Wire } from "../../src/wire/wire.ts";

@@ -1,9 +1,9 @@
 /** The core fills messages by the sizes in `size.ts`. These tests compare those sizes with the encoded bytes. */
 
 import { assertEquals, assertLess } from "@std/assert";
-import type { Claim, Message, ReleasedTerm, RollEntry, Vote } from "../../src/core/message/message.ts";
+import type { Claim, ListEntry, Message, ReleasedTerm, Vote } from "../../src/core/message/message.ts";
 import { bytesOf, CLAIM_BYTES, ENTRY_BYTES, RELEASE_BYTES, textBytes } from "../../src/core/message/size.ts";
-import { BOUNDS } from "../../src/limits.ts";
+import { BOUNDS } from "../../src/base/limits.ts";
 import { createWire } from "../../src/wire/wire.ts";
 import { ALICE, BOB, CLUSTER, LONGEST_RUMOR, MOST, PING } from "./samples.ts";
 
@@ -13,7 +13,7 @@ const address = "[fd00:1111:2222:3333:4444:5555:6666:7777]:65535";
 const claim: Claim = { election, term: MOST, succeeds: { term: MOST, boot: BOB }, inOffice: true };
 const vote: Vote = { election, term: MOST, refusal: "stale-term", limit: MOST };
 const released: ReleasedTerm = { election, term: MOST, successor: BOB, unanswered: true };
-const entry: RollEntry = { election, stands: true, term: MOST };
+const entry: ListEntry = { election, stands: true, term: MOST };
 
 /** The bytes that the core counts for one item, and a message with `count` such items. */
 const LISTS: readonly (readonly [number, (count: number) => Message])[] = [
@@ -26,7 +26,7 @@ const LISTS: readonly (readonly [number, (count: number) => Message])[] = [
   [RELEASE_BYTES + name, (count) => ({ kind: "release", nonce: 1, sequence: 1, terms: Array(count).fill(released) })],
   [
     ENTRY_BYTES + name,
-    (count) => ({ kind: "roll", since: 1, through: 2, key: address, entries: Array(count).fill(entry) }),
+    (count) => ({ kind: "list", since: 1, through: 2, key: address, entries: Array(count).fill(entry) }),
   ],
   [
     bytesOf(LONGEST_RUMOR),

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertStrictEquals, assertStringIncludes, assertThrows, fail } from "@std/assert";
 import fc from "fast-check";
 import { Buffer } from "node:buffer";
-import { LIMITS } from "../../src/limits.ts";
+import { LIMITS } from "../../src/base/limits.ts";
 import { decodeValue, encodeValue } from "../../src/wire/value.ts";
 import { random } from "./samples.ts";
 

@@ -4,7 +4,7 @@ import { Buffer } from "node:buffer";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import type { Rumor } from "../../src/core/message/message.ts";
 import { bytesOf as roomOf, LEAST_RUMOR_BYTES, VOTERS_BYTES } from "../../src/core/message/size.ts";
-import { BOUNDS, LIMITS } from "../../src/limits.ts";
+import { BOUNDS, LIMITS } from "../../src/base/limits.ts";
 import { crc32 } from "../../src/wire/checksum.ts";
 import type { Payload } from "../../src/wire/codec.ts";
 import { fragment } from "../../src/wire/fragments.ts";
@@ -108,8 +108,8 @@ const GOLDEN: Record<Payload["kind"], string> = {
   votes:
     "d3c40200000964656d6f637261637900000000000000a1b0b00000000000020c0000000000000300018bcfe56804020000018bcfe568000208696e766f6963657300018bcfe56802004abca196",
   "metadata-query": "d3c40200000964656d6f637261637900000000000000a1b0b000000000000210f8c464df",
-  "roll-call": "d3c40200000964656d6f637261637900000000000000a1b0b00000000000020d00000000000007751f2094",
-  roll:
+  "list-request": "d3c40200000964656d6f637261637900000000000000a1b0b00000000000020d00000000000007751f2094",
+  list:
     "d3c40200000964656d6f637261637900000000000000a1b0b00000000000020e000000000000070000000000000905616c6963650208696e766f696365730100018bcfe56802077265706f7274730000000000000000507ea049",
   data:
     "d3c40200000964656d6f637261637900000000000000a1b0b0000000000002070100000000000005000100020000000701020301ebf0ff",

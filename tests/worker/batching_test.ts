@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { batching } from "../../src/worker/batching.ts";
-import type { LoopReport } from "../../src/worker/protocol.ts";
+import type { LoopReport } from "../../src/ipc/protocol.ts";
 
 Deno.test("reports about named elections travel together, and no other report overtakes them", async () => {
   const posted: LoopReport[] = [];

@@ -1,17 +1,17 @@
 import { assert, assertEquals } from "@std/assert";
 import { type Clock, SYSTEM_CLOCK } from "../../src/base/clock.ts";
-import { LeaseClock } from "../../src/leadership/lease_clock.ts";
-import { Counters } from "../../src/stats/counters.ts";
-import { SharedLeases } from "../../src/leadership/named_view.ts";
-import { SharedView } from "../../src/leadership/shared_view.ts";
-import { resolveOptions } from "../../src/options.ts";
+import { LeaseClock } from "../../src/ipc/lease_clock.ts";
+import { Counters } from "../../src/ipc/counters.ts";
+import { SharedLeases } from "../../src/ipc/lease_view.ts";
+import { SharedView } from "../../src/ipc/shared_view.ts";
+import { resolveOptions } from "../../src/options/options.ts";
 import type { Bind, DatagramHandlers } from "../../src/transport/datagram.ts";
-import { Backlog } from "../../src/worker/backlog.ts";
-import { drawEntropy } from "../../src/worker/entropy.ts";
-import { Latch } from "../../src/worker/latch.ts";
+import { Backlog } from "../../src/ipc/backlog.ts";
+import { drawEntropy } from "../../src/ipc/entropy.ts";
+import { Latch } from "../../src/ipc/latch.ts";
 import { serve } from "../../src/worker/serve.ts";
-import { localPorts, type Port } from "../../src/worker/port.ts";
-import type { LoopCommand, LoopReport } from "../../src/worker/protocol.ts";
+import { localPorts, type Port } from "../../src/ipc/port.ts";
+import type { LoopCommand, LoopReport } from "../../src/ipc/protocol.ts";
 import { block, until } from "../../scripts/harness/waiting.ts";
 
 interface Bench {

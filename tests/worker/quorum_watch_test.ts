@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { NO_TALLY, type Tally, type VoterInfo } from "../../src/leadership/quorum.ts";
-import { QuorumWatch } from "../../src/worker/quorum_watch.ts";
+import { NO_TALLY, type Tally, type VoterInfo } from "../../src/ipc/quorum.ts";
+import { QuorumWatch } from "../../src/worker/diagnostics/quorum_watch.ts";
 
 const SILENT: Tally = { ...NO_TALLY, needed: 2, size: 3, reachable: 1, voters: [silent(8, null), silent(9, 1000)] };
 const FULL: Tally = { ...SILENT, isQuorum: true, reachable: 3, voters: [] };

@@ -5,8 +5,8 @@ import { freeAddresses } from "../../scripts/harness/addresses.ts";
 import { QUICK, quiet } from "../../scripts/harness/members.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 import type { SavedState } from "../../src/core/saved_state.ts";
-import { BOUNDS, LIMITS } from "../../src/limits.ts";
-import { resolveOptions } from "../../src/options.ts";
+import { BOUNDS, LIMITS } from "../../src/base/limits.ts";
+import { resolveOptions } from "../../src/options/options.ts";
 import { StateFile } from "../../src/worker/state_file.ts";
 
 const OWNER = { cluster: "shop", member: "m1", address: "127.0.0.1:7001", boot: "00000000000000a1" };

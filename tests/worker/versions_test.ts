@@ -4,21 +4,21 @@
  */
 
 import { assertEquals, assertGreater } from "@std/assert";
-import { Counters } from "../../src/stats/counters.ts";
-import { SharedLeases } from "../../src/leadership/named_view.ts";
-import { SharedView } from "../../src/leadership/shared_view.ts";
-import { resolveOptions } from "../../src/options.ts";
+import { Counters } from "../../src/ipc/counters.ts";
+import { SharedLeases } from "../../src/ipc/lease_view.ts";
+import { SharedView } from "../../src/ipc/shared_view.ts";
+import { resolveOptions } from "../../src/options/options.ts";
 import type { Bind, DatagramHandlers } from "../../src/transport/datagram.ts";
 import { BOOT_BYTES, INTEGER_BYTES } from "../../src/core/message/size.ts";
 import { crc32 } from "../../src/wire/checksum.ts";
 import { CHECKSUM_BYTES, FIXED_BYTES } from "../../src/wire/header.ts";
 import { encodeValue } from "../../src/wire/value.ts";
-import { Backlog } from "../../src/worker/backlog.ts";
-import { drawEntropy } from "../../src/worker/entropy.ts";
-import { Latch } from "../../src/worker/latch.ts";
+import { Backlog } from "../../src/ipc/backlog.ts";
+import { drawEntropy } from "../../src/ipc/entropy.ts";
+import { Latch } from "../../src/ipc/latch.ts";
 import { serve } from "../../src/worker/serve.ts";
-import { localPorts, type Port } from "../../src/worker/port.ts";
-import type { LoopCommand, LoopReport } from "../../src/worker/protocol.ts";
+import { localPorts, type Port } from "../../src/ipc/port.ts";
+import type { LoopCommand, LoopReport } from "../../src/ipc/protocol.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 
 const CLUSTER = "two versions";

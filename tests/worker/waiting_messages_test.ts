@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
-import { LIMITS } from "../../src/limits.ts";
+import { LIMITS } from "../../src/base/limits.ts";
 import { type DataFragment, fragment } from "../../src/wire/fragments.ts";
-import { WaitingMessages } from "../../src/worker/waiting_messages.ts";
+import { WaitingMessages } from "../../src/worker/messaging/waiting_messages.ts";
 
 function message(bytes: number, number: number): readonly DataFragment[] {
   return fragment({ channel: false, name: "ciao", value: new Uint8Array(bytes) }, number, 1000);

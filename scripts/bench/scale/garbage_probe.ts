@@ -7,7 +7,7 @@
 
 import { once } from "node:events";
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
-import { createMember, type MemberState, step, wakeAt } from "../../../src/core/citizen.ts";
+import { createMember, type MemberState, step, wakeAt } from "../../../src/core/step.ts";
 import type { Effect } from "../../../src/core/effect.ts";
 import type { Input } from "../../../src/core/input.ts";
 import type { Mutable } from "../../../src/core/message/blank.ts";

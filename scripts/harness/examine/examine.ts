@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { MemberState } from "../../../src/core/citizen.ts";
+import type { MemberState } from "../../../src/core/step.ts";
 import { isInForce } from "../../../src/core/election/support.ts";
 import type { Effect } from "../../../src/core/effect.ts";
 import type { Input } from "../../../src/core/input.ts";
@@ -38,7 +38,7 @@ export function takeStep<State>(
     checkEffects(member, effects);
     checkInvariants(member);
   }
-  spoilPool(member.ground.pool);
+  spoilPool(member.context.pool);
   return effects;
 }
 
@@ -62,7 +62,7 @@ function checkEffects(state: MemberState, effects: readonly Effect[]): void {
 }
 
 /** Checks that a sent status matches the member's state at the end of the step. */
-function checkStatus({ beat, membership, election, ground: { config, now } }: MemberState, status: Status): void {
+function checkStatus({ beat, membership, election, context: { config, now } }: MemberState, status: Status): void {
   const { candidacy, ballot, voting } = election;
   expect(status.beat === beat && status.incarnation === membership.incarnation, "each status has its own beat");
   expect(status.id === config.id && status.address === config.address, "a status identifies its sender");

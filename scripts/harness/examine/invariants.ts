@@ -5,21 +5,21 @@
  */
 
 import { mayLead } from "../../../src/core/election/eligibility.ts";
-import type { MemberState } from "../../../src/core/citizen.ts";
+import type { MemberState } from "../../../src/core/step.ts";
 import { isVoteFor } from "../../../src/core/election/ballot.ts";
 import { leaseFrom, leaseLength, quorumOf, type SendTime } from "../../../src/core/election/lease.ts";
-import type { Candidacy, Election } from "../../../src/core/election/state.ts";
+import type { Candidacy, ElectionState } from "../../../src/core/election/state.ts";
 import { isInForce } from "../../../src/core/election/support.ts";
 import type { Peer } from "../../../src/core/membership/peer.ts";
 import { electorateSize } from "../../../src/core/membership/state.ts";
-import { LIMITS } from "../../../src/limits.ts";
+import { LIMITS } from "../../../src/base/limits.ts";
 import { checkMembership } from "./membership_invariants.ts";
 import { checkNamed } from "./named_invariants.ts";
 import { BrokenInvariant, expect } from "./broken_invariant.ts";
 
 /** Throws a {@linkcode BrokenInvariant} that names the violated invariant. */
 export function checkInvariants(state: MemberState): void {
-  const { election, membership, ground } = state;
+  const { election, membership, context } = state;
   try {
     checkMembership(membership);
     checkBallot(election);
@@ -28,13 +28,13 @@ export function checkInvariants(state: MemberState): void {
     checkNamed(election);
     if (election.candidacy !== undefined) checkCandidacy(election, election.candidacy);
   } catch (error) {
-    if (error instanceof BrokenInvariant) throw new BrokenInvariant(`${ground.config.id}: ${error.message}`);
+    if (error instanceof BrokenInvariant) throw new BrokenInvariant(`${context.config.id}: ${error.message}`);
     throw error;
   }
 }
 
-function checkCandidacy(self: Election, candidacy: Candidacy): void {
-  const { ground: { config, now, wall } } = self;
+function checkCandidacy(self: ElectionState, candidacy: Candidacy): void {
+  const { context: { config, now, wall } } = self;
   const { term, elected, startedAt, deadline, wallDeadline } = candidacy;
   expect(
     Number.isSafeInteger(term) && term <= self.seenTerm,
@@ -59,7 +59,9 @@ function checkCandidacy(self: Election, candidacy: Candidacy): void {
 }
 
 /** Checks that requests are kept for one timeout and that grants count from the request's send time. */
-function checkAsking({ asking: { sent, sequence, backings }, ground: { now, config: { timeout } } }: Election): void {
+function checkAsking(
+  { asking: { sent, sequence, backings }, context: { now, config: { timeout } } }: ElectionState,
+): void {
   const newest = [...sent].at(-1);
   expect(newest !== undefined && newest[0] <= sequence, "the newest request is remembered");
   for (const { now } of sent.values()) {
@@ -72,7 +74,7 @@ function checkAsking({ asking: { sent, sequence, backings }, ground: { now, conf
 }
 
 /** Returns the send time of the newest request that a voter acknowledged, if its vote relies on that promise. */
-function countedFrom(self: Election, { granted }: Candidacy, address: string): SendTime | undefined {
+function countedFrom(self: ElectionState, { granted }: Candidacy, address: string): SendTime | undefined {
   const [vote, backing] = [granted.get(address), self.asking.backings.get(address)];
   return vote?.boot === backing?.boot && vote?.epoch === backing?.epoch ? backing?.sentAt : undefined;
 }
@@ -81,14 +83,14 @@ function countedFrom(self: Election, { granted }: Candidacy, address: string): S
  * Like `countedFrom`, but also counts a delisted voter that left after voting in this term, because it cannot vote for
  * another candidate.
  */
-function voteOf(self: Election, candidacy: Candidacy, peer: Peer): SendTime | undefined {
+function voteOf(self: ElectionState, candidacy: Candidacy, peer: Peer): SendTime | undefined {
   const isKept = peer.leaving && !peer.alive && candidacy.kept.has(peer.boot);
   return isKept ? self.asking.newest : countedFrom(self, candidacy, peer.address);
 }
 
 /** Independently recomputes the lease deadline that the grants allow. */
-function leaseOf(self: Election, candidacy: Candidacy): number {
-  const { ground: { config }, membership } = self;
+function leaseOf(self: ElectionState, candidacy: Candidacy): number {
+  const { context: { config }, membership } = self;
   const own = membership.electorate.votes ? countedFrom(self, candidacy, config.address) : undefined;
   const byVoters = (counts: (voter: Pick<Peer, "leaving">) => boolean) => [
     ...own !== undefined && counts({ leaving: membership.electorate.isLeaving }) ? [own] : [],
@@ -100,8 +102,8 @@ function leaseOf(self: Election, candidacy: Candidacy): number {
   return Math.min(named?.now ?? -Infinity, all?.now ?? -Infinity) + leaseLength(config.timeout, config.drift);
 }
 
-function checkBallot(self: Election): void {
-  const { ballot, voting: { supports, epoch, deferred, floorTerm, quarantineUntil }, ground: { config, now } } = self;
+function checkBallot(self: ElectionState): void {
+  const { ballot, voting: { supports, epoch, deferred, floorTerm, quarantineUntil }, context: { config, now } } = self;
   const { holder, promisedTerm } = ballot;
   const quarantine = config.quarantine === "until-idle" ? config.timeout : config.quarantine;
   const saved = config.storage?.saved;
@@ -132,8 +134,8 @@ function checkBallot(self: Election): void {
   expect(now >= quarantineUntil || !isInForce(self, ballot), "no vote is in force in quarantine");
 }
 
-function checkLeader(self: Election): void {
-  const { leader, announced, ground: { config, now } } = self;
+function checkLeader(self: ElectionState): void {
+  const { leader, announced, context: { config, now } } = self;
   const isTold = leader?.id === announced?.id && leader?.address === announced?.source &&
     leader?.term === announced?.token;
   expect(isTold, "the application knows the leader that this member knows");
@@ -159,8 +161,8 @@ function checkLeader(self: Election): void {
   expect(!isOver, "a leadership that is over is not followed");
 }
 
-function checkRest(self: Election): void {
-  const { releases, membership: { peers }, ground: { now } } = self;
+function checkRest(self: ElectionState): void {
+  const { releases, membership: { peers }, context: { now } } = self;
   expect(self.seenTerm >= 0 && self.seenTerm <= LIMITS.maxTerm, "the highest term seen is in range");
   expect(self.asking.lastAt <= now && Number.isFinite(self.skew), "the last request time and the clock skew are valid");
   const ofDefault = releases.filter(({ message }) => message.terms.some(({ election }) => election === ""));

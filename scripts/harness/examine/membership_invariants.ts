@@ -9,7 +9,7 @@ import type { Peer } from "../../../src/core/membership/peer.ts";
 import { isCredible, type Membership } from "../../../src/core/membership/state.ts";
 import { findRemovalDue } from "../../../src/core/membership/suspicion.ts";
 import { MOST_SUSPICIONS, WORST_HEALTH } from "../../../src/core/membership/swim.ts";
-import { LIMITS } from "../../../src/limits.ts";
+import { LIMITS } from "../../../src/base/limits.ts";
 import { expect } from "./broken_invariant.ts";
 
 /** Peer counts by state. */
@@ -27,7 +27,7 @@ interface Count {
 export function checkMembership(self: Membership): void {
   const count: Count = { alive: 0, credible: 0, absent: 0, suspects: 0, probed: 0, voters: 0, departed: 0 };
   for (const [address, peer] of self.peers) {
-    expect(peer.address === address && address !== self.ground.config.address, "peers are indexed by address");
+    expect(peer.address === address && address !== self.context.config.address, "peers are indexed by address");
     checkNamed(self, peer, count);
     if (peer.alive) checkAlive(self, peer, count);
     else {expect(
@@ -38,7 +38,7 @@ export function checkMembership(self: Membership): void {
   }
   checkCounts(self, count);
   checkElectorate(self);
-  const { localHealth, incarnation, ground: { now, config } } = self;
+  const { localHealth, incarnation, context: { now, config } } = self;
   expect(localHealth >= 0 && localHealth <= WORST_HEALTH, "local health is in range");
   expect(incarnation >= 0 && incarnation < LIMITS.maxTerm, "this member's incarnation is in range");
   expect(self.removalsFrom <= findRemovalDue(self), "removals are scheduled no later than they are due");
@@ -66,7 +66,7 @@ function checkNamed(self: Membership, peer: Peer, count: Count): void {
 }
 
 function checkAlive(self: Membership, peer: Peer, count: Count): void {
-  const { ground: { now, config } } = self;
+  const { context: { now, config } } = self;
   const { boot, id, suspicion } = peer;
   count.alive += 1;
   if (isCredible(self, peer)) count.credible += 1;
@@ -114,7 +114,7 @@ function checkCounts(self: Membership, count: Count): void {
   expect(self.peers.size - self.named.size <= LIMITS.strangers + count.voters, "strangers stay within their limit");
 }
 
-function checkElectorate({ electorate, voters, ground: { config } }: Membership): void {
+function checkElectorate({ electorate, voters, context: { config } }: Membership): void {
   const { told, votes, isStale } = electorate;
   if (!Number.isFinite(electorate.size)) return;
   const named = voters.items.filter(({ leaving }) => !leaving).map(({ address }) => address);

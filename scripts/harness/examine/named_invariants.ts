@@ -7,13 +7,13 @@
 import { mayLead } from "../../../src/core/election/eligibility.ts";
 import { leaseFrom, leaseLength, quorumOf, type SendTime } from "../../../src/core/election/lease.ts";
 import type { Bid, SharedLease } from "../../../src/core/election/named/state.ts";
-import type { Election } from "../../../src/core/election/state.ts";
+import type { ElectionState } from "../../../src/core/election/state.ts";
 import { electorateSize } from "../../../src/core/membership/state.ts";
-import { LIMITS } from "../../../src/limits.ts";
+import { LIMITS } from "../../../src/base/limits.ts";
 import { expect } from "./broken_invariant.ts";
 
 /** Throws a `BrokenInvariant` that names the violated invariant. */
-export function checkNamed(self: Election): void {
+export function checkNamed(self: ElectionState): void {
   const { named, stalled } = self;
   if (named.contests.size === 0) return;
   let candidates = 0;
@@ -40,8 +40,8 @@ export function checkNamed(self: Election): void {
   }
 }
 
-function checkBid(self: Election, made: Bid): void {
-  const { named, ground: { now, wall } } = self;
+function checkBid(self: ElectionState, made: Bid): void {
+  const { named, context: { now, wall } } = self;
   const { contest, election, term, elected, lease } = made;
   expect(contest.bid === made && named.contests.get(election) === contest, "a bid belongs to its election");
   expect(!elected || term <= named.seenTerm, "a lead's term is at most the highest term seen");
@@ -56,13 +56,13 @@ function checkBid(self: Election, made: Bid): void {
   expect(lease!.deadline <= mostOf(self, lease!), "a named lease is no longer than what a quorum has granted");
 }
 
-function isBacked({ asking }: Election, { granted }: Bid, address: string): boolean {
+function isBacked({ asking }: ElectionState, { granted }: Bid, address: string): boolean {
   const [vote, known] = [granted.get(address), asking.backings.get(address)];
   return vote !== undefined && vote.boot === known?.boot && vote.epoch === known.epoch;
 }
 
 /** Independently recomputes the lease deadline that these voters allow. */
-function mostOf({ asking, membership, ground: { config } }: Election, { voters, kept }: SharedLease): number {
+function mostOf({ asking, membership, context: { config } }: ElectionState, { voters, kept }: SharedLease): number {
   const sent = (address: string): readonly SendTime[] => {
     const known = asking.backings.get(address);
     const isKept = known !== undefined && kept.has(known.boot) && membership.peers.get(address)?.leaving === true;

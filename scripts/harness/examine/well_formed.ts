@@ -42,9 +42,9 @@ export function malformed(message: Message): string | undefined {
       return ask(message.request);
     case "votes":
       return reply(message.answer);
-    case "roll-call":
+    case "list-request":
       return natural(message.known, "known");
-    case "roll":
+    case "list":
       return natural(message.since, "since") ?? (message.since <= message.through ? undefined : "through") ??
         first(message.entries, ({ election, term }) => text(election, "election") ?? natural(term, "term"));
     default:
@@ -72,7 +72,7 @@ function say(status: Status): string | undefined {
   const { leading } = status;
   if (leading !== undefined && !(leading.remaining >= 0)) return "leading.remaining";
   return natural(status.beat, "beat") ?? natural(status.incarnation, "incarnation") ??
-    natural(status.highestTerm, "highestTerm") ?? natural(status.roll, "roll") ?? flag(status.eligible, "eligible") ??
+    natural(status.highestTerm, "highestTerm") ?? natural(status.list, "list") ?? flag(status.eligible, "eligible") ??
     flag(status.idle, "idle") ?? flag(status.hasMetadata, "hasMetadata") ??
     flag(status.voting, "voting") ?? (Number.isFinite(status.weight) ? undefined : "weight") ??
     (leading === undefined ? undefined : natural(leading.term, "leading.term"));

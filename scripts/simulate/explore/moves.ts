@@ -186,7 +186,7 @@ function restart<MemberState>({ world, random }: Walk<MemberState>, machine: Mac
 /** Applies the latest configuration to one outdated member by restarting or removing it. */
 function restartNext<MemberState>(walk: Walk<MemberState>): void {
   const { world, random } = walk;
-  const behind = world.machines.filter(({ alive, roll }) => alive && roll !== world.enrolment.roll);
+  const behind = world.machines.filter(({ alive, list }) => alive && list !== world.enrolment.list);
   if (behind.length === 0) return;
   const machine = random.pick(behind);
   if (world.enrolment.isRemoved(machine.plan)) world.crash(machine);
@@ -196,13 +196,13 @@ function restartNext<MemberState>(walk: Walk<MemberState>): void {
 
 /** Whether the last rollout has finished, so that the next may begin. */
 function isSettled<MemberState>({ world: { machines, enrolment, now } }: Walk<MemberState>): boolean {
-  return enrolment.settlesAt <= now && machines.every(({ alive, roll }) => !alive || roll === enrolment.roll);
+  return enrolment.settlesAt <= now && machines.every(({ alive, list }) => !alive || list === enrolment.list);
 }
 
 /** Starts a rollout that removes one member. */
 function shrink<MemberState>(walk: Walk<MemberState>): void {
   const { world, random } = walk;
-  const { voters } = world.enrolment.roll;
+  const { voters } = world.enrolment.list;
   if (!isSettled(walk) || voters.length < 2 || !world.enrolment.isAll) return;
   const gone = random.pick(voters);
   const next = voters.filter((address) => address !== gone);
@@ -217,13 +217,13 @@ function relist<MemberState>(walk: Walk<MemberState>): void {
   if (isSettled(walk)) {
     enrolment.change(oneVoter(walk));
     enrolment.settlesAt = Infinity;
-    world.fault("discovery", "rollout", `from now on: ${enrolment.roll.named.join(" ")}`);
+    world.fault("discovery", "rollout", `from now on: ${enrolment.list.named.join(" ")}`);
     for (const machine of world.machines) world.start(machine);
   }
-  const behind = world.machines.filter(({ alive, roll }) => alive && roll !== enrolment.roll);
+  const behind = world.machines.filter(({ alive, list }) => alive && list !== enrolment.list);
   // Only a restart changes the timeout.
-  const told = behind.filter(({ roll, closing }) =>
-    roll?.timeout === enrolment.roll.timeout && !closing && random.chance(0.7)
+  const told = behind.filter(({ list, closing }) =>
+    list?.timeout === enrolment.list.timeout && !closing && random.chance(0.7)
   );
   for (const machine of told) world.tell(machine);
   if (enrolment.settlesAt === Infinity && told.length === behind.length) {
@@ -234,7 +234,7 @@ function relist<MemberState>(walk: Walk<MemberState>): void {
 /** Starts a rollout of a shorter timeout. The quarantine remains the longest timeout that any member had. */
 function shorten<MemberState>(walk: Walk<MemberState>): void {
   const { world, random } = walk;
-  const { timeout } = world.enrolment.roll;
+  const { timeout } = world.enrolment.list;
   const next = Math.max(3 * world.plan.interval, timeout * random.pick([0.3, 0.5]));
   if (!isSettled(walk) || next >= timeout) return;
   world.enrolment.change({ timeout: next });

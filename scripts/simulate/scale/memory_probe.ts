@@ -5,7 +5,7 @@
  * @module
  */
 
-import * as core from "../../../src/core/citizen.ts";
+import * as core from "../../../src/core/step.ts";
 import { heapUsed } from "../../harness/heap.ts";
 import { Stage } from "./stage.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import * as core from "../../../src/core/citizen.ts";
+import * as core from "../../../src/core/step.ts";
 import type { Outcome, Setting } from "./experiment.ts";
 import { runSetting } from "./experiments.ts";
 

@@ -5,7 +5,7 @@
  * @module
  */
 
-import * as core from "../../../src/core/citizen.ts";
+import * as core from "../../../src/core/step.ts";
 import type { Setting } from "./experiment.ts";
 import { runSetting } from "./experiments.ts";
 

@@ -5,8 +5,8 @@
  */
 
 import { sleep } from "../../base/sleep.ts";
-import { Democracy } from "../../democracy.ts";
-import type { Options } from "../../options.ts";
+import { Democracy } from "../../api/democracy.ts";
+import type { Options } from "../../options/options.ts";
 import type { UpdateOptions } from "../../options/update.ts";
 import type { HealthCheck } from "./health_check.ts";
 

@@ -5,7 +5,7 @@
  */
 
 import { onAbort } from "../../base/abort.ts";
-import { BOUNDS } from "../../limits.ts";
+import { BOUNDS } from "../../base/limits.ts";
 import { checkNumber } from "../../options/checks.ts";
 import type { Environment, Values } from "../settings.ts";
 import { UsageError } from "../usage_error.ts";

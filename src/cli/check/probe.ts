@@ -10,7 +10,7 @@ import process from "node:process";
 import { onAbort } from "../../base/abort.ts";
 import { canonicalHost } from "../../base/address.ts";
 import { isLoopback } from "../../discovery/own_addresses.ts";
-import { describe } from "../../errors.ts";
+import { describe } from "../../base/errors.ts";
 import { directStatus } from "../direct_request.ts";
 import { type Environment, withoutSecrets } from "../settings.ts";
 import { UsageError } from "../usage_error.ts";

@@ -13,7 +13,7 @@ import process from "node:process";
 import { clearTimeout, setInterval, setTimeout } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { codeOf } from "../../base/error_code.ts";
-import type { PreparedLeave } from "../../worker/prepared_leave.ts";
+import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
 import { COURIER, ERRAND_VARIABLE, runErrand, startCourier } from "./courier.ts";
 import { Group } from "./group.ts";
 import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";

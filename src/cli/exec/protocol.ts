@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { PreparedLeave } from "../../worker/prepared_leave.ts";
+import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
 import type { Timing } from "./timing.ts";
 
 /** A message from the guard. */

@@ -5,7 +5,7 @@
  */
 
 import { leaseLength } from "../../core/election/lease.ts";
-import { BOUNDS, DEFAULTS } from "../../limits.ts";
+import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 import { checkNumber } from "../../options/checks.ts";
 
 /** Command timings derived from the member's timings, in ms. */

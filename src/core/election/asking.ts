@@ -10,7 +10,7 @@ import { NO_CLAIMS } from "../message/blank.ts";
 import type { Answer, Claim, Request } from "../message/message.ts";
 import { leaseLength, type SendTime } from "./lease.ts";
 import type { PromiseId } from "./promise_id.ts";
-import { type Backing, type Candidacy, type Election, recordOf } from "./state.ts";
+import { type Backing, type Candidacy, type ElectionState, recordOf } from "./state.ts";
 
 /** The shortest lease that heartbeats can keep alive, in intervals. */
 const LEAST_LEASE = 2;
@@ -19,8 +19,8 @@ const LEAST_LEASE = 2;
  * Begins another round of requests, and returns the time from which its promises count. A request for a shorter lease is
  * backdated by the difference, so that all leases are counted with one length.
  */
-export function openRequest(self: Election): SendTime {
-  const { asking, ground: { now, wall, config } } = self;
+export function openRequest(self: ElectionState): SendTime {
+  const { asking, context: { now, wall, config } } = self;
   asking.lease = grantedLease(self);
   const shorter = leaseLength(config.timeout - asking.lease, config.drift);
   const sentAt = { now: now - shorter, wall: wall - shorter };
@@ -36,7 +36,7 @@ export function openRequest(self: Election): SendTime {
 
 /** Returns the round-trip time of an answer to the leader, in ms. Answers to other members may have waited for a heartbeat. */
 export function roundTripOf(
-  { asking, candidacy, ground: { now, config } }: Election,
+  { asking, candidacy, context: { now, config } }: ElectionState,
   { sequence }: Answer,
 ): number | undefined {
   const sentAt = asking.sent.get(sequence)?.now;
@@ -45,9 +45,9 @@ export function roundTripOf(
 }
 
 /** The longest lease in ms that all live voters grant. */
-function grantedLease(self: Election): number {
+function grantedLease(self: ElectionState): number {
   const { items } = self.membership.voters;
-  let lease = self.ground.config.timeout;
+  let lease = self.context.config.timeout;
   for (let place = 0; place < items.length; place++) {
     if (items[place]!.alive) lease = Math.min(lease, recordOf(self, items[place]!).longestLease);
   }
@@ -55,8 +55,8 @@ function grantedLease(self: Election): number {
 }
 
 /** Adopts a voter's shorter `timeout` as the lease length, if this member can renew such a lease in time. */
-export function noteShorterLease(self: Election, peer: Peer, timeout: number): void {
-  const { effects, config } = self.ground;
+export function noteShorterLease(self: ElectionState, peer: Peer, timeout: number): void {
+  const { effects, config } = self.context;
   effects.push({ kind: "mismatch", what: "shorter-timeout", member: nameOf(peer), value: timeout });
   if (timeout >= LEAST_LEASE * config.interval) recordOf(self, peer).longestLease = timeout;
 }
@@ -65,7 +65,7 @@ export function noteShorterLease(self: Election, peer: Peer, timeout: number): v
  * Whether the answers to a heartbeat may ride on the voters' next heartbeats, so that named leads cost no packets. They may while
  * every lease has half of its time left, and would keep that with answers that are an interval late.
  */
-export function mayWait({ candidacy, named, asking, membership, ground: { now, config } }: Election): boolean {
+export function mayWait({ candidacy, named, asking, membership, context: { now, config } }: ElectionState): boolean {
   if (candidacy !== undefined || named.candidates > 0 || !isMeshed(membership)) return false;
   const half = leaseLength(asking.lease, config.drift) / 2;
   if (2 * config.interval >= half) return false;
@@ -73,8 +73,8 @@ export function mayWait({ candidacy, named, asking, membership, ground: { now, c
 }
 
 /** Builds this round's request to a voter. It claims the vote unless the voter has granted it in its current epoch. */
-export function requestTo(self: Election, peer: Peer): Request {
-  const { asking, candidacy, ground: { pool } } = self;
+export function requestTo(self: ElectionState, peer: Peer): Request {
+  const { asking, candidacy, context: { pool } } = self;
   const request = pool.request();
   void ({
     sequence: request.sequence = asking.sequence,
@@ -86,7 +86,7 @@ export function requestTo(self: Election, peer: Peer): Request {
   return request;
 }
 
-function claimsTo(self: Election, candidacy: Candidacy, peer: Peer): readonly Claim[] {
+function claimsTo(self: ElectionState, candidacy: Candidacy, peer: Peer): readonly Claim[] {
   if (isBacked(self, candidacy, peer.address) && recordOf(self, peer).changeover === undefined) return NO_CLAIMS;
   candidacy.claimed.add(peer);
   const { election, term, succeeds, elected: inOffice } = candidacy;
@@ -94,7 +94,7 @@ function claimsTo(self: Election, candidacy: Candidacy, peer: Peer): readonly Cl
 }
 
 /** Returns the last promise reported by the voter at `address`. */
-export function backingOf({ asking }: Election, address: string): Backing | undefined {
+export function backingOf({ asking }: ElectionState, address: string): Backing | undefined {
   return asking.backings.get(address);
 }
 
@@ -103,7 +103,7 @@ export function backingOf({ asking }: Election, address: string): Backing | unde
  * an expired epoch cannot revive that epoch's votes. Returns the promise that backs the votes in the same answer, or
  * undefined if the answer is stale.
  */
-export function noteBacking({ asking }: Election, address: string, word: Backing): PromiseId | undefined {
+export function noteBacking({ asking }: ElectionState, address: string, word: Backing): PromiseId | undefined {
   const known = asking.backings.get(address);
   if (known?.boot === word.boot && known.epoch === word.epoch) {
     if (word.sequence > known.sequence) {
@@ -119,7 +119,7 @@ export function noteBacking({ asking }: Election, address: string, word: Backing
 }
 
 /** Whether the vote from `address` is backed by that voter's current promise. */
-export function isBacked(self: Election, { granted }: Candidacy, address: string): boolean {
+export function isBacked(self: ElectionState, { granted }: Candidacy, address: string): boolean {
   const [vote, known] = [granted.get(address), backingOf(self, address)];
   return vote !== undefined && vote.boot === known?.boot && vote.epoch === known.epoch;
 }

@@ -19,14 +19,14 @@ import { ask } from "./candidate.ts";
 import { leaseLength } from "./lease.ts";
 import { owe } from "./named/bids.ts";
 import { claimFrom } from "./named/claims.ts";
-import { type Changeover, type Election, recordOf } from "./state.ts";
+import { type Changeover, type ElectionState, recordOf } from "./state.ts";
 
 /** Handles the news that a process has begun to vote. If it replaces a voter of named leads, its answer begins the changeover. */
-export function noteVoting(self: Election, peer: Peer): void {
+export function noteVoting(self: ElectionState, peer: Peer): void {
   if (self.named.bids.size > 0 && hasOldPromise(self, peer, peer.boot)) askNow(self, peer);
 }
 
-function askNow(self: Election, peer: Peer): void {
+function askNow(self: ElectionState, peer: Peer): void {
   if (!peer.voter || !ask(self, false)) return;
   ping(self.membership, peer).request = requestTo(self, peer);
   claimFrom(self, peer, self.named.owed.get(peer.address) ?? []);
@@ -35,7 +35,7 @@ function askNow(self: Election, peer: Peer): void {
 /**
  * Returns the answer to count now, including any votes held back. Returns undefined if this answer is held back too.
  */
-export function completeAnswer(self: Election, peer: Peer, from: Boot, answer: Answer): Answer | undefined {
+export function completeAnswer(self: ElectionState, peer: Peer, from: Boot, answer: Answer): Answer | undefined {
   const record = recordOf(self, peer);
   const mayWait = answer.epoch > 0 && record.voting && hasOldPromise(self, peer, from);
   if (record.changeover?.epoch !== answer.epoch) {
@@ -53,18 +53,23 @@ export function completeAnswer(self: Election, peer: Peer, from: Boot, answer: A
 }
 
 /** Whether a promise of an earlier process at the peer's address still holds. */
-function hasOldPromise(self: Election, peer: Peer, from: Boot): boolean {
-  const { now, config } = self.ground;
+function hasOldPromise(self: ElectionState, peer: Peer, from: Boot): boolean {
+  const { now, config } = self.context;
   const old = backingOf(self, peer.address);
   return old !== undefined && old.boot !== from && now < old.sentAt.now + leaseLength(config.timeout, config.drift);
 }
 
-function beginChangeover(self: Election, { address }: Peer, { epoch, sequence }: Answer): Changeover {
+function beginChangeover(self: ElectionState, { address }: Peer, { epoch, sequence }: Answer): Changeover {
   for (const made of self.named.bids) owe(self, address, made);
   return { epoch, sequence, votes: new Map(), awaited: undefined };
 }
 
-function collectVotes({ candidacy, named }: Election, { address }: Peer, changeover: Changeover, answer: Answer): void {
+function collectVotes(
+  { candidacy, named }: ElectionState,
+  { address }: Peer,
+  changeover: Changeover,
+  answer: Answer,
+): void {
   changeover.sequence = Math.max(changeover.sequence, answer.sequence);
   for (const vote of answer.votes) {
     if (vote.election === changeover.awaited) changeover.awaited = undefined;
@@ -75,7 +80,7 @@ function collectVotes({ candidacy, named }: Election, { address }: Peer, changeo
   }
 }
 
-function hasAllVotes({ candidacy, named: { bids, candidates } }: Election, { votes }: Changeover): boolean {
+function hasAllVotes({ candidacy, named: { bids, candidates } }: ElectionState, { votes }: Changeover): boolean {
   // Counting first saves a walk over all bids for each datagram.
   if (votes.size < bids.size - candidates) return false;
   if (candidacy?.elected === true && !votes.has(candidacy.election)) return false;

@@ -9,14 +9,14 @@ import type { Instant } from "../input.ts";
 import { leaveOffice, stepBack } from "./candidate.ts";
 import { endCandidacies, giveUpAll } from "./named/commands.ts";
 import { endAllSupport } from "./support.ts";
-import { type Election, quarantineOf, recordOf } from "./state.ts";
+import { type ElectionState, quarantineOf, recordOf } from "./state.ts";
 import { forgetDistantPromise } from "./terms.ts";
 
 /** Threshold for a clock jump, as a fraction of the timeout. */
 const JUMP = 0.5;
 
 /** Whether the clocks have jumped apart since the previous step. */
-export function hasJumped({ skew, ground: { config } }: Election, { now, wall }: Instant): boolean {
+export function hasJumped({ skew, context: { config } }: ElectionState, { now, wall }: Instant): boolean {
   return Math.abs(wall - now - skew) > JUMP * config.timeout;
 }
 
@@ -24,9 +24,9 @@ export function hasJumped({ skew, ground: { config } }: Election, { now, wall }:
  * Compares the clocks with the previous step. After a jump this member may have forgotten promises, so it stops
  * standing and withholds its vote as if it had just started. Quorum "none" has no promises to keep.
  */
-export function noteClocks(self: Election): void {
-  const { durability, voting, ground: { config, now, wall } } = self;
-  const isJump = hasJumped(self, self.ground);
+export function noteClocks(self: ElectionState): void {
+  const { durability, voting, context: { config, now, wall } } = self;
+  const isJump = hasJumped(self, self.context);
   const jump = wall - now - self.skew;
   self.skew = wall - now;
   if (config.quorum === "none" || !isJump) return;
@@ -48,7 +48,7 @@ export function noteClocks(self: Election): void {
 }
 
 /** Ends all leads and candidacies. */
-export function suspend(self: Election): void {
+export function suspend(self: ElectionState): void {
   leaveOffice(self, "suspended", undefined);
   stepBack(self);
   giveUpAll(self, "suspended");

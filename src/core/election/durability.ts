@@ -17,13 +17,13 @@ import { DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
 import type { SavedState, SavedVote, Storage } from "../saved_state.ts";
 import type { Holder } from "./ballot.ts";
 import { leadIn } from "./named/bids.ts";
-import { type Durability, type Election, isQuarantined, quorum } from "./state.ts";
+import { type Durability, type ElectionState, isQuarantined, quorum } from "./state.ts";
 import { forceEnds, isInForce, restoreSupport } from "./support.ts";
 import { restoreVote } from "./voter.ts";
 
 /** Makes a new member durable. It stays in quarantine until {@linkcode restoreVotes} ends that. */
-export function loadState(self: Election, { saved }: Storage): void {
-  const { voting, ground: { config, now } } = self;
+export function loadState(self: ElectionState, { saved }: Storage): void {
+  const { voting, context: { config, now } } = self;
   const term = saved?.term ?? 0;
   self.durability = {
     ...{ term, restorable: undefined, saved, before: undefined, holders: [] },
@@ -39,21 +39,21 @@ export function loadState(self: Election, { saved }: Storage): void {
 }
 
 /** Replaces the quarantine by the saved votes, as soon as the voters are known to be the same as before. */
-export function restoreVotes(self: Election): void {
+export function restoreVotes(self: ElectionState): void {
   const { durability } = self;
   if (durability?.restorable === undefined || !isQuarantined(self)) return;
   const { electorate, votes, timeout } = durability.restorable;
   if (electorate !== electorateFingerprint(self)) return;
   durability.restorable = undefined;
-  self.voting.quarantineUntil = self.ground.now;
+  self.voting.quarantineUntil = self.context.now;
   for (const [election, term, boot] of votes) {
     restoreVote(self, election, restoreSupport(self, boot, self.startedAt + timeout), term);
   }
 }
 
 /** Puts a `save` before all other effects of this step if they depend on it, or if `mayCatchUp` and anything has changed. */
-export function saveState(self: Election, mayCatchUp: boolean): void {
-  const { durability, ground: { effects } } = self;
+export function saveState(self: ElectionState, mayCatchUp: boolean): void {
+  const { durability, context: { effects } } = self;
   if (durability === undefined) return;
   // The member has granted nothing yet, so the state that it loaded is still current.
   if (durability.restorable !== undefined && isQuarantined(self)) return;
@@ -68,19 +68,19 @@ export function saveState(self: Election, mayCatchUp: boolean): void {
 }
 
 /** Records the outcome of a save. Returns whether it differs from that of the save before. */
-export function noteSave({ durability }: Election, isSaved: boolean): boolean {
+export function noteSave({ durability }: ElectionState, isSaved: boolean): boolean {
   if (durability === undefined || durability.isFailing === !isSaved) return false;
   durability.isFailing = !isSaved;
   return true;
 }
 
-function hasChanged(self: Election, { isStale, isFailing, saved, holders }: Durability): boolean {
+function hasChanged(self: ElectionState, { isStale, isFailing, saved, holders }: Durability): boolean {
   if (isStale || isFailing || saved?.electorate !== electorateFingerprint(self)) return true;
   return (saved.quarantine > 0 && !isQuarantined(self)) || holders.some((each) => forceEnds(self, each) === -Infinity);
 }
 
-function takeSnapshot(self: Election, durability: Durability): SavedState {
-  const { voting, ground: { config, now } } = self;
+function takeSnapshot(self: ElectionState, durability: Durability): SavedState {
+  const { voting, context: { config, now } } = self;
   const votes: SavedVote[] = [];
   const holders = new Set<Holder>();
   for (const [election, ballot] of voting.ballots) {
@@ -102,13 +102,13 @@ function takeSnapshot(self: Election, durability: Durability): SavedState {
   };
 }
 
-function hasWon(self: Election, election: ElectionName): boolean {
+function hasWon(self: ElectionState, election: ElectionName): boolean {
   return election === DEFAULT_ELECTION ? self.candidacy?.elected === true : leadIn(self, election) !== undefined;
 }
 
 /** Includes voters that are leaving: a restart forgets that they still count. */
-function electorateFingerprint(self: Election): string {
-  const { membership, ground: { config } } = self;
+function electorateFingerprint(self: ElectionState): string {
+  const { membership, context: { config } } = self;
   const addresses = membership.voters.items.map(({ address }) => address);
   if (membership.electorate.votes) addresses.push(config.address);
   return `${quorum(self).all} of ${electorateSize(membership).all}, ${hashOf(addresses.sort().join())}`;

@@ -4,19 +4,19 @@
  * @module
  */
 
-import type { Election } from "./state.ts";
+import type { ElectionState } from "./state.ts";
 
 /** Whether this member may begin to lead any election. */
-export function mayLead({ ground: { config }, membership, stalled, closing }: Election): boolean {
+export function mayLead({ context: { config }, membership, stalled, closing }: ElectionState): boolean {
   return config.eligible && !stalled && !closing && !membership.electorate.isDelisted;
 }
 
 /** Whether it may stand in the default election. */
-export function isEligible(self: Election): boolean {
-  return mayLead(self) && self.ground.now >= self.retiredUntil;
+export function isEligible(self: ElectionState): boolean {
+  return mayLead(self) && self.context.now >= self.retiredUntil;
 }
 
 /** Whether peers should wait for it, or hand over to it, in the default election. They know this as `eligible`. */
-export function isWilling(self: Election): boolean {
+export function isWilling(self: ElectionState): boolean {
   return isEligible(self) && !self.isLastResort;
 }

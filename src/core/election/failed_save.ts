@@ -11,15 +11,15 @@ import type { Effect } from "../effect.ts";
 import { DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
 import { isVoteFor } from "./ballot.ts";
 import { standDown } from "./commands.ts";
-import type { Election } from "./state.ts";
+import type { ElectionState } from "./state.ts";
 import { ballotOf } from "./voter.ts";
 
 /** Terms by election. */
 type Terms = Map<ElectionName, number>;
 
 /** Ends all candidacies and the leads that depend on the failed save, and rewrites the effects of its step. */
-export function retractStep(self: Election): void {
-  const { effects, pool } = self.ground;
+export function retractStep(self: ElectionState): void {
+  const { effects, pool } = self.context;
   const won: Terms = new Map();
   for (const effect of effects) if (effect.kind === "elected") won.set(electionOf(effect), effect.token);
   const leads = leadsOf(self);
@@ -31,14 +31,14 @@ export function retractStep(self: Election): void {
   rewrite(effects, (effect) => isNewsOf(effect, won) ? undefined : withoutLead(effect, ended));
 }
 
-function leadsOf({ candidacy, named }: Election): Terms {
+function leadsOf({ candidacy, named }: ElectionState): Terms {
   const elected = [...candidacy === undefined ? [] : [candidacy], ...named.bids].filter(({ elected }) => elected);
   return new Map(elected.map(({ election, term }) => [election, term]));
 }
 
 /** Returns the leads in which this member has voted for itself only now. Their leases may count that vote. */
-function withUnsavedVote(self: Election, leads: Terms): Terms {
-  const { boot } = self.ground.config;
+function withUnsavedVote(self: ElectionState, leads: Terms): Terms {
+  const { boot } = self.context.config;
   const saved: Terms = new Map();
   for (const [election, term, holder] of self.durability?.before?.votes ?? []) {
     if (holder === boot) saved.set(election, term);

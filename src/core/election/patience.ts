@@ -6,7 +6,7 @@
 
 import { answerTime } from "../membership/round_trip.ts";
 import { leaseLength } from "./lease.ts";
-import type { Election } from "./state.ts";
+import type { ElectionState } from "./state.ts";
 
 /** Intervals that a candidate waits for a quorum before giving up. */
 const ASKING_INTERVALS = 3;
@@ -28,22 +28,22 @@ export const LAST_RESORT = 2;
 export const WALL_GRAIN = 2;
 
 /** Returns the backoff in ms after an unanswered candidacy that followed `failures` others. */
-export function backoffAfter({ ground: { config: { interval, timeout } } }: Election, failures: number): number {
+export function backoffAfter({ context: { config: { interval, timeout } } }: ElectionState, failures: number): number {
   if (failures === 0) return Math.min(timeout, LONGEST_FIRST_WAIT * interval);
   return Math.min(2 ** failures, LONGEST_WAIT) * timeout;
 }
 
 /** Returns how long a candidate waits for a quorum before giving up, in ms. */
-export function askingTime({ ground: { config }, membership }: Election): number {
+export function askingTime({ context: { config }, membership }: ElectionState): number {
   return Math.max(ASKING_INTERVALS * config.interval, ASKING_TRIPS * answerTime(membership.roundTrips));
 }
 
 /** Returns the head start of each rank over the next, in ms: an interval or a round trip, whichever is longer. */
-export function turnOf({ ground: { config }, membership: { roundTrips: { mean } } }: Election): number {
+export function turnOf({ context: { config }, membership: { roundTrips: { mean } } }: ElectionState): number {
   return mean > config.interval ? mean : config.interval;
 }
 
 /** Whether a candidacy is older than a lease. Its term could then win after a newer one that a restarted voter has forgotten. */
-export function isOutdated({ asking, ground }: Election, { startedAt }: { readonly startedAt: number }): boolean {
-  return ground.now >= startedAt + leaseLength(asking.lease, ground.config.drift);
+export function isOutdated({ asking, context }: ElectionState, { startedAt }: { readonly startedAt: number }): boolean {
+  return context.now >= startedAt + leaseLength(asking.lease, context.config.drift);
 }

@@ -8,23 +8,23 @@
 import type { Peer } from "../membership/peer.ts";
 import { findSuccessor, isReady, rivals } from "./standing.ts";
 import { heaviest, outranks } from "./rank.ts";
-import type { Election } from "./state.ts";
+import type { ElectionState } from "./state.ts";
 
 /** Asks for the lead to move if a peer should have it. */
-export function considerHandOver(self: Election): void {
+export function considerHandOver(self: ElectionState): void {
   if (self.candidacy?.elected !== true) return;
   const heir = self.isLastResort ? findSuccessor(self) : findHeavier(self);
-  if (heir !== undefined) self.ground.effects.push({ kind: "relocate", to: heir.id });
+  if (heir !== undefined) self.context.effects.push({ kind: "relocate", to: heir.id });
 }
 
 /** Records that this member yields to the member `to`. */
-export function noteOffer({ offices, membership, ground: { config } }: Election, to: string | undefined): void {
+export function noteOffer({ offices, membership, context: { config } }: ElectionState, to: string | undefined): void {
   const heir = to === undefined ? undefined : membership.byId.get(to);
   if (config.preemptAfter !== undefined && heir !== undefined) offices.offer(heir);
 }
 
-function findHeavier(self: Election): Peer | undefined {
-  const { offices, ground: { config, now } } = self;
+function findHeavier(self: ElectionState): Peer | undefined {
+  const { offices, context: { config, now } } = self;
   const { preemptAfter } = config;
   if (preemptAfter === undefined) return undefined;
   return heaviest(

@@ -9,19 +9,19 @@ import { hashOf } from "../membership/electorate.ts";
 import type { Peer } from "../membership/peer.ts";
 import { ofLate } from "../membership/pace.ts";
 import { isListedVoter, isMeshed } from "../membership/state.ts";
-import { type Election, isQuorum, isWithholding, recordOf } from "./state.ts";
+import { type ElectionState, isQuorum, isWithholding, recordOf } from "./state.ts";
 
 /**
  * Emits `readiness` when it changes. A member is ready if it has joined, can vote if it is a voter, and is not closing.
  * Joining is permanent.
  */
-export function reviewReadiness(self: Election): void {
+export function reviewReadiness(self: ElectionState): void {
   if (!self.joined && !self.closing) self.joined = isJoined(self);
   const withholds = self.membership.electorate.votes && isWithholding(self);
   const ready = self.joined && !self.closing && !withholds;
   if (ready === self.ready) return;
   self.ready = ready;
-  self.ground.effects.push({ kind: "readiness", ready });
+  self.context.effects.push({ kind: "readiness", ready });
 }
 
 /**
@@ -34,8 +34,8 @@ const MOST_TIMEOUTS_UNCOUNTED = 60;
  * Whether the live voters count this member. This takes a quorum, including this member if it votes and the leader if
  * there is one. For a limited time it also takes all other live voters, because any of them may be stopped next.
  */
-function isJoined(self: Election): boolean {
-  const { leader, startedAt, ground: { config, now }, membership: { electorate, voters, byBoot } } = self;
+function isJoined(self: ElectionState): boolean {
+  const { leader, startedAt, context: { config, now }, membership: { electorate, voters, byBoot } } = self;
   if (electorate.size === Infinity) return false;
   if (config.quorum === "none") return true;
   let [named, all] = [isListedVoter(self.membership) ? 1 : 0, electorate.votes ? 1 : 0];
@@ -53,7 +53,7 @@ function isJoined(self: Election): boolean {
 }
 
 /** Whether a voter hears this member and, if this member votes, lists it as a voter as far as is known. */
-function countsThis({ ground: { now, config }, membership }: Election, peer: Peer): boolean {
+function countsThis({ context: { now, config }, membership }: ElectionState, peer: Peer): boolean {
   // A member of a large cluster meets the voters one by one, and hardly ever all within a few intervals.
   const since = isMeshed(membership) ? now - ofLate(membership) : peer.aliveSince;
   if (!peer.alive || peer.lastHeardBy < since) return false;
@@ -66,8 +66,8 @@ function countsThis({ ground: { now, config }, membership }: Election, peer: Pee
  * Whether the peers need this closing member's vote: the other active voters are not a quorum, and a peer is eligible or
  * still holds a vote of this member. A closing leader does while its work ends.
  */
-export function isVoteWanted(self: Election): boolean {
-  const { ground: { now, config }, membership: { electorate, voters, byBoot } } = self;
+export function isVoteWanted(self: ElectionState): boolean {
+  const { context: { now, config }, membership: { electorate, voters, byBoot } } = self;
   if (config.quorum === "none" || !electorate.votes || isWithholding(self)) return false;
   let [named, all] = [0, 0];
   for (const peer of voters.items) {

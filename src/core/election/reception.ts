@@ -25,19 +25,19 @@ import {
 import { isVoteFor } from "./ballot.ts";
 import { advanceLead, keepVote, leaveOffice, stepBack, takeAnswer } from "./candidate.ts";
 import { completeAnswer, noteVoting } from "./changeover.ts";
-import { followLeader, forgetLeader, isAbsurd, takeLeaderHint } from "./leader.ts";
+import { followLeader, forgetLeader, isAbsurd, takeLeaderHint } from "./announce/leader.ts";
 import { settleDuels } from "./named/duel.ts";
 import { keepVotes } from "./named/leases.ts";
 import { takeNamedClaim, takeNamedRelease } from "./named/reception.ts";
-import { answerRollCall, noteVersion, takeRoll } from "./named/rolls.ts";
+import { answerListRequest, noteVersion, takeList } from "./announce/lists.ts";
 import { outranks } from "./rank.ts";
 import { remindHolders } from "./reminders.ts";
-import { type Election, recordOf, type Support } from "./state.ts";
+import { type ElectionState, recordOf, type Support } from "./state.ts";
 import { answerWith, endSupport, newSupport, support } from "./support.ts";
 import { answerTo, deferClaim, noteEnd, noteWaste, obstacleFor, release, tellTimeout, vote } from "./voter.ts";
 
 /** Handles a received message. Returns an answer if the message requests one. */
-export function respond(self: Election, heard: Heard): Answer | undefined {
+export function respond(self: ElectionState, heard: Heard): Answer | undefined {
   const { peer, from, message } = heard;
   // A stranger can only follow. Refuse its requests, and ignore its votes, releases and leaves.
   const hasSay = peer.wasConfigured || isTrusted(self.membership, peer);
@@ -58,11 +58,11 @@ export function respond(self: Election, heard: Heard): Answer | undefined {
     case "votes":
       hearAnswer(self, peer, from, message.answer);
       return undefined;
-    case "roll-call":
-      answerRollCall(self, peer, message.known);
+    case "list-request":
+      answerListRequest(self, peer, message.known);
       return undefined;
-    case "roll":
-      takeRoll(self, peer, message);
+    case "list":
+      takeList(self, peer, message);
       settleDuels(self, peer, message.entries);
       return undefined;
   }
@@ -73,33 +73,33 @@ export function respond(self: Election, heard: Heard): Answer | undefined {
   return takeRequest(self, message.request, { peer, from, nonce: message.nonce, status: message.status });
 }
 
-function hearAnswer(self: Election, peer: Peer, from: Boot, answer: Answer): void {
+function hearAnswer(self: ElectionState, peer: Peer, from: Boot, answer: Answer): void {
   const complete = completeAnswer(self, peer, from, answer);
   if (complete !== undefined) takeAnswer(self, peer, from, complete);
 }
 
-function takeStatus(self: Election, peer: Peer, status: Status): void {
+function takeStatus(self: ElectionState, peer: Peer, status: Status): void {
   const record = recordOf(self, peer);
   if (status.voting && !record.voting) noteVoting(self, peer);
   record.voting = status.voting;
   if (peer.configured) takeTerms(self, peer, status);
-  noteVersion(self, peer, status.roll);
+  noteVersion(self, peer, status.list);
   if (status.leading !== undefined) takeLeading(self, peer, status, status.leading);
 }
 
-function takeTerms(self: Election, peer: Peer, status: Status): void {
-  if (status.idle) recordOf(self, peer).toldIdleAt = self.ground.now;
-  if (isAbsurd(self, status.highestTerm)) return drop(self.ground, "absurd-term");
+function takeTerms(self: ElectionState, peer: Peer, status: Status): void {
+  if (status.idle) recordOf(self, peer).toldIdleAt = self.context.now;
+  if (isAbsurd(self, status.highestTerm)) return drop(self.context, "absurd-term");
   self.seenTerm = Math.max(self.seenTerm, status.highestTerm);
   // With quorum "none", the other leader may have yielded before this one learned of it.
-  if (self.ground.config.quorum === "none" && status.highestTerm > (self.candidacy?.term ?? Infinity)) {
+  if (self.context.config.quorum === "none" && status.highestTerm > (self.candidacy?.term ?? Infinity)) {
     advanceLead(self, status.highestTerm);
   }
 }
 
-function takeLeading(self: Election, peer: Peer, status: Status, { term }: NonNullable<Status["leading"]>): void {
-  const { candidacy, membership, ballot, voting, ground: { config } } = self;
-  if (isAbsurd(self, term)) return drop(self.ground, "absurd-term");
+function takeLeading(self: ElectionState, peer: Peer, status: Status, { term }: NonNullable<Status["leading"]>): void {
+  const { candidacy, membership, ballot, voting, context: { config } } = self;
+  if (isAbsurd(self, term)) return drop(self.context, "absurd-term");
   if (isVoteFor(ballot, peer.boot, term)) voting.isUndecided = false;
   recordOf(self, peer).wasted = 0;
   const leads = candidacy?.elected === true;
@@ -125,10 +125,10 @@ const NO_SUPPORT = newSupport();
 const NO_CLAIM: Claim = { election: DEFAULT_ELECTION, term: 0, succeeds: undefined, inOffice: false };
 
 /** Handles a request. Duplicate and superseded requests get no answer. */
-function takeRequest(self: Election, request: Request, asked: Asked): Answer | undefined {
+function takeRequest(self: ElectionState, request: Request, asked: Asked): Answer | undefined {
   const { peer, from } = asked;
   const { claims, lease } = request;
-  if (self.ground.config.quorum === "none") return undefined;
+  if (self.context.config.quorum === "none") return undefined;
   const obstacle = obstacleFor(self, peer, request);
   if (obstacle === "longer-lease") tellTimeout(self, peer, "longer-timeout", lease);
   if (obstacle !== undefined) {
@@ -149,8 +149,8 @@ function takeRequest(self: Election, request: Request, asked: Asked): Answer | u
   return answerWith(self, known, votes);
 }
 
-function takeClaim(self: Election, known: Support, claim: Claim, { peer, from, nonce, status }: Asked): Vote {
-  const { candidacy, ground: { config } } = self;
+function takeClaim(self: ElectionState, known: Support, claim: Claim, { peer, from, nonce, status }: Asked): Vote {
+  const { candidacy, context: { config } } = self;
   if (isAbsurd(self, claim.term)) return refuseFuture(self, peer, claim);
   if (!claim.inOffice && isDelisted(self.membership, peer)) return answerTo(self, claim, "not-a-voter");
   if (!claim.inOffice && votersApart(self.membership, peer) > 1) return refuseOtherVoters(self, peer, claim);
@@ -171,32 +171,32 @@ function takeClaim(self: Election, known: Support, claim: Claim, { peer, from, n
  * Refuses a term from the future. The candidate's clock is far ahead or this member's is far behind, and both sides
  * learn of it.
  */
-function refuseFuture(self: Election, peer: Peer, claim: Claim): Vote {
-  const { ground: { effects, wall } } = self;
-  drop(self.ground, "absurd-term");
+function refuseFuture(self: ElectionState, peer: Peer, claim: Claim): Vote {
+  const { context: { effects, wall } } = self;
+  drop(self.context, "absurd-term");
   effects.push({ kind: "mismatch", what: "clock-ahead", member: nameOf(peer), value: claim.term - wall });
   return answerTo(self, claim, "future-term");
 }
 
 /** Majorities of two lists need not share a voter if the lists differ by more than one. */
-function refuseOtherVoters(self: Election, peer: Peer, claim: Claim): Vote {
+function refuseOtherVoters(self: ElectionState, peer: Peer, claim: Claim): Vote {
   const value = votersApart(self.membership, peer);
-  self.ground.effects.push({ kind: "mismatch", what: "other-voters", member: nameOf(peer), value });
+  self.context.effects.push({ kind: "mismatch", what: "other-voters", member: nameOf(peer), value });
   return answerTo(self, claim, "not-a-voter");
 }
 
-function takeRelease(self: Election, peer: Peer, from: Boot, { terms }: Release): void {
+function takeRelease(self: ElectionState, peer: Peer, from: Boot, { terms }: Release): void {
   for (const released of terms) takeReleased(self, peer, from, released);
 }
 
 function takeReleased(
-  self: Election,
+  self: ElectionState,
   peer: Peer,
   from: Boot,
   { election, term, successor, unanswered, chosen }: ReleasedTerm,
 ): void {
-  const { membership, ground: { now, config } } = self;
-  if (isAbsurd(self, term)) return drop(self.ground, "absurd-term");
+  const { membership, context: { now, config } } = self;
+  if (isAbsurd(self, term)) return drop(self.context, "absurd-term");
   release(self, from, election, term);
   noteEnd(self, from, election, term);
   if (election !== DEFAULT_ELECTION) {
@@ -217,6 +217,6 @@ function takeReleased(
 }
 
 /** Whether a repeated release names this member in place of a successor that has not stood. */
-function namesSecond({ successor, seenTerm, ground: { config } }: Election, term: number, named?: Boot): boolean {
+function namesSecond({ successor, seenTerm, context: { config } }: ElectionState, term: number, named?: Boot): boolean {
   return named === config.boot && successor?.released.term === term && successor.boot !== named && seenTerm <= term;
 }

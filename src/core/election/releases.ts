@@ -10,21 +10,21 @@ import { send } from "../membership/sending.ts";
 import { nextNonce } from "../membership/state.ts";
 import { RELEASE_BYTES, textBytes } from "../message/size.ts";
 import { type Boot, DEFAULT_ELECTION, type Release, type ReleasedTerm } from "../message/message.ts";
-import { LIMITS } from "../../limits.ts";
-import type { Election, PendingRelease } from "./state.ts";
+import { LIMITS } from "../../base/limits.ts";
+import type { ElectionState, PendingRelease } from "./state.ts";
 
 /** The number of released terms to resend to a peer without evidence of loss. */
 const BLIND_REPEATS = 16;
 
 /** Notifies a peer that this member's terms in named elections have ended, in as few messages as possible. */
-export function sendReleases(self: Election, peer: Peer, terms: readonly ReleasedTerm[]): void {
-  let [page, room]: [ReleasedTerm[], number] = [[], self.ground.config.rumorBytes];
+export function sendReleases(self: ElectionState, peer: Peer, terms: readonly ReleasedTerm[]): void {
+  let [page, room]: [ReleasedTerm[], number] = [[], self.context.config.rumorBytes];
   for (const released of terms) {
     if (isTold(self, peer, released)) continue;
     const bytes = RELEASE_BYTES + textBytes(released.election);
     if (page.length > 0 && (room < bytes || page.length >= LIMITS.electionsPerMessage)) {
       tell(self, peer, page);
-      [page, room] = [[], self.ground.config.rumorBytes];
+      [page, room] = [[], self.context.config.rumorBytes];
     }
     page.push(released);
     room -= bytes;
@@ -32,14 +32,14 @@ export function sendReleases(self: Election, peer: Peer, terms: readonly Release
   if (page.length > 0 && (peer.alive || peer.voter)) tell(self, peer, page);
 }
 
-function isTold({ releases }: Election, { boot }: Peer, { election, term }: ReleasedTerm): boolean {
+function isTold({ releases }: ElectionState, { boot }: Peer, { election, term }: ReleasedTerm): boolean {
   return releases.some((pending) =>
     pending.boot === boot && pending.message.terms.some((known) => known.election === election && known.term >= term)
   );
 }
 
-function tell(self: Election, peer: Peer, terms: readonly ReleasedTerm[]): void {
-  const { membership, asking, ground: { now, config } } = self;
+function tell(self: ElectionState, peer: Peer, terms: readonly ReleasedTerm[]): void {
+  const { membership, asking, context: { now, config } } = self;
   asking.sequence += 1;
   const message: Release = { kind: "release", nonce: nextNonce(membership, peer), sequence: asking.sequence, terms };
   const newest = new Map(terms.map(({ election, term }) => [election, term]));
@@ -53,8 +53,8 @@ function tell(self: Election, peer: Peer, terms: readonly ReleasedTerm[]): void 
 }
 
 /** Notifies a peer that this member's term has ended: now if the peer is alive, otherwise when it returns. */
-export function sendRelease(self: Election, peer: Peer, released: ReleasedTerm): void {
-  const { membership, asking, ground: { now, config } } = self;
+export function sendRelease(self: ElectionState, peer: Peer, released: ReleasedTerm): void {
+  const { membership, asking, context: { now, config } } = self;
   const { election } = released;
   if ((!peer.alive && !peer.voter) || isTold(self, peer, released)) return;
   asking.sequence += 1;
@@ -78,10 +78,10 @@ export function sendRelease(self: Election, peer: Peer, released: ReleasedTerm):
  * Repeats unacknowledged releases: the newest few, and those that were overtaken. The others may still wait in the
  * queue of a busy peer, which would never catch up if all were resent.
  */
-export function repeatReleases(self: Election): void {
+export function repeatReleases(self: ElectionState): void {
   if (self.releases.length === 0) return;
   self.releases = self.releases.filter((pending) => isOwed(self, pending));
-  const { now, config } = self.ground;
+  const { now, config } = self.context;
   const repeated = new Map<Peer, number>();
   for (const pending of self.releases.toReversed()) {
     const { peer, message, isOvertaken } = pending;
@@ -99,7 +99,7 @@ export function repeatReleases(self: Election): void {
 }
 
 /** Marks the release with this nonce, if any, as acknowledged. */
-export function acknowledgeRelease(self: Election, from: Boot, nonce: number): void {
+export function acknowledgeRelease(self: ElectionState, from: Boot, nonce: number): void {
   if (self.releases.length === 0) return;
   const place = self.releases.findIndex(({ boot, message }) => boot === from && message.nonce === nonce);
   if (place < 0) return;
@@ -107,7 +107,7 @@ export function acknowledgeRelease(self: Election, from: Boot, nonce: number): v
   for (const older of self.releases.slice(0, place)) if (older.boot === from) older.isOvertaken = true;
 }
 
-function isOwed({ membership, ground: { now } }: Election, { peer, boot, until }: PendingRelease): boolean {
+function isOwed({ membership, context: { now } }: ElectionState, { peer, boot, until }: PendingRelease): boolean {
   // A new process at that address has promised nothing.
   if (peer.boot !== boot || membership.peers.get(peer.address) !== peer) return false;
   return peer.voter || now < until;

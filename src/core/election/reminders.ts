@@ -5,17 +5,17 @@
  * @module
  */
 
-import { LIMITS } from "../../limits.ts";
+import { LIMITS } from "../../base/limits.ts";
 import type { Peer } from "../membership/peer.ts";
 import { send } from "../membership/sending.ts";
 import { DEFAULT_ELECTION, type ElectionName, type Vote } from "../message/message.ts";
 import { CLAIM_BYTES, textBytes } from "../message/size.ts";
-import type { Election } from "./state.ts";
+import type { ElectionState } from "./state.ts";
 import { answerWith, isInForce } from "./support.ts";
 
 /** Checks the vacant elections. A member cannot stand in one while a peer holds its vote. */
-export function remindOfVacancies(self: Election): void {
-  const { leader, named: { open }, ground: { now } } = self;
+export function remindOfVacancies(self: ElectionState): void {
+  const { leader, named: { open }, context: { now } } = self;
   if (leader === undefined || now >= leader.until) remindHolders(self, [DEFAULT_ELECTION]);
   if (open.size > 0) remindHolders(self, Array.from(open, ({ election }) => election));
 }
@@ -24,8 +24,8 @@ export function remindOfVacancies(self: Election): void {
  * Repeats the grants that have blocked these elections for a timeout, one datagram's worth at most. No candidacy lasts that long,
  * so ordinary contests cost nothing.
  */
-export function remindHolders(self: Election, blocked: readonly ElectionName[]): void {
-  const { membership, voting: { ballots, supports }, ground: { now, config } } = self;
+export function remindHolders(self: ElectionState, blocked: readonly ElectionName[]): void {
+  const { membership, voting: { ballots, supports }, context: { now, config } } = self;
   const grants = new Map<Peer, Vote[]>();
   let [room, count] = [config.rumorBytes, 0];
   for (const election of blocked) {

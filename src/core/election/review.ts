@@ -6,22 +6,22 @@
 
 import { isVoteFor } from "./ballot.ts";
 import { reviewDelisting } from "./commands.ts";
-import { setLeader } from "./leader.ts";
+import { setLeader } from "./announce/leader.ts";
 import { askForFresh } from "./candidate.ts";
 import { nextBidDue, tellSurrendered } from "./named/bids.ts";
-import { nextTelling, tellAside, tellChanges } from "./named/rolls.ts";
+import { nextTelling, tellAside, tellChanges } from "./announce/lists.ts";
 import { considerNamed } from "./named/standing.ts";
 import { reviewReadiness } from "./readiness.ts";
 import { considerStanding } from "./standing.ts";
-import type { Election, KnownLeader } from "./state.ts";
+import type { ElectionState, KnownLeader } from "./state.ts";
 import { reviewSuccession } from "./succession.ts";
 import { forceEnds, isInForce } from "./support.ts";
 import { reviewDeferred, reviewQuarantine, reviewVote } from "./voter.ts";
 
 /** Forgets a silent leader, grants the vote if it has become free, and stands when due. */
-export function review(self: Election, anew: boolean): void {
+export function review(self: ElectionState, anew: boolean): void {
   reviewDelisting(self);
-  const { leader, ground: { now } } = self;
+  const { leader, context: { now } } = self;
   if (leader !== undefined && isGone(self, leader)) setLeader(self, undefined);
   else if (leader !== undefined && now >= leader.until && !isPromised(self, leader)) setLeader(self, undefined);
   reviewVote(self, false);
@@ -38,7 +38,7 @@ export function review(self: Election, anew: boolean): void {
 }
 
 /** Whether the leader has announced that it is leaving. */
-function isGone({ membership }: Election, { address, boot }: KnownLeader): boolean {
+function isGone({ membership }: ElectionState, { address, boot }: KnownLeader): boolean {
   return membership.peers.get(address)?.departed === boot;
 }
 
@@ -46,13 +46,13 @@ function isGone({ membership }: Election, { address, boot }: KnownLeader): boole
  * Whether this member's vote is promised to the leader. The leader's latest status predates the renewal that this vote
  * gave it, and this member cannot vote for another candidate until the promise ends.
  */
-function isPromised(self: Election, { boot, term }: KnownLeader): boolean {
+function isPromised(self: ElectionState, { boot, term }: KnownLeader): boolean {
   return isVoteFor(self.ballot, boot, term) && isInForce(self, self.ballot);
 }
 
 /** Returns the election's earliest future deadline. */
-export function nextDue(self: Election): number {
-  const { ballot, voting, candidacy, leader, successor, standsAt, ground: { now } } = self;
+export function nextDue(self: ElectionState): number {
+  const { ballot, voting, candidacy, leader, successor, standsAt, context: { now } } = self;
   let due = sooner(nextNamedDue(self), voting.quarantineUntil, now);
   if (candidacy?.elected === true) due = sooner(due, candidacy.deadline, now);
   if (leader !== undefined) due = sooner(due, leader.until, now);
@@ -61,8 +61,8 @@ export function nextDue(self: Election): number {
   return standsAt === undefined ? due : sooner(due, standsAt, now);
 }
 
-function nextNamedDue(self: Election): number {
-  const { named, ground: { now } } = self;
+function nextNamedDue(self: ElectionState): number {
+  const { named, context: { now } } = self;
   const due = named.bids.size > 0 ? nextBidDue(self) : Infinity;
   return sooner(sooner(due, named.dueAt, now), nextTelling(self), now);
 }

@@ -11,13 +11,13 @@ import type { Peer } from "../membership/peer.ts";
 import { ofLate } from "../membership/pace.ts";
 import { isListedVoter, isMeshed, isTrusted } from "../membership/state.ts";
 import { gossipIntervals } from "../membership/swim.ts";
-import { nextRandom } from "../random.ts";
+import { nextRandom } from "../util/random.ts";
 import { stand } from "./candidate.ts";
 import { isEligible } from "./eligibility.ts";
 import { LAST_RESORT, turnOf } from "./patience.ts";
 import { heaviest, outranks } from "./rank.ts";
 import { endBackoff } from "./recovery.ts";
-import { type Election, isQuorum, isWithholding, recordOf } from "./state.ts";
+import { type ElectionState, isQuorum, isWithholding, recordOf } from "./state.ts";
 import { isVoteFree } from "./voter.ts";
 
 /**
@@ -40,7 +40,7 @@ const STAGGER = 0.25;
  * their chance. Recomputing the rank per packet is too expensive in a large cluster, so `anew` is set only when it is
  * cheap or the input is not a packet.
  */
-export function considerStanding(self: Election, anew: boolean): void {
+export function considerStanding(self: ElectionState, anew: boolean): void {
   if (!isVacant(self)) {
     self.outOfReachSince = undefined;
     self.vacantSince = undefined;
@@ -49,36 +49,36 @@ export function considerStanding(self: Election, anew: boolean): void {
     return;
   }
   if (self.vacantSince === undefined) {
-    self.vacantSince = self.ground.now;
-    self.lot = nextRandom(self.ground.random);
+    self.vacantSince = self.context.now;
+    self.lot = nextRandom(self.context.random);
   }
   noteReach(self);
   if (self.candidacy !== undefined) return;
   const canStand = isVoteFree(self) && (isSuccessor(self) || self.outOfReachSince === undefined);
-  if (canStand !== (self.readySince !== undefined)) self.readySince = canStand ? self.ground.now : undefined;
+  if (canStand !== (self.readySince !== undefined)) self.readySince = canStand ? self.context.now : undefined;
   else if (!anew && !isSuccessor(self) && !(canStand && isTurn(self))) return;
   self.rank = rankOf(self);
   self.standsAt = standingAt(self, self.vacantSince);
-  if (!canStand || self.ground.now < self.standsAt) return;
+  if (!canStand || self.context.now < self.standsAt) return;
   stand(self, isSuccessor(self) ? self.successor!.released : undefined);
 }
 
 /** Keeps this member from standing for the next `ms`. */
-export function postpone(self: Election, ms: number): void {
-  self.standNotBefore = Math.max(self.standNotBefore, self.ground.now + ms);
+export function postpone(self: ElectionState, ms: number): void {
+  self.standNotBefore = Math.max(self.standNotBefore, self.context.now + ms);
 }
 
 /** Whether this member's turn to stand has come, according to its last computed rank. */
-function isTurn({ standsAt, ground }: Election): boolean {
-  return standsAt !== undefined && ground.now >= standsAt;
+function isTurn({ standsAt, context }: ElectionState): boolean {
+  return standsAt !== undefined && context.now >= standsAt;
 }
 
 /**
  * Resets the backoff if this member was cut off for a full timeout. Earlier failures say nothing about its current
  * links.
  */
-function noteReach(self: Election): void {
-  const { outOfReachSince, ground: { now, config } } = self;
+function noteReach(self: ElectionState): void {
+  const { outOfReachSince, context: { now, config } } = self;
   if (!reachesQuorum(self)) {
     self.outOfReachSince ??= now;
     return;
@@ -89,8 +89,8 @@ function noteReach(self: Election): void {
 }
 
 /** Whether this member will stand within an interval, if it can. */
-export function isAboutToStand(self: Election): boolean {
-  const { standsAt, vacantSince, standNotBefore, rank, lot, membership, ground: { now, config } } = self;
+export function isAboutToStand(self: ElectionState): boolean {
+  const { standsAt, vacantSince, standNotBefore, rank, lot, membership, context: { now, config } } = self;
   if (standsAt === undefined || vacantSince === undefined) return false;
   const soon = now + config.interval;
   if (isMeshed(membership)) return soon >= standsAt;
@@ -102,11 +102,11 @@ export function isAboutToStand(self: Election): boolean {
  * turn has come. The others would swamp the voters together. While a quorum answers promptly, voters persist and
  * non-voters take turns until they reach it. Otherwise voters take turns and non-voters wait.
  */
-export function isSearchDue(self: Election, rank: number, lot: number, waited: number): boolean {
+export function isSearchDue(self: ElectionState, rank: number, lot: number, waited: number): boolean {
   const { votes } = self.membership.electorate;
   const isPrompt = hasPromptQuorum(self);
   if (rank <= RANKS || (isPrompt && (votes || reachesQuorum(self)))) {
-    return waited >= waitOf(rank, lot) * self.ground.config.interval;
+    return waited >= waitOf(rank, lot) * self.context.config.interval;
   }
   if (!isPrompt && !votes) return false;
   const pause = Math.min(rank - RANKS, PAUSE);
@@ -115,7 +115,7 @@ export function isSearchDue(self: Election, rank: number, lot: number, waited: n
 }
 
 /** Whether a quorum of voters is alive and not known to be slow. */
-function hasPromptQuorum(self: Election): boolean {
+function hasPromptQuorum(self: ElectionState): boolean {
   const { membership, membership: { electorate, voters } } = self;
   const prompt = voters.items.filter((peer) => peer.alive && !isSlow(membership, peer)).length +
     (electorate.votes ? 1 : 0);
@@ -126,13 +126,13 @@ function hasPromptQuorum(self: Election): boolean {
  * Returns the heaviest peer that is alive, eligible and not quarantined. If `id` is given, only that peer is
  * considered.
  */
-export function findSuccessor(self: Election, id?: string): Peer | undefined {
+export function findSuccessor(self: ElectionState, id?: string): Peer | undefined {
   return heaviest(rivals(self).filter((peer) => (id === undefined || peer.id === id) && isReady(self, peer)));
 }
 
 /** Returns the reason why leadership cannot be handed to member `id`, or undefined if it can. */
-export function obstacleTo(self: Election, id: string): string | undefined {
-  const { membership, ground: { config } } = self;
+export function obstacleTo(self: ElectionState, id: string): string | undefined {
+  const { membership, context: { config } } = self;
   if (id === config.id) return "it is this member itself";
   const peer = membership.byId.get(id);
   if (peer === undefined) return "no member with that id is alive";
@@ -143,18 +143,18 @@ export function obstacleTo(self: Election, id: string): string | undefined {
 }
 
 /** Whether the peer could take over immediately. A quarantined voter lacks even its own vote. */
-export function isReady(self: Election, peer: Peer): boolean {
+export function isReady(self: ElectionState, peer: Peer): boolean {
   return !peer.voter || recordOf(self, peer).voting;
 }
 
 /** Whether this member knows no leader and may lead. */
-function isVacant(self: Election): boolean {
+function isVacant(self: ElectionState): boolean {
   return isEligible(self) && self.leader === undefined && !isWithholding(self);
 }
 
 /** Whether a quorum of voters, including this member, can vote and has recently confirmed hearing this member. */
-export function reachesQuorum(self: Election): boolean {
-  const { ground: { now }, membership: { electorate, voters: { items } } } = self;
+export function reachesQuorum(self: ElectionState): boolean {
+  const { context: { now }, membership: { electorate, voters: { items } } } = self;
   // Until discovery has answered, a member hears nobody. Even with quorum "none" it must not lead then.
   if (electorate.size === Infinity) return false;
   let [named, all] = [isListedVoter(self.membership) ? 1 : 0, electorate.votes ? 1 : 0];
@@ -169,8 +169,8 @@ export function reachesQuorum(self: Election): boolean {
 }
 
 /** Returns how many members may stand before this one. */
-function rankOf(self: Election): number {
-  const { offices, ground: { now, config } } = self;
+function rankOf(self: ElectionState): number {
+  const { offices, context: { now, config } } = self;
   if (isSuccessor(self)) return 0;
   const named = self.successor;
   const waits = named !== undefined && now < named.until && self.membership.byBoot.has(named.boot);
@@ -181,12 +181,12 @@ function rankOf(self: Election): number {
 }
 
 /** Returns the intervals by which the heaviest member may learn of a vacancy later, because gossip takes time. */
-function hearingOf({ membership }: Election): number {
+function hearingOf({ membership }: ElectionState): number {
   return gossipIntervals(membership.byBoot.size) - 1;
 }
 
-function standingAt(self: Election, vacantSince: number): number {
-  const { now, config: { interval, timeout } } = self.ground;
+function standingAt(self: ElectionState, vacantSince: number): number {
+  const { now, config: { interval, timeout } } = self.context;
   if (isSuccessor(self)) return vacantSince;
   const rank = waitOf(self.rank, self.lot);
   const inTurn = vacantSince + (rank + hearingOf(self)) * interval;
@@ -201,13 +201,13 @@ export function waitOf(rank: number, lot: number): number {
 }
 
 /** Whether the leader that released its term named this member. */
-export function isSuccessor(self: Election): boolean {
-  const { successor, ground: { config, now } } = self;
+export function isSuccessor(self: ElectionState): boolean {
+  const { successor, context: { config, now } } = self;
   return successor?.boot === config.boot && now < successor.until;
 }
 
 /** Returns the peers that may take over the default election. */
-export function rivals(self: Election): Peer[] {
+export function rivals(self: ElectionState): Peer[] {
   return healthyPeers(self).filter(({ eligible }) => eligible);
 }
 
@@ -215,7 +215,7 @@ export function rivals(self: Election): Peer[] {
  * Returns the listed peers that are not suspected, or were heard recently despite a suspicion. Excludes peers rumored to
  * have left.
  */
-export function healthyPeers({ membership, ground: { now, config: { interval, timeout } } }: Election): Peer[] {
+export function healthyPeers({ membership, context: { now, config: { interval, timeout } } }: ElectionState): Peer[] {
   const patience = Math.max(2 * interval, timeout / 2);
   const isDoubted = ({ suspicion, lastSign }: Peer): boolean =>
     suspicion !== undefined && (suspicion.left || now - lastSign > patience);

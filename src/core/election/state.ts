@@ -5,7 +5,7 @@
  */
 
 import type { LeaderInfo } from "../effect.ts";
-import type { Ground } from "../ground.ts";
+import type { Context } from "../context.ts";
 import type { MemberConfig } from "../input.ts";
 import type { Peer } from "../membership/peer.ts";
 import { electorateSize, type Membership } from "../membership/state.ts";
@@ -18,11 +18,11 @@ import {
   type TermId,
   type Vote,
 } from "../message/message.ts";
-import type { SmallSet } from "../small_set.ts";
+import type { SmallSet } from "../util/small_set.ts";
 import { type Ballot, type Holder, newBallot } from "./ballot.ts";
 import { quorumOf, type SendTime } from "./lease.ts";
 import { createNamed, type Named } from "./named/state.ts";
-import { Offices } from "./offices.ts";
+import { FlapDamping } from "./flap_damping.ts";
 import type { PromiseId } from "./promise_id.ts";
 import type { SavedState } from "../saved_state.ts";
 
@@ -215,8 +215,8 @@ export interface PeerRecord {
 }
 
 /** The election half of a member's state. Times are monotonic ms. */
-export interface Election {
-  readonly ground: Ground;
+export interface ElectionState {
+  readonly context: Context;
   /** The election only reads the membership and sends through it. */
   readonly membership: Membership;
   readonly records: WeakMap<Peer, PeerRecord>;
@@ -259,7 +259,7 @@ export interface Election {
   steadySince: number | undefined;
   /** The successor named by a leader that released its term. It ranks first until `until`. See `succession.ts`. */
   successor: { readonly boot: Boot; readonly released: TermId; readonly until: number; answerDue?: number } | undefined;
-  readonly offices: Offices;
+  readonly offices: FlapDamping;
   readonly startedAt: number;
   stalled: boolean;
   /** Whether this member has begun to close. */
@@ -278,12 +278,12 @@ export interface Election {
 }
 
 /** Creates the initial election state. The member starts in quarantine, because it may have forgotten a grant. */
-export function createElection(membership: Membership): Election {
-  const { ground } = membership;
-  const { config, now, wall } = ground;
+export function createElection(membership: Membership): ElectionState {
+  const { context } = membership;
+  const { config, now, wall } = context;
   const ballot = newBallot();
   return {
-    ground,
+    context,
     membership,
     records: new WeakMap(),
     voting: {
@@ -325,7 +325,7 @@ export function createElection(membership: Membership): Election {
     outOfReachSince: now,
     steadySince: undefined,
     successor: undefined,
-    offices: new Offices(config.timeout),
+    offices: new FlapDamping(config.timeout),
     startedAt: now,
     stalled: false,
     closing: false,
@@ -344,12 +344,12 @@ export function quarantineOf({ quarantine, timeout }: MemberConfig): number {
 }
 
 /** Whether this member may have forgotten what it promised. */
-export function isQuarantined({ ground, voting }: Election): boolean {
-  return ground.now < voting.quarantineUntil;
+export function isQuarantined({ context, voting }: ElectionState): boolean {
+  return context.now < voting.quarantineUntil;
 }
 
 /** Whether this member neither votes nor stands: it is quarantined, or cannot save what it would promise. */
-export function isWithholding(self: Election): boolean {
+export function isWithholding(self: ElectionState): boolean {
   return isQuarantined(self) || self.durability?.isFailing === true;
 }
 
@@ -363,19 +363,19 @@ export interface Quorum {
 }
 
 /** How many grants a leader needs now. */
-export function quorum({ ground: { config }, membership }: Election): Quorum {
+export function quorum({ context: { config }, membership }: ElectionState): Quorum {
   const { named, all } = electorateSize(membership);
   return { named: quorumOf(config.quorum, named), all: quorumOf(config.quorum, all) };
 }
 
 /** Whether these vote counts form a quorum of both the listed voters and all voters. */
-export function isQuorum(self: Election, named: number, all: number): boolean {
+export function isQuorum(self: ElectionState, named: number, all: number): boolean {
   const needed = quorum(self);
   return named >= needed.named && all >= needed.all;
 }
 
 /** Returns the record of the current or most recent process at a peer's address. A new process gets a new record. */
-export function recordOf({ records }: Election, peer: Peer): PeerRecord {
+export function recordOf({ records }: ElectionState, peer: Peer): PeerRecord {
   const known = records.get(peer);
   if (known?.boot === peer.boot) return known;
   const record: PeerRecord = {

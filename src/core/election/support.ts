@@ -7,9 +7,9 @@
 
 import { NO_VOTES } from "../message/blank.ts";
 import type { Answer, Boot, Request, Vote } from "../message/message.ts";
-import { LIMITS } from "../../limits.ts";
+import { LIMITS } from "../../base/limits.ts";
 import type { Ballot, Holder } from "./ballot.ts";
-import type { Election, Support } from "./state.ts";
+import type { ElectionState, Support } from "./state.ts";
 
 /** The epoch of votes that were given before a restart. No promise of this process has it. */
 const RESTORED_EPOCH = -1;
@@ -19,11 +19,11 @@ const RESTORED_EPOCH = -1;
  * request is outdated or a duplicate, or if its support has since expired.
  */
 export function support(
-  self: Election,
+  self: ElectionState,
   from: Boot,
   { sequence, part }: Pick<Request, "sequence" | "part">,
 ): Support | undefined {
-  const { now, config } = self.ground;
+  const { now, config } = self.context;
   const known = supportOf(self, from);
   if (part >= LIMITS.requestParts) return undefined;
   const bit = 1 << part;
@@ -43,7 +43,7 @@ export function support(
 }
 
 /** Ends the support and all votes for a departed process. Its requests are ignored from now on. */
-export function endSupport(self: Election, from: Boot): void {
+export function endSupport(self: ElectionState, from: Boot): void {
   const known = self.voting.supports.get(from);
   if (known === undefined) return;
   known.sequence = Infinity;
@@ -52,7 +52,7 @@ export function endSupport(self: Election, from: Boot): void {
 }
 
 /** Ends all support, because this member may have forgotten its promises. Earlier requests are ignored. */
-export function endAllSupport(self: Election): void {
+export function endAllSupport(self: ElectionState): void {
   for (const known of self.voting.supports.values()) known.expiresAt = known.restoredUntil = -Infinity;
 }
 
@@ -60,7 +60,7 @@ export function endAllSupport(self: Election): void {
  * Keeps the votes that `boot` got before a restart in force `until` then. They are never prolonged, because their holder
  * may have released them already. It claims any that it still wants again. Returns the holder for those votes.
  */
-export function restoreSupport(self: Election, boot: Boot, until: number): Holder {
+export function restoreSupport(self: ElectionState, boot: Boot, until: number): Holder {
   const known = supportOf(self, boot);
   known.restoredUntil = until;
   return holderOf(known, boot, RESTORED_EPOCH);
@@ -73,8 +73,8 @@ export function holderOf(known: Support, boot: Boot, epoch: number): Holder {
 }
 
 /** Builds an answer from the support for a process and the votes on its claims. */
-export function answerWith({ ground }: Election, { promisedBy, epoch }: Support, votes: readonly Vote[]): Answer {
-  const answer = ground.pool.answer();
+export function answerWith({ context }: ElectionState, { promisedBy, epoch }: Support, votes: readonly Vote[]): Answer {
+  const answer = context.pool.answer();
   void ({
     sequence: answer.sequence = promisedBy,
     epoch: answer.epoch = epoch,
@@ -84,7 +84,7 @@ export function answerWith({ ground }: Election, { promisedBy, epoch }: Support,
 }
 
 /** Leaves an answer to the next heartbeat if it only renews support. Returns whether it did. */
-export function deferAnswer({ voting }: Election, to: Boot, { epoch, votes }: Answer): boolean {
+export function deferAnswer({ voting }: ElectionState, to: Boot, { epoch, votes }: Answer): boolean {
   const known = voting.supports.get(to);
   if (known?.epoch !== epoch || votes.length > 0) return false;
   known.owesAnswer = true;
@@ -92,12 +92,12 @@ export function deferAnswer({ voting }: Election, to: Boot, { epoch, votes }: An
 }
 
 /** Whether an answer to this process waits for a heartbeat. */
-export function owesAnswerTo({ voting }: Election, to: Boot): boolean {
+export function owesAnswerTo({ voting }: ElectionState, to: Boot): boolean {
   return voting.supports.get(to)?.owesAnswer === true;
 }
 
 /** Takes the answer to piggyback on a heartbeat to this process, if any. */
-export function owedAnswer(self: Election, to: Boot): Answer | undefined {
+export function owedAnswer(self: ElectionState, to: Boot): Answer | undefined {
   const known = self.voting.supports.get(to);
   if (known?.owesAnswer !== true) return undefined;
   known.owesAnswer = false;
@@ -105,7 +105,7 @@ export function owedAnswer(self: Election, to: Boot): Answer | undefined {
 }
 
 /** Returns when a holder's votes expire unless its support is renewed, or `-Infinity` if they are not in force. */
-export function forceEnds({ voting, ground: { now } }: Election, holder: Holder | undefined): number {
+export function forceEnds({ voting, context: { now } }: ElectionState, holder: Holder | undefined): number {
   if (holder === undefined) return -Infinity;
   const known = voting.supports.get(holder.boot);
   if (holder.epoch === RESTORED_EPOCH) {
@@ -115,12 +115,12 @@ export function forceEnds({ voting, ground: { now } }: Election, holder: Holder 
 }
 
 /** Whether the vote in that ballot is in force. */
-export function isInForce(self: Election, { holder }: Ballot): boolean {
+export function isInForce(self: ElectionState, { holder }: Ballot): boolean {
   return forceEnds(self, holder) !== -Infinity;
 }
 
 /** Epochs follow the wall clock, so a machine restored to an earlier state does not reuse one. */
-function nextEpoch({ voting, ground: { wall } }: Election): number {
+function nextEpoch({ voting, context: { wall } }: ElectionState): number {
   return voting.epoch = Math.max(voting.epoch + 1, Math.min(Math.floor(wall), LIMITS.maxTerm));
 }
 
@@ -139,7 +139,7 @@ export function newSupport(): Support {
   };
 }
 
-function supportOf(self: Election, from: Boot): Support {
+function supportOf(self: ElectionState, from: Boot): Support {
   const { supports } = self.voting;
   const known = supports.get(from);
   if (known !== undefined) return known;
@@ -152,7 +152,7 @@ function supportOf(self: Election, from: Boot): Support {
 /**
  * When the table is full, evicts the oldest expired support of a process that is gone. Never evicts a promise in force.
  */
-function makeRoom({ voting: { supports }, membership: { byBoot }, ground: { now, config } }: Election): void {
+function makeRoom({ voting: { supports }, membership: { byBoot }, context: { now, config } }: ElectionState): void {
   if (supports.size < LIMITS.supports) return;
   for (const [boot, { expiresAt, restoredUntil }] of supports) {
     if (now < Math.max(expiresAt, restoredUntil) || byBoot.has(boot) || boot === config.boot) continue;

@@ -17,10 +17,10 @@ import {
   type Request,
   type Vote,
 } from "../message/message.ts";
-import { LIMITS } from "../../limits.ts";
+import { LIMITS } from "../../base/limits.ts";
 import { type Ballot, type Holder, isVoteFor, newBallot } from "./ballot.ts";
 import { outranks } from "./rank.ts";
-import { type Election, isQuarantined, isWithholding, type PeerRecord, recordOf, type Support } from "./state.ts";
+import { type ElectionState, isQuarantined, isWithholding, type PeerRecord, recordOf, type Support } from "./state.ts";
 import { answerWith, holderOf, isInForce, support } from "./support.ts";
 import { noteNamedTerm } from "./terms.ts";
 
@@ -31,7 +31,7 @@ const FORGIVEN = 10;
 const BLANK: Readonly<Ballot> = newBallot();
 
 /** Whether this member's vote is available. */
-export function isVoteFree(self: Election): boolean {
+export function isVoteFree(self: ElectionState): boolean {
   return !isWithholding(self) && !isInForce(self, self.ballot);
 }
 
@@ -45,8 +45,8 @@ export function isVoteFree(self: Election): boolean {
  *
  * With quorum "none", the member only waits until all voters are alive.
  */
-export function reviewQuarantine(self: Election): void {
-  const { voting, ground: { config, now }, membership: { electorate, voters } } = self;
+export function reviewQuarantine(self: ElectionState): void {
+  const { voting, context: { config, now }, membership: { electorate, voters } } = self;
   if (isQuarantined(self)) {
     const plain = config.quorum === "none";
     if (!plain && (config.quarantine !== "until-idle" || !electorate.isAll)) return;
@@ -62,12 +62,12 @@ export function reviewQuarantine(self: Election): void {
 }
 
 /** Announces that this member can vote, ahead of the next heartbeat. A candidate may need only this vote. */
-function tellVoting(self: Election): void {
+function tellVoting(self: ElectionState): void {
   for (const peer of audience(self.membership)) ping(self.membership, peer);
 }
 
 /** Returns this member's ballot for an election. */
-export function ballotOf({ voting: { ballots } }: Election, election: ElectionName): Ballot | undefined {
+export function ballotOf({ voting: { ballots } }: ElectionState, election: ElectionName): Ballot | undefined {
   return ballots.get(election);
 }
 
@@ -82,16 +82,16 @@ export interface Voteless {
 /**
  * Returns the reason to refuse a request all support and votes regardless of its claims, or undefined if there is none.
  */
-export function obstacleFor(self: Election, peer: Peer, { lease }: Request): Refusal | undefined {
+export function obstacleFor(self: ElectionState, peer: Peer, { lease }: Request): Refusal | undefined {
   if (!peer.configured || !self.membership.electorate.votes) return "not-a-voter";
   // Saved votes are not prolonged either: peers stop counting a delisted voter a timeout after it has ceased to vote.
   if (self.durability?.isFailing === true) return "quarantined";
   // The candidate's lease would outlast this voter's promise, or its quarantine after a restart.
-  return lease > self.ground.config.timeout ? "longer-lease" : undefined;
+  return lease > self.context.config.timeout ? "longer-lease" : undefined;
 }
 
 /** Answers a claim from the process `from`. A granted vote is backed by the support `known`. */
-export function vote(self: Election, peer: Peer, from: Boot, known: Support, claim: Claim): Vote {
+export function vote(self: ElectionState, peer: Peer, from: Boot, known: Support, claim: Claim): Vote {
   const refusal = refusalOf(self, peer, from, known, claim);
   if (refusal !== undefined) return answerTo(self, claim, refusal);
   promise(self, from, known, claim);
@@ -103,12 +103,12 @@ export function vote(self: Election, peer: Peer, from: Boot, known: Support, cla
 }
 
 /** Builds the answer to a claim, including any limit that the claim exceeded. */
-export function answerTo(self: Election, { election, term }: Claim, refusal: Refusal | undefined): Vote {
+export function answerTo(self: ElectionState, { election, term }: Claim, refusal: Refusal | undefined): Vote {
   return { election, term, refusal, limit: limitOf(self, election, refusal) };
 }
 
-function limitOf(self: Election, election: ElectionName, refusal: Refusal | undefined): number {
-  const { voting, ground: { config, wall } } = self;
+function limitOf(self: ElectionState, election: ElectionName, refusal: Refusal | undefined): number {
+  const { voting, context: { config, wall } } = self;
   switch (refusal) {
     case "longer-lease":
       return config.timeout;
@@ -124,22 +124,22 @@ function limitOf(self: Election, election: ElectionName, refusal: Refusal | unde
 }
 
 /** Reports a timeout mismatch between a voter and a candidate. */
-export function tellTimeout({ ground }: Election, peer: Peer, what: MismatchKind, timeout: number): void {
-  ground.effects.push({ kind: "mismatch", what, member: nameOf(peer), value: timeout });
+export function tellTimeout({ context }: ElectionState, peer: Peer, what: MismatchKind, timeout: number): void {
+  context.effects.push({ kind: "mismatch", what, member: nameOf(peer), value: timeout });
 }
 
 /**
  * Supports this process under the same rules as for peers. Returns undefined if this member is not a voter or
  * withholds its vote.
  */
-export function supportSelf(self: Election, sequence: number): Support | undefined {
+export function supportSelf(self: ElectionState, sequence: number): Support | undefined {
   if (!self.membership.electorate.votes || isWithholding(self)) return undefined;
-  return support(self, self.ground.config.boot, { sequence, part: 0 });
+  return support(self, self.context.config.boot, { sequence, part: 0 });
 }
 
 /** Votes for this member under the same rules as for peers. Returns whether the vote was granted. */
-export function voteForSelf(self: Election, known: Support, claim: Claim): boolean {
-  const { boot } = self.ground.config;
+export function voteForSelf(self: ElectionState, known: Support, claim: Claim): boolean {
+  const { boot } = self.context.config;
   const ballot = ballotOf(self, claim.election);
   const isHeld = ballot !== undefined && ballot.holder?.boot !== boot && isInForce(self, ballot);
   if (isHeld && !isReleasedTo(self, ballot, claim)) return false;
@@ -148,7 +148,7 @@ export function voteForSelf(self: Election, known: Support, claim: Claim): boole
 }
 
 /** Grants or renews this member's vote for the process `from`. */
-function promise(self: Election, from: Boot, known: Support, claim: Claim): void {
+function promise(self: ElectionState, from: Boot, known: Support, claim: Claim): void {
   const { election, term } = claim;
   const ballot = raisePromise(self, election, term);
   if (isVoteFor(ballot, from, term) && ballot.holder?.epoch === known.epoch) return;
@@ -161,15 +161,15 @@ function promise(self: Election, from: Boot, known: Support, claim: Claim): void
 }
 
 /** Raises the promised term of an election to `term`, and returns its ballot. */
-function raisePromise(self: Election, election: ElectionName, term: number): Ballot {
+function raisePromise(self: ElectionState, election: ElectionName, term: number): Ballot {
   const ballot = ballotOf(self, election) ?? addBallot(self, election);
   ballot.promisedTerm = Math.max(ballot.promisedTerm, term);
   return ballot;
 }
 
 /** Ensures that a new vote is saved before it counts. A vote that is in force was saved when it was first given. */
-function requireSave(self: Election, ballot: Ballot, from: Boot, { term, inOffice }: Claim): void {
-  const { durability, ground: { config } } = self;
+function requireSave(self: ElectionState, ballot: Ballot, from: Boot, { term, inOffice }: Claim): void {
+  const { durability, context: { config } } = self;
   if (durability === undefined || (from === config.boot && !inOffice)) return;
   if (isVoteFor(ballot, from, term) && isInForce(self, ballot)) return;
   durability.term = Math.max(durability.term, term);
@@ -177,12 +177,12 @@ function requireSave(self: Election, ballot: Ballot, from: Boot, { term, inOffic
 }
 
 /** Puts back a vote that was given before a restart. Its outcome is unknown, so it never counts as wasted. */
-export function restoreVote(self: Election, election: ElectionName, holder: Holder, term: number): void {
+export function restoreVote(self: ElectionState, election: ElectionName, holder: Holder, term: number): void {
   setVote(self, raisePromise(self, election, term), holder, term);
 }
 
 /** Sets or clears a ballot's vote, and updates the number of elections in which each process holds a vote. */
-function setVote(self: Election, ballot: Ballot, holder: Holder | undefined, term = 0): void {
+function setVote(self: ElectionState, ballot: Ballot, holder: Holder | undefined, term = 0): void {
   const { durability, voting: { supports } } = self;
   const before = ballot.holder && supports.get(ballot.holder.boot);
   if (before !== undefined) before.elections -= 1;
@@ -195,7 +195,7 @@ function setVote(self: Election, ballot: Ballot, holder: Holder | undefined, ter
 }
 
 /** Adds a ballot for an election that is new to this voter. */
-function addBallot(self: Election, election: ElectionName): Ballot {
+function addBallot(self: ElectionState, election: ElectionName): Ballot {
   if (isCrowded(self)) forget(self);
   const ballot = newBallot();
   self.voting.ballots.set(election, ballot);
@@ -207,8 +207,8 @@ function addBallot(self: Election, election: ElectionName): Ballot {
  * to which nothing is granted. Ballots with terms above the local wall clock stay, because collapsing them would lock
  * out new candidates.
  */
-function forget(self: Election): void {
-  const { voting, ballot: kept, ground: { wall } } = self;
+function forget(self: ElectionState): void {
+  const { voting, ballot: kept, context: { wall } } = self;
   for (const [election, ballot] of voting.ballots) {
     if (ballot === kept || isInForce(self, ballot) || ballot.promisedTerm > wall) continue;
     voting.forgottenTerm = Math.max(voting.forgottenTerm, ballot.promisedTerm);
@@ -218,7 +218,7 @@ function forget(self: Election): void {
 }
 
 /** Records a wasted vote against its holder if the vote expired or is being replaced without having elected it. */
-export function reviewVote(self: Election, isReplaced: boolean): void {
+export function reviewVote(self: ElectionState, isReplaced: boolean): void {
   const { ballot: { holder }, voting, membership: { byBoot } } = self;
   if (holder === undefined || !voting.isUndecided) return;
   if (!isReplaced && isInForce(self, self.ballot)) return;
@@ -228,20 +228,20 @@ export function reviewVote(self: Election, isReplaced: boolean): void {
 }
 
 /** Counts a wasted vote against a process. Old ones are forgiven. */
-export function noteWaste({ ground: { now, config } }: Election, record: PeerRecord): void {
+export function noteWaste({ context: { now, config } }: ElectionState, record: PeerRecord): void {
   if (now - record.wastedAt > FORGIVEN * config.timeout) record.wasted = 0;
   record.wasted += 1;
   record.wastedAt = now;
 }
 
 /** Records that a process is waiting for this member's vote, regardless of the current holder. */
-function noteAsking({ ground: { now, config } }: Election, record: PeerRecord): void {
+function noteAsking({ context: { now, config } }: ElectionState, record: PeerRecord): void {
   if (now - record.askedAt > config.timeout) record.asksSince = now;
   record.askedAt = now;
 }
 
 /** Whether the process has wasted votes recently. */
-function isWasteful({ ground: { now, config } }: Election, { wasted, wastedAt }: PeerRecord): boolean {
+function isWasteful({ context: { now, config } }: ElectionState, { wasted, wastedAt }: PeerRecord): boolean {
   return wasted > 0 && now - wastedAt <= FORGIVEN * config.timeout;
 }
 
@@ -249,13 +249,13 @@ function isWasteful({ ground: { now, config } }: Election, { wasted, wastedAt }:
  * Whether the candidate must let others go first. A candidate that wasted votes must keep asking until its rivals have
  * had time to ask too. The wait doubles with each wasted vote, up to one timeout.
  */
-function comesLater(self: Election, record: PeerRecord): boolean {
-  const { ground: { now, config } } = self;
+function comesLater(self: ElectionState, record: PeerRecord): boolean {
+  const { context: { now, config } } = self;
   if (!isWasteful(self, record)) return false;
   return now - record.asksSince < Math.min(2 ** (record.wasted - 1) * config.interval, config.timeout);
 }
 
-function refusalOf(self: Election, peer: Peer, from: Boot, known: Support, claim: Claim): Refusal | undefined {
+function refusalOf(self: ElectionState, peer: Peer, from: Boot, known: Support, claim: Claim): Refusal | undefined {
   const { voting, voting: { floorTerm } } = self;
   const { term, inOffice } = claim;
   if (isQuarantined(self)) return "quarantined";
@@ -283,20 +283,20 @@ function refusalOf(self: Election, peer: Peer, from: Boot, known: Support, claim
  * Whether a rival with an outdated term should give up. Two candidates that wait for each other's vote would block until
  * they time out. This applies to a rival that wasted votes, and to the heavier of two successors, which never yields.
  */
-function isInTheWay(self: Election, rival: Peer, { succeeds }: Claim): boolean {
-  const { candidacy, ground: { config } } = self;
+function isInTheWay(self: ElectionState, rival: Peer, { succeeds }: Claim): boolean {
+  const { candidacy, context: { config } } = self;
   if (candidacy?.elected !== false) return false;
   const bothSucceed = succeeds !== undefined && candidacy.succeeds !== undefined;
   return isWasteful(self, recordOf(self, rival)) || (bothSucceed && outranks(rival, config));
 }
 
 /** Records that this member stands with `term`, whether or not it votes. It grants no lower term from now on. */
-export function noteStood(self: Election, election: ElectionName, term: number): void {
+export function noteStood(self: ElectionState, election: ElectionName, term: number): void {
   raisePromise(self, election, term);
 }
 
 /** Records that a process released a term, so that late claims for it are refused. */
-export function noteEnd(self: Election, from: Boot, election: ElectionName, term: number): void {
+export function noteEnd(self: ElectionState, from: Boot, election: ElectionName, term: number): void {
   if (election === DEFAULT_ELECTION) self.seenTerm = Math.max(self.seenTerm, term);
   else noteNamedTerm(self, election, term);
   const ballot = ballotOf(self, election) ?? (isCrowded(self) ? undefined : addBallot(self, election));
@@ -308,12 +308,12 @@ export function noteEnd(self: Election, from: Boot, election: ElectionName, term
 }
 
 /** Whether the ballot table has no room for a new election. */
-function isCrowded({ voting: { ballots } }: Election): boolean {
+function isCrowded({ voting: { ballots } }: ElectionState): boolean {
   return ballots.size >= LIMITS.elections;
 }
 
 /** Releases a vote. Only its holder can do so. */
-export function release(self: Election, from: Boot, election: ElectionName, term: number): void {
+export function release(self: ElectionState, from: Boot, election: ElectionName, term: number): void {
   const ballot = ballotOf(self, election);
   if (ballot === undefined) return;
   if (ballot.holder?.boot === from && ballot.term <= term) setVote(self, ballot, undefined);
@@ -322,30 +322,30 @@ export function release(self: Election, from: Boot, election: ElectionName, term
 }
 
 /** Stores a claim that may be granted soon. Prefers the heavier candidate, then the newer claim. */
-export function deferClaim(self: Election, peer: Peer, from: Boot, claim: Claim, nonce: number): void {
+export function deferClaim(self: ElectionState, peer: Peer, from: Boot, claim: Claim, nonce: number): void {
   // A candidate in a named election retries soon enough.
   if (claim.election !== DEFAULT_ELECTION) return;
   const { voting, voting: { deferred } } = self;
   const kept = deferred === undefined ? undefined : self.membership.byBoot.get(deferred.boot);
-  const fresh = deferred !== undefined && self.ground.now - deferred.receivedAt <= self.ground.config.interval;
+  const fresh = deferred !== undefined && self.context.now - deferred.receivedAt <= self.context.config.interval;
   if (fresh && kept !== undefined && kept !== peer && outranks(kept, peer)) return;
   // Copy the claim, because the next packet overwrites it.
   const { succeeds } = claim;
   const copy = { ...claim, succeeds: succeeds && { ...succeeds } };
-  voting.deferred = { address: peer.address, boot: from, claim: copy, nonce, receivedAt: self.ground.now };
+  voting.deferred = { address: peer.address, boot: from, claim: copy, nonce, receivedAt: self.context.now };
 }
 
 /**
  * Grants the deferred claim when the vote has become free. A claim older than an interval is dropped instead: its
  * candidate has sent a newer one, or has given up.
  */
-export function reviewDeferred(self: Election): void {
+export function reviewDeferred(self: ElectionState): void {
   const { voting, voting: { deferred } } = self;
   if (deferred === undefined) return;
   const peer = self.membership.peers.get(deferred.address);
   const known = voting.supports.get(deferred.boot);
-  const stale = self.ground.now - deferred.receivedAt > self.ground.config.interval;
-  if (stale || peer === undefined || known === undefined || self.ground.now >= known.expiresAt) {
+  const stale = self.context.now - deferred.receivedAt > self.context.config.interval;
+  if (stale || peer === undefined || known === undefined || self.context.now >= known.expiresAt) {
     voting.deferred = undefined;
   } else if (isVoteFree(self) && self.candidacy === undefined) {
     voting.deferred = undefined;
@@ -357,7 +357,7 @@ export function reviewDeferred(self: Election): void {
 
 /** Whether the claim succeeds the term that holds the vote. False if this member itself still holds that term. */
 function isReleasedTo(
-  { candidacy, named, ground: { config } }: Election,
+  { candidacy, named, context: { config } }: ElectionState,
   { holder, term }: Ballot,
   { election, succeeds }: Claim,
 ): boolean {

@@ -11,7 +11,7 @@ import { UNKNOWN_BOOT } from "../message/message.ts";
 import { aliveRumor, deadRumor, fitted } from "./gossip.ts";
 import { abridged } from "./metadata.ts";
 import { mergeRemote } from "./updates.ts";
-import { sample } from "../random.ts";
+import { sample } from "../util/random.ts";
 import { bytesOf, LEAST_RUMOR_BYTES } from "../message/size.ts";
 import { send } from "./sending.ts";
 import { isCredible, type Membership } from "./state.ts";
@@ -23,7 +23,7 @@ const PAGE_MEMBERS = 20;
 
 /** Requests the next page, if due, from a peer that is being pinged anyway. */
 export function pullIfDue(self: Membership): void {
-  const { antiEntropy, ground: { config, now, random } } = self;
+  const { antiEntropy, context: { config, now, random } } = self;
   if (now < antiEntropy.nextAt) return;
   const tellers = self.turns.items.filter((peer) => peer.alive && peer.proved && isCredible(self, peer));
   const [teller] = sample(random, tellers, 1);
@@ -36,10 +36,10 @@ export function pullIfDue(self: Membership): void {
 /** Pulls the peer's whole list without pausing, because the local list is incomplete or stale. */
 export function pullAll(self: Membership, peer: Peer): void {
   const { antiEntropy } = self;
-  if (!isCredible(self, peer) || antiEntropy.eager || self.ground.now < antiEntropy.restsUntil) return;
+  if (!isCredible(self, peer) || antiEntropy.eager || self.context.now < antiEntropy.restsUntil) return;
   antiEntropy.eager = true;
   antiEntropy.after = "";
-  antiEntropy.nextAt = self.ground.now + self.ground.config.interval;
+  antiEntropy.nextAt = self.context.now + self.context.config.interval;
   pull(self, peer);
 }
 
@@ -47,7 +47,7 @@ export function pullAll(self: Membership, peer: Peer): void {
 export function answerPull(self: Membership, asker: Peer, { after, withMetadata }: Pull): void {
   const directory = self.directory ??= [...self.peers.keys()].sort();
   const rumors: Rumor[] = [];
-  let room = self.ground.config.rumorBytes;
+  let room = self.context.config.rumorBytes;
   let upTo = "";
   for (let place = firstBehind(directory, after); place < directory.length && room >= LEAST_RUMOR_BYTES; place++) {
     const word = wordOn(self.peers.get(directory[place]!)!);
@@ -73,7 +73,7 @@ export function takePage(self: Membership, peer: Peer, from: Boot, page: Page): 
   for (const rumor of page.rumors) mergeRemote(self, rumor);
   if (page.upTo === "") {
     antiEntropy.eager = false;
-    antiEntropy.restsUntil = self.ground.now + self.ground.config.timeout;
+    antiEntropy.restsUntil = self.context.now + self.context.config.timeout;
   } else if (antiEntropy.eager) pull(self, peer);
   return true;
 }

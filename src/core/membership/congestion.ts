@@ -20,7 +20,7 @@ const SLOW_FOR = 5;
 const SWAMPED = 4;
 
 /** Returns the ms after which an ack is late. A long timeout allows for a network that is slow without being congested. */
-export function lateAfter({ ground: { config: { interval, timeout } } }: Membership): number {
+export function lateAfter({ context: { config: { interval, timeout } } }: Membership): number {
   return Math.max(interval, timeout / BEATS);
 }
 
@@ -29,7 +29,7 @@ export function lateAfter({ ground: { config: { interval, timeout } } }: Members
  * peers are slow. A full mesh has no such measure, because its healthy peers send no acks.
  */
 export function congestionOf(self: Membership): number {
-  const { roundTrips: { mean, latest, latestAt }, ground: { now, config } } = self;
+  const { roundTrips: { mean, latest, latestAt }, context: { now, config } } = self;
   if (isMeshed(self) || !config.lifeguard || now - latestAt > config.timeout) return 0;
   return Math.min(WORST_HEALTH, Math.floor(Math.min(mean, latest) / (POINT * lateAfter(self))));
 }
@@ -45,7 +45,7 @@ export function strainOf(self: Membership): number {
 }
 
 /** Whether the peer's latest ack is recent and was late. */
-export function isSlow({ ground: { now, config } }: Membership, { lateAckAt }: Peer): boolean {
+export function isSlow({ context: { now, config } }: Membership, { lateAckAt }: Peer): boolean {
   return config.lifeguard && now - lateAckAt <= SLOW_FOR * config.timeout;
 }
 

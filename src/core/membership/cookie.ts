@@ -9,7 +9,7 @@
  */
 
 import type { Boot, Cookie } from "../message/message.ts";
-import { siphash, type SipKey } from "../siphash.ts";
+import { siphash, type SipKey } from "../util/siphash.ts";
 
 /** Returns the cookie that the process `boot` at `address` must present: 16 hex digits, never all zero. */
 export function cookieOf(key: SipKey, address: string, boot: Boot): Cookie {

@@ -7,7 +7,7 @@
 
 import type { Mismatch } from "../effect.ts";
 import type { VoterList } from "../message/message.ts";
-import { LIMITS } from "../../limits.ts";
+import { LIMITS } from "../../base/limits.ts";
 import { nameOf, type Peer } from "./peer.ts";
 import { isListedVoter, type Membership } from "./state.ts";
 
@@ -30,7 +30,7 @@ export function hashOf(address: string): number {
 
 /** Handles a new or changed voter list. Schedules it for all peers and compares their lists again. */
 export function renewElectorate(self: Membership): void {
-  const { electorate, voters, ground: { config } } = self;
+  const { electorate, voters, context: { config } } = self;
   const addresses = voters.items.filter(({ leaving }) => !leaving).map(({ address }) => address);
   if (isListedVoter(self)) addresses.push(config.address);
   // A stale list is unfit for comparison, because members missing from it may have joined since.
@@ -48,10 +48,10 @@ export function renewElectorate(self: Membership): void {
 
 /** Returns the voter list to send to a peer, or undefined with quorum "none". */
 export function voterListFor(
-  { electorate: { told }, ground }: Membership,
+  { electorate: { told }, context }: Membership,
   peer: Peer | undefined,
 ): VoterList | undefined {
-  if (ground.config.quorum === "none") return undefined;
+  if (context.config.quorum === "none") return undefined;
   return { listsReceiver: peer?.configured === true, isMany: told.isMany, hashes: told.hashes };
 }
 
@@ -68,12 +68,12 @@ export function voterListDue(self: Membership, peer: Peer): VoterList | undefine
  * member has the same list as the voters.
  */
 export function foreignVoters(
-  { electorate: { told }, ground }: Membership,
+  { electorate: { told }, context }: Membership,
   peer: Peer | undefined,
   theirs: VoterList,
 ): number | undefined {
   const isMutual = theirs.listsReceiver && peer?.configured === true;
-  if (ground.config.quorum === "none" || isMutual || told.isMany || theirs.isMany) return undefined;
+  if (context.config.quorum === "none" || isMutual || told.isMany || theirs.isMany) return undefined;
   const shared = theirs.hashes.filter((hash) => told.hashes.includes(hash)).length;
   return 2 * shared < Math.min(told.hashes.length, theirs.hashes.length) ? shared : undefined;
 }
@@ -83,8 +83,8 @@ export function foreignVoters(
  * discovered ones differ whenever an address changes, and stay safe because a voter that was dropped counts until it is
  * silent.
  */
-export function votersApart({ electorate: { told }, ground }: Membership, { voterList }: Peer): number {
-  if (ground.config.fixedVoters !== true || voterList === undefined || voterList.isMany || told.isMany) return 0;
+export function votersApart({ electorate: { told }, context }: Membership, { voterList }: Peer): number {
+  if (context.config.fixedVoters !== true || voterList === undefined || voterList.isMany || told.isMany) return 0;
   const shared = voterList.hashes.filter((hash) => told.hashes.includes(hash)).length;
   return told.hashes.length + voterList.hashes.length - 2 * shared;
 }
@@ -97,7 +97,7 @@ export function takeVoterList(self: Membership, peer: Peer, theirs: VoterList): 
 
 /** Reports peers whose lists have differed for longer than a change takes to propagate. */
 export function reviewElectorate(self: Membership): void {
-  const { electorate, ground: { now, config: { timeout }, effects } } = self;
+  const { electorate, context: { now, config: { timeout }, effects } } = self;
   if (now < electorate.nextReview) return;
   electorate.nextReview = now + MISFIT_TIMEOUTS * timeout;
   for (const peer of self.byBoot.values()) {
@@ -109,13 +109,13 @@ export function reviewElectorate(self: Membership): void {
 
 /** Records a mismatch if either side considers itself a voter and the other disagrees. */
 function compare(self: Membership, peer: Peer): void {
-  const what = misfitOf(self, peer);
+  const what = mismatchOf(self, peer);
   if (what === undefined) peer.misfit = undefined;
-  else if (peer.misfit?.what !== what) peer.misfit = { what, since: self.ground.now };
+  else if (peer.misfit?.what !== what) peer.misfit = { what, since: self.context.now };
 }
 
-function misfitOf(self: Membership, peer: Peer): Mismatch["what"] | undefined {
-  const { config } = self.ground;
+function mismatchOf(self: Membership, peer: Peer): Mismatch["what"] | undefined {
+  const { config } = self.context;
   const { voterList } = peer;
   if (voterList === undefined || voterList.isMany || config.quorum === "none") return undefined;
   if (voterList.hashes.includes(hashOf(peer.address)) && !peer.voter) return "unlisted";

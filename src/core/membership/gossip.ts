@@ -6,7 +6,7 @@
 
 import { NO_RUMORS } from "../message/blank.ts";
 import type { DeadRumor, Rumor, SuspectRumor } from "../message/message.ts";
-import { LIMITS } from "../../limits.ts";
+import { LIMITS } from "../../base/limits.ts";
 import { abridged, lacksMetadata } from "./metadata.ts";
 import type { Peer } from "./peer.ts";
 import { bytesOf, LEAST_RUMOR_BYTES } from "../message/size.ts";
@@ -19,7 +19,7 @@ export function spread(self: Membership, rumor: Rumor): void {
 }
 
 /** Leaves out metadata that this member's datagrams are too small for: its owner may have a larger `maxPacketSize`. */
-export function fitted({ ground: { config } }: Membership, rumor: Rumor): Rumor {
+export function fitted({ context: { config } }: Membership, rumor: Rumor): Rumor {
   return bytesOf(rumor) > config.rumorBytes ? abridged(rumor) : rumor;
 }
 
@@ -34,7 +34,7 @@ export function aliveRumor(peer: Peer): Rumor {
 /** Builds the rumor that a peer is suspected, attributed to its latest accuser so that confirmations spread. */
 export function suspectRumor(self: Membership, { address, boot, suspicion }: Peer): SuspectRumor | undefined {
   if (suspicion === undefined) return undefined;
-  const own = self.ground.config.boot;
+  const own = self.context.config.boot;
   const latest = [...suspicion.by].at(-1) ?? own;
   return { kind: "suspect", address, boot, incarnation: suspicion.incarnation, by: suspicion.own ? own : latest };
 }
@@ -64,14 +64,14 @@ export function tellEligible(self: Membership, eligible: boolean): void {
 
 /** Gossips that this member is alive, with its latest incarnation. */
 export function tellOfSelf(self: Membership): void {
-  const { incarnation, toldEligible: eligible, ground: { config: { address, boot, id, weight, metadata } } } = self;
+  const { incarnation, toldEligible: eligible, context: { config: { address, boot, id, weight, metadata } } } = self;
   const rumor: Rumor = { kind: "alive", address, boot, incarnation, id, weight, eligible };
   spread(self, metadata === undefined ? rumor : { ...rumor, metadata });
 }
 
 /** Returns the rumors to piggyback on a datagram to this peer. The message needs `reserved` bytes more than usual. */
 export function rumorsFor(self: Membership, peer: Peer, reserved: number): readonly Rumor[] {
-  const { config } = self.ground;
+  const { config } = self.context;
   let room = config.rumorBytes - reserved;
   const buddy = config.lifeguard ? buddyRumor(self, peer) : undefined;
   if (buddy !== undefined) room -= bytesOf(buddy);

@@ -17,7 +17,7 @@ const RETIRING = 3;
 
 /** Applies what a new list says about this member. `voters` is undefined if all members vote. */
 export function placeSelf(self: Membership, addresses: readonly string[], voters: readonly string[] | undefined): void {
-  const { electorate, ground: { now, config: { address, quorum, timeout } } } = self;
+  const { electorate, context: { now, config: { address, quorum, timeout } } } = self;
   const isVoter = voters?.includes(address) === true;
   if (addresses.includes(address)) electorate.listedBy = "own-list";
   if (electorate.listedBy === "own-list") electorate.isDelisted = !isVoter && !addresses.includes(address);
@@ -36,7 +36,7 @@ export function placeSelf(self: Membership, addresses: readonly string[], voters
 
 /** Follows the live voters' lists if this member's own does not tell. */
 export function reviewListing(self: Membership): void {
-  const { electorate, electorate: { isAll, listedBy }, voters: { items }, ground: { now, config } } = self;
+  const { electorate, electorate: { isAll, listedBy }, voters: { items }, context: { now, config } } = self;
   if (listedBy === "own-list" || now < electorate.inDoubtUntil) return;
   if (!isAll && (electorate.votes || listedBy === undefined)) return;
   const own = hashOf(config.address);

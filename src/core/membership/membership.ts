@@ -7,7 +7,7 @@
 
 import { drop } from "../drop.ts";
 import { type AliveRumor, type Boot, type Cookie, NO_COOKIE, type Status, UNKNOWN_BOOT } from "../message/message.ts";
-import { LIMITS } from "../../limits.ts";
+import { LIMITS } from "../../base/limits.ts";
 import { cookieOf } from "./cookie.ts";
 import { lateAfter } from "./congestion.ts";
 import { foreignVoters, renewElectorate } from "./electorate.ts";
@@ -32,7 +32,7 @@ export function setPeers(
     readonly clusterSize: number;
   },
 ): void {
-  const own = self.ground.config.address;
+  const own = self.context.config.address;
   placeSelf(self, addresses, voters);
   resize(self, clusterSize);
   self.electorate.isAll = voters === undefined;
@@ -67,7 +67,7 @@ export function setStale(self: Membership, isStale: boolean): void {
   }
 }
 
-function resize({ electorate, ground: { now, config } }: Membership, size: number): void {
+function resize({ electorate, context: { now, config } }: Membership, size: number): void {
   const { before } = electorate;
   if (size < electorate.size && electorate.size !== Infinity) {
     before.size = now < before.until ? Math.max(before.size, electorate.size) : electorate.size;
@@ -89,7 +89,7 @@ function configure(self: Membership, address: string, votes: boolean): void {
   peer.leaving = false;
   peer.abstainsSince = Infinity;
   self.voters.add(peer);
-  if (peer.alive && !known) self.ground.effects.push({ kind: "updated", member: infoOf(peer) });
+  if (peer.alive && !known) self.context.effects.push({ kind: "updated", member: infoOf(peer) });
 }
 
 /**
@@ -97,16 +97,16 @@ function configure(self: Membership, address: string, votes: boolean): void {
  * be dropped. No state is kept for a stranger until it proves that it receives traffic at that address.
  */
 export function findSender(self: Membership, from: Boot, status: Status): Peer | "stranger" | undefined {
-  const { ground, ground: { config } } = self;
+  const { context, context: { config } } = self;
   const known = self.peers.get(status.address);
-  if (status.incarnation >= LIMITS.maxTerm) return drop(ground, "absurd-term");
-  if (status.id === config.id || isTaken(self, status, known)) return drop(ground, "duplicate-id");
+  if (status.incarnation >= LIMITS.maxTerm) return drop(context, "absurd-term");
+  if (status.id === config.id || isTaken(self, status, known)) return drop(context, "duplicate-id");
   const holder = self.byBoot.get(from);
   // Boots are no secret, so a stranger that got here first must not lock a configured member out.
   const isStolen = holder !== undefined && holder !== known && (holder.configured || known?.configured !== true);
-  if (isStolen || status.address === config.address) return drop(ground, "impostor");
+  if (isStolen || status.address === config.address) return drop(context, "impostor");
   if (known === undefined) return "stranger";
-  return from === known.departed ? drop(ground, "departed") : known;
+  return from === known.departed ? drop(context, "departed") : known;
 }
 
 /** Whether the limit of live unlisted peers has been reached. */
@@ -118,7 +118,7 @@ export function isFull(self: Membership): boolean {
 export function meet(self: Membership, address: string): Peer | undefined {
   if (self.peers.size - self.named.size >= LIMITS.strangers) {
     const gone = longestGone(self);
-    if (gone === undefined) return drop(self.ground, "too-many-members");
+    if (gone === undefined) return drop(self.context, "too-many-members");
     forget(self, gone);
   }
   const stranger = unknownPeer(address);
@@ -149,7 +149,7 @@ export function isVerified(peer: Peer, from: Boot, cookie: Cookie): boolean {
 
 /** Matches an ack to a pending ping. A ping matches only once. After one timeout, its ack only measures the delay. */
 export function matchAck(self: Membership, peer: Peer, nonce: number): boolean {
-  const { now, config: { timeout } } = self.ground;
+  const { now, config: { timeout } } = self.context;
   const ping = peer.pings.find(nonce);
   if (ping === undefined) return false;
   const trip = now - ping.sentAt;
@@ -161,10 +161,10 @@ export function matchAck(self: Membership, peer: Peer, nonce: number): boolean {
 
 /** Adds a round-trip time, in ms, to the estimate and to the statistics. */
 export function recordRoundTrip(self: Membership, peer: Peer, ms: number): void {
-  const { now, config } = self.ground;
+  const { now, config } = self.context;
   // A stranger could slow this member down by delaying its acks.
   if (isCredible(self, peer)) noteRoundTrip(self.roundTrips, Math.min(ms, config.timeout), now);
-  self.ground.effects.push(self.ground.pool.roundTrip(ms));
+  self.context.effects.push(self.context.pool.roundTrip(ms));
 }
 
 /** The data needed to mark a peer alive, taken from its status or from a rumor. */
@@ -201,14 +201,14 @@ export function markAlive(self: Membership, peer: Peer, boot: Boot, word: Introd
   peer.weight = word.weight;
   peer.eligible = word.eligible;
   storeMetadata(peer, word.incarnation, word.metadata);
-  peer.aliveSince = self.ground.now;
+  peer.aliveSince = self.context.now;
   self.changes += 1;
   // A new peer gets the full time to respond.
-  peer.lastSign = self.ground.now;
+  peer.lastSign = self.context.now;
   self.byBoot.set(boot, peer);
   self.byId.set(word.id, peer);
   place(self, peer);
-  self.ground.effects.push({ kind: "added", member: infoOf(peer) });
+  self.context.effects.push({ kind: "added", member: infoOf(peer) });
 }
 
 /** Removes the peer whose id or boot now belongs to another address. */
@@ -224,9 +224,9 @@ function evict(self: Membership, holder: Peer | undefined): void {
 export function banish(self: Membership, peer: Peer, boot: Boot, shared: number, id: string): void {
   if (peer.alive && peer.boot === boot) markDead(self, peer);
   peer.foreign = boot;
-  peer.lastPing = self.ground.now;
+  peer.lastPing = self.context.now;
   self.lookups.delete(peer);
-  self.ground.effects.push({
+  self.context.effects.push({
     kind: "mismatch",
     what: "foreign",
     member: { id, source: peer.address },
@@ -245,7 +245,7 @@ export function update(
   else if (!hasNewMetadata) return;
   peer.weight = word.weight;
   peer.eligible = word.eligible;
-  self.ground.effects.push({ kind: "updated", member: infoOf(peer) });
+  self.context.effects.push({ kind: "updated", member: infoOf(peer) });
 }
 
 /** Marks a live peer as dead. An unlisted peer is remembered for a while, so stale rumors cannot revive it. */
@@ -259,10 +259,10 @@ export function markDead(self: Membership, peer: Peer): void {
   peer.suspicion = undefined;
   peer.alive = false;
   peer.disputed = undefined;
-  peer.removedAt = self.ground.now;
+  peer.removedAt = self.context.now;
   self.changes += 1;
   place(self, peer);
-  self.ground.effects.push({ kind: "removed", member: infoOf(peer) });
+  self.context.effects.push({ kind: "removed", member: infoOf(peer) });
   if (peer.leaving) retireIfOver(self, peer);
 }
 
@@ -275,7 +275,7 @@ export function depart(self: Membership, peer: Peer, idle: boolean): void {
 }
 
 /** Returns when the last promise of a member that leaves now will expire. */
-function promiseEnds({ ground: { now, config } }: Membership): number {
+function promiseEnds({ context: { now, config } }: Membership): number {
   return now + config.timeout;
 }
 
@@ -286,11 +286,11 @@ export function lookUp(self: Membership, peer: Peer): void {
 
 /** Forgets unlisted peers that have been dead long enough. */
 export function sweepStrangers(self: Membership): void {
-  const { timeout } = self.ground.config;
+  const { timeout } = self.context.config;
   if (self.peers.size === self.named.size) return;
   for (const peer of self.peers.values()) {
     if (peer.configured || peer.alive) continue;
-    if (self.ground.now - peer.removedAt >= MOURNING * timeout) forget(self, peer);
+    if (self.context.now - peer.removedAt >= MOURNING * timeout) forget(self, peer);
   }
 }
 
@@ -323,12 +323,12 @@ export function reviewLeaving(self: Membership): void {
  * but counts until its promises expire because a leader may still rely on its vote. So does one that abstains.
  */
 function retireIfOver(self: Membership, peer: Peer): void {
-  const { now, config } = self.ground;
+  const { now, config } = self.context;
   if (now < (peer.alive ? peer.abstainsSince + config.timeout : peer.promisedUntil)) return;
   peer.voter = false;
   peer.leaving = false;
   self.voters.delete(peer);
-  if (peer.alive) self.ground.effects.push({ kind: "updated", member: infoOf(peer) });
+  if (peer.alive) self.context.effects.push({ kind: "updated", member: infoOf(peer) });
   dismiss(self, peer);
 }
 
@@ -352,7 +352,7 @@ function place(self: Membership, peer: Peer): void {
   const { credible, strangers, absent } = self.orders;
   const order = peer.alive ? orderOf(self, peer) : (peer.configured ? absent : undefined);
   for (const other of [credible, strangers, absent]) if (other !== order) other.delete(peer);
-  order?.add(peer, self.ground.random);
+  order?.add(peer, self.context.random);
 }
 
 function remember(self: Membership, peer: Peer): void {

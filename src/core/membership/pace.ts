@@ -16,7 +16,7 @@ const LONG_TIMEOUT = 5;
 const SECOND_BEAT = 1.5;
 
 /** Whether the cluster's size and timing allow the slower pace. */
-function maySlow({ orders: { credible }, ground: { config } }: Membership): boolean {
+function maySlow({ orders: { credible }, context: { config } }: Membership): boolean {
   return credible.size >= MANY && config.lifeguard && config.timeout >= LONG_TIMEOUT * config.interval;
 }
 
@@ -32,10 +32,10 @@ export function paceOf(self: Membership): 1 | 2 {
 
 /** Returns the ms within which a peer counts as recently heard. This leaves an interval to make up for a lost ping. */
 export function ofLate(self: Membership): number {
-  return (paceOf(self) + 1) * self.ground.config.interval;
+  return (paceOf(self) + 1) * self.context.config.interval;
 }
 
 /** Whether a peer of a calm mesh is due for a ping, because the last heartbeat skipped it or its own ping is missing. */
-export function isDueWhenCalm({ ground: { now, config } }: Membership, { lastPing, lastSign }: Peer): boolean {
+export function isDueWhenCalm({ context: { now, config } }: Membership, { lastPing, lastSign }: Peer): boolean {
   return now - Math.min(lastPing, lastSign) > SECOND_BEAT * config.interval;
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { LIMITS } from "../../limits.ts";
+import { LIMITS } from "../../base/limits.ts";
 
 /** A ping that may be answered. */
 export interface PendingPing {

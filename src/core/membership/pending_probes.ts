@@ -4,7 +4,7 @@
  * @module
  */
 
-import { SmallSet } from "../small_set.ts";
+import { SmallSet } from "../util/small_set.ts";
 import type { Peer, PendingProbe } from "./peer.ts";
 
 /** Peers that were pinged and have not responded, oldest probe first. */

@@ -5,8 +5,8 @@
  * @module
  */
 
-import type { SmallSet } from "../small_set.ts";
-import { nextRandom, type Random } from "../random.ts";
+import type { SmallSet } from "../util/small_set.ts";
+import { nextRandom, type Random } from "../util/random.ts";
 
 /** Items in the order of their turns. */
 export class ProbeOrder<Item> {

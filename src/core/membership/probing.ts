@@ -12,11 +12,11 @@ import { paceOf } from "./pace.ts";
 import type { Peer, PendingProbe } from "./peer.ts";
 import { type Boot, type Nack, NO_COOKIE, type Ping, type Probe, type Vouch } from "../message/message.ts";
 import type { Mutable } from "../message/blank.ts";
-import { sample } from "../random.ts";
+import { sample } from "../util/random.ts";
 import { cookieTo, ping, send } from "./sending.ts";
 import { type IndirectProbe, isCredible, type Membership } from "./state.ts";
 import { changeLocalHealth, clearSuspicion, postponeSuspicion, suspect } from "./suspicion.ts";
-import { LIMITS } from "../../limits.ts";
+import { LIMITS } from "../../base/limits.ts";
 
 /**
  * A sign of life shortly before a ping counts as its answer, because crossing pings need no ack. This is its maximum
@@ -35,14 +35,14 @@ export function sendProbe(self: Membership, peer: Peer): Mutable<Ping> {
 
 function beginProbe(self: Membership, peer: Peer): void {
   if (!peer.alive || peer.probe !== undefined) return;
-  if (self.ground.config.lifeguard && isFresh(self, peer, self.ground.now)) return;
-  self.probing.begin(peer, self.ground.now);
+  if (self.context.config.lifeguard && isFresh(self, peer, self.context.now)) return;
+  self.probing.begin(peer, self.context.now);
 }
 
 /** Records a direct sign of life and vouches for the peer to the members that asked about it. */
 export function noteSign(self: Membership, peer: Peer): void {
-  peer.lastHeard = self.ground.now;
-  peer.lastSign = self.ground.now;
+  peer.lastHeard = self.context.now;
+  peer.lastSign = self.context.now;
   noteLife(self, peer);
   const indirect = self.indirectProbes.get(peer.address);
   if (indirect === undefined) return;
@@ -57,7 +57,7 @@ export function noteSign(self: Membership, peer: Peer): void {
 export function answerProbe(self: Membership, asker: Peer, probe: Probe): void {
   const target = self.peers.get(probe.target);
   if (target === undefined || target === asker) return;
-  if (target.alive && self.ground.now - target.lastHeard <= self.ground.config.interval) {
+  if (target.alive && self.context.now - target.lastHeard <= self.context.config.interval) {
     return vouch(self, asker, target);
   }
   const trusts = isCredible(self, asker);
@@ -74,8 +74,8 @@ function beginIndirectProbe(self: Membership, target: Peer, trusts: boolean): In
   // Reserve capacity for credible members.
   const most = trusts ? LIMITS.pendingProbes : LIMITS.pendingProbes / 2;
   if (self.indirectProbes.size >= most || !(target.alive || target.configured)) return undefined;
-  const { interval, timeout } = self.ground.config;
-  const [nackAt, until] = [self.ground.now + NACK_AFTER * interval, self.ground.now + timeout];
+  const { interval, timeout } = self.context.config;
+  const [nackAt, until] = [self.context.now + NACK_AFTER * interval, self.context.now + timeout];
   const indirect: IndirectProbe = { askers: new Set(), pinged: false, nackAt, until };
   self.indirectProbes.set(target.address, indirect);
   return indirect;
@@ -83,16 +83,16 @@ function beginIndirectProbe(self: Membership, target: Peer, trusts: boolean): In
 
 /** Handles a helper's report that it heard the target `age` ms ago. */
 export function acceptVouch(self: Membership, helper: Peer, { target, boot, age }: Vouch): void {
-  if (!isCredible(self, helper)) return drop(self.ground, "unverified");
+  if (!isCredible(self, helper)) return drop(self.context, "unverified");
   const peer = self.peers.get(target);
   if (peer?.alive !== true || peer.boot !== boot) return;
-  peer.lastSign = Math.max(peer.lastSign, self.ground.now - age);
+  peer.lastSign = Math.max(peer.lastSign, self.context.now - age);
   noteLife(self, peer);
 }
 
 /** Handles a nack: the helper is reachable but cannot hear the target either. */
 export function acceptNack(self: Membership, helper: Peer, { target }: Nack): void {
-  if (!isCredible(self, helper)) return drop(self.ground, "unverified");
+  if (!isCredible(self, helper)) return drop(self.context, "unverified");
   const probe = self.peers.get(target)?.probe;
   if (probe?.asked !== undefined && probe.nacks < probe.asked) probe.nacks += 1;
 }
@@ -102,21 +102,21 @@ export function reviewProbes(self: Membership): void {
   // Probes are ordered by start time, so failed ones come first.
   for (;;) {
     const first = self.probing.peers[0];
-    if (first === undefined || self.ground.now < failsAt(self, first.probe!)) break;
+    if (first === undefined || self.context.now < failsAt(self, first.probe!)) break;
     fail(self, first, first.probe!);
   }
   const { peers } = self.probing;
   for (let place = 0; place < peers.length; place++) {
     const peer = peers[place]!;
     const probe = peer.probe!;
-    if (probe.asked === undefined && self.ground.now >= asksAt(self, probe)) probe.asked = askOthers(self, peer);
+    if (probe.asked === undefined && self.context.now >= asksAt(self, probe)) probe.asked = askOthers(self, peer);
   }
   if (self.indirectProbes.size === 0) return;
   for (const [target, indirect] of self.indirectProbes) {
-    if (self.ground.now >= indirect.until) self.indirectProbes.delete(target);
-    else if (self.ground.now >= indirect.nackAt) {
+    if (self.context.now >= indirect.until) self.indirectProbes.delete(target);
+    else if (self.context.now >= indirect.nackAt) {
       indirect.nackAt = Infinity;
-      if (self.ground.config.lifeguard) { for (const boot of indirect.askers) nack(self, boot, target); }
+      if (self.context.config.lifeguard) { for (const boot of indirect.askers) nack(self, boot, target); }
     }
   }
 }
@@ -151,17 +151,17 @@ export function listAwaited(self: Membership): Peer[] {
 
 /** Whether to ping the member again before the next heartbeat: a datagram may have been lost. */
 function isOverdue(self: Membership, peer: Peer): boolean {
-  if (!self.ground.config.lifeguard || isSlow(self, peer)) return false;
+  if (!self.context.config.lifeguard || isSlow(self, peer)) return false;
   const { probe, suspicion } = peer;
   return suspicion?.own === true ||
-    (probe !== undefined && self.ground.now < probe.startedAt + self.ground.config.interval);
+    (probe !== undefined && self.context.now < probe.startedAt + self.context.config.interval);
 }
 
 /** Extends the peers' deadlines after this member was paused for `ms`, so they are not blamed for the silence. */
 export function forgiveSilence(self: Membership, ms: number): void {
-  if (!self.ground.config.lifeguard) return;
+  if (!self.context.config.lifeguard) return;
   changeLocalHealth(self, 1);
-  const later = (at: number): number => Math.min(self.ground.now, at + ms);
+  const later = (at: number): number => Math.min(self.context.now, at + ms);
   for (const peer of self.byBoot.values()) {
     peer.lastSign = later(peer.lastSign);
     peer.lastHeard = later(peer.lastHeard);
@@ -177,21 +177,21 @@ function noteLife(self: Membership, peer: Peer): void {
     changeLocalHealth(self, -1);
   }
   // A direct or vouched sign of life overrides a rumor.
-  if (self.ground.config.lifeguard && peer.suspicion !== undefined && peer.lastSign > peer.suspicion.since) {
+  if (self.context.config.lifeguard && peer.suspicion !== undefined && peer.lastSign > peer.suspicion.since) {
     clearSuspicion(self, peer);
   }
 }
 
 function isFresh(self: Membership, peer: Peer, startedAt: number): boolean {
-  return peer.lastSign >= startedAt - FRESH * paceOf(self) * self.ground.config.interval;
+  return peer.lastSign >= startedAt - FRESH * paceOf(self) * self.context.config.interval;
 }
 
 function failsAt(self: Membership, { startedAt }: PendingProbe): number {
-  return startedAt + probeTimeout(self.ground.config.interval, strainOf(self));
+  return startedAt + probeTimeout(self.context.config.interval, strainOf(self));
 }
 
 function asksAt(self: Membership, { startedAt }: PendingProbe): number {
-  return startedAt + ASK_AFTER * self.ground.config.interval * (1 + self.congestion);
+  return startedAt + ASK_AFTER * self.context.config.interval * (1 + self.congestion);
 }
 
 function fail(self: Membership, peer: Peer, { asked = 0, nacks }: PendingProbe): void {
@@ -199,7 +199,7 @@ function fail(self: Membership, peer: Peer, { asked = 0, nacks }: PendingProbe):
   // If no helper even sent a nack, the fault may be local. Some helpers may be dead too, so one nack is enough to show
   // that this member can receive.
   if (asked > 0 && nacks === 0) changeLocalHealth(self, 1);
-  suspect(self, peer, peer.incarnation, self.ground.config.boot);
+  suspect(self, peer, peer.incarnation, self.context.config.boot);
 }
 
 /** Requests indirect probes of a silent peer. Returns the number of helpers asked. */
@@ -210,13 +210,13 @@ function askOthers(self: Membership, silent: Peer): number {
   const others = [...self.byBoot.values()].filter((peer) =>
     peer !== silent && peer.suspicion === undefined && isCredible(self, peer) && cookieTo(peer) !== NO_COOKIE
   );
-  const helpers = sample(self.ground.random, others, budget.helpers);
+  const helpers = sample(self.context.random, others, budget.helpers);
   for (const helper of helpers) send(self, helper, { kind: "probe", target: silent.address });
   return helpers.length;
 }
 
 function vouch(self: Membership, asker: Peer, target: Peer): void {
-  const age = Math.max(0, self.ground.now - target.lastHeard);
+  const age = Math.max(0, self.context.now - target.lastHeard);
   send(self, asker, { kind: "vouch", target: target.address, boot: target.boot, age });
 }
 

@@ -21,9 +21,9 @@ import type {
   Status,
 } from "../message/message.ts";
 import { NO_COOKIE, UNKNOWN_BOOT } from "../message/message.ts";
-import { LIMITS } from "../../limits.ts";
+import { LIMITS } from "../../base/limits.ts";
 import { answerPull, pullAll, takePage } from "./anti_entropy.ts";
-import { takeToken } from "../bucket.ts";
+import { takeToken } from "../util/bucket.ts";
 import { foreignVoters, takeVoterList } from "./electorate.ts";
 import { aliveRumor, spread } from "./gossip.ts";
 import {
@@ -64,15 +64,15 @@ export function take(self: Membership, packet: Packet): Heard | undefined {
       return takeFarewell(self, packet, message);
     case "claims":
     case "votes":
-    case "roll-call":
-    case "roll": {
+    case "list-request":
+    case "list": {
       const peer = self.byBoot.get(from);
-      if (peer === undefined || !isVerified(peer, from, cookie)) return drop(self.ground, "bad-cookie");
+      if (peer === undefined || !isVerified(peer, from, cookie)) return drop(self.context, "bad-cookie");
       return result(self, peer, from, message, false, undefined, false);
     }
     default: {
       const peer = self.byBoot.get(from);
-      if (peer === undefined || !isVerified(peer, from, cookie)) return drop(self.ground, "bad-cookie");
+      if (peer === undefined || !isVerified(peer, from, cookie)) return drop(self.context, "bad-cookie");
       return takeQuestion(self, peer, from, message);
     }
   }
@@ -96,12 +96,12 @@ function takeQuestion(self: Membership, peer: Peer, from: Boot, message: Questio
       answerPull(self, peer, message);
       break;
     case "page":
-      if (!takePage(self, peer, from, message)) drop(self.ground, "unverified");
+      if (!takePage(self, peer, from, message)) drop(self.context, "unverified");
   }
 }
 
 function takePing(self: Membership, packet: Packet, message: Ping): Heard | undefined {
-  const { now } = self.ground;
+  const { now } = self.context;
   const { from, cookie } = packet;
   const { hears, status, request, gossip } = message;
   const peer = findSender(self, from, status);
@@ -130,22 +130,22 @@ function takePing(self: Membership, packet: Packet, message: Ping): Heard | unde
  * succession are retries and do need an ack.
  */
 function isMutual(self: Membership, peer: Peer): boolean {
-  const { ground: { now, config: { interval, lifeguard } } } = self;
+  const { context: { now, config: { interval, lifeguard } } } = self;
   if (!lifeguard || !isMesh(orderOf(self, peer).size)) return false;
   return now - peer.lastPinged > interval * 0.4 && now - peer.lastPing <= interval * (paceOf(self) + 0.6);
 }
 
 /** Sends a process its cookie at its advertised address, so a spoofing sender never sees it. */
 function greet(self: Membership, { source, from }: Packet, { nonce, status: { address } }: Ping, known?: Peer): void {
-  const { ground, ground: { now } } = self;
+  const { context, context: { now } } = self;
   const isConfigured = known?.configured === true;
   const bucket = isConfigured ? self.greetings.configured : self.greetings.others;
   // Each voter has one greeting an interval in reserve, so that a flood in one member's name locks out no other.
-  const isReserved = known?.voter === true && now - known.challengedAt >= ground.config.interval;
-  if (!isReserved && !takeToken(bucket, LIMITS.greetings, now)) return drop(ground, "flooded");
-  if (known === undefined && isFull(self)) return drop(ground, "too-many-members");
+  const isReserved = known?.voter === true && now - known.challengedAt >= context.config.interval;
+  if (!isReserved && !takeToken(bucket, LIMITS.greetings, now)) return drop(context, "flooded");
+  if (known === undefined && isFull(self)) return drop(context, "too-many-members");
   // The sender may be behind a NAT and unreachable at its advertised address.
-  if (!isConfigured && source !== address) drop(ground, "elsewhere");
+  if (!isConfigured && source !== address) drop(context, "elsewhere");
   const expected = expectedOf(self, address, from, known);
   if (known !== undefined) known.challengedAt = now;
   const shown = known === undefined ? NO_COOKIE : cookieTo(known, from);
@@ -162,9 +162,9 @@ function takeAck(self: Membership, packet: Packet, message: Ack): Heard | undefi
   const shows = cookie === expected;
   const matched = known !== undefined && matchAck(self, known, nonce);
   // An ack without a recent challenge may be a replay.
-  const isAsked = known === undefined || self.ground.now - known.challengedAt <= self.ground.config.timeout;
+  const isAsked = known === undefined || self.context.now - known.challengedAt <= self.context.config.timeout;
   if (!matched && !(shows && isAsked) && !(known !== undefined && isVerified(known, from, cookie))) {
-    return drop(self.ground, "bad-cookie");
+    return drop(self.context, "bad-cookie");
   }
   if (!isKin(self, known, from, message)) {
     // Reply with the local voter list so the sender detects the mismatch too.
@@ -172,12 +172,12 @@ function takeAck(self: Membership, packet: Packet, message: Ack): Heard | undefi
     return undefined;
   }
   const isAnswer = matched || (shows && isAsked);
-  if (isAnswer && !mayEnter(self, known, from)) return drop(self.ground, "flooded");
+  if (isAnswer && !mayEnter(self, known, from)) return drop(self.context, "flooded");
   const peer = known ?? meet(self, status.address);
   if (peer === undefined) return undefined;
   if (isAnswer) {
     admit(self, peer, from, message);
-    peer.lastHeardBy = self.ground.now;
+    peer.lastHeardBy = self.context.now;
   }
   if (message.cookie !== NO_COOKIE) {
     accept(self, peer, from, message.cookie);
@@ -197,15 +197,15 @@ function takeAck(self: Membership, packet: Packet, message: Ack): Heard | undefi
 function isKin(self: Membership, peer: Peer | undefined, from: Boot, { status, voters }: Ping | Ack): boolean {
   if (voters === undefined) {
     if (peer?.foreign !== from) return true;
-    drop(self.ground, "foreign");
+    drop(self.context, "foreign");
     return false;
   }
   const shared = foreignVoters(self, peer, voters);
   if (shared === undefined) return true;
-  drop(self.ground, "foreign");
+  drop(self.context, "foreign");
   if (peer === undefined) {
     const member = { id: status.id, source: status.address };
-    self.ground.effects.push({ kind: "mismatch", what: "foreign", member, value: shared });
+    self.context.effects.push({ kind: "mismatch", what: "foreign", member, value: shared });
   } else banish(self, peer, from, shared, status.id);
   return false;
 }
@@ -215,7 +215,7 @@ function isKin(self: Membership, peer: Peer | undefined, from: Boot, { status, v
  * with joins and leaves.
  */
 function mayEnter(self: Membership, peer: Peer | undefined, from: Boot): boolean {
-  const { ground: { now, config }, greetings } = self;
+  const { context: { now, config }, greetings } = self;
   const isCredible = config.sealed || peer?.configured === true;
   if (isCredible || (peer?.alive === true && peer.boot === from)) return true;
   return takeToken(greetings.entries, LIMITS.entries, now);
@@ -227,7 +227,7 @@ function takeFarewell(self: Membership, packet: Packet, message: Release | Leave
   // The rumor of a leave may overtake it and remove its sender, but only the leave itself frees the votes.
   if (message.kind === "leave") peer ??= self.voters.items.find(({ boot }) => boot === from);
   if (peer === undefined || cookie !== expectedOf(self, peer.address, from, peer)) {
-    return drop(self.ground, "bad-cookie");
+    return drop(self.context, "bad-cookie");
   }
   ack(self, peer, from, message.nonce);
   if (message.kind === "leave") {
@@ -243,7 +243,7 @@ function accept(self: Membership, peer: Peer, from: Boot, cookie: Cookie): void 
   const isNew = peer.givenBy !== from || peer.given !== cookie;
   peer.given = cookie;
   peer.givenBy = from;
-  if (isNew) self.ground.effects.push({ kind: "introduced", boot: from });
+  if (isNew) self.context.effects.push({ kind: "introduced", boot: from });
 }
 
 /** Fills in the result. All datagrams reuse the same object. */
@@ -295,9 +295,9 @@ function learn(self: Membership, peer: Peer, status: Status, metadata: AliveRumo
   peer.beat = status.beat;
   // A delisted peer may still be finishing a lead, for which it needs this member's support.
   const abstains = peer.leaving && !status.voting && (status.idle || self.named.has(peer.address));
-  peer.abstainsSince = abstains ? Math.min(peer.abstainsSince, self.ground.now) : Infinity;
+  peer.abstainsSince = abstains ? Math.min(peer.abstainsSince, self.context.now) : Infinity;
   if (!mayChange(self, peer, status, metadata)) {
-    drop(self.ground, "flooded");
+    drop(self.context, "flooded");
     return true;
   }
   const hasNewMetadata = storeMetadata(peer, status.incarnation, metadata);
@@ -313,7 +313,7 @@ function mayChange(self: Membership, peer: Peer, status: Status, metadata: Alive
   if (isCredible(self, peer)) return true;
   const isSame = status.weight === peer.weight && status.eligible === peer.eligible &&
     (metadata ?? peer.metadata) === peer.metadata;
-  return isSame || takeToken(self.greetings.updates, LIMITS.entries, self.ground.now);
+  return isSame || takeToken(self.greetings.updates, LIMITS.entries, self.context.now);
 }
 
 /** Applies the rumors from a verified peer and returns its leader hint for the election. */

@@ -34,13 +34,13 @@ export function cookieTo({ given, givenBy, boot, departed }: Peer, to: Boot = bo
 }
 
 /** Sends `message` to the process last known at the peer's address. */
-export function send({ ground }: Membership, peer: Peer, message: Message): void {
-  ground.effects.push({ kind: "send", address: peer.address, cookie: cookieTo(peer), message });
+export function send({ context }: Membership, peer: Peer, message: Message): void {
+  context.effects.push({ kind: "send", address: peer.address, cookie: cookieTo(peer), message });
 }
 
 /** Pings a peer. A candidate may add its request to the ping that is returned, and a voter its answer. */
 export function ping(self: Membership, peer: Peer): Mutable<Ping> {
-  const { ground: { now, effects, pool } } = self;
+  const { context: { now, effects, pool } } = self;
   const pending = peer.pings.add();
   pending.nonce = nextNonce(self, peer);
   pending.sentAt = now;
@@ -91,7 +91,7 @@ export function challenge(
   // Omit gossip, or an unverified sender would receive more than it sent.
   message.voters = voterListFor(self, peer);
   // For the same reason, metadata goes only where a forged ping cannot direct it at a third party.
-  const { sealed, metadata } = self.ground.config;
+  const { sealed, metadata } = self.context.config;
   if (sealed || peer?.configured === true) message.metadata = metadata;
 }
 
@@ -100,7 +100,7 @@ export function showCookie(self: Membership, peer: Peer, to: Boot, expected: Coo
   const { message } = takeAck(self, peer.address, cookieTo(peer, to), UNASKED_NONCE);
   message.cookie = expected;
   message.voters = voterListFor(self, peer);
-  message.metadata = self.ground.config.metadata;
+  message.metadata = self.context.config.metadata;
 }
 
 /** Asks a peer for its metadata, unless a handshake is still to come: that brings it anyway. */
@@ -110,7 +110,7 @@ export function askForMetadata(self: Membership, peer: Peer): void {
 
 /** Answers a peer's query for this member's metadata. */
 export function tellMetadata(self: Membership, peer: Peer): void {
-  takeAck(self, peer.address, cookieTo(peer), UNASKED_NONCE).message.metadata = self.ground.config.metadata;
+  takeAck(self, peer.address, cookieTo(peer), UNASKED_NONCE).message.metadata = self.context.config.metadata;
 }
 
 /** Sends the local voter list to a process from another cluster. */
@@ -120,7 +120,7 @@ export function tellVoters(self: Membership, address: string, shown: Cookie, pee
 }
 
 function takeAck(self: Membership, address: string, cookie: Cookie, nonce: number): Sent<Ack> {
-  const { effects, pool } = self.ground;
+  const { effects, pool } = self.context;
   const sent = pool.ack();
   sent.address = address;
   sent.cookie = cookie;
@@ -141,7 +141,7 @@ function takeAck(self: Membership, address: string, cookie: Cookie, nonce: numbe
 function tell(self: Membership, peer: Peer, message: Mutable<Ping> | Mutable<Ack>): void {
   if (!peer.proved || !peer.alive) return;
   message.voters = voterListDue(self, peer);
-  const gossip: Mutable<Gossip> = self.ground.pool.gossip();
+  const gossip: Mutable<Gossip> = self.context.pool.gossip();
   void ({
     leaderHint: gossip.leaderHint = undefined,
     rumors: gossip.rumors = rumorsFor(self, peer, message.voters === undefined ? 0 : VOTERS_BYTES),

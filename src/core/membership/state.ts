@@ -4,25 +4,25 @@
  * @module
  */
 
-import type { Ground } from "../ground.ts";
+import type { Context } from "../context.ts";
 import type {
   Ack,
   Boot,
   Claims,
+  ElectionList,
   LeaderHint,
   Leave,
+  ListRequest,
   Ping,
   Release,
-  Roll,
-  RollCall,
   VoterList,
   Votes,
 } from "../message/message.ts";
 import type { Mutable } from "../message/blank.ts";
-import { createNonces, drawNonce, type Nonces } from "../nonce.ts";
-import { SmallSet } from "../small_set.ts";
-import { LIMITS } from "../../limits.ts";
-import { type Bucket, fullBucket } from "../bucket.ts";
+import { createNonces, drawNonce, type Nonces } from "../util/nonce.ts";
+import { SmallSet } from "../util/small_set.ts";
+import { LIMITS } from "../../base/limits.ts";
+import { type Bucket, fullBucket } from "../util/bucket.ts";
 import { BroadcastQueue } from "./broadcast_queue.ts";
 import { type Peer, unknownPeer } from "./peer.ts";
 import { PendingProbes } from "./pending_probes.ts";
@@ -59,7 +59,7 @@ export interface Heard {
   readonly peer: Peer;
   /** The sending process. The sender of a release may have left since. */
   readonly from: Boot;
-  readonly message: Ping | Ack | Release | Leave | Claims | Votes | RollCall | Roll;
+  readonly message: Ping | Ack | Release | Leave | Claims | Votes | ListRequest | ElectionList;
   /** Whether the status is the newest so far. A delayed or replayed status is ignored. */
   readonly isNews: boolean;
   /** The leader, as reported by a credible peer. */
@@ -98,7 +98,7 @@ export interface Electorate {
 
 /** The membership half of a member's state. Times are monotonic ms. */
 export interface Membership {
-  readonly ground: Ground;
+  readonly context: Context;
   readonly nonces: Nonces;
   /** This boot's incarnation. It overrides all rumors with an older one. */
   incarnation: number;
@@ -169,10 +169,10 @@ export interface Membership {
 }
 
 /** Creates the initial membership state, with no peers. */
-export function createMembership(ground: Ground): Membership {
-  const { config, now, wall } = ground;
+export function createMembership(context: Context): Membership {
+  const { config, now, wall } = context;
   return {
-    ground,
+    context,
     nonces: createNonces(config.nonceSeed),
     incarnation: Math.min(Math.max(0, Math.floor(wall)), LIMITS.maxTerm - 1),
     toldEligible: config.eligible,
@@ -238,7 +238,7 @@ export function nextNonce({ nonces }: Membership, peer: Peer): number {
  * then a peer may lead on votes counted under the larger size.
  */
 export function electorateSize(
-  { electorate, voters: { items }, ground: { now } }: Membership,
+  { electorate, voters: { items }, context: { now } }: Membership,
 ): { named: number; all: number } {
   const { before } = electorate;
   const size = now < before.until ? Math.max(electorate.size, before.size) : electorate.size;
@@ -258,7 +258,7 @@ export function isListedVoter({ electorate }: Membership): boolean {
  * Whether a peer may lead. An unlisted peer may not: in majority mode it would get no votes, and with quorum "none" any
  * stranger could take over. The exception is quorum "none" with a secret, which authenticates the peer.
  */
-export function isTrusted({ ground: { config } }: Membership, peer: Peer): boolean {
+export function isTrusted({ context: { config } }: Membership, peer: Peer): boolean {
   return peer.configured || (config.sealed && config.quorum === "none");
 }
 
@@ -266,7 +266,7 @@ export function isTrusted({ ground: { config } }: Membership, peer: Peer): boole
  * Whether to trust a peer's reports about other members. A stranger could get every member removed, or keep dead ones
  * listed.
  */
-export function isCredible({ ground: { config } }: Membership, peer: Peer): boolean {
+export function isCredible({ context: { config } }: Membership, peer: Peer): boolean {
   return peer.configured || config.sealed;
 }
 

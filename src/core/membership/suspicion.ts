@@ -26,9 +26,9 @@ const NEW_SUSPICION = { own: false, confirmed: false, left: false, probedAt: und
 export function suspect(self: Membership, peer: Peer, incarnation: number, by: Boot): void {
   if (!peer.alive || incarnation < peer.incarnation) return;
   peer.incarnation = incarnation;
-  const own = by === self.ground.config.boot;
+  const own = by === self.context.config.boot;
   if (peer.suspicion === undefined || peer.suspicion.incarnation < incarnation) {
-    peer.suspicion = { ...NEW_SUSPICION, incarnation, since: self.ground.now, by: new Set() };
+    peer.suspicion = { ...NEW_SUSPICION, incarnation, since: self.context.now, by: new Set() };
     self.suspects.add(peer);
   }
   if (own && !peer.suspicion.own) {
@@ -58,11 +58,11 @@ export function clearSuspicion(self: Membership, peer: Peer): void {
 export function condemn(self: Membership, peer: Peer, { incarnation, left }: DeadRumor): void {
   if (!peer.alive || incarnation < peer.incarnation) return;
   peer.incarnation = incarnation;
-  if (!self.ground.config.lifeguard && !left) return declareDead(self, peer);
+  if (!self.context.config.lifeguard && !left) return declareDead(self, peer);
   // A suspicion of an earlier incarnation no longer applies.
   const before = peer.suspicion?.incarnation === incarnation ? peer.suspicion : undefined;
   if (before?.confirmed === true && before.left >= left) return;
-  const { since, by } = before ?? { since: self.ground.now, by: new Set<Boot>() };
+  const { since, by } = before ?? { since: self.context.now, by: new Set<Boot>() };
   peer.suspicion = { ...before ?? NEW_SUSPICION, incarnation, since, by, confirmed: true, left };
   self.suspects.add(peer);
   if (left) self.lookups.add(peer);
@@ -73,9 +73,9 @@ export function condemn(self: Membership, peer: Peer, { incarnation, left }: Dea
 /** Removes suspects that did not refute in time. */
 export function reviewSuspects(self: Membership): void {
   hastenAll(self);
-  if (self.ground.now < self.removalsFrom) return;
+  if (self.context.now < self.removalsFrom) return;
   for (const peer of self.suspects) {
-    if (self.ground.now >= removalDue(self, peer, peer.suspicion!)) declareDead(self, peer);
+    if (self.context.now >= removalDue(self, peer, peer.suspicion!)) declareDead(self, peer);
   }
   self.removalsFrom = findRemovalDue(self);
 }
@@ -85,19 +85,19 @@ export function prolongSuspicions(self: Membership): void {
   if (self.suspects.size === 0) return;
   for (const peer of self.suspects) {
     const slowdown = peer.suspicion!.left ? 1 : slowdownOf(self, peer);
-    if (slowdown > 1) postponeSuspicion(self, peer, self.ground.config.interval * (1 - 1 / slowdown));
+    if (slowdown > 1) postponeSuspicion(self, peer, self.context.config.interval * (1 - 1 / slowdown));
   }
 }
 
 /** Gives a suspect up to `ms` more to refute. */
-export function postponeSuspicion({ ground: { now } }: Membership, peer: Peer, ms: number): void {
+export function postponeSuspicion({ context: { now } }: Membership, peer: Peer, ms: number): void {
   peer.suspicion = { ...peer.suspicion!, since: Math.min(now, peer.suspicion!.since + ms) };
 }
 
 /** Schedules a direct ping to suspects that are about to be removed and have not been pinged as suspects. */
 export function lookUpCondemned(self: Membership): void {
-  if (!self.ground.config.lifeguard || self.suspects.size === 0) return;
-  const soon = self.ground.now + LAST_CALL * self.ground.config.interval;
+  if (!self.context.config.lifeguard || self.suspects.size === 0) return;
+  const soon = self.context.now + LAST_CALL * self.context.config.interval;
   for (const peer of self.suspects) {
     const suspicion = peer.suspicion!;
     if (suspicion.probedAt === undefined && removalDue(self, peer, suspicion) <= soon) self.lookups.add(peer);
@@ -111,7 +111,7 @@ export function lookUpCondemned(self: Membership): void {
 export function nextRemovalDue(self: Membership): number {
   hastenAll(self);
   // A confirmation can move a removal into the past. That must not count as a late tick.
-  return Math.max(self.ground.now, self.removalsFrom);
+  return Math.max(self.context.now, self.removalsFrom);
 }
 
 /** Returns the exact time of the next removal. */
@@ -124,7 +124,7 @@ export function findRemovalDue(self: Membership): number {
 
 /** Adjusts local health by `points`. A higher score means that the peers' silence is more likely a local fault. */
 export function changeLocalHealth(self: Membership, points: number): void {
-  if (!self.ground.config.lifeguard) return;
+  if (!self.context.config.lifeguard) return;
   self.localHealth = Math.min(WORST_HEALTH, Math.max(0, self.localHealth + points));
 }
 
@@ -133,7 +133,7 @@ export function changeLocalHealth(self: Membership, points: number): void {
  * regardless of ping timing.
  */
 function silentSince(self: Membership, { lastSign }: Peer): number {
-  const { config, now } = self.ground;
+  const { config, now } = self.context;
   const expected = lastSign + 2 * config.interval;
   return config.lifeguard && expected <= now && now - expected < paceOf(self) * config.interval ? expected : now;
 }
@@ -162,7 +162,7 @@ function witnessesOf({ byBoot, suspects }: Membership): number {
 
 function removalDue(self: Membership, peer: Peer, suspicion: Suspicion): number {
   const { since, by, confirmed, left } = suspicion;
-  const { interval, timeout, lifeguard } = self.ground.config;
+  const { interval, timeout, lifeguard } = self.context.config;
   const answerDue = answerDueAt(self, suspicion);
   if (left) return Math.max(since + LAST_CALL * interval, answerDue);
   const witnesses = confirmed ? 0 : witnessesOf(self);
@@ -175,6 +175,6 @@ function removalDue(self: Membership, peer: Peer, suspicion: Suspicion): number 
 }
 
 /** A rumor removes a peer only after this member's own ping has gone unanswered. */
-function answerDueAt({ ground: { now, config } }: Membership, { own, probedAt }: Suspicion): number {
+function answerDueAt({ context: { now, config } }: Membership, { own, probedAt }: Suspicion): number {
   return own ? -Infinity : (probedAt ?? now) + config.interval;
 }

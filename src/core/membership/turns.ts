@@ -4,7 +4,7 @@
  * @module
  */
 
-import { nextRandom } from "../random.ts";
+import { nextRandom } from "../util/random.ts";
 import { strainOf } from "./congestion.ts";
 import { isCalm, isDueWhenCalm } from "./pace.ts";
 import type { Peer } from "./peer.ts";
@@ -35,7 +35,7 @@ export function renewBudget(self: Membership): void {
 
 /** Fills `self.turns` with the peers that are due for a ping. */
 export function findTurns(self: Membership, wanted: Wanted): void {
-  const { orders: { credible, strangers, absent }, ground: { random, now }, budget, turns, voters } = self;
+  const { orders: { credible, strangers, absent }, context: { random, now }, budget, turns, voters } = self;
   turns.clear();
   const isSlow = !wanted.fullPace && isCalm(self);
   self.skippedTurns = isSlow && !isMeshed(self) ? Math.max(0, budget.turns - CALM_FANOUT) : 0;
@@ -64,7 +64,7 @@ export function findTurns(self: Membership, wanted: Wanted): void {
 /** Fills `self.turns` with the peers that this interval's heartbeat skipped. */
 export function findSkipped(self: Membership): void {
   self.turns.clear();
-  self.orders.credible.take(self.skippedTurns, self.ground.random, self.turns);
+  self.orders.credible.take(self.skippedTurns, self.context.random, self.turns);
   self.skippedTurns = 0;
 }
 
@@ -93,7 +93,7 @@ function ownBudget(self: Membership): Budget {
  * Whether to ping an absent peer. It is retried forever, but only twice per timeout unless this member is waiting for
  * it in order to vote.
  */
-function isDue({ ground: { now, config } }: Membership, peer: Peer, wanted: Wanted): boolean {
+function isDue({ context: { now, config } }: Membership, peer: Peer, wanted: Wanted): boolean {
   const { interval, timeout } = config;
   if (peer.foreign !== undefined) return now - peer.lastPing >= FOREIGN * timeout;
   return now - peer.lastPing >= (wanted.absent ? 0 : Math.max(interval, timeout / 2));
@@ -105,5 +105,5 @@ function isDue({ ground: { now, config } }: Membership, peer: Peer, wanted: Want
  */
 function isSearcher(self: Membership, peer: Peer): boolean {
   if (isMeshed(self) || peer.lastPing === -Infinity) return true;
-  return nextRandom(self.ground.random) * self.orders.credible.size < SEARCHERS;
+  return nextRandom(self.context.random) * self.orders.credible.size < SEARCHERS;
 }

@@ -6,9 +6,9 @@
  */
 
 import { drop } from "../drop.ts";
-import { clockBound } from "../ground.ts";
+import { clockBound } from "../context.ts";
 import { type AliveRumor, type DeadRumor, type Rumor, type SuspectRumor, UNKNOWN_BOOT } from "../message/message.ts";
-import { LIMITS } from "../../limits.ts";
+import { LIMITS } from "../../base/limits.ts";
 import { aliveRumor, deadRumor, refute, retell, spread, tellOfSelf } from "./gossip.ts";
 import { isTaken, lookUp, markAlive, meet, update } from "./membership.ts";
 import { storeMetadata } from "./metadata.ts";
@@ -19,9 +19,9 @@ import { changeLocalHealth, clearSuspicion, condemn, suspect } from "./suspicion
 /** Applies a rumor and gossips it if it is new. */
 export function believe(self: Membership, rumor: Rumor): void {
   const peer = self.peers.get(rumor.address);
-  if (rumor.boot === UNKNOWN_BOOT) return drop(self.ground, "misdirected");
-  if (isBeyond(self, peer, rumor)) return drop(self.ground, "absurd-term");
-  if (rumor.address === self.ground.config.address || rumor.boot === self.ground.config.boot) {
+  if (rumor.boot === UNKNOWN_BOOT) return drop(self.context, "misdirected");
+  if (isBeyond(self, peer, rumor)) return drop(self.context, "absurd-term");
+  if (rumor.address === self.context.config.address || rumor.boot === self.context.config.boot) {
     return hearOfSelf(self, rumor);
   }
   switch (rumor.kind) {
@@ -57,8 +57,8 @@ export function renew(self: Membership, peer: Peer, incarnation: number): void {
 }
 
 function hearAlive(self: Membership, peer: Peer | undefined, rumor: AliveRumor): void {
-  if (rumor.id === self.ground.config.id) return drop(self.ground, "duplicate-id");
-  if (self.byBoot.has(rumor.boot) && self.byBoot.get(rumor.boot) !== peer) return drop(self.ground, "impostor");
+  if (rumor.id === self.context.config.id) return drop(self.context, "duplicate-id");
+  if (self.byBoot.has(rumor.boot) && self.byBoot.get(rumor.boot) !== peer) return drop(self.context, "impostor");
   if (peer?.alive === true && peer.boot === rumor.boot) return hearOfLiving(self, peer, rumor);
   const isOver = rumor.boot === peer?.departed || rumor.boot === peer?.foreign;
   if (peer !== undefined && (rumor.incarnation <= peer.incarnation || isOver)) return;
@@ -95,21 +95,21 @@ function hearIll(self: Membership, peer: Peer, rumor: SuspectRumor | DeadRumor):
  * Whether a rumor's incarnation is implausibly high. Incarnations count up from the wall clock at a member's start. One
  * far above the local clock could never be refuted, so it is accepted only from the member itself.
  */
-function isBeyond({ ground, incarnation }: Membership, peer: Peer | undefined, rumor: Rumor): boolean {
+function isBeyond({ context, incarnation }: Membership, peer: Peer | undefined, rumor: Rumor): boolean {
   if (rumor.incarnation >= LIMITS.maxTerm) return true;
-  const known = rumor.boot === ground.config.boot ? incarnation : rumor.boot === peer?.boot ? peer.incarnation : 0;
-  return rumor.incarnation > Math.max(clockBound(ground), known + LIMITS.refutations);
+  const known = rumor.boot === context.config.boot ? incarnation : rumor.boot === peer?.boot ? peer.incarnation : 0;
+  return rumor.incarnation > Math.max(clockBound(context), known + LIMITS.refutations);
 }
 
 /** Refutes false rumors about this member or its address. */
 function hearOfSelf(self: Membership, rumor: Rumor): void {
-  const isOwn = rumor.boot === self.ground.config.boot && rumor.address === self.ground.config.address;
+  const isOwn = rumor.boot === self.context.config.boot && rumor.address === self.context.config.address;
   if (rumor.incarnation < self.incarnation) {
     if (isOwn && rumor.kind !== "alive" && !self.broadcasts.has(rumor.address)) tellOfSelf(self);
     return;
   }
   if (isOwn && rumor.kind === "alive" && rumor.incarnation === self.incarnation) return;
   if (isOwn && rumor.kind === "suspect") changeLocalHealth(self, 1);
-  if (isOwn && rumor.kind === "dead") self.ground.effects.push({ kind: "refuted", left: rumor.left });
+  if (isOwn && rumor.kind === "dead") self.context.effects.push({ kind: "refuted", left: rumor.left });
   refute(self, rumor.incarnation);
 }

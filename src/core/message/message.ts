@@ -53,10 +53,10 @@ export interface Status {
   /** The leadership the member holds, if any: its term and the ms its lease had left when sent. */
   readonly leading: { readonly term: number; readonly remaining: number } | undefined;
   /**
-   * The version of the member's {@linkcode Roll}, or 0 if it never stood in a named election. A peer with an older
+   * The version of the member's {@linkcode ElectionList}, or 0 if it never stood in a named election. A peer with an older
    * version requests the changes.
    */
-  readonly roll: number;
+  readonly list: number;
   /** Whether this boot has, or ever had, metadata. A receiver that lacks it for this incarnation asks for it. */
   readonly hasMetadata: boolean;
 }
@@ -128,7 +128,7 @@ export interface Answer {
 }
 
 /** A member's role in one named election. */
-export interface RollEntry {
+export interface ListEntry {
   readonly election: ElectionName;
   /** Whether the member stands in the election. */
   readonly stands: boolean;
@@ -261,21 +261,21 @@ export interface Votes {
   readonly answer: Answer;
 }
 
-/** Requests the changes to the receiver's {@linkcode Roll} since version `known`. */
-export interface RollCall {
-  readonly kind: "roll-call";
+/** Requests the changes to the receiver's {@linkcode ElectionList} since version `known`. */
+export interface ListRequest {
+  readonly kind: "list-request";
   readonly known: number;
 }
 
 /** The named elections that the sender stands in and leads, as the changes between two versions. */
-export interface Roll {
-  readonly kind: "roll";
-  /** The version that a receiver needs before it can apply these changes. 0 replaces the whole roll. */
+export interface ElectionList {
+  readonly kind: "list";
+  /** The version that a receiver needs before it can apply these changes. 0 replaces the whole election list. */
   readonly since: number;
   readonly through: number;
   /** The sender's rank key: its id, or its address if no id was configured. */
   readonly key: string;
-  readonly entries: readonly RollEntry[];
+  readonly entries: readonly ListEntry[];
 }
 
 /** The sender is shutting down. */
@@ -343,5 +343,5 @@ export type Message =
   | MetadataQuery
   | Claims
   | Votes
-  | RollCall
-  | Roll;
+  | ListRequest
+  | ElectionList;

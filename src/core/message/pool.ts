@@ -6,7 +6,7 @@
  */
 
 import type { Effect } from "../effect.ts";
-import { empty } from "../small_set.ts";
+import { empty } from "../util/small_set.ts";
 import {
   type Lead,
   type Mutable,

@@ -4,13 +4,13 @@
  * @module
  */
 
-import { LIMITS } from "../../limits.ts";
+import { LIMITS } from "../../base/limits.ts";
 import type {
   AliveRumor,
   Claim,
   DeadRumor,
+  ListEntry,
   ReleasedTerm,
-  RollEntry,
   Rumor,
   SuspectRumor,
   TermId,
@@ -56,8 +56,8 @@ export const RELEASE_BYTES: number = total(
   { election: 1, term: INTEGER_BYTES, successor: BOOT_BYTES, unanswered: 1 } satisfies Sizes<ReleasedTerm>,
 );
 
-/** Bytes of a roll entry, without the name of its election. */
-export const ENTRY_BYTES: number = total({ election: 1, stands: 1, term: INTEGER_BYTES } satisfies Sizes<RollEntry>);
+/** Bytes of an election list entry, without the name of its election. */
+export const ENTRY_BYTES: number = total({ election: 1, stands: 1, term: INTEGER_BYTES } satisfies Sizes<ListEntry>);
 
 /** Bytes of the longest voter list. */
 export const VOTERS_BYTES: number = total(

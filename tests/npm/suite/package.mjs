@@ -146,7 +146,7 @@ describe("package", () => {
     const args = ["--enable-source-maps", "--input-type=module", "--eval", program];
     const { stderr } = await execute(process.execPath, args, { cwd: import.meta.dirname }).catch((error) => error);
     assert.match(stderr, /^ {4}at new Democracy \(.*src[\\/]democracy\.ts:\d+:\d+\)$/m);
-    assert.match(stderr, /^ {4}at resolveOptions \(.*src[\\/]options\.ts:\d+:\d+\)$/m);
+    assert.match(stderr, /^ {4}at resolveOptions \(.*options[\\/]options\.ts:\d+:\d+\)$/m);
   });
 
   for (const isolation of ["worker", "none"]) {

@@ -46,7 +46,7 @@ export const GUARDS: readonly Mutant[] = [
     changes: [{
       of: "support",
       instead:
-        "(real, self, from, request) => { const known = self.voting.supports.get(from); if (known?.sequence === request.sequence && self.ground.now >= known.expiresAt) known.sequence--; return real(self, from, request); }",
+        "(real, self, from, request) => { const known = self.voting.supports.get(from); if (known?.sequence === request.sequence && self.context.now >= known.expiresAt) known.sequence--; return real(self, from, request); }",
     }],
     byTests: "tests/core/support_test.ts",
   },
@@ -55,7 +55,7 @@ export const GUARDS: readonly Mutant[] = [
     changes: [{
       of: "takeRelease",
       instead:
-        "(real, self, peer, from, message) => { const known = self.voting.supports.get(from); if (known) known.expiresAt = self.ground.now + self.ground.config.timeout; real(self, peer, from, message); }",
+        "(real, self, peer, from, message) => { const known = self.voting.supports.get(from); if (known) known.expiresAt = self.context.now + self.context.config.timeout; real(self, peer, from, message); }",
     }],
     byTests: "tests/core/support_test.ts",
   },
@@ -64,7 +64,7 @@ export const GUARDS: readonly Mutant[] = [
     changes: [{
       of: "takeRequest",
       instead:
-        "(real, self, ...rest) => self.ground.now < self.voting.quarantineUntil ? undefined : real(self, ...rest)",
+        "(real, self, ...rest) => self.context.now < self.voting.quarantineUntil ? undefined : real(self, ...rest)",
     }],
     byTests: "tests/core/support_test.ts",
   },

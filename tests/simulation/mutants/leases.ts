@@ -48,7 +48,7 @@ export const LEASES: readonly Mutant[] = [
     changes: [{
       of: "takeAnswer",
       instead:
-        "(real, self, peer, from, answer) => { const sent = self.asking.sent.get(answer.sequence); if (sent) Object.assign(sent, { now: self.ground.now, wall: self.ground.wall }); real(self, peer, from, answer); }",
+        "(real, self, peer, from, answer) => { const sent = self.asking.sent.get(answer.sequence); if (sent) Object.assign(sent, { now: self.context.now, wall: self.context.wall }); real(self, peer, from, answer); }",
     }],
   },
   {
@@ -145,13 +145,13 @@ export const LEASES: readonly Mutant[] = [
     bug: "a suspension goes unnoticed",
     changes: [{
       of: "openRequest",
-      instead: "(real, self) => Object.assign(real(self), { wall: self.ground.wall + 1e9 })",
+      instead: "(real, self) => Object.assign(real(self), { wall: self.context.wall + 1e9 })",
     }],
     byTests: "tests/core/leadership_test.ts",
   },
   {
     bug: "terms ignore those that were seen",
-    changes: [{ of: "nextTerm", instead: "(real, self) => Math.floor(self.ground.wall)" }],
+    changes: [{ of: "nextTerm", instead: "(real, self) => Math.floor(self.context.wall)" }],
     first: [6],
   },
   {
@@ -179,7 +179,7 @@ export const LEASES: readonly Mutant[] = [
     changes: [{
       of: "leaveOffice",
       instead:
-        "(real, self, ...how) => { const { effects } = self.ground; const before = effects.length; real(self, ...how); const at = effects.findIndex((effect, place) => place >= before && effect.kind === 'view'); if (at >= 0) effects.splice(at, 1); }",
+        "(real, self, ...how) => { const { effects } = self.context; const before = effects.length; real(self, ...how); const at = effects.findIndex((effect, place) => place >= before && effect.kind === 'view'); if (at >= 0) effects.splice(at, 1); }",
     }],
   },
   {
@@ -200,7 +200,7 @@ export const LEASES: readonly Mutant[] = [
   { bug: "nobody stands", changes: [{ of: "considerStanding", instead: "() => {}" }], first: [6] },
   {
     bug: "a stalled or closing member stands",
-    changes: [{ of: "isEligible", instead: "(real, self) => self.ground.config.eligible" }],
+    changes: [{ of: "isEligible", instead: "(real, self) => self.context.config.eligible" }],
     byTests: "tests/core/resignation_test.ts",
   },
   {
@@ -268,7 +268,7 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "a term that was given up is minted again",
-    changes: [{ of: "nextTerm", instead: "(real, self) => Math.max(self.seenTerm, Math.floor(self.ground.wall))" }],
+    changes: [{ of: "nextTerm", instead: "(real, self) => Math.max(self.seenTerm, Math.floor(self.context.wall))" }],
     byTests: "tests/core/far_clocks_test.ts",
   },
   {

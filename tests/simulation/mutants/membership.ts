@@ -11,7 +11,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     bug: "a suspicion ends after half an interval",
     changes: [{
       of: "removalDue",
-      instead: "(real, self, peer, { since }) => since + self.ground.config.interval / 2",
+      instead: "(real, self, peer, { since }) => since + self.context.config.interval / 2",
     }],
   },
   {
@@ -19,7 +19,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     changes: [{
       of: "removalDue",
       instead:
-        "(real, self, peer, suspicion) => Math.min(real(self, peer, suspicion), peer.lastSign + 2.5 * self.ground.config.interval)",
+        "(real, self, peer, suspicion) => Math.min(real(self, peer, suspicion), peer.lastSign + 2.5 * self.context.config.interval)",
     }],
   },
   {
@@ -158,12 +158,12 @@ export const MEMBERSHIP: readonly Mutant[] = [
       of: "takeAck",
       in: "membership/reception",
       instead:
-        "(real, self, packet, message) => { const peer = self.peers.get(message.status.address); if (peer) peer.challengedAt = self.ground.now; return real(self, packet, message); }",
+        "(real, self, packet, message) => { const peer = self.peers.get(message.status.address); if (peer) peer.challengedAt = self.context.now; return real(self, packet, message); }",
     }],
     byTests: "tests/core/leftovers_test.ts",
   },
   {
-    bug: "a farewell from another sender is accepted",
+    bug: "a departure from another sender is accepted",
     changes: [{ of: "takeFarewell", without: ["expectedOf"] }],
     byTests: "tests/core/forged_test.ts",
   },

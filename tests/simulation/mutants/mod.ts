@@ -14,7 +14,7 @@ import { MEMBERSHIP } from "./membership.ts";
 import { MESSAGES } from "./messages.ts";
 import type { Mutant } from "./mutant.ts";
 import { NAMED } from "./named.ts";
-import { ROLLS } from "./rolls.ts";
+import { LISTS } from "./lists.ts";
 import { VOTES } from "./votes.ts";
 
 export const MUTANTS: readonly Mutant[] = [
@@ -27,6 +27,6 @@ export const MUTANTS: readonly Mutant[] = [
   ...DURABILITY,
   ...GUARDS,
   ...CANDIDACIES,
-  ...ROLLS,
+  ...LISTS,
   ...DATAGRAMS,
 ];

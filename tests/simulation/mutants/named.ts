@@ -19,7 +19,7 @@ export const NAMED: readonly Mutant[] = [
   },
   {
     bug: "a candidate gives up before an answer can arrive",
-    changes: [{ of: "askingTime", instead: "(real, self) => 3 * self.ground.config.interval" }],
+    changes: [{ of: "askingTime", instead: "(real, self) => 3 * self.context.config.interval" }],
     byTests: "tests/core/slow_answers_test.ts",
   },
   {
@@ -36,7 +36,7 @@ export const NAMED: readonly Mutant[] = [
     bug: "a shorter lease counts as a full one",
     changes: [{
       of: "openRequest",
-      instead: "(real, self) => Object.assign(real(self), { now: self.ground.now, wall: self.ground.wall })",
+      instead: "(real, self) => Object.assign(real(self), { now: self.context.now, wall: self.context.wall })",
     }],
     byTests: "tests/core/disagreement_test.ts",
   },
@@ -60,11 +60,14 @@ export const NAMED: readonly Mutant[] = [
     changes: [{ of: "forgetGone", instead: "() => {}" }],
     byTests: "tests/sweeps/named_test.ts",
   },
-  { bug: "missing parts of a roll are never requested", changes: [{ of: "askForMore", instead: "() => {}" }] },
+  {
+    bug: "missing parts of an election list are never requested",
+    changes: [{ of: "askForMore", instead: "() => {}" }],
+  },
   {
     bug: "neither of two leaders of a named election yields",
     changes: [{ of: "settleDuels", instead: "() => {}" }],
-    byTests: "tests/core/roll_order_test.ts",
+    byTests: "tests/core/list_order_test.ts",
   },
   { bug: "claims of named elections are never sent", changes: [{ of: "sendClaims", instead: "() => {}" }] },
   {
@@ -74,12 +77,12 @@ export const NAMED: readonly Mutant[] = [
   { bug: "named leases that have lapsed are not ended", changes: [{ of: "endLapsedLeases", instead: "() => {}" }] },
   {
     bug: "a lead that was won out of turn is never rebalanced",
-    changes: [{ of: "takeOffice", in: "bids", without: ["noteUnrest"] }],
+    changes: [{ of: "takeOffice", in: "bids", without: ["scheduleRebalance"] }],
     first: [10, 148, 215],
   },
   {
     bug: "standing aside in the default election blocks the named ones",
-    changes: [{ of: "mayStand", instead: "(real, self) => self.ground.now >= self.retiredUntil && real(self)" }],
+    changes: [{ of: "mayStand", instead: "(real, self) => self.context.now >= self.retiredUntil && real(self)" }],
     first: [42],
   },
   {
@@ -88,8 +91,8 @@ export const NAMED: readonly Mutant[] = [
     byTests: "tests/promises/liveness_test.ts",
   },
   {
-    bug: "rolls are not sent",
+    bug: "election lists are not sent",
     changes: [{ of: "tellChanges", instead: "() => {}" }],
-    byTests: "tests/core/roll_order_test.ts",
+    byTests: "tests/core/list_order_test.ts",
   },
 ];

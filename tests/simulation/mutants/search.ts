@@ -9,7 +9,7 @@ import { runWalk } from "../../../scripts/simulate/explore/run_walk.ts";
 import { runSeed } from "../../../scripts/simulate/run_seed.ts";
 import { isCrowd } from "../../../scripts/simulate/seed_plan.ts";
 import { seedsFrom } from "../../../scripts/simulate/sweep.ts";
-import * as core from "../../../src/core/citizen.ts";
+import * as core from "../../../src/core/step.ts";
 
 /** Where to look for a failure. */
 export interface Search {

@@ -41,7 +41,7 @@ export const VOTES: readonly Mutant[] = [
       { of: "refusalOf", without: ["floorTerm", "promisedTerm"] },
       {
         of: "nextTerm",
-        instead: "(real, self) => Math.max(self.ballot.promisedTerm + 1, Math.floor(self.ground.wall))",
+        instead: "(real, self) => Math.max(self.ballot.promisedTerm + 1, Math.floor(self.context.wall))",
       },
     ],
     byTests: "tests/core/support_test.ts",
@@ -71,7 +71,7 @@ export const VOTES: readonly Mutant[] = [
     bug: "a member gives its own term's vote to an heir before it has left office",
     changes: [{
       of: "isReleasedTo",
-      instead: "(real, self, { holder }, { succeeds }) => holder?.boot === self.ground.config.boot",
+      instead: "(real, self, { holder }, { succeeds }) => holder?.boot === self.context.config.boot",
     }],
     byTests: "tests/core/vote_guards_test.ts",
   },
@@ -140,7 +140,7 @@ export const VOTES: readonly Mutant[] = [
     changes: [{
       of: "support",
       instead:
-        "(real, self, from, request) => { const known = self.voting.supports.get(from); if (known?.sequence === request.sequence) known.expiresAt = self.ground.now + self.ground.config.timeout; return real(self, from, request); }",
+        "(real, self, from, request) => { const known = self.voting.supports.get(from); if (known?.sequence === request.sequence) known.expiresAt = self.context.now + self.context.config.timeout; return real(self, from, request); }",
     }],
     byTests: "tests/core/support_test.ts",
   },
@@ -149,7 +149,7 @@ export const VOTES: readonly Mutant[] = [
     changes: [{
       of: "support",
       instead:
-        "(real, self, from, request) => { const known = real(self, from, request); if (known && from !== self.ground.config.boot) known.expiresAt -= self.ground.config.timeout / 2; return known; }",
+        "(real, self, from, request) => { const known = real(self, from, request); if (known && from !== self.context.config.boot) known.expiresAt -= self.context.config.timeout / 2; return known; }",
     }],
   },
   {
@@ -157,7 +157,7 @@ export const VOTES: readonly Mutant[] = [
     changes: [{
       of: "reviewVote",
       instead:
-        "(real, self, isReplaced) => { for (const [boot, known] of self.voting.supports) if (boot !== self.ground.config.boot && !self.membership.byBoot.has(boot)) known.expiresAt = -Infinity; real(self, isReplaced); }",
+        "(real, self, isReplaced) => { for (const [boot, known] of self.voting.supports) if (boot !== self.context.config.boot && !self.membership.byBoot.has(boot)) known.expiresAt = -Infinity; real(self, isReplaced); }",
     }],
     first: [8],
   },
@@ -178,7 +178,7 @@ export const VOTES: readonly Mutant[] = [
       {
         of: "support",
         instead:
-          "(real, self, from, request) => { const known = real(self, from, request); if (known) known.expiresAt = self.ground.now + self.ground.config.timeout / 4; return known; }",
+          "(real, self, from, request) => { const known = real(self, from, request); if (known) known.expiresAt = self.context.now + self.context.config.timeout / 4; return known; }",
       },
     ],
     byTests: "tests/core/voter_test.ts",

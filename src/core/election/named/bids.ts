@@ -4,29 +4,29 @@
  * @module
  */
 
-import { LIMITS } from "../../../limits.ts";
+import { LIMITS } from "../../../base/limits.ts";
 import type { ResignReason } from "../../effect.ts";
 import { drop } from "../../drop.ts";
 import { nameOf, type Peer } from "../../membership/peer.ts";
 import type { ElectionName, Vote } from "../../message/message.ts";
-import { nextRandom } from "../../random.ts";
+import { nextRandom } from "../../util/random.ts";
 import { backingOf } from "../asking.ts";
-import { isAbsurd } from "../leader.ts";
+import { isAbsurd } from "../announce/leader.ts";
 import { leaseLength } from "../lease.ts";
 import { askingTime, backoffAfter, isOutdated, RETRY, turnOf, WALL_GRAIN } from "../patience.ts";
 import { sendReleases } from "../releases.ts";
 import type { PromiseId } from "../promise_id.ts";
-import { type Election, isQuorum, type Support } from "../state.ts";
+import { type ElectionState, isQuorum, type Support } from "../state.ts";
 import { forgetDistantPromise, nextTerm, noteNamedTerm } from "../terms.ts";
 import { ballotOf, noteStood, release, voteForSelf } from "../voter.ts";
 import { adjustWindow, claimOf } from "./claims.ts";
 import { countLease, isGranted, leanAnew, leave } from "./leases.ts";
-import { enrolIn, noteUnrest, reviewLead } from "./rolls.ts";
+import { reviewLead, scheduleRebalance, updateEntry } from "../announce/lists.ts";
 import type { Bid, Contest, Heir, SharedLease } from "./state.ts";
 
 /** Starts a bid with a new term. `heir` is set if the last leader named this member. */
-export function bid(self: Election, contest: Contest, heir: Pick<Heir, "released" | "chosen"> | undefined): void {
-  const { named, ground: { now }, membership: { voters } } = self;
+export function bid(self: ElectionState, contest: Contest, heir: Pick<Heir, "released" | "chosen"> | undefined): void {
+  const { named, context: { now }, membership: { voters } } = self;
   const { election } = contest;
   const term = nextTerm(self, election);
   const made: Bid = {
@@ -54,7 +54,7 @@ export function bid(self: Election, contest: Contest, heir: Pick<Heir, "released
 }
 
 /** Records that the voter has not granted the bid in its current epoch. */
-export function owe({ named: { owed } }: Election, address: string, made: Bid): void {
+export function owe({ named: { owed } }: ElectionState, address: string, made: Bid): void {
   const known = owed.get(address);
   if (known === undefined) owed.set(address, new Set([made]));
   else known.add(made);
@@ -64,8 +64,8 @@ export function owe({ named: { owed } }: Election, address: string, made: Bid): 
  * Votes for this member's own bids, under the same rules as for peers. `isAnother` means that its promise to itself has
  * been replaced.
  */
-export function voteForOwn(self: Election, own: Support, promise: PromiseId, isAnother: boolean): void {
-  const { named: { bids, fresh }, ground: { config } } = self;
+export function voteForOwn(self: ElectionState, own: Support, promise: PromiseId, isAnother: boolean): void {
+  const { named: { bids, fresh }, context: { config } } = self;
   if (bids.size === 0) return;
   // `fresh` is empty in steady state, so nothing is scanned.
   const all = isAnother ? bids : fresh;
@@ -82,7 +82,7 @@ export function voteForOwn(self: Election, own: Support, promise: PromiseId, isA
  * be claimed again. `promise` is undefined if the answer carries no valid promise.
  */
 export function countAnswer(
-  self: Election,
+  self: ElectionState,
   peer: Peer,
   votes: readonly Vote[],
   promise: PromiseId | undefined,
@@ -107,7 +107,7 @@ export function countAnswer(
 }
 
 function countVote(
-  self: Election,
+  self: ElectionState,
   peer: Peer,
   promise: PromiseId | undefined,
   { election, term, refusal, limit }: Vote,
@@ -116,7 +116,7 @@ function countVote(
   const made = self.named.contests.get(election)?.bid;
   if (made?.term !== term) {
     // Release the unused vote. There is none to release if this member never stood in the election.
-    if (refusal === undefined && self.named.roll.entries.has(election)) {
+    if (refusal === undefined && self.named.list.entries.has(election)) {
       const released = { election, term, successor: undefined, unanswered: false };
       self.named.surrendered.push({ released, told: new Set([peer]) });
     }
@@ -133,7 +133,7 @@ function countVote(
   }
   if (refusal === "forgotten" || refusal === "stale-term") learnTerm(self, election, limit);
   if (refusal === "too-many") {
-    self.ground.effects.push({
+    self.context.effects.push({
       kind: "mismatch",
       what: "too-many-elections",
       member: nameOf(peer),
@@ -144,26 +144,26 @@ function countVote(
 }
 
 /** Records that the term is far ahead of a voter's clock, which reads `wall`. The other voters may still elect it. */
-function noteDistant({ ground }: Election, made: Bid, peer: Peer, wall: number): void {
+function noteDistant({ context }: ElectionState, made: Bid, peer: Peer, wall: number): void {
   made.refusedAt = wall;
-  ground.effects.push({ kind: "mismatch", what: "own-clock-ahead", member: nameOf(peer), value: ground.wall - wall });
+  context.effects.push({ kind: "mismatch", what: "own-clock-ahead", member: nameOf(peer), value: context.wall - wall });
 }
 
 /** Records a term that a voter requires claims to exceed. */
-function learnTerm(self: Election, election: ElectionName, term: number): void {
-  if (isAbsurd(self, term)) drop(self.ground, "absurd-term");
+function learnTerm(self: ElectionState, election: ElectionName, term: number): void {
+  if (isAbsurd(self, term)) drop(self.context, "absurd-term");
   else noteNamedTerm(self, election, term);
 }
 
 /** Retries after a short delay. The next term will exceed the one that the voter has promised. */
-function standHigher(self: Election, made: Bid): void {
-  const { now, config, random } = self.ground;
+function standHigher(self: ElectionState, made: Bid): void {
+  const { now, config, random } = self.context;
   makeWay(self, made);
   made.contest.notBefore = now + config.interval * nextRandom(random);
 }
 
 /** Recounts all leases, because the voters may have changed. */
-export function recount(self: Election): void {
+export function recount(self: ElectionState): void {
   const { named } = self;
   if (named.bids.size === 0) return;
   for (const made of named.bids) reviewBid(self, made);
@@ -173,12 +173,12 @@ export function recount(self: Election): void {
   countAll(self);
 }
 
-function countAll(self: Election): void {
+function countAll(self: ElectionState): void {
   for (const lease of self.named.leases) if (lease !== undefined) review(self, lease);
 }
 
 /** Recounts a lease. Its bids take or leave office accordingly. */
-function review(self: Election, lease: SharedLease): void {
+function review(self: ElectionState, lease: SharedLease): void {
   if (countLease(self, lease)) {
     for (const made of [...lease.newcomers]) {
       if (isOutdated(self, made)) abandon(self, made);
@@ -194,26 +194,26 @@ function review(self: Election, lease: SharedLease): void {
  * Finds the lease of a bid whose votes have changed. A lead moves or ends at once, because other threads read the view between
  * two effects: its old lease may be renewed next, or lose its slot.
  */
-function reviewBid(self: Election, made: Bid): void {
+function reviewBid(self: ElectionState, made: Bid): void {
   leanAnew(self, made);
   const { lease, elected } = made;
   if (!elected) return;
   // Only a new lease is counted here. An older one may still have leads that are about to leave it.
-  if (lease !== undefined && (lease.deadline > self.ground.now || countLease(self, lease))) {
+  if (lease !== undefined && (lease.deadline > self.context.now || countLease(self, lease))) {
     tellLease(self, made, lease);
   } else vacate(self, made, "lease-expired", undefined);
 }
 
 /** Points the election's view at the lease that holds its deadline. */
-function tellLease({ ground: { effects } }: Election, made: Bid, lease: SharedLease): void {
+function tellLease({ context: { effects } }: ElectionState, made: Bid, lease: SharedLease): void {
   if (made.told === lease) return;
   made.told = lease;
   const { slot, generation } = lease;
   effects.push({ kind: "lead", election: made.election, leading: true, term: made.term, slot, generation });
 }
 
-function takeOffice(self: Election, made: Bid, lease: SharedLease): void {
-  const { named, ground: { config, effects } } = self;
+function takeOffice(self: ElectionState, made: Bid, lease: SharedLease): void {
+  const { named, context: { config, effects } } = self;
   adjustWindow(self, made);
   made.elected = true;
   named.candidates -= 1;
@@ -221,10 +221,10 @@ function takeOffice(self: Election, made: Bid, lease: SharedLease): void {
   tellLease(self, made, lease);
   effects.push({ kind: "elected", election: made.election, id: config.id, token: made.term });
   noteNamedTerm(self, made.election, made.term);
-  enrolIn(self, made.contest);
+  updateEntry(self, made.contest);
   reviewLead(self, made.election);
   // A higher-ranked member may have missed its turn without ever being removed.
-  noteUnrest(self);
+  scheduleRebalance(self);
 }
 
 /**
@@ -232,20 +232,20 @@ function takeOffice(self: Election, made: Bid, lease: SharedLease): void {
  * this step also sends the leave message, which releases all votes for this member.
  */
 export function vacate(
-  self: Election,
+  self: ElectionState,
   made: Bid,
   reason: ResignReason,
   heir: Pick<Heir, "boot" | "chosen"> | undefined,
   isLeaving = false,
 ): void {
   const { contest, term, election } = made;
-  const { ground: { config, effects, now } } = self;
+  const { context: { config, effects, now } } = self;
   effects.push(
     { kind: "lead", election, leading: false, term, slot: 0, generation: 0 },
     { kind: "resigned", election, id: config.id, token: term, reason },
   );
   end(self, made, heir, isLeaving);
-  enrolIn(self, contest);
+  updateEntry(self, contest);
   reviewLead(self, election);
   if (heir === undefined) contest.notBefore = Math.max(contest.notBefore, now + config.interval);
   else contest.heir = { boot: heir.boot, released: { term, boot: config.boot }, until: now + config.interval };
@@ -254,8 +254,8 @@ export function vacate(
 /**
  * Abandons a bid that missed the quorum. Retries soon if rivals held the votes, and backs off exponentially otherwise.
  */
-export function abandon(self: Election, made: Bid): void {
-  const { membership: { electorate }, ground: { now, random } } = self;
+export function abandon(self: ElectionState, made: Bid): void {
+  const { membership: { electorate }, context: { now, random } } = self;
   const { contest } = made;
   const answered = made.answered.size + (electorate.votes ? 1 : 0);
   const isAnswered = isQuorum(self, answered, answered);
@@ -270,12 +270,17 @@ export function abandon(self: Election, made: Bid): void {
 }
 
 /** Ends a candidacy without backoff. The member may stand again immediately. */
-export function makeWay(self: Election, made: Bid): void {
+export function makeWay(self: ElectionState, made: Bid): void {
   if (!made.elected) end(self, made, undefined, false);
 }
 
-function end(self: Election, made: Bid, heir: Pick<Heir, "boot" | "chosen"> | undefined, isLeaving: boolean): void {
-  const { named, membership, ground: { config } } = self;
+function end(
+  self: ElectionState,
+  made: Bid,
+  heir: Pick<Heir, "boot" | "chosen"> | undefined,
+  isLeaving: boolean,
+): void {
+  const { named, membership, context: { config } } = self;
   const { contest, election, term } = made;
   leave(self, made);
   named.bids.delete(made);
@@ -287,7 +292,7 @@ function end(self: Election, made: Bid, heir: Pick<Heir, "boot" | "chosen"> | un
   named.isDirty = true;
   release(self, config.boot, election, term);
   const ballot = ballotOf(self, election);
-  if (!made.elected && ballot !== undefined) forgetDistantPromise(self, ballot, made.refusedAt ?? self.ground.wall);
+  if (!made.elected && ballot !== undefined) forgetDistantPromise(self, ballot, made.refusedAt ?? self.context.wall);
   if (isLeaving) return;
   const heard = new Set(made.claimed.keys());
   const next = heir === undefined ? undefined : membership.byBoot.get(heir.boot);
@@ -297,7 +302,7 @@ function end(self: Election, made: Bid, heir: Pick<Heir, "boot" | "chosen"> | un
 }
 
 /** Releases all terms given up in this step, in as few messages as possible. */
-export function tellSurrendered(self: Election): void {
+export function tellSurrendered(self: ElectionState): void {
   const { named } = self;
   if (named.surrendered.length === 0) return;
   const { surrendered } = named;
@@ -309,8 +314,8 @@ export function tellSurrendered(self: Election): void {
 }
 
 /** Ends the bids whose leases have expired. Runs before any input is processed. */
-export function endLapsedLeases(self: Election): void {
-  const { named: { leases }, ground: { now, wall } } = self;
+export function endLapsedLeases(self: ElectionState): void {
+  const { named: { leases }, context: { now, wall } } = self;
   for (const lease of leases) {
     if (lease === undefined || lease.deadline === -Infinity) continue;
     if (now < lease.deadline && wall < lease.wallDeadline) continue;
@@ -324,8 +329,8 @@ export function endLapsedLeases(self: Election): void {
 }
 
 /** Abandons bids that have timed out, or that are old enough to win after a newer term was forgotten. */
-export function endExhausted(self: Election): void {
-  const { named, ground: { now } } = self;
+export function endExhausted(self: ElectionState): void {
+  const { named, context: { now } } = self;
   if (named.candidates === 0) return;
   const patience = askingTime(self);
   for (const made of [...named.bids]) {
@@ -334,7 +339,7 @@ export function endExhausted(self: Election): void {
 }
 
 /** Returns when the next lease expires or pending bids must be checked for a timeout. */
-export function nextBidDue({ named, ground: { now, config } }: Election): number {
+export function nextBidDue({ named, context: { now, config } }: ElectionState): number {
   let due = Infinity;
   for (const lease of named.leases) {
     if (lease !== undefined && lease.deadline > now && lease.deadline < due) due = lease.deadline;
@@ -343,14 +348,14 @@ export function nextBidDue({ named, ground: { now, config } }: Election): number
 }
 
 /** Whether a bid awaits votes, or the last request to all voters has not yet renewed every lease. */
-export function awaitsAnswers({ named, asking, ground: { config } }: Election): boolean {
+export function awaitsAnswers({ named, asking, context: { config } }: ElectionState): boolean {
   if (named.candidates > 0) return true;
   const length = leaseLength(config.timeout, config.drift);
   return named.leases.some((lease) => lease !== undefined && lease.deadline < asking.askedAt + length);
 }
 
 /** Whether a voter owes an answer to the last full round, or votes for pending bids. */
-export function owesAnswer(self: Election, { address, voter }: Peer): boolean {
+export function owesAnswer(self: ElectionState, { address, voter }: Peer): boolean {
   const { named, asking } = self;
   if (!voter || named.bids.size === 0) return false;
   if (named.candidates > 0 && (named.owed.get(address)?.size ?? 0) > 0) return true;
@@ -358,7 +363,7 @@ export function owesAnswer(self: Election, { address, voter }: Peer): boolean {
 }
 
 /** Returns this member's bid if it leads the election. */
-export function leadIn({ named: { contests } }: Election, election: ElectionName): Bid | undefined {
+export function leadIn({ named: { contests } }: ElectionState, election: ElectionName): Bid | undefined {
   const made = contests.get(election)?.bid;
   return made?.elected === true ? made : undefined;
 }

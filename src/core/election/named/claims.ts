@@ -5,13 +5,13 @@
  * @module
  */
 
-import { LIMITS } from "../../../limits.ts";
+import { LIMITS } from "../../../base/limits.ts";
 import type { Peer } from "../../membership/peer.ts";
 import { send } from "../../membership/sending.ts";
 import type { Claim, Request } from "../../message/message.ts";
 import { CLAIM_BYTES, textBytes } from "../../message/size.ts";
 import { backingOf } from "../asking.ts";
-import { type Election, recordOf } from "../state.ts";
+import { type ElectionState, recordOf } from "../state.ts";
 import type { Bid } from "./state.ts";
 
 /** The lower bound on the window of concurrent candidacies. */
@@ -20,7 +20,7 @@ const LEAST_WINDOW = 16;
 const SLOW = 1 / 4;
 
 /** Adjusts the window of concurrent candidacies after one wins or times out. */
-export function adjustWindow({ named, ground: { now, config } }: Election, { startedAt }: Bid): void {
+export function adjustWindow({ named, context: { now, config } }: ElectionState, { startedAt }: Bid): void {
   const isSlow = now - startedAt > SLOW * config.timeout;
   named.window = Math.max(LEAST_WINDOW, Math.min(named.window + (isSlow ? -1 : 1), LIMITS.candidacies));
 }
@@ -28,7 +28,7 @@ export function adjustWindow({ named, ground: { now, config } }: Election, { sta
 /**
  * Claims each voter's missing votes. With `isFreshOnly`, sends only first claims. Part 0 of a request rides on a ping.
  */
-export function sendClaims(self: Election, isFreshOnly = false): void {
+export function sendClaims(self: ElectionState, isFreshOnly = false): void {
   const { named: { owed, fresh }, membership: { voters } } = self;
   for (const peer of voters.items) {
     const bids = isFreshOnly ? fresh : owed.get(peer.address);
@@ -38,15 +38,15 @@ export function sendClaims(self: Election, isFreshOnly = false): void {
 }
 
 /** Whether the last claim may still wait in the voter's queue: it has answered neither that request nor a later one. */
-function isInFlight(self: Election, peer: Peer, { claimed }: Bid): boolean {
+function isInFlight(self: ElectionState, peer: Peer, { claimed }: Bid): boolean {
   const [known, { changeover }] = [backingOf(self, peer.address), recordOf(self, peer)];
   if (changeover === undefined && known !== undefined && known.boot !== peer.boot) return false;
   return (claimed.get(peer) ?? 0) > ((changeover ?? known)?.sequence ?? 0);
 }
 
 /** Sends a voter one batch: as many of these claims as the newest request can carry. */
-export function claimFrom(self: Election, peer: Peer, bids: Iterable<Bid>): void {
-  const { ground: { config }, asking } = self;
+export function claimFrom(self: ElectionState, peer: Peer, bids: Iterable<Bid>): void {
+  const { context: { config }, asking } = self;
   const { changeover } = recordOf(self, peer);
   let [part, room, claims]: [number, number, Claim[]] = [1, config.rumorBytes, []];
   const flush = (): void => {

@@ -5,15 +5,15 @@
  * @module
  */
 
-import { LIMITS } from "../../../limits.ts";
+import { LIMITS } from "../../../base/limits.ts";
 import type { Boot } from "../../message/message.ts";
 import { leaseFrom, leaseLength, type SendTime } from "../lease.ts";
-import { type Election, isQuorum, quorum } from "../state.ts";
+import { type ElectionState, isQuorum, quorum } from "../state.ts";
 import { backingOf } from "../asking.ts";
 import type { Bid, SharedLease } from "./state.ts";
 
 /** Reassigns a bid's lease after its votes, or the promises backing them, have changed. */
-export function leanAnew(self: Election, bid: Bid): void {
+export function leanAnew(self: ElectionState, bid: Bid): void {
   const lease = leaseOf(self, votersOf(self, bid));
   if (lease === bid.lease) return;
   leave(self, bid);
@@ -23,7 +23,7 @@ export function leanAnew(self: Election, bid: Bid): void {
 }
 
 /** Detaches the bid from its lease. */
-export function leave({ named }: Election, bid: Bid): void {
+export function leave({ named }: ElectionState, bid: Bid): void {
   const { lease } = bid;
   bid.lease = undefined;
   if (lease === undefined) return;
@@ -33,8 +33,8 @@ export function leave({ named }: Election, bid: Bid): void {
 }
 
 /** Recomputes a lease's deadline and emits any change. Returns whether the lease is valid. */
-export function countLease(self: Election, lease: SharedLease): boolean {
-  const { ground: { now, wall, config, effects } } = self;
+export function countLease(self: ElectionState, lease: SharedLease): boolean {
+  const { context: { now, wall, config, effects } } = self;
   const from = countedFrom(self, lease);
   const length = leaseLength(config.timeout, config.drift);
   const deadline = from === undefined ? -Infinity : from.now + length;
@@ -52,8 +52,8 @@ export function countLease(self: Election, lease: SharedLease): boolean {
  * Keeps the votes of the departing process `from`. Votes in force now count as long as the voter does, as in the
  * default election. See `keepVote`.
  */
-export function keepVotes(self: Election, address: string, from: Boot): void {
-  const { named: { leases }, ground: { now, wall, config } } = self;
+export function keepVotes(self: ElectionState, address: string, from: Boot): void {
+  const { named: { leases }, context: { now, wall, config } } = self;
   const known = backingOf(self, address);
   const length = leaseLength(config.timeout, config.drift);
   if (known?.boot !== from || now >= known.sentAt.now + length || wall >= known.sentAt.wall + length) return;
@@ -61,13 +61,13 @@ export function keepVotes(self: Election, address: string, from: Boot): void {
 }
 
 /** Whether a voter's vote for the bid is backed by its current promise. */
-export function isGranted(self: Election, { granted }: Bid, address: string): boolean {
+export function isGranted(self: ElectionState, { granted }: Bid, address: string): boolean {
   const [vote, known] = [granted.get(address), backingOf(self, address)];
   return vote !== undefined && vote.boot === known?.boot && vote.epoch === known.epoch;
 }
 
 /** Returns the sorted addresses of the voters whose votes for the bid count now. */
-function votersOf(self: Election, bid: Bid): string[] {
+function votersOf(self: ElectionState, bid: Bid): string[] {
   const addresses: string[] = [];
   for (const address of bid.granted.keys()) {
     if (isGranted(self, bid, address) && countsAs(self, address) !== undefined) addresses.push(address);
@@ -76,7 +76,7 @@ function votersOf(self: Election, bid: Bid): string[] {
 }
 
 /** Finds or creates the lease for these voters. Returns undefined if they are not a quorum. */
-function leaseOf(self: Election, voters: readonly string[]): SharedLease | undefined {
+function leaseOf(self: ElectionState, voters: readonly string[]): SharedLease | undefined {
   if (!isEnough(self, voters)) return undefined;
   const { named: { leases } } = self;
   const same = leases.find((lease) => lease?.voters.length === voters.length && leansOn(lease, voters));
@@ -101,7 +101,10 @@ function leansOn(lease: SharedLease, voters: readonly string[]): boolean {
 }
 
 /** Classifies the voter at `address` as listed (`"named"`) or leaving. Returns undefined if its vote does not count. */
-function countsAs({ membership, ground: { config } }: Election, address: string): "named" | "leaving" | undefined {
+function countsAs(
+  { membership, context: { config } }: ElectionState,
+  address: string,
+): "named" | "leaving" | undefined {
   const { votes, isLeaving } = membership.electorate;
   if (address === config.address) return votes ? (isLeaving ? "leaving" : "named") : undefined;
   const peer = membership.peers.get(address);
@@ -109,7 +112,7 @@ function countsAs({ membership, ground: { config } }: Election, address: string)
   return peer.leaving ? "leaving" : "named";
 }
 
-function isEnough(self: Election, addresses: readonly string[]): boolean {
+function isEnough(self: ElectionState, addresses: readonly string[]): boolean {
   let [named, all] = [0, 0];
   for (const address of addresses) {
     const counts = countsAs(self, address);
@@ -120,7 +123,7 @@ function isEnough(self: Election, addresses: readonly string[]): boolean {
 }
 
 /** Returns the send time at which a lease starts. It needs a quorum of the listed voters and a quorum of all voters. */
-function countedFrom(self: Election, { voters, kept }: SharedLease): SendTime | undefined {
+function countedFrom(self: ElectionState, { voters, kept }: SharedLease): SendTime | undefined {
   const [named, all]: [SendTime[], SendTime[]] = [[], []];
   for (const address of voters) {
     const [known, counts] = [backingOf(self, address), countsAs(self, address)];

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { LIMITS } from "../../../limits.ts";
+import { LIMITS } from "../../../base/limits.ts";
 import { isReady } from "../standing.ts";
-import type { Election } from "../state.ts";
+import type { ElectionState } from "../state.ts";
 import { precedes } from "./rank.ts";
-import { noteUnrest } from "./rolls.ts";
+import { scheduleRebalance } from "../announce/lists.ts";
 import { candidatesOf, ownRank, rankedRivals, type Rival } from "./standing.ts";
 import type { Bid } from "./state.ts";
 
@@ -22,12 +22,12 @@ const STEADY = 10;
 const PACE = { least: 8, part: 1 / 8, most: LIMITS.candidacies / 2 };
 
 /** Asks for the leaderships that are due to move. Call it on every heartbeat. */
-export function considerRebalance(self: Election): void {
-  const { named, ground: { now, config } } = self;
+export function considerRebalance(self: ElectionState): void {
+  const { named, context: { now, config } } = self;
   if (now < named.rebalanceAt) return;
   named.rebalanceAt = Infinity;
   // A suspected member is passed over, and nothing tells when it has refuted the suspicion.
-  if (self.membership.suspects.size > 0) noteUnrest(self);
+  if (self.membership.suspects.size > 0) scheduleRebalance(self);
   const others = rankedRivals(self);
   const moves: { readonly made: Bid; readonly heir: Rival }[] = [];
   for (const made of named.bids) {
@@ -46,14 +46,14 @@ export function considerRebalance(self: Election): void {
 }
 
 /** The successor may be gone by the time the application answers, so the request is repeated later. */
-function move(self: Election, made: Bid, { id }: Rival): void {
-  const { named, ground: { effects, now, config } } = self;
+function move(self: ElectionState, made: Bid, { id }: Rival): void {
+  const { named, context: { effects, now, config } } = self;
   effects.push({ kind: "relocate", election: made.election, to: id });
   named.rebalanceAt = Math.min(named.rebalanceAt, now + STEADY * config.timeout);
 }
 
 /** Returns the top-ranked member of the election, or undefined if this member ranks first. */
-function firstBefore(self: Election, { contest }: Bid, others: readonly Rival[]): Rival | undefined {
+function firstBefore(self: ElectionState, { contest }: Bid, others: readonly Rival[]): Rival | undefined {
   const own = contest.isLastResort ? undefined : ownRank(self);
   let first: Rival | undefined;
   for (const rival of candidatesOf(self, contest, others)) {
@@ -67,7 +67,7 @@ function firstBefore(self: Election, { contest }: Bid, others: readonly Rival[])
  * Returns when a peer will have been alive long enough to receive leaderships. A peer that recently left more than once
  * waits longer.
  */
-function healthyAt({ named: { departures }, ground: { config } }: Election, { peer, key }: Rival): number {
+function healthyAt({ named: { departures }, context: { config } }: ElectionState, { peer, key }: Rival): number {
   const isUnsteady = (departures.get(key)?.length ?? 0) > 1 &&
     peer.aliveSince - departures.get(key)![0]! < STEADY * config.timeout;
   return peer.aliveSince + (isUnsteady ? STEADY : HEALTHY_AFTER) * config.timeout;

@@ -7,23 +7,23 @@
 import type { Peer } from "../../membership/peer.ts";
 import { isTrusted } from "../../membership/state.ts";
 import type { Boot, Claim, ReleasedTerm, Vote } from "../../message/message.ts";
-import type { Election } from "../state.ts";
+import type { ElectionState } from "../state.ts";
 import { noteNamedTerm } from "../terms.ts";
 import { makeWay } from "./bids.ts";
 import { precedes } from "./rank.ts";
-import { noteReleased } from "./rolls.ts";
+import { noteReleased } from "../announce/lists.ts";
 import { ownRank } from "./standing.ts";
 
 /**
  * Answers a claim by calling `vote`. A local candidate first yields to a claimant that outranks it or already leads.
  */
-export function takeNamedClaim(self: Election, peer: Peer, claim: Claim, vote: () => Vote): Vote {
+export function takeNamedClaim(self: ElectionState, peer: Peer, claim: Claim, vote: () => Vote): Vote {
   const { named, voting } = self;
   noteNamedTerm(self, claim.election, claim.term);
   const made = named.contests.get(claim.election)?.bid;
   if (made !== undefined && !made.elected) {
     const { id, weight, boot } = peer;
-    const key = named.rolls.get(boot)?.key;
+    const key = named.lists.get(boot)?.key;
     const prevails = claim.inOffice ||
       (key !== undefined && precedes(made.contest, { boot, key, id, weight }, ownRank(self)));
     // Yielding to a claim that is refused anyway would end both candidacies.
@@ -35,11 +35,11 @@ export function takeNamedClaim(self: Election, peer: Peer, claim: Claim, vote: (
 
 /** Handles a released term. The release may name a successor that should claim immediately. */
 export function takeNamedRelease(
-  self: Election,
+  self: ElectionState,
   peer: Peer,
   { from, election, term, successor, chosen }: Omit<ReleasedTerm, "unanswered"> & { readonly from: Boot },
 ): void {
-  const { named, membership, ground: { now, config } } = self;
+  const { named, membership, context: { now, config } } = self;
   if (peer.boot !== from || !isTrusted(membership, peer)) return;
   noteReleased(self, from, election, term);
   const contest = named.contests.get(election);

@@ -7,16 +7,16 @@
 
 import type { Peer } from "../../membership/peer.ts";
 import { isMeshed, isTrusted } from "../../membership/state.ts";
-import { nextRandom } from "../../random.ts";
+import { nextRandom } from "../../util/random.ts";
 import { mayLead } from "../eligibility.ts";
 import { LAST_RESORT, turnOf } from "../patience.ts";
 import { endNamedBackoffs } from "../recovery.ts";
 import { healthyPeers, isReady, isSearchDue, reachesQuorum, waitOf } from "../standing.ts";
-import { type Election, isWithholding } from "../state.ts";
+import { type ElectionState, isWithholding } from "../state.ts";
 import { forceEnds } from "../support.ts";
 import { bid, endExhausted, recount } from "./bids.ts";
 import { precedes, type Ranked } from "./rank.ts";
-import { enrolIn, forgetGone, keyOf, noteRankChange } from "./rolls.ts";
+import { forgetGone, keyOf, noteRankChange, updateEntry } from "../announce/lists.ts";
 import type { Contest } from "./state.ts";
 
 /** Intervals that a new member is given to report which elections it stands in. */
@@ -26,8 +26,8 @@ const INTRODUCTION = 3;
 export type Rival = Ranked & { readonly peer: Peer };
 
 /** Stands in vacant elections once all higher-ranked members have had their chance. */
-export function considerNamed(self: Election): void {
-  const { named, membership, ground: { now, config } } = self;
+export function considerNamed(self: ElectionState): void {
+  const { named, membership, context: { now, config } } = self;
   if (membership.changes !== named.seenChanges) {
     named.seenChanges = membership.changes;
     forgetGone(self);
@@ -54,8 +54,8 @@ export function considerNamed(self: Election): void {
  * Whether this member must ping the voters so that it can stand in a vacant election. In a large cluster it rarely meets
  * a quorum by chance.
  */
-export function seeksQuorum(self: Election): boolean {
-  const { named: { open }, membership, ground: { now } } = self;
+export function seeksQuorum(self: ElectionState): boolean {
+  const { named: { open }, membership, context: { now } } = self;
   if (open.size === 0 || isMeshed(membership) || !mayLead(self)) return false;
   const others = rankedRivals(self);
   return [...open].some((contest) =>
@@ -67,8 +67,8 @@ export function seeksQuorum(self: Election): boolean {
  * Resets the backoff if this member could not stand for a full timeout. Earlier failures say nothing about its current
  * links.
  */
-function noteReadiness(self: Election): void {
-  const { named, ground: { now, config } } = self;
+function noteReadiness(self: ElectionState): void {
+  const { named, context: { now, config } } = self;
   if (!mayStand(self)) {
     named.readySince = undefined;
     named.notReadySince ??= now;
@@ -84,8 +84,8 @@ function noteReadiness(self: Election): void {
  * Stands in the elections that are due, starting with those in which this member ranks first. When many are vacant at
  * once, these use up each member's candidacy limit. Competing for the same elections would only split the votes.
  */
-function standWhereDue(self: Election, readySince: number): void {
-  const { named, ground: { now } } = self;
+function standWhereDue(self: ElectionState, readySince: number): void {
+  const { named, context: { now } } = self;
   const others = rankedRivals(self);
   const heardFrom = introducedBy(self);
   const later: Contest[] = [];
@@ -100,12 +100,12 @@ function standWhereDue(self: Election, readySince: number): void {
   for (const contest of later.slice(0, Math.max(0, named.window - named.candidates))) stand(self, contest);
 }
 
-function stand(self: Election, contest: Contest): void {
+function stand(self: ElectionState, contest: Contest): void {
   bid(self, contest, isHeir(self, contest) ? contest.heir : undefined);
 }
 
-function standingAt(self: Election, contest: Contest, others: readonly Rival[], readySince: number): number {
-  const { ground: { now, config }, voting } = self;
+function standingAt(self: ElectionState, contest: Contest, others: readonly Rival[], readySince: number): number {
+  const { context: { now, config }, voting } = self;
   const { heir, openSince = now, notBefore, election } = contest;
   const isHeirKnown = heir !== undefined && now < heir.until;
   if (isHeirKnown && heir.boot === config.boot) return Math.max(openSince, contest.retiredUntil);
@@ -124,48 +124,52 @@ function standingAt(self: Election, contest: Contest, others: readonly Rival[], 
 }
 
 /** Returns how many members outrank this one in an election. The result is cached until it may have changed. */
-function rankIn(self: Election, contest: Contest, others: readonly Rival[]): number {
-  const { named, ground: { now, config } } = self;
+function rankIn(self: ElectionState, contest: Contest, others: readonly Rival[]): number {
+  const { named, context: { now, config } } = self;
   const { rank } = contest;
-  if (rank.changes === named.rollChanges && now - rank.at < config.interval / 2) return rank.before;
+  if (rank.changes === named.listChanges && now - rank.at < config.interval / 2) return rank.before;
   const own = ownRank(self);
   const before = candidatesOf(self, contest, others).filter((rival) => precedes(contest, rival, own)).length;
-  contest.rank = { before, at: now, changes: named.rollChanges };
+  contest.rank = { before, at: now, changes: named.listChanges };
   return before;
 }
 
 /** Returns the end of the grace period in which new members report their elections. */
-function introducedBy({ named: { rolls }, membership, ground: { config } }: Election): number {
+function introducedBy({ named: { lists }, membership, context: { config } }: ElectionState): number {
   let by = -Infinity;
   for (const peer of membership.byBoot.values()) {
-    const roll = rolls.get(peer.boot);
-    if (!isTrusted(membership, peer) || roll === undefined || roll.known >= roll.newest) continue;
-    by = Math.max(by, roll.since + INTRODUCTION * config.interval);
+    const list = lists.get(peer.boot);
+    if (!isTrusted(membership, peer) || list === undefined || list.known >= list.newest) continue;
+    by = Math.max(by, list.since + INTRODUCTION * config.interval);
   }
   return by;
 }
 
 /** Returns the peers that may lead named elections, with the inputs to their ranks. */
-export function rankedRivals(self: Election): Rival[] {
+export function rankedRivals(self: ElectionState): Rival[] {
   return healthyPeers(self).flatMap((peer) => {
     const { boot, id, weight, eligible } = peer;
-    const roll = self.named.rolls.get(boot);
-    return roll !== undefined && (eligible || roll.isAside) ? [{ peer, key: roll.key, boot, id, weight }] : [];
+    const list = self.named.lists.get(boot);
+    return list !== undefined && (eligible || list.isAside) ? [{ peer, key: list.key, boot, id, weight }] : [];
   });
 }
 
 /** Returns the rivals that stand in the election. */
-export function candidatesOf({ named: { rolls } }: Election, { election }: Contest, others: readonly Rival[]): Rival[] {
-  return others.filter(({ boot }) => rolls.get(boot)?.entries.get(election)?.stands === true);
+export function candidatesOf(
+  { named: { lists } }: ElectionState,
+  { election }: Contest,
+  others: readonly Rival[],
+): Rival[] {
+  return others.filter(({ boot }) => lists.get(boot)?.entries.get(election)?.stands === true);
 }
 
 /** Returns the inputs to this member's rank. */
-export function ownRank({ ground: { config } }: Election): Ranked {
+export function ownRank({ context: { config } }: ElectionState): Ranked {
   return { boot: config.boot, key: keyOf(config), id: config.id, weight: config.weight };
 }
 
 /** Returns a peer that can take over immediately: the highest-ranked one, or the one with `id` if given. */
-export function heirOf(self: Election, contest: Contest, others: readonly Rival[], id?: string): Peer | undefined {
+export function heirOf(self: ElectionState, contest: Contest, others: readonly Rival[], id?: string): Peer | undefined {
   let first: Rival | undefined;
   for (const rival of candidatesOf(self, contest, others)) {
     if (!isReady(self, rival.peer) || (id !== undefined && rival.id !== id)) continue;
@@ -175,34 +179,38 @@ export function heirOf(self: Election, contest: Contest, others: readonly Rival[
 }
 
 /** Whether this member may lead any named election now. */
-function mayStand(self: Election): boolean {
+function mayStand(self: ElectionState): boolean {
   if (!mayLead(self) || isWithholding(self)) return false;
   // A hand-over in a large cluster must not wait until the heir has met the voters.
   return reachesQuorum(self) || (!isMeshed(self.membership) && [...self.named.open].some((each) => isHeir(self, each)));
 }
 
 /** Whether the election's last leader has just named this member. */
-function isHeir({ ground: { now, config } }: Election, { heir }: Contest): boolean {
+function isHeir({ context: { now, config } }: ElectionState, { heir }: Contest): boolean {
   return heir?.boot === config.boot && now < heir.until;
 }
 
 /** Re-enters the elections that this member resigned from on request, once the wait is over. */
-function returnFromRetirement(self: Election): void {
-  const { named, ground: { now } } = self;
+function returnFromRetirement(self: ElectionState): void {
+  const { named, context: { now } } = self;
   for (const contest of named.retired) {
     const { retiredUntil } = contest;
     if (now < retiredUntil) named.dueAt = Math.min(named.dueAt, retiredUntil);
     else {
       named.retired.delete(contest);
-      enrolIn(self, contest);
+      updateEntry(self, contest);
     }
   }
 }
 
 /** Creates the state for an election that this member enters. */
-export function newContest(self: Election, election: string, terms: Pick<Contest, "byWeight" | "rebalances">): Contest {
+export function newContest(
+  self: ElectionState,
+  election: string,
+  terms: Pick<Contest, "byWeight" | "rebalances">,
+): Contest {
   return {
-    ...{ ...terms, election, bid: undefined, openSince: undefined, lot: nextRandom(self.ground.random) },
+    ...{ ...terms, election, bid: undefined, openSince: undefined, lot: nextRandom(self.context.random) },
     ...{ notBefore: -Infinity, retiredUntil: -Infinity, isLastResort: false, failures: 0, heir: undefined },
     rank: { before: 0, at: -Infinity, changes: -1 },
   };

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { LIMITS } from "../../../limits.ts";
+import { LIMITS } from "../../../base/limits.ts";
 import type { ContestTerms } from "../../input.ts";
 import type { Peer } from "../../membership/peer.ts";
-import type { Boot, ElectionName, ReleasedTerm, Roll, RollEntry, TermId } from "../../message/message.ts";
+import type { Boot, ElectionList, ElectionName, ListEntry, ReleasedTerm, TermId } from "../../message/message.ts";
 import type { PromiseId } from "../promise_id.ts";
 
 /** The successor named by a leader that released its term. It ranks first until `until`. */
@@ -79,20 +79,20 @@ export interface SharedLease {
   wallDeadline: number;
 }
 
-/** The roll that this member publishes. See {@linkcode RollEntry}. */
-export interface OwnRoll {
+/** The election list that this member publishes. See {@linkcode ListEntry}. */
+export interface OwnList {
   version: number;
-  /** Withdrawals before this version were discarded. A peer with an older version gets the full roll. */
+  /** Withdrawals before this version were discarded. A peer with an older version gets the full election list. */
   floor: number;
   /** The last version announced, and when. */
   told: number;
   toldAt: number;
   /** Ordered by the version of each entry's last change. */
-  readonly entries: Map<ElectionName, RollEntry & { readonly version: number }>;
+  readonly entries: Map<ElectionName, ListEntry & { readonly version: number }>;
 }
 
-/** The local copy of a peer's roll. */
-export interface PeerRoll {
+/** The local copy of a peer's election list. */
+export interface PeerList {
   readonly boot: Boot;
   /** When this member first learned that the peer stands in an election. */
   readonly since: number;
@@ -105,8 +105,8 @@ export interface PeerRoll {
   /** When missing changes were last requested. */
   askedAt: number;
   /** Changes that arrived out of order, keyed by the version they follow. */
-  readonly early: Map<number, Roll>;
-  readonly entries: Map<ElectionName, RollEntry>;
+  readonly early: Map<number, ElectionList>;
+  readonly entries: Map<ElectionName, ListEntry>;
 }
 
 /** An election's leader as known to this member. */
@@ -150,8 +150,8 @@ export interface Named {
   readonly atSeenTerm: Set<ElectionName>;
   /** Incremented for each new lease. */
   generation: number;
-  readonly roll: OwnRoll;
-  readonly rolls: Map<Boot, PeerRoll>;
+  readonly list: OwnList;
+  readonly lists: Map<Boot, PeerList>;
   readonly leads: Map<ElectionName, KnownLead>;
   surrendered: Surrender[];
   /** Whether something has happened that may let this member stand. */
@@ -161,16 +161,16 @@ export interface Named {
   /** When this member became able to stand, or unable to. */
   readySince: number | undefined;
   notReadySince: number | undefined;
-  /** Counts changes to the peers' rolls. */
-  rollChanges: number;
+  /** Counts changes to the peers' election lists. */
+  listChanges: number;
   /** The value of `membership.changes` at the last review. */
   seenChanges: number;
   /** The count of weight and eligibility changes at the last review. */
   seenRankChanges: number;
   /** When leaderships may next move to top-ranked members. Infinity if none needs to. */
   rebalanceAt: number;
-  /** When this member's own roll last changed. */
-  enrolledAt: number;
+  /** When this member's own election list last changed. */
+  listedAt: number;
   /** Recent removal times, by rank key. */
   readonly departures: Map<string, number[]>;
 }
@@ -191,18 +191,18 @@ export function createNamed(): Named {
     generation: 0,
     seenTerm: 0,
     atSeenTerm: new Set(),
-    roll: { version: 0, floor: 0, told: 0, toldAt: -Infinity, entries: new Map() },
-    rolls: new Map(),
+    list: { version: 0, floor: 0, told: 0, toldAt: -Infinity, entries: new Map() },
+    lists: new Map(),
     leads: new Map(),
     surrendered: [],
     isDirty: false,
     dueAt: Infinity,
     readySince: undefined,
     notReadySince: undefined,
-    rollChanges: 0,
+    listChanges: 0,
     seenChanges: 0,
     seenRankChanges: 0,
-    enrolledAt: -Infinity,
+    listedAt: -Infinity,
     rebalanceAt: Infinity,
     departures: new Map(),
   };

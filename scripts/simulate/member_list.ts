@@ -1,0 +1,14 @@
+/**
+ * The configuration that is rolled out to a cluster.
+ *
+ * @module
+ */
+
+/** Settings shared by all up-to-date members. */
+export interface MemberList {
+  /** The addresses of all listed members, and of the voters. */
+  readonly named: readonly string[];
+  readonly voters: readonly string[];
+  /** The timeout in ms. */
+  readonly timeout: number;
+}

@@ -1,0 +1,436 @@
+/**
+ * The main class of the public API.
+ *
+ * @module
+ */
+
+import type { LeaderInfo } from "../core/effect.ts";
+import type { Election } from "./election.ts";
+import { checkMessageName } from "../base/message_name.ts";
+import { TypedEvents } from "../host/events/events.ts";
+import type { QuorumInfo } from "../ipc/quorum.ts";
+import type { NodeInfo } from "../host/roster.ts";
+import type { ViewHandle } from "../ipc/view_handle.ts";
+import type { LeadWork, WhileLeadingOptions } from "../host/work/work.ts";
+import { LocalMember } from "../host/local_member.ts";
+import { NamedElection } from "./named_election.ts";
+import {
+  checkElectionName,
+  type ElectionOptions,
+  readElectionOptions,
+  readWaits,
+} from "../options/election_options.ts";
+import { Spread, type SpreadHandlers, type SpreadOptions } from "./spread.ts";
+import type { Options } from "../options/options.ts";
+import type { UpdateOptions } from "../options/update.ts";
+import type { Stats } from "../ipc/counters.ts";
+import { encodeValue } from "../wire/value.ts";
+
+/**
+ * A member of a cluster that elects one leader.
+ *
+ * The election runs in a worker, so a blocked main thread does not cost leadership unless it stays blocked for
+ * `stallTimeout`. The member keeps its process alive until {@linkcode Democracy.close} is called.
+ *
+ * Leases follow PaxosLease (M. Trencseni, A. Gazso, H. Reinhardt, arXiv:1209.4187).
+ *
+ * @example
+ * ```ts
+ * import { Democracy } from "@polis/democracy";
+ *
+ * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
+ * democracy.on("resigned", ({ reason }) => console.log(`Lost the lead: ${reason}`));
+ * await democracy.ready;
+ * const answer = await democracy.lead(({ token }) => `led with token ${token}`);
+ * console.log(answer);
+ * ```
+ */
+export class Democracy extends TypedEvents implements Election {
+  /**
+   * Resolves when the socket is bound. Rejects with an AddressInUseError, BindError, SourceError, PermissionError,
+   * StateError or WorkerError when the member cannot start, and with a ClosedError when it is closed first.
+   */
+  readonly ready: Promise<void>;
+  readonly #member: LocalMember;
+  readonly #elections = new Map<string, NamedElection>();
+
+  /**
+   * Joins the cluster. Options are validated synchronously. Network errors are reported through `ready`.
+   *
+   * @param options The member's configuration.
+   * @throws {TypeError | RangeError} If an option is invalid. The message gives the option, the reason and the value.
+   */
+  constructor(options: Options) {
+    super();
+    this.#member = new LocalMember(options, { target: this, hears: (name) => this.hears(name) });
+    this.ready = this.#member.ready;
+  }
+
+  /** This member's id. */
+  get id(): string {
+    return this.#member.settings.id;
+  }
+
+  /** The address that others know this member by, `ip:port`. With port 0, a host name or no `source`, read it after `ready`. */
+  get source(): string {
+    return this.#member.roster.self.source;
+  }
+
+  /**
+   * The fencing token while this member leads, otherwise `null`. It increases with every leadership in the cluster, so
+   * a resource that remembers the highest token can reject a stale leader.
+   */
+  get token(): number | null {
+    return this.#member.handle.token;
+  }
+
+  /**
+   * Checks whether this member is the leader. The call is synchronous and takes well under a microsecond. It checks the
+   * lease against the clock, so the first call after any pause already sees an expired lease.
+   *
+   * @returns `true` if this member leads at this instant.
+   */
+  isLeader(): boolean {
+    return this.#member.host.view.isLeader();
+  }
+
+  /**
+   * Returns the time until the lease expires unless it is renewed. Start uninterruptible work only if it will finish
+   * within this time.
+   *
+   * @returns The remaining time in ms, or 0 if this member is not the leader.
+   */
+  remaining(): number {
+    return this.#member.host.view.remaining();
+  }
+
+  /**
+   * Lets the application's own threads read `isLeader()`, `token` and `remaining()`.
+   *
+   * @returns A handle to pass by `postMessage` or `workerData`, for `attach` of `@polis/democracy/view`.
+   *
+   * @example
+   * ```ts
+   * import { Democracy } from "@polis/democracy";
+   * import { attach } from "@polis/democracy/view";
+   *
+   * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
+   * console.log(attach(democracy.share()).isLeader());
+   * ```
+   */
+  share(): ViewHandle {
+    return this.#member.host.view.share();
+  }
+
+  /**
+   * Returns the current leader as seen by this member.
+   *
+   * @returns The leader, or `null` if none is known.
+   */
+  leader(): LeaderInfo | null {
+    return this.#member.handle.leader();
+  }
+
+  /**
+   * Makes this member a candidate in a named election. Many elections can share one membership, each with its own
+   * leader, tokens and events. Members vote in all elections but can lead only those that they have entered.
+   *
+   * @param name The election's name, at most 64 bytes.
+   * @param options Election options. Only the first call for a name applies them.
+   * @returns The election. The same name returns the same object until this member withdraws.
+   * @throws {TypeError | RangeError} If the name or an option is invalid, or a shard has the same name.
+   * @throws {ClosedError} If the member is closed.
+   *
+   * @example
+   * ```ts
+   * import { Democracy } from "@polis/democracy";
+   *
+   * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
+   * const invoices = democracy.election("invoices");
+   * invoices.on("elected", ({ token }) => console.log(`sends invoices under token ${token}`));
+   * await invoices.lead(() => {});
+   * ```
+   */
+  election(name: string, options: ElectionOptions = {}): NamedElection {
+    const terms = readElectionOptions(options, this.#member.waits);
+    const known = this.#elections.get(checkElectionName(name));
+    if (known !== undefined) return known;
+    const member = this.#member;
+    member.checkMayEnter([name]);
+    const election = new NamedElection(name, {
+      id: this.id,
+      enter: (target) => member.named.enter(name, terms, target),
+      forget: (): void => {
+        if (this.#elections.get(name) === election) this.#elections.delete(name);
+      },
+      advise: (text) => member.advise(text),
+    });
+    this.#elections.set(name, election);
+    return election;
+  }
+
+  /**
+   * Lists the named elections that this member knows of.
+   *
+   * @returns A null-prototype record that maps each name to its leader or `null`.
+   */
+  elections(): Record<string, LeaderInfo | null> {
+    return this.#member.named.leaders();
+  }
+
+  /**
+   * Distributes shards across all members that spread the same names. Each shard has one owner, which runs `start`.
+   * Before a shard is handed to another member, `stop` finishes or times out.
+   *
+   * @param names The shard names. Each shard is a separate election.
+   * @param handlers `start` and `stop` are called for each shard that this member owns.
+   * @param options `patience` is how long a moving shard waits for `start` and `stop`, and `settle` delays `start`, in ms.
+   * @returns A handle for looking up owners and changing the set of shards.
+   * @throws {TypeError | RangeError} If a name, handler or option is invalid.
+   * @throws {ClosedError} If the member is closed.
+   */
+  spread(names: Iterable<string>, handlers: SpreadHandlers, options: SpreadOptions = {}): Spread {
+    return new Spread(names, handlers, readWaits(options, this.#member.waits), this.#member);
+  }
+
+  /**
+   * Lists the live members, including this one.
+   *
+   * @returns A null-prototype record of members by id.
+   */
+  nodes(): Record<string, NodeInfo> {
+    return this.#member.roster.nodes(this.isLeader());
+  }
+
+  /**
+   * Reports the state of the voters, for diagnostics. The data is at most one interval old.
+   *
+   * @returns The required and reachable voter counts, each voter's state, and `why`, which explains a missing leader.
+   *
+   * @example
+   * ```ts
+   * import { Democracy } from "@polis/democracy";
+   *
+   * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
+   * console.log(democracy.quorum().why); // why nobody leads yet
+   * await democracy.lead(() => {});
+   * console.log(democracy.quorum().why); // null
+   * ```
+   */
+  quorum(): QuorumInfo {
+    return this.#member.quorum();
+  }
+
+  /**
+   * Returns network statistics.
+   *
+   * @returns Traffic counters, drop counts by reason and timing histograms.
+   */
+  stats(): Stats {
+    return this.#member.host.counters.read();
+  }
+
+  /**
+   * Waits until this member leads, then runs `work` once in this process. Other members run theirs when they lead. The
+   * member stays leader afterwards. If `work` throws, the member resigns with reason `failed` before the promise
+   * rejects, so that the cluster is not left with an idle leader.
+   *
+   * @param work Receives the fencing token and a signal that aborts when leadership is lost. The abort reason is an
+   *   Error that explains the loss.
+   * @param options `signal` cancels the wait and aborts the signal passed to `work`.
+   * @returns The result of `work`.
+   * @throws {ClosedError} If the member is closed before it leads.
+   * @throws The signal's reason if it aborts during the wait, or any error from `work`.
+   *
+   * @example
+   * ```ts
+   * import { Democracy } from "@polis/democracy";
+   *
+   * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
+   * await democracy.lead(async ({ token, signal }) => {
+   *   for (let job = 0; job < 3 && !signal.aborted; job++) await Promise.resolve(`job ${job} under token ${token}`);
+   * });
+   * ```
+   */
+  lead<Result>(work: LeadWork<Result>, options?: { readonly signal?: AbortSignal }): Promise<Result> {
+    return this.#member.handle.work.lead(work, options);
+  }
+
+  /**
+   * Runs `work` each time this member becomes leader, until the member is closed. If `work` fails, the member logs the
+   * error, resigns with reason `failed` and backs off so that another member can try. The backoff grows with each
+   * consecutive failure.
+   *
+   * @param work See {@linkcode Democracy.lead}. If it returns while the member still leads, it runs again only at the
+   *   next leadership.
+   * @param options `signal` stops the loop and resigns any current leadership. `backoff` sets the delay after a
+   *   failure.
+   * @returns A promise that resolves once the member is closed or `signal` aborts, and `work` has finished.
+   * @throws {TypeError | RangeError} If `work` or `backoff` is invalid.
+   * @throws {WorkerError} If the local election worker fails permanently.
+   *
+   * @example
+   * ```ts
+   * import { Democracy } from "@polis/democracy";
+   *
+   * const democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
+   * const service = democracy.whileLeading(async ({ token, signal }) => {
+   *   while (!signal.aborted) await new Promise((resolve) => setTimeout(resolve, 100, token));
+   * });
+   * await democracy.close();
+   * await service;
+   * ```
+   */
+  whileLeading(work: LeadWork<unknown>, options?: WhileLeadingOptions): Promise<void> {
+    return this.#member.handle.work.whileLeading(work, options);
+  }
+
+  /**
+   * Hands leadership to the heaviest peer. In this form the method can be a callback for any argument.
+   *
+   * @returns A promise that resolves once the peers have been notified.
+   */
+  resign(): Promise<void>;
+  /**
+   * Hands leadership to the heaviest peer, or to the member named by `to`. This member then leaves leadership to others
+   * for two timeouts. Does nothing if this member is not the leader.
+   *
+   * Without `to`, `isLeader()` is false as soon as the call returns. With `to`, it is false once the promise resolves.
+   * Running work is aborted, and the next leader begins when it has ended, or after `patience`.
+   *
+   * @param options `to` is the id of the next leader.
+   * @returns A promise that resolves once the peers have been notified.
+   * @throws {HandOverError} If that member cannot lead now. This member then stays leader.
+   * @throws {TypeError} If `to` is not a string.
+   */
+  resign(options?: { readonly to?: string }): Promise<void>;
+  resign(options?: { readonly to?: string } | null): Promise<void> {
+    return this.#member.handle.resign(options);
+  }
+
+  /**
+   * Changes the weight, eligibility, metadata or secrets of this member without a restart. Up to ten members learn of it
+   * within two intervals, more by gossip; each emits `updated`. Secrets are never sent.
+   *
+   * With `eligible: false`, `isLeader()` is false when the call returns, and each lead moves once its work has ended.
+   *
+   * @param options The options to change. Omitted options keep their values.
+   * @returns Resolves when the changes are in force here and, with `eligible: false`, all leads are given up.
+   * @throws {TypeError | RangeError} If an option is invalid. Nothing changes in that case.
+   * @throws {ClosedError} If the member is closed.
+   *
+   * @example
+   * ```ts
+   * import { Democracy } from "@polis/democracy";
+   *
+   * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
+   * democracy.on("updated", ({ id, metadata }) => console.log(id, metadata?.url));
+   * await democracy.update({ metadata: { url: "http://127.0.0.1:8080" } });
+   * ```
+   */
+  update(options: UpdateOptions): Promise<void> {
+    return this.#member.update(options);
+  }
+
+  /**
+   * Sends a custom event to every live peer. Peers receive it with `on(name, (data, from) => {})`. Delivery is best
+   * effort: losing one datagram loses the whole message.
+   *
+   * @param name The event name.
+   * @param data Any JSON value and most structured-cloneable values, up to 64 KiB when encoded.
+   * @throws {TypeError} If the name is reserved or invalid, or the data cannot be cloned.
+   * @throws {RangeError} If the name or the data is too long.
+   * @throws {ClosedError} If the member is closed.
+   */
+  send(name: string, data?: unknown): void {
+    checkMessageName("Cannot send", name);
+    this.#member.spread({ name, channel: false, body: encodeValue(data) });
+  }
+
+  /**
+   * Like {@linkcode Democracy.send}, but only members subscribed to the channel receive the message.
+   *
+   * @param channel The channel name.
+   * @param data The payload, with the same limits as for `send`.
+   * @throws {TypeError | RangeError} If the name or the data is invalid or too long.
+   * @throws {ClosedError} If the member is closed.
+   */
+  publish(channel: string, data?: unknown): void {
+    checkMessageName("Cannot publish", channel);
+    this.#member.spread({ name: channel, channel: true, body: encodeValue(data) });
+  }
+
+  /**
+   * Subscribes to a channel. Receive its messages with `on(channel, (data, from) => {})`.
+   *
+   * @param channel The channel name.
+   * @throws {TypeError} If the name is reserved or invalid.
+   * @throws {RangeError} If the name is too long.
+   * @throws {ClosedError} If the member is closed.
+   */
+  subscribe(channel: string): void {
+    checkMessageName("Cannot subscribe", channel);
+    this.#member.listen("subscribe", channel);
+  }
+
+  /**
+   * Cancels a subscription made with {@linkcode Democracy.subscribe}.
+   *
+   * @param channel The channel name.
+   * @throws {TypeError | RangeError} If the name is invalid.
+   * @throws {ClosedError} If the member is closed.
+   */
+  unsubscribe(channel: string): void {
+    checkMessageName("Cannot unsubscribe", channel);
+    this.#member.listen("unsubscribe", channel);
+  }
+
+  /**
+   * Checks whether this member participates fully. Readiness probes and rolling updates should wait for this rather
+   * than for leadership. Once joined, a member stays ready even if it loses its peers.
+   *
+   * @returns `true` if a quorum has acknowledged the member, it may vote (if it is a voter), and it is not closing.
+   */
+  isReady(): boolean {
+    return this.#member.isReady();
+  }
+
+  /**
+   * Leaves the cluster. In this form the method can be a callback for any argument.
+   *
+   * @returns A promise that resolves once the socket, worker, timers and channels are released.
+   */
+  close(): Promise<void>;
+  /**
+   * Leaves the cluster, hands over leadership and notifies the peers. `isLeader()` is false as soon as the call
+   * returns. Running work is aborted, and each lead moves when its work has ended, or after `patience`. It is safe to
+   * call this more than once.
+   *
+   * @param options Set `graceful` for a process that is being replaced. The member then keeps voting, for at most two
+   *   timeouts, while another member could lead but the other active voters do not form a quorum. A later call without
+   *   `graceful` ends the wait.
+   * @returns A promise that resolves once the socket, worker, timers and channels are released.
+   */
+  close(options?: { readonly graceful?: boolean }): Promise<void>;
+  close(options?: { readonly graceful?: boolean } | null): Promise<void> {
+    return this.#member.close(options ?? {});
+  }
+
+  /**
+   * Calls {@linkcode Democracy.close}. Supports `await using`.
+   *
+   * @returns A promise that resolves once the member is closed.
+   */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  /**
+   * Logs a usage hint as a warning.
+   *
+   * @param text The hint.
+   */
+  protected override advise(text: string): void {
+    this.#member.advise(text);
+  }
+}

@@ -1,0 +1,95 @@
+/**
+ * One shard: runs the application's handlers while the member leads it, and stops them before the lead moves.
+ *
+ * @module
+ */
+
+import type { ElectionHandle } from "../host/election_handle.ts";
+import type { NamedHandle } from "../host/named_handles.ts";
+
+/** A shard that this member owns. */
+export interface Shard {
+  /** The name that was given to `spread`. */
+  readonly name: string;
+  /** The fencing token of this leadership: send it along with every write. */
+  readonly token: number;
+  /** Aborts when the shard has to be given up, or was lost. Its reason is an Error that says why. */
+  readonly signal: AbortSignal;
+}
+
+/** The application's handlers for its shards. */
+export interface SpreadHandlers {
+  /**
+   * Called when this member gets the shard. It may return at once, or run until the signal aborts. If it throws before the signal
+   * aborts, the shard is stopped and goes to another member.
+   *
+   * @param shard The name, the fencing token, and a signal that aborts when the shard has to move.
+   * @returns An optional promise for the work. Its value is ignored.
+   */
+  start(shard: Shard): unknown;
+  /**
+   * Called once for each `start`, as soon as the signal aborts or `start` throws; `start` may still be running. A hand-over waits
+   * for both to end, for `patience` at most. A lease that expires cannot wait.
+   *
+   * @param shard The shard that `start` received.
+   * @returns An optional promise for the clean-up. Its value is ignored.
+   */
+  stop?(shard: Shard): unknown;
+}
+
+/** The context shared by the shards of one spread. */
+export interface ShardContext {
+  readonly handlers: SpreadHandlers;
+  enter(name: string): NamedHandle;
+  warn(message: string, error: unknown): void;
+}
+
+/** This member's candidacy for one shard, and the work that runs under it. */
+export class ShardRunner {
+  readonly handle: ElectionHandle;
+  /** Hands the shard over once its handlers have ended, and leaves its election. */
+  readonly withdraw: NamedHandle["withdraw"];
+  readonly #context: ShardContext;
+
+  constructor(name: string, context: ShardContext) {
+    const { handle, withdraw } = context.enter(name);
+    this.handle = handle;
+    this.withdraw = withdraw;
+    this.#context = context;
+    handle.work.whileLeading((lead) => this.#serve({ name, ...lead }))
+      .catch((error) => context.warn(`The shard "${name}" is no longer served`, error));
+  }
+
+  /** Whether this member leads the shard now. */
+  get isOwned(): boolean {
+    return this.handle.view.isLeader();
+  }
+
+  async #serve(shard: Shard): Promise<void> {
+    const { handlers, warn } = this.#context;
+    const { running, work } = this.handle;
+    const { name, signal } = shard;
+    const stop = async (): Promise<void> => {
+      // The application's own abort listeners come first.
+      await undefined;
+      await handlers.stop?.(shard);
+    };
+    // `stop` has to count as running when the abort returns, or the hand-over would not wait for it.
+    const aborted = new Promise<void>((resolve) =>
+      signal.addEventListener("abort", () => {
+        running.run(stop).catch((error) => warn(`The shard "${name}" failed to stop`, error));
+        resolve();
+      })
+    );
+    try {
+      await Promise.race([aborted, running.run(() => handlers.start(shard)).then(() => aborted)]);
+    } catch (error) {
+      // Aborted work may throw, which is not a failure.
+      if (signal.aborted) return;
+      work.end("failed");
+      throw error;
+    } finally {
+      await running.ended();
+    }
+  }
+}

@@ -1,0 +1,174 @@
+/**
+ * Distributes named shards across members, with one owner per shard.
+ *
+ * @module
+ */
+
+import type { LeaderInfo } from "../core/effect.ts";
+import { ClosedError, describe } from "../base/errors.ts";
+import type { LocalMember } from "../host/local_member.ts";
+import { checkElectionName } from "../options/election_options.ts";
+import { type ShardContext, ShardRunner, type SpreadHandlers } from "./shard.ts";
+
+export type { Shard, SpreadHandlers } from "./shard.ts";
+
+/** Options for {@linkcode Democracy.spread}. */
+export interface SpreadOptions {
+  /**
+   * How long a handover waits for `start` and `stop` to finish, in ms.
+   *
+   * @default The member's `patience`
+   */
+  readonly patience?: number;
+  /**
+   * Delay between acquiring a shard and calling `start`, in ms. See `Options.settle`.
+   *
+   * @default The member's `settle`
+   */
+  readonly settle?: number;
+}
+
+/**
+ * Shards distributed across all members that spread the same names. Each shard has one owner, and shards move as
+ * members join and leave. Returned by `democracy.spread(names, { start, stop })`.
+ *
+ * @example The partitions of a queue
+ * ```ts
+ * import { Democracy } from "@polis/democracy";
+ *
+ * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
+ * const started = Promise.withResolvers<void>();
+ * const partitions = democracy.spread(["orders-0", "orders-1"], {
+ *   start: ({ name, token }) => {
+ *     console.log(`consumes ${name} under token ${token}`);
+ *     if (partitions.owned().length === 2) started.resolve();
+ *   },
+ *   stop: ({ name }) => console.log(`commits ${name}`),
+ * });
+ * await started.promise;
+ * console.log(partitions.owner("orders-0")?.id === democracy.id);
+ * ```
+ */
+export class Spread {
+  readonly #member: LocalMember;
+  readonly #context: ShardContext;
+  /** Includes the shards that are still stopping. */
+  readonly #runners = new Map<string, ShardRunner>();
+  #wanted: ReadonlySet<string> = new Set();
+  #isClosed = false;
+
+  /**
+   * Use {@linkcode Democracy.spread}.
+   *
+   * @param names The shard names.
+   * @param handlers Called for each owned shard.
+   * @param options The validated options.
+   * @param member The member that stands for the shards.
+   * @throws {TypeError | RangeError} If a name or handler is invalid.
+   * @ignore
+   */
+  constructor(
+    names: Iterable<string>,
+    handlers: SpreadHandlers,
+    options: Required<SpreadOptions>,
+    member: LocalMember,
+  ) {
+    const terms = { byWeight: false, rebalances: true, isShard: true, ...options };
+    this.#member = member;
+    this.#context = {
+      handlers: checkHandlers(handlers),
+      enter: (name) => member.named.enter(name, terms, new EventTarget()),
+      warn: (message, error) => member.warn(message, error),
+    };
+    this.#want(checkNames(names));
+  }
+
+  /**
+   * Lists the shards that this member currently owns.
+   *
+   * @returns The shard names.
+   */
+  owned(): string[] {
+    return [...this.#runners].filter(([, { isOwned }]) => isOwned).map(([name]) => name);
+  }
+
+  /**
+   * Looks up a shard's owner as seen by this member, for example to route a request.
+   *
+   * @param name The shard's name. This member need not be a candidate for it.
+   * @returns The owner, or `null` if there is none.
+   */
+  owner(name: string): LeaderInfo | null {
+    return this.#member.named.leaderOf(name);
+  }
+
+  /**
+   * Replaces the list of shards. Removed shards are stopped and handed over.
+   *
+   * @param names The complete new list.
+   * @returns A promise that resolves once the removed shards have stopped on this member.
+   * @throws {TypeError} If a name is invalid or taken. Nothing changes when it throws.
+   * @throws {RangeError} If a name is too long, or there are too many.
+   * @throws {ClosedError} If the spread or its member is closed.
+   */
+  update(names: Iterable<string>): Promise<void> {
+    try {
+      if (this.#isClosed) throw new ClosedError("Cannot update the shards: the spread was closed");
+      this.#want(checkNames(names));
+    } catch (error) {
+      return Promise.reject(error);
+    }
+    return this.#leaveUnwanted();
+  }
+
+  /**
+   * Stops all shards and hands them over.
+   *
+   * @returns A promise that resolves once the shards have stopped on this member.
+   */
+  close(): Promise<void> {
+    this.#isClosed = true;
+    this.#wanted = new Set();
+    return this.#leaveUnwanted();
+  }
+
+  #want(names: ReadonlySet<string>): void {
+    const added = [...names].filter((name) => !this.#runners.has(name));
+    this.#member.checkMayEnter(added);
+    this.#wanted = names;
+    for (const name of added) this.#runners.set(name, new ShardRunner(name, this.#context));
+  }
+
+  #leaveUnwanted(): Promise<void> {
+    const unwanted = [...this.#runners].filter(([name]) => !this.#wanted.has(name));
+    const left = Promise.all(unwanted.map(([name, runner]) => this.#leave(name, runner)));
+    return this.#member.awaitable(unwanted.map(([, { handle }]) => handle), left.then(() => {}));
+  }
+
+  async #leave(name: string, runner: ShardRunner): Promise<void> {
+    await runner.handle.quit("requested");
+    const withdrawn = runner.withdraw();
+    if (this.#runners.get(name) === runner) {
+      // A later update may have brought the name back while it was stopping.
+      if (this.#wanted.has(name) && !this.#member.isLeaving()) {
+        this.#runners.set(name, new ShardRunner(name, this.#context));
+      } else this.#runners.delete(name);
+    }
+    await withdrawn;
+  }
+}
+
+function checkNames(names: Iterable<string>): Set<string> {
+  if (typeof names === "string" || typeof names !== "object" || names === null) {
+    throw new TypeError(`Cannot spread: "names" must be a list of names, got ${describe(names)}`);
+  }
+  return new Set([...names].map((name) => checkElectionName(name)));
+}
+
+function checkHandlers(handlers: SpreadHandlers): SpreadHandlers {
+  if (typeof handlers?.start !== "function") {
+    throw new TypeError(`Cannot spread: "start" must be a function, got ${describe(handlers?.start)}`);
+  }
+  if (handlers.stop === undefined || typeof handlers.stop === "function") return handlers;
+  throw new TypeError(`Cannot spread: "stop" must be a function, got ${describe(handlers.stop)}`);
+}

@@ -1,0 +1,254 @@
+/**
+ * Errors caused by the machine, permissions or a member's lifecycle. Invalid user input throws a `TypeError` or
+ * `RangeError` instead.
+ *
+ * @module
+ */
+
+import { escapeUnprintable } from "./printable.ts";
+
+/** A machine-readable error code. */
+export type DemocracyErrorCode =
+  | "address-in-use"
+  | "bind"
+  | "source"
+  | "permission"
+  | "closed"
+  | "worker"
+  | "discovery"
+  | "state"
+  | "hand-over";
+
+/**
+ * Base of all errors of this library that have a `code`.
+ *
+ * @example
+ * ```ts
+ * import { AddressInUseError, DemocracyError } from "./errors.ts";
+ *
+ * const error: Error = new AddressInUseError("Cannot bind 127.0.0.1:12345: it is in use");
+ * if (error instanceof DemocracyError) console.log(error.code); // "address-in-use"
+ * ```
+ */
+export class DemocracyError extends Error {
+  /** The error code. It is stable across versions. */
+  readonly code: DemocracyErrorCode;
+
+  /**
+   * Creates the error.
+   *
+   * @param code The error code.
+   * @param message Describes the failure, its reason and the offending value.
+   * @param options Standard error options, such as `cause`.
+   */
+  constructor(code: DemocracyErrorCode, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.code = code;
+    this.name = "DemocracyError";
+  }
+}
+
+/** Another socket is bound to the address of `source`. */
+export class AddressInUseError extends DemocracyError {
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
+  constructor(message: string, options?: ErrorOptions) {
+    super("address-in-use", message, options);
+    this.name = "AddressInUseError";
+  }
+}
+
+/** The socket cannot be bound, for instance because no interface of this machine has the address. */
+export class BindError extends DemocracyError {
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
+  constructor(message: string, options?: ErrorOptions) {
+    super("bind", message, options);
+    this.name = "BindError";
+  }
+}
+
+/**
+ * The member cannot determine its own address. Either `peers` does not match this machine exactly once, or the host
+ * name in `source` is not this machine.
+ */
+export class SourceError extends DemocracyError {
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
+  constructor(message: string, options?: ErrorOptions) {
+    super("source", message, options);
+    this.name = "SourceError";
+  }
+}
+
+/** The operating system or the runtime denied a required permission. */
+export class PermissionError extends DemocracyError {
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
+  constructor(message: string, options?: ErrorOptions) {
+    super("permission", message, options);
+    this.name = "PermissionError";
+  }
+}
+
+/** The member was closed before or during the operation. */
+export class ClosedError extends DemocracyError {
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
+  constructor(message: string, options?: ErrorOptions) {
+    super("closed", message, options);
+    this.name = "ClosedError";
+  }
+}
+
+/** Creates the error for an operation on a closed member. Pass `signal` if its abort closed the member. */
+export function closedError(action: string, id: string, signal?: AbortSignal): ClosedError {
+  const why = signal === undefined ? "" : `, because "signal" has aborted`;
+  return new ClosedError(`Cannot ${action}: ${id} was closed${why}`, signal && { cause: signal.reason });
+}
+
+/** The worker that runs the election could not start, or died. */
+export class WorkerError extends DemocracyError {
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
+  constructor(message: string, options?: ErrorOptions) {
+    super("worker", message, options);
+    this.name = "WorkerError";
+  }
+}
+
+/** Peer discovery failed for a reason that retrying will not fix. */
+export class DiscoveryError extends DemocracyError {
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
+  constructor(message: string, options?: ErrorOptions) {
+    super("discovery", message, options);
+    this.name = "DiscoveryError";
+  }
+}
+
+/** The member that was named as the next leader cannot lead now. */
+export class HandOverError extends DemocracyError {
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
+  constructor(message: string, options?: ErrorOptions) {
+    super("hand-over", message, options);
+    this.name = "HandOverError";
+  }
+}
+
+/**
+ * The file that the option `state` names is damaged or too large, belongs to another member, or cannot be read or
+ * written at the start. A full disk, or a later write that fails, only makes the member withhold its vote.
+ */
+export class StateError extends DemocracyError {
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
+  constructor(message: string, options?: ErrorOptions) {
+    super("state", message, options);
+    this.name = "StateError";
+  }
+}
+
+/** An error as plain data, which can be posted between threads in any runtime. */
+export interface ErrorData {
+  /** The class of the error. */
+  readonly name: string;
+  /** The error message. */
+  readonly message: string;
+  /** The stack trace. */
+  readonly stack: string | undefined;
+}
+
+type ErrorConstructor = new (message: string) => Error;
+
+/** By name, because a minifier may rename the classes. */
+const SUBCLASSES = {
+  AddressInUseError,
+  BindError,
+  SourceError,
+  PermissionError,
+  ClosedError,
+  WorkerError,
+  DiscoveryError,
+  HandOverError,
+  StateError,
+};
+
+const CLASSES: ReadonlyMap<string, ErrorConstructor> = new Map(
+  Object.entries({ ...SUBCLASSES, RangeError, TypeError }),
+);
+
+// A process may load both the ES module and the CommonJS form. A registered symbol identifies a class in both.
+for (const [name, Class] of Object.entries({ DemocracyError, ...SUBCLASSES })) {
+  const brand = Symbol.for(`@polis/democracy/${name}`);
+  Object.defineProperty(Class.prototype, brand, { value: true });
+  Object.defineProperty(Class, Symbol.hasInstance, {
+    value(this: object, value: unknown): boolean {
+      // An application's subclass inherits this method, and has no brand of its own.
+      if (this !== Class) return Function.prototype[Symbol.hasInstance].call(this, value);
+      return typeof value === "object" && value !== null && brand in value;
+    },
+  });
+}
+
+/** Serializes an error for another thread. Structured cloning would lose its class and code. */
+export function errorToData(error: unknown): ErrorData {
+  if (error instanceof Error) return { name: error.name, message: error.message, stack: error.stack };
+  return { name: "Error", message: String(error), stack: undefined };
+}
+
+/** Restores an error serialized by {@linkcode errorToData}. Unknown classes become a plain `Error`. */
+export function errorFromData(data: ErrorData): Error {
+  const error = new (CLASSES.get(data.name) ?? Error)(data.message);
+  if (data.stack !== undefined) error.stack = data.stack;
+  return error;
+}
+
+/** Describes a value briefly for an error message, without running any of the value's code. */
+export function describe(value: unknown): string {
+  if (typeof value === "string") {
+    return escapeUnprintable(JSON.stringify(value.length > 80 ? `${value.slice(0, 80)}...` : value));
+  }
+  if (typeof value === "bigint") return `${value}n`;
+  if (typeof value === "symbol") return "a symbol";
+  if (typeof value === "function") return "a function";
+  if (Array.isArray(value)) return value.length === 0 ? "an empty array" : "an array";
+  return typeof value === "object" && value !== null ? "an object" : String(value);
+}

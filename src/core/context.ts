@@ -1,0 +1,37 @@
+/**
+ * State shared by membership and election: the member's configuration, the time and the current step's effects.
+ *
+ * @module
+ */
+
+import type { Effect } from "./effect.ts";
+import type { Instant, MemberConfig } from "./input.ts";
+import { MessagePool } from "./message/pool.ts";
+import { LIMITS } from "../base/limits.ts";
+import type { Random } from "./util/random.ts";
+
+/** The shared state. Times are monotonic ms unless noted. */
+export interface Context {
+  /** Replaced by the input `update`. */
+  config: MemberConfig;
+  now: number;
+  /** Wall clock, in ms since 1970. */
+  wall: number;
+  /** The current step's effects, in order. */
+  readonly effects: Effect[];
+  readonly pool: MessagePool;
+  readonly random: Random;
+}
+
+/**
+ * Returns the highest term or incarnation that is plausible by the local wall clock. Both derive from their sender's
+ * clock. A clock that predates this library sets no bound, because a machine without a battery boots in 1970.
+ */
+export function clockBound({ wall }: Context): number {
+  return wall < LIMITS.earliestClock ? LIMITS.maxTerm : Math.min(LIMITS.maxTerm, wall + LIMITS.clockLead);
+}
+
+/** Creates the shared state of a newly started member. */
+export function createContext(config: MemberConfig, { now, wall }: Instant): Context {
+  return { config, now, wall, effects: [], pool: new MessagePool(), random: { word: config.seed >>> 0 } };
+}

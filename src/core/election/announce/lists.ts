@@ -1,0 +1,318 @@
+/**
+ * Election lists. Each member publishes a versioned list of the elections that it stands in and leads. A peer with an older
+ * version requests the changes since then (Scuttlebutt: R. van Renesse et al., LADIS 2008).
+ *
+ * @module
+ */
+
+import { LIMITS } from "../../../base/limits.ts";
+import type { LeaderInfo } from "../../effect.ts";
+import type { MemberConfig } from "../../input.ts";
+import { drop } from "../../drop.ts";
+import type { Peer } from "../../membership/peer.ts";
+import { send } from "../../membership/sending.ts";
+import { audience, isTrusted } from "../../membership/state.ts";
+import { fanout, isMesh } from "../../membership/swim.ts";
+import { ENTRY_BYTES, textBytes } from "../../message/size.ts";
+import {
+  type Boot,
+  DEFAULT_ELECTION,
+  type ElectionList,
+  type ElectionName,
+  type ListEntry,
+} from "../../message/message.ts";
+import { metadataField } from "../../message/metadata.ts";
+import { isWilling, mayLead } from "../eligibility.ts";
+import { isAbsurd } from "./leader.ts";
+import type { ElectionState } from "../state.ts";
+import { noteNamedTerm } from "../terms.ts";
+import type { Contest, KnownLead, OwnList, PeerList } from "../named/state.ts";
+
+/** Minimum time between two announcements of changes, as a fraction of the interval. */
+const TOGETHER = 1 / 40;
+/** Delay before missing changes are requested again, as a fraction of the interval. */
+const ASK_AGAIN = 0.5;
+
+/** Updates this member's election list entry for an election. */
+export function setEntry(
+  { named, named: { list }, context }: ElectionState,
+  { election, stands, term }: ListEntry,
+): void {
+  const known = list.entries.get(election);
+  if (known?.stands === stands && known.term === term) return;
+  list.entries.delete(election);
+  list.entries.set(election, { election, stands, term, version: ++list.version });
+  named.listedAt = context.now;
+  forgetWithdrawals(list);
+}
+
+/** Brings this member's election list entry up to date with its contest. */
+export function updateEntry(self: ElectionState, contest: Contest): void {
+  const { election, bid, isLastResort } = contest;
+  const stands = !isLastResort && !self.named.retired.has(contest);
+  setEntry(self, { election, stands, term: bid?.elected === true ? bid.term : 0 });
+}
+
+/**
+ * Tells peers whether this member stands in named elections although its status says that it is not eligible. The entry
+ * without a name carries that, which release 0.1 ignores.
+ */
+export function tellAside(self: ElectionState): void {
+  const { contests, list } = self.named;
+  const stands = contests.size > 0 && mayLead(self) && !isWilling(self);
+  if (stands === (list.entries.get(DEFAULT_ELECTION)?.stands ?? false)) return;
+  setEntry(self, { election: DEFAULT_ELECTION, stands, term: 0 });
+}
+
+/**
+ * Whether peers in a large cluster may have missed the last change of this member's election list. They learn of it only by direct
+ * contact. Rounds of pings are shuffled, so it takes two to meet every peer.
+ */
+export function isListNews({ named, membership, context: { now, config } }: ElectionState): boolean {
+  const peers = membership.orders.credible.size;
+  return !isMesh(peers) && now - named.listedAt < 2 * peers / fanout(peers) * config.interval;
+}
+
+/**
+ * Compacts the election list by dropping elections that this member has left. Peers that are behind receive the remaining
+ * entries again.
+ */
+function forgetWithdrawals(list: OwnList): void {
+  if (list.entries.size <= 2 * LIMITS.elections) return;
+  const left = [...list.entries.values()].filter(({ stands, term }) => stands || term > 0);
+  list.floor = list.version;
+  list.entries.clear();
+  for (const { election, stands, term } of left) {
+    list.entries.set(election, { election, stands, term, version: ++list.version });
+  }
+}
+
+/**
+ * Sends election list changes to the peers that hear from this member every interval. A peer that misses them requests them.
+ * Rapid changes are batched, because an application may enter a thousand elections one by one.
+ */
+export function tellChanges(self: ElectionState): void {
+  const { named: { list }, context: { now } } = self;
+  if (now < nextTelling(self)) return;
+  list.toldAt = now;
+  const since = list.told < list.floor ? 0 : list.told;
+  list.told = list.version;
+  const lists = changesSince(self, since, Infinity);
+  for (const peer of audience(self.membership)) for (const message of lists) send(self.membership, peer, message);
+}
+
+/** Returns when the next changes should be sent, or Infinity if there are none. */
+export function nextTelling({ named: { list }, context: { config } }: ElectionState): number {
+  return list.version === list.told ? Infinity : list.toldAt + TOGETHER * config.interval;
+}
+
+/** Answers a request for the changes since version `known`. */
+export function answerListRequest(self: ElectionState, peer: Peer, known: number): void {
+  const { list } = self.named;
+  const since = known < list.floor || known > list.version ? 0 : known;
+  for (const message of changesSince(self, since, LIMITS.listPages)) send(self.membership, peer, message);
+}
+
+/** Returns the changes after version `since`, in at most `most` messages. */
+function changesSince(
+  { named: { list }, context: { config } }: ElectionState,
+  since: number,
+  most: number,
+): ElectionList[] {
+  const lists: ElectionList[] = [];
+  const key = keyOf(config);
+  let [from, through] = [since, since];
+  let entries: ListEntry[] = [];
+  let room = config.rumorBytes;
+  for (const { version, ...entry } of list.entries.values()) {
+    if (version <= since) continue;
+    const bytes = ENTRY_BYTES + textBytes(entry.election);
+    if (entries.length > 0 && (room < bytes || entries.length >= LIMITS.electionsPerMessage)) {
+      lists.push({ kind: "list", since: from, through, key, entries });
+      if (lists.length >= most) return lists;
+      [from, entries, room] = [through, [], config.rumorBytes];
+    }
+    entries.push(entry);
+    room -= bytes;
+    through = version;
+  }
+  lists.push({ kind: "list", since: from, through: list.version, key, entries });
+  return lists;
+}
+
+/** Returns the key that a member's rank is computed from. */
+export function keyOf({ rankKey, id }: Pick<MemberConfig, "rankKey" | "id">): string {
+  return rankKey ?? id;
+}
+
+/** Records the latest election list version that a peer advertises. */
+export function noteVersion(self: ElectionState, peer: Peer, version: number): void {
+  if (version === 0 || !isTrusted(self.membership, peer)) return;
+  const list = listOf(self, peer.boot);
+  list.newest = Math.max(list.newest, version);
+  askForMore(self, peer, list);
+}
+
+/** Applies a peer's election list changes once all earlier changes have arrived. */
+export function takeList(self: ElectionState, peer: Peer, message: ElectionList): void {
+  if (!isTrusted(self.membership, peer)) return;
+  const list = listOf(self, peer.boot);
+  list.newest = Math.max(list.newest, message.through);
+  if (message.since > list.known) {
+    // Datagrams can arrive out of order.
+    if (list.early.size < LIMITS.listPages) list.early.set(message.since, message);
+  } else if (message.through > list.known) {
+    for (let next: ElectionList | undefined = message; next !== undefined;) {
+      applyList(self, list, next);
+      next = list.early.get(list.known);
+      list.early.delete(list.known);
+    }
+    for (const since of list.early.keys()) if (since < list.known) list.early.delete(since);
+  }
+  askForMore(self, peer, list);
+}
+
+function applyList(self: ElectionState, list: PeerList, { since, through, key, entries }: ElectionList): void {
+  list.known = through;
+  list.key = key;
+  self.named.isDirty = true;
+  self.named.listChanges += 1;
+  if (since === 0) {
+    list.isAside = false;
+    for (const { election } of [...list.entries.values()]) clear(self, list, election);
+  }
+  // A change of leader alone does not trigger rebalancing.
+  let changesRanks = false;
+  for (const entry of entries) {
+    changesRanks ||= list.entries.get(entry.election)?.stands !== entry.stands;
+    takeEntry(self, list, entry);
+  }
+  if (changesRanks) scheduleRebalance(self);
+}
+
+function takeEntry(self: ElectionState, list: PeerList, entry: ListEntry): void {
+  const { election, stands, term } = entry;
+  if (election === DEFAULT_ELECTION) return void (list.isAside = stands);
+  if (isAbsurd(self, term)) return drop(self.context, "absurd-term");
+  if (!stands && term === 0) return clear(self, list, election);
+  if (!list.entries.has(election) && list.entries.size >= LIMITS.elections) return;
+  list.entries.set(election, entry);
+  noteNamedTerm(self, election, term);
+  reviewLead(self, election);
+}
+
+function clear(self: ElectionState, list: PeerList, election: ElectionName): void {
+  if (list.entries.delete(election)) reviewLead(self, election);
+}
+
+function askForMore(self: ElectionState, peer: Peer, list: PeerList): void {
+  const { now, config } = self.context;
+  if (list.known >= list.newest || now - list.askedAt < ASK_AGAIN * config.interval) return;
+  list.askedAt = now;
+  send(self.membership, peer, { kind: "list-request", known: list.known });
+}
+
+function listOf({ named: { lists }, context: { now } }: ElectionState, boot: Boot): PeerList {
+  const known = lists.get(boot);
+  if (known !== undefined) return known;
+  const list: PeerList = {
+    boot,
+    since: now,
+    key: "",
+    isAside: false,
+    known: 0,
+    newest: 0,
+    askedAt: -Infinity,
+    early: new Map(),
+    entries: new Map(),
+  };
+  lists.set(boot, list);
+  return list;
+}
+
+/** Discards the election lists of removed peers. */
+export function forgetGone(self: ElectionState): void {
+  const { named: { lists, departures }, membership: { byBoot }, context: { now, config } } = self;
+  for (const [boot, list] of lists) {
+    if (byBoot.has(boot)) continue;
+    lists.delete(boot);
+    const recent = (departures.get(list.key) ?? []).filter((at) => now - at < MEMORY * config.timeout);
+    departures.delete(list.key);
+    departures.set(list.key, [...recent.slice(-1), now]);
+    for (const key of departures.keys()) {
+      if (departures.size <= LIMITS.officeRecords) break;
+      departures.delete(key);
+    }
+    for (const { election, term } of list.entries.values()) if (term > 0) reviewLead(self, election);
+  }
+}
+
+/** How long a departure is remembered, in timeouts. */
+const MEMORY = 10;
+
+/** Schedules a rebalance within a timeout. It never postpones one, because the changes may never stop. */
+export function scheduleRebalance({ named, context: { now, config } }: ElectionState): void {
+  named.rebalanceAt = Math.min(named.rebalanceAt, now + config.timeout);
+}
+
+/** Handles a change of the members, or of a weight or an eligibility. */
+export function noteRankChange(self: ElectionState): void {
+  const { named } = self;
+  scheduleRebalance(self);
+  named.isDirty = true;
+  named.listChanges += 1;
+}
+
+/** Records that a peer's leadership has ended, as reported by a release rather than its election list. */
+export function noteReleased(self: ElectionState, boot: Boot, election: ElectionName, term: number): void {
+  const list = self.named.lists.get(boot);
+  const entry = list?.entries.get(election);
+  if (entry === undefined || entry.term === 0 || entry.term > term) return;
+  list!.entries.set(election, { ...entry, term: 0 });
+  reviewLead(self, election);
+}
+
+/** Determines an election's leader: the member that reports leading with the highest term. */
+export function reviewLead(self: ElectionState, election: ElectionName): void {
+  const { named: { contests, open, lists, leads }, membership: { byBoot }, context: { config, now } } = self;
+  const own = contests.get(election)?.bid;
+  let lead: KnownLead | undefined = own?.elected === true ? { boot: config.boot, term: own.term } : undefined;
+  // A leader ignores what peers reported earlier, except with quorum "none", which allows two leaders.
+  const others = lead === undefined || config.quorum === "none" ? lists.values() : [];
+  for (const { boot, entries } of others) {
+    const term = byBoot.has(boot) ? entries.get(election)?.term ?? 0 : 0;
+    if (term > (lead?.term ?? 0)) lead = { boot, term };
+  }
+  const known = leads.get(election);
+  const contest = contests.get(election);
+  if (contest !== undefined) {
+    if (lead !== undefined) {
+      contest.openSince = undefined;
+      contest.heir = undefined;
+      contest.failures = 0;
+      open.delete(contest);
+    } else if (contest.openSince === undefined) {
+      contest.openSince = now;
+      if (contest.bid === undefined) open.add(contest);
+      self.named.isDirty = true;
+    }
+  }
+  if (known?.boot === lead?.boot && known?.term === lead?.term) return;
+  if (lead === undefined) leads.delete(election);
+  else leads.set(election, lead);
+  self.context.effects.push({ kind: "leader", election, leader: infoOf(self, lead) });
+}
+
+/** Returns an election's leader with its fencing token. */
+export function leaderIn(self: ElectionState, election: ElectionName): LeaderInfo | undefined {
+  return infoOf(self, self.named.leads.get(election));
+}
+
+function infoOf(
+  { context: { config }, membership }: ElectionState,
+  lead: KnownLead | undefined,
+): LeaderInfo | undefined {
+  if (lead === undefined) return undefined;
+  const holder = lead.boot === config.boot ? config : membership.byBoot.get(lead.boot);
+  return holder && { id: holder.id, source: holder.address, token: lead.term, ...metadataField(holder.metadata) };
+}

@@ -1,0 +1,104 @@
+/**
+ * Reports which voters are responding. This is the first thing to check when a cluster cannot elect a leader.
+ *
+ * @module
+ */
+
+import type { Peer } from "../membership/peer.ts";
+import { electorateSize, isListedVoter, isTrusted } from "../membership/state.ts";
+import { isEligible } from "./eligibility.ts";
+import { type ElectionState, isQuarantined, isQuorum, isWithholding, quarantineOf, quorum, recordOf } from "./state.ts";
+
+/** A voter's state as seen by a member that needs a quorum. */
+export type VoterState =
+  | "votes"
+  /** The voter withholds its vote: it started recently, its clock jumped, or it cannot save its votes. */
+  | "quarantined"
+  /** This member hears the voter, but the voter has not heard this member for a full timeout without a leader. */
+  | "one-way"
+  | "silent";
+
+/** One voter. Times are monotonic ms. */
+export interface VoterStatus {
+  readonly address: string;
+  /** Empty if unknown. */
+  readonly id: string;
+  readonly self: boolean;
+  readonly state: VoterState;
+  /** When the voter became alive or fell silent. `-Infinity` if it was never heard. */
+  readonly since: number;
+  /** When its quarantine ends. For a peer this is an upper bound that assumes the same `quarantine` setting. */
+  readonly until: number | undefined;
+}
+
+/** The state of the voters as one member sees it. */
+export interface QuorumStatus {
+  /** Whether enough voters respond to elect a leader. */
+  readonly isQuorum: boolean;
+  /** Whether a leader is known and every voter votes. */
+  readonly isSettled: boolean;
+  /** Number of votes needed. */
+  readonly needed: number;
+  /** Number of voters. Infinity until it is known. */
+  readonly size: number;
+  /** The voters with a known address, including this member if it votes. */
+  readonly voters: readonly VoterStatus[];
+  /** Number of live eligible members, including this one. */
+  readonly candidates: number;
+}
+
+/** The quorum status that a leader could count on now. */
+export function quorumStatusOf(self: ElectionState): QuorumStatus {
+  const { membership } = self;
+  const { electorate, byBoot, voters: { items } } = membership;
+  const own = isListedVoter(membership) ? [ownStatus(self)] : [];
+  const others: VoterStatus[] = [];
+  let [named, all] = [own.length, electorate.votes ? 1 : 0];
+  for (const peer of items) {
+    const quorumStatus = statusOf(self, peer);
+    const answers = quorumStatus.state === "votes" || quorumStatus.state === "quarantined";
+    if (answers) all += 1;
+    if (peer.leaving) continue;
+    if (answers) named += 1;
+    others.push(quorumStatus);
+  }
+  const rivals = [...byBoot.values()].filter((peer) => peer.eligible && isTrusted(membership, peer));
+  const voters = [...own, ...others];
+  return {
+    isQuorum: isQuorum(self, named, all),
+    isSettled: self.leader !== undefined && voters.every(({ state }) => state === "votes"),
+    needed: quorum(self).named,
+    size: electorateSize(membership).named,
+    voters,
+    candidates: rivals.length + (isEligible(self) ? 1 : 0),
+  };
+}
+
+function ownStatus(self: ElectionState): VoterStatus {
+  const { startedAt, voting, context: { config: { address, id } } } = self;
+  return {
+    ...{ address, id, self: true, since: startedAt },
+    state: isWithholding(self) ? "quarantined" : "votes",
+    until: isQuarantined(self) ? voting.quarantineUntil : undefined,
+  };
+}
+
+function statusOf(self: ElectionState, peer: Peer): VoterStatus {
+  const { address, id, alive, aliveSince, lastHeard } = peer;
+  const state = stateOf(self, peer);
+  return {
+    ...{ address, id, self: false, state, since: alive ? aliveSince : lastHeard },
+    until: state === "quarantined" ? aliveSince + quarantineOf(self.context.config) : undefined,
+  };
+}
+
+function stateOf(self: ElectionState, peer: Peer): VoterState {
+  if (!peer.alive) return "silent";
+  const { vacantSince, context: { now, config: { interval, timeout } } } = self;
+  const isUnheard = now - Math.max(vacantSince ?? now, peer.lastHeardBy, peer.aliveSince) > timeout;
+  // A member of a large cluster pings the voters only when its turn comes in a vacancy.
+  if (isUnheard && peer.pings.hasBetween(peer.lastHeardBy, now - interval)) return "one-way";
+  // Gossip does not say whether a peer can vote.
+  const isToldByItself = peer.lastHeard >= peer.aliveSince && now - peer.lastHeard <= timeout;
+  return isToldByItself && !recordOf(self, peer).voting ? "quarantined" : "votes";
+}

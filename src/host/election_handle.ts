@@ -1,0 +1,301 @@
+/**
+ * The application thread's side of one election: its leadership state, dependent work and events.
+ *
+ * @module
+ */
+
+import type { Clock } from "../base/clock.ts";
+import type { LeaderInfo, ResignReason } from "../core/effect.ts";
+import type { Resignation } from "../core/input.ts";
+import { describe, HandOverError } from "../base/errors.ts";
+import { emit, type LifecycleEvents } from "./events/events.ts";
+import { type Minter, Minting } from "./minting.ts";
+import type { Requests } from "./requests.ts";
+import type { Self } from "./roster.ts";
+import { RunningWork } from "./work/running_work.ts";
+import type { ViewHandle } from "../ipc/view_handle.ts";
+import { Work } from "./work/work.ts";
+
+/** Reports whether the member leads. */
+export interface LeadView {
+  isLeader(): boolean;
+  /** Returns the token while the member leads. */
+  term(): number | undefined;
+  /** Returns the remaining lease time in ms. */
+  remaining(): number;
+  share(): ViewHandle;
+  /** While silenced, the view reports no leadership. */
+  silence(silenced: boolean): void;
+}
+
+/** The events of an election. */
+export type ElectionEvents = Pick<LifecycleEvents, "leader" | "elected" | "resigned">;
+
+/** A command from a handle to the loop. */
+export type HandleCommand =
+  | ({ readonly type: "resign"; readonly request: number; readonly isCheck?: boolean } & Resignation)
+  | { readonly type: "last-resort"; readonly isLastResort: boolean; readonly election?: string }
+  | { readonly type: "minted"; readonly term: number; readonly token: number; readonly election?: string };
+
+/** The member that has the handle. */
+export interface HandleOwner {
+  readonly self: Self;
+  /** Aborts with a reason when the member closes or fails. */
+  readonly over: AbortSignal;
+  readonly requests: Requests<string | undefined>;
+  readonly minter: Minter | undefined;
+  readonly clock: Clock;
+  /** The timers that end a hand-over's patience. */
+  readonly timers: Pick<Clock, "after">;
+  /** Wraps the promise of a hand-over that has to wait for work. */
+  readonly watch?: (handOver: Promise<void>) => Promise<void>;
+  /** Time between lease checks, in ms. */
+  readonly period: number;
+  post(command: HandleCommand): void;
+  warn(message: string, error?: unknown): void;
+  info(message: string, detail: unknown): void;
+}
+
+/** Options for a {@linkcode ElectionHandle}. */
+export interface HandleOptions {
+  /** The name; undefined for the default election. */
+  readonly election: string | undefined;
+  /** Delay between winning an election and starting work, in ms. */
+  readonly settle: number;
+  /** How long a hand-over waits for work, in ms. */
+  readonly patience: number;
+  /** A shard counts as owned until its work has ended. Any other lead is hidden as soon as its work is aborted. */
+  readonly isShard?: boolean;
+}
+
+/** A member's handle in one election. */
+export class ElectionHandle {
+  readonly view: LeadView;
+  readonly work: Work;
+  readonly running: RunningWork;
+  /** The name; undefined for the default election. */
+  readonly election: string | undefined;
+  /** The last reported leader. */
+  known: LeaderInfo | null = null;
+  readonly #owner: HandleOwner;
+  readonly #target: EventTarget;
+  readonly #isShard: boolean;
+  readonly #minting: Minting | undefined;
+  /** The leadership for which `elected` has been emitted but `resigned` has not. */
+  #office: LifecycleEvents["elected"] | undefined;
+  /** The number of hand-overs that the loop has not confirmed. No work begins meanwhile. */
+  #handOvers = 0;
+  /** What to tell the loop once the work has ended. Later requests are merged into it. */
+  #resignation: Resignation | undefined;
+  #hasQuit = false;
+  #isIdle = false;
+  #isLastResort = false;
+
+  /** Events are dispatched on `target`. */
+  constructor(options: HandleOptions, view: LeadView, target: EventTarget, owner: HandleOwner) {
+    const { election, settle, patience, isShard = false } = options;
+    const { minter, self, over, clock, timers, period, warn } = owner;
+    this.view = view;
+    this.election = election;
+    this.#owner = owner;
+    this.#target = target;
+    this.#isShard = isShard;
+    this.#minting = minter && new Minting(minter, { id: self.id, election }, {
+      onToken: (term, token) => owner.post({ type: "minted", term, token, ...this.#scope }),
+      onFailure: (term, error, aside) => {
+        warn(`No token could be minted for term ${term}; this member stands aside for ${aside} ms`, error);
+        void this.giveAway({ reason: "failed", aside });
+      },
+      onChange: () => this.#reviewLastResort(),
+    });
+    this.running = new RunningWork({ patience, timers, warn });
+    this.work = new Work({
+      token: () => this.token,
+      isHandingOver: () => this.#handOvers > 0 || this.#hasQuit,
+      giveAway: (reason, aside) => {
+        const handOver = this.giveAway({ reason, aside });
+        // The other work may be waiting for this call.
+        return this.work.isRunning ? Promise.resolve() : handOver;
+      },
+      setIdle: (isIdle) => {
+        this.#isIdle = isIdle;
+        this.#reviewLastResort();
+      },
+    }, { over, clock, period, settle, patience, warn, running: isShard ? undefined : this.running });
+  }
+
+  get #scope(): { readonly election?: string } {
+    return this.election === undefined ? {} : { election: this.election };
+  }
+
+  /** The fencing token while the member leads, else `null`. */
+  get token(): number | null {
+    return this.view.term() ?? null;
+  }
+
+  /** Returns the leader as seen by the member, or `null`. */
+  leader(): LeaderInfo | null {
+    const { token, known } = this;
+    const { id, source, metadata } = this.#owner.self;
+    if (token !== null) return { id, source, token, ...(metadata && { metadata }) };
+    return known?.id === id ? null : known;
+  }
+
+  /** Explains why nobody leads. `general` is the explanation that the state of the voters gives. */
+  whyNobody(general: string): string {
+    const { term, failure } = this.#minting ?? {};
+    if (this.#resignation !== undefined) return "This member is handing over, and waits for its work to end";
+    const why = term === undefined ? general : `This member was elected and is waiting for the token for term ${term}`;
+    return failure === undefined ? why : `${why}. This member could not mint its last token: ${failure}`;
+  }
+
+  /** Resigns at the application's request. */
+  resign(options: { readonly to?: unknown } | null | undefined): Promise<void> {
+    const to = options?.to;
+    if (to === undefined || typeof to === "string") return awaitable([this], this.#owner, this.giveAway({ to }));
+    return Promise.reject(new TypeError(`Cannot resign: "to" must be the id of a member, got ${describe(to)}`));
+  }
+
+  /** Aborts the work, waits for it to end, and resigns if the member leads. */
+  async giveAway(resignation: Resignation): Promise<void> {
+    if (this.#hasQuit) return;
+    const { to, reason = "requested" } = resignation;
+    this.#handOvers += 1;
+    try {
+      if (to !== undefined) {
+        // Abort nothing until the loop confirms that the successor can lead.
+        const isCheck = this.work.isRunning;
+        const obstacle = await this.#ask({ ...resignation, isCheck });
+        if (obstacle !== undefined) throw new HandOverError(`Cannot hand the lead to ${describe(to)}: ${obstacle}`);
+        if (!isCheck) return;
+      }
+      // If the member began to leave meanwhile, it has yet to name its successor.
+      this.#resignation = merged(this.#resignation, resignation);
+      const ended = this.#hasQuit ? undefined : this.#endWork(reason);
+      if (ended !== undefined) await ended;
+      if (!this.#hasQuit) await this.#resignNow();
+    } finally {
+      if (--this.#handOvers === 0 && !this.#hasQuit) {
+        this.view.silence(false);
+        this.work.wake();
+      }
+    }
+  }
+
+  /** Handles the loop's request to move the lead to member `to`, or to any member. */
+  relocate(to: string | undefined): void {
+    if (to !== undefined && this.#handOvers > 0) return;
+    // If the successor is gone, the lead stays, and the loop asks again when there is another.
+    this.giveAway(to === undefined ? {} : { reason: "outweighed", to }).catch(() => {});
+  }
+
+  /** Resigns without waiting for the work, because the process is about to end. */
+  abandon(): void {
+    this.running.abandon();
+    if (this.#hasQuit) this.release("closed");
+    else void this.giveAway({ reason: "failed" });
+  }
+
+  /** Aborts the work for good. Returns a promise if the lease has to be kept until the work has ended. */
+  quit(reason: ResignReason): Promise<void> | undefined {
+    this.#hasQuit = true;
+    this.#minting?.stop();
+    return this.#endWork(reason);
+  }
+
+  /** Hands over after {@linkcode quit}, ahead of the member's other leads. */
+  release(reason: "closed" | "requested"): void {
+    this.#resignation = merged(this.#resignation, { reason });
+    void this.#resignNow();
+  }
+
+  /** Whether the application has named a successor that the loop does not know of yet. */
+  get hasSuccessor(): boolean {
+    return this.#resignation?.to !== undefined;
+  }
+
+  #endWork(reason: ResignReason): Promise<void> | undefined {
+    if (!this.#isShard) this.view.silence(true);
+    this.work.end(reason);
+    const ended = this.running.ended();
+    if (ended === undefined) this.view.silence(true);
+    return ended?.then(() => this.view.silence(true));
+  }
+
+  /** The work has ended, so the lead has to end too, even if the successor is gone by now. */
+  async #resignNow(): Promise<void> {
+    const resignation = this.#resignation ?? {};
+    this.#resignation = undefined;
+    if (await this.#ask(resignation) !== undefined) await this.#ask({ ...resignation, to: undefined });
+  }
+
+  /** Resolves with the reason why the named successor cannot lead, if any. */
+  #ask(resignation: Resignation & { readonly isCheck?: boolean }): Promise<string | undefined> {
+    const { over, requests, post } = this.#owner;
+    if (over.aborted) return Promise.resolve(undefined);
+    return requests.open((request) => post({ type: "resign", request, ...resignation, ...this.#scope }));
+  }
+
+  #reviewLastResort(): void {
+    const isLastResort = this.#isIdle || this.#minting?.failure !== undefined;
+    if (isLastResort === this.#isLastResort || this.#hasQuit) return;
+    this.#isLastResort = isLastResort;
+    this.#owner.post({ type: "last-resort", isLastResort, ...this.#scope });
+  }
+
+  /** Handles this member's election. */
+  take(office: LifecycleEvents["elected"]): void {
+    this.#office = office;
+    this.#tell("elected", office);
+    this.work.begin(office.token);
+  }
+
+  /** Records a change of leader. */
+  follow(leader: LeaderInfo | null): void {
+    this.known = leader;
+    this.#tell("leader", leader);
+    // With quorum "none" a leader that meets another continues under a higher token, without a new `elected`.
+    if (leader !== null && leader.id === this.#office?.id && leader.token !== this.#office.token) {
+      this.work.begin(leader.token);
+    }
+  }
+
+  /** Handles the end of this member's leadership. */
+  lose(reason: ResignReason): void {
+    const office = this.#office;
+    if (office === undefined) return;
+    this.#office = undefined;
+    // Reports lag behind the shared view: work may already run under the next leadership.
+    this.work.end(reason, this.view.term());
+    this.#tell("resigned", { ...office, reason });
+  }
+
+  /** Requests a token for the term. `null` cancels the request. */
+  mint(term: number | null): void {
+    void this.#minting?.request(this.#hasQuit ? null : term);
+  }
+
+  #tell<Name extends keyof ElectionEvents>(name: Name, detail: LifecycleEvents[Name]): void {
+    this.#owner.info(this.election === undefined ? name : `${this.election}: ${name}`, detail);
+    emit(this.#target, name, detail);
+  }
+}
+
+/** Prepares a hand-over of these handles for the application, whose work may await it. */
+export function awaitable(
+  handles: readonly ElectionHandle[],
+  { watch }: Pick<HandleOwner, "watch">,
+  handOver: Promise<void>,
+): Promise<void> {
+  const busy = handles.filter(({ work }) => work.isRunning).map(({ running }) => running);
+  if (busy.length === 0) return handOver;
+  return RunningWork.forCaller(handOver, busy) ?? watch?.(handOver) ?? handOver;
+}
+
+/** Combines two requests to resign. The application's wishes prevail over the loop's. */
+function merged(earlier: Resignation | undefined, later: Resignation): Resignation {
+  if (earlier === undefined || earlier.reason === "outweighed") return later;
+  if (later.reason === "outweighed") return earlier;
+  const aside = Math.max(earlier.aside ?? 1, later.aside ?? 1);
+  return { reason: later.reason, to: later.to ?? earlier.to, aside };
+}

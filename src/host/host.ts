@@ -1,0 +1,246 @@
+/**
+ * The application's side of the loop. Starts the loop in a worker or on this thread, and detects when it dies.
+ *
+ * @module
+ */
+
+import { clearInterval, setInterval } from "node:timers";
+import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
+import { soon } from "../base/soon.ts";
+import { errorFromData, PermissionError, WorkerError } from "../base/errors.ts";
+import { STAY } from "../core/closing.ts";
+import { Counters } from "../ipc/counters.ts";
+import { LeaseClock } from "../ipc/lease_clock.ts";
+import { SharedLeases } from "../ipc/lease_view.ts";
+import { SharedView } from "../ipc/shared_view.ts";
+import type { Settings } from "../options/options.ts";
+import { Backlog } from "../ipc/backlog.ts";
+import { drawEntropy } from "../ipc/entropy.ts";
+import { workerEntry } from "../worker/entry.ts";
+import { Latch } from "../ipc/latch.ts";
+import { startLocal } from "../worker/start.ts";
+import type { Platform } from "./platform.ts";
+import { spawn, type Thread } from "../ipc/port.ts";
+import type { LeaveListener } from "../ipc/prepared_leave.ts";
+import { isLatched, type LoopCommand, type LoopReport } from "../ipc/protocol.ts";
+
+/** The loop's reports, excluding those that the host handles itself. */
+export type News = Exclude<LoopReport, { type: "batch" | "failed" | "closed" | "prepared-leave" }>;
+
+/** Options for starting the loop. */
+export interface HostStart {
+  /** The URL of the worker entry, if it is not next to this file. */
+  readonly workerUrl: string | undefined;
+  /** Whether leadership takes effect only after its token is minted. */
+  readonly fenced: boolean;
+  /** Finds the address to bind, if the settings have none. */
+  readonly findSource?: (signal: AbortSignal) => Promise<string>;
+  /** Replaces the machine in tests of applications. */
+  readonly platform: Platform | undefined;
+}
+
+/** The host's callbacks. */
+export interface HostHandlers {
+  onReport(report: News): void;
+  /** Called at most once, if the loop ends without being closed. No other handler is called afterwards. */
+  onDeath(error: Error): void;
+  /** The loop prepares its leave only if this is given. */
+  readonly onLeave?: LeaveListener;
+}
+
+/** Maximum time between two stamps, in ms. A short `stallTimeout` lowers it to a tenth of that timeout. */
+const STAMP_PERIOD = 1000;
+/** Maximum time for the loop to announce its leave, and the grace period after that, in ms. */
+const LONGEST_FAREWELL = 10_000;
+const CLOSE_GRACE = 1000;
+
+/** A loop and the memory that it shares with this thread. */
+export class Host {
+  readonly clock: Clock;
+  readonly view: SharedView;
+  readonly leases: SharedLeases = new SharedLeases();
+  readonly counters: Counters = new Counters();
+  readonly #backlog = new Backlog();
+  readonly #latch = new Latch();
+  readonly #settings: Settings;
+  readonly #handlers: HostHandlers;
+  readonly #thread: Thread<LoopCommand, LoopReport>;
+  readonly #stamps: ReturnType<typeof setInterval> | undefined;
+  /** Aborts a pending search for this member's address. */
+  #search: AbortController | undefined;
+  #bound = false;
+  #over = false;
+  #closing: Promise<void> | undefined;
+  #closed: (() => void) | undefined;
+
+  /** Starts a loop. Failures are reported through `onDeath`, never before the constructor returns. */
+  constructor(settings: Settings, start: HostStart, handlers: HostHandlers) {
+    const { workerUrl, fenced, platform, findSource } = start;
+    this.clock = platform?.clock ?? SYSTEM_CLOCK;
+    this.view = new SharedView(undefined, new LeaseClock(this.clock));
+    this.#settings = settings;
+    this.#handlers = handlers;
+    const watched = settings.isolation === "worker";
+    if (watched) this.#stamps = this.#stamp();
+    this.#thread = watched ? this.#spawn(workerUrl) : platform?.start() ?? startLocal();
+    this.#thread.receive((report) => this.#receive(report));
+    if (findSource === undefined) this.#start(settings, fenced);
+    else this.#startOnceFound(findSource, fenced);
+  }
+
+  #startOnceFound(findSource: (signal: AbortSignal) => Promise<string>, fenced: boolean): void {
+    this.#search = new AbortController();
+    findSource(this.#search.signal).then((source) => {
+      this.#search = undefined;
+      this.#start({ ...this.#settings, source, advertise: this.#settings.advertise || source }, fenced);
+    }, (error) => this.#die(error));
+  }
+
+  #start(settings: Settings, fenced: boolean): void {
+    this.post({
+      type: "start",
+      settings,
+      entropy: drawEntropy(),
+      view: this.view.buffer,
+      leases: this.leases.buffer,
+      counters: this.counters.buffer,
+      backlog: this.#backlog.buffer,
+      latch: this.#latch.buffer,
+      sentAt: this.clock.now(),
+      watched: settings.isolation === "worker",
+      fenced,
+      preparesLeave: this.#handlers.onLeave !== undefined,
+    });
+  }
+
+  /** Sends a command to the loop. Does nothing if the loop has ended. */
+  post(command: LoopCommand, transfer?: readonly ArrayBuffer[]): void {
+    if (this.#over) return;
+    if (isLatched(command)) this.#latch.shut();
+    this.#thread.post(command, transfer);
+  }
+
+  /** Blocks this thread until the loop has sent its resignations, for `ms` at most. */
+  flush(ms: number): void {
+    this.#thread.flush();
+    if (this.#isWorkerRunning()) this.#latch.waitForAcknowledgements(ms);
+  }
+
+  /** Blocks this thread until the loop has handed over, or left, for `ms` at most. */
+  settle(ms: number): void {
+    if (this.#isWorkerRunning()) this.#latch.wait(ms);
+  }
+
+  #isWorkerRunning(): boolean {
+    // A loop that has not started has nothing to hand over. A loop on this thread cannot run while it blocks.
+    return this.#bound && !this.#over && this.#settings.isolation === "worker";
+  }
+
+  /**
+   * Lets the loop leave the cluster, then frees its resources. A graceful close may keep the member for up to two
+   * timeouts. Safe to call more than once. A later non-graceful call ends the wait.
+   */
+  close(graceful: boolean): Promise<void> {
+    if (this.#closing !== undefined && !graceful) this.post({ type: "close", graceful });
+    this.#closing ??= this.#close(graceful);
+    return this.#closing;
+  }
+
+  async #close(graceful: boolean): Promise<void> {
+    this.view.silence(true);
+    if (this.#over) return;
+    if (this.#search !== undefined) return await this.#end();
+    await new Promise<void>((resolve) => {
+      // Set a time limit, because a hung worker never answers.
+      const { timeout } = this.#settings;
+      const stay = graceful ? STAY * timeout : 0;
+      const cancel = this.clock.after(stay + Math.min(2 * timeout, LONGEST_FAREWELL) + CLOSE_GRACE, resolve);
+      this.#closed = (): void => {
+        cancel();
+        resolve();
+      };
+      this.post({ type: "close", graceful });
+    });
+    await this.#end();
+  }
+
+  #receive(report: LoopReport): void {
+    if (this.#over) return;
+    if (report.type === "batch") return report.reports.forEach((each) => this.#receive(each));
+    if (report.type === "failed") return this.#die(errorFromData(report.error));
+    if (report.type === "prepared-leave") return this.#handlers.onLeave?.(report.leave);
+    if (report.type === "closed") return this.#closed?.();
+    // Send a second clock reading, because thread startup delayed the first.
+    if (report.type === "ready") {
+      this.#bound = true;
+      this.post({ type: "clock", sentAt: this.clock.now() });
+    }
+    if (report.type === "message") this.#backlog.taken(report);
+    this.#handlers.onReport(report);
+  }
+
+  #die(error: Error): void {
+    if (this.#over) return;
+    this.view.silence(true);
+    void this.#end();
+    this.#closed?.();
+    this.#handlers.onDeath(error);
+  }
+
+  #end(): Promise<void> {
+    this.#over = true;
+    this.#search?.abort();
+    clearInterval(this.#stamps);
+    return this.#thread.terminate();
+  }
+
+  #stamp(): ReturnType<typeof setInterval> {
+    this.view.stamp(this.clock.now());
+    const period = Math.min(this.#settings.stallTimeout / 10, STAMP_PERIOD);
+    let due = this.clock.now() + period;
+    const stamps = setInterval(() => {
+      const now = this.clock.now();
+      this.view.stamp(now);
+      this.counters.mainLateness.add(Math.max(0, now - due));
+      due = now + period;
+    }, period);
+    stamps.unref();
+    return stamps;
+  }
+
+  #spawn(given: string | undefined): Thread<LoopCommand, LoopReport> {
+    let url = given;
+    const failed = (error: Error): void => this.#die(explain(error, url, given !== undefined));
+    try {
+      url ??= workerEntry();
+      return spawn(url, `democracy ${this.#settings.id}`, failed);
+    } catch (error) {
+      soon(() => failed(error instanceof Error ? error : new Error(String(error))));
+      return { post: () => {}, receive: () => {}, terminate: () => Promise.resolve(), flush: () => {} };
+    }
+  }
+}
+
+/** Advice for when a bundler does not find the worker by itself. */
+const REMEDY = `build 'import "@polis/democracy/worker";' as a module of its own, and give its URL as "workerUrl"`;
+
+/** Longer URLs are truncated in messages, because a URL may contain the whole worker. */
+const LONGEST_URL = 200;
+
+function explain(error: Error, url: string | undefined, given: boolean): Error {
+  const { message } = error;
+  const name = url === undefined
+    ? "the worker"
+    : `the worker ${url.length > LONGEST_URL ? `${url.slice(0, 40)}...` : url}`;
+  if (error.name === "NotCapable" || /Requires (?:read|net|import) access/u.test(message)) {
+    const flag = url?.startsWith("file:") ? "--allow-read" : "--allow-net";
+    return new PermissionError(
+      `Cannot start ${name}: Deno has no permission for it; run with ${flag}, or with isolation: "none"`,
+      { cause: error },
+    );
+  }
+  const remedy = given
+    ? `"workerUrl" must point to a module that contains 'import "@polis/democracy/worker";', in a form that this runtime can load`
+    : `if a bundler left it out, ${REMEDY}`;
+  return new WorkerError(`Cannot run ${name}: ${message}; ${remedy}; or use isolation: "none"`, { cause: error });
+}

@@ -1,0 +1,400 @@
+/**
+ * The application thread's side of a member. It stores the loop's reports, emits events and acts on them.
+ *
+ * @module
+ */
+
+import { onAbort } from "../base/abort.ts";
+import { WatchedPromise } from "../base/watched_promise.ts";
+import type { MemberInfo } from "../core/effect.ts";
+import { metadataField, parseMetadata } from "../core/message/metadata.ts";
+import { deliver, type Listener } from "./delivery.ts";
+import { findSource } from "../discovery/find_source.ts";
+import { Following } from "../discovery/following.ts";
+import { ClosedError, closedError } from "../base/errors.ts";
+import { emit, type LifecycleEvents } from "./events/events.ts";
+import { keptBy, quitAll } from "./hand_overs.ts";
+import { Minter } from "./minting.ts";
+import { NO_TALLY, type QuorumInfo, reasonOf } from "../ipc/quorum.ts";
+import { Requests } from "./requests.ts";
+import { refreshed, Roster } from "./roster.ts";
+import { awaitable, ElectionHandle, type HandleOwner } from "./election_handle.ts";
+import { noteSubscription } from "./events/updated_messages.ts";
+import { type Journal, journalOf } from "../base/logger.ts";
+import { NamedHandles } from "./named_handles.ts";
+import { type Options, resolveOptions, type Settings } from "../options/options.ts";
+import { adviceOn, adviceOnElections } from "../options/advice.ts";
+import { wrongType } from "../options/checks.ts";
+import type { Waits } from "../options/election_options.ts";
+import { secretSourceOf } from "../options/secret_source.ts";
+import { readUpdate, type UpdateOptions } from "../options/update.ts";
+import { atExit } from "./exit.ts";
+import { Host, type News } from "./host.ts";
+import { platformOf } from "./platform.ts";
+import { leaveListenerOf } from "../ipc/prepared_leave.ts";
+import { type EncodedMessage, transferOf } from "../ipc/protocol.ts";
+import { closeOn } from "./signals.ts";
+
+/** The signal that a platform sends when it replaces this process. */
+const REPLACED = "SIGTERM";
+const DELISTED = "This member is no longer in the list of peers, and does not lead until it is listed again";
+
+/** A member, its loop, and the work that depends on its lead. */
+export class LocalMember {
+  /** Resolves when the socket is bound. */
+  readonly ready: WatchedPromise<void>;
+  readonly settings: Settings;
+  /** The defaults for all of its elections. */
+  readonly waits: Waits;
+  readonly host: Host;
+  readonly roster: Roster;
+  /** The handle in the default election. */
+  readonly handle: ElectionHandle;
+  readonly named: NamedHandles;
+  readonly #owner: HandleOwner;
+  readonly #listener: Listener;
+  readonly #following: Following;
+  readonly #logger: Journal;
+  /** Aborts with a reason when this member closes or fails. */
+  readonly #over = new AbortController();
+  /** Pending resignations. Each resolves with the reason why the named successor cannot lead, if any. */
+  readonly #resignations = new Requests<string | undefined>();
+  /** Functions that unregister the process exit handlers. */
+  readonly #callOffs: (() => void)[] = [];
+  #closing: Promise<void> | undefined;
+  /** False once any call has asked to close without grace. */
+  #isGraceful = true;
+  #joined = false;
+  #isVoter = true;
+  #isDelisted = false;
+  #tally = NO_TALLY;
+  #settle: { resolve(): void; reject(error: Error): void } = { resolve: () => {}, reject: () => {} };
+
+  /** Joins the cluster. Throws if an option is invalid. */
+  constructor(options: Options, listener: Listener) {
+    const { settings, discovery, fencing, logger: given, signal, workerUrl, handOverOnExit, signals, waits, search } =
+      resolveOptions(options);
+    const platform = platformOf(options);
+    if (platform !== undefined && search !== undefined) {
+      throw wrongType("source", "an ip:port in a test", options.source);
+    }
+    const logger = journalOf(given);
+    this.settings = settings;
+    this.waits = waits;
+    this.#listener = listener;
+    this.#following = new Following(discovery, {
+      logger,
+      settings,
+      isAlive: (peer) => this.roster.isAt(peer),
+      onVoters: (found) => {
+        this.#isVoter = found.voters?.includes(this.roster.self.source) ?? true;
+        this.roster.self.voter = this.#isVoter && !this.#isDelisted;
+        this.host.post({ type: "peers", ...found });
+        this.named.advise(adviceOnElections(Math.max(found.addresses.length, found.clusterSize), found.clusterSize));
+      },
+      onStale: (isStale) => this.host.post({ type: "stale", isStale }),
+    });
+    this.#logger = logger;
+    for (const advice of adviceOn({ ...settings, maxPacketSize: options.maxPacketSize })) logger.warn(advice);
+    for (const channel of settings.channels) noteSubscription(listener.target, channel);
+    const { id, advertise: source, weight, eligible } = settings;
+    this.roster = new Roster({ id, source, weight, eligible, voter: true, ...metadataField(settings.metadata) });
+    this.ready = new WatchedPromise((resolve, reject) => this.#settle = { resolve, reject });
+    const warn = (text: string): void => logger.warn(text);
+    const find = search && ((signal: AbortSignal) => findSource(search, { signal, warn }));
+    this.host = new Host(settings, { workerUrl, fenced: fencing !== undefined, platform, findSource: find }, {
+      onReport: (news) => this.#hear(news),
+      onLeave: leaveListenerOf(options),
+      onDeath: (error) => this.#die(error),
+    });
+    this.#owner = {
+      self: this.roster.self,
+      over: this.#over.signal,
+      requests: this.#resignations,
+      minter: fencing && new Minter(fencing, settings.timeout, this.host.clock),
+      clock: this.host.clock,
+      timers: platform?.timers ?? this.host.clock,
+      watch: platform?.watch,
+      period: settings.interval,
+      post: (command) => this.host.post(command),
+      warn: (message, error) => error === undefined ? logger.warn(message) : logger.warn(message, error),
+      info: (message, detail) => logger.info(message, detail),
+    };
+    this.handle = new ElectionHandle({ election: undefined, ...waits }, this.host.view, listener.target, this.#owner);
+    this.named = new NamedHandles(this.host, this.#owner, warn);
+    secretSourceOf(options)?.follow({
+      signal: this.#over.signal,
+      update: (changes) => this.update(changes),
+      info: (message) => logger.info(message),
+      warn: this.#owner.warn,
+    });
+    if (handOverOnExit) this.#callOffs.push(this.#departAtExit());
+    if (signals.length > 0) {
+      onAbort(
+        this.#over.signal,
+        closeOn(signals, (name, isInsistent) => {
+          if (isInsistent) { for (const { running } of this.#handles()) running.abandon(); }
+          return this.#end({ graceful: name === REPLACED });
+        }),
+      );
+    }
+    if (signal !== undefined) onAbort(this.#over.signal, onAbort(signal, () => this.#end({ graceful: false, signal })));
+  }
+
+  /** Throws unless the member can begin to stand in all of these named elections. */
+  checkMayEnter(elections: readonly string[]): void {
+    this.#wantMember("stand for election");
+    this.named.checkFree(elections);
+  }
+
+  /** Whether the member has ended or begun to close. */
+  isLeaving(): boolean {
+    return this.#over.signal.aborted || this.#closing !== undefined;
+  }
+
+  /** Changes options at run time. Throws before anything changes if one of them is wrong. */
+  update(options: UpdateOptions): Promise<void> {
+    const changes = readUpdate(options, this.settings.maxPacketSize);
+    this.#wantMember("update");
+    for (const advice of adviceOn(changes)) this.#logger.warn(advice);
+    const { metadata } = changes;
+    this.roster.updateSelf({ ...changes, metadata: metadata === undefined ? undefined : parseMetadata(metadata) });
+    const handles = changes.eligible === false ? this.#handles() : [];
+    const keep = keptBy(handles);
+    const applied = this.#resignations.open((request) => this.host.post({ type: "update", request, keep, ...changes }));
+    const handOvers = handles.map((handle) => handle.giveAway({ aside: 0 }));
+    return this.awaitable(handles, Promise.all([applied, ...handOvers]).then(() => {}));
+  }
+
+  /** Prepares a hand-over of these handles for the application, whose work may await it. */
+  awaitable(handles: readonly ElectionHandle[], handOver: Promise<void>): Promise<void> {
+    return awaitable(handles, this.#owner, handOver);
+  }
+
+  /** Whether it has joined, may vote if it is a voter, and has not begun to close. */
+  isReady(): boolean {
+    return this.roster.ready && this.#closing === undefined;
+  }
+
+  /** Reports the voters' states and explains a missing leader. */
+  quorum(): QuorumInfo {
+    const { needed, reachable, voters } = this.#over.signal.aborted ? NO_TALLY : this.#tally;
+    return { needed, reachable, voters, why: this.handle.leader() === null ? this.#whyNobody() : null };
+  }
+
+  #whyNobody(): string {
+    const { signal } = this.#over;
+    if (signal.aborted) return signal.reason instanceof Error ? signal.reason.message : String(signal.reason);
+    if (this.#closing !== undefined) return "This member is closing";
+    if (!this.#joined) return "This member has not joined: its socket is not bound yet";
+    return this.#isDelisted ? DELISTED : this.handle.whyNobody(reasonOf(this.#tally, this.host.clock.wall()));
+  }
+
+  #handles(): ElectionHandle[] {
+    return [this.handle, ...this.named.all()];
+  }
+
+  /** Sends a message to all others. */
+  spread(message: EncodedMessage): void {
+    this.#wantMember(message.channel ? "publish" : "send");
+    this.host.post({ type: "send", ...message }, transferOf(message));
+  }
+
+  /** Subscribes to or unsubscribes from a channel. */
+  listen(type: "subscribe" | "unsubscribe", channel: string): void {
+    this.#wantMember(type);
+    if (type === "subscribe") noteSubscription(this.#listener.target, channel);
+    this.host.post({ type, channel });
+  }
+
+  /** Throws if the member is closed or has failed. */
+  #wantMember(action: string): void {
+    const { signal } = this.#over;
+    if (signal.reason instanceof ClosedError || this.#closing !== undefined) {
+      throw closedError(action, this.settings.id);
+    }
+    signal.throwIfAborted();
+  }
+
+  /** Logs a failure as a warning. */
+  warn(message: string, error: unknown): void {
+    this.#logger.warn(message, error);
+  }
+
+  /** Logs a usage hint as a warning. */
+  advise(text: string): void {
+    this.#logger.warn(text);
+  }
+
+  /**
+   * Leaves the cluster and releases all resources. A graceful close waits until peers no longer need this member's
+   * vote.
+   */
+  close({ graceful = false }: { readonly graceful?: boolean } = {}): Promise<void> {
+    return this.awaitable(this.#handles(), this.#end({ graceful }));
+  }
+
+  /** `signal` is set if its abort caused the close. */
+  #end(end: { readonly graceful: boolean; readonly signal?: AbortSignal }): Promise<void> {
+    if (!end.graceful) {
+      this.#isGraceful = false;
+      // This ends a graceful stay. It does not cut short work that is still ending.
+      if (this.#over.signal.aborted) void this.#leave();
+    }
+    if (this.#closing !== undefined) return this.#closing;
+    // Abort listeners run before `#close` returns, and must find the member closing.
+    let begin = (_: Promise<void>): void => {};
+    this.#closing = new Promise((resolve) => begin = resolve);
+    begin(this.#close(end.signal));
+    return this.#closing;
+  }
+
+  /** Tells the loop to leave. Until then the member may hold leases, so it has to follow the list. */
+  #leave(): Promise<void> {
+    const closed = this.host.close(this.#isGraceful);
+    if (!this.#isGraceful) this.#following.stop();
+    return closed;
+  }
+
+  async #close(signal: AbortSignal | undefined): Promise<void> {
+    const { id } = this.settings;
+    const ended = quitAll(this.#handles(), this.#owner, {
+      stepDown: (keep) => this.host.post({ type: "step-down", keep }),
+      error: () => closedError("lead", id, signal),
+    });
+    // Capturing a stack trace would delay the hand-over.
+    if (!this.#joined) this.#settle.reject(closedError("join", id, signal));
+    if (ended !== undefined) await ended;
+    const closed = this.#leave();
+    this.#over.abort(closedError("lead", this.settings.id, signal));
+    await closed;
+    this.#following.stop();
+    for (const handle of this.#handles()) {
+      handle.lose("closed");
+      handle.known = null;
+    }
+    this.named.forgetLeaders();
+    this.roster.clear();
+    this.#endRequests();
+  }
+
+  #endRequests(): void {
+    this.#resignations.end(undefined);
+    for (const callOff of this.#callOffs) callOff();
+  }
+
+  #departAtExit(): () => void {
+    return atExit({
+      leave: () => {
+        void this.#end({ graceful: false });
+        // Work ends with the process, which cannot wait for it.
+        void this.#leave();
+      },
+      handOver: () => this.#handles().forEach((handle) => handle.abandon()),
+      flush: (ms) => this.host.flush(ms),
+      settle: (ms) => this.host.settle(ms),
+    });
+  }
+
+  #hear(news: News): void {
+    switch (news.type) {
+      case "ready":
+        return this.#begin(news.address);
+      case "added":
+        this.roster.set(news.member);
+        return this.#emit("added", news.member);
+      case "updated":
+        return this.#noteUpdate(news.member);
+      case "removed":
+        this.roster.delete(news.member);
+        return this.#emit("removed", news.member);
+      case "readiness":
+        return void (this.roster.ready = news.ready);
+      case "leader":
+        return this.#follow(news);
+      case "elected":
+        return this.#handleOf(news.election)?.take({ id: news.id, token: news.token });
+      case "resigned":
+        return this.#handleOf(news.election)?.lose(news.reason);
+      case "mint":
+        return this.#handleOf(news.election)?.mint(news.term);
+      case "relocate":
+        return this.#handleOf(news.election)?.relocate(news.to);
+      case "listing":
+        return this.#noteListing(news.isDelisted);
+      case "message":
+        return this.#deliver(news);
+      case "tally":
+        return void (this.#tally = news.tally);
+      case "warning":
+        return this.#logger.warn(news.text);
+      default:
+        // Only `done` remains. Any other unhandled report would fail to compile here.
+        this.#resignations.answer(news.request, news.obstacle);
+    }
+  }
+
+  #noteListing(isDelisted: boolean): void {
+    this.#isDelisted = isDelisted;
+    this.roster.self.voter = this.#isVoter && !isDelisted;
+    if (isDelisted && !this.isLeaving()) this.#logger.warn(DELISTED);
+  }
+
+  #noteUpdate(member: MemberInfo): void {
+    if (member.id !== this.settings.id) this.roster.set(member);
+    this.named.refreshLeaders(member);
+    for (const handle of this.#handles()) handle.known &&= refreshed(handle.known, member);
+    this.#emit("updated", member);
+  }
+
+  #handleOf(election: string | undefined): ElectionHandle | undefined {
+    return election === undefined ? this.handle : this.named.get(election);
+  }
+
+  #follow({ election, leader }: Extract<News, { type: "leader" }>): void {
+    if (election === undefined) this.roster.leader = leader;
+    else this.named.noteLeader(election, leader);
+    this.#handleOf(election)?.follow(leader);
+  }
+
+  #begin(address: string): void {
+    this.roster.self.source = address;
+    this.#joined = true;
+    this.#logger.info(`Joined ${this.settings.cluster} as ${this.settings.id} at ${address}`);
+    this.#settle.resolve();
+    this.#following.begin(address);
+  }
+
+  #deliver(message: Extract<News, { type: "message" }>): void {
+    const reason = deliver(this.#listener, message);
+    if (reason !== undefined) this.host.counters.dropped(reason);
+  }
+
+  #emit<Name extends keyof LifecycleEvents>(name: Name, detail: LifecycleEvents[Name]): void {
+    if (name !== "error") this.#logger.info(name, detail);
+    // Fall back to the console only for errors that reach the application in no other way.
+    else if (!this.#logger.isFallback() || !(this.#listener.hears(name) || (!this.#joined && this.ready.isAwaited))) {
+      this.#logger.error("The election failed on this machine", detail);
+    }
+    emit(this.#listener.target, name, detail);
+  }
+
+  /** Handles the death of the loop and clears all cluster state. */
+  #die(error: Error): void {
+    this.#following.stop();
+    this.#settle.reject(error);
+    this.#over.abort(error);
+    for (const handle of this.#handles()) {
+      handle.view.silence(true);
+      void handle.quit("worker-died");
+      handle.running.abandon();
+      handle.lose("worker-died");
+      if (handle.known !== null) handle.follow(null);
+    }
+    this.named.forgetLeaders();
+    const peers = this.roster.clear();
+    for (const peer of peers) this.#emit("removed", peer);
+    this.#endRequests();
+    this.#emit("error", error);
+  }
+}

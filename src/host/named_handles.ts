@@ -1,0 +1,161 @@
+/**
+ * The named elections of one member, on the application's thread.
+ *
+ * @module
+ */
+
+import type { LeaderInfo, MemberInfo } from "../core/effect.ts";
+import { ClosedError, describe } from "../base/errors.ts";
+import { LeaseClock } from "../ipc/lease_clock.ts";
+import { NamedView } from "../ipc/lease_view.ts";
+import { refreshed } from "./roster.ts";
+import { awaitable, ElectionHandle, type HandleOwner } from "./election_handle.ts";
+import { LIMITS } from "../base/limits.ts";
+import type { ElectionTerms } from "../options/election_options.ts";
+import type { Host } from "./host.ts";
+import type { LoopCommand } from "../ipc/protocol.ts";
+
+/** A handle in a named election. */
+export interface NamedHandle {
+  readonly handle: ElectionHandle;
+  /** Hands over and leaves the election. Further calls return the same promise. */
+  withdraw(): Promise<void>;
+}
+
+/** The handles of one member, and the leaders of all named elections that it knows. */
+export class NamedHandles {
+  readonly #handles = new Map<string, NamedHandle>();
+  /**
+   * Seats that have withdrawn and keep their lease while their work ends. The name is free at once, so the commands of a
+   * later handle wait here.
+   */
+  readonly #leaving = new Map<string, { readonly handle: ElectionHandle; readonly held: LoopCommand[] }>();
+  readonly #leaders = new Map<string, LeaderInfo>();
+  readonly #host: Host;
+  readonly #owner: HandleOwner;
+  readonly #warn: (text: string) => void;
+  #advice: string | undefined;
+  #hasAdvised = false;
+
+  constructor(host: Host, owner: HandleOwner, warn: (text: string) => void) {
+    this.#warn = warn;
+    this.#host = host;
+    this.#owner = owner;
+  }
+
+  /** Logs the advice once, as soon as the member stands in a named election. */
+  advise(advice: string | undefined): void {
+    this.#advice = advice;
+    if (advice === undefined || this.#hasAdvised || this.#handles.size === 0) return;
+    this.#hasAdvised = true;
+    this.#warn(advice);
+  }
+
+  /** The handle that the loop's reports on that election are about. */
+  get(election: string): ElectionHandle | undefined {
+    return (this.#leaving.get(election) ?? this.#handles.get(election))?.handle;
+  }
+
+  /** All handles that may hold a lease. */
+  all(): ElectionHandle[] {
+    return [...this.#leaving.values(), ...this.#handles.values()].map(({ handle }) => handle);
+  }
+
+  /** Throws unless all these names are free, and there is room for all of them. */
+  checkFree(elections: readonly string[]): void {
+    const taken = elections.find((election) => this.#handles.has(election));
+    if (taken !== undefined) {
+      throw new TypeError(
+        `This member is already a candidate in the election ${
+          describe(taken)
+        }: shards and elections need distinct names`,
+      );
+    }
+    const count = this.#handles.size + elections.length;
+    if (count <= LIMITS.elections) return;
+    throw new RangeError(`A member can be a candidate in at most ${LIMITS.elections} named elections, got ${count}`);
+  }
+
+  /** Stands in an election whose name is free. `target` receives its events. */
+  enter(election: string, terms: ElectionTerms & { readonly isShard?: boolean }, target: EventTarget): NamedHandle {
+    const owner = this.#owner;
+    const { byWeight, rebalances } = terms;
+    const post = (command: LoopCommand): void => {
+      const leaving = this.#leaving.get(election);
+      if (leaving === undefined || leaving.handle === handle) this.#host.post(command);
+      else leaving.held.push(command);
+    };
+    const view = new NamedView(this.#host.leases, undefined, new LeaseClock(owner.clock));
+    const handle = new ElectionHandle({ ...terms, election }, view, target, {
+      ...owner,
+      post,
+      warn: (message, error) => owner.warn(`${election}: ${message}`, error),
+    });
+    handle.known = this.#leaders.get(election) ?? null;
+    let withdrawal: Promise<void> | undefined;
+    const withdraw = (): Promise<void> => {
+      if (withdrawal === undefined) {
+        // An abort listener may call this again.
+        withdrawal = Promise.resolve();
+        if (!owner.over.aborted) withdrawal = this.#withdraw(election, handle, post);
+      }
+      return awaitable([handle], owner, withdrawal);
+    };
+    const named = { handle, withdraw };
+    this.#handles.set(election, named);
+    post({ type: "enter", election, view: view.buffer, byWeight, rebalances });
+    this.advise(this.#advice);
+    return named;
+  }
+
+  async #withdraw(election: string, handle: ElectionHandle, post: (command: LoopCommand) => void): Promise<void> {
+    const { self, requests, over } = this.#owner;
+    handle.work.withdraw(new ClosedError(`Cannot lead: ${self.id} has withdrawn from ${describe(election)}`));
+    const ended = handle.quit("requested");
+    // Abort listeners have run by now. If one had entered this election again, the withdrawal would end the new handle.
+    this.#handles.delete(election);
+    const held: LoopCommand[] = [];
+    if (ended !== undefined) {
+      this.#leaving.set(election, { handle, held });
+      await ended;
+      this.#leaving.delete(election);
+      if (handle.hasSuccessor) handle.release("requested");
+    }
+    const done = over.aborted || requests.open((request) => post({ type: "withdraw", election, request }));
+    for (const command of held) this.#host.post(command);
+    await done;
+    handle.lose("requested");
+    handle.known = null;
+  }
+
+  /** Records an election's leader. */
+  noteLeader(election: string, leader: LeaderInfo | null): void {
+    if (leader === null) this.#leaders.delete(election);
+    else this.#leaders.set(election, leader);
+  }
+
+  /** Updates a member's metadata in every election that it leads. */
+  refreshLeaders(member: MemberInfo): void {
+    for (const [election, leader] of this.#leaders) this.#leaders.set(election, refreshed(leader, member));
+  }
+
+  /** Forgets all leaders once no more reports can arrive. */
+  forgetLeaders(): void {
+    this.#leaders.clear();
+  }
+
+  /** Returns an election's leader as seen by this member. */
+  leaderOf(election: string): LeaderInfo | null {
+    const named = this.#handles.get(election);
+    if (named !== undefined) return named.handle.leader();
+    const leader = this.#leaders.get(election) ?? null;
+    return leader?.id === this.#owner.self.id ? null : leader;
+  }
+
+  /** Returns the leader of each known election, by name. The record has no prototype. */
+  leaders(): Record<string, LeaderInfo | null> {
+    const leaders: Record<string, LeaderInfo | null> = Object.create(null);
+    for (const name of [...this.#leaders.keys(), ...this.#handles.keys()]) leaders[name] ??= this.leaderOf(name);
+    return leaders;
+  }
+}

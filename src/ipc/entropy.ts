@@ -1,0 +1,18 @@
+/**
+ * The unpredictable values of one start. The application's thread draws them, so that a worker without a secret never
+ * loads the runtime's cryptography.
+ *
+ * @module
+ */
+
+import type { MemberConfig } from "../core/input.ts";
+import { NONCE_SEED_WORDS } from "../core/util/nonce.ts";
+import { randomBoot } from "./random_boot.ts";
+
+/** Values for one loop. They must never be used again. */
+export type Entropy = Pick<MemberConfig, "boot" | "nonceSeed">;
+
+/** Draws fresh values. */
+export function drawEntropy(): Entropy {
+  return { boot: randomBoot(), nonceSeed: [...crypto.getRandomValues(new Uint32Array(NONCE_SEED_WORDS))] };
+}

@@ -1,0 +1,131 @@
+/**
+ * The messages between the application thread and the loop.
+ *
+ * @module
+ */
+
+import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
+import type { ContestTerms, Kept, Resignation } from "../core/input.ts";
+import { type ErrorData, errorToData } from "../base/errors.ts";
+import type { Tally } from "./quorum.ts";
+import type { Settings } from "../options/options.ts";
+import type { SettingsUpdate } from "../options/update.ts";
+import type { Entropy } from "./entropy.ts";
+import type { PreparedLeave } from "./prepared_leave.ts";
+
+/** A custom message with an encoded value, which is opaque to the loop. */
+export interface EncodedMessage {
+  readonly name: string;
+  /** Whether the name refers to a channel. Only subscribers receive channel messages. */
+  readonly channel: boolean;
+  readonly body: Uint8Array;
+}
+
+/** From the application's thread to the loop. */
+export type LoopCommand =
+  | {
+    readonly type: "start";
+    readonly settings: Settings;
+    readonly entropy: Entropy;
+    /** See `SharedView`. */
+    readonly view: SharedArrayBuffer;
+    /** See `SharedLeases`. */
+    readonly leases: SharedArrayBuffer;
+    /** See `Counters`. */
+    readonly counters: SharedArrayBuffer;
+    /** See `Backlog`. */
+    readonly backlog: SharedArrayBuffer;
+    /** Opened when this member has handed over, or left; see `Latch`. */
+    readonly latch: SharedArrayBuffer;
+    /** When this was sent, in ms on the monotonic clock of the application's thread. */
+    readonly sentAt: number;
+    /** Whether the application runs on a different thread from the loop, and so could stall unnoticed. */
+    readonly watched: boolean;
+    /** Whether leadership takes effect only after its token is minted. */
+    readonly fenced: boolean;
+    /** Whether the loop reports `prepared-leave` at each tick. */
+    readonly preparesLeave?: boolean;
+  }
+  /** Another reading of the application thread's clock; see `ClockOffset`. */
+  | { readonly type: "clock"; readonly sentAt: number }
+  | {
+    readonly type: "peers";
+    readonly addresses: readonly string[];
+    readonly voters?: readonly string[];
+    readonly clusterSize: number;
+    /** Peer entries whose host names did not resolve. */
+    readonly unresolved?: readonly string[];
+  }
+  /** The last `peers` list may be stale, or is current again. */
+  | { readonly type: "stale"; readonly isStale: boolean }
+  /**
+   * Answered by a `done` with the same `request`, once the loop has resigned or found an obstacle. With `isCheck` it only
+   * looks for the obstacle.
+   */
+  | ({ readonly type: "resign"; readonly request: number; readonly isCheck?: boolean } & Resignation)
+  /** Answered by a `done` with the same `request`, once the changes are in force. */
+  | ({ readonly type: "update"; readonly request: number } & SettingsUpdate & Kept)
+  /** Enters a named election. `view` shows whether this member leads it. See `NamedView`. */
+  | ({ readonly type: "enter"; readonly election: string; readonly view: SharedArrayBuffer } & ContestTerms)
+  /** Hands over and withdraws from a named election. Answered by a `done` with the same `request`. */
+  | { readonly type: "withdraw"; readonly election: string; readonly request: number }
+  /** Answers `mint` with the minted token, which is at least the term. */
+  | { readonly type: "minted"; readonly term: number; readonly token: number; readonly election?: string }
+  | ({ readonly type: "send" } & EncodedMessage)
+  | { readonly type: "subscribe" | "unsubscribe"; readonly channel: string }
+  /** See the core's input. */
+  | ({ readonly type: "step-down" } & Kept)
+  | { readonly type: "last-resort"; readonly isLastResort: boolean; readonly election?: string }
+  /** Answered by `closed`; see the core's input. */
+  | { readonly type: "close"; readonly graceful?: boolean };
+
+/** From the loop to the application's thread. */
+export type LoopReport =
+  /** Several reports, in their order. */
+  | { readonly type: "batch"; readonly reports: readonly LoopReport[] }
+  /** The socket is bound. `address` is the advertised address. */
+  | { readonly type: "ready"; readonly address: string }
+  /** The loop cannot start or continue. */
+  | { readonly type: "failed"; readonly error: ErrorData }
+  | { readonly type: "added" | "updated" | "removed"; readonly member: MemberInfo }
+  | { readonly type: "prepared-leave"; readonly leave: PreparedLeave }
+  | { readonly type: "readiness"; readonly ready: boolean }
+  /** `election` is set only for a named election, here and in the next three reports. */
+  | { readonly type: "leader"; readonly leader: LeaderInfo | null; readonly election?: string }
+  | { readonly type: "elected"; readonly id: string; readonly token: number; readonly election?: string }
+  | {
+    readonly type: "resigned";
+    readonly id: string;
+    readonly token: number;
+    readonly reason: ResignReason;
+    readonly election?: string;
+  }
+  /** This member won `term` and leads once its token is `minted`. `null` means that it has since lost the term. */
+  | { readonly type: "mint"; readonly term: number | null; readonly election?: string }
+  /** The lead should move to member `to`, or to any member. */
+  | { readonly type: "relocate"; readonly election?: string; readonly to?: string }
+  | { readonly type: "listing"; readonly isDelisted: boolean }
+  | ({ readonly type: "message"; readonly from: MemberInfo } & EncodedMessage)
+  /** The current state of the voters. */
+  | { readonly type: "tally"; readonly tally: Tally }
+  /** A peer's behavior or report needs attention. */
+  | { readonly type: "warning"; readonly text: string }
+  /** Completes a request. `obstacle` is set if it was not carried out. */
+  | { readonly type: "done"; readonly request: number; readonly obstacle?: string }
+  /** The loop has ended and freed its resources. */
+  | { readonly type: "closed" };
+
+/** The report of an error that ends the loop. */
+export function failure(error: unknown): LoopReport {
+  return { type: "failed", error: errorToData(error) };
+}
+
+/** Returns the transfer list that moves a message instead of copying it. */
+export function transferOf({ body }: EncodedMessage): ArrayBuffer[] {
+  return body.buffer instanceof ArrayBuffer ? [body.buffer] : [];
+}
+
+/** Whether an exiting process waits for this command. The host shuts the latch for it, and the loop acknowledges it. */
+export function isLatched({ type }: LoopCommand): boolean {
+  return type === "resign" || type === "close";
+}

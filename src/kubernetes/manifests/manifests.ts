@@ -1,0 +1,185 @@
+/**
+ * The objects that an application with an election needs in a cluster, built from the classes of `kubernetes-models` and
+ * validated by them.
+ *
+ * @module
+ */
+
+import { Deployment } from "kubernetes-models/apps/v1/Deployment";
+import { StatefulSet } from "kubernetes-models/apps/v1/StatefulSet";
+import { Lease } from "kubernetes-models/coordination.k8s.io/v1/Lease";
+import { NetworkPolicy } from "kubernetes-models/networking.k8s.io/v1/NetworkPolicy";
+import { PodDisruptionBudget } from "kubernetes-models/policy/v1/PodDisruptionBudget";
+import { Role } from "kubernetes-models/rbac.authorization.k8s.io/v1/Role";
+import { RoleBinding } from "kubernetes-models/rbac.authorization.k8s.io/v1/RoleBinding";
+import { Service } from "kubernetes-models/v1/Service";
+import { ServiceAccount } from "kubernetes-models/v1/ServiceAccount";
+import { CLUSTER_SIZE } from "../labels.ts";
+import type { ManifestOptions } from "./manifest_options.ts";
+import { isToldByService, podTemplate } from "./pod_template.ts";
+
+/** A Kubernetes object that can validate itself. */
+export interface Manifest {
+  readonly kind: string;
+  /** Throws if the object does not match its schema. */
+  validate(): void;
+  toJSON(): unknown;
+}
+
+/** A Role rule. */
+interface Rule {
+  readonly apiGroups: string[];
+  readonly resources: string[];
+  readonly resourceNames?: string[];
+  readonly verbs: string[];
+}
+
+/** Returns all objects in apply order. Throws if one does not match its schema. */
+export function manifests(options: ManifestOptions): readonly Manifest[] {
+  const rules = rulesFor(options);
+  const objects: readonly Manifest[] = [
+    new ServiceAccount({ metadata: metadataOf(options), automountServiceAccountToken: rules.length > 0 }),
+    ...(rules.length === 0 ? [] : roleAndBinding(options, rules)),
+    ...(options.lease === undefined ? [] : [lease(options, options.lease)]),
+    headlessService(options),
+    workload(options),
+    new PodDisruptionBudget({
+      metadata: metadataOf(options),
+      // Evict one voter at a time to preserve the majority. An unready pod may still vote, so the budget covers it too,
+      // as it does unless `unhealthyPodEvictionPolicy` is "AlwaysAllow".
+      spec: { maxUnavailable: 1, selector: selectorOf(options) },
+    }),
+    ...(options.networkPolicy === "none" ? [] : [networkPolicy(options)]),
+  ];
+  for (const object of objects) object.validate();
+  return objects;
+}
+
+function labelsOf({ name }: ManifestOptions): Record<string, string> {
+  return { "app.kubernetes.io/name": name };
+}
+
+function selectorOf(options: ManifestOptions): { matchLabels: Record<string, string> } {
+  return { matchLabels: labelsOf(options) };
+}
+
+/** Metadata common to all objects. `name` defaults to the application's name. */
+interface Metadata {
+  readonly name: string;
+  readonly namespace?: string;
+  readonly labels: Record<string, string>;
+}
+
+function metadataOf(options: ManifestOptions, name = options.name): Metadata {
+  const { namespace } = options;
+  return { name, ...(namespace === undefined ? {} : { namespace }), labels: labelsOf(options) };
+}
+
+/** Returns the least-privilege rules. */
+function rulesFor({ discovery, lease, name }: ManifestOptions): readonly Rule[] {
+  const follow = ["list", "watch"];
+  const rules: Rule[] = [];
+  if (discovery === "api") {
+    rules.push({ apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: follow });
+  }
+  if (discovery === "endpoints") {
+    rules.push({ apiGroups: [""], resources: ["endpoints"], resourceNames: [name], verbs: follow });
+  }
+  if (lease !== undefined) {
+    const leases = { apiGroups: ["coordination.k8s.io"], resources: ["leases"] };
+    rules.push({ ...leases, resourceNames: [lease], verbs: ["get", "create", "update"] });
+  }
+  return rules;
+}
+
+function roleAndBinding(options: ManifestOptions, rules: readonly Rule[]): readonly Manifest[] {
+  const { name, namespace } = options;
+  // The namespace defaults to that of the RoleBinding.
+  const account = { kind: "ServiceAccount", name, ...(namespace === undefined ? {} : { namespace }) };
+  return [
+    new Role({ metadata: metadataOf(options), rules: [...rules] }),
+    new RoleBinding({
+      metadata: metadataOf(options),
+      roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name },
+      subjects: [account],
+    }),
+  ];
+}
+
+/** Returns an empty Lease. Pods could create it, but this way kustomize renames it and `kubectl delete -f` removes it. */
+function lease(options: ManifestOptions, name: string): Manifest {
+  return new Lease({ metadata: metadataOf(options, name) });
+}
+
+function headlessService(options: ManifestOptions): Manifest {
+  const metadata = metadataOf(options);
+  const size = isToldByService(options) ? { [CLUSTER_SIZE]: String(options.replicas) } : {};
+  return new Service({
+    metadata: { ...metadata, labels: { ...metadata.labels, ...size } },
+    spec: {
+      clusterIP: "None",
+      // Unready pods still vote.
+      publishNotReadyAddresses: true,
+      selector: labelsOf(options),
+      ports: [{ name: "election", port: options.port, protocol: "UDP", targetPort: "election" }],
+    },
+  });
+}
+
+/**
+ * Returns how many seconds a pod must be ready before the next is replaced. A pod is ready once the leader and a quorum
+ * acknowledge it. Other members may learn of it later, especially through DNS.
+ */
+function settlingOf({ discovery }: ManifestOptions): number {
+  return discovery === "dns" ? 10 : 2;
+}
+
+function workload(options: ManifestOptions): Manifest {
+  const template = podTemplate(options, labelsOf(options));
+  const { replicas, name } = options;
+  if (options.workload === "deployment") {
+    return new Deployment({
+      metadata: metadataOf(options),
+      spec: {
+        replicas,
+        minReadySeconds: settlingOf(options),
+        selector: selectorOf(options),
+        strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
+        template,
+      },
+    });
+  }
+  return new StatefulSet({
+    metadata: metadataOf(options),
+    spec: {
+      replicas,
+      minReadySeconds: settlingOf(options),
+      serviceName: name,
+      selector: selectorOf(options),
+      // "OrderedReady" would deadlock: it creates no pod until the lower ones are ready, and they need a quorum for that.
+      podManagementPolicy: "Parallel",
+      updateStrategy: { type: options.updateStrategy === "rolling" ? "RollingUpdate" : "OnDelete" },
+      template,
+    },
+  });
+}
+
+/**
+ * Admits election traffic among the application's pods. A policy closes all else in the directions that it names, and
+ * what it opens no other policy can close. So an open namespace needs a rule for TCP that a locked one must not get.
+ */
+function networkPolicy(options: ManifestOptions): Manifest {
+  const members = [{ podSelector: selectorOf(options) }];
+  const ports = [{ protocol: "UDP" as const, port: options.port }];
+  const anyTcp = options.networkPolicy === "open-namespace" ? [{ ports: [{ protocol: "TCP" as const }] }] : [];
+  return new NetworkPolicy({
+    metadata: metadataOf(options),
+    spec: {
+      podSelector: selectorOf(options),
+      ingress: [{ from: members, ports }, ...anyTcp],
+      ...(options.networkPolicy === "default-deny-all"
+        ? { policyTypes: ["Ingress", "Egress"], egress: [{ to: members, ports }] }
+        : { policyTypes: ["Ingress"] }),
+    },
+  });
+}

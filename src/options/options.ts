@@ -1,0 +1,390 @@
+/**
+ * Member options and their up-front validation.
+ *
+ * @module
+ */
+
+import { formatAddress } from "../base/address.ts";
+import type { Metadata } from "../core/message/metadata.ts";
+import type { Discovery } from "../discovery/discovery.ts";
+import type { SourceSearch } from "../discovery/find_source.ts";
+import type { Fencing } from "../host/fencing.ts";
+import type { Logger } from "../base/logger.ts";
+import { checkBoolean, checkKnown, wrongType } from "./checks.ts";
+import { readWaits, type Waits } from "./election_options.ts";
+import { readElectorate, readOwnAddresses } from "./electorate.ts";
+import {
+  readDurations,
+  readFencing,
+  readIdentity,
+  readLogger,
+  readMessaging,
+  readSeal,
+  readSignal,
+  readSignals,
+  readState,
+  readWorkerUrl,
+} from "./fields.ts";
+import { readMetadata } from "./metadata.ts";
+import type { Secrets } from "../wire/wire.ts";
+
+/** A member's configuration. Durations are in ms and sizes in bytes. Only `peers` is required. */
+export interface Options {
+  /**
+   * The address to bind, which is also the default for `advertise`: `10.0.0.7:12345`, or `[fd00::7]:12345` for IPv6.
+   * Port 0 lets the system choose one. A host name is resolved once, at the start.
+   *
+   * @default The one entry of `peers` that is this machine. If none or several are, `ready` rejects with a SourceError.
+   */
+  source?: string;
+  /**
+   * The members' addresses as `host:port`, or a {@linkcode Discovery}. The list may include this member. Host names are
+   * resolved periodically, so they need not resolve at startup. A discovery requires `clusterSize` or `voters` unless
+   * `quorum` is `"none"`.
+   */
+  peers: readonly string[] | Discovery;
+  /**
+   * The voters' addresses, in the same format as `peers`. Voters are also members.
+   *
+   * By default, all members vote in clusters of up to nine, and a cluster of nine needs six votes. In a longer list of
+   * IP addresses, the first seven in code unit order vote, and five votes are needed.
+   */
+  voters?: readonly string[];
+  /**
+   * The address advertised to peers. Required if `source` is a wildcard. Port 0 means the bound port.
+   *
+   * @default `source`
+   */
+  advertise?: string;
+  /**
+   * This member's id, at most 128 bytes. It must be unique in the cluster.
+   *
+   * @default A random id
+   */
+  id?: string;
+  /**
+   * This member's weight, which can be any finite number. The heaviest member is elected.
+   *
+   * @default A random number between 0 and 1
+   */
+  weight?: number;
+  /**
+   * Time between heartbeats, in ms. Must be at least 10.
+   *
+   * @default 200
+   */
+  interval?: number;
+  /**
+   * The lease duration, and how long a peer may be silent before it is removed, in ms. Must be at least three times
+   * `interval`.
+   *
+   * @default 1000
+   */
+  timeout?: number;
+  /**
+   * How much slower this member's clock may run than a voter's, as a fraction from 0.001 to 0.25. Its leases are that
+   * much shorter than `timeout`. The default covers time daemons that slew clocks by 1/12, as chrony does.
+   *
+   * @default 0.155
+   */
+  drift?: number;
+  /**
+   * The votes that a leader needs.
+   *
+   * - `"majority"`: more than half of the voters, so there is never more than one leader.
+   * - A number: that many voters, which must be more than half.
+   * - `"none"`: no votes from peers. Each side of a partition elects its own leader.
+   *
+   * @default "majority"
+   */
+  quorum?: "majority" | "none" | number;
+  /**
+   * The number of voters, including this member if it votes.
+   *
+   * @default The number of distinct `voters`, or of `peers` including this member
+   */
+  clusterSize?: number;
+  /**
+   * The cluster name, at most 128 bytes. Members of other clusters are ignored.
+   *
+   * @default "democracy"
+   */
+  cluster?: string;
+  /**
+   * Encrypts and authenticates every datagram. For rotation, give up to 8 secrets: the first encrypts, and all can
+   * decrypt. A secret under 16 bytes causes a warning. In a list, `null` stands for unencrypted datagrams, which lets
+   * you roll out a first secret.
+   *
+   * @default No encryption
+   */
+  secret?: string | readonly (string | null)[];
+  /**
+   * A JSON object that all members see in `nodes()`, `leader()` and events, like `{ url: "http://10.0.0.7:8080" }`. At most 512
+   * bytes when encoded; the smallest `maxPacketSize` grows by its size and 2 bytes.
+   *
+   * @default No metadata
+   */
+  metadata?: Metadata;
+  /**
+   * Whether this member may lead. If `false`, it only votes and observes.
+   *
+   * @default true
+   */
+  eligible?: boolean;
+  /**
+   * Whether a leader hands over to a heavier member. With `true`, that member must have been healthy for one `timeout`.
+   * With `{ after }`, it must have been healthy for `after` ms. A member that keeps losing leadership waits 2, 4 and up
+   * to 64 timeouts.
+   *
+   * @default false
+   */
+  preempt?: boolean | { readonly after: number };
+  /**
+   * How long a member withholds its vote after starting, in ms, because it may have forgotten a grant. Must be at least
+   * `timeout`. While rolling out a shorter `timeout`, set this to the old value.
+   *
+   * `"until-idle"` waits only until all other voters report that they are idle. This speeds up a cold start but is
+   * unsafe if the voter list ever shrinks.
+   *
+   * @default `timeout`
+   */
+  quarantine?: number | "until-idle";
+  /**
+   * The path of a file in which this member keeps its votes and terms. After a restart it then needs no quarantine, and
+   * tokens cannot fall if every voter has such a file. The directory must exist, and each member needs its own file.
+   * While the file cannot be written, as on a full disk, the member warns and withholds its
+   * vote. A wrong path or a damaged file ends it with a `StateError`. Not for quorum `"none"`.
+   *
+   * @default undefined, nothing is written
+   */
+  state?: string;
+  /**
+   * How long the main thread may be blocked before the member resigns, in ms. Must be between `timeout` and one day.
+   * The member may resign up to a tenth of this time early.
+   *
+   * @default 10_000, or `timeout` if that is longer
+   */
+  stallTimeout?: number;
+  /**
+   * Channels to subscribe to at startup, at most 256.
+   *
+   * @default []
+   */
+  channels?: readonly string[];
+  /**
+   * The maximum datagram size in bytes, from 656 to 65,507. Above 8192, all members must use the same value, because a
+   * Deno member with a lower limit does not receive larger datagrams. A value from 600 to 655 is raised to 656, with a
+   * warning.
+   *
+   * @default 1200
+   */
+  maxPacketSize?: number;
+  /**
+   * The name of the BroadcastChannel that notifies other threads, or `false` to disable it.
+   *
+   * @default "democracy"
+   */
+  broadcast?: string | false;
+  /**
+   * Where the election runs. `"worker"` survives a blocked main thread. `"none"` uses the current thread.
+   *
+   * @default "worker"
+   */
+  isolation?: "worker" | "none";
+  /**
+   * The absolute URL of a module that contains `import "@polis/democracy/worker";`. Set this if a bundler omits the
+   * worker.
+   *
+   * @default The library's own worker
+   */
+  workerUrl?: URL | string;
+  /**
+   * Delay between winning an election and starting `lead` or `whileLeading` work, in ms. It lets the previous leader's
+   * in-flight requests arrive first, for resources that cannot check tokens. Consul calls this lock delay. Named
+   * elections and shards take it as their default.
+   *
+   * @default 0
+   */
+  settle?: number;
+  /**
+   * How long a voluntary hand-over keeps the lease while the aborted work of `lead`, `whileLeading` or a shard ends,
+   * in ms. After that the member logs a warning and hands over anyway.
+   *
+   * @default `timeout`
+   */
+  patience?: number;
+  /**
+   * Mints tokens outside the cluster, once per change of leader. The `elected` event waits for the token.
+   *
+   * @default The leader's term is the token
+   */
+  fencing?: Fencing;
+  /** Closes the member when it aborts. */
+  signal?: AbortSignal;
+  /**
+   * Whether to hand over on process exit, as `close()` does. This covers uncaught exceptions, unhandled rejections,
+   * `process.exit`, `Deno.exit` and an empty event loop. The exit waits up to 50 ms for the peers, and before that up
+   * to 2 s if the worker gets no CPU time. In Deno, an uncaught exception hands over leadership, but
+   * peers must detect the departure themselves.
+   *
+   * @default true
+   */
+  handOverOnExit?: boolean;
+  /**
+   * Signals that close the member, such as `["SIGTERM", "SIGINT"]`. The signal then terminates the process as usual,
+   * unless the application also listens for it.
+   *
+   * @default []
+   */
+  signals?: readonly string[];
+  /**
+   * The logger to use.
+   *
+   * @default The LogTape category `democracy`. While LogTape is unconfigured, warnings and errors go to the console.
+   */
+  logger?: Logger;
+}
+
+/** Validated, complete options as plain data that can be posted to the worker. */
+export interface Settings {
+  /** The canonical `ip:port` to bind; port 0 lets the system choose. */
+  readonly source: string;
+  /** The canonical advertised `ip:port`. Port 0 means the bound port. See `advertisedAddress`. */
+  readonly advertise: string;
+  readonly id: string;
+  /** Whether the id was generated. */
+  readonly anonymous: boolean;
+  readonly weight: number;
+  readonly interval: number;
+  readonly timeout: number;
+  readonly drift: number;
+  readonly quorum: "majority" | "none" | number;
+  /** The number of voters according to the options. A discovery update can override it. */
+  readonly clusterSize: number;
+  /** Whether the options name every voter by its IP address, and a bare majority of them elects. */
+  readonly fixedVoters: boolean;
+  readonly cluster: string;
+  /** The first secret encrypts, and all can decrypt. Empty if encryption is off. */
+  readonly secrets: Secrets;
+  /** The metadata as JSON text. */
+  readonly metadata: string | undefined;
+  readonly eligible: boolean;
+  /** How long a heavier member must be healthy before it preempts the leader, in ms. Undefined disables preemption. */
+  readonly preemptAfter: number | undefined;
+  /** A duration in ms, or `"until-idle"`. */
+  readonly quarantine: number | "until-idle";
+  /** The absolute path of the state file, if there is one. */
+  readonly state: string | undefined;
+  readonly stallTimeout: number;
+  readonly channels: readonly string[];
+  readonly maxPacketSize: number;
+  readonly broadcast: string | false;
+  readonly isolation: "worker" | "none";
+}
+
+/** All options after validation. */
+export interface ResolvedOptions {
+  /** The part that can be posted to the worker. */
+  readonly settings: Settings;
+  /** A static list or the user's discovery. */
+  readonly discovery: Discovery;
+  /**
+   * Set if this member's address has yet to be found. `source` in the settings is empty until then, as is a default
+   * `advertise`.
+   */
+  readonly search: SourceSearch | undefined;
+  readonly fencing: Fencing | undefined;
+  readonly waits: Waits;
+  readonly logger: Logger;
+  readonly signal: AbortSignal | undefined;
+  readonly handOverOnExit: boolean;
+  readonly signals: readonly NodeJS.Signals[];
+  /** An absolute URL. */
+  readonly workerUrl: string | undefined;
+}
+
+/** All option names. The type keeps the list exhaustive. */
+const NAMES: { readonly [Name in keyof Required<Options>]: true } = {
+  source: true,
+  peers: true,
+  voters: true,
+  advertise: true,
+  id: true,
+  weight: true,
+  interval: true,
+  timeout: true,
+  drift: true,
+  quorum: true,
+  clusterSize: true,
+  cluster: true,
+  secret: true,
+  metadata: true,
+  eligible: true,
+  preempt: true,
+  quarantine: true,
+  state: true,
+  stallTimeout: true,
+  channels: true,
+  maxPacketSize: true,
+  broadcast: true,
+  isolation: true,
+  workerUrl: true,
+  settle: true,
+  patience: true,
+  fencing: true,
+  signal: true,
+  handOverOnExit: true,
+  signals: true,
+  logger: true,
+};
+
+/**
+ * Validates the options, individually and against each other, and applies defaults. Error messages give the option, the
+ * reason and the value, but never a secret.
+ *
+ * @throws {TypeError} If an option is missing, unknown or of the wrong type.
+ * @throws {RangeError} If an option is out of range or conflicts with another.
+ *
+ * @example
+ * ```ts
+ * import { resolveOptions } from "./options.ts";
+ *
+ * const { settings } = resolveOptions({ source: "127.0.0.1:12345", peers: ["127.0.0.1:12346", "127.0.0.1:12347"] });
+ * console.log(settings.clusterSize, settings.timeout); // 3 1000
+ * ```
+ */
+export function resolveOptions(options: Options): ResolvedOptions {
+  if (typeof options !== "object" || options === null || Array.isArray(options)) {
+    throw wrongType("options", "an object", options);
+  }
+  checkKnown(options, Object.keys(NAMES));
+  const given: { readonly [Name in keyof Options]?: unknown } = { ...options };
+  const own = readOwnAddresses(given);
+  const { discovery, clusterSize, quorum, fixedVoters } = readElectorate(given, own);
+  const messaging = readMessaging(given);
+  const settings: Settings = {
+    source: own.search ? "" : formatAddress(own.source),
+    advertise: own.search && given.advertise === undefined ? "" : formatAddress(own.advertise),
+    quorum,
+    clusterSize,
+    state: readState(given.state, quorum),
+    fixedVoters,
+    ...readIdentity(given),
+    ...readDurations(given),
+    ...readSeal(given),
+    ...messaging,
+    metadata: readMetadata(given.metadata, messaging.maxPacketSize),
+  };
+  return {
+    settings,
+    discovery,
+    search: own.search,
+    fencing: readFencing(given.fencing),
+    logger: readLogger(given.logger),
+    signal: readSignal(given.signal),
+    handOverOnExit: checkBoolean("handOverOnExit", given.handOverOnExit ?? true),
+    signals: readSignals(given.signals),
+    waits: readWaits(given, { settle: 0, patience: settings.timeout }),
+    workerUrl: readWorkerUrl(given.workerUrl),
+  };
+}

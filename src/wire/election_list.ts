@@ -1,0 +1,49 @@
+/**
+ * The wire format of an election list: the named elections that a member stands in and leads.
+ *
+ * @module
+ */
+
+import type { ElectionList, ListEntry } from "../core/message/message.ts";
+import { BOUNDS } from "../base/limits.ts";
+import { readElection, readList, writeCount, writeElection } from "./ballots.ts";
+import type { ByteReader, ByteWriter } from "./bytes.ts";
+import type { Steps } from "./fields.ts";
+import { readFlags } from "./flags.ts";
+
+/** Entry flag. */
+const STANDS = 1;
+
+/** Writes the fields of an election list after the kind byte. */
+export function writeElectionList(writer: ByteWriter, { since, through, key, entries }: ElectionList): void {
+  void ({
+    since: writer.integer(since, "list.since"),
+    through: writer.integer(through, "list.through"),
+    key: writer.text(key, BOUNDS.maxNameBytes, "list.key"),
+    entries: writeCount(writer, entries, "list.entries"),
+  } satisfies Steps<Omit<ElectionList, "kind">>);
+  for (const { election, stands, term } of entries) {
+    void ({
+      election: writeElection(writer, election),
+      stands: writer.u8(stands ? STANDS : 0),
+      term: writer.integer(term, "list.term"),
+    } satisfies Steps<ListEntry>);
+  }
+}
+
+/** Reads the fields of an election list after the kind byte. */
+export function readElectionList(reader: ByteReader, exact: boolean): ElectionList {
+  return {
+    kind: "list",
+    since: reader.integer(),
+    through: reader.integer(),
+    key: reader.text(BOUNDS.maxNameBytes),
+    entries: readList<ListEntry>(reader, [], () => readEntry(reader, exact)),
+  };
+}
+
+function readEntry(reader: ByteReader, exact: boolean): ListEntry {
+  const election = readElection(reader);
+  const stands = (readFlags(reader, STANDS, exact) & STANDS) !== 0;
+  return { election, stands, term: reader.integer() };
+}

@@ -1,0 +1,84 @@
+/**
+ * Actionable warning messages for mismatches between two members.
+ *
+ * @module
+ */
+
+import type { Mismatch } from "../../core/effect.ts";
+import type { Notice, NoticeReason } from "../../wire/notice.ts";
+
+/** The local settings that the messages refer to. Durations are in ms. */
+export interface Own {
+  readonly cluster: string;
+  readonly timeout: number;
+}
+
+/** A warning about the configuration of this member and another one. */
+export function mismatchText({ what, member, value }: Mismatch, { cluster, timeout }: Own): string {
+  const other = `${JSON.stringify(member.id)} at ${member.source}`;
+  switch (what) {
+    case "clock-ahead":
+      return `${other} asks for the lead under a term that is ${
+        daysOf(value)
+      } ahead of this machine's clock, and is refused: ` +
+        "one of the two clocks is wrong";
+    case "own-clock-ahead":
+      return `${other} says that this machine's clock is ${
+        daysOf(value)
+      } ahead of its own, and refuses to vote for this member: ` +
+        "one of the two clocks is wrong";
+    case "longer-timeout":
+      return `${other} has a "timeout" of ${value} ms, which is longer than this member's ${timeout} ms, and gets only leases of the shorter one: ` +
+        "give all members the same value";
+    case "shorter-timeout":
+      return `${other} has a "timeout" of ${value} ms, which is shorter than this member's ${timeout} ms, and limits leases to that length: ` +
+        "give all members the same value";
+    case "unlisted":
+      return `${other} considers itself a voter, but this member does not list it as one: its votes do not count here; ` +
+        "give all members the same lists";
+    case "own-unlisted":
+      return `${other} does not list this member as a voter: its vote does not count there; give all members the same lists`;
+    case "other-voters":
+      return `${other} has a list of voters that differs from this member's by ${
+        votersOf(value)
+      }, and gets no new vote: ` +
+        "add or remove one voter at a time";
+    case "too-many-elections":
+      return `${other} has reached its limit of ${value} elections for this member, which cannot lead any more of them; use fewer elections`;
+    case "foreign":
+      return `${other} belongs to another cluster, which is also called ${JSON.stringify(cluster)}, and shares ${
+        votersOf(value)
+      } ` +
+        'with this member: it is ignored; give each cluster its own "cluster" and preferably a "secret", or use the same lists if they are one cluster';
+  }
+}
+
+/** Explanations of why another process ignores this member, by reason. `cluster` is this member's cluster. */
+const NOTICES: Readonly<Record<NoticeReason, (notice: Notice, cluster: string) => string>> = {
+  "other-cluster": (notice, cluster) =>
+    `its "cluster" is ${JSON.stringify(notice.cluster)}, but this member's is ${JSON.stringify(cluster)}`,
+  "unsealed": () => 'it has a "secret", and this member has none',
+  "sealed": () => 'it has no "secret", and this member has one',
+  "bad-seal": () => 'it has a different "secret", or a smaller "maxPacketSize", than this member',
+};
+
+/** Formats a warning that another process ignores this member. `source` is the `ip:port` that sent the notice. */
+export function noticeText(notice: Notice, source: string, own: Own): string {
+  return `The process at ${source} ignores this member: ${refusalText(notice, own)}`;
+}
+
+/** Explains why the sender of a notice ignores this member. */
+export function refusalText(notice: Notice, { cluster }: Own): string {
+  return NOTICES[notice.reason](notice, cluster);
+}
+
+const DAY = 86_400_000;
+
+function daysOf(ms: number): string {
+  const days = ms / DAY;
+  return days < 10 ? `${days.toFixed(1)} days` : `${Math.round(days)} days`;
+}
+
+function votersOf(count: number): string {
+  return count === 1 ? "one voter" : `${count} voters`;
+}

@@ -1,0 +1,81 @@
+/**
+ * Reports the state of the voters to the application whenever it changes.
+ *
+ * @module
+ */
+
+import type { QuorumStatus, VoterStatus } from "../../core/step.ts";
+import type { Tally, VoterInfo } from "../../ipc/quorum.ts";
+import type { Ignored } from "./ignored.ts";
+
+/** Keeps a member's tally. Internal times are monotonic ms, and reported times are ms since 1970. */
+export class TallyKeeper {
+  readonly #ignored: Ignored;
+  readonly #tell: (tally: Tally) => void;
+  /** Unresolved host names, each with the time of its first failure. */
+  readonly #unresolved = new Map<string, number>();
+  #told = "";
+
+  /** `tell` is called whenever the tally changes. */
+  constructor(ignored: Ignored, tell: (tally: Tally) => void) {
+    this.#ignored = ignored;
+    this.#tell = tell;
+  }
+
+  /** Sets the peer entries that are currently unresolved. */
+  noteUnresolved(entries: readonly string[], now: number): void {
+    for (const known of this.#unresolved.keys()) if (!entries.includes(known)) this.#unresolved.delete(known);
+    for (const entry of entries) if (!this.#unresolved.has(entry)) this.#unresolved.set(entry, now);
+  }
+
+  /** Returns the current tally, and reports it if it changed. `wall` is in ms since 1970. */
+  look(quorumStatus: QuorumStatus, now: number, wall: number): Tally {
+    this.#ignored.follow(new Set(quorumStatus.voters.map(({ address }) => address)));
+    const tally = this.#tallyOf(quorumStatus, now, (at) => Math.round(wall - now + at));
+    const facts = this.#factsOf(quorumStatus, tally);
+    if (facts !== this.#told) {
+      this.#told = facts;
+      this.#tell(tally);
+    }
+    return tally;
+  }
+
+  #tallyOf(
+    { isQuorum, needed, size, voters, candidates }: QuorumStatus,
+    now: number,
+    timeOf: (at: number) => number,
+  ): Tally {
+    const infos = voters.map((voter) => this.#infoOf(voter, now, timeOf));
+    const names = [...this.#unresolved].map(([source, since]): VoterInfo => ({
+      ...{ source, id: null, self: false, state: "unresolved", since: timeOf(since), until: null, reason: null },
+    }));
+    return {
+      isQuorum,
+      needed: Number.isFinite(needed) ? needed : null,
+      size: Number.isFinite(size) ? size : null,
+      reachable: infos.filter(({ state }) => state === "votes" || state === "quarantined").length,
+      voters: [...infos, ...names],
+      candidates,
+    };
+  }
+
+  #infoOf(voter: VoterStatus, now: number, timeOf: (at: number) => number): VoterInfo {
+    const { address: source, id, self, state, since, until } = voter;
+    const ignorance = state === "silent" ? this.#ignored.reasonOf(source, now) : undefined;
+    const from = ignorance?.since ?? since;
+    return {
+      ...{ source, self, id: id === "" ? null : id },
+      state: ignorance === undefined ? state : "ignored",
+      since: from === -Infinity ? null : timeOf(from),
+      until: until === undefined ? null : timeOf(until),
+      reason: ignorance?.reason ?? null,
+    };
+  }
+
+  /** Returns a key for change detection. It uses monotonic times, because the wall clock can jump. */
+  #factsOf({ voters, isQuorum, needed, size, candidates }: QuorumStatus, tally: Tally): string {
+    const times = voters.map(({ since, until }) => [since, until]);
+    const states = tally.voters.map(({ source, id, state, reason }) => [source, id, state, reason]);
+    return JSON.stringify([isQuorum, needed, size, candidates, times, states]);
+  }
+}

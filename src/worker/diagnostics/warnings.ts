@@ -1,0 +1,79 @@
+/**
+ * Warnings for operators about dropped datagrams and mismatches between members.
+ *
+ * @module
+ */
+
+import type { QuorumStatus } from "../../core/step.ts";
+import type { Mismatch } from "../../core/effect.ts";
+import type { DropReason } from "../../ipc/counters.ts";
+import type { Notice } from "../../wire/notice.ts";
+import type { Tally } from "../../ipc/quorum.ts";
+import { type Clues, hintOf, isSuspicious } from "./hints.ts";
+import { Ignored } from "./ignored.ts";
+import { mismatchText, noticeText, type Own, refusalText } from "./mismatches.ts";
+import { QuorumWatch } from "./quorum_watch.ts";
+import { Outages } from "./outages.ts";
+import { TallyKeeper } from "./tally.ts";
+
+/** A warning or a voter tally. */
+export type WarningReport =
+  | { readonly type: "warning"; readonly text: string }
+  | { readonly type: "tally"; readonly tally: Tally };
+
+/** Emits a member's warnings, each once per outage. Times are monotonic ms. */
+export class Warnings {
+  readonly #own: Own;
+  readonly #outages: Outages;
+  readonly #quorum: QuorumWatch;
+  readonly #ignored: Ignored;
+  readonly #keeper: TallyKeeper;
+  readonly #say: (text: string) => void;
+
+  constructor(own: Own & { readonly timeout: number }, now: number, report: (report: WarningReport) => void) {
+    this.#own = own;
+    this.#quorum = new QuorumWatch(own.timeout);
+    this.#ignored = new Ignored(own.timeout);
+    this.#keeper = new TallyKeeper(this.#ignored, (tally) => report({ type: "tally", tally }));
+    this.#outages = new Outages(now);
+    this.#say = (text) => report({ type: "warning", text });
+  }
+
+  /** Records a dropped datagram. `clues` is called only if a warning is emitted. */
+  dropped(reason: DropReason, source: string | undefined, clues: () => Clues, now: number): void {
+    this.#ignored.dropped(reason, source, now);
+    if (!isSuspicious(reason) || !this.#outages.isNews(`${reason} ${source ?? ""}`, now)) return;
+    this.#say(`Ignoring incoming datagrams (${reason}): ${hintOf(reason, clues())}`);
+  }
+
+  /** Warns of a mismatch between two members. */
+  mismatch(mismatch: Mismatch, now: number): void {
+    if (!this.#outages.isNews(`${mismatch.what} ${mismatch.member.source}`, now)) return;
+    this.#say(mismatchText(mismatch, this.#own));
+  }
+
+  /** Warns that another process reports ignoring this member. */
+  refused(notice: Notice, source: string, now: number): void {
+    this.#ignored.refused(refusalText(notice, this.#own), source, now);
+    if (this.#outages.isNews(`refused ${notice.reason} ${source}`, now)) {
+      this.#say(noticeText(notice, source, this.#own));
+    }
+  }
+
+  /** Sets the peer entries that are currently unresolved. */
+  unresolved(entries: readonly string[], now: number): void {
+    this.#keeper.noteUnresolved(entries, now);
+  }
+
+  /** Checks whether enough voters respond. Call it on every tick. */
+  quorumStatus(quorumStatus: QuorumStatus, now: number, wall: number): void {
+    const text = this.#quorum.look(this.#keeper.look(quorumStatus, now, wall), now, wall);
+    if (text !== undefined) this.#say(text);
+  }
+
+  /** Warns that peers reported this member as dead or departed. */
+  refuted(left: boolean, now: number): void {
+    if (!this.#outages.isNews("refuted", now)) return;
+    this.#say(`Peers reported that this member ${left ? "has left" : "is dead"}; it has refuted the report`);
+  }
+}

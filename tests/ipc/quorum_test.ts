@@ -1,0 +1,88 @@
+import { assertEquals, assertMatch } from "@std/assert";
+import { NO_TALLY, reasonOf, type Tally, type VoterInfo } from "../../src/ipc/quorum.ts";
+
+const NOW = 1_800_000_000_000;
+const ANY: VoterInfo = {
+  ...{ source: "10.0.0.7:1", id: "m7", self: false, since: NOW - 5000, until: null, reason: null },
+  state: "votes",
+};
+
+function tally(voters: readonly Partial<VoterInfo>[], others: Partial<Tally> = {}): Tally {
+  return {
+    ...NO_TALLY,
+    ...{
+      needed: 2,
+      size: voters.length,
+      candidates: 1,
+      reachable: 1,
+      voters: voters.map((voter) => ({ ...ANY, ...voter })),
+    },
+    ...others,
+  };
+}
+
+Deno.test("each kind of silent voter is listed with its known state", () => {
+  const why = reasonOf(
+    tally([
+      { self: true },
+      { source: "10.0.0.8:1", state: "silent", since: null },
+      { source: "10.0.0.9:1", state: "ignored", reason: 'it has a different "cluster"' },
+      { source: "10.0.0.10:1", state: "one-way" },
+      { source: "beta:1", state: "unresolved", id: null },
+    ], { needed: 3 }),
+    NOW,
+  );
+  assertEquals(
+    why.split(". Check")[0],
+    "This member has no quorum: 1 of 5 voters answers, 3 are needed; silent: 10.0.0.8:1 (never heard); " +
+      'ignored: 10.0.0.9:1 (it has a different "cluster"); heard, but they do not hear this member: 10.0.0.10:1; ' +
+      "host names without an address: beta:1 (for 5 s)",
+  );
+});
+
+Deno.test("a long list of silent voters is truncated, and those without an address are counted", () => {
+  const voters = Array.from({ length: 14 }, (_, index) => ({ source: `10.0.0.${index}:1`, state: "silent" as const }));
+  assertMatch(
+    reasonOf(tally(voters, { needed: 9, size: 17 }), NOW),
+    /10\.0\.0\.9:1 \(for 5 s\), and 4 more; not known yet: the addresses of 3\. /,
+  );
+});
+
+Deno.test("a quorum in quarantine says how long it lasts", () => {
+  const why = reasonOf(
+    tally([{ state: "votes" }, { source: "10.0.0.8:1", state: "quarantined", until: NOW + 2400 }], { isQuorum: true }),
+    NOW,
+  );
+  assertEquals(
+    why,
+    "Nobody can be elected yet: 1 of 2 voters votes, 2 are needed; in quarantine after starting: 10.0.0.8:1 (for up to 2 s more)",
+  );
+});
+
+Deno.test("a quorum reports whether it has an eligible candidate", () => {
+  const voters = [{ state: "votes" as const }, { state: "votes" as const }];
+  assertMatch(reasonOf(tally(voters, { isQuorum: true, candidates: 0 }), NOW), /^There is no candidate: /);
+  assertEquals(reasonOf(tally(voters, { isQuorum: true }), NOW), "An election is under way");
+});
+
+Deno.test("the voters are not known yet", () => {
+  assertMatch(reasonOf(NO_TALLY, NOW), /discovery has not reported/);
+});
+
+Deno.test("too few listed voters are the cause, not secrets or UDP", () => {
+  const alone = reasonOf(tally([{ self: true }], { size: 3 }), NOW);
+  assertMatch(
+    alone,
+    /1 of 3 voters answers, 2 are needed\. Discovery lists fewer voters than the quorum needs, only 1\./,
+  );
+  const named = reasonOf(tally([{ self: true }, { source: "b:1", state: "unresolved" }]), NOW);
+  assertMatch(named, /without an address: b:1 \(for 5 s\)\. Discovery lists fewer voters .* only 1\./);
+  for (const why of [alone, named]) assertEquals(why.match(/secret|UDP/), null);
+});
+
+Deno.test("secrets are suspected only if a voter has never answered", () => {
+  const why = (since: number | null): string =>
+    reasonOf(tally([{ self: true }, { state: "silent" }, { state: "silent", since }]), NOW);
+  assertMatch(why(NOW - 5000), /\. They answered before: check whether they were stopped, scaled away or cut off$/);
+  assertMatch(why(null), /\. Check that they are running, have the same "cluster" and "secret"/);
+});
