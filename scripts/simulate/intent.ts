@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { ContestTerms, InputEvent, MemberConfig } from "../../src/core/input.ts";
+import type { InputEvent, MemberConfig, Ranking } from "../../src/core/input.ts";
 import { DEFAULT_ELECTION, type ElectionName } from "../../src/core/message/message.ts";
 
 /** How a member stands in one election. */
-export interface Stance extends ContestTerms {
+export interface Stance extends Ranking {
   /** The true time from which it may stand. It lies ahead while the member stands aside. */
   since: number;
   isLastResort: boolean;

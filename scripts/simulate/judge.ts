@@ -100,7 +100,8 @@ export class Judge<MemberState> {
     if (told === undefined) throw new Failure(time, "events", `${machine.plan.name} emits an effect after "closed"`);
     if ("election" in effect && effect.election !== undefined) return this.named.effect(machine, effect, time);
     switch (effect.kind) {
-      case "view":
+      case "lease":
+      case "lead":
         if (machine.view.leading) this.#claimants.add(machine);
         else this.#claimants.delete(machine);
         this.#continued(machine, told, time);
@@ -141,7 +142,7 @@ export class Judge<MemberState> {
   /** Checks that a member with an expired lease steps down before it does anything else. */
   demotes(machine: Machine<MemberState>, effects: readonly Effect[], time: number): void {
     const [first] = effects;
-    if (first?.kind !== "view" || first.leading) {
+    if (first?.kind !== "lead" || first.leading || first.election !== undefined) {
       throw new Failure(time, "stale", `${machine.plan.name} does something else before it gives up a lapsed lease`);
     }
   }

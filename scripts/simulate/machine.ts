@@ -8,7 +8,7 @@ import type { Input, InputEvent, MemberConfig } from "../../src/core/input.ts";
 import type { Effect } from "../../src/core/effect.ts";
 import type { Core } from "./core.ts";
 import { keepMessage } from "../harness/keep.ts";
-import { NamedViews } from "../harness/named_views.ts";
+import { type View, Views } from "../harness/views.ts";
 import { takeStep } from "../harness/examine/examine.ts";
 import { DEFAULT_ELECTION, type ElectionName } from "../../src/core/message/message.ts";
 import { Intent } from "./intent.ts";
@@ -33,16 +33,11 @@ export interface MachinePlan {
   readonly origin: number;
 }
 
-/** The `view` effect: what `isLeader()` reads. */
-export type View = Extract<Effect, { kind: "view" }>;
-
 /** A datagram in flight. `cookie` is the one that the sender presents. */
 export type Packet = Extract<InputEvent, { kind: "packet" }>;
 
 /** A datagram that waits to be sent. */
 export type Outgoing = Extract<Effect, { kind: "send" }>;
-
-const NO_VIEW: View = { kind: "view", leading: false, term: 0, deadline: 0, wallDeadline: 0 };
 
 /** 2026-01-01T00:00:00Z: the wall clock when a simulation starts. */
 export const EPOCH = 1_767_225_600_000;
@@ -77,9 +72,9 @@ export class Machine<MemberState> {
   readonly outbox: Outgoing[] = [];
   /** What its current or last process has been told. */
   intent: Intent;
-  #named = new NamedViews();
+  #views = new Views();
   #state: MemberState | undefined;
-  #view: View = NO_VIEW;
+  #view: View = this.#views.of();
   #steps = 0;
 
   /** One in every `pace` steps is fully checked. */
@@ -115,8 +110,8 @@ export class Machine<MemberState> {
     this.stalled = false;
     this.tickAt = Infinity;
     this.#empty();
-    this.#view = NO_VIEW;
-    this.#named = new NamedViews();
+    this.#views = new Views();
+    this.#view = this.#views.of();
     this.intent = new Intent(config);
     this.#state = this.core.createMember(
       { ...config, storage: config.storage && { ...config.storage } },
@@ -131,8 +126,8 @@ export class Machine<MemberState> {
     this.tickAt = Infinity;
     this.spell++;
     this.#empty();
-    this.#view = NO_VIEW;
-    this.#named = new NamedViews();
+    this.#views = new Views();
+    this.#view = this.#views.of();
     this.#state = undefined;
   }
 
@@ -165,20 +160,20 @@ export class Machine<MemberState> {
   }
 
   show(effect: Effect): void {
-    if (effect.kind === "view") this.#view = effect;
-    else this.#named.take(effect);
+    this.#views.take(effect);
+    if (effect.kind === "lead" || effect.kind === "lease") this.#view = this.#views.of();
   }
 
   /** Returns its term if it reports leading the named election. A suspended machine reports nothing. */
   termIn(election: string, time: number): number | undefined {
     if (!this.alive || this.phase === "suspended") return undefined;
-    return this.#named.termAt(election, this.clock.monotonicAt(time), this.clock.wallAt(time));
+    return this.#views.termAt(election, this.clock.monotonicAt(time), this.clock.wallAt(time));
   }
 
   /** Returns the named elections that it reports leading, with their terms. */
   ledAt(time: number): [election: string, term: number][] {
     if (!this.alive || this.phase === "suspended") return [];
-    return this.#named.ledAt(this.clock.monotonicAt(time), this.clock.wallAt(time));
+    return this.#views.ledAt(this.clock.monotonicAt(time), this.clock.wallAt(time));
   }
 
   /** Whether it reports leading an election, the default one included. */

@@ -89,12 +89,6 @@ export function describeEffect<MemberState>(
   verbose: boolean,
 ): string | undefined {
   switch (effect.kind) {
-    case "view": {
-      if (!verbose && effect.leading === machine.view.leading && effect.term === machine.view.term) return undefined;
-      if (!effect.leading) return "view: not leading";
-      const left = effect.deadline - machine.clock.monotonicAt(time);
-      return `view: leads in ${effect.term} for ${left.toFixed(1)} ms`;
-    }
     case "added":
     case "removed":
     case "updated":
@@ -107,6 +101,7 @@ export function describeEffect<MemberState>(
     case "resigned":
       return `RESIGNED${inEvent(effect.election)}, token ${effect.token}: ${effect.reason}`;
     case "lead":
+      if (effect.election === undefined) return effect.leading ? `view: leads in ${effect.term}` : "view: not leading";
       return verbose
         ? `view of ${effect.election}: ${effect.leading ? `leads in ${effect.term}` : "not leading"}`
         : undefined;
@@ -117,7 +112,9 @@ export function describeEffect<MemberState>(
     case "reboot":
       return `continues as ${effect.boot}`;
     case "lease":
-      return verbose ? `lease ${effect.slot} until ${effect.deadline.toFixed(1)}` : undefined;
+      return verbose
+        ? `lease ${effect.slot} for ${(effect.deadline - machine.clock.monotonicAt(time)).toFixed(1)} ms`
+        : undefined;
     case "dropped":
       return verbose ? `dropped: ${effect.reason}` : undefined;
     case "closed":

@@ -76,8 +76,8 @@ export const LIMITS = {
   requestParts: 31,
   /** Concurrent candidacies of one member in named elections. */
   candidacies: 200,
-  /** Distinct voter sets that have their own lease. */
-  leases: 64,
+  /** Leases: the default election's, and one for each of 64 sets of voters in named elections. */
+  leases: 65,
   /** Concurrent token requests. */
   mints: 8,
   /** Messages per reply to an election list request. */
@@ -91,7 +91,7 @@ export const LIMITS = {
   /** Unanswered pings remembered for each member. */
   outstandingPings: 16,
   /** Ids and addresses remembered for members that led too briefly. */
-  officeRecords: 64,
+  flapRecords: 64,
   /** How far a term or a gossiped incarnation may be ahead of the local wall clock: one day. */
   clockLead: 86_400_000,
   /** A wall clock earlier than this (2025-01-01) is considered unset. */

@@ -11,7 +11,7 @@ import { codeOf } from "../base/error_code.ts";
 import { describe } from "../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../base/limits.ts";
 import { type ManifestOptions, NETWORK_POLICIES, UPDATE_STRATEGIES } from "../kubernetes/manifests/manifest_options.ts";
-import { ALL_VOTE, CHOSEN } from "../options/chosen_voters.ts";
+import { ALL_VOTE, CHOSEN } from "../core/voters/select.ts";
 import { flagOf, type Values } from "./settings.ts";
 import { complain, say } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";

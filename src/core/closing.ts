@@ -5,13 +5,14 @@
  * @module
  */
 
-import { endVoting, withdraw } from "./election/commands.ts";
+import { stepDown } from "./election/commands.ts";
 import { isVoteWanted } from "./election/readiness.ts";
 import { repeatReleases } from "./election/releases.ts";
+import { endVoting } from "./election/voting.ts";
 import { cookieTo } from "./membership/sending.ts";
 import { audience, nextNonce } from "./membership/state.ts";
-import { sample } from "./util/random.ts";
 import type { Closing, Departure, MemberState } from "./state.ts";
+import { sample } from "./util/random.ts";
 
 /** Maximum time that a closing member stays because its peers need its vote, in timeouts. */
 export const STAY = 2;
@@ -30,7 +31,7 @@ export function close(self: MemberState, graceful: boolean): void {
   const staysUntil = graceful ? now + STAY * config.timeout : now;
   if (self.closing === undefined) {
     self.closing = { staysUntil, departure: undefined };
-    withdraw(election, !graceful);
+    stepDown(election, [], !graceful);
   } else self.closing.staysUntil = Math.min(self.closing.staysUntil, staysUntil);
 }
 

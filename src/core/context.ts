@@ -1,5 +1,5 @@
 /**
- * State shared by membership and election: the member's configuration, the time and the current step's effects.
+ * What all parts of the core share: the member's configuration, the voters, the time and the current step's effects.
  *
  * @module
  */
@@ -9,6 +9,7 @@ import type { Instant, MemberConfig } from "./input.ts";
 import { MessagePool } from "./message/pool.ts";
 import { LIMITS } from "../base/limits.ts";
 import type { Random } from "./util/random.ts";
+import { createVoters, type Voters } from "./voters/change.ts";
 
 /** The shared state. Times are monotonic ms unless noted. */
 export interface Context {
@@ -21,6 +22,7 @@ export interface Context {
   readonly effects: Effect[];
   readonly pool: MessagePool;
   readonly random: Random;
+  readonly voters: Voters;
 }
 
 /**
@@ -33,5 +35,13 @@ export function clockBound({ wall }: Context): number {
 
 /** Creates the shared state of a newly started member. */
 export function createContext(config: MemberConfig, { now, wall }: Instant): Context {
-  return { config, now, wall, effects: [], pool: new MessagePool(), random: { word: config.seed >>> 0 } };
+  return {
+    config,
+    now,
+    wall,
+    effects: [],
+    pool: new MessagePool(),
+    random: { word: config.seed >>> 0 },
+    voters: createVoters(config.address, config.quorum),
+  };
 }

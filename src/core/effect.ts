@@ -117,7 +117,7 @@ export interface Mismatch {
   readonly value: number;
 }
 
-/** An action for the core's driver to perform. */
+/** An action for the core's driver to perform. One without an `election` is about the default election. */
 export type Effect =
   /**
    * Always the first effect of its step. No other may be carried out until the state is on the disk. A driver whose
@@ -125,14 +125,6 @@ export type Effect =
    */
   | { readonly kind: "save"; readonly state: SavedState }
   | { readonly kind: "send"; readonly address: string; readonly cookie: Cookie; readonly message: Message }
-  /** Leads in `term` until `deadline` (monotonic ms) or `wallDeadline` (wall clock ms), whichever ends first. */
-  | {
-    readonly kind: "view";
-    readonly leading: boolean;
-    readonly term: number;
-    readonly deadline: number;
-    readonly wallDeadline: number;
-  }
   | { readonly kind: "added"; readonly member: MemberInfo }
   | { readonly kind: "updated"; readonly member: MemberInfo }
   | { readonly kind: "removed"; readonly member: MemberInfo }
@@ -145,10 +137,10 @@ export type Effect =
     readonly reason: ResignReason;
     readonly election?: ElectionName;
   }
-  /** This member leads a named election in `term` while the lease with this slot and generation is valid. */
+  /** This member leads in `term` while the lease with this slot and generation is valid. */
   | {
     readonly kind: "lead";
-    readonly election: ElectionName;
+    readonly election?: ElectionName;
     readonly leading: boolean;
     readonly term: number;
     readonly slot: number;

@@ -4,31 +4,33 @@
  * @module
  */
 
-import { requestTo } from "./election/asking.ts";
-import { abandon, ask, countGrants, isExhausted, isUnanswered, owesVote } from "./election/candidate.ts";
-import { isWilling } from "./election/eligibility.ts";
-import { awaitsAnswers, owesAnswer as owesNamedAnswer } from "./election/named/bids.ts";
-import { sendClaims } from "./election/named/claims.ts";
-import { considerRebalance } from "./election/named/rebalance.ts";
 import { isListNews } from "./election/announce/lists.ts";
+import { abandon } from "./election/candidacy.ts";
+import { sendClaims } from "./election/claims.ts";
+import { isWilling } from "./election/eligibility.ts";
+import { considerRebalance } from "./election/named/rebalance.ts";
 import { seeksQuorum } from "./election/named/standing.ts";
+import { isExhausted } from "./election/patience.ts";
 import { considerHandOver } from "./election/preemption.ts";
 import { reviewBackoffs } from "./election/recovery.ts";
 import { repeatReleases } from "./election/releases.ts";
 import { remindOfVacancies } from "./election/reminders.ts";
+import { ask, awaitsAnswers, owesAnswer, requestTo } from "./election/requests.ts";
 import { isAboutToStand } from "./election/standing.ts";
-import { isQuarantined } from "./election/state.ts";
-import { owedAnswer, owesAnswerTo } from "./election/support.ts";
+import { candidacyIn, recordOf } from "./election/state.ts";
+import { owedAnswer } from "./election/voting.ts";
+import { isQuarantined } from "./lease/state.ts";
 import { pullIfDue } from "./membership/anti_entropy.ts";
-import { reviewElectorate } from "./membership/electorate.ts";
 import { tellEligible } from "./membership/gossip.ts";
 import { reviewListing } from "./membership/listing.ts";
-import { reviewLeaving, sweepStrangers } from "./membership/membership.ts";
+import { reviewOutgoing, sweepStrangers } from "./membership/membership.ts";
 import type { Peer } from "./membership/peer.ts";
 import { isAwaited, listAwaited, sendProbe } from "./membership/probing.ts";
 import { answerTime } from "./membership/round_trip.ts";
+import { isVoter, votes } from "./membership/state.ts";
 import { lookUpCondemned, prolongSuspicions } from "./membership/suspicion.ts";
 import { findRepeats, findSkipped, findTurns, renewBudget } from "./membership/turns.ts";
+import { reviewVoterLists } from "./membership/voter_lists.ts";
 import { untilNextBeat } from "./rhythm.ts";
 import type { MemberState } from "./state.ts";
 
@@ -45,13 +47,14 @@ export function heartbeat(self: MemberState): void {
   lookUpCondemned(membership);
   renewBudget(membership);
   sweepStrangers(membership);
-  reviewLeaving(membership);
+  reviewOutgoing(membership);
   reviewListing(membership);
-  reviewElectorate(membership);
+  reviewVoterLists(membership);
   reviewBackoffs(election);
   considerHandOver(election);
   considerRebalance(election);
-  if (election.candidacy !== undefined && isExhausted(election, election.candidacy)) abandon(election);
+  const candidacy = candidacyIn(election);
+  if (candidacy !== undefined && isExhausted(election, candidacy)) abandon(election, candidacy);
   repeatReleases(election);
   remindOfVacancies(election);
   const eligible = isWilling(election);
@@ -60,7 +63,7 @@ export function heartbeat(self: MemberState): void {
   const voters = stands(self) || isAboutToStand(election) || seeksQuorum(election);
   findTurns(membership, {
     voters,
-    absent: membership.electorate.votes && isQuarantined(election),
+    absent: votes(membership) && isQuarantined(election.lease),
     fullPace: !follows(self) || isListNews(election),
     isClose: (peer) => isClose(self, peer),
   });
@@ -74,9 +77,13 @@ export function heartbeat(self: MemberState): void {
  */
 export function repeat(self: MemberState): void {
   const { membership, context: { now } } = self;
-  const awaits = awaitsVotes(self);
+  const awaits = awaitsAnswers(self.election);
   const isLate = now >= self.lastRound + patience(self, membership.localHealth);
-  findRepeats(membership, (peer) => awaits && owesAnswer(self, peer), isLate ? listAwaited(membership) : NOT_AWAITED);
+  findRepeats(
+    membership,
+    (peer) => awaits && owesAnswer(self.election, peer),
+    isLate ? listAwaited(membership) : NOT_AWAITED,
+  );
   round(self, false);
 }
 
@@ -102,8 +109,11 @@ export function nextRepeatDue(self: MemberState): number {
   const localHealth = repeatsWith(self);
   if (localHealth === undefined) return Infinity;
   // A candidate already asked all voters when it stood.
-  const { candidacy, named } = self.election;
-  const last = Math.max(self.lastRound, candidacy?.startedAt ?? -Infinity, named.claimedAt);
+  const last = Math.max(
+    self.lastRound,
+    candidacyIn(self.election)?.startedAt ?? -Infinity,
+    self.election.named.claimedAt,
+  );
   return last + patience(self, localHealth);
 }
 
@@ -113,7 +123,7 @@ export function nextRepeatDue(self: MemberState): number {
  */
 function repeatsWith(self: MemberState): number | undefined {
   if (self.closing?.departure !== undefined) return undefined;
-  if (awaitsVotes(self) && owesVotes(self)) return 0;
+  if (awaitsAnswers(self.election) && owesVotes(self)) return 0;
   return isAwaited(self.membership) ? self.membership.localHealth : undefined;
 }
 
@@ -133,33 +143,21 @@ function round(self: MemberState, all: boolean): void {
   const asks = stands(self) && ask(election, all);
   for (const peer of membership.turns.items) {
     const message = sendProbe(membership, peer);
-    if (peer.voter && asks) message.request = requestTo(election, peer);
-    message.answer = owedAnswer(election, peer.boot);
+    if (asks && isVoter(membership, peer)) message.request = requestTo(election, peer);
+    message.answer = owedAnswer(election, peer);
   }
   if (asks) sendClaims(election);
-  countGrants(election);
 }
 
 /** Whether this member is a candidate, or leads, in any election. */
-function stands({ election: { candidacy, named: { bids } } }: MemberState): boolean {
-  return candidacy !== undefined || bids.size > 0;
-}
-
-/** Whether this member waits for votes. */
-function awaitsVotes({ election }: MemberState): boolean {
-  const { candidacy, named: { bids } } = election;
-  return (candidacy !== undefined && isUnanswered(election, candidacy)) || (bids.size > 0 && awaitsAnswers(election));
-}
-
-function owesAnswer({ election, election: { candidacy } }: MemberState, peer: Peer): boolean {
-  if (!peer.alive) return false;
-  return (candidacy !== undefined && owesVote(election, candidacy, peer)) || owesNamedAnswer(election, peer);
+function stands({ election }: MemberState): boolean {
+  return election.lease.proposer.candidacies.size > 0;
 }
 
 /** Whether any voter owes its vote. */
 function owesVotes(self: MemberState): boolean {
-  const { items } = self.membership.voters;
-  for (let place = 0; place < items.length; place++) if (owesAnswer(self, items[place]!)) return true;
+  const { items } = self.membership.voterPeers;
+  for (let place = 0; place < items.length; place++) if (owesAnswer(self.election, items[place]!)) return true;
   return false;
 }
 
@@ -169,6 +167,6 @@ function follows({ election: { leader }, context: { now, config } }: MemberState
 }
 
 /** Whether the election needs a ping to this peer in every interval: it leads, or waits for this member's support. */
-function isClose({ election }: MemberState, { boot }: Peer): boolean {
-  return boot === election.leader?.boot || owesAnswerTo(election, boot);
+function isClose({ election }: MemberState, peer: Peer): boolean {
+  return peer.boot === election.leader?.boot || recordOf(election, peer).awaitsAnswer;
 }

@@ -16,7 +16,7 @@ export interface Instant {
 }
 
 /** How a member stands in a named election. */
-export interface ContestTerms {
+export interface Ranking {
   /** Whether members rank by weight. Otherwise they rank by a hash that spreads elections evenly. */
   readonly byWeight: boolean;
   /** Whether leadership moves to the top-ranked member once it has been healthy for a while. */
@@ -84,7 +84,7 @@ export type InputEvent =
   /** An external token has reached `term`, so the next leadership needs a higher term. */
   | { readonly kind: "advance-term"; readonly term: number; readonly election?: ElectionName }
   /** Enters a named election, or hands over and withdraws from it. */
-  | ({ readonly kind: "enter"; readonly election: ElectionName } & ContestTerms)
+  | ({ readonly kind: "enter"; readonly election: ElectionName } & Ranking)
   | { readonly kind: "withdraw"; readonly election: ElectionName }
   /** Whether the member leads an election only while no other member can. */
   | { readonly kind: "last-resort"; readonly isLastResort: boolean; readonly election?: ElectionName }

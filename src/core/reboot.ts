@@ -5,7 +5,7 @@
  * @module
  */
 
-import { suspend } from "./election/clock_jump.ts";
+import { suspend } from "./lease/quarantine.ts";
 import { drawBoot, startOver } from "./membership/new_boot.ts";
 import type { MemberState } from "./state.ts";
 
@@ -14,7 +14,7 @@ export function reviewBoot(self: MemberState): void {
   const { context, membership, election } = self;
   if (!self.isBootSpent || context.config.hasKey !== true) return;
   self.isBootSpent = false;
-  suspend(election);
+  suspend(election.lease);
   const boot = drawBoot(membership);
   context.config = { ...context.config, boot };
   context.effects.unshift({ kind: "reboot", boot });

@@ -5,14 +5,15 @@
  */
 
 import { drop } from "./drop.ts";
-import { roundTripOf } from "./election/asking.ts";
 import { respond } from "./election/reception.ts";
 import { acknowledgeRelease } from "./election/releases.ts";
-import { deferAnswer } from "./election/support.ts";
+import { roundTripOf } from "./election/requests.ts";
+import { deferAnswer } from "./election/voting.ts";
 import type { InputEvent } from "./input.ts";
 import { recordRoundTrip } from "./membership/membership.ts";
 import { take } from "./membership/reception.ts";
 import { ack, send } from "./membership/sending.ts";
+import { isVoter } from "./membership/state.ts";
 import { type Ack, type Boot, UNKNOWN_BOOT } from "./message/message.ts";
 import { takeCue } from "./rhythm.ts";
 import type { Departure, MemberState } from "./state.ts";
@@ -36,9 +37,11 @@ export function receive(self: MemberState, packet: Packet): void {
     return;
   }
   if (message.kind === "ping" && heard.isNews) {
-    const trip = message.answer !== undefined && heard.peer.voter ? roundTripOf(election, message.answer) : undefined;
+    const trip = message.answer !== undefined && isVoter(membership, heard.peer)
+      ? roundTripOf(election, message.answer)
+      : undefined;
     if (trip !== undefined) recordRoundTrip(membership, heard.peer, trip);
-    if (takeCue(self, heard.peer) && answer !== undefined && deferAnswer(election, from, answer)) return;
+    if (takeCue(self, heard.peer) && answer !== undefined && deferAnswer(election, heard.peer, answer)) return;
   }
   if (heard.wantsAck) ack(membership, heard.peer, from, message.kind === "ping" ? message.nonce : 0).answer = answer;
 }

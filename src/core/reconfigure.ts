@@ -4,13 +4,12 @@
  * @module
  */
 
+import { noteRankChange } from "./election/announce/lists.ts";
 import { standDown } from "./election/commands.ts";
 import { isWilling } from "./election/eligibility.ts";
-import { noteRankChange } from "./election/announce/lists.ts";
 import type { ConfigChanges, Kept } from "./input.ts";
 import { tellEligible } from "./membership/gossip.ts";
 import { reviewCredibility } from "./membership/membership.ts";
-import { isListedVoter } from "./membership/state.ts";
 import { metadataField } from "./message/metadata.ts";
 import type { MemberState } from "./state.ts";
 
@@ -25,6 +24,6 @@ export function reconfigure({ context, membership, election }: MemberState, chan
   if (old.eligible && !eligible) standDown(election, "requested", changes.keep);
   if (changesRank) noteRankChange(election);
   tellEligible(membership, isWilling(election));
-  const identity = { id: old.id, boot: old.boot, source: old.address, voter: isListedVoter(membership) };
+  const identity = { id: old.id, boot: old.boot, source: old.address, voter: context.voters.role === "current" };
   context.effects.push({ kind: "updated", member: { ...identity, weight, eligible, ...metadataField(metadata) } });
 }

@@ -1,13 +1,16 @@
 /**
- * A member's full state: membership, election, their shared context, and the scheduling that drives them.
+ * A member's full state: its parts, their shared context, and the scheduling that drives them.
  *
  * @module
  */
 
-import { loadState } from "./election/durability.ts";
-import { createElection, type ElectionState } from "./election/state.ts";
 import { type Context, createContext } from "./context.ts";
+import { noteLapse, takeOffice } from "./election/candidacy.ts";
+import { createElection, type ElectionState } from "./election/state.ts";
+import { noteVote } from "./election/wasted_votes.ts";
 import type { Instant, MemberConfig } from "./input.ts";
+import { loadState } from "./lease/durability.ts";
+import { createLeaseState, type LeaseState } from "./lease/state.ts";
 import { createMembership, type Membership } from "./membership/state.ts";
 import type { Boot, Cookie } from "./message/message.ts";
 
@@ -34,6 +37,7 @@ export interface Closing {
 export interface MemberState {
   readonly context: Context;
   readonly membership: Membership;
+  readonly lease: LeaseState;
   readonly election: ElectionState;
   /** The beat of the last status sent. */
   beat: number;
@@ -51,11 +55,18 @@ export interface MemberState {
 export function createMember(config: MemberConfig, at: Instant): MemberState {
   const context = createContext(config, at);
   const membership = createMembership(context);
-  const election = createElection(membership);
-  if (config.storage !== undefined) loadState(election, config.storage);
+  const lease = createLeaseState(context, {
+    isAlive: (boot) => membership.byBoot.has(boot),
+    voted: (name, replaced) => noteVote(election, name, replaced),
+    won: (candidacy) => takeOffice(election, candidacy),
+    lapsed: (candidacy, cause) => noteLapse(election, candidacy, cause),
+  });
+  const election: ElectionState = createElection(membership, lease);
+  if (config.storage !== undefined) loadState(lease, config.storage);
   return {
     context,
     membership,
+    lease,
     election,
     beat: 0,
     closing: undefined,

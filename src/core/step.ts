@@ -6,28 +6,21 @@
  */
 
 import { close, nextClosingDue, reviewClosing } from "./closing.ts";
-import { countGrants, endLapsedLease } from "./election/candidate.ts";
-import { hasJumped, noteClocks } from "./election/clock_jump.ts";
-import { advanceTerm, resign, setLastResort, setStalled, stepDown } from "./election/commands.ts";
-import { noteSave, restoreVotes, saveState } from "./election/durability.ts";
-import { retractStep } from "./election/failed_save.ts";
-import { leaderOf as electedLeader } from "./election/announce/leader.ts";
-import { endLapsedLeases, recount } from "./election/named/bids.ts";
-import {
-  advanceTermIn,
-  enter,
-  obstacleIn,
-  resignFrom,
-  setLastResortIn,
-  withdrawFrom,
-} from "./election/named/commands.ts";
-import { leaderIn } from "./election/announce/lists.ts";
-import { nextDue, review } from "./election/review.ts";
-import { obstacleTo as findObstacle, postpone } from "./election/standing.ts";
-import { type QuorumStatus, quorumStatusOf as electionQuorumStatus } from "./election/quorum_status.ts";
 import type { Effect, LeaderInfo, MemberInfo } from "./effect.ts";
+import { leaderOf as electedLeader } from "./election/announce/leader.ts";
+import { leaderIn } from "./election/announce/lists.ts";
+import { advanceTerm, enter, resign, setLastResort, setStalled, stepDown, withdraw } from "./election/commands.ts";
+import { type QuorumStatus, quorumStatusOf as electionQuorumStatus } from "./election/quorum_status.ts";
+import { nextDue, review, reviewCandidacy } from "./election/review.ts";
+import { postpone } from "./election/standing.ts";
+import { leadIn } from "./election/state.ts";
+import { obstacleTo as findObstacle } from "./election/succession.ts";
 import { catchUp, heartbeat, isRepeatDue, nextRepeatDue, repeat } from "./heartbeat.ts";
 import type { Input, Instant } from "./input.ts";
+import { noteSave, restoreVotes, saveState } from "./lease/durability.ts";
+import { retractStep } from "./lease/failed_save.ts";
+import { endLapsedLeases } from "./lease/leases.ts";
+import { hasJumped, noteClocks } from "./lease/quarantine.ts";
 import { reviewCongestion } from "./membership/congestion.ts";
 import { setPeers, setStale } from "./membership/membership.ts";
 import { infoOf } from "./membership/peer.ts";
@@ -35,13 +28,14 @@ import { forgiveSilence, nextProbeDue, reviewProbes } from "./membership/probing
 import { cookieTo, introduce } from "./membership/sending.ts";
 import { audience, isMeshed } from "./membership/state.ts";
 import { nextRemovalDue, reviewSuspects } from "./membership/suspicion.ts";
-import type { Boot, Cookie, ElectionName } from "./message/message.ts";
+import { type Boot, type Cookie, DEFAULT_ELECTION, type ElectionName } from "./message/message.ts";
 import { reviewBoot } from "./reboot.ts";
 import { receive } from "./receive.ts";
 import { reconfigure } from "./reconfigure.ts";
-import { empty } from "./util/small_set.ts";
 import { speak } from "./speak.ts";
 import type { MemberState } from "./state.ts";
+import { empty } from "./util/small_set.ts";
+import { reviewSize } from "./voters/change.ts";
 
 export { createMember } from "./state.ts";
 export type { QuorumStatus, VoterStatus } from "./election/quorum_status.ts";
@@ -55,7 +49,7 @@ export function step(self: MemberState, input: Input): readonly Effect[] {
   review(election, input.kind !== "packet" || isMeshed(membership));
   reviewClosing(self);
   catchUp(self);
-  saveState(election, self.nextHeartbeat > nextHeartbeat || self.closing?.departure?.done === true);
+  saveState(self.lease, self.nextHeartbeat > nextHeartbeat || self.closing?.departure?.done === true);
   self.dueAt = nextTick(self);
   speak(self);
   return self.context.effects;
@@ -68,9 +62,9 @@ export function step(self: MemberState, input: Input): readonly Effect[] {
 export function afterSave(self: MemberState, isSaved: boolean): readonly Effect[] {
   const { election, context: { effects } } = self;
   // A member that withheld its vote during the step has promised nothing in it, so further failures change nothing.
-  if (!noteSave(election, isSaved)) return effects;
+  if (!noteSave(self.lease, isSaved)) return effects;
   if (!isSaved) {
-    retractStep(election);
+    retractStep(self.lease);
     review(election, true);
     self.dueAt = nextTick(self);
   }
@@ -89,10 +83,8 @@ function obey(self: MemberState, input: Input): void {
       break;
     case "peers":
       setPeers(membership, input);
-      restoreVotes(election);
+      restoreVotes(self.lease);
       self.nextHeartbeat = self.context.now;
-      countGrants(election);
-      recount(election);
       break;
     case "stale":
       setStale(membership, input.isStale);
@@ -102,25 +94,22 @@ function obey(self: MemberState, input: Input): void {
       reviewBoot(self);
       break;
     case "resign":
-      if (input.election === undefined) resign(election, input);
-      else resignFrom(election, input.election, input);
+      resign(election, input);
       break;
     case "enter":
       enter(election, input.election, input);
       break;
     case "withdraw":
-      withdrawFrom(election, input.election);
+      withdraw(election, input.election);
       break;
     case "last-resort":
-      if (input.election === undefined) setLastResort(election, input.isLastResort);
-      else setLastResortIn(election, input.election, input.isLastResort);
+      setLastResort(election, input.election ?? DEFAULT_ELECTION, input.isLastResort);
       break;
     case "stall":
       setStalled(election, input.stalled);
       break;
     case "advance-term":
-      if (input.election === undefined) advanceTerm(election, input.term);
-      else advanceTermIn(election, input.election, input.term);
+      advanceTerm(election, input.election ?? DEFAULT_ELECTION, input.term);
       break;
     case "introduce":
       introduce(membership, input.boot);
@@ -141,12 +130,18 @@ export function wakeAt(self: MemberState): number {
 
 /** Whether the next step will notice a clock jump. Until then the driver must seal nothing. */
 export function hasClockJumped(self: MemberState, at: Instant): boolean {
-  return hasJumped(self.election, at);
+  return hasJumped(self.lease, at);
 }
 
 /** Returns the leader known to this member, with its fencing token. */
 export function leaderOf(self: MemberState): LeaderInfo | undefined {
   return electedLeader(self.election);
+}
+
+/** Returns the term in which this member leads the default election at that instant. */
+export function termLed({ election }: MemberState, { now, wall }: Instant): number | undefined {
+  const { term, lease } = leadIn(election) ?? {};
+  return lease !== undefined && now < lease.deadline && wall < lease.wallDeadline ? term : undefined;
 }
 
 /** Reports which voters are responding. */
@@ -156,7 +151,7 @@ export function quorumStatusOf(self: MemberState): QuorumStatus {
 
 /** Returns the reason why leadership cannot be handed to member `id`, or undefined if it can. */
 export function obstacleTo(self: MemberState, id: string, election?: ElectionName): string | undefined {
-  return election === undefined ? findObstacle(self.election, id) : obstacleIn(self.election, election, id);
+  return findObstacle(self.election, election ?? DEFAULT_ELECTION, id);
 }
 
 /**
@@ -164,9 +159,11 @@ export function obstacleTo(self: MemberState, id: string, election?: ElectionNam
  * record has no prototype.
  */
 export function electionsOf(self: MemberState): Record<string, LeaderInfo | null> {
-  const { contests, leads } = self.election.named;
+  const { participations, leads } = self.election.named;
   const elections: Record<string, LeaderInfo | null> = Object.create(null);
-  for (const name of [...contests.keys(), ...leads.keys()]) elections[name] = leaderIn(self.election, name) ?? null;
+  for (const name of [...participations.keys(), ...leads.keys()]) {
+    elections[name] = leaderIn(self.election, name) ?? null;
+  }
   return elections;
 }
 
@@ -176,29 +173,29 @@ export function namedLeaderOf(self: MemberState, election: ElectionName): Leader
 }
 
 /** Whether this member is not the leader and every release has been acknowledged or has run out of retries. */
-export function hasHandedOver({ election: { candidacy, releases } }: MemberState): boolean {
-  return candidacy?.elected !== true && releases.length === 0;
+export function hasHandedOver({ election }: MemberState): boolean {
+  return leadIn(election) === undefined && election.releases.length === 0;
 }
 
 /** The peers that are alive. */
 export function peersOf(self: MemberState): MemberInfo[] {
-  return [...self.membership.byBoot.values()].map(infoOf);
+  return [...self.membership.byBoot.values()].map((peer) => infoOf(self.context, peer));
 }
 
 /** Whether the options or discovery list the address. */
 export function isNamed(self: MemberState, address: string): boolean {
-  return self.membership.named.has(address);
+  return self.context.voters.proposal.members.has(address);
 }
 
 /** Whether the peer at that address votes. */
 export function isVoter(self: MemberState, address: string): boolean {
-  return self.membership.peers.get(address)?.voter === true;
+  return address !== self.context.config.address && self.context.voters.set.isVoter(address);
 }
 
 /** Returns the live peer with this boot if the datagram carries its cookie. */
 export function speaker(self: MemberState, boot: Boot, cookie: Cookie): MemberInfo | undefined {
   const peer = self.membership.byBoot.get(boot);
-  return peer?.expected === cookie ? infoOf(peer) : undefined;
+  return peer?.expected === cookie ? infoOf(self.context, peer) : undefined;
 }
 
 /**
@@ -220,15 +217,16 @@ export function leaveAddressees(self: MemberState): { address: string; cookie: C
 
 /** Advances the clocks and ends expired leases before the input is processed. */
 function begin(self: MemberState, { now, wall }: Input): void {
-  const { context, election } = self;
+  const { context, lease, election } = self;
   empty(context.effects);
   context.pool.reset();
   context.now = Math.max(context.now, now);
   context.wall = wall;
-  self.isBootSpent ||= hasJumped(election, context);
-  noteClocks(election);
-  endLapsedLease(election);
-  endLapsedLeases(election);
+  self.isBootSpent ||= hasJumped(lease, context);
+  reviewSize(context.voters, context.now);
+  noteClocks(lease);
+  endLapsedLeases(lease);
+  reviewCandidacy(election);
   reviewBoot(self);
   const { interval, timeout } = context.config;
   // Packets that arrived while this member was paused may still be unread.

@@ -11,8 +11,8 @@ import { errorFromData, PermissionError, WorkerError } from "../base/errors.ts";
 import { STAY } from "../core/closing.ts";
 import { Counters } from "../ipc/counters.ts";
 import { LeaseClock } from "../ipc/lease_clock.ts";
-import { SharedLeases } from "../ipc/lease_view.ts";
-import { SharedView } from "../ipc/shared_view.ts";
+import { LeaseView, SharedLeases } from "../ipc/lease_view.ts";
+import { Stamp } from "../ipc/stamp.ts";
 import type { Settings } from "../options/options.ts";
 import { Backlog } from "../ipc/backlog.ts";
 import { drawEntropy } from "../ipc/entropy.ts";
@@ -57,11 +57,12 @@ const CLOSE_GRACE = 1000;
 /** A loop and the memory that it shares with this thread. */
 export class Host {
   readonly clock: Clock;
-  readonly view: SharedView;
+  readonly view: LeaseView;
   readonly leases: SharedLeases = new SharedLeases();
   readonly counters: Counters = new Counters();
   readonly #backlog = new Backlog();
   readonly #latch = new Latch();
+  readonly #lastRun = new Stamp();
   readonly #settings: Settings;
   readonly #handlers: HostHandlers;
   readonly #thread: Thread<LoopCommand, LoopReport>;
@@ -77,7 +78,7 @@ export class Host {
   constructor(settings: Settings, start: HostStart, handlers: HostHandlers) {
     const { workerUrl, fenced, platform, findSource } = start;
     this.clock = platform?.clock ?? SYSTEM_CLOCK;
-    this.view = new SharedView(undefined, new LeaseClock(this.clock));
+    this.view = new LeaseView(this.leases, undefined, new LeaseClock(this.clock));
     this.#settings = settings;
     this.#handlers = handlers;
     const watched = settings.isolation === "worker";
@@ -101,6 +102,7 @@ export class Host {
       type: "start",
       settings,
       entropy: drawEntropy(),
+      stamp: this.#lastRun.buffer,
       view: this.view.buffer,
       leases: this.leases.buffer,
       counters: this.counters.buffer,
@@ -195,12 +197,12 @@ export class Host {
   }
 
   #stamp(): ReturnType<typeof setInterval> {
-    this.view.stamp(this.clock.now());
+    this.#lastRun.write(this.clock.now());
     const period = Math.min(this.#settings.stallTimeout / 10, STAMP_PERIOD);
     let due = this.clock.now() + period;
     const stamps = setInterval(() => {
       const now = this.clock.now();
-      this.view.stamp(now);
+      this.#lastRun.write(now);
       this.counters.mainLateness.add(Math.max(0, now - due));
       due = now + period;
     }, period);

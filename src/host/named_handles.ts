@@ -7,7 +7,7 @@
 import type { LeaderInfo, MemberInfo } from "../core/effect.ts";
 import { ClosedError, describe } from "../base/errors.ts";
 import { LeaseClock } from "../ipc/lease_clock.ts";
-import { NamedView } from "../ipc/lease_view.ts";
+import { LeaseView } from "../ipc/lease_view.ts";
 import { refreshed } from "./roster.ts";
 import { awaitable, ElectionHandle, type HandleOwner } from "./election_handle.ts";
 import { LIMITS } from "../base/limits.ts";
@@ -85,7 +85,7 @@ export class NamedHandles {
       if (leaving === undefined || leaving.handle === handle) this.#host.post(command);
       else leaving.held.push(command);
     };
-    const view = new NamedView(this.#host.leases, undefined, new LeaseClock(owner.clock));
+    const view = new LeaseView(this.#host.leases, undefined, new LeaseClock(owner.clock));
     const handle = new ElectionHandle({ ...terms, election }, view, target, {
       ...owner,
       post,

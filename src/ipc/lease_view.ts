@@ -1,6 +1,6 @@
 /**
- * Leadership state of named elections in shared memory. Each election has a cell that points to a lease. Many elections
- * share one lease, so a renewal writes the deadline only once.
+ * Leadership in shared memory, so that the application sees its end without waiting for a message. Each election has a
+ * cell that points to a lease. Many elections share one lease, so a renewal writes the deadline only once.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { ATTEMPTS, Seqlock } from "./seqlock.ts";
 import { Silence } from "./silence.ts";
 import { VIEW_FORMAT, type ViewHandle } from "./view_handle.ts";
 
-/** Fields of a lease: the slot's generation and the deadline on both clocks, as in `SharedView`. */
+/** Fields of a lease: the slot's generation, the monotonic deadline in microseconds and the wall-clock deadline in ms. */
 const LEASE_NUMBERS = 3;
 /** Fields of a cell: the leading flag, the term, the lease's slot and that slot's generation. */
 const CELL_NUMBERS = 4;
@@ -39,30 +39,26 @@ export interface PublishedLead {
 export class SharedLeases {
   /** The shared memory to pass to the other thread. */
   readonly buffer: SharedArrayBuffer;
-  readonly #locks: readonly Seqlock[];
+  readonly #locks: Seqlock[] = [];
 
   constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(LIMITS.leases * Seqlock.bytes(LEASE_NUMBERS))) {
     this.buffer = buffer;
-    const bytes = Seqlock.bytes(LEASE_NUMBERS);
-    this.#locks = Array.from(
-      { length: LIMITS.leases },
-      (_, place) => new Seqlock(buffer, place * bytes, LEASE_NUMBERS),
-    );
   }
 
   /** Called by the loop. Values are rounded down, which can only make a deadline earlier. */
   publish({ slot, generation, deadline, wallDeadline }: PublishedLease): void {
-    this.#locks[slot]?.write(generation, deadline * 1000, wallDeadline);
+    this.at(slot)?.write(generation, deadline * 1000, wallDeadline);
   }
 
   /** Returns the lease in a slot. */
   at(slot: number): Seqlock | undefined {
-    return this.#locks[slot];
+    if (slot >= LIMITS.leases) return undefined;
+    return this.#locks[slot] ??= new Seqlock(this.buffer, slot * Seqlock.bytes(LEASE_NUMBERS), LEASE_NUMBERS);
   }
 }
 
 /** The leadership state of one election, shared between a member's two threads. */
-export class NamedView {
+export class LeaseView {
   /** The shared memory to pass to the other thread. */
   readonly buffer: SharedArrayBuffer;
   readonly #leases: SharedLeases;

@@ -5,7 +5,7 @@
  */
 
 import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
-import type { ContestTerms, Kept, Resignation } from "../core/input.ts";
+import type { Kept, Ranking, Resignation } from "../core/input.ts";
 import { type ErrorData, errorToData } from "../base/errors.ts";
 import type { Tally } from "./quorum.ts";
 import type { Settings } from "../options/options.ts";
@@ -27,7 +27,9 @@ export type LoopCommand =
     readonly type: "start";
     readonly settings: Settings;
     readonly entropy: Entropy;
-    /** See `SharedView`. */
+    /** See `Stamp`. */
+    readonly stamp: SharedArrayBuffer;
+    /** The default election's `LeaseView`. */
     readonly view: SharedArrayBuffer;
     /** See `SharedLeases`. */
     readonly leases: SharedArrayBuffer;
@@ -65,8 +67,8 @@ export type LoopCommand =
   | ({ readonly type: "resign"; readonly request: number; readonly isCheck?: boolean } & Resignation)
   /** Answered by a `done` with the same `request`, once the changes are in force. */
   | ({ readonly type: "update"; readonly request: number } & SettingsUpdate & Kept)
-  /** Enters a named election. `view` shows whether this member leads it. See `NamedView`. */
-  | ({ readonly type: "enter"; readonly election: string; readonly view: SharedArrayBuffer } & ContestTerms)
+  /** Enters a named election. `view` shows whether this member leads it. See `LeaseView`. */
+  | ({ readonly type: "enter"; readonly election: string; readonly view: SharedArrayBuffer } & Ranking)
   /** Hands over and withdraws from a named election. Answered by a `done` with the same `request`. */
   | { readonly type: "withdraw"; readonly election: string; readonly request: number }
   /** Answers `mint` with the minted token, which is at least the term. */

@@ -13,9 +13,9 @@ export interface ViewHandle {
   readonly format: string;
   /** The election's state. */
   readonly view: SharedArrayBuffer;
-  /** The member's leases, for a named election. */
-  readonly leases?: SharedArrayBuffer;
+  /** The member's leases. */
+  readonly leases: SharedArrayBuffer;
 }
 
 /** Change this with the layout of the buffers: a thread may load another version of the package. */
-export const VIEW_FORMAT = "democracy-view/1";
+export const VIEW_FORMAT = "democracy-view/2";

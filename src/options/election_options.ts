@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ContestTerms } from "../core/input.ts";
+import type { Ranking } from "../core/input.ts";
 import { isPrintable } from "../base/printable.ts";
 import { describe } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
@@ -48,7 +48,7 @@ export interface Waits {
 }
 
 /** Validated election options. */
-export type ElectionTerms = ContestTerms & Waits;
+export type ElectionTerms = Ranking & Waits;
 
 /** All option names. The type keeps the list exhaustive. */
 const OPTION_NAMES: { readonly [Name in keyof Required<ElectionOptions>]: true } = {

@@ -8,13 +8,12 @@ import { clearTimeout, setTimeout } from "node:timers";
 import { isDeepStrictEqual } from "node:util";
 import type { Clock } from "../base/clock.ts";
 import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
-import { quorumOf } from "../core/election/lease.ts";
+import { quorumOf } from "../core/voters/voter_set.ts";
 import { DEFAULT_ELECTION } from "../core/message/message.ts";
 import { metadataField } from "../core/message/metadata.ts";
 import { ClosedError, describe } from "../base/errors.ts";
-import { NamedView, SharedLeases } from "../ipc/lease_view.ts";
+import { LeaseView, SharedLeases } from "../ipc/lease_view.ts";
 import type { VoterInfo } from "../ipc/quorum.ts";
-import { SharedView } from "../ipc/shared_view.ts";
 import type { SettingsUpdate } from "../options/update.ts";
 import type { Port } from "../ipc/port.ts";
 import type { EncodedMessage, LoopCommand, LoopReport } from "../ipc/protocol.ts";
@@ -42,7 +41,7 @@ export class FakeLoop {
   readonly #port: Port<LoopReport, LoopCommand>;
   readonly #lease: { slot: number; generation: number; deadline: number; wallDeadline: number };
   readonly #leases: SharedLeases;
-  readonly #views = new Map<Name, SharedView | NamedView>();
+  readonly #views = new Map<Name, LeaseView>();
   readonly #leaders = new Map<Name, LeaderInfo>();
   readonly #peers = new Map<string, MemberInfo>();
   readonly #channels: Set<string>;
@@ -58,7 +57,7 @@ export class FakeLoop {
     this.#lease = { slot: 0, generation: 1, deadline: settings.timeout, wallDeadline: Infinity };
     this.#leases = new SharedLeases(leases);
     this.#leases.publish(this.#lease);
-    this.#views.set(undefined, new SharedView(view));
+    this.#views.set(undefined, new LeaseView(this.#leases, view));
     port.post({ type: "ready", address: source });
     port.post({ type: "readiness", ready: true });
     this.#tally();
@@ -70,7 +69,7 @@ export class FakeLoop {
       case "resign":
         return this.#resign(command);
       case "enter":
-        return void this.#views.set(command.election, new NamedView(this.#leases, command.view));
+        return void this.#views.set(command.election, new LeaseView(this.#leases, command.view));
       case "withdraw":
         this.#giveUp(command.election, "requested");
         this.#views.delete(command.election);

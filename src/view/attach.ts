@@ -5,8 +5,7 @@
  */
 
 import { inspect } from "node:util";
-import { NamedView, SharedLeases } from "../ipc/lease_view.ts";
-import { SharedView } from "../ipc/shared_view.ts";
+import { LeaseView, SharedLeases } from "../ipc/lease_view.ts";
 import { VIEW_FORMAT, type ViewHandle } from "../ipc/view_handle.ts";
 import { GuestClock } from "./guest_clock.ts";
 
@@ -48,18 +47,16 @@ export interface View {
  */
 export function attach(handle: ViewHandle): View {
   checkHandle(handle);
-  const view = handle.leases === undefined
-    ? new SharedView(handle.view, new GuestClock())
-    : new NamedView(new SharedLeases(handle.leases), handle.view, new GuestClock());
+  const view = new LeaseView(new SharedLeases(handle.leases), handle.view, new GuestClock());
   // The first lease check calibrates the clocks.
   view.isLeader();
   return new AttachedView(view);
 }
 
 class AttachedView implements View {
-  readonly #view: SharedView | NamedView;
+  readonly #view: LeaseView;
 
-  constructor(view: SharedView | NamedView) {
+  constructor(view: LeaseView) {
     this.#view = view;
   }
 

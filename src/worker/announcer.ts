@@ -5,11 +5,10 @@
  */
 
 import type { Clock } from "../base/clock.ts";
-import { electionsOf, leaderOf, type MemberState, peersOf } from "../core/step.ts";
+import { electionsOf, leaderOf, type MemberState, peersOf, termLed } from "../core/step.ts";
 import type { Effect, LeaderInfo } from "../core/effect.ts";
 import { Broadcast, type BroadcastChange, type BroadcastState } from "../ipc/broadcast.ts";
 import type { LoopEvent } from "../host/events/events.ts";
-import { type Leadership, NOT_LEADING } from "../ipc/shared_view.ts";
 import type { Settings } from "../options/options.ts";
 import type { MintGate } from "./mint_gate.ts";
 import type { LoopReport } from "../ipc/protocol.ts";
@@ -71,8 +70,6 @@ export class Announcer {
   readonly #clock: Clock;
   readonly #post: (report: LoopReport) => void;
   readonly #broadcast: Broadcast | undefined;
-  /** The leadership as the application thread sees it. */
-  #leadership: Leadership = NOT_LEADING;
 
   /** `post` reports to the application. `gate` holds the externally minted tokens. */
   constructor(
@@ -89,11 +86,6 @@ export class Announcer {
     this.#post = post;
     if (broadcast === false) return;
     this.#broadcast = new Broadcast(broadcast, { cluster, self: id }, () => this.#state());
-  }
-
-  /** Records this member's current leadership. */
-  note(leadership: Leadership): void {
-    this.#leadership = leadership;
   }
 
   tell(effect: Told): void {
@@ -114,13 +106,13 @@ export class Announcer {
 
   #state(): BroadcastState {
     const leader = this.#leader() ?? null;
-    const { leading, deadline, wallDeadline } = this.#leadership;
+    const term = termLed(this.#member, { now: this.#clock.now(), wall: this.#clock.wall() });
     return {
       type: "state",
       id: this.#id,
       leader,
       term: leader?.token ?? null,
-      isLeader: leading && this.#clock.now() < deadline && this.#clock.wall() < wallDeadline,
+      isLeader: term !== undefined && this.#gate?.isMinted(term) !== false,
       members: peersOf(this.#member),
       elections: electionsOf(this.#member),
     };

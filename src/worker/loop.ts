@@ -23,7 +23,7 @@ import { type Boot, type Cookie, type Message, NO_COOKIE, UNKNOWN_BOOT } from ".
 import type { Mutable } from "../core/message/blank.ts";
 import { ClockOffset } from "./clock_offset.ts";
 import { Counters, type DropReason } from "../ipc/counters.ts";
-import { type Leadership, NOT_LEADING, SharedView } from "../ipc/shared_view.ts";
+import { Stamp } from "../ipc/stamp.ts";
 import type { Settings } from "../options/options.ts";
 import type { Datagram } from "../transport/datagram.ts";
 import type { Payload } from "../wire/codec.ts";
@@ -38,7 +38,7 @@ import { memberConfig, sealingOf } from "./member_config.ts";
 import { Messenger } from "./messaging/messenger.ts";
 import { Latch } from "../ipc/latch.ts";
 import type { Port } from "../ipc/port.ts";
-import { NamedLeads } from "./named_leads.ts";
+import { Leads } from "./leads.ts";
 import { NoticeBoard } from "./notice_board.ts";
 import { prepareLeave } from "../ipc/prepared_leave.ts";
 import {
@@ -70,7 +70,7 @@ export class Loop {
   readonly #socket: Datagram;
   readonly #clock: Clock;
   readonly #alarm: Alarm;
-  readonly #view: SharedView;
+  readonly #stamp: Stamp;
   readonly #counters: Counters;
   readonly #offset: ClockOffset;
   readonly #boot: Boot;
@@ -81,7 +81,7 @@ export class Loop {
   readonly #exchange: Exchange;
   readonly #announcer: Announcer;
   readonly #gate: MintGate | undefined;
-  readonly #named: NamedLeads;
+  readonly #leads: Leads;
   readonly #threshold: Threshold;
   readonly #notices: NoticeBoard;
   readonly #warnings: Warnings;
@@ -119,7 +119,7 @@ export class Loop {
     this.#socket = socket;
     this.#clock = clock;
     this.#alarm = new Alarm(clock, (lateness) => this.#tick(lateness));
-    this.#view = new SharedView(start.view);
+    this.#stamp = new Stamp(start.stamp);
     this.#counters = new Counters(start.counters);
     this.#latch = new Latch(start.latch);
     this.#offset = new ClockOffset(watched ? start.sentAt : now, now);
@@ -138,10 +138,10 @@ export class Loop {
     this.#threshold = new Threshold(this.#member, now);
     this.#notices = new NoticeBoard(this.#wire, now, (bytes, to) => socket.send(bytes, to));
     this.#warnings = new Warnings(settings, now, (report) => port.post(report));
-    if (fenced) this.#gate = new MintGate(settings.id, (term) => port.post({ type: "mint", term }));
-    const gateFor = (election: string) =>
+    const gateFor = (election: string | undefined): MintGate =>
       new MintGate(settings.id, (term) => port.post({ type: "mint", term, election }));
-    this.#named = new NamedLeads(start.leases, (event) => this.#run(event), fenced ? gateFor : undefined);
+    this.#leads = new Leads(start, (event) => this.#run(event), fenced ? gateFor : undefined);
+    this.#gate = this.#leads.gateOf(undefined);
     this.#announcer = new Announcer(settings, this.#member, this.#gate, clock, (report) => port.post(report));
     port.post({ type: "ready", address });
   }
@@ -161,7 +161,7 @@ export class Loop {
         this.#hasPeers = true;
         this.#warnings.unresolved(command.unresolved ?? [], this.#clock.now());
         this.#run({ ...command, kind: "peers" });
-        return this.#named.begin();
+        return this.#leads.begin();
       case "stale":
         return this.#run({ ...command, kind: "stale" });
       case "resign":
@@ -169,9 +169,9 @@ export class Loop {
       case "update":
         return this.#update(command);
       case "enter":
-        return this.#named.enter(command);
+        return this.#leads.enter(command);
       case "withdraw":
-        this.#named.withdraw(command.election);
+        this.#leads.withdraw(command.election);
         return this.#port.post({ type: "done", request: command.request });
       case "minted":
         return this.#admit(command);
@@ -184,7 +184,7 @@ export class Loop {
       case "step-down":
         return this.#run({ kind: "step-down", keep: command.keep });
       case "last-resort":
-        return this.#named.setLastResort(command);
+        return this.#leads.setLastResort(command);
       case "close":
         if (this.#hasPeers) this.#run({ kind: "close", graceful: command.graceful });
         else this.#end({ type: "closed" });
@@ -255,15 +255,11 @@ export class Loop {
   }
 
   #admit({ term, token, election }: Extract<Command, { type: "minted" }>): void {
-    const gate = this.#gateOf(election);
+    const gate = this.#leads.gateOf(election);
     if (gate?.catchUp(term, token, this.#clock.wall())) {
       return this.#run({ kind: "advance-term", term: token, election });
     }
     for (const effect of gate?.minted(term, token) ?? []) this.#perform(effect);
-  }
-
-  #gateOf(election: string | undefined): MintGate | undefined {
-    return election === undefined ? this.#gate : this.#named.gateOf(election);
   }
 
   #tick(lateness: number): void {
@@ -287,7 +283,7 @@ export class Loop {
 
   #watch(): void {
     // Read the stamp first. A stamp that is newer than `now` would make the offset too large, and so prolong leases.
-    const stamped = this.#view.stamped();
+    const stamped = this.#stamp.read();
     const now = this.#clock.now();
     this.#offset.observe(stamped, now);
     const stalled = this.#offset.translate(now) - stamped > this.#settings.stallTimeout;
@@ -308,7 +304,7 @@ export class Loop {
       for (const effect of this.#saver.step(input)) {
         // Sends need no token, so they bypass the gate, which allocates an array per pass.
         const isFree = this.#gate === undefined || effect.kind === "send" || effect.kind === "lease";
-        const gate = isFree ? undefined : this.#gateOf("election" in effect ? effect.election : undefined);
+        const gate = isFree ? undefined : this.#leads.gateOf("election" in effect ? effect.election : undefined);
         if (gate === undefined) this.#perform(effect);
         else for (const passed of gate.pass(effect)) this.#perform(passed);
       }
@@ -339,12 +335,10 @@ export class Loop {
         return;
       case "introduced":
         return this.#exchange.introduced(effect.boot);
-      case "view":
-        return this.#show(effect);
       case "lead":
-        return this.#named.show(effect);
+        return this.#leads.show(effect);
       case "lease":
-        return this.#named.prolong(effect, this.#offset.translate(effect.deadline));
+        return this.#leads.prolong(effect, this.#offset.translate(effect.deadline));
       case "relocate":
         return this.#port.post({ type: "relocate", election: effect.election, to: effect.to });
       case "listing":
@@ -380,12 +374,6 @@ export class Loop {
     }), this.#clock.now());
   }
 
-  #show(leadership: Leadership): void {
-    this.#announcer.note(leadership);
-    const { leading, term, deadline, wallDeadline } = leadership;
-    this.#view.publish({ leading, term, deadline: this.#offset.translate(deadline), wallDeadline });
-  }
-
   #send(address: string, cookie: Cookie, payload: Payload): void {
     const bytes = this.#wire.seal(cookie, payload);
     this.#counters.sent(bytes.length);
@@ -396,8 +384,7 @@ export class Loop {
     if (this.#over) return;
     this.#over = true;
     this.#alarm.stop();
-    this.#show(NOT_LEADING);
-    this.#named.clear();
+    this.#leads.clear();
     this.#latch.open();
     this.#announcer.close();
     this.#socket.close().then(() => this.#port.post(last), () => this.#port.post(last));

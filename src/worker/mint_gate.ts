@@ -7,8 +7,8 @@
 import type { Effect, LeaderInfo } from "../core/effect.ts";
 import { LIMITS } from "../base/limits.ts";
 
-/** An effect that reports whether this member leads the default election or a named one. */
-type View = Extract<Effect, { kind: "view" | "lead" }>;
+/** An effect that reports whether this member leads. */
+type View = Extract<Effect, { kind: "lead" }>;
 
 /** Filters the core's effects before they are reported. */
 export class MintGate {
@@ -34,7 +34,6 @@ export class MintGate {
   /** Returns the effects to apply now in place of `effect`. */
   pass(effect: Effect): Effect[] {
     switch (effect.kind) {
-      case "view":
       case "lead":
         return [this.#look(effect)];
       case "elected":
@@ -81,6 +80,11 @@ export class MintGate {
     return told;
   }
 
+  /** Whether the token for this term has arrived. */
+  isMinted(term: number): boolean {
+    return term === this.#minted;
+  }
+
   /** Returns the leader with the token to report. */
   named(leader: LeaderInfo): LeaderInfo {
     return leader.id === this.#id && leader.token === this.#minted ? { ...leader, token: this.#token } : leader;
@@ -105,7 +109,6 @@ export class MintGate {
   #withToken(effect: Effect): Effect {
     const [term, token] = [this.#minted, this.#token];
     switch (effect.kind) {
-      case "view":
       case "lead":
         return effect.term === term ? { ...effect, term: token } : effect;
       case "elected":

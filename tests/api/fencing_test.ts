@@ -130,8 +130,8 @@ Deno.test("fencing must be able to mint", () => {
 Deno.test("the gate does not report a leadership that ended before its token arrived", () => {
   const asked: (number | null)[] = [];
   const gate = new MintGate("a", (term) => asked.push(term));
-  const leads = { kind: "view", leading: true, term: 7, deadline: 1, wallDeadline: 1 } as const;
-  const idle = { kind: "view", leading: false, term: 7, deadline: 0, wallDeadline: 0 } as const;
+  const leads = { kind: "lead", leading: true, term: 7, slot: 0, generation: 1 } as const;
+  const idle = { kind: "lead", leading: false, term: 7, slot: 0, generation: 1 } as const;
   const effects: Effect[] = [
     leads,
     { kind: "elected", id: "a", token: 7 },
@@ -148,7 +148,7 @@ Deno.test("the gate does not report a leadership that ended before its token arr
 
 Deno.test("a token far ahead of the term is reported, and leaves the term unchanged", () => {
   const gate = new MintGate("a", () => {});
-  const leads = { kind: "view", leading: true, term: 7, deadline: 1, wallDeadline: 1 } as const;
+  const leads = { kind: "lead", leading: true, term: 7, slot: 0, generation: 1 } as const;
   const own = { id: "a", source: "10.0.0.1:1", token: 7 };
   for (const effect of [leads, { kind: "elected", id: "a", token: 7 }, { kind: "leader", leader: own }] as const) {
     gate.pass(effect);
@@ -167,7 +167,7 @@ Deno.test("a token far ahead of the term is reported, and leaves the term unchan
 
 Deno.test("a leader that resigns before its raised term has a token reports its last token", () => {
   const gate = new MintGate("a", () => {});
-  const leads = { kind: "view", leading: true, term: 7, deadline: 1, wallDeadline: 1 } as const;
+  const leads = { kind: "lead", leading: true, term: 7, slot: 0, generation: 1 } as const;
   gate.pass(leads);
   gate.minted(7, 9000);
   gate.pass({ ...leads, term: 8 });

@@ -1,9 +1,9 @@
 /** Tests how a candidacy ends, in the default election and in a named one. */
 
 import { assert, assertEquals } from "@std/assert";
-import { release } from "../../src/core/election/voter.ts";
+import { INTERVAL, LEASE, messages, ofKind, type Puppet, puppetOf, Solo, TIMEOUT, viewsIn } from "./harness.ts";
+import { release } from "../../src/core/lease/acceptor.ts";
 import { DEFAULT_ELECTION, type Request } from "../../src/core/message/message.ts";
-import { INTERVAL, LEASE, messages, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 
 /** A candidate that needs one more vote. Its voters answer pings, and grant only when the test says so. */
 class Candidate {
@@ -43,7 +43,7 @@ for (const [title, election] of [["default election", DEFAULT_ELECTION], ["named
       candidate.solo.advance(INTERVAL);
       candidate.solo.pause(age - INTERVAL);
       // The vote's support is newer than the candidacy, so it would still yield a lease.
-      return candidate.grant({ ...candidate.request!, sequence: candidate.solo.state.election.asking.sequence });
+      return candidate.grant({ ...candidate.request!, sequence: candidate.solo.state.lease.proposer.sequence });
     };
     assertEquals([winsAt(LEASE - 2), winsAt(LEASE)], [true, false]);
   });
@@ -76,7 +76,7 @@ for (const [title, election] of [["default election", DEFAULT_ELECTION], ["named
 
 Deno.test("a candidacy ends once it has lost its own vote", () => {
   const candidate = new Candidate(DEFAULT_ELECTION);
-  release(candidate.solo.state.election, candidate.solo.config.boot, DEFAULT_ELECTION, Infinity);
+  release(candidate.solo.state.lease, candidate.solo.config.boot, DEFAULT_ELECTION, Infinity);
   assertEquals(candidate.grant(), false);
 });
 
@@ -97,7 +97,7 @@ Deno.test("a voter that was away when the term ended gets the release on its ret
 Deno.test("a lease counts from the newest request that was answered, in whatever order the answers come", () => {
   const candidate = new Candidate(DEFAULT_ELECTION);
   const { solo } = candidate;
-  const deadline = () => ofKind(solo.log, "view").at(-1)!.deadline;
+  const deadline = () => viewsIn(solo.log).at(-1)!.deadline;
   const early = candidate.request;
   solo.advance(INTERVAL);
   candidate.grant(early);

@@ -1,6 +1,7 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { Cluster } from "./cluster.ts";
 import { claimOf, INTERVAL, ofKind, puppetOf, Solo, TIMEOUT, voteIn } from "./harness.ts";
+import { candidacyIn } from "../../src/core/election/state.ts";
 
 const JUMPS = [TIMEOUT, -TIMEOUT, 3_600_000, -3_600_000, TIMEOUT / 2 + 1, -TIMEOUT / 2 - 1];
 
@@ -56,10 +57,10 @@ Deno.test("a candidate whose wall clock jumps gives up: its vote may be somebody
   for (const jump of JUMPS) {
     const solo = new Solo([puppetOf(2), puppetOf(3)], { weight: 9, quarantine: TIMEOUT });
     solo.advance(TIMEOUT + INTERVAL);
-    assert(solo.state.election.candidacy !== undefined, "the member should stand without getting a vote");
+    assert(candidacyIn(solo.state.election) !== undefined, "the member should stand without getting a vote");
     solo.skew += jump;
     solo.input({ kind: "tick" });
-    assertEquals(solo.state.election.candidacy, undefined, `after a jump by ${jump} ms`);
+    assertEquals(candidacyIn(solo.state.election), undefined, `after a jump by ${jump} ms`);
   }
 });
 

@@ -58,7 +58,7 @@ Deno.test("a leader that closes clears its view first, releases, names its succe
   assert(solo.leads);
   const effects = solo.input({ kind: "close" });
   assertEquals(ofKind(effects, "resigned").map(({ reason }) => reason), ["closed"]);
-  assertEquals(kinds(effects)[0], "view");
+  assertEquals(kinds(effects)[0], "lead");
   const sent = ofKind(effects, "send").map(({ message }) => message.kind);
   assertEquals(sent, ["release", "release", "leave", "leave"]);
   assert(messages(effects, "release").every(({ message }) => message.terms[0]?.successor === second.boot));

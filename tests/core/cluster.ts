@@ -6,22 +6,22 @@
 
 import { resignationFor } from "../../scripts/harness/relocation.ts";
 import { takeStep } from "../../scripts/harness/examine/examine.ts";
-import { NamedViews } from "../../scripts/harness/named_views.ts";
+import { Views } from "../../scripts/harness/views.ts";
 import { afterSave, createMember, type MemberState, step, wakeAt } from "../../src/core/step.ts";
 import type { Effect, Mismatch } from "../../src/core/effect.ts";
 import type { Input, InputEvent, MemberConfig } from "../../src/core/input.ts";
 import type { Message } from "../../src/core/message/message.ts";
 import type { SavedState } from "../../src/core/saved_state.ts";
-import { bootOf, configOf, EPOCH, keepEvent, leadsAt, type Send } from "./harness.ts";
+import { bootOf, configOf, EPOCH, keepEvent, type Send } from "./harness.ts";
 
 /** The kinds of effect recorded for each member. */
-const KEPT: readonly Effect["kind"][] = ["view", "readiness", "closed"];
+const KEPT: readonly Effect["kind"][] = ["lead", "readiness", "closed"];
 
 interface Running {
   readonly n: number;
   readonly state: MemberState;
   readonly effects: Effect[];
-  readonly named: NamedViews;
+  readonly named: Views;
 }
 
 /** A member's event as text, such as `added m2`, `elected`, `resigned closed` or `leader m2`. */
@@ -79,7 +79,7 @@ export class Cluster {
       const config = { ...this.configs[n - 1]!, boot: bootOf(n + 0x100 * ++this.#starts) };
       config.storage &&= { saved: this.saves.get(n)?.at(-1) };
       const state = createMember(config, { now: this.now, wall: this.#wallOf(n) });
-      this.#running.set(n, { n, state, effects: [], named: new NamedViews() });
+      this.#running.set(n, { n, state, effects: [], named: new Views() });
       this.tell(n);
     }
   }
@@ -150,7 +150,9 @@ export class Cluster {
 
   /** The members that currently lead, according to their own views. */
   get leaders(): string[] {
-    return [...this.#running.values()].filter(({ n, effects }) => leadsAt(effects, this.now, this.#wallOf(n)))
+    return [...this.#running.values()].filter(({ n, named }) =>
+      named.termAt("", this.now, this.#wallOf(n)) !== undefined
+    )
       .map(({ n }) => `m${n}`).sort();
   }
 
@@ -254,7 +256,9 @@ export class Cluster {
     running.effects.push(...effects.filter(({ kind }) => KEPT.includes(kind)));
     for (const effect of effects) {
       running.named.take(effect);
-      if (effect.kind === "lead" && effect.leading) this.#expectAlone(running, effect.election);
+      if (effect.kind === "lead" && effect.leading && effect.election !== undefined) {
+        this.#expectAlone(running, effect.election);
+      }
       if (effect.kind === "send") this.#send(n, state.context.config, effect);
       else this.#note(n, effect);
     }

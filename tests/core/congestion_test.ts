@@ -1,6 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
-import { quorumStatusOf } from "../../src/core/step.ts";
-import { sendRelease } from "../../src/core/election/releases.ts";
+import { addressOf, bootOf, INTERVAL, messages, puppetOf, Solo, TIMEOUT } from "./harness.ts";
+import { dead } from "./rumors.ts";
+import { sendReleases } from "../../src/core/election/releases.ts";
 import { isSearchDue } from "../../src/core/election/standing.ts";
 import type { MemberConfig } from "../../src/core/input.ts";
 import { congestionOf, isSlow, reviewCongestion } from "../../src/core/membership/congestion.ts";
@@ -11,8 +12,7 @@ import { ping } from "../../src/core/membership/sending.ts";
 import { condemn, lookUpCondemned, prolongSuspicions, suspect } from "../../src/core/membership/suspicion.ts";
 import { renewBudget } from "../../src/core/membership/turns.ts";
 import { DEFAULT_ELECTION } from "../../src/core/message/message.ts";
-import { addressOf, bootOf, INTERVAL, messages, puppetOf, Solo, TIMEOUT } from "./harness.ts";
-import { dead } from "./rumors.ts";
+import { quorumStatusOf } from "../../src/core/step.ts";
 
 /** A member whose peers answer as late as a test says. With ten peers, its cluster is too large for a full mesh. */
 class Member extends Solo {
@@ -145,7 +145,7 @@ Deno.test("congestion: a release is repeated once per timeout if the voter is sl
     voter!.answers = false;
     member.advance(0);
     const released = { election: DEFAULT_ELECTION, term: 1, successor: undefined, unanswered: false };
-    sendRelease(member.state.election, member.peer(2), released);
+    sendReleases(member.state.election, member.peer(2), [released]);
     const repeatsIn = (intervals: number): number => {
       const beats = Array.from({ length: intervals }, () => [...member.ping(voter!), ...member.advance(INTERVAL)]);
       return messages(beats.flat(), "release").length;
@@ -180,7 +180,7 @@ Deno.test("congestion: lower ranks ping the voters less, the worse their prospec
 
 Deno.test("congestion: a voter counts as one-way only if it left a ping unanswered", () => {
   const member = new Member();
-  member.state.election.vacantSince = member.now;
+  member.state.election.default.vacantSince = member.now;
   member.skip(TIMEOUT);
   ping(member.membership, member.peer(2));
   member.skip(2 * INTERVAL);

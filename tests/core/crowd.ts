@@ -5,7 +5,7 @@
  */
 
 import { resignationFor } from "../../scripts/harness/relocation.ts";
-import { NamedViews } from "../../scripts/harness/named_views.ts";
+import { Views } from "../../scripts/harness/views.ts";
 import { keepMessage } from "../../scripts/harness/keep.ts";
 import { createMember, type MemberState, step, wakeAt } from "../../src/core/step.ts";
 import type { InputEvent, MemberConfig } from "../../src/core/input.ts";
@@ -17,7 +17,7 @@ const ROOM = { rumorBytes: 800 };
 
 interface Running {
   readonly state: MemberState;
-  readonly views: NamedViews;
+  readonly views: Views;
   readonly inbox: { readonly at: number; readonly event: InputEvent }[];
   busyUntil: number;
 }
@@ -67,7 +67,7 @@ export class Crowd {
     const storage = this.#config.storage && { saved: this.#saved.get(index) };
     this.#running[index] = {
       state: createMember({ ...configOf(index + 1, this.#config), boot, storage }, at),
-      views: new NamedViews(),
+      views: new Views(),
       inbox: [],
       busyUntil: 0,
     };

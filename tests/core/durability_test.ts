@@ -1,9 +1,10 @@
 /** Members with the option `state`: what they save, and what they do after a restart. */
 
 import { assert, assertEquals, assertGreater, assertLess } from "@std/assert";
-import { isQuarantined } from "../../src/core/election/state.ts";
 import { Cluster } from "./cluster.ts";
 import { EPOCH } from "./harness.ts";
+import { candidacyIn } from "../../src/core/election/state.ts";
+import { isQuarantined } from "../../src/core/lease/state.ts";
 
 const [INTERVAL, TIMEOUT] = [200, 1000];
 const [HOUR, YEAR] = [3_600_000, 31_536_000_000];
@@ -47,7 +48,7 @@ function desert(cluster: Cluster): void {
   cluster.runUntil(hasMoved, 5 * TIMEOUT);
 }
 
-const withholds = (cluster: Cluster, n: number): boolean => isQuarantined(cluster.state(n).election);
+const withholds = (cluster: Cluster, n: number): boolean => isQuarantined(cluster.state(n).lease);
 
 Deno.test("state: a leader keeps its leads while its only other voter restarts, and renewals write nothing", () => {
   const cluster = bareMajority();
@@ -144,7 +145,7 @@ Deno.test("state: a candidacy under a clock that is a year ahead does not inflat
   cluster.crash(3);
   cluster.skews.set(1, YEAR);
   restart(cluster, 1);
-  cluster.runUntil(() => cluster.state(1).election.candidacy !== undefined, 2 * TIMEOUT);
+  cluster.runUntil(() => candidacyIn(cluster.state(1).election) !== undefined, 2 * TIMEOUT);
   cluster.cut(1, 2);
   cluster.run(INTERVAL + 1);
   cluster.heal();

@@ -1,6 +1,4 @@
 import { assert, assertEquals } from "@std/assert";
-import type { TermId } from "../../src/core/message/message.ts";
-import { LIMITS } from "../../src/base/limits.ts";
 import { Cluster } from "./cluster.ts";
 import {
   claimIn,
@@ -14,6 +12,9 @@ import {
   TIMEOUT,
   voteFor,
 } from "./harness.ts";
+import { LIMITS } from "../../src/base/limits.ts";
+import { candidacyIn } from "../../src/core/election/state.ts";
+import type { TermId } from "../../src/core/message/message.ts";
 
 /** Returns the claims that the member has sent, oldest first. */
 function claims(solo: Solo): { address: string; term: number; succeeds: TermId | undefined }[] {
@@ -140,7 +141,7 @@ Deno.test("a candidate that learns of a higher term gives up at once", () => {
   const voter = solo.puppets.find(({ address }) => address === ping.address)!;
   voter.highestTerm = term + 7;
   solo.ack(voter, ping.message.nonce, voteFor({ term, sequence }, "stale-term"));
-  assert(solo.state.election.candidacy?.term !== term);
+  assert(candidacyIn(solo.state.election)?.term !== term);
   solo.advance(3 * INTERVAL);
   assert(claims(solo).at(-1)!.term > term + 7);
 });
@@ -158,7 +159,7 @@ Deno.test("a candidate rises above what a voter may have forgotten, and believes
     const voter = solo.puppets.find(({ address }) => address === ping.address)!;
     const limit = Math.min(claim.term + ahead, Number.MAX_SAFE_INTEGER);
     const effects = solo.ack(voter, ping.message.nonce, voteFor(claim, "forgotten", limit));
-    assertEquals(solo.state.election.seenTerm >= limit, isBelieved, `a term ${ahead} above the member's own`);
+    assertEquals(solo.state.lease.terms.seen >= limit, isBelieved, `a term ${ahead} above the member's own`);
     const isDropped = effects.some((effect) => effect.kind === "dropped" && effect.reason === "absurd-term");
     assertEquals(
       isDropped,

@@ -1,12 +1,22 @@
 /** Tests that members detect peers of a different cluster by exchanging voter lists. */
 
 import { assert, assertEquals } from "@std/assert";
-import { hashOf } from "../../src/core/membership/electorate.ts";
-import { electorateSize } from "../../src/core/membership/state.ts";
+import { Cluster } from "./cluster.ts";
+import {
+  addressOf,
+  INTERVAL,
+  messages,
+  ofKind,
+  type Puppet,
+  puppetOf,
+  sizesOf,
+  Solo,
+  statusOf,
+  TIMEOUT,
+} from "./harness.ts";
 import type { VoterList } from "../../src/core/message/message.ts";
 import { leaderOf } from "../../src/core/step.ts";
-import { Cluster } from "./cluster.ts";
-import { addressOf, INTERVAL, messages, ofKind, type Puppet, puppetOf, Solo, statusOf, TIMEOUT } from "./harness.ts";
+import { hashOf } from "../../src/core/util/hash.ts";
 
 const NAMED = [1, 2, 3];
 
@@ -204,7 +214,7 @@ Deno.test("differing lists are reported on both sides after ten timeouts, not be
 Deno.test("the quorum of all voters follows a smaller number a timeout later, a greater one at once", () => {
   const solo = new Solo([puppetOf(2), puppetOf(3)], { clusterSize: 5 });
   const addresses = solo.puppets.map(({ address }) => address);
-  const size = (): unknown => electorateSize(solo.state.membership);
+  const size = (): unknown => sizesOf(solo.state);
   const resize = (clusterSize: number): unknown => solo.input({ kind: "peers", addresses, clusterSize });
   solo.advance(TIMEOUT);
   resize(3);
@@ -228,7 +238,7 @@ Deno.test("a departed, unlisted voter counts for one timeout, since a leader may
   const solo = new Solo(puppets, { clusterSize: 3 });
   solo.advance(INTERVAL / 2);
   const named = puppets.slice(0, 2).map(({ address }) => address);
-  const size = (): unknown => electorateSize(solo.state.membership);
+  const size = (): unknown => sizesOf(solo.state);
   assertEquals(size(), { named: 5, all: 5 });
   for (const gone of puppets.slice(2)) {
     solo.leave(gone);

@@ -1,7 +1,7 @@
 /** Tests that the checks run on each step detect invalid steps. */
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import { BrokenInvariant } from "../../scripts/harness/examine/broken_invariant.ts";
+import { BrokenInvariant } from "../../src/core/util/invariant.ts";
 import { takeStep } from "../../scripts/harness/examine/examine.ts";
 import { checkInvariants } from "../../scripts/harness/examine/invariants.ts";
 import { type MemberState, step } from "../../src/core/step.ts";
@@ -109,22 +109,22 @@ Deno.test("a step's input and output messages are poisoned afterwards", () => {
 /** Ways to corrupt a valid state, keyed by the invariant they break. */
 const TAMPERED: Readonly<Record<string, (state: MemberState) => void>> = {
   "a live peer is indexed by boot": ({ membership }) => membership.byBoot.delete([...membership.byBoot.keys()][0]!),
-  "voter flags match": ({ membership: { voters } }) => voters.delete(voters.items[0]!),
-  "every live credible peer is in the probe order": ({ membership: { orders, voters } }) =>
+  "match the voter set": ({ membership: { voterPeers: voters } }) => voters.delete(voters.items[0]!),
+  "every live credible peer is in the probe order": ({ membership: { orders, voterPeers: voters } }) =>
     orders.credible.delete(voters.items[0]!),
-  "the advertised voter list has the right length": ({ membership: { electorate } }) =>
-    Object.assign(electorate, { told: { isMany: false, hashes: [1] } }),
-  "the lease is no longer than what a quorum has granted": ({ election: { candidacy } }) => candidacy!.deadline += 1,
+  "the advertised voter list has the right length": ({ membership: { voterList } }) =>
+    Object.assign(voterList, { told: { isMany: false, hashes: [1] } }),
+  "the lease is no longer than what a quorum has granted": ({ lease }) => lease.proposer.leases[0]!.deadline += 1,
   "a leader knows itself as the leader": ({ election }) => {
     election.leader = undefined;
     election.announced = undefined;
   },
-  "a stalled, closing or ineligible member does not stand": ({ election }) => election.stalled = true,
-  "a promise lasts at most one timeout": ({ election: { voting } }) =>
-    [...voting.supports.values()][0]!.expiresAt += 1e6,
-  "no vote is in force in quarantine": ({ election: { voting }, context }) => voting.quarantineUntil = context.now + 1,
-  "requests are forgotten after a timeout": ({ election: { asking } }) => {
-    const { sent, sequence } = asking;
+  "a stalled, closing, ineligible or delisted member does not stand": ({ election }) => election.stalled = true,
+  "a promise lasts at most one timeout": ({ lease: { acceptor } }) =>
+    [...acceptor.supports.values()][0]!.expiresAt += 1e6,
+  "no vote is in force in quarantine": ({ lease: { acceptor }, context }) => acceptor.quarantineUntil = context.now + 1,
+  "requests are forgotten after a timeout": ({ lease: { proposer } }) => {
+    const { sent, sequence } = proposer;
     const all = [...sent];
     sent.clear();
     sent.set(0, { now: -1, wall: 0 });

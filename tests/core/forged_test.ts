@@ -18,6 +18,9 @@ import {
   TIMEOUT,
   voteFor,
 } from "./harness.ts";
+import { candidacyIn } from "../../src/core/election/state.ts";
+import { stateIn } from "../../src/core/lease/acceptor.ts";
+import { DEFAULT_ELECTION } from "../../src/core/message/message.ts";
 
 const ELSEWHERE = { source: "6.6.6.6:666" };
 
@@ -65,7 +68,7 @@ Deno.test("a stranger releases nothing and names no successor", () => {
   for (const puppet of [...solo.puppets, stranger]) solo.introduce(puppet);
   const effects = solo.release(stranger, 10, solo.config.boot);
   assertEquals(messages(effects, "ping").filter(({ message }) => message.request !== undefined), []);
-  assertEquals(solo.state.election.successor, undefined);
+  assertEquals(solo.state.election.default.successor, undefined);
 });
 
 Deno.test("a hello that names another member's address is answered there, not where it came from", () => {
@@ -103,18 +106,18 @@ Deno.test("an unverified sender's claim gets no vote", () => {
   const thief = puppetOf(66, { id: voter.id, address: voter.address });
   const claim = claimOf(solo.wall);
   solo.ping(thief, claim, ELSEWHERE);
-  assertEquals(solo.state.election.ballot.holder, undefined);
+  assertEquals(stateIn(solo.state.lease, DEFAULT_ELECTION).holder, undefined);
 });
 
 Deno.test("an unverified sender cannot make a candidate yield", () => {
   const light = puppetOf(2, { weight: 1 });
   const solo = new Solo([light, puppetOf(3)], { weight: 5 });
   solo.puppets.forEach((puppet) => solo.introduce(puppet));
-  const term = solo.state.election.candidacy?.term;
+  const term = candidacyIn(solo.state.election)?.term;
   assert(term !== undefined);
   const thief = puppetOf(66, { id: light.id, address: light.address, weight: 99, leading: { term: 1, remaining: 1 } });
   solo.ping(thief, claimOf(1), ELSEWHERE);
-  assertEquals(solo.state.election.candidacy?.term, term);
+  assertEquals(candidacyIn(solo.state.election)?.term, term);
 });
 
 Deno.test("an unverified sender's idle report ends no quarantine", () => {
@@ -128,20 +131,20 @@ Deno.test("an unverified sender's idle report ends no quarantine", () => {
 
 Deno.test("an unverified sender's terms are ignored", () => {
   const { solo, other } = granted();
-  const before = solo.state.election.seenTerm;
+  const before = solo.state.lease.terms.seen;
   const thief = puppetOf(66, { id: other.id, address: other.address });
   for (let term = 2 * solo.wall; term < 2 ** 53; term += solo.wall) {
-    thief.highestTerm = Math.min(term, solo.state.election.seenTerm + 1e9);
+    thief.highestTerm = Math.min(term, solo.state.lease.terms.seen + 1e9);
     solo.ping(thief, undefined, ELSEWHERE);
   }
-  assertEquals(solo.state.election.seenTerm, before);
+  assertEquals(solo.state.lease.terms.seen, before);
 });
 
 Deno.test("a vote that answers no ping of this member elects nobody", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = new Solo([first, second], { weight: 5 });
   solo.puppets.forEach((puppet) => solo.introduce(puppet));
-  const { candidacy } = solo.state.election;
+  const candidacy = candidacyIn(solo.state.election);
   assert(candidacy !== undefined, "the heaviest of three should stand once it knows the two others");
   const { term } = candidacy;
   for (let nonce = 50_000; nonce < 50_010; nonce++) {

@@ -1,8 +1,9 @@
 /** Members with the option `state` whose saves fail. */
 
 import { assert, assertEquals, assertGreater } from "@std/assert";
-import { nextRandom } from "../../src/core/util/random.ts";
 import { Cluster } from "./cluster.ts";
+import { candidacyIn } from "../../src/core/election/state.ts";
+import { nextRandom } from "../../src/core/util/random.ts";
 
 const [INTERVAL, TIMEOUT] = [200, 1000];
 
@@ -58,11 +59,11 @@ Deno.test("full disk: a winner that cannot save never leads, and another member 
   const from = cluster.now;
   cluster.fullDisks.add(2);
   cluster.onSend = (sender) =>
-    void (sender === 2 && assertEquals(cluster.state(2).election.candidacy?.elected ?? false, false));
+    void (sender === 2 && assertEquals(candidacyIn(cluster.state(2).election)?.elected ?? false, false));
   cluster.command(1, { kind: "resign", to: "m2" });
   cluster.runUntil(() => cluster.leaders.includes("m3"), TIMEOUT);
   assertEquals(cluster.since(from, "m2").filter((what) => /^(elected|resigned|leader m2)/u.test(what)), []);
-  assert(!cluster.effectsOf(2).some((effect) => effect.kind === "view" && effect.leading), "m2 has never led");
+  assert(!cluster.effectsOf(2).some((effect) => effect.kind === "lead" && effect.leading), "m2 has never led");
 });
 
 Deno.test("full disk: a leader keeps a saved lead on the others' votes, and takes no new one", () => {
@@ -82,7 +83,7 @@ Deno.test("full disk: a lead ends if the leader cannot save a new vote for itsel
   cluster.run(2 * TIMEOUT);
   cluster.command(1, { kind: "withdraw", election: "jobs" });
   cluster.fullDisks.clear();
-  cluster.runUntil(() => cluster.state(1).election.durability?.isFailing === false, TIMEOUT);
+  cluster.runUntil(() => cluster.state(1).lease.durability?.isFailing === false, TIMEOUT);
   assertEquals([cluster.leaders, cluster.saves.get(1)?.at(-1)?.votes], [["m1"], []], "m1 leads without its own vote");
   cluster.fullDisks.add(1);
   const from = cluster.now;

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { type View, Views } from "../../scripts/harness/views.ts";
 import { keepMessage, keepStatus } from "../../scripts/harness/keep.ts";
 import { takeStep } from "../../scripts/harness/examine/examine.ts";
 import { createMember, leaderOf, type MemberState, peersOf, step, wakeAt } from "../../src/core/step.ts";
@@ -335,7 +336,8 @@ export class Solo {
 
   /** Whether the member currently leads, according to its latest view. */
   get leads(): boolean {
-    return leadsAt(this.log, this.now, this.wall);
+    const view = viewsIn(this.log).at(-1);
+    return view !== undefined && this.now < view.deadline && this.wall < view.wallDeadline;
   }
 
   #answer(send: Send): Effect[] {
@@ -368,8 +370,19 @@ export function voteIn(effects: readonly Effect[], claim: Claimed): string | und
   return vote === undefined ? undefined : vote.refusal ?? "granted";
 }
 
-/** Returns whether the member leads at the given time, according to the last view in `effects`. */
-export function leadsAt(effects: readonly Effect[], now: number, wall: number): boolean {
-  const view = ofKind(effects, "view").at(-1);
-  return view !== undefined && view.leading && now < view.deadline && wall < view.wallDeadline;
+/** Returns the default election's view after each of the effects in `part` of the log that changes it. */
+export function viewsIn(log: readonly Effect[], part: readonly Effect[] = log): View[] {
+  const [views, wanted] = [new Views(), new Set(part)];
+  return log.flatMap((effect) => {
+    views.take(effect);
+    const isRenewal = effect.kind === "lease" && effect.slot === 0 && views.of().leading;
+    return wanted.has(effect) && (isRenewal || (effect.kind === "lead" && effect.election === undefined))
+      ? [views.of()]
+      : [];
+  });
+}
+
+/** Returns the number of current voters, and of all that still count. */
+export function sizesOf({ context: { voters: { set } } }: MemberState): { named: number; all: number } {
+  return { named: set.current.size, all: (set.outgoing[0] ?? set.current).size };
 }

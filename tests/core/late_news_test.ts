@@ -27,7 +27,7 @@ Deno.test("a candidate that went unanswered once stands again long before a long
   const solo = new Solo([voter], { weight: 9, timeout });
   solo.introduce(voter);
   solo.advance(6 * INTERVAL);
-  assert(solo.state.election.failures === 1, "the first candidacy of m1 should go unanswered");
+  assert(solo.state.election.default.failures === 1, "the first candidacy of m1 should go unanswered");
   voter.grants = true;
   solo.advance(35 * INTERVAL);
   assertEquals(ofKind(solo.log, "elected").length, 1, "how often m1 is elected");

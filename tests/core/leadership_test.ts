@@ -1,5 +1,4 @@
 import { assert, assertEquals } from "@std/assert";
-import type { Effect } from "../../src/core/effect.ts";
 import { Cluster } from "./cluster.ts";
 import {
   addressOf,
@@ -16,8 +15,11 @@ import {
   puppetOf,
   Solo,
   TIMEOUT,
+  viewsIn,
   voteFor,
 } from "./harness.ts";
+import type { Effect } from "../../src/core/effect.ts";
+import { candidacyIn } from "../../src/core/election/state.ts";
 
 /** Creates a leader whose voters grant every claim. */
 function leaderOf(count: number, clusterSize = count + 1): Solo {
@@ -34,7 +36,7 @@ function silence(solo: Solo): void {
 
 function told(effects: readonly Effect[]): string[] {
   return effects.flatMap((effect) => {
-    if (effect.kind === "view") return [effect.leading ? "view leads" : "view none"];
+    if (effect.kind === "lead") return [effect.leading ? "view leads" : "view none"];
     if (effect.kind === "resigned") return [`resigned ${effect.reason}`];
     if (effect.kind === "leader") return [`leader ${effect.leader?.id ?? "none"}`];
     return effect.kind === "elected" ? ["elected"] : [];
@@ -52,7 +54,7 @@ function lastClaim(solo: Solo, puppet: Puppet): { nonce: number; term: number; s
     claim !== undefined,
     `the member should have claimed the lead from ${puppet.address}, and did not stand`,
   );
-  return { nonce: last!.nonce, term: claim.term || solo.state.election.candidacy!.term, sequence: claim.sequence };
+  return { nonce: last!.nonce, term: claim.term || candidacyIn(solo.state.election)!.term, sequence: claim.sequence };
 }
 
 Deno.test("a new leader updates the view, then emits events, then notifies peers", () => {
@@ -64,9 +66,9 @@ Deno.test("a new leader updates the view, then emits events, then notifies peers
     effect.kind === "send" && effect.message.kind === "ping" && effect.message.status.leading !== undefined
   );
   assert(announced > elected);
-  const [view] = ofKind(solo.log, "view");
+  const [view] = viewsIn(solo.log);
   const [event] = ofKind(solo.log, "elected");
-  assertEquals(view, { kind: "view", leading: true, term: EPOCH, deadline: LEASE, wallDeadline: EPOCH + LEASE });
+  assertEquals(view, { leading: true, term: EPOCH, deadline: LEASE, wallDeadline: EPOCH + LEASE });
   assertEquals(event, { kind: "elected", id: "m1", token: EPOCH });
 });
 
@@ -76,7 +78,7 @@ Deno.test("an outgoing leader clears the view, then emits events, then releases 
   solo.advance(INTERVAL);
   const effects = solo.input({ kind: "resign" });
   assertEquals(told(effects), ["view none", "resigned requested", "leader none"]);
-  assertEquals(kinds(effects)[0], "view");
+  assertEquals(kinds(effects)[0], "lead");
   const releases = messages(effects, "release").sort((a, b) => a.address < b.address ? -1 : 1);
   assertEquals(releases.map(({ address, message }) => [address, message.terms[0]?.successor]), [
     [addressOf(2), solo.puppets[1]!.boot],
@@ -93,7 +95,7 @@ Deno.test("a lease counts from the sending of the claim, not from its answer", (
   silence(solo);
   solo.now = 80;
   const effects = solo.ack(first, nonce, voteFor(claimOf(term, sequence)));
-  assertEquals(ofKind(effects, "view").map(({ deadline }) => deadline), [LEASE]);
+  assertEquals(viewsIn(solo.log, effects).map(({ deadline }) => deadline), [LEASE]);
 });
 
 Deno.test("the view never lasts longer than a quorum of promises", () => {
@@ -105,10 +107,10 @@ Deno.test("the view never lasts longer than a quorum of promises", () => {
       solo.puppets.forEach((puppet, index) => puppet.answers = index !== absent);
       solo.advance(INTERVAL / 4);
       solo.puppets.forEach((puppet, index) => {
-        const seen = solo.state.election.asking.backings.get(puppet.address);
+        const seen = solo.state.lease.proposer.acknowledgements.get(puppet.address);
         if (seen !== undefined) grantedAt[index] = seen.sentAt.now;
       });
-      const { deadline } = ofKind(solo.log, "view").at(-1)!;
+      const { deadline } = viewsIn(solo.log).at(-1)!;
       const newest = [...grantedAt, solo.now].sort((a, b) => b - a);
       assert(deadline <= newest[quorum - 1]! + LEASE, `${count + 1} members, round ${round}`);
     }
@@ -118,7 +120,7 @@ Deno.test("the view never lasts longer than a quorum of promises", () => {
 Deno.test("an unanswered leader steps down when its lease ends, and reports why", () => {
   const solo = leaderOf(2);
   silence(solo);
-  const { deadline } = ofKind(solo.log, "view").at(-1)!;
+  const { deadline } = viewsIn(solo.log).at(-1)!;
   solo.advance(deadline - solo.now - 0.001);
   assertEquals(solo.leads, true);
   assertEquals(told(solo.advance(0.001)), ["view none", "resigned lease-expired", "leader none"]);
@@ -131,7 +133,7 @@ Deno.test("a late tick ends the leadership before it sends requests", () => {
   assertEquals(solo.leads, false, "the view itself has ended");
   const effects = solo.input({ kind: "tick" });
   assertEquals(told(effects).slice(0, 2), ["view none", "resigned lease-expired"]);
-  assertEquals(kinds(effects)[0], "view");
+  assertEquals(kinds(effects)[0], "lead");
 });
 
 Deno.test("a vote that is read after a pause does not revive the term", () => {
@@ -200,7 +202,7 @@ Deno.test("a grant for an obsolete term is released", () => {
   const { nonce, term, sequence } = lastClaim(solo, first);
   silence(solo);
   solo.advance(2 * TIMEOUT);
-  assert(solo.state.election.candidacy?.term !== term, "the member should have given up and announced it");
+  assert(candidacyIn(solo.state.election)?.term !== term, "the member should have given up and announced it");
   solo.introduce(first);
   const effects = [...solo.ack(first, nonce, voteFor(claimOf(term, sequence))), ...solo.advance(INTERVAL)];
   assert(
@@ -222,10 +224,10 @@ Deno.test("a non-voter's vote does not count", () => {
 
 Deno.test("added voters raise the quorum, and cut short a lease that lacks it", () => {
   const solo = leaderOf(2);
-  const before = ofKind(solo.log, "view").at(-1)!;
+  const before = viewsIn(solo.log).at(-1)!;
   const addresses = [2, 3, 4, 5].map(addressOf);
   const effects = solo.input({ kind: "peers", addresses, clusterSize: 5 });
-  const after = ofKind(effects, "view").at(-1) ?? before;
+  const after = viewsIn(solo.log, effects).at(-1) ?? before;
   assert(after.leading && after.deadline <= before.deadline, "three of five have granted");
 
   const two = leaderOf(1);
@@ -248,7 +250,7 @@ Deno.test("voters that discovery drops stop counting once they are silent", () =
   for (const silent of gone) for (const witness of [first!, second!]) solo.accuse(witness, silent);
   solo.advance(3 * TIMEOUT);
   assert(solo.leads);
-  assertEquals(solo.state.membership.voters.size, 2);
+  assertEquals(solo.state.membership.voterPeers.size, 2);
   solo.puppets[0]!.answers = false;
   solo.advance(3 * TIMEOUT);
   assert(solo.leads, "two of three");
@@ -258,7 +260,7 @@ Deno.test("a leader renews with every heartbeat, and extends the view's deadline
   const solo = leaderOf(2);
   const from = solo.log.length;
   solo.advance(10 * INTERVAL);
-  const deadlines = ofKind(solo.log.slice(from), "view").map(({ deadline }) => deadline);
+  const deadlines = viewsIn(solo.log, solo.log.slice(from)).map(({ deadline }) => deadline);
   assert(deadlines.length >= 10);
   assert(deadlines.every((deadline, index) => index === 0 || deadline > deadlines[index - 1]!));
   assert(deadlines.at(-1)! > solo.now + LEASE - INTERVAL - 1);
@@ -269,7 +271,7 @@ Deno.test("a leader advertises its remaining lease", () => {
   const solo = leaderOf(2);
   silence(solo);
   solo.advance(INTERVAL / 2);
-  const { deadline, term } = ofKind(solo.log, "view").at(-1)!;
+  const { deadline, term } = viewsIn(solo.log).at(-1)!;
   const status = messages(solo.ask(solo.puppets[0]!), "ack").at(-1)!.message.status;
   assertEquals(status.leading, { term, remaining: deadline - solo.now });
 });
@@ -283,7 +285,7 @@ Deno.test("a term raised from outside is overtaken by a new leadership, and by e
   solo.input({ kind: "advance-term", term: token + 1000 });
   solo.advance(INTERVAL);
   assert(solo.leads);
-  const { term } = ofKind(solo.log, "view").at(-1)!;
+  const { term } = viewsIn(solo.log).at(-1)!;
   assert(term > token + 1000);
 });
 
@@ -291,7 +293,7 @@ Deno.test("a term raised during a candidacy is overtaken too", () => {
   const [first, second] = [puppetOf(2), puppetOf(3)];
   const solo = new Solo([first, second], { weight: 5 });
   solo.advance(0);
-  assert(solo.state.election.candidacy?.elected === false);
+  assert(candidacyIn(solo.state.election)?.elected === false);
   const raised = EPOCH + 1_000_000;
   solo.input({ kind: "advance-term", term: raised });
   first.grants = true;

@@ -1,8 +1,8 @@
 /** Tests that no stale state carries over from an earlier probe, ping, message or process at the same address. */
 
 import { assert, assertEquals } from "@std/assert";
-import { isBacked } from "../../src/core/election/asking.ts";
-import { stand } from "../../src/core/election/candidate.ts";
+import { isBacked } from "../../src/core/election/requests.ts";
+import { stand } from "../../src/core/election/candidacy.ts";
 import { recordOf } from "../../src/core/election/state.ts";
 import { markDead, matchAck } from "../../src/core/membership/membership.ts";
 import { type Peer, unknownPeer } from "../../src/core/membership/peer.ts";

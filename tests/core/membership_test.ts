@@ -1,8 +1,8 @@
 import { assert, assertEquals } from "@std/assert";
-import type { Effect } from "../../src/core/effect.ts";
-import { LIMITS } from "../../src/base/limits.ts";
 import { Cluster } from "./cluster.ts";
 import { addressOf, bootOf, claimOf, INTERVAL, kinds, messages, ofKind, puppetOf, Solo, TIMEOUT } from "./harness.ts";
+import { LIMITS } from "../../src/base/limits.ts";
+import type { Effect } from "../../src/core/effect.ts";
 
 function reasons(effects: readonly Effect[]): string[] {
   return ofKind(effects, "dropped").map(({ reason }) => reason);
@@ -300,7 +300,7 @@ Deno.test("discovery adds voters and drops them once they are silent", () => {
   });
   assertEquals(changes([...effects, ...solo.advance(INTERVAL)]), ["added m4"]);
   assertEquals(
-    solo.state.membership.peers.get(goes.address)?.voter,
+    solo.state.context.voters.set.isVoter(goes.address),
     true,
     "a delisted voter should count while it is alive",
   );
@@ -308,7 +308,7 @@ Deno.test("discovery adds voters and drops them once they are silent", () => {
   solo.advance(TIMEOUT - 50);
   for (const witness of [stays, comes]) solo.accuse(witness, goes);
   assertEquals(changes(solo.advance(TIMEOUT)), ["removed m3"]);
-  assertEquals(solo.state.membership.peers.get(goes.address)?.voter, false);
+  assertEquals(solo.state.context.voters.set.isVoter(goes.address), false);
   solo.advance(20 * TIMEOUT);
   assertEquals(solo.state.membership.peers.has(goes.address), false);
   assertEquals(solo.state.membership.peers.size, 2, "the member's own address should not be a peer");

@@ -1,9 +1,9 @@
 /** Tests members that do not vote, or no longer do. */
 
 import { assertEquals } from "@std/assert";
-import { DEFAULTS } from "../../src/base/limits.ts";
 import { Cluster } from "./cluster.ts";
 import { addressOf, INTERVAL, TIMEOUT } from "./harness.ts";
+import { DEFAULTS } from "../../src/base/limits.ts";
 
 /** Gives m1 to m4 a list that omits its receiver. */
 function list(cluster: Cluster, members: readonly number[], voters: readonly number[]): void {
@@ -30,7 +30,7 @@ function ledByFourth(): Cluster {
 function listings(cluster: Cluster): boolean[] {
   const changes: boolean[] = [];
   for (let ms = 0; ms < 10 * TIMEOUT; ms += INTERVAL) {
-    const { isDelisted } = cluster.state(4).membership.electorate;
+    const { isDelisted } = cluster.state(4).membership.listing;
     if (isDelisted !== (changes.at(-1) ?? false)) changes.push(isDelisted);
     cluster.run(INTERVAL);
   }

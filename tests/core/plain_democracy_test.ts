@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { Cluster } from "./cluster.ts";
-import { INTERVAL, messages, ofKind, puppetOf, Solo, TIMEOUT } from "./harness.ts";
+import { INTERVAL, messages, ofKind, puppetOf, Solo, TIMEOUT, viewsIn } from "./harness.ts";
 
 Deno.test("without a quorum one member alone leads", () => {
   const solo = new Solo([puppetOf(2, { answers: false }), puppetOf(3, { answers: false })], { quorum: "none" });
@@ -70,13 +70,13 @@ Deno.test("the surviving leader publishes its new term to its view and peers bef
   const solo = new Solo([rival], { quorum: "none", weight: 5 });
   solo.introduce(rival);
   assert(solo.leads);
-  const { term } = ofKind(solo.log, "view").at(-1)!;
+  const { term } = viewsIn(solo.log).at(-1)!;
   rival.leading = { term: term + 50, remaining: 400 };
   const effects = solo.ping(rival);
-  assertEquals(ofKind(effects, "view").map((view) => [view.leading, view.term]), [[true, term + 51]]);
+  assertEquals(viewsIn(solo.log, effects).map((view) => [view.leading, view.term]), [[true, term + 51]]);
   assertEquals(ofKind(effects, "leader").map(({ leader }) => leader?.token), [term + 51]);
   assertEquals(ofKind(effects, "resigned"), []);
-  assert(effects.findIndex(({ kind }) => kind === "view") < effects.findIndex(({ kind }) => kind === "leader"));
+  assert(effects.findIndex(({ kind }) => kind === "lead") < effects.findIndex(({ kind }) => kind === "leader"));
   assertEquals(solo.leader, "m1");
 });
 
@@ -90,7 +90,7 @@ Deno.test("a lighter leader gives way to a heavier, and does not stand while tha
   rival.leading = { term: 1, remaining: 400 };
   const effects = solo.ping(rival);
   assertEquals(ofKind(effects, "resigned").map(({ reason }) => reason), ["outweighed"]);
-  assertEquals(ofKind(effects, "view").map(({ leading }) => leading), [false]);
+  assertEquals(viewsIn(solo.log, effects).map(({ leading }) => leading), [false]);
   assertEquals(solo.leader, "m2");
   solo.advance(399);
   assertEquals(solo.leads, false);

@@ -39,7 +39,10 @@ Deno.test("the secret makes no pod a voter, so a minority cannot grow into a sec
   cluster.run(5 * TIMEOUT);
   for (const n of [4, 5]) {
     const peer = cluster.state(3).membership.peers.get(addressOf(n));
-    assert(peer?.alive && !peer.voter, `m3 should know m${n}, but not as a voter`);
+    assert(
+      peer?.alive && !cluster.state(3).context.voters.set.isVoter(peer.address),
+      `m3 should know m${n}, but not as a voter`,
+    );
   }
   assertEquals(cluster.leaders, ["m1"]);
 });

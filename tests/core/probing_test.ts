@@ -1,8 +1,8 @@
 import { assert, assertEquals } from "@std/assert";
-import { wakeAt } from "../../src/core/step.ts";
+import { addressOf, bootOf, INTERVAL, messages, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 import type { Effect } from "../../src/core/effect.ts";
 import type { Peer } from "../../src/core/membership/peer.ts";
-import { addressOf, bootOf, INTERVAL, messages, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";
+import { wakeAt } from "../../src/core/step.ts";
 
 /** The start time of the probe of a peer last heard at time 0. */
 const BEGINS = INTERVAL;
@@ -203,7 +203,7 @@ Deno.test("a removal made due by confirmations is not treated as a late tick", (
   first.answers = false;
   solo.advance(10 * INTERVAL + 10);
   other!.answers = false;
-  const { membership: { localHealth }, election: { standNotBefore } } = solo.state;
+  const { membership: { localHealth }, election: { default: { notBefore: standNotBefore } } } = solo.state;
   const { lastSign } = known(solo, other!);
   for (const witness of witnesses) solo.accuse(witness, first);
   assertEquals(wakeAt(solo.state), solo.now);
@@ -211,7 +211,7 @@ Deno.test("a removal made due by confirmations is not treated as a late tick", (
   solo.input({ kind: "tick" });
   assertEquals(solo.ids.includes(first.id), false);
   assertEquals([solo.state.membership.localHealth, known(solo, other!).lastSign], [localHealth, lastSign]);
-  assertEquals(solo.state.election.standNotBefore, standNotBefore, "the member's candidacy should not be delayed");
+  assertEquals(solo.state.election.default.notBefore, standNotBefore, "the member's candidacy should not be delayed");
 });
 
 Deno.test("a paused member excuses its peers even if a packet precedes the first tick", () => {

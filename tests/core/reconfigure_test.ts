@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { createMember, leaderOf, peersOf, step } from "../../src/core/step.ts";
-import type { ContestTerms, MemberConfig } from "../../src/core/input.ts";
+import type { MemberConfig, Ranking } from "../../src/core/input.ts";
 import type { Message } from "../../src/core/message/message.ts";
 import { Cluster } from "./cluster.ts";
 import { configOf, EPOCH } from "./harness.ts";
@@ -22,7 +22,7 @@ function seen(cluster: Cluster, by: number, id: string) {
   return peersOf(cluster.state(by)).find((peer) => peer.id === id);
 }
 
-function enterAll(cluster: Cluster, terms: ContestTerms): void {
+function enterAll(cluster: Cluster, terms: Ranking): void {
   for (const n of [1, 2, 3]) {
     cluster.command(n, { kind: "enter", election: "job", ...terms });
     awaitJob(cluster, 1, timeout);

@@ -1,9 +1,8 @@
 /** Tests replacing members one by one with members at new addresses, as in a rolling update of pods. */
 
 import { assertEquals } from "@std/assert";
-import { electorateSize } from "../../src/core/membership/state.ts";
 import { Cluster } from "./cluster.ts";
-import { claimOf, INTERVAL, messages, puppetOf, Solo, TIMEOUT } from "./harness.ts";
+import { claimOf, INTERVAL, messages, puppetOf, sizesOf, Solo, TIMEOUT } from "./harness.ts";
 
 /** Creates six members, three of which run at a time: 4, 5 and 6 replace 3, 2 and 1. Lower numbers are heavier. */
 function makeCluster(): Cluster {
@@ -59,10 +58,10 @@ Deno.test("a departed voter's promise counts against others for a timeout, unles
     goes.answers = false;
     const addresses = [stays.address, puppetOf(4).address];
     solo.input({ kind: "peers", addresses, clusterSize: 3 });
-    assertEquals(electorateSize(solo.state.membership).all, idle ? 3 : 4, `idle: ${idle}`);
+    assertEquals(sizesOf(solo.state).all, idle ? 3 : 4, `idle: ${idle}`);
     solo.advance(TIMEOUT + INTERVAL);
     assertEquals(
-      electorateSize(solo.state.membership).all,
+      sizesOf(solo.state).all,
       3,
       "the departed voter should stop counting once its promise expires",
     );

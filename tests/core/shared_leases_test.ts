@@ -1,7 +1,8 @@
 /** Leases that named elections share. Another thread may read the view between any two effects of a step. */
 
 import { assert, assertEquals } from "@std/assert";
-import { NamedViews } from "../../scripts/harness/named_views.ts";
+import { Views } from "../../scripts/harness/views.ts";
+import { namedCandidacies } from "../../src/core/election/state.ts";
 import { LIMITS } from "../../src/base/limits.ts";
 import { addressOf, bootOf, INTERVAL, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 
@@ -15,24 +16,27 @@ class Candidate {
     this.solo = new Solo(this.voters);
     this.solo.advance(0);
     for (const election of elections) this.solo.input({ kind: "enter", election, byWeight: true, rebalances: false });
-    while (this.solo.state.election.named.bids.size < elections.length && this.solo.now < TIMEOUT) this.solo.advance(1);
+    while (
+      this.solo.state.lease.proposer.candidacies.size - Number(this.solo.state.lease.proposer.candidacies.has("")) <
+        elections.length && this.solo.now < TIMEOUT
+    ) this.solo.advance(1);
   }
 
   /** Answers the newest request. */
   answer(voter: Puppet, granted: readonly string[], refused: readonly string[] = []): void {
-    const { asking, named } = this.solo.state.election;
+    const { sent, candidacies } = this.solo.state.lease.proposer;
     const votes = [...granted, ...refused].map((election) => ({
       election,
-      term: named.contests.get(election)!.bid!.term,
+      term: candidacies.get(election)!.term,
       refusal: refused.includes(election) ? "held" as const : undefined,
       limit: 0,
     }));
-    this.solo.ack(voter, 0, { sequence: Math.max(...asking.sent.keys()), epoch: voter.epoch, votes });
+    this.solo.ack(voter, 0, { sequence: Math.max(...sent.keys()), epoch: voter.epoch, votes });
   }
 
   /** Whether the view shows a lead that lasts `ms` longer, after each effect so far. */
   readings(election: string, ms = 0): boolean[] {
-    const views = new NamedViews();
+    const views = new Views();
     return this.solo.log.map((effect) => {
       views.take(effect);
       return views.termAt(election, this.solo.now + ms, this.solo.wall + ms) !== undefined;
@@ -78,19 +82,19 @@ Deno.test("the leave of a voter's earlier process does not keep the votes of its
   assert(!candidate.readings("a").at(-1), "the lead ends with the promise of the restarted voter");
 });
 
-Deno.test("when all slots are taken, a bid uses the lease of a quorum among its voters", () => {
+Deno.test("when all slots are taken, a candidacy uses the lease of a quorum among its voters", () => {
   // Each name has a 1 for the four of eight voters that grant it.
   const names = Array.from({ length: 256 }, (_, bits) => bits.toString(2).padStart(8, "0"))
     .filter((name) => name.replaceAll("0", "") === "1111");
   const candidate = new Candidate([2, 3, 4, 5, 6, 7, 8, 9], names);
-  const { voters, solo: { state: { election: { named } } } } = candidate;
+  const { voters, solo: { state: { election, lease } } } = candidate;
   for (const [place, voter] of voters.entries()) candidate.answer(voter, names.filter((name) => name[place] === "1"));
-  const waiting = [...named.bids].filter(({ elected }) => !elected).map(({ election }) => election);
-  assertEquals(waiting.length, names.length - LIMITS.leases, "the bids without a lease");
+  const waiting = namedCandidacies(election).filter(({ elected }) => !elected).map(({ election }) => election);
+  assertEquals(waiting.length, names.length - (LIMITS.leases - 1), "the candidacies without a lease");
   for (const voter of voters) candidate.answer(voter, waiting);
   assertEquals(
-    [named.candidates, named.bids.size, named.leases.length],
+    [election.named.candidates, namedCandidacies(election).length, lease.proposer.leases.length],
     [0, names.length, LIMITS.leases],
-    "waiting bids, all bids, leases",
+    "waiting candidacies, all candidacies, leases",
   );
 });

@@ -1,5 +1,6 @@
 import { assert, assertEquals, assertGreater } from "@std/assert";
 import { bootOf, claimOf, INTERVAL, messages, type Puppet, puppetOf, Solo, TIMEOUT } from "./harness.ts";
+import { candidacyIn } from "../../src/core/election/state.ts";
 
 /** How many claims this member has sent. */
 function claims(solo: Solo): number {
@@ -78,18 +79,18 @@ Deno.test("a member yields to a heavier candidate only if it will vote for it", 
   const [heavy, other] = followers({ weight: 9 }, {}) as [Puppet, Puppet];
   const solo = new Solo([heavy, other], { weight: 5 });
   solo.advance(2 * INTERVAL);
-  const { candidacy } = solo.state.election;
+  const candidacy = candidacyIn(solo.state.election);
   assert(candidacy !== undefined, "the member should stand, because the heavier one does not");
   assertEquals(solo.claim(heavy, claimOf(candidacy.term - 1)), "held", "the term is too old");
-  assertEquals(solo.state.election.candidacy?.term, candidacy.term, "yielding would end both candidacies");
+  assertEquals(candidacyIn(solo.state.election)?.term, candidacy.term, "yielding would end both candidacies");
   assertEquals(solo.claim(heavy, { ...claimOf(candidacy.term + 1), lease: 2 * TIMEOUT }), "longer-lease");
   assertEquals(
-    solo.state.election.candidacy?.term,
+    candidacyIn(solo.state.election)?.term,
     candidacy.term,
     "the member should not yield to a claim whose lease is too long",
   );
   assertEquals(solo.claim(heavy, claimOf(candidacy.term + 1)), "granted");
-  assertEquals(solo.state.election.candidacy, undefined);
+  assertEquals(candidacyIn(solo.state.election), undefined);
 });
 
 Deno.test("a candidate whose votes were wasted lets others go first, and its wait doubles each time", () => {
@@ -136,14 +137,14 @@ Deno.test("the heavier of two deadlocked candidates gives up once it has wasted 
   solo.introduce(heavy);
   solo.release(heavy, 1, undefined, { unanswered: true });
   solo.advance(2 * INTERVAL);
-  const { candidacy } = solo.state.election;
+  const candidacy = candidacyIn(solo.state.election);
   assert(candidacy !== undefined, "the member should stand, because the heavier one does not");
   assertEquals(
     solo.claim(heavy, claimOf(candidacy.term - 1)),
     "stale-term",
     "the heavier candidate should be refused",
   );
-  assertEquals(solo.state.election.candidacy?.term, candidacy.term, "the lighter candidate should continue");
+  assertEquals(candidacyIn(solo.state.election)?.term, candidacy.term, "the lighter candidate should continue");
 });
 
 Deno.test("a vote that runs out is wasted unless its candidate was in office; so is one that is not answered any more", () => {

@@ -4,8 +4,6 @@
  */
 
 import { assert, assertEquals } from "@std/assert";
-import type { Effect } from "../../src/core/effect.ts";
-import type { Answer, Claim, Request } from "../../src/core/message/message.ts";
 import {
   claimOf,
   INTERVAL,
@@ -19,6 +17,9 @@ import {
   voteIn,
 } from "./harness.ts";
 import { pingWith, voterOf } from "./voters.ts";
+import type { Effect } from "../../src/core/effect.ts";
+import { candidacyIn } from "../../src/core/election/state.ts";
+import type { Answer, Claim, Request } from "../../src/core/message/message.ts";
 
 /** Creates a leader with two voters that grant every claim. Either one completes the quorum. */
 function leading(): { readonly solo: Solo; readonly first: Puppet; readonly second: Puppet } {
@@ -85,8 +86,8 @@ Deno.test("support: no epoch is used for two candidates, nor again after the mac
   const epochs = [answerIn(ask(solo, first))!.epoch, answerIn(ask(solo, second))!.epoch];
   solo.advance(3 * TIMEOUT);
   // Simulate restoring a snapshot: the member's counters roll back while the wall clock moves on.
-  solo.state.election.voting.epoch = epochs[0]! - 1;
-  solo.state.election.voting.supports.clear();
+  solo.state.lease.acceptor.epoch = epochs[0]! - 1;
+  solo.state.lease.acceptor.supports.clear();
   solo.skew += 10 * TIMEOUT;
   solo.input({ kind: "tick" });
   epochs.push(answerIn(ask(solo, first))!.epoch);
@@ -185,7 +186,7 @@ Deno.test("support: a process's requests are ignored after it has left", () => {
 Deno.test("support: a request claims what this voter has not granted in its present epoch, and nothing in steady state", () => {
   const { solo, first, second } = leading();
   assertEquals(requestsTo(solo.advance(3 * INTERVAL), first).flatMap(({ claims }) => claims), []);
-  const { term } = solo.state.election.candidacy!;
+  const { term } = candidacyIn(solo.state.election)!;
   first.epoch += 1;
   const effects = solo.advance(3 * INTERVAL);
   assertEquals(requestsTo(effects, first).flatMap(({ claims }) => claims), [claiming(term, { inOffice: true })]);
@@ -226,7 +227,7 @@ Deno.test("support: a late answer from an ended epoch does not restore its votes
   assert(late!.sequence > early!.sequence);
   solo.ack(first, 0, { sequence: late!.sequence, epoch: 9, votes: [] });
   solo.ack(first, 0, { sequence: early!.sequence, epoch: 1, votes: [] });
-  assertEquals(solo.state.election.asking.backings.get(first.address)?.epoch, 9);
+  assertEquals(solo.state.lease.proposer.acknowledgements.get(first.address)?.epoch, 9);
   const [request] = requestsTo(solo.advance(INTERVAL), first).slice(-1);
   assertEquals(request?.claims.length, 1, "the leader should claim the vote again");
 });
@@ -248,7 +249,7 @@ Deno.test("support: a release goes to all voters to which the term was claimed, 
   solo.introduce(second);
   solo.advance(INTERVAL);
   assert(solo.leads, "two of three are enough");
-  const { term } = solo.state.election.candidacy!;
+  const { term } = candidacyIn(solo.state.election)!;
   solo.input({ kind: "resign" });
   const toSecond = (effects: readonly Effect[]) =>
     messages(effects, "release").filter(({ address }) => address === second.address).flatMap(({ message }) =>

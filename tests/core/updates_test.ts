@@ -1,9 +1,4 @@
 import { assert, assertEquals } from "@std/assert";
-import { transmissions } from "../../src/core/membership/swim.ts";
-import { rumorsFor } from "../../src/core/membership/gossip.ts";
-import type { Peer, Suspicion } from "../../src/core/membership/peer.ts";
-import type { Rumor } from "../../src/core/message/message.ts";
-import { LIMITS } from "../../src/base/limits.ts";
 import {
   addressOf,
   bootOf,
@@ -20,6 +15,12 @@ import {
 } from "./harness.ts";
 import { alive, dead, type Subject, suspect } from "./rumors.ts";
 import { changes, own, reasons, village } from "./village.ts";
+import { LIMITS } from "../../src/base/limits.ts";
+import { stateIn } from "../../src/core/lease/acceptor.ts";
+import { rumorsFor } from "../../src/core/membership/gossip.ts";
+import type { Peer, Suspicion } from "../../src/core/membership/peer.ts";
+import { transmissions } from "../../src/core/membership/swim.ts";
+import { DEFAULT_ELECTION, type Rumor } from "../../src/core/message/message.ts";
 
 function stateOf(suspicion: Suspicion | undefined): string {
   if (suspicion === undefined) return "alive";
@@ -292,7 +293,7 @@ Deno.test("a vote goes to its requester, even if its gossip puts another process
     gossip: { leaderHint: undefined, rumors: [alive(about, { boot: bootOf(0x200), incarnation: 9, id: "other" })] },
   });
   const granted = messages(effects, "ack").some(({ message }) => message.answer?.votes[0]?.refusal === undefined);
-  assertEquals(solo.state.election.ballot.holder?.boot, granted ? about.boot : undefined);
+  assertEquals(stateIn(solo.state.lease, DEFAULT_ELECTION).holder?.boot, granted ? about.boot : undefined);
 });
 
 Deno.test("a peer that suspects an already removed member is sent the verdict", () => {

@@ -1,9 +1,6 @@
 /** The voter's guards against rare orders of events, which the simulator seldom reaches. */
 
 import { assertEquals } from "@std/assert";
-import { support } from "../../src/core/election/support.ts";
-import { noteStood, voteForSelf } from "../../src/core/election/voter.ts";
-import { LIMITS } from "../../src/base/limits.ts";
 import {
   bootOf,
   claimOf,
@@ -17,6 +14,9 @@ import {
   voteIn,
 } from "./harness.ts";
 import { voterOf } from "./voters.ts";
+import { LIMITS } from "../../src/base/limits.ts";
+import { raisePromise, voteForSelf } from "../../src/core/lease/acceptor.ts";
+import { support } from "../../src/core/lease/support.ts";
 
 /** A member that only votes, and two candidates. */
 function voter(): { solo: Solo; first: Puppet; second: Puppet } {
@@ -72,7 +72,7 @@ Deno.test("a process that leaves loses its votes, and gets no support again", ()
   solo.leave(first);
   assertEquals(claimNamed(solo, second, "jobs", 11), "granted");
   // Membership drops such a request too, but only while it remembers the departure.
-  assertEquals(support(solo.state.election, first.boot, requestOf(first, claimOf(12))), undefined);
+  assertEquals(support(solo.state.lease, first.boot, requestOf(first, claimOf(12))), undefined);
 });
 
 Deno.test("a process that leaves ends no vote of another process at its address", () => {
@@ -87,7 +87,7 @@ Deno.test("a process that leaves ends no vote of another process at its address"
 Deno.test("a full voter forgets only free elections, and keeps their highest term as a floor", () => {
   const { solo, first, second } = voter();
   assertEquals(claimNamed(solo, first, "held", 10), "granted");
-  for (let n = 0; n < LIMITS.elections; n++) noteStood(solo.state.election, `free-${n}`, 50);
+  for (let n = 0; n < LIMITS.elections; n++) raisePromise(solo.state.lease, `free-${n}`, 50);
   assertEquals(claimNamed(solo, second, "held", 60), "held");
   assertEquals(claimNamed(solo, second, "free-0", 50), "forgotten");
   assertEquals(claimNamed(solo, second, "free-0", 51), "granted");
@@ -97,7 +97,7 @@ Deno.test("a full voter forgets only free elections, and keeps their highest ter
 Deno.test("a process that holds the most votes allowed gets no more, and others still do", () => {
   const { solo, first, second } = voter();
   assertEquals(claimNamed(solo, first, "one", 10), "granted");
-  solo.state.election.voting.supports.get(first.boot)!.elections += LIMITS.elections - 2;
+  solo.state.lease.acceptor.supports.get(first.boot)!.elections += LIMITS.elections - 2;
   assertEquals(claimNamed(solo, first, "last", 10), "granted");
   assertEquals(claimNamed(solo, first, "more", 10), "too-many");
   assertEquals(claimNamed(solo, first, "last", 11), "granted", "a new term takes no more room");

@@ -1,5 +1,4 @@
 import { assert, assertEquals } from "@std/assert";
-import { LIMITS } from "../../src/base/limits.ts";
 import {
   bootOf,
   type Claimed,
@@ -15,6 +14,10 @@ import {
   voteIn,
 } from "./harness.ts";
 import { pingWith, voterOf } from "./voters.ts";
+import { LIMITS } from "../../src/base/limits.ts";
+import { candidacyIn } from "../../src/core/election/state.ts";
+import { stateIn } from "../../src/core/lease/acceptor.ts";
+import { DEFAULT_ELECTION } from "../../src/core/message/message.ts";
 
 const a = (): Puppet => puppetOf(2);
 const b = (): Puppet => puppetOf(3);
@@ -207,7 +210,7 @@ Deno.test("a member reports its own idleness", () => {
 
   const candidate = new Solo([puppetOf(2), puppetOf(3)], { weight: 9 });
   candidate.puppets.forEach((puppet) => candidate.introduce(puppet));
-  assert(candidate.state.election.candidacy !== undefined);
+  assert(candidacyIn(candidate.state.election) !== undefined);
   const said = messages(candidate.ask(candidate.puppets[0]!), "ack").at(-1)?.message.status;
   assertEquals(said?.idle, false, "a candidate should not be idle");
 });
@@ -304,7 +307,7 @@ Deno.test("a lighter candidate yields its own vote to a heavier one, a heavier d
     const solo = new Solo([rival, b()], { weight: 1 });
     solo.puppets.forEach((puppet) => solo.introduce(puppet));
     solo.advance(2 * INTERVAL);
-    const own = solo.state.election.candidacy?.term ?? 0;
+    const own = candidacyIn(solo.state.election)?.term ?? 0;
     assert(own > 0, "the member should stand");
     assertEquals(solo.claim(rival, claimOf(own + 1)), answer, `rival of weight ${weight}`);
   }
@@ -315,7 +318,7 @@ Deno.test("a restarted member is not fooled by claims meant for its old boot", (
   const solo = voterOf(first, b());
   const claim = claimOf(10);
   solo.ping(first, claim, { to: "00000000000000fe" });
-  assertEquals(solo.state.election.ballot.holder, undefined);
+  assertEquals(stateIn(solo.state.lease, DEFAULT_ELECTION).holder, undefined);
 });
 
 Deno.test("a voter goes on voting for the leader in office after it lost sight of it for longer than a grant", () => {

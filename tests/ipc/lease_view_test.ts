@@ -1,10 +1,21 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { SharedView } from "../../src/ipc/shared_view.ts";
+import { LeaseView, SharedLeases } from "../../src/ipc/lease_view.ts";
+import { Stamp } from "../../src/ipc/stamp.ts";
 
 const TERM = 1_764_000_000_005;
 
-function lease(ms: number, term = TERM): Parameters<SharedView["publish"]>[0] {
+function lease(ms: number, term = TERM) {
   return { leading: true, term, deadline: performance.now() + ms, wallDeadline: Date.now() + ms };
+}
+
+/** Opens a view, or the other side of one. Its `publish` writes the lease too. */
+function open(handle?) {
+  const leases = new SharedLeases(handle?.leases);
+  const view = new LeaseView(leases, handle?.view);
+  const point = view.publish.bind(view);
+  view.publish = (state) =>
+    [leases.publish.bind(leases), point].forEach((write) => write({ ...state, slot: 0, generation: 1 }));
+  return view;
 }
 
 function busy(ms: number): void {
@@ -13,14 +24,14 @@ function busy(ms: number): void {
 }
 
 Deno.test("a fresh view does not lead", () => {
-  const view = new SharedView();
+  const view = open();
   assertEquals(view.isLeader(), false);
   assertEquals(view.term(), undefined);
 });
 
 Deno.test("both sides of one buffer agree", () => {
-  const view = new SharedView();
-  const writer = new SharedView(view.buffer);
+  const view = open();
+  const writer = open(view.share());
   writer.publish(lease(60_000));
   assertEquals(view.isLeader(), true);
   assertEquals(view.term(), TERM);
@@ -29,7 +40,7 @@ Deno.test("both sides of one buffer agree", () => {
 });
 
 Deno.test("each deadline alone ends the lease", () => {
-  const view = new SharedView();
+  const view = open();
   view.publish({ ...lease(60_000), deadline: performance.now() - 1 });
   assertEquals(view.isLeader(), false);
   view.publish({ ...lease(60_000), wallDeadline: Date.now() - 1 });
@@ -37,7 +48,7 @@ Deno.test("each deadline alone ends the lease", () => {
 });
 
 Deno.test("a lease runs out while nobody writes, in a busy loop too", () => {
-  const view = new SharedView();
+  const view = open();
   const { deadline, ...rest } = lease(60);
   view.publish({ ...rest, deadline, wallDeadline: Date.now() + 60_000 });
   let last = -Infinity;
@@ -54,7 +65,7 @@ Deno.test("a lease runs out while nobody writes, in a busy loop too", () => {
 });
 
 Deno.test("deadlines may be infinite, negative or in the far future", () => {
-  const view = new SharedView();
+  const view = open();
   view.publish({ leading: true, term: Number.MAX_SAFE_INTEGER, deadline: Infinity, wallDeadline: Infinity });
   assertEquals(view.term(), Number.MAX_SAFE_INTEGER);
   view.publish({ leading: true, term: 1, deadline: -5.5, wallDeadline: Infinity });
@@ -64,7 +75,7 @@ Deno.test("deadlines may be infinite, negative or in the far future", () => {
 });
 
 Deno.test("a silenced view says no, whatever the loop writes", () => {
-  const view = new SharedView();
+  const view = open();
   view.publish(lease(60_000));
   view.silence(true);
   assertEquals(view.isLeader(), false);
@@ -75,12 +86,12 @@ Deno.test("a silenced view says no, whatever the loop writes", () => {
 });
 
 Deno.test("a writer stopped halfway does not block reads of the previous value", () => {
-  const view = new SharedView();
+  const view = open();
   view.publish(lease(60_000));
   const { term } = lease(60_000);
   const words = new Int32Array(view.buffer);
   const before = words.slice();
-  new SharedView(view.buffer).publish({ ...lease(-1), leading: false });
+  open(view.share()).publish({ ...lease(-1), leading: false });
   const [version] = before;
   // The second lease is fully written, except for the final version word that publishes it.
   Atomics.store(words, 0, version!);
@@ -92,24 +103,26 @@ Deno.test("a writer stopped halfway does not block reads of the previous value",
 });
 
 Deno.test("stamps keep microseconds", () => {
-  const view = new SharedView();
-  new SharedView(view.buffer).stamp(123_456_789.25);
-  assertEquals(view.stamped(), 123_456_789.25);
+  const stamp = new Stamp();
+  new Stamp(stamp.buffer).write(123_456_789.25);
+  assertEquals(stamp.read(), 123_456_789.25);
 });
 
 Deno.test("a term is never seen with another term's deadline", async () => {
   // The writer alternates between a valid lease with an even term and an expired lease with an odd term.
-  const view = new SharedView();
-  const module = new URL("../../src/ipc/shared_view.ts", import.meta.url).href;
+  const view = open();
+  const module = new URL("../../src/ipc/lease_view.ts", import.meta.url).href;
   const source = `
-    import { SharedView } from ${JSON.stringify(module)};
+    import { LeaseView, SharedLeases } from ${JSON.stringify(module)};
     self.onmessage = ({ data }) => {
-      const view = new SharedView(data);
+      const leases = new SharedLeases(data.leases);
+      for (const slot of [0, 1]) leases.publish({ slot, generation: 1, deadline: slot === 0 ? 1e12 : -1e12, wallDeadline: 1e15 });
+      const view = new LeaseView(leases, data.view);
       const end = performance.now() + 400;
       let written = 0;
       while (performance.now() < end) {
         const even = written++ % 2 === 0;
-        view.publish({ leading: true, term: 2 ** 33 * (1 + written % 1000) + (even ? 0 : 1), deadline: even ? 1e12 : -1e12, wallDeadline: 1e15 });
+        view.publish({ leading: true, term: 2 ** 33 * (1 + written % 1000) + (even ? 0 : 1), slot: even ? 0 : 1, generation: 1 });
       }
       self.postMessage(written);
     };
@@ -121,7 +134,7 @@ Deno.test("a term is never seen with another term's deadline", async () => {
     const next = (): Promise<number> => new Promise((resolve) => worker.onmessage = ({ data }) => resolve(data));
     await next();
     const finished = next();
-    worker.postMessage(view.buffer);
+    worker.postMessage(view.share());
     let seen = 0;
     const end = performance.now() + 400;
     while (performance.now() < end) {

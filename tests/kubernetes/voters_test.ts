@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertInstanceOf, assertMatch, assertThrows } from "@std/assert";
-import { quorumOf } from "../../src/core/election/lease.ts";
+import { quorumOf } from "../../src/core/voters/voter_set.ts";
 import { DiscoveryError } from "../../src/base/errors.ts";
 import { ordinalOf } from "../../src/kubernetes/environment.ts";
 import { endpointsPeers, kubernetes, type KubernetesOptions, kubernetesPeers } from "../../src/kubernetes/mod.ts";

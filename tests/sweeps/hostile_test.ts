@@ -3,13 +3,16 @@
  */
 
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
-import { type MemberState, wakeAt } from "../../src/core/step.ts";
-import type { InputEvent } from "../../src/core/input.ts";
-import { expectedOf } from "../../src/core/membership/membership.ts";
-import type { Message, Rumor } from "../../src/core/message/message.ts";
-import { LIMITS } from "../../src/base/limits.ts";
 import { addressOf, bootOf, claimOf, INTERVAL, ofKind, type Puppet, puppetOf, Solo, TIMEOUT } from "../core/harness.ts";
+import { LIMITS } from "../../src/base/limits.ts";
+import { candidacyIn } from "../../src/core/election/state.ts";
+import type { InputEvent } from "../../src/core/input.ts";
+import { stateIn } from "../../src/core/lease/acceptor.ts";
+import { expectedOf } from "../../src/core/membership/membership.ts";
+import { DEFAULT_ELECTION, type Message, type Rumor } from "../../src/core/message/message.ts";
+import type { MemberState } from "../../src/core/state.ts";
+import { wakeAt } from "../../src/core/step.ts";
+import fc from "fast-check";
 
 const RUNS = 150;
 
@@ -218,8 +221,8 @@ function kept(state: MemberState): number {
     state.election.releases.length +
     state.membership.broadcasts.size + state.membership.lookups.size + state.membership.probing.peers.length +
     state.membership.suspects.size +
-    state.election.asking.sent.size + state.election.asking.backings.size + state.election.voting.supports.size +
-    state.election.voting.ballots.size + (state.election.candidacy?.granted.size ?? 0);
+    state.lease.proposer.sent.size + state.lease.proposer.acknowledgements.size + state.lease.acceptor.supports.size +
+    state.lease.acceptor.states.size + (candidacyIn(state.election)?.granted.size ?? 0);
   for (const { askers } of state.membership.indirectProbes.values()) count += askers.size;
   for (const { pings } of state.membership.peers.values()) count += pings.size;
   return count;
@@ -262,7 +265,7 @@ Deno.test("a view update precedes its events for every order of inputs", () => {
       let leading = 0;
       let elected = 0;
       for (const effect of solo.log) {
-        if (effect.kind === "view") leading = effect.leading ? effect.term : 0;
+        if (effect.kind === "lead" && effect.election === undefined) leading = effect.leading ? effect.term : 0;
         if (effect.kind === "elected") assertEquals([leading, elected], [effect.token, 0]);
         if (effect.kind === "elected") elected = effect.token;
         if (effect.kind === "resigned") assertEquals([leading, elected], [0, effect.token]);
@@ -329,15 +332,15 @@ Deno.test("an unverified sender cannot change the leader, the membership or any 
     fc.property(fc.array(strangersPacket, { maxLength: 80 }), (packets) => {
       const { solo } = community();
       assert(solo.leads);
-      const { ballot } = solo.state.election;
+      const ballot = stateIn(solo.state.lease, DEFAULT_ELECTION);
       const promised = [ballot.holder, ballot.term];
-      const seen = solo.state.election.seenTerm;
+      const seen = solo.state.lease.terms.seen;
       const from = solo.log.length;
       for (const packet of packets) solo.input(packet);
       const changes = solo.log.slice(from).filter(({ kind }) => !["send", "dropped"].includes(kind));
       assertEquals(changes, []);
       assertEquals([ballot.holder, ballot.term], promised);
-      assertEquals(solo.state.election.seenTerm, seen);
+      assertEquals(solo.state.lease.terms.seen, seen);
       solo.advance(3 * TIMEOUT);
       assert(solo.leads);
     }),

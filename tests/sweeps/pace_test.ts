@@ -1,6 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { Cluster } from "../core/cluster.ts";
 import { INTERVAL, TIMEOUT } from "../core/harness.ts";
+import { candidacyIn } from "../../src/core/election/state.ts";
 
 /** Returns a cluster that m1 leads and whose start-up gossip has died down. The wall clocks disagree. */
 function calm(size: number, timeout = TIMEOUT): Cluster {
@@ -26,7 +27,7 @@ Deno.test("a follower's heartbeat doubles as its ack, and renews the lease withi
   assertEquals(rateOf(cluster), 2, "datagrams of a follower among three");
   for (let ms = 0; ms < INTERVAL; ms++) {
     cluster.run(1);
-    const left = cluster.state(1).election.candidacy!.deadline - cluster.now;
+    const left = candidacyIn(cluster.state(1).election)!.lease!.deadline - cluster.now;
     assert(
       left > TIMEOUT - 1.1 * INTERVAL,
       `m1 should lose one interval of its lease at most, but has ${left} ms left`,

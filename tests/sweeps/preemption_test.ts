@@ -79,47 +79,47 @@ const HEAVY = { id: "heavy", address: "10.0.0.1:1", weight: 9 };
 const LIGHT = { id: "light", address: "10.0.0.2:1", weight: 1 };
 
 Deno.test("a member's hold-off doubles with each short tenure, up to 64 timeouts", () => {
-  const offices = new FlapDamping(TIMEOUT);
+  const damping = new FlapDamping(TIMEOUT);
   const holds: number[] = [];
   let now = 0;
   for (let round = 0; round < 8; round++) {
-    offices.begin(HEAVY, now);
+    damping.begin(HEAVY, now);
     now += 9 * TIMEOUT;
-    offices.end(now);
-    offices.begin(LIGHT, now + TIMEOUT);
-    holds.push((offices.heldBackUntil(HEAVY) - now) / TIMEOUT);
+    damping.end(now);
+    damping.begin(LIGHT, now + TIMEOUT);
+    holds.push((damping.heldBackUntil(HEAVY) - now) / TIMEOUT);
     now += 20 * TIMEOUT;
   }
   assertEquals(holds, [2, 4, 8, 16, 32, 64, 64, 64]);
-  offices.begin(HEAVY, now);
-  offices.end(now + 10 * TIMEOUT);
-  offices.begin(LIGHT, now + 11 * TIMEOUT);
-  assertEquals(offices.heldBackUntil(HEAVY), -Infinity, "ten timeouts in office should clear earlier failures");
+  damping.begin(HEAVY, now);
+  damping.end(now + 10 * TIMEOUT);
+  damping.begin(LIGHT, now + 11 * TIMEOUT);
+  assertEquals(damping.heldBackUntil(HEAVY), -Infinity, "ten timeouts in office should clear earlier failures");
 });
 
 Deno.test("a member is held back under its id and under its address, and by its own failures only", () => {
-  const offices = new FlapDamping(TIMEOUT);
-  offices.begin(HEAVY, 0);
-  offices.end(100);
-  offices.begin(LIGHT, 200);
-  assertEquals(offices.heldBackUntil({ ...HEAVY, address: "10.0.0.9:1" }), 100 + 2 * TIMEOUT);
-  assertEquals(offices.heldBackUntil({ ...HEAVY, id: "another" }), 100 + 2 * TIMEOUT);
-  assertEquals(offices.heldBackUntil({ id: "another", address: "10.0.0.9:1", weight: 9 }), -Infinity);
-  offices.begin(HEAVY, 300);
-  assertEquals(offices.heldBackUntil(LIGHT), -Infinity, "yielding to a heavier member should not count as a failure");
+  const damping = new FlapDamping(TIMEOUT);
+  damping.begin(HEAVY, 0);
+  damping.end(100);
+  damping.begin(LIGHT, 200);
+  assertEquals(damping.heldBackUntil({ ...HEAVY, address: "10.0.0.9:1" }), 100 + 2 * TIMEOUT);
+  assertEquals(damping.heldBackUntil({ ...HEAVY, id: "another" }), 100 + 2 * TIMEOUT);
+  assertEquals(damping.heldBackUntil({ id: "another", address: "10.0.0.9:1", weight: 9 }), -Infinity);
+  damping.begin(HEAVY, 300);
+  assertEquals(damping.heldBackUntil(LIGHT), -Infinity, "yielding to a heavier member should not count as a failure");
 });
 
 Deno.test("a member that was offered the lead and did not take it has failed", () => {
-  const offices = new FlapDamping(TIMEOUT);
-  offices.begin(LIGHT, 0);
-  offices.offer(HEAVY);
-  offices.end(50 * TIMEOUT);
-  offices.begin(LIGHT, 51 * TIMEOUT);
-  assertEquals(offices.heldBackUntil(HEAVY), 53 * TIMEOUT);
-  offices.offer(HEAVY);
-  offices.end(60 * TIMEOUT);
-  offices.begin(HEAVY, 60 * TIMEOUT);
-  assertEquals(offices.heldBackUntil(HEAVY), 53 * TIMEOUT, "accepting the offer should not count as another failure");
+  const damping = new FlapDamping(TIMEOUT);
+  damping.begin(LIGHT, 0);
+  damping.offer(HEAVY);
+  damping.end(50 * TIMEOUT);
+  damping.begin(LIGHT, 51 * TIMEOUT);
+  assertEquals(damping.heldBackUntil(HEAVY), 53 * TIMEOUT);
+  damping.offer(HEAVY);
+  damping.end(60 * TIMEOUT);
+  damping.begin(HEAVY, 60 * TIMEOUT);
+  assertEquals(damping.heldBackUntil(HEAVY), 53 * TIMEOUT, "accepting the offer should not count as another failure");
 });
 
 Deno.test("a crash is a failure even with a heavier successor; yielding after a long tenure is forgiven", () => {
@@ -141,22 +141,22 @@ Deno.test("a crash is a failure even with a heavier successor; yielding after a 
 });
 
 Deno.test("a leader that goes on under another term has not failed", () => {
-  const offices = new FlapDamping(TIMEOUT);
+  const damping = new FlapDamping(TIMEOUT);
   let now = 0;
   for (let term = 0; term < 5; term++) {
-    offices.begin(HEAVY, now);
+    damping.begin(HEAVY, now);
     now += TIMEOUT;
-    offices.end(now);
+    damping.end(now);
   }
-  offices.begin(HEAVY, now);
-  assertEquals(offices.heldBackUntil(HEAVY), -Infinity);
+  damping.begin(HEAVY, now);
+  assertEquals(damping.heldBackUntil(HEAVY), -Infinity);
 });
 
 Deno.test("the tenure history is bounded", () => {
-  const offices = new FlapDamping(TIMEOUT);
+  const damping = new FlapDamping(TIMEOUT);
   const holder = (n: number) => ({ id: `m${n}`, address: `10.0.${n >> 8}.${n & 255}:1`, weight: -n });
-  for (let n = 0; n < 10 * LIMITS.officeRecords; n++) offices.begin(holder(n), n);
-  const remembered = Array.from({ length: 10 * LIMITS.officeRecords }, (_, n) => holder(n))
-    .filter((each) => offices.heldBackUntil(each) > -Infinity);
-  assertLess(remembered.length, LIMITS.officeRecords + 1);
+  for (let n = 0; n < 10 * LIMITS.flapRecords; n++) damping.begin(holder(n), n);
+  const remembered = Array.from({ length: 10 * LIMITS.flapRecords }, (_, n) => holder(n))
+    .filter((each) => damping.heldBackUntil(each) > -Infinity);
+  assertLess(remembered.length, LIMITS.flapRecords + 1);
 });

@@ -1,8 +1,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
 import { LeaseClock } from "../../src/ipc/lease_clock.ts";
-import { NamedView, SharedLeases } from "../../src/ipc/lease_view.ts";
-import { SharedView } from "../../src/ipc/shared_view.ts";
+import { LeaseView, SharedLeases } from "../../src/ipc/lease_view.ts";
 import { GuestClock } from "../../src/view/guest_clock.ts";
 import { attach } from "../../src/view/mod.ts";
 
@@ -13,10 +12,15 @@ const HOUR = 3_600_000;
 function threads(ahead: number) {
   const time = { now: 2 * HOUR, skew: 1_800_000_000_000 };
   const wall = () => time.now + time.skew;
-  const owner = new SharedView();
-  const guest = new SharedView(owner.buffer, new GuestClock({ ...SYSTEM_CLOCK, now: () => time.now + ahead, wall }));
+  const leases = new SharedLeases();
+  const guest = new LeaseView(
+    leases,
+    undefined,
+    new GuestClock({ ...SYSTEM_CLOCK, now: () => time.now + ahead, wall }),
+  );
+  guest.publish({ leading: true, term: 7, slot: 0, generation: 1 });
   const renew = () =>
-    owner.publish({ leading: true, term: 7, deadline: time.now + LEASE, wallDeadline: wall() + LEASE });
+    leases.publish({ slot: 0, generation: 1, deadline: time.now + LEASE, wallDeadline: wall() + LEASE });
   const assertOneLease = (): void => {
     time.now += LEASE - 10;
     assert(guest.isLeader(), "the guest leads until shortly before the deadline");
@@ -59,40 +63,39 @@ Deno.test("a suspend ends the guest's lease, and later leases have their full le
   assertOneLease();
 });
 
-Deno.test("silencing a view reaches attached views, of the default election and of named ones", () => {
+Deno.test("silencing a view reaches attached views", () => {
   const lease = { leading: true, term: 7, slot: 0, generation: 1, deadline: Infinity, wallDeadline: Infinity };
   const leases = new SharedLeases();
   leases.publish(lease);
-  for (const owner of [new SharedView(), new NamedView(leases)]) {
-    const view = attach(owner.share());
-    assertEquals(view.token, null);
-    owner.publish(lease);
-    assertEquals(view.token, 7);
-    owner.silence(true);
-    assertEquals([view.isLeader(), view.token, view.remaining()], [false, null, 0]);
-  }
+  const owner = new LeaseView(leases);
+  const view = attach(owner.share());
+  assertEquals(view.token, null);
+  owner.publish(lease);
+  assertEquals(view.token, 7);
+  owner.silence(true);
+  assertEquals([view.isLeader(), view.token, view.remaining()], [false, null, 0]);
 });
 
 Deno.test("attach refuses an invalid handle", () => {
-  const handle = new SharedView().share();
+  const handle = new LeaseView(new SharedLeases()).share();
   assertThrows(() => attach(undefined as never), TypeError, "must come from share()");
   assertThrows(() => attach({ ...handle, format: "democracy-view/0" }), TypeError, "this version");
   assertThrows(() => attach(JSON.parse(JSON.stringify(handle))), TypeError, "lost its shared memory");
 });
 
 for (const leading of [true, false]) {
-  Deno.test(`a named view follows a lead that ${leading ? "moves to another lease" : "ends"} while it is read`, () => {
+  Deno.test(`a view follows a lead that ${leading ? "moves to another lease" : "ends"} while it is read`, () => {
     const first = { leading: true, term: 7, slot: 0, generation: 1, deadline: Infinity, wallDeadline: Infinity };
     const second = { ...first, leading, slot: 1, generation: 2 };
     const leases = new SharedLeases();
     for (const lease of [first, second]) leases.publish(lease);
-    const loop = new NamedView(leases);
+    const loop = new LeaseView(leases);
     loop.publish(first);
     const writes = [second];
     const wall = (): number => {
       for (const lead of writes.splice(0)) loop.publish(lead);
       return 0;
     };
-    assertEquals(new NamedView(leases, loop.buffer, new LeaseClock({ ...SYSTEM_CLOCK, wall })).isLeader(), leading);
+    assertEquals(new LeaseView(leases, loop.buffer, new LeaseClock({ ...SYSTEM_CLOCK, wall })).isLeader(), leading);
   });
 }

@@ -11,7 +11,7 @@ import { createMember, type MemberState, step, wakeAt } from "../../../src/core/
 import type { Effect } from "../../../src/core/effect.ts";
 import type { Input } from "../../../src/core/input.ts";
 import type { Mutable } from "../../../src/core/message/blank.ts";
-import { chosenVoters } from "../../../src/options/chosen_voters.ts";
+import { chosenVoters } from "../../../src/core/voters/select.ts";
 import { createWire, type Wire } from "../../../src/wire/wire.ts";
 import { median } from "../../harness/statistics.ts";
 import { DEFAULT_TIMING } from "../../harness/stand.ts";

@@ -5,16 +5,19 @@
  * @module
  */
 
-import type { MemberState } from "../../../src/core/step.ts";
-import { isInForce } from "../../../src/core/election/support.ts";
-import type { Effect } from "../../../src/core/effect.ts";
-import type { Input } from "../../../src/core/input.ts";
-import type { Status } from "../../../src/core/message/message.ts";
-import { expect } from "./broken_invariant.ts";
 import { checkInvariants } from "./invariants.ts";
 import { keepEffect } from "../keep.ts";
 import { spoilPool, spoilReceived, spoilTold } from "./spoil.ts";
 import { malformed } from "./well_formed.ts";
+import type { Effect } from "../../../src/core/effect.ts";
+import { candidacyIn } from "../../../src/core/election/state.ts";
+import type { Input } from "../../../src/core/input.ts";
+import { stateIn } from "../../../src/core/lease/acceptor.ts";
+import { isInForce } from "../../../src/core/lease/support.ts";
+import { votes } from "../../../src/core/membership/state.ts";
+import { DEFAULT_ELECTION, type Status } from "../../../src/core/message/message.ts";
+import type { MemberState } from "../../../src/core/state.ts";
+import { expect } from "../../../src/core/util/invariant.ts";
 
 /** Runs and checks a step. Returns effects that are safe to retain, or throws a `BrokenInvariant`. */
 export function takeStep<State>(
@@ -52,9 +55,9 @@ function checkEffects(state: MemberState, effects: readonly Effect[]): void {
     checkStatus(state, message.status);
     if (message.kind === "ack" || message.request === undefined) continue;
     const { sequence, claims } = message.request;
-    const { candidacy, asking, membership: { peers } } = state.election;
-    expect(peers.get(effect.address)?.voter === true, "only voters are asked for their votes");
-    expect(sequence <= asking.sequence, "each request has a unique sequence number");
+    const candidacy = candidacyIn(state.election);
+    expect(state.context.voters.set.isVoter(effect.address), "only voters are asked for their votes");
+    expect(sequence <= state.lease.proposer.sequence, "each request has a unique sequence number");
     for (const { term } of claims) {
       expect(candidacy === undefined || term <= candidacy.term, "a claim matches the candidacy");
     }
@@ -62,21 +65,24 @@ function checkEffects(state: MemberState, effects: readonly Effect[]): void {
 }
 
 /** Checks that a sent status matches the member's state at the end of the step. */
-function checkStatus({ beat, membership, election, context: { config, now } }: MemberState, status: Status): void {
-  const { candidacy, ballot, voting } = election;
+function checkStatus(
+  { beat, membership, lease, election, context: { config, now } }: MemberState,
+  status: Status,
+): void {
+  const candidacy = candidacyIn(election);
   expect(status.beat === beat && status.incarnation === membership.incarnation, "each status has its own beat");
   expect(status.id === config.id && status.address === config.address, "a status identifies its sender");
   expect(status.weight === config.weight, "a status has the member's weight");
-  expect(status.highestTerm === election.seenTerm, "a status reports the highest term");
-  const votes = membership.electorate.votes && now >= voting.quarantineUntil && election.durability?.isFailing !== true;
-  expect(status.voting === votes, "a status reports whether the member votes");
+  expect(status.highestTerm === lease.terms.seen, "a status reports the highest term");
+  const isVoting = votes(membership) && now >= lease.acceptor.quarantineUntil && lease.durability?.isFailing !== true;
+  expect(status.voting === isVoting, "a status reports whether the member votes");
   expect(
     status.leading?.term === (candidacy?.elected ? candidacy.term : undefined),
     "a status reports the current leadership",
   );
-  const isBound = candidacy !== undefined || isInForce(election, ballot);
+  const isBound = candidacy !== undefined || isInForce(lease, stateIn(lease, DEFAULT_ELECTION));
   expect(!(status.idle && isBound), "a member with a candidacy, a lead or a promise is not idle");
   if (candidacy?.elected && status.leading !== undefined) {
-    expect(status.leading.remaining <= candidacy.deadline - now, "a status never overstates the lease");
+    expect(status.leading.remaining <= candidacy.lease!.deadline - now, "a status never overstates the lease");
   }
 }

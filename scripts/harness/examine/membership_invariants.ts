@@ -4,13 +4,13 @@
  * @module
  */
 
-import { hashOf } from "../../../src/core/membership/electorate.ts";
+import { LIMITS } from "../../../src/base/limits.ts";
 import type { Peer } from "../../../src/core/membership/peer.ts";
-import { isCredible, type Membership } from "../../../src/core/membership/state.ts";
+import { isCredible, isOutgoing, isVoter, listed, type Membership, votes } from "../../../src/core/membership/state.ts";
 import { findRemovalDue } from "../../../src/core/membership/suspicion.ts";
 import { MOST_SUSPICIONS, WORST_HEALTH } from "../../../src/core/membership/swim.ts";
-import { LIMITS } from "../../../src/base/limits.ts";
-import { expect } from "./broken_invariant.ts";
+import { hashOf } from "../../../src/core/util/hash.ts";
+import { expect } from "../../../src/core/util/invariant.ts";
 
 /** Peer counts by state. */
 interface Count {
@@ -37,7 +37,7 @@ export function checkMembership(self: Membership): void {
     if (self.departed.get(peer.departed) === peer) count.departed += 1;
   }
   checkCounts(self, count);
-  checkElectorate(self);
+  checkVoterList(self);
   const { localHealth, incarnation, context: { now, config } } = self;
   expect(localHealth >= 0 && localHealth <= WORST_HEALTH, "local health is in range");
   expect(incarnation >= 0 && incarnation < LIMITS.maxTerm, "this member's incarnation is in range");
@@ -51,17 +51,17 @@ export function checkMembership(self: Membership): void {
 function checkNamed(self: Membership, peer: Peer, count: Count): void {
   const { address } = peer;
   expect(
-    peer.configured === (self.named.has(address) || peer.leaving),
-    "a peer is configured exactly if it is listed or leaving",
+    peer.configured === (listed(self).has(address) || isOutgoing(self, peer)),
+    "a peer is configured exactly if it is listed or an outgoing voter",
   );
   const hasLeft = peer.promisedUntil > -Infinity;
   expect(
-    !peer.leaving || (peer.voter && (peer.alive || hasLeft)),
-    "a leaving peer is a voter that is alive or has just left",
+    !isOutgoing(self, peer) || peer.alive || hasLeft,
+    "an outgoing voter is alive or has just left",
   );
-  expect(!peer.voter || peer.configured, "only configured peers vote");
-  expect(peer.voter === self.voters.has(peer), "voter flags match the set of voters");
-  if (peer.voter) count.voters += 1;
+  expect(!isVoter(self, peer) || peer.configured, "only configured peers vote");
+  expect(isVoter(self, peer) === self.voterPeers.has(peer), "the voters among the peers match the voter set");
+  if (isVoter(self, peer)) count.voters += 1;
   if (peer.configured && !peer.alive) count.absent += 1;
 }
 
@@ -101,7 +101,11 @@ function checkCounts(self: Membership, count: Count): void {
     "the boot and id indexes hold only live peers",
   );
   expect(self.suspects.size === count.suspects, "suspects are alive");
-  expect(self.voters.size === count.voters, "voters are peers");
+  expect(
+    self.voterPeers.size === count.voters &&
+      count.voters === self.context.voters.set.addresses.size - (votes(self) ? 1 : 0),
+    "voters are peers",
+  );
   expect(self.departed.size === count.departed, "each departed boot belongs to a known peer");
   expect(credible.size === count.credible, "every live credible peer is in the probe order");
   expect(strangers.size === count.alive - count.credible, "every live stranger is in the probe order");
@@ -111,14 +115,12 @@ function checkCounts(self: Membership, count: Count): void {
     expect(probing.peers[place]!.probe !== probing.peers[place - 1]!.probe, "no two peers share a probe");
   }
   for (const peer of self.lookups) expect(self.peers.get(peer.address) === peer, "only known peers are looked up");
-  expect(self.peers.size - self.named.size <= LIMITS.strangers + count.voters, "strangers stay within their limit");
+  expect(self.peers.size - listed(self).size <= LIMITS.strangers + count.voters, "strangers stay within their limit");
 }
 
-function checkElectorate({ electorate, voters, context: { config } }: Membership): void {
-  const { told, votes, isStale } = electorate;
-  if (!Number.isFinite(electorate.size)) return;
-  const named = voters.items.filter(({ leaving }) => !leaving).map(({ address }) => address);
-  if (votes && !electorate.isLeaving) named.push(config.address);
+function checkVoterList({ voterList: { told, isStale }, context: { voters } }: Membership): void {
+  if (!Number.isFinite(voters.proposal.size)) return;
+  const named = voters.set.current.addresses;
   const isMany = isStale || named.length > LIMITS.toldVoters;
   expect(told.isMany === isMany, "the advertised voter list is omitted exactly if it is too long or stale");
   if (told.isMany) return;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { ALL_VOTE, CHOSEN, chosenQuorum } from "../../../src/options/chosen_voters.ts";
+import { ALL_VOTE, CHOSEN, chosenQuorum } from "../../../src/core/voters/select.ts";
 import type { MachinePlan } from "../machine.ts";
 import type { Weather } from "../network.ts";
 import { Random } from "../random.ts";

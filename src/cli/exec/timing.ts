@@ -4,7 +4,7 @@
  * @module
  */
 
-import { leaseLength } from "../../core/election/lease.ts";
+import { leaseLength } from "../../core/lease/length.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 import { checkNumber } from "../../options/checks.ts";
 

@@ -11,23 +11,29 @@
  * @module
  */
 
+import { leaseLength } from "../lease/length.ts";
 import type { Peer } from "../membership/peer.ts";
 import { ping } from "../membership/sending.ts";
+import { isVoter } from "../membership/state.ts";
 import type { Answer, Boot } from "../message/message.ts";
-import { backingOf, requestTo } from "./asking.ts";
-import { ask } from "./candidate.ts";
-import { leaseLength } from "./lease.ts";
-import { owe } from "./named/bids.ts";
-import { claimFrom } from "./named/claims.ts";
-import { type Changeover, type ElectionState, recordOf } from "./state.ts";
+import { claimFrom, owe } from "./claims.ts";
+import { ask, requestTo } from "./requests.ts";
+import {
+  candidacyIn,
+  type Changeover,
+  type ElectionState,
+  hasNamedCandidacy,
+  namedCandidacies,
+  recordOf,
+} from "./state.ts";
 
 /** Handles the news that a process has begun to vote. If it replaces a voter of named leads, its answer begins the changeover. */
 export function noteVoting(self: ElectionState, peer: Peer): void {
-  if (self.named.bids.size > 0 && hasOldPromise(self, peer, peer.boot)) askNow(self, peer);
+  if (hasNamedCandidacy(self) && hasOldPromise(self, peer, peer.boot)) askNow(self, peer);
 }
 
 function askNow(self: ElectionState, peer: Peer): void {
-  if (!peer.voter || !ask(self, false)) return;
+  if (!isVoter(self.membership, peer) || !ask(self, false)) return;
   ping(self.membership, peer).request = requestTo(self, peer);
   claimFrom(self, peer, self.named.owed.get(peer.address) ?? []);
 }
@@ -55,35 +61,29 @@ export function completeAnswer(self: ElectionState, peer: Peer, from: Boot, answ
 /** Whether a promise of an earlier process at the peer's address still holds. */
 function hasOldPromise(self: ElectionState, peer: Peer, from: Boot): boolean {
   const { now, config } = self.context;
-  const old = backingOf(self, peer.address);
+  const old = self.lease.proposer.acknowledgements.get(peer.address);
   return old !== undefined && old.boot !== from && now < old.sentAt.now + leaseLength(config.timeout, config.drift);
 }
 
 function beginChangeover(self: ElectionState, { address }: Peer, { epoch, sequence }: Answer): Changeover {
-  for (const made of self.named.bids) owe(self, address, made);
+  for (const candidacy of namedCandidacies(self)) owe(self, address, candidacy);
   return { epoch, sequence, votes: new Map(), awaited: undefined };
 }
 
-function collectVotes(
-  { candidacy, named }: ElectionState,
-  { address }: Peer,
-  changeover: Changeover,
-  answer: Answer,
-): void {
+function collectVotes(self: ElectionState, { address }: Peer, changeover: Changeover, answer: Answer): void {
   changeover.sequence = Math.max(changeover.sequence, answer.sequence);
   for (const vote of answer.votes) {
     if (vote.election === changeover.awaited) changeover.awaited = undefined;
-    const made = named.contests.get(vote.election)?.bid;
-    if (made?.term === vote.term) named.owed.get(address)?.delete(made);
-    else if (candidacy?.election !== vote.election || candidacy.term !== vote.term) continue;
+    const candidacy = candidacyIn(self, vote.election);
+    if (candidacy?.term !== vote.term) continue;
+    self.named.owed.get(address)?.delete(candidacy);
     changeover.votes.set(vote.election, vote);
   }
 }
 
-function hasAllVotes({ candidacy, named: { bids, candidates } }: ElectionState, { votes }: Changeover): boolean {
-  // Counting first saves a walk over all bids for each datagram.
-  if (votes.size < bids.size - candidates) return false;
-  if (candidacy?.elected === true && !votes.has(candidacy.election)) return false;
-  for (const { elected, election } of bids) if (elected && !votes.has(election)) return false;
+function hasAllVotes({ lease: { proposer: { candidacies } }, named }: ElectionState, { votes }: Changeover): boolean {
+  // Counting first saves a walk over all candidacies for each datagram.
+  if (votes.size < candidacies.size - named.candidates - 1) return false;
+  for (const { elected, election } of candidacies.values()) if (elected && !votes.has(election)) return false;
   return true;
 }

@@ -1,98 +1,131 @@
 /**
- * Commands from the application: stepping down on request, on a stall or on close, and advancing past an external
- * token.
+ * Commands from the application, for any election.
  *
  * @module
  */
 
-import { advanceLead, leaveOffice, stand, stepBack } from "./candidate.ts";
+import { LIMITS } from "../../base/limits.ts";
 import type { ResignReason } from "../effect.ts";
-import type { Resignation } from "../input.ts";
+import type { Ranking, Resignation } from "../input.ts";
+import { isWithholding } from "../lease/state.ts";
+import { noteTerm } from "../lease/terms.ts";
 import { DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
+import { nextRandom } from "../util/random.ts";
+import { reviewLead, scheduleRebalance, setEntry, updateEntry } from "./announce/lists.ts";
+import { leaveOffice, overtake, stand, stepBack } from "./candidacy.ts";
 import { mayLead } from "./eligibility.ts";
-import { endCandidacies, giveUpAll, giveUpExcept } from "./named/commands.ts";
+import { rankedRivals } from "./named/standing.ts";
+import { newParticipation } from "./participation.ts";
 import { RETIREMENT } from "./patience.ts";
 import { noteOffer } from "./preemption.ts";
-import { type ElectionState, isQuarantined, isWithholding } from "./state.ts";
+import { candidacyIn, type ElectionState, leadIn, namedCandidacies, participationIn } from "./state.ts";
 import { handOver } from "./succession.ts";
-import { isInForce } from "./support.ts";
 
-/** Hands leadership to a peer and stands aside for a while. Does nothing if this member is not the leader. */
-export function resign(self: ElectionState, { reason = "requested", to, aside = 1 }: Resignation): void {
-  if (self.candidacy?.elected !== true) return;
-  const { now, config } = self.context;
-  if (reason === "outweighed") noteOffer(self, to);
-  else if (aside > 0) self.retiredUntil = now + Math.max(aside, RETIREMENT * config.timeout);
-  handOver(self, reason, to);
+/** Enters a named election. */
+export function enter(self: ElectionState, election: ElectionName, { byWeight, rebalances }: Ranking): void {
+  const { named, context: { random } } = self;
+  if (named.participations.has(election)) return;
+  const rank = { before: 0, at: -Infinity, changes: -1 };
+  const participation = { ...newParticipation(election, nextRandom(random)), byWeight, rebalances, rank };
+  named.participations.set(election, participation);
+  updateEntry(self, participation);
+  reviewLead(self, election);
+  scheduleRebalance(self);
 }
 
-/**
- * Handles an external token that has reached `term`. A leader at or below that term immediately stands for a newer one,
- * and its voters vote for it again.
- */
-export function advanceTerm(self: ElectionState, term: number): void {
-  self.seenTerm = Math.max(self.seenTerm, term);
-  if (self.candidacy === undefined || self.candidacy.term > term) return;
-  if (!self.candidacy.elected) return stepBack(self);
-  if (self.context.config.quorum === "none") return advanceLead(self, term);
-  if (isWithholding(self) || !mayLead(self)) return handOver(self, "outweighed");
-  // As its own successor it keeps a heavier member from taking the lead in between.
-  leaveOffice(self, "outweighed", self.context.config);
-  stand(self, self.successor?.released);
+/** Hands over the lead of a named election, and stops standing in it. */
+export function withdraw(self: ElectionState, election: ElectionName): void {
+  const { named } = self;
+  const participation = named.participations.get(election);
+  if (participation === undefined) return;
+  resign(self, { election });
+  stepBack(self, candidacyIn(self, election));
+  named.participations.delete(election);
+  named.open.delete(participation);
+  named.retired.delete(participation);
+  setEntry(self, { election, stands: false, term: 0 });
 }
 
-/** Hands over leadership and stops standing because this member is closing. */
-export function withdraw(self: ElectionState, isLeaving: boolean): void {
+/** Hands the lead to a peer and stands aside for a while. Does nothing if this member is not the leader. */
+export function resign(self: ElectionState, resignation: Resignation): void {
+  const { election = DEFAULT_ELECTION, reason = "requested", to, aside = 1 } = resignation;
+  const { named, context: { now, config } } = self;
+  const lead = leadIn(self, election);
+  if (lead === undefined) return;
+  if (reason === "outweighed") {
+    if (election === DEFAULT_ELECTION) noteOffer(self, to);
+  } else if (aside > 0) {
+    participationIn(self, election)!.retiredUntil = now + Math.max(aside, RETIREMENT * config.timeout);
+    if (election !== DEFAULT_ELECTION) named.retired.add(named.participations.get(election)!);
+  }
+  handOver(self, lead, reason, { to });
+}
+
+/** Handles an external token that has reached `term`. A leader at or below that term stands for a newer one at once. */
+export function advanceTerm(self: ElectionState, election: ElectionName, term: number): void {
+  const { lease, named, context: { config } } = self;
+  noteTerm(lease, election, term);
+  const candidacy = candidacyIn(self, election);
+  if (candidacy === undefined || candidacy.term > term) return;
+  if (!candidacy.elected) return stepBack(self, candidacy);
+  if (config.quorum === "none") return overtake(self, candidacy, term);
+  if (isWithholding(lease) || !mayLead(self)) return handOver(self, candidacy, "outweighed");
+  // As its own successor it keeps a higher-ranked member from taking the lead in between.
+  const participation = participationIn(self, election)!;
+  leaveOffice(self, candidacy, "outweighed", { successor: { boot: config.boot } });
+  participation.successor &&= { ...participation.successor, chosen: participation.chosen };
+  const hasRoom = election === DEFAULT_ELECTION || named.candidates < LIMITS.candidacies;
+  if (hasRoom) stand(self, participation, participation.successor);
+}
+
+/** Sets whether this member leads an election only while no other member can. */
+export function setLastResort(self: ElectionState, election: ElectionName, isLastResort: boolean): void {
+  const participation = participationIn(self, election);
+  if (participation === undefined) return;
+  participation.isLastResort = isLastResort;
+  if (isLastResort) stepBack(self, candidacyIn(self, election));
+  if (participation === self.default) return;
+  updateEntry(self, self.named.participations.get(election)!);
+  scheduleRebalance(self);
+  self.named.isDirty = true;
+}
+
+/** Ends all candidacies, and hands over every lead except those in `keep`. See `Ending` for `isLeaving`. */
+export function standDown(
+  self: ElectionState,
+  reason: ResignReason,
+  keep?: readonly ElectionName[],
+  isLeaving = false,
+): void {
+  const [kept, own, others] = [new Set(keep), candidacyIn(self), namedCandidacies(self)];
+  const rivals = others.length > 0 ? rankedRivals(self) : [];
+  for (const candidacy of own === undefined ? others : [own, ...others]) {
+    if (!candidacy.elected) stepBack(self, candidacy);
+    else if (!kept.has(candidacy.election)) handOver(self, candidacy, reason, { rivals, isLeaving });
+  }
+  if (isLeaving) self.named.list.told = self.named.list.version;
+}
+
+/** Stops standing for good, because this member closes. See {@linkcode standDown}. */
+export function stepDown(self: ElectionState, keep: readonly ElectionName[] | undefined, isLeaving = false): void {
   self.closing = true;
-  handOver(self, "closed");
-  stepBack(self);
-  giveUpAll(self, "closed", isLeaving);
+  standDown(self, "closed", keep, isLeaving);
 }
 
-/** Begins to close. See {@linkcode standDown}. */
-export function stepDown(self: ElectionState, keep: readonly ElectionName[] | undefined): void {
-  self.closing = true;
-  standDown(self, "closed", keep);
-}
-
-/** Stops making promises. Returns true if, as far as this member remembers, none of its promises is in force. */
-export function endVoting(self: ElectionState): boolean {
-  const { voting } = self;
-  voting.deferred = undefined;
-  return !isQuarantined(self) && ![...voting.ballots.values()].some((ballot) => isInForce(self, ballot));
-}
-
-/** Gives up leadership when the application thread stalls. The member may stand again once the thread resumes. */
+/** Gives up all leads when the application's thread stalls. The member may stand again once the thread resumes. */
 export function setStalled(self: ElectionState, stalled: boolean): void {
   self.stalled = stalled;
-  if (!stalled) return;
-  handOver(self, "stalled");
-  stepBack(self);
-  giveUpAll(self, "stalled");
-}
-
-/** Ends all candidacies, and hands over every lead except those in `keep`. */
-export function standDown(self: ElectionState, reason: ResignReason, keep: readonly ElectionName[] = []): void {
-  if (!keep.includes(DEFAULT_ELECTION)) handOver(self, reason);
-  stepBack(self);
-  giveUpExcept(self, reason, new Set(keep));
+  if (stalled) standDown(self, "stalled");
 }
 
 /** Once this member is no longer listed, ends its candidacies and asks for all its leads to move. */
 export function reviewDelisting(self: ElectionState): void {
-  const { membership: { electorate: { isDelisted } }, context: { effects } } = self;
+  const { lease, membership: { listing: { isDelisted } }, context: { effects } } = self;
   if (isDelisted === self.wasDelisted) return;
   self.wasDelisted = isDelisted;
   effects.push({ kind: "listing", isDelisted });
   if (!isDelisted) return;
-  stepBack(self);
-  endCandidacies(self);
-  if (self.candidacy !== undefined) effects.push({ kind: "relocate" });
-  for (const { election } of self.named.bids) effects.push({ kind: "relocate", election });
-}
-
-/** Sets whether this member leads the default election only while no other member can. */
-export function setLastResort(self: ElectionState, isLastResort: boolean): void {
-  self.isLastResort = isLastResort;
-  if (isLastResort) stepBack(self);
+  for (const candidacy of [...lease.proposer.candidacies.values()]) stepBack(self, candidacy);
+  if (leadIn(self) !== undefined) effects.push({ kind: "relocate" });
+  for (const { election } of namedCandidacies(self)) effects.push({ kind: "relocate", election });
 }

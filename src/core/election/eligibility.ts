@@ -8,15 +8,15 @@ import type { ElectionState } from "./state.ts";
 
 /** Whether this member may begin to lead any election. */
 export function mayLead({ context: { config }, membership, stalled, closing }: ElectionState): boolean {
-  return config.eligible && !stalled && !closing && !membership.electorate.isDelisted;
+  return config.eligible && !stalled && !closing && !membership.listing.isDelisted;
 }
 
 /** Whether it may stand in the default election. */
 export function isEligible(self: ElectionState): boolean {
-  return mayLead(self) && self.context.now >= self.retiredUntil;
+  return mayLead(self) && self.context.now >= self.default.retiredUntil;
 }
 
 /** Whether peers should wait for it, or hand over to it, in the default election. They know this as `eligible`. */
 export function isWilling(self: ElectionState): boolean {
-  return isEligible(self) && !self.isLastResort;
+  return isEligible(self) && !self.default.isLastResort;
 }

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { outranks } from "./rank.ts";
 import { LIMITS } from "../../base/limits.ts";
+import { outranks } from "./rank.ts";
 
 /** Identifies a leader. A restarted process has a new boot but often keeps one of these fields. */
 export interface Holder {
@@ -115,7 +115,7 @@ export class FlapDamping {
       this.#records.set(key, record);
     }
     for (const key of this.#records.keys()) {
-      if (this.#records.size <= LIMITS.officeRecords) break;
+      if (this.#records.size <= LIMITS.flapRecords) break;
       this.#records.delete(key);
     }
   }

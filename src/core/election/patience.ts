@@ -4,8 +4,9 @@
  * @module
  */
 
+import { isOutdated } from "../lease/candidacy.ts";
+import type { Candidacy } from "../lease/state.ts";
 import { answerTime } from "../membership/round_trip.ts";
-import { leaseLength } from "./lease.ts";
 import type { ElectionState } from "./state.ts";
 
 /** Intervals that a candidate waits for a quorum before giving up. */
@@ -22,10 +23,6 @@ const LONGEST_FIRST_WAIT = 30;
 export const RETIREMENT = 2;
 /** Timeouts for which a candidate of last resort leaves a vacancy to the others. */
 export const LAST_RESORT = 2;
-/**
- * Tolerance in ms. The wall clock counts whole ms, so it may reach the end of a lease before the monotonic clock does.
- */
-export const WALL_GRAIN = 2;
 
 /** Returns the backoff in ms after an unanswered candidacy that followed `failures` others. */
 export function backoffAfter({ context: { config: { interval, timeout } } }: ElectionState, failures: number): number {
@@ -34,7 +31,7 @@ export function backoffAfter({ context: { config: { interval, timeout } } }: Ele
 }
 
 /** Returns how long a candidate waits for a quorum before giving up, in ms. */
-export function askingTime({ context: { config }, membership }: ElectionState): number {
+function askingTime({ context: { config }, membership }: ElectionState): number {
   return Math.max(ASKING_INTERVALS * config.interval, ASKING_TRIPS * answerTime(membership.roundTrips));
 }
 
@@ -43,7 +40,8 @@ export function turnOf({ context: { config }, membership: { roundTrips: { mean }
   return mean > config.interval ? mean : config.interval;
 }
 
-/** Whether a candidacy is older than a lease. Its term could then win after a newer one that a restarted voter has forgotten. */
-export function isOutdated({ asking, context }: ElectionState, { startedAt }: { readonly startedAt: number }): boolean {
-  return context.now >= startedAt + leaseLength(asking.lease, context.config.drift);
+/** Whether a candidacy has timed out, or is too old to win. */
+export function isExhausted(self: ElectionState, candidacy: Candidacy): boolean {
+  if (candidacy.elected) return false;
+  return self.context.now >= candidacy.startedAt + askingTime(self) || isOutdated(self.lease, candidacy);
 }

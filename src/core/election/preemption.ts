@@ -6,31 +6,33 @@
  */
 
 import type { Peer } from "../membership/peer.ts";
-import { findSuccessor, isReady, rivals } from "./standing.ts";
+import { DEFAULT_ELECTION } from "../message/message.ts";
 import { heaviest, outranks } from "./rank.ts";
-import type { ElectionState } from "./state.ts";
+import { isReady, rivals } from "./standing.ts";
+import { type ElectionState, leadIn } from "./state.ts";
+import { findSuccessor } from "./succession.ts";
 
 /** Asks for the lead to move if a peer should have it. */
 export function considerHandOver(self: ElectionState): void {
-  if (self.candidacy?.elected !== true) return;
-  const heir = self.isLastResort ? findSuccessor(self) : findHeavier(self);
-  if (heir !== undefined) self.context.effects.push({ kind: "relocate", to: heir.id });
+  if (leadIn(self) === undefined) return;
+  const successor = self.default.isLastResort ? findSuccessor(self, DEFAULT_ELECTION) : findHeavier(self);
+  if (successor !== undefined) self.context.effects.push({ kind: "relocate", to: successor.id });
 }
 
 /** Records that this member yields to the member `to`. */
-export function noteOffer({ offices, membership, context: { config } }: ElectionState, to: string | undefined): void {
-  const heir = to === undefined ? undefined : membership.byId.get(to);
-  if (config.preemptAfter !== undefined && heir !== undefined) offices.offer(heir);
+export function noteOffer({ damping, membership, context: { config } }: ElectionState, to: string | undefined): void {
+  const successor = to === undefined ? undefined : membership.byId.get(to);
+  if (config.preemptAfter !== undefined && successor !== undefined) damping.offer(successor);
 }
 
 function findHeavier(self: ElectionState): Peer | undefined {
-  const { offices, context: { config, now } } = self;
+  const { damping, context: { config, now } } = self;
   const { preemptAfter } = config;
   if (preemptAfter === undefined) return undefined;
   return heaviest(
     rivals(self).filter((peer) =>
       outranks(peer, config) && isReady(self, peer) && now - peer.aliveSince >= preemptAfter &&
-      now >= offices.heldBackUntil(peer)
+      now >= damping.heldBackUntil(peer)
     ),
   );
 }

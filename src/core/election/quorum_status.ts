@@ -4,10 +4,12 @@
  * @module
  */
 
+import { quarantineLength } from "../lease/length.ts";
+import { isQuarantined, isWithholding } from "../lease/state.ts";
 import type { Peer } from "../membership/peer.ts";
-import { electorateSize, isListedVoter, isTrusted } from "../membership/state.ts";
+import { isTrusted } from "../membership/state.ts";
 import { isEligible } from "./eligibility.ts";
-import { type ElectionState, isQuarantined, isQuorum, isWithholding, quarantineOf, quorum, recordOf } from "./state.ts";
+import { type ElectionState, isQuorum, recordOf } from "./state.ts";
 
 /** A voter's state as seen by a member that needs a quorum. */
 export type VoterState =
@@ -49,37 +51,26 @@ export interface QuorumStatus {
 
 /** The quorum status that a leader could count on now. */
 export function quorumStatusOf(self: ElectionState): QuorumStatus {
-  const { membership } = self;
-  const { electorate, byBoot, voters: { items } } = membership;
-  const own = isListedVoter(membership) ? [ownStatus(self)] : [];
-  const others: VoterStatus[] = [];
-  let [named, all] = [own.length, electorate.votes ? 1 : 0];
-  for (const peer of items) {
-    const quorumStatus = statusOf(self, peer);
-    const answers = quorumStatus.state === "votes" || quorumStatus.state === "quarantined";
-    if (answers) all += 1;
-    if (peer.leaving) continue;
-    if (answers) named += 1;
-    others.push(quorumStatus);
-  }
+  const { membership, membership: { byBoot, voterPeers }, context: { voters: { set, role } } } = self;
+  const others = voterPeers.items.filter(({ address }) => set.isCurrent(address)).map((peer) => statusOf(self, peer));
   const rivals = [...byBoot.values()].filter((peer) => peer.eligible && isTrusted(membership, peer));
-  const voters = [...own, ...others];
+  const voters = role === "current" ? [ownStatus(self), ...others] : others;
   return {
-    isQuorum: isQuorum(self, named, all),
+    isQuorum: isQuorum(self, (peer) => ["votes", "quarantined"].includes(stateOf(self, peer))),
     isSettled: self.leader !== undefined && voters.every(({ state }) => state === "votes"),
-    needed: quorum(self).named,
-    size: electorateSize(membership).named,
+    needed: set.current.needed,
+    size: set.current.size,
     voters,
     candidates: rivals.length + (isEligible(self) ? 1 : 0),
   };
 }
 
 function ownStatus(self: ElectionState): VoterStatus {
-  const { startedAt, voting, context: { config: { address, id } } } = self;
+  const { lease, context: { config: { address, id } } } = self;
   return {
-    ...{ address, id, self: true, since: startedAt },
-    state: isWithholding(self) ? "quarantined" : "votes",
-    until: isQuarantined(self) ? voting.quarantineUntil : undefined,
+    ...{ address, id, self: true, since: lease.startedAt },
+    state: isWithholding(lease) ? "quarantined" : "votes",
+    until: isQuarantined(lease) ? lease.acceptor.quarantineUntil : undefined,
   };
 }
 
@@ -88,13 +79,13 @@ function statusOf(self: ElectionState, peer: Peer): VoterStatus {
   const state = stateOf(self, peer);
   return {
     ...{ address, id, self: false, state, since: alive ? aliveSince : lastHeard },
-    until: state === "quarantined" ? aliveSince + quarantineOf(self.context.config) : undefined,
+    until: state === "quarantined" ? aliveSince + quarantineLength(self.context.config) : undefined,
   };
 }
 
 function stateOf(self: ElectionState, peer: Peer): VoterState {
   if (!peer.alive) return "silent";
-  const { vacantSince, context: { now, config: { interval, timeout } } } = self;
+  const { default: { vacantSince }, context: { now, config: { interval, timeout } } } = self;
   const isUnheard = now - Math.max(vacantSince ?? now, peer.lastHeardBy, peer.aliveSince) > timeout;
   // A member of a large cluster pings the voters only when its turn comes in a vacancy.
   if (isUnheard && peer.pings.hasBetween(peer.lastHeardBy, now - interval)) return "one-way";

@@ -5,11 +5,12 @@
  * @module
  */
 
-import { hashOf } from "../membership/electorate.ts";
-import type { Peer } from "../membership/peer.ts";
+import { isWithholding } from "../lease/state.ts";
 import { ofLate } from "../membership/pace.ts";
-import { isListedVoter, isMeshed } from "../membership/state.ts";
-import { type ElectionState, isQuorum, isWithholding, recordOf } from "./state.ts";
+import type { Peer } from "../membership/peer.ts";
+import { isMeshed, votes } from "../membership/state.ts";
+import { hashOf } from "../util/hash.ts";
+import { type ElectionState, isQuorum, recordOf } from "./state.ts";
 
 /**
  * Emits `readiness` when it changes. A member is ready if it has joined, can vote if it is a voter, and is not closing.
@@ -17,7 +18,7 @@ import { type ElectionState, isQuorum, isWithholding, recordOf } from "./state.t
  */
 export function reviewReadiness(self: ElectionState): void {
   if (!self.joined && !self.closing) self.joined = isJoined(self);
-  const withholds = self.membership.electorate.votes && isWithholding(self);
+  const withholds = votes(self.membership) && isWithholding(self.lease);
   const ready = self.joined && !self.closing && !withholds;
   if (ready === self.ready) return;
   self.ready = ready;
@@ -35,30 +36,24 @@ const MOST_TIMEOUTS_UNCOUNTED = 60;
  * there is one. For a limited time it also takes all other live voters, because any of them may be stopped next.
  */
 function isJoined(self: ElectionState): boolean {
-  const { leader, startedAt, context: { config, now }, membership: { electorate, voters, byBoot } } = self;
-  if (electorate.size === Infinity) return false;
+  const { leader, lease, membership, context: { config, now, voters } } = self;
+  if (voters.proposal.size === Infinity) return false;
   if (config.quorum === "none") return true;
-  let [named, all] = [isListedVoter(self.membership) ? 1 : 0, electorate.votes ? 1 : 0];
-  const isPatient = now - startedAt < MOST_TIMEOUTS_UNCOUNTED * config.timeout;
-  for (const peer of voters.items) {
-    if (!countsThis(self, peer)) {
-      if (isPatient && peer.alive && peer.suspicion === undefined) return false;
-      continue;
-    }
-    all += 1;
-    if (!peer.leaving) named += 1;
-  }
-  const leading = leader === undefined ? undefined : byBoot.get(leader.boot);
-  return isQuorum(self, named, all) && (leading?.voter !== true || countsThis(self, leading));
+  const isPatient = now - lease.startedAt < MOST_TIMEOUTS_UNCOUNTED * config.timeout;
+  const leading = leader && membership.byBoot.get(leader.boot);
+  const isAwaited = (peer: Peer): boolean =>
+    peer === leading || (isPatient && peer.alive && peer.suspicion === undefined);
+  return membership.voterPeers.items.every((peer) => !isAwaited(peer) || countsThis(self, peer)) &&
+    isQuorum(self, (peer) => countsThis(self, peer));
 }
 
 /** Whether a voter hears this member and, if this member votes, lists it as a voter as far as is known. */
-function countsThis({ context: { now, config }, membership }: ElectionState, peer: Peer): boolean {
+function countsThis({ context: { now, config, voters }, membership }: ElectionState, peer: Peer): boolean {
   // A member of a large cluster meets the voters one by one, and hardly ever all within a few intervals.
   const since = isMeshed(membership) ? now - ofLate(membership) : peer.aliveSince;
   if (!peer.alive || peer.lastHeardBy < since) return false;
   const { voterList } = peer;
-  if (!isListedVoter(membership) || voterList === undefined) return true;
+  if (voters.role !== "current" || voterList === undefined) return true;
   return voterList.listsReceiver && (voterList.isMany || voterList.hashes.includes(hashOf(config.address)));
 }
 
@@ -67,17 +62,13 @@ function countsThis({ context: { now, config }, membership }: ElectionState, pee
  * still holds a vote of this member. A closing leader does while its work ends.
  */
 export function isVoteWanted(self: ElectionState): boolean {
-  const { context: { now, config }, membership: { electorate, voters, byBoot } } = self;
-  if (config.quorum === "none" || !electorate.votes || isWithholding(self)) return false;
-  let [named, all] = [0, 0];
-  for (const peer of voters.items) {
-    if (!peer.alive || now - peer.lastSign > config.timeout || !recordOf(self, peer).voting) continue;
-    all += 1;
-    if (!peer.leaving) named += 1;
-  }
-  if (isQuorum(self, named, all)) return false;
+  const { lease, membership, membership: { byBoot }, context: { now, config } } = self;
+  if (config.quorum === "none" || !votes(membership) || isWithholding(lease)) return false;
+  const isActive = (peer: Peer): boolean =>
+    peer.alive && now - peer.lastSign <= config.timeout && recordOf(self, peer).voting;
+  if (isQuorum(self, isActive, false)) return false;
   for (const { boot, eligible, suspicion } of byBoot.values()) {
-    const support = self.voting.supports.get(boot);
+    const support = lease.acceptor.supports.get(boot);
     const holdsVote = support !== undefined && support.elections > 0 && now < support.expiresAt;
     if ((eligible || holdsVote) && suspicion === undefined) return true;
   }

@@ -5,65 +5,52 @@
  */
 
 import { drop } from "../drop.ts";
-import { votersApart } from "../membership/electorate.ts";
-import { isDelisted } from "../membership/listing.ts";
+import { isVoteFor, noteEnd, release, stateIn } from "../lease/acceptor.ts";
+import { keepVotes } from "../lease/leases.ts";
+import { endSupport } from "../lease/support.ts";
+import { isAbsurd, noteTerm } from "../lease/terms.ts";
 import type { Peer } from "../membership/peer.ts";
-import { nameOf } from "../membership/peer.ts";
 import { type Heard, isTrusted } from "../membership/state.ts";
-import { NO_VOTES } from "../message/blank.ts";
 import {
   type Answer,
   type Boot,
-  type Claim,
   DEFAULT_ELECTION,
   type Release,
   type ReleasedTerm,
-  type Request,
   type Status,
-  type Vote,
 } from "../message/message.ts";
-import { isVoteFor } from "./ballot.ts";
-import { advanceLead, keepVote, leaveOffice, stepBack, takeAnswer } from "./candidate.ts";
+import { followLeader, forgetLeader, takeLeaderHint } from "./announce/leader.ts";
+import { answerListRequest, noteReleased, noteVersion, takeList } from "./announce/lists.ts";
+import { takeAnswer } from "./answers.ts";
+import { overtake } from "./candidacy.ts";
 import { completeAnswer, noteVoting } from "./changeover.ts";
-import { followLeader, forgetLeader, isAbsurd, takeLeaderHint } from "./announce/leader.ts";
-import { settleDuels } from "./named/duel.ts";
-import { keepVotes } from "./named/leases.ts";
-import { takeNamedClaim, takeNamedRelease } from "./named/reception.ts";
-import { answerListRequest, noteVersion, takeList } from "./announce/lists.ts";
+import { settleConflict } from "./conflicts.ts";
 import { outranks } from "./rank.ts";
-import { remindHolders } from "./reminders.ts";
-import { type ElectionState, recordOf, type Support } from "./state.ts";
-import { answerWith, endSupport, newSupport, support } from "./support.ts";
-import { answerTo, deferClaim, noteEnd, noteWaste, obstacleFor, release, tellTimeout, vote } from "./voter.ts";
+import { type ElectionState, leadIn, recordOf } from "./state.ts";
+import { takeRequest } from "./voting.ts";
+import { noteWaste } from "./wasted_votes.ts";
 
 /** Handles a received message. Returns an answer if the message requests one. */
 export function respond(self: ElectionState, heard: Heard): Answer | undefined {
   const { peer, from, message } = heard;
   // A stranger can only follow. Refuse its requests, and ignore its votes, releases and leaves.
   const hasSay = peer.wasConfigured || isTrusted(self.membership, peer);
-  if (!hasSay && (message.kind === "release" || message.kind === "leave" || message.kind === "votes")) return undefined;
   switch (message.kind) {
     case "release":
-      takeRelease(self, peer, from, message);
-      return undefined;
+      return void (hasSay && takeRelease(self, peer, from, message));
     case "leave":
-      keepVote(self, peer, from);
-      keepVotes(self, peer.address, from);
-      endSupport(self, from);
-      release(self, from, DEFAULT_ELECTION, Infinity);
-      forgetLeader(self, from, Infinity);
-      return undefined;
+      return void (hasSay && takeLeave(self, peer, from));
+    case "votes":
+      return void (hasSay && hearAnswer(self, peer, from, message.answer));
     case "claims":
       return takeRequest(self, message.request, { peer, from, nonce: 0, status: undefined });
-    case "votes":
-      hearAnswer(self, peer, from, message.answer);
-      return undefined;
     case "list-request":
-      answerListRequest(self, peer, message.known);
-      return undefined;
+      return void answerListRequest(self, peer, message.known);
     case "list":
       takeList(self, peer, message);
-      settleDuels(self, peer, message.entries);
+      for (const { election, term } of message.entries) {
+        if (election !== DEFAULT_ELECTION) settleConflict(self, peer, election, term);
+      }
       return undefined;
   }
   if (heard.isNews) takeStatus(self, peer, message.status);
@@ -84,139 +71,87 @@ function takeStatus(self: ElectionState, peer: Peer, status: Status): void {
   record.voting = status.voting;
   if (peer.configured) takeTerms(self, peer, status);
   noteVersion(self, peer, status.list);
-  if (status.leading !== undefined) takeLeading(self, peer, status, status.leading);
+  if (status.leading !== undefined) takeLeading(self, peer, status, status.leading.term);
 }
 
-function takeTerms(self: ElectionState, peer: Peer, status: Status): void {
-  if (status.idle) recordOf(self, peer).toldIdleAt = self.context.now;
-  if (isAbsurd(self, status.highestTerm)) return drop(self.context, "absurd-term");
-  self.seenTerm = Math.max(self.seenTerm, status.highestTerm);
+function takeTerms(self: ElectionState, peer: Peer, { idle, highestTerm }: Status): void {
+  if (idle) recordOf(self, peer).toldIdleAt = self.context.now;
+  if (isAbsurd(self.lease, highestTerm)) return drop(self.context, "absurd-term");
+  noteTerm(self.lease, DEFAULT_ELECTION, highestTerm);
   // With quorum "none", the other leader may have yielded before this one learned of it.
-  if (self.context.config.quorum === "none" && status.highestTerm > (self.candidacy?.term ?? Infinity)) {
-    advanceLead(self, status.highestTerm);
-  }
+  const lead = leadIn(self);
+  if (highestTerm !== lead?.term) overtake(self, lead, highestTerm);
 }
 
-function takeLeading(self: ElectionState, peer: Peer, status: Status, { term }: NonNullable<Status["leading"]>): void {
-  const { candidacy, membership, ballot, voting, context: { config } } = self;
-  if (isAbsurd(self, term)) return drop(self.context, "absurd-term");
-  if (isVoteFor(ballot, peer.boot, term)) voting.isUndecided = false;
-  recordOf(self, peer).wasted = 0;
-  const leads = candidacy?.elected === true;
-  if (leads && config.quorum !== "none") return;
-  if (leads && isTrusted(membership, peer) && term > recordOf(self, peer).endedTerm) {
-    if (outranks(peer, config)) leaveOffice(self, "outweighed", undefined);
-    else advanceLead(self, term);
-  }
+function takeLeading(self: ElectionState, peer: Peer, status: Status, term: number): void {
+  const { lease, context } = self;
+  if (isAbsurd(lease, term)) return drop(context, "absurd-term");
+  if (isVoteFor(stateIn(lease, DEFAULT_ELECTION), peer.boot, term)) self.isUndecided = false;
+  const record = recordOf(self, peer);
+  record.wasted = 0;
+  if (leadIn(self) !== undefined && context.config.quorum !== "none") return;
+  if (term > record.endedTerm) settleConflict(self, peer, DEFAULT_ELECTION, term);
   followLeader(self, peer, status);
 }
 
-interface Asked {
-  readonly peer: Peer;
-  readonly from: Boot;
-  readonly nonce: number;
-  /** Undefined if the request only claims votes in named elections. */
-  readonly status: Status | undefined;
+function takeLeave(self: ElectionState, peer: Peer, from: Boot): void {
+  keepVotes(self.lease, peer.address, from);
+  endSupport(self.lease, from);
+  if (peer.boot === from) recordOf(self, peer).awaitsAnswer = false;
+  freeVote(self, from, DEFAULT_ELECTION, Infinity);
+  forgetLeader(self, from, Infinity);
 }
 
-/** The empty support used to answer a refused request. */
-const NO_SUPPORT = newSupport();
-
-const NO_CLAIM: Claim = { election: DEFAULT_ELECTION, term: 0, succeeds: undefined, inOffice: false };
-
-/** Handles a request. Duplicate and superseded requests get no answer. */
-function takeRequest(self: ElectionState, request: Request, asked: Asked): Answer | undefined {
-  const { peer, from } = asked;
-  const { claims, lease } = request;
-  if (self.context.config.quorum === "none") return undefined;
-  const obstacle = obstacleFor(self, peer, request);
-  if (obstacle === "longer-lease") tellTimeout(self, peer, "longer-timeout", lease);
-  if (obstacle !== undefined) {
-    // A leader that only renews has to learn this voter's timeout, too.
-    const refused = obstacle === "longer-lease" && claims.length === 0 ? [NO_CLAIM] : claims;
-    return answerWith(self, NO_SUPPORT, refused.map((claim) => answerTo(self, claim, obstacle)));
+function freeVote(self: ElectionState, from: Boot, election: string, term: number): void {
+  release(self.lease, from, election, term);
+  const { deferred } = self;
+  if (election === DEFAULT_ELECTION && deferred?.boot === from && deferred.claim.term <= term) {
+    self.deferred = undefined;
   }
-  const known = support(self, from, request);
-  if (known === undefined) return undefined;
-  const votes = claims.length === 0 ? NO_VOTES : claims.map((claim) => takeClaim(self, known, claim, asked));
-  if (votes.length > 0) {
-    remindHolders(
-      self,
-      votes.flatMap(({ election, refusal }) => refusal === "held" ? election : []),
-    );
-  }
-  known.owesAnswer = !request.urgent;
-  return answerWith(self, known, votes);
-}
-
-function takeClaim(self: ElectionState, known: Support, claim: Claim, { peer, from, nonce, status }: Asked): Vote {
-  const { candidacy, context: { config } } = self;
-  if (isAbsurd(self, claim.term)) return refuseFuture(self, peer, claim);
-  if (!claim.inOffice && isDelisted(self.membership, peer)) return answerTo(self, claim, "not-a-voter");
-  if (!claim.inOffice && votersApart(self.membership, peer) > 1) return refuseOtherVoters(self, peer, claim);
-  if (status === undefined || claim.election !== DEFAULT_ELECTION) {
-    return takeNamedClaim(self, peer, claim, () => vote(self, peer, from, known, claim));
-  }
-  self.seenTerm = Math.max(self.seenTerm, claim.term);
-  const prevails = status.leading !== undefined || outranks(status, config);
-  // Yielding to a claim that is refused anyway would end both candidacies.
-  const isWorthIt = claim.inOffice || claim.term > self.ballot.promisedTerm;
-  if (candidacy?.elected === false && prevails && isWorthIt) stepBack(self);
-  const answer = vote(self, peer, from, known, claim);
-  if (answer.refusal === "held" || answer.refusal === "quarantined") deferClaim(self, peer, from, claim, nonce);
-  return answer;
-}
-
-/**
- * Refuses a term from the future. The candidate's clock is far ahead or this member's is far behind, and both sides
- * learn of it.
- */
-function refuseFuture(self: ElectionState, peer: Peer, claim: Claim): Vote {
-  const { context: { effects, wall } } = self;
-  drop(self.context, "absurd-term");
-  effects.push({ kind: "mismatch", what: "clock-ahead", member: nameOf(peer), value: claim.term - wall });
-  return answerTo(self, claim, "future-term");
-}
-
-/** Majorities of two lists need not share a voter if the lists differ by more than one. */
-function refuseOtherVoters(self: ElectionState, peer: Peer, claim: Claim): Vote {
-  const value = votersApart(self.membership, peer);
-  self.context.effects.push({ kind: "mismatch", what: "other-voters", member: nameOf(peer), value });
-  return answerTo(self, claim, "not-a-voter");
 }
 
 function takeRelease(self: ElectionState, peer: Peer, from: Boot, { terms }: Release): void {
-  for (const released of terms) takeReleased(self, peer, from, released);
+  for (const released of terms) {
+    const { election, term } = released;
+    if (isAbsurd(self.lease, term)) {
+      drop(self.context, "absurd-term");
+      continue;
+    }
+    freeVote(self, from, election, term);
+    noteEnd(self.lease, from, election, term);
+    // A release from an earlier process at this address says nothing about the current one.
+    if (peer.boot !== from) continue;
+    if (election === DEFAULT_ELECTION) takeDefaultEnd(self, peer, released);
+    else if (isTrusted(self.membership, peer)) takeNamedEnd(self, peer, released);
+  }
 }
 
-function takeReleased(
-  self: ElectionState,
-  peer: Peer,
-  from: Boot,
-  { election, term, successor, unanswered, chosen }: ReleasedTerm,
-): void {
+function takeDefaultEnd(self: ElectionState, peer: Peer, { term, successor, unanswered }: ReleasedTerm): void {
   const { membership, context: { now, config } } = self;
-  if (isAbsurd(self, term)) return drop(self.context, "absurd-term");
-  release(self, from, election, term);
-  noteEnd(self, from, election, term);
-  if (election !== DEFAULT_ELECTION) {
-    return takeNamedRelease(self, peer, { from, election, term, successor, chosen });
-  }
-  // A release from an earlier process at this address does not apply to the current one.
   const record = recordOf(self, peer);
-  if (peer.boot !== from || (term <= record.endedTerm && !namesSecond(self, term, successor))) return;
+  if (term <= record.endedTerm && !namesSecond(self, term, successor)) return;
   record.endedTerm = term;
   if (unanswered) noteWaste(self, record);
-  forgetLeader(self, from, term);
-  const trusted = isTrusted(membership, peer);
-  if (config.quorum === "none" && trusted) advanceLead(self, term);
-  if (successor === undefined || self.leader !== undefined || !trusted) return;
-  const heir = membership.byBoot.get(successor);
-  if (config.preemptAfter !== undefined && heir !== undefined && outranks(heir, peer)) self.offices.offer(heir);
-  self.successor = { boot: successor, released: { term, boot: from }, until: now + config.interval };
+  forgetLeader(self, peer.boot, term);
+  if (!isTrusted(membership, peer)) return;
+  overtake(self, leadIn(self), term);
+  if (successor === undefined || self.leader !== undefined) return;
+  const next = membership.byBoot.get(successor);
+  if (config.preemptAfter !== undefined && next !== undefined && outranks(next, peer)) self.damping.offer(next);
+  self.default.successor = { boot: successor, released: { term, boot: peer.boot }, until: now + config.interval };
 }
 
 /** Whether a repeated release names this member in place of a successor that has not stood. */
-function namesSecond({ successor, seenTerm, context: { config } }: ElectionState, term: number, named?: Boot): boolean {
-  return named === config.boot && successor?.released.term === term && successor.boot !== named && seenTerm <= term;
+function namesSecond({ default: { successor }, lease, context }: ElectionState, term: number, named?: Boot): boolean {
+  const isNew = named === context.config.boot && successor?.released.term === term && successor.boot !== named;
+  return isNew && lease.terms.seen <= term;
+}
+
+function takeNamedEnd(self: ElectionState, { boot }: Peer, { election, term, successor, chosen }: ReleasedTerm): void {
+  const { named, context: { now, config } } = self;
+  noteReleased(self, boot, election, term);
+  const participation = named.participations.get(election);
+  if (participation === undefined || successor === undefined || named.leads.has(election)) return;
+  participation.successor = { boot: successor, released: { term, boot }, until: now + config.interval, chosen };
+  named.isDirty = true;
 }

@@ -6,6 +6,7 @@
 
 import { isSlow } from "../membership/congestion.ts";
 import { paceOf } from "../membership/pace.ts";
+import type { Participation } from "./participation.ts";
 import { type ElectionState, isQuorum } from "./state.ts";
 
 /** Heartbeats within which a voter on a good link shows that it hears this member. */
@@ -14,36 +15,27 @@ const PROMPT_BEATS = 1.5;
 /** Ends all backoffs if a quorum has missed no heartbeat for a timeout. Call it on every heartbeat. */
 export function reviewBackoffs(self: ElectionState): void {
   const { named, context: { now, config } } = self;
-  if ((self.failures === 0 && named.open.size === 0) || !hearsQuorumPromptly(self)) {
+  const since = now - PROMPT_BEATS * paceOf(self.membership) * config.interval;
+  if ((self.default.failures === 0 && named.open.size === 0) || !hasPromptQuorum(self, since)) {
     self.steadySince = undefined;
     return;
   }
   self.steadySince ??= now;
   if (now - self.steadySince < config.timeout) return;
   self.steadySince = undefined;
-  endBackoff(self);
-  endNamedBackoffs(self);
+  endBackoffs(self, [self.default, ...named.open]);
   named.isDirty = true;
 }
 
-/** Lets this member stand in the default election again. */
-export function endBackoff(self: ElectionState): void {
-  self.failures = 0;
-  self.standNotBefore = Math.min(self.standNotBefore, self.context.now);
-}
-
-/** Lets this member stand in the vacant named elections again. */
-export function endNamedBackoffs({ named, context: { now } }: ElectionState): void {
-  for (const contest of named.open) {
-    contest.failures = 0;
-    contest.notBefore = Math.min(contest.notBefore, now);
+/** Lets this member stand in these elections again. */
+export function endBackoffs({ context: { now } }: ElectionState, participations: Iterable<Participation>): void {
+  for (const participation of participations) {
+    participation.failures = 0;
+    participation.notBefore = Math.min(participation.notBefore, now);
   }
 }
 
-function hearsQuorumPromptly(self: ElectionState): boolean {
-  const { membership, membership: { electorate, voters }, context: { now, config } } = self;
-  const since = now - PROMPT_BEATS * paceOf(membership) * config.interval;
-  const prompt = voters.items.filter((peer) => peer.alive && peer.lastHeardBy >= since && !isSlow(membership, peer));
-  const count = prompt.length + (electorate.votes ? 1 : 0);
-  return isQuorum(self, count, count);
+/** Whether a quorum is alive, not known to be slow, and has heard this member `since` then. */
+export function hasPromptQuorum(self: ElectionState, since = -Infinity): boolean {
+  return isQuorum(self, (peer) => peer.alive && peer.lastHeardBy >= since && !isSlow(self.membership, peer));
 }

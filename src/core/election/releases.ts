@@ -4,19 +4,48 @@
  * @module
  */
 
+import { LIMITS } from "../../base/limits.ts";
+import { nextSequence } from "../lease/proposer.ts";
 import { isSlow } from "../membership/congestion.ts";
 import type { Peer } from "../membership/peer.ts";
 import { send } from "../membership/sending.ts";
-import { nextNonce } from "../membership/state.ts";
+import { audience, isVoter, nextNonce } from "../membership/state.ts";
+import { type Boot, DEFAULT_ELECTION, type ElectionName, type Release, type ReleasedTerm } from "../message/message.ts";
 import { RELEASE_BYTES, textBytes } from "../message/size.ts";
-import { type Boot, DEFAULT_ELECTION, type Release, type ReleasedTerm } from "../message/message.ts";
-import { LIMITS } from "../../base/limits.ts";
 import type { ElectionState, PendingRelease } from "./state.ts";
 
 /** The number of released terms to resend to a peer without evidence of loss. */
 const BLIND_REPEATS = 16;
 
-/** Notifies a peer that this member's terms in named elections have ended, in as few messages as possible. */
+/** Releases a term to its successor and to the voters it was `claimed` from. Named ones wait for the end of the step. */
+export function releaseTerm(self: ElectionState, released: ReleasedTerm, claimed: readonly Peer[]): void {
+  const { membership, named } = self;
+  const next = released.successor === undefined ? undefined : membership.byBoot.get(released.successor);
+  const successor = next === undefined ? [] : [next];
+  if (released.election !== DEFAULT_ELECTION) {
+    return void named.releases.push({ released, told: new Set([...claimed, ...successor]) });
+  }
+  // The successor comes first, because it has the most to do. The release also tells followers of the vacancy.
+  for (const peer of new Set([...successor, ...audience(membership), ...claimed])) sendReleases(self, peer, [released]);
+}
+
+/** Releases a vote for a term that this member has given up. There is none in an election that it never entered. */
+export function releaseGrant(self: ElectionState, peer: Peer, election: ElectionName, term: number): void {
+  const released = { election, term, successor: undefined, unanswered: false };
+  if (election === DEFAULT_ELECTION) sendReleases(self, peer, [released]);
+  else if (self.named.list.entries.has(election)) releaseTerm(self, released, [peer]);
+}
+
+/** Sends the releases of this step's named terms. */
+export function sendQueuedReleases(self: ElectionState): void {
+  if (self.named.releases.length === 0) return;
+  const queued = self.named.releases.splice(0);
+  for (const peer of new Set(queued.flatMap(({ told }) => [...told]))) {
+    sendReleases(self, peer, queued.filter(({ told }) => told.has(peer)).map(({ released }) => released));
+  }
+}
+
+/** Tells a peer in as few messages as possible that these terms have ended: now, or when a voter returns. */
 export function sendReleases(self: ElectionState, peer: Peer, terms: readonly ReleasedTerm[]): void {
   let [page, room]: [ReleasedTerm[], number] = [[], self.context.config.rumorBytes];
   for (const released of terms) {
@@ -29,7 +58,7 @@ export function sendReleases(self: ElectionState, peer: Peer, terms: readonly Re
     page.push(released);
     room -= bytes;
   }
-  if (page.length > 0 && (peer.alive || peer.voter)) tell(self, peer, page);
+  if (page.length > 0 && (peer.alive || isVoter(self.membership, peer))) tell(self, peer, page);
 }
 
 function isTold({ releases }: ElectionState, { boot }: Peer, { election, term }: ReleasedTerm): boolean {
@@ -39,9 +68,13 @@ function isTold({ releases }: ElectionState, { boot }: Peer, { election, term }:
 }
 
 function tell(self: ElectionState, peer: Peer, terms: readonly ReleasedTerm[]): void {
-  const { membership, asking, context: { now, config } } = self;
-  asking.sequence += 1;
-  const message: Release = { kind: "release", nonce: nextNonce(membership, peer), sequence: asking.sequence, terms };
+  const { membership, lease, context: { now, config } } = self;
+  const message: Release = {
+    kind: "release",
+    nonce: nextNonce(membership, peer),
+    sequence: nextSequence(lease),
+    terms,
+  };
   const newest = new Map(terms.map(({ election, term }) => [election, term]));
   // Drop the releases that this one supersedes, so they do not pile up for a voter that never acknowledges.
   self.releases = self.releases.filter((pending) =>
@@ -49,28 +82,6 @@ function tell(self: ElectionState, peer: Peer, terms: readonly ReleasedTerm[]): 
     pending.message.terms.some(({ election, term }) => term > (newest.get(election) ?? -Infinity))
   );
   self.releases.push({ peer, boot: peer.boot, sentAt: now, until: now + config.timeout, message });
-  if (peer.alive) send(membership, peer, message);
-}
-
-/** Notifies a peer that this member's term has ended: now if the peer is alive, otherwise when it returns. */
-export function sendRelease(self: ElectionState, peer: Peer, released: ReleasedTerm): void {
-  const { membership, asking, context: { now, config } } = self;
-  const { election } = released;
-  if ((!peer.alive && !peer.voter) || isTold(self, peer, released)) return;
-  asking.sequence += 1;
-  const message: Release = {
-    kind: "release",
-    nonce: nextNonce(membership, peer),
-    sequence: asking.sequence,
-    terms: [released],
-  };
-  const until = now + config.timeout;
-  // Releasing a term also releases older terms of the same election.
-  self.releases = self.releases.filter((pending) =>
-    pending.peer !== peer || pending.boot !== peer.boot ||
-    pending.message.terms.some((known) => known.election !== election)
-  );
-  self.releases.push({ peer, boot: peer.boot, sentAt: now, until, message });
   if (peer.alive) send(membership, peer, message);
 }
 
@@ -110,5 +121,5 @@ export function acknowledgeRelease(self: ElectionState, from: Boot, nonce: numbe
 function isOwed({ membership, context: { now } }: ElectionState, { peer, boot, until }: PendingRelease): boolean {
   // A new process at that address has promised nothing.
   if (peer.boot !== boot || membership.peers.get(peer.address) !== peer) return false;
-  return peer.voter || now < until;
+  return isVoter(membership, peer) || now < until;
 }

@@ -6,12 +6,13 @@
  */
 
 import { LIMITS } from "../../base/limits.ts";
+import { noteContested, stateIn } from "../lease/acceptor.ts";
+import { answerWith, isInForce } from "../lease/support.ts";
 import type { Peer } from "../membership/peer.ts";
 import { send } from "../membership/sending.ts";
 import { DEFAULT_ELECTION, type ElectionName, type Vote } from "../message/message.ts";
 import { CLAIM_BYTES, textBytes } from "../message/size.ts";
 import type { ElectionState } from "./state.ts";
-import { answerWith, isInForce } from "./support.ts";
 
 /** Checks the vacant elections. A member cannot stand in one while a peer holds its vote. */
 export function remindOfVacancies(self: ElectionState): void {
@@ -25,23 +26,23 @@ export function remindOfVacancies(self: ElectionState): void {
  * so ordinary contests cost nothing.
  */
 export function remindHolders(self: ElectionState, blocked: readonly ElectionName[]): void {
-  const { membership, voting: { ballots, supports }, context: { now, config } } = self;
+  const { membership, lease, lease: { acceptor: { supports } }, context: { now, config } } = self;
   const grants = new Map<Peer, Vote[]>();
   let [room, count] = [config.rumorBytes, 0];
   for (const election of blocked) {
-    const ballot = ballots.get(election);
-    if (ballot?.holder === undefined || !isInForce(self, ballot)) continue;
-    const { boot, epoch } = ballot.holder;
+    const state = stateIn(lease, election);
+    if (state.holder === undefined || !isInForce(lease, state)) continue;
+    const { holder: { boot, epoch }, term } = state;
     const holder = membership.byBoot.get(boot);
     if (holder === undefined || epoch !== supports.get(boot)?.epoch) continue;
-    ballot.contestedAt ??= now;
-    if (now - ballot.contestedAt < config.timeout) continue;
+    if (state.contestedAt === undefined) noteContested(lease, state);
+    if (now - state.contestedAt! < config.timeout) continue;
     room -= CLAIM_BYTES + textBytes(election);
     if (room < 0 || ++count > LIMITS.electionsPerMessage) break;
-    ballot.contestedAt = now;
-    grants.set(holder, [...grants.get(holder) ?? [], { election, term: ballot.term, refusal: undefined, limit: 0 }]);
+    noteContested(lease, state);
+    grants.set(holder, [...grants.get(holder) ?? [], { election, term, refusal: undefined, limit: 0 }]);
   }
   for (const [holder, votes] of grants) {
-    send(membership, holder, { kind: "votes", answer: answerWith(self, supports.get(holder.boot)!, votes) });
+    send(membership, holder, { kind: "votes", answer: answerWith(lease, supports.get(holder.boot), votes) });
   }
 }

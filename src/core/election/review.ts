@@ -1,72 +1,95 @@
 /**
- * Reacts to elapsed time and state changes after every input.
+ * Reacts to elapsed time and state changes, before and after every input.
  *
  * @module
  */
 
-import { isVoteFor } from "./ballot.ts";
-import { reviewDelisting } from "./commands.ts";
+import { isVoteFor, stateIn } from "../lease/acceptor.ts";
+import { isOutdated } from "../lease/candidacy.ts";
+import { reviewVoters } from "../lease/leases.ts";
+import { reviewFloor, shortenQuarantine } from "../lease/quarantine.ts";
+import { isQuarantined } from "../lease/state.ts";
+import { forceEnds, isInForce } from "../lease/support.ts";
+import { ping } from "../membership/sending.ts";
+import { audience, votes } from "../membership/state.ts";
+import { DEFAULT_ELECTION } from "../message/message.ts";
 import { setLeader } from "./announce/leader.ts";
-import { askForFresh } from "./candidate.ts";
-import { nextBidDue, tellSurrendered } from "./named/bids.ts";
 import { nextTelling, tellAside, tellChanges } from "./announce/lists.ts";
+import { abandon } from "./candidacy.ts";
+import { claimFresh, reviewAllOwed } from "./claims.ts";
+import { reviewDelisting } from "./commands.ts";
 import { considerNamed } from "./named/standing.ts";
 import { reviewReadiness } from "./readiness.ts";
+import { sendQueuedReleases } from "./releases.ts";
 import { considerStanding } from "./standing.ts";
-import type { ElectionState, KnownLeader } from "./state.ts";
+import { candidacyIn, type ElectionState, type KnownLeader, recordOf } from "./state.ts";
 import { reviewSuccession } from "./succession.ts";
-import { forceEnds, isInForce } from "./support.ts";
-import { reviewDeferred, reviewQuarantine, reviewVote } from "./voter.ts";
+import { isVoteFree, reviewDeferred } from "./voting.ts";
+import { reviewVote } from "./wasted_votes.ts";
 
-/** Forgets a silent leader, grants the vote if it has become free, and stands when due. */
+/** Gives up a candidacy in the default election that is too old to win, or whose own vote another may get next. */
+export function reviewCandidacy(self: ElectionState): void {
+  const candidacy = candidacyIn(self);
+  if (candidacy?.elected !== false) return;
+  if (isOutdated(self.lease, candidacy) || (votes(self.membership) && isVoteFree(self))) abandon(self, candidacy);
+}
+
+/** Forgets a silent leader, answers a waiting claim, and stands when due. */
 export function review(self: ElectionState, anew: boolean): void {
+  if (reviewVoters(self.lease)) reviewAllOwed(self);
   reviewDelisting(self);
-  const { leader, context: { now } } = self;
-  if (leader !== undefined && isGone(self, leader)) setLeader(self, undefined);
-  else if (leader !== undefined && now >= leader.until && !isPromised(self, leader)) setLeader(self, undefined);
-  reviewVote(self, false);
+  if (self.leader !== undefined && isGone(self, self.leader)) setLeader(self, undefined);
+  reviewVote(self);
   reviewQuarantine(self);
   reviewDeferred(self);
   reviewSuccession(self);
   considerStanding(self, anew);
   considerNamed(self);
-  askForFresh(self);
-  tellSurrendered(self);
+  claimFresh(self);
+  sendQueuedReleases(self);
   tellAside(self);
   tellChanges(self);
   reviewReadiness(self);
 }
 
-/** Whether the leader has announced that it is leaving. */
-function isGone({ membership }: ElectionState, { address, boot }: KnownLeader): boolean {
-  return membership.peers.get(address)?.departed === boot;
+/**
+ * Whether the leader has left or fallen silent. One that has this member's vote is remembered as long: its latest
+ * status predates the renewal that the vote gave it, and no other candidate can get the vote meanwhile.
+ */
+function isGone({ lease, membership, context }: ElectionState, { address, boot, term, until }: KnownLeader): boolean {
+  if (membership.peers.get(address)?.departed === boot) return true;
+  if (context.now < until) return false;
+  const state = stateIn(lease, DEFAULT_ELECTION);
+  return !isVoteFor(state, boot, term) || !isInForce(lease, state);
 }
 
-/**
- * Whether this member's vote is promised to the leader. The leader's latest status predates the renewal that this vote
- * gave it, and this member cannot vote for another candidate until the promise ends.
- */
-function isPromised(self: ElectionState, { boot, term }: KnownLeader): boolean {
-  return isVoteFor(self.ballot, boot, term) && isInForce(self, self.ballot);
+function reviewQuarantine(self: ElectionState): void {
+  const { lease, membership } = self;
+  if (isQuarantined(lease)) shortenQuarantine(lease, idleAt.bind(undefined, self));
+  if (!reviewFloor(lease) || self.leader !== undefined || !votes(membership)) return;
+  // A candidate may need only this vote, so it does not wait for the next heartbeat.
+  for (const peer of audience(membership)) ping(membership, peer);
+}
+
+function idleAt(self: ElectionState, address: string): number | undefined {
+  const peer = self.membership.peers.get(address)!;
+  if (!peer.alive) return undefined;
+  const { toldIdleAt } = recordOf(self, peer);
+  return toldIdleAt >= peer.aliveSince ? toldIdleAt : -Infinity;
 }
 
 /** Returns the election's earliest future deadline. */
 export function nextDue(self: ElectionState): number {
-  const { ballot, voting, candidacy, leader, successor, standsAt, context: { now } } = self;
-  let due = sooner(nextNamedDue(self), voting.quarantineUntil, now);
-  if (candidacy?.elected === true) due = sooner(due, candidacy.deadline, now);
-  if (leader !== undefined) due = sooner(due, leader.until, now);
-  if (ballot.holder !== undefined) due = sooner(due, forceEnds(self, ballot.holder), now);
-  if (successor?.answerDue !== undefined) due = sooner(due, successor.answerDue, now);
-  return standsAt === undefined ? due : sooner(due, standsAt, now);
+  const { lease, lease: { proposer: { leases } }, named, leader, standsAt, context: { now, config } } = self;
+  let due = sooner(named.candidates > 0 ? now + config.interval : Infinity, named.dueAt, now);
+  for (let slot = 0; slot < leases.length; slot++) due = sooner(due, leases[slot]?.deadline, now);
+  due = sooner(due, nextTelling(self), now);
+  due = sooner(due, lease.acceptor.quarantineUntil, now);
+  due = sooner(due, forceEnds(lease, stateIn(lease, DEFAULT_ELECTION).holder), now);
+  due = sooner(due, self.default.successor?.answerDue, now);
+  return sooner(sooner(due, leader?.until, now), standsAt, now);
 }
 
-function nextNamedDue(self: ElectionState): number {
-  const { named, context: { now } } = self;
-  const due = named.bids.size > 0 ? nextBidDue(self) : Infinity;
-  return sooner(sooner(due, named.dueAt, now), nextTelling(self), now);
-}
-
-function sooner(due: number, at: number, now: number): number {
-  return at > now && at < due ? at : due;
+function sooner(due: number, at: number | undefined, now: number): number {
+  return at !== undefined && at > now && at < due ? at : due;
 }

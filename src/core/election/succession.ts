@@ -1,17 +1,23 @@
 /**
- * The hand-over to a successor. A successor may have crashed unnoticed, so the former leader names a second one if the
- * first does not answer.
+ * The hand-over to a successor. A successor may have crashed unnoticed, so in the default election the former leader
+ * names a second one if the first does not answer.
  *
  * @module
  */
 
 import type { ResignReason } from "../effect.ts";
+import type { Candidacy } from "../lease/state.ts";
+import type { Peer } from "../membership/peer.ts";
 import { answerTime } from "../membership/round_trip.ts";
-import { type Boot, DEFAULT_ELECTION } from "../message/message.ts";
-import { leaveOffice } from "./candidate.ts";
+import { isTrusted } from "../membership/state.ts";
+import { type Boot, DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
+import { isDelisted } from "../voters/change.ts";
+import { leaveOffice } from "./candidacy.ts";
+import { precedes } from "./named/rank.ts";
+import { candidatesOf, rankedRivals, type Rival } from "./named/standing.ts";
 import { heaviest } from "./rank.ts";
-import { sendRelease } from "./releases.ts";
-import { findSuccessor, isReady, rivals } from "./standing.ts";
+import { sendReleases } from "./releases.ts";
+import { isReady, rivals } from "./standing.ts";
 import type { ElectionState } from "./state.ts";
 
 /** Round trips that a successor has to answer in. The second successor needs as many again to take office. */
@@ -19,26 +25,65 @@ const ANSWER_TRIPS = 1.5;
 /** The minimum wait for that answer, in ms. A healthy process can wait this long for a CPU or its garbage collector. */
 const LEAST_WAIT = 50;
 
-/** Leaves office, if this member leads, and names a successor. The member `to` is never replaced by a second one. */
-export function handOver(self: ElectionState, reason: ResignReason, to?: string): void {
-  if (self.candidacy?.elected !== true) return;
-  leaveOffice(self, reason, findSuccessor(self, to));
-  const { successor, membership: { roundTrips }, context: { now, config } } = self;
+/** Who may succeed. */
+interface Choice {
+  /** The id of the only member that may. It is never replaced by a second one. */
+  readonly to?: string;
+  /** The result of `rankedRivals`, if the caller hands over many named leads. */
+  readonly rivals?: readonly Rival[];
+  readonly isLeaving?: boolean;
+}
+
+/** Leaves office and names a successor. */
+export function handOver(self: ElectionState, lead: Candidacy, reason: ResignReason, choice: Choice = {}): void {
+  const { membership: { roundTrips }, context: { now, config } } = self;
+  const { to, isLeaving } = choice;
+  const isDefault = lead.election === DEFAULT_ELECTION;
+  const next = findSuccessor(self, lead.election, choice);
+  const chosen = !isDefault && to !== undefined && reason === "requested";
+  leaveOffice(self, lead, reason, { successor: next && { boot: next.boot, chosen }, isLeaving });
+  const { successor } = self.default;
   // With quorum "none" no vote decides between two successors, so both would lead.
-  if (successor === undefined || to !== undefined || config.quorum === "none") return;
+  if (!isDefault || successor === undefined || to !== undefined || config.quorum === "none") return;
   successor.answerDue = now + Math.max(LEAST_WAIT, ANSWER_TRIPS * (roundTrips.mean || 0), answerTime(roundTrips));
+}
+
+/** Returns the highest-ranked peer that could take over at once. */
+export function findSuccessor(self: ElectionState, election: ElectionName, choice: Choice = {}): Peer | undefined {
+  const isAble = (peer: Peer): boolean => (choice.to ?? peer.id) === peer.id && isReady(self, peer);
+  const participation = self.named.participations.get(election);
+  if (participation === undefined) return heaviest(rivals(self).filter(isAble));
+  let first: Rival | undefined;
+  for (const rival of candidatesOf(self, participation, choice.rivals ?? rankedRivals(self))) {
+    if (isAble(rival.peer) && (first === undefined || precedes(participation, rival, first))) first = rival;
+  }
+  return first?.peer;
+}
+
+/** Returns the reason why the lead cannot be handed to member `to`, or undefined if it can. */
+export function obstacleTo(self: ElectionState, election: ElectionName, to: string): string | undefined {
+  const { membership, named, context: { config, voters } } = self;
+  const isDefault = election === DEFAULT_ELECTION;
+  if ((!isDefault && !named.participations.has(election)) || findSuccessor(self, election, { to })) return undefined;
+  if (to === config.id) return "it is this member itself";
+  const peer = membership.byId.get(to);
+  if (peer === undefined) return "no member with that id is alive";
+  if (!isDefault) return "it is not a candidate in that election, has just resigned, or is not ready to lead";
+  if (!peer.eligible) return "it is not eligible";
+  if (!isTrusted(membership, peer) || isDelisted(voters, peer.address)) return "it is not in the list of members";
+  return rivals(self).includes(peer) ? "it has just started, and does not vote yet" : "it is suspected to have failed";
 }
 
 /** Names a second successor if the first has not acknowledged the release in time, and no member has stood. */
 export function reviewSuccession(self: ElectionState): void {
-  const { successor } = self;
+  const { successor } = self.default;
   if (successor?.answerDue === undefined || self.context.now < successor.answerDue) return;
   successor.answerDue = undefined;
   const { term } = successor.released;
-  if (self.seenTerm > term || !owesAck(self, successor.boot)) return;
+  if (self.lease.terms.seen > term || !owesAck(self, successor.boot)) return;
   const second = heaviest(rivals(self).filter((peer) => isReady(self, peer) && !owesAck(self, peer.boot)));
   if (second === undefined) return;
-  sendRelease(self, second, { election: DEFAULT_ELECTION, term, successor: second.boot, unanswered: false });
+  sendReleases(self, second, [{ election: DEFAULT_ELECTION, term, successor: second.boot, unanswered: false }]);
 }
 
 /** Whether the process has yet to acknowledge the release of the default election. */

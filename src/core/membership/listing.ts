@@ -8,53 +8,49 @@
  * @module
  */
 
-import { hashOf, renewElectorate } from "./electorate.ts";
-import type { Peer } from "./peer.ts";
-import type { Membership } from "./state.ts";
+import { hashOf } from "../util/hash.ts";
+import { type Role, setRole } from "../voters/change.ts";
+import { type Membership, votes } from "./state.ts";
+import { renewVoterList } from "./voter_lists.ts";
 
 /** Timeouts within which the voters retire a former voter that leads nothing. */
 const RETIRING = 3;
 
-/** Applies what a new list says about this member. `voters` is undefined if all members vote. */
-export function placeSelf(self: Membership, addresses: readonly string[], voters: readonly string[] | undefined): void {
-  const { electorate, context: { now, config: { address, quorum, timeout } } } = self;
+/** Applies what a new list says about this member, and returns its role. `voters` is undefined if all members vote. */
+export function placeSelf(self: Membership, addresses: readonly string[], voters: readonly string[] | undefined): Role {
+  const { listing, context: { now, config: { address, quorum, timeout } } } = self;
   const isVoter = voters?.includes(address) === true;
-  if (addresses.includes(address)) electorate.listedBy = "own-list";
-  if (electorate.listedBy === "own-list") electorate.isDelisted = !isVoter && !addresses.includes(address);
+  if (addresses.includes(address)) listing.listedBy = "own-list";
+  if (listing.listedBy === "own-list") listing.isDelisted = !isVoter && !addresses.includes(address);
   else if (isVoter) {
-    electorate.listedBy = "voters";
-    electorate.isDelisted = false;
-  } else if (voters !== undefined && electorate.votes && electorate.listedBy === "voters" && quorum !== "none") {
-    electorate.isDelisted = true;
-    electorate.inDoubtUntil = now + RETIRING * timeout;
+    listing.listedBy = "voters";
+    listing.isDelisted = false;
+  } else if (voters !== undefined && votes(self) && listing.listedBy === "voters" && quorum !== "none") {
+    listing.isDelisted = true;
+    listing.inDoubtUntil = now + RETIRING * timeout;
   }
-  // With quorum "none", each member needs only its own vote.
-  electorate.votes = quorum === "none" || voters === undefined || voters.includes(address);
+  if (quorum === "none") return "current";
+  if (voters !== undefined && !isVoter) return "none";
   // Peers count a delisted voter as long as it lives, so it goes on answering them.
-  electorate.isLeaving = electorate.votes && electorate.isDelisted && quorum !== "none";
+  return listing.isDelisted ? "outgoing" : "current";
 }
 
 /** Follows the live voters' lists if this member's own does not tell. */
 export function reviewListing(self: Membership): void {
-  const { electorate, electorate: { isAll, listedBy }, voters: { items }, context: { now, config } } = self;
-  if (listedBy === "own-list" || now < electorate.inDoubtUntil) return;
-  if (!isAll && (electorate.votes || listedBy === undefined)) return;
+  const { listing, voterPeers: { items }, context: { now, config, voters, voters: { proposal: { isAll } } } } = self;
+  if (listing.listedBy === "own-list" || now < listing.inDoubtUntil) return;
+  if (!isAll && (votes(self) || listing.listedBy === undefined)) return;
   const own = hashOf(config.address);
   let isListed: boolean | undefined;
   for (let place = 0; place < items.length && isListed !== true; place++) {
-    const { alive, leaving, voterList } = items[place]!;
-    if (!alive || leaving || voterList === undefined) continue;
+    const { alive, address, voterList } = items[place]!;
+    if (!alive || voters.set.isOutgoing(address) || voterList === undefined) continue;
     if (!isAll) isListed = voterList.listsReceiver;
     else if (!voterList.isMany) isListed = voterList.hashes.includes(own);
   }
-  if (isListed === true) electorate.listedBy = "voters";
-  if (isListed === undefined || electorate.listedBy === undefined || isListed !== electorate.isDelisted) return;
-  electorate.isDelisted = !isListed;
-  electorate.isLeaving = electorate.votes && !isListed;
-  renewElectorate(self);
-}
-
-/** Whether a former voter is not even listed as a member any more. It may finish a lead, but not begin one. */
-export function isDelisted({ named }: Membership, { leaving, address }: Peer): boolean {
-  return leaving && !named.has(address);
+  if (isListed === true) listing.listedBy = "voters";
+  if (isListed === undefined || listing.listedBy === undefined || isListed !== listing.isDelisted) return;
+  listing.isDelisted = !isListed;
+  if (votes(self)) setRole(voters, isListed ? "current" : "outgoing");
+  renewVoterList(self);
 }

@@ -8,14 +8,15 @@
 import { drop } from "../drop.ts";
 import { type AliveRumor, type Boot, type Cookie, NO_COOKIE, type Status, UNKNOWN_BOOT } from "../message/message.ts";
 import { LIMITS } from "../../base/limits.ts";
+import { propose, retire } from "../voters/change.ts";
 import { cookieOf } from "./cookie.ts";
 import { lateAfter } from "./congestion.ts";
-import { foreignVoters, renewElectorate } from "./electorate.ts";
+import { foreignVoters, renewVoterList } from "./voter_lists.ts";
 import { placeSelf } from "./listing.ts";
 import { forgetMetadata, storeMetadata } from "./metadata.ts";
 import { infoOf, type Peer, unknownPeer } from "./peer.ts";
 import { noteRoundTrip } from "./round_trip.ts";
-import { isCredible, type Membership, orderOf } from "./state.ts";
+import { isCredible, isOutgoing, isVoter, listed, type Membership, orderOf } from "./state.ts";
 
 /** Timeouts that a dead peer is remembered, so stale rumors cannot revive it. */
 const MOURNING = 20;
@@ -32,21 +33,19 @@ export function setPeers(
     readonly clusterSize: number;
   },
 ): void {
-  const own = self.context.config.address;
-  placeSelf(self, addresses, voters);
-  resize(self, clusterSize);
-  self.electorate.isAll = voters === undefined;
-  const voting = new Set(voters ?? addresses);
-  const named = new Set([...addresses, ...voting]);
-  named.delete(own);
-  self.named = named;
-  for (const address of named) configure(self, address, voting.has(address));
+  const { context, context: { now, config } } = self;
+  const before = context.voters.set;
+  const role = placeSelf(self, addresses, voters);
+  const others = (list: readonly string[]): Set<string> => new Set(list.filter((each) => each !== config.address));
+  const members = others([...addresses, ...voters ?? []]);
+  const proposal = { members, voters: others(voters ?? addresses), size: clusterSize, isAll: voters === undefined };
+  propose(context.voters, proposal, role, now + config.timeout);
+  for (const address of members) configure(self, address, before.isVoter(address));
   for (const peer of self.peers.values()) {
-    if (peer.voter && !voting.has(peer.address)) peer.leaving = true;
-    if (peer.leaving) retireIfOver(self, peer);
-    else if (!peer.voter) dismiss(self, peer);
+    if (isOutgoing(self, peer)) retireIfOver(self, peer);
+    else if (!isVoter(self, peer)) dismiss(self, peer);
   }
-  renewElectorate(self);
+  renewVoterList(self);
 }
 
 /**
@@ -54,12 +53,11 @@ export function setPeers(
  * yet belong to the same cluster. The check for foreign clusters therefore waits until the list is current.
  */
 export function setStale(self: Membership, isStale: boolean): void {
-  const { electorate } = self;
-  if (electorate.isStale === isStale) return;
-  electorate.isStale = isStale;
+  if (self.voterList.isStale === isStale) return;
+  self.voterList.isStale = isStale;
   // There is nothing to announce before the first list arrives.
-  if (!Number.isFinite(electorate.size)) return;
-  renewElectorate(self);
+  if (!Number.isFinite(self.context.voters.proposal.size)) return;
+  renewVoterList(self);
   if (isStale) return;
   for (const peer of [...self.byBoot.values()]) {
     const shared = peer.voterList && foreignVoters(self, peer, peer.voterList);
@@ -67,29 +65,17 @@ export function setStale(self: Membership, isStale: boolean): void {
   }
 }
 
-function resize({ electorate, context: { now, config } }: Membership, size: number): void {
-  const { before } = electorate;
-  if (size < electorate.size && electorate.size !== Infinity) {
-    before.size = now < before.until ? Math.max(before.size, electorate.size) : electorate.size;
-    before.until = now + config.timeout;
-  }
-  electorate.size = size;
-}
-
-function configure(self: Membership, address: string, votes: boolean): void {
+function configure(self: Membership, address: string, wasVoter: boolean): void {
   const peer = self.peers.get(address) ?? unknownPeer(address);
   if (!self.peers.has(address)) remember(self, peer);
   if (!peer.configured) peer.votersTold = 0;
   peer.configured = true;
   peer.wasConfigured = true;
   place(self, peer);
-  if (!votes) return;
-  const known = peer.voter;
-  peer.voter = true;
-  peer.leaving = false;
+  if (!self.context.voters.set.isCurrent(address)) return;
   peer.abstainsSince = Infinity;
-  self.voters.add(peer);
-  if (peer.alive && !known) self.context.effects.push({ kind: "updated", member: infoOf(peer) });
+  self.voterPeers.add(peer);
+  if (peer.alive && !wasVoter) self.context.effects.push({ kind: "updated", member: infoOf(self.context, peer) });
 }
 
 /**
@@ -111,12 +97,12 @@ export function findSender(self: Membership, from: Boot, status: Status): Peer |
 
 /** Whether the limit of live unlisted peers has been reached. */
 export function isFull(self: Membership): boolean {
-  return self.peers.size - self.named.size >= LIMITS.strangers && longestGone(self) === undefined;
+  return self.peers.size - listed(self).size >= LIMITS.strangers && longestGone(self) === undefined;
 }
 
 /** Adds an unlisted peer. At the limit it evicts a dead one, or refuses if there is none. */
 export function meet(self: Membership, address: string): Peer | undefined {
-  if (self.peers.size - self.named.size >= LIMITS.strangers) {
+  if (self.peers.size - listed(self).size >= LIMITS.strangers) {
     const gone = longestGone(self);
     if (gone === undefined) return drop(self.context, "too-many-members");
     forget(self, gone);
@@ -187,7 +173,7 @@ export function markAlive(self: Membership, peer: Peer, boot: Boot, word: Introd
   peer.foreign = undefined;
   peer.votersTold = 0;
   peer.voterList = undefined;
-  peer.misfit = undefined;
+  peer.mismatch = undefined;
   peer.promisedUntil = -Infinity;
   peer.abstainsSince = Infinity;
   peer.proved = false;
@@ -208,7 +194,7 @@ export function markAlive(self: Membership, peer: Peer, boot: Boot, word: Introd
   self.byBoot.set(boot, peer);
   self.byId.set(word.id, peer);
   place(self, peer);
-  self.context.effects.push({ kind: "added", member: infoOf(peer) });
+  self.context.effects.push({ kind: "added", member: infoOf(self.context, peer) });
 }
 
 /** Removes the peer whose id or boot now belongs to another address. */
@@ -245,7 +231,7 @@ export function update(
   else if (!hasNewMetadata) return;
   peer.weight = word.weight;
   peer.eligible = word.eligible;
-  self.context.effects.push({ kind: "updated", member: infoOf(peer) });
+  self.context.effects.push({ kind: "updated", member: infoOf(self.context, peer) });
 }
 
 /** Marks a live peer as dead. An unlisted peer is remembered for a while, so stale rumors cannot revive it. */
@@ -262,8 +248,8 @@ export function markDead(self: Membership, peer: Peer): void {
   peer.removedAt = self.context.now;
   self.changes += 1;
   place(self, peer);
-  self.context.effects.push({ kind: "removed", member: infoOf(peer) });
-  if (peer.leaving) retireIfOver(self, peer);
+  self.context.effects.push({ kind: "removed", member: infoOf(self.context, peer) });
+  if (isOutgoing(self, peer)) retireIfOver(self, peer);
 }
 
 /** Records that the peer's process is leaving. Only its promises still count, unless it is idle. */
@@ -287,7 +273,7 @@ export function lookUp(self: Membership, peer: Peer): void {
 /** Forgets unlisted peers that have been dead long enough. */
 export function sweepStrangers(self: Membership): void {
   const { timeout } = self.context.config;
-  if (self.peers.size === self.named.size) return;
+  if (self.peers.size === listed(self).size) return;
   for (const peer of self.peers.values()) {
     if (peer.configured || peer.alive) continue;
     if (self.context.now - peer.removedAt >= MOURNING * timeout) forget(self, peer);
@@ -310,11 +296,11 @@ export function isTaken(
 }
 
 /** Retires delisted voters once they are silent and any promises they made before leaving have expired. */
-export function reviewLeaving(self: Membership): void {
-  const { items } = self.voters;
+export function reviewOutgoing(self: Membership): void {
+  const { items } = self.voterPeers;
   for (let place = items.length - 1; place >= 0; place--) {
     const peer = items[place]!;
-    if (peer.leaving) retireIfOver(self, peer);
+    if (isOutgoing(self, peer)) retireIfOver(self, peer);
   }
 }
 
@@ -325,16 +311,15 @@ export function reviewLeaving(self: Membership): void {
 function retireIfOver(self: Membership, peer: Peer): void {
   const { now, config } = self.context;
   if (now < (peer.alive ? peer.abstainsSince + config.timeout : peer.promisedUntil)) return;
-  peer.voter = false;
-  peer.leaving = false;
-  self.voters.delete(peer);
-  if (peer.alive) self.context.effects.push({ kind: "updated", member: infoOf(peer) });
+  retire(self.context.voters, peer.address);
+  self.voterPeers.delete(peer);
+  if (peer.alive) self.context.effects.push({ kind: "updated", member: infoOf(self.context, peer) });
   dismiss(self, peer);
 }
 
 /** Treats a delisted peer as a stranger from now on. */
 function dismiss(self: Membership, peer: Peer): void {
-  if (!peer.configured || self.named.has(peer.address)) return;
+  if (!peer.configured || listed(self).has(peer.address)) return;
   peer.configured = false;
   // Resend the voter list so the peer learns that it was delisted.
   peer.votersTold = 0;
@@ -363,7 +348,6 @@ function remember(self: Membership, peer: Peer): void {
 function forget(self: Membership, peer: Peer): void {
   self.departed.delete(peer.departed);
   self.peers.delete(peer.address);
-  self.voters.delete(peer);
   self.lookups.delete(peer);
   self.orders.absent.delete(peer);
   self.directory = undefined;

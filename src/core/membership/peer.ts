@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Context } from "../context.ts";
 import type { MemberInfo, Mismatch } from "../effect.ts";
 import { type Boot, type Cookie, NO_COOKIE, UNKNOWN_BOOT, type VoterList } from "../message/message.ts";
 import { metadataField } from "../message/metadata.ts";
@@ -41,10 +42,6 @@ export interface Peer {
   configured: boolean;
   /** Whether it is configured or was before: a member that was taken off the list may still hold votes. */
   wasConfigured: boolean;
-  /** Its vote counts. */
-  voter: boolean;
-  /** Whether discovery has delisted this voter. It remains a voter until it falls silent. */
-  leaving: boolean;
   alive: boolean;
   /** The boot of the current or most recent process. */
   boot: Boot;
@@ -84,7 +81,7 @@ export interface Peer {
   aliveSince: number;
   /** Promises that the peer made before leaving may be in force until this time. */
   promisedUntil: number;
-  /** Since when a leaving voter has said that it does not vote. Otherwise Infinity. */
+  /** Since when an outgoing voter has said that it does not vote. Otherwise Infinity. */
   abstainsSince: number;
   /** When the peer was removed. An unlisted peer is forgotten some time later. */
   removedAt: number;
@@ -92,7 +89,7 @@ export interface Peer {
   votersTold: number;
   /** The peer's last reported voter list, and any mismatch with the local one. */
   voterList: VoterList | undefined;
-  misfit: { readonly what: Mismatch["what"]; readonly since: number } | undefined;
+  mismatch: { readonly what: Mismatch["what"]; readonly since: number } | undefined;
   /** The boot at this address, if it belongs to another cluster. */
   foreign: Boot | undefined;
   lastPing: number;
@@ -111,8 +108,6 @@ export function unknownPeer(address: string): Peer {
     address,
     configured: false,
     wasConfigured: false,
-    voter: false,
-    leaving: false,
     alive: false,
     boot: UNKNOWN_BOOT,
     departed: UNKNOWN_BOOT,
@@ -138,7 +133,7 @@ export function unknownPeer(address: string): Peer {
     removedAt: -Infinity,
     votersTold: 0,
     voterList: undefined,
-    misfit: undefined,
+    mismatch: undefined,
     foreign: undefined,
     lastPing: -Infinity,
     lastPinged: -Infinity,
@@ -155,14 +150,14 @@ export function nameOf({ id, address }: Peer): { readonly id: string; readonly s
 }
 
 /** Describes a peer for the application. */
-export function infoOf(peer: Peer): MemberInfo {
+export function infoOf({ voters }: Context, peer: Peer): MemberInfo {
   return {
     id: peer.id,
     boot: peer.boot,
     source: peer.address,
     weight: peer.weight,
     eligible: peer.eligible,
-    voter: peer.voter,
+    voter: voters.set.isVoter(peer.address),
     ...metadataField(peer.metadata),
   };
 }

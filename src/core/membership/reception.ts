@@ -24,7 +24,7 @@ import { NO_COOKIE, UNKNOWN_BOOT } from "../message/message.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { answerPull, pullAll, takePage } from "./anti_entropy.ts";
 import { takeToken } from "../util/bucket.ts";
-import { foreignVoters, takeVoterList } from "./electorate.ts";
+import { foreignVoters, takeVoterList } from "./voter_lists.ts";
 import { aliveRumor, spread } from "./gossip.ts";
 import {
   banish,
@@ -43,7 +43,7 @@ import { paceOf } from "./pace.ts";
 import type { Peer } from "./peer.ts";
 import { acceptNack, acceptVouch, answerProbe, noteSign } from "./probing.ts";
 import { ack, askForMetadata, challenge, cookieTo, showCookie, tellMetadata, tellVoters } from "./sending.ts";
-import { type Heard, isCredible, type Membership, orderOf } from "./state.ts";
+import { type Heard, isCredible, isOutgoing, isVoter, listed, type Membership, orderOf } from "./state.ts";
 import { declareDead } from "./suspicion.ts";
 import { isMesh } from "./swim.ts";
 import { believe, renew, spreadMetadata } from "./updates.ts";
@@ -141,7 +141,7 @@ function greet(self: Membership, { source, from }: Packet, { nonce, status: { ad
   const isConfigured = known?.configured === true;
   const bucket = isConfigured ? self.greetings.configured : self.greetings.others;
   // Each voter has one greeting an interval in reserve, so that a flood in one member's name locks out no other.
-  const isReserved = known?.voter === true && now - known.challengedAt >= context.config.interval;
+  const isReserved = known !== undefined && isVoter(self, known) && now - known.challengedAt >= context.config.interval;
   if (!isReserved && !takeToken(bucket, LIMITS.greetings, now)) return drop(context, "flooded");
   if (known === undefined && isFull(self)) return drop(context, "too-many-members");
   // The sender may be behind a NAT and unreachable at its advertised address.
@@ -225,7 +225,7 @@ function takeFarewell(self: Membership, packet: Packet, message: Release | Leave
   const { from, cookie } = packet;
   let peer = self.byBoot.get(from) ?? self.departed.get(from);
   // The rumor of a leave may overtake it and remove its sender, but only the leave itself frees the votes.
-  if (message.kind === "leave") peer ??= self.voters.items.find(({ boot }) => boot === from);
+  if (message.kind === "leave") peer ??= self.voterPeers.items.find(({ boot }) => boot === from);
   if (peer === undefined || cookie !== expectedOf(self, peer.address, from, peer)) {
     return drop(self.context, "bad-cookie");
   }
@@ -294,7 +294,7 @@ function learn(self: Membership, peer: Peer, status: Status, metadata: AliveRumo
   if (status.beat <= peer.beat) return false;
   peer.beat = status.beat;
   // A delisted peer may still be finishing a lead, for which it needs this member's support.
-  const abstains = peer.leaving && !status.voting && (status.idle || self.named.has(peer.address));
+  const abstains = isOutgoing(self, peer) && !status.voting && (status.idle || listed(self).has(peer.address));
   peer.abstainsSince = abstains ? Math.min(peer.abstainsSince, self.context.now) : Infinity;
   if (!mayChange(self, peer, status, metadata)) {
     drop(self.context, "flooded");

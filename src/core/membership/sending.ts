@@ -17,7 +17,7 @@ import {
 } from "../message/message.ts";
 import type { Sent } from "../message/pool.ts";
 import { VOTERS_BYTES } from "../message/size.ts";
-import { voterListDue, voterListFor } from "./electorate.ts";
+import { voterListDue, voterListFor } from "./voter_lists.ts";
 import { rumorsFor } from "./gossip.ts";
 import { ofLate } from "./pace.ts";
 import type { Peer } from "./peer.ts";

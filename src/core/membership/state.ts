@@ -68,29 +68,21 @@ export interface Heard {
   readonly wantsAck: boolean;
 }
 
-/** The voters according to options or discovery. */
-export interface Electorate {
-  /** Whether this member votes. With quorum "none", every member votes for itself. */
-  votes: boolean;
-  /** Whether it votes although it is delisted. Its vote then counts as that of a peer that is `leaving`. */
-  isLeaving: boolean;
-  /** Where this member has been named so far. See `listing.ts`. */
+/** Whether this member is on the list. See `listing.ts`. */
+export interface Listing {
+  /** Where it has been named so far. */
   listedBy: "own-list" | "voters" | undefined;
   /** Until this time the voters may still know it as a former voter, whether or not they list it. */
   inDoubtUntil: number;
   /** Whether it was listed and no longer is. It must then hand over and stay out. */
   isDelisted: boolean;
-  /**
-   * Whether every possible candidate is also a voter. Only then do idle voters prove that no election is in progress.
-   */
-  isAll: boolean;
-  /** Number of voters according to options or discovery. */
-  size: number;
-  /** The previous size. If larger, it applies until `until`. */
-  readonly before: { size: number; until: number };
-  /** Whether the current voter list is unavailable. */
+}
+
+/** The list of voters that this member compares with its peers'. See `voter_lists.ts`. */
+export interface OwnVoterList {
+  /** Whether discovery is unavailable. */
   isStale: boolean;
-  /** The voter list as sent to peers. */
+  /** The list as sent to peers. */
   told: Pick<VoterList, "isMany" | "hashes">;
   /** When to next check for mismatched lists. */
   nextReview: number;
@@ -104,9 +96,8 @@ export interface Membership {
   incarnation: number;
   /** The eligibility last gossiped to peers. */
   toldEligible: boolean;
-  readonly electorate: Electorate;
-  /** The addresses listed by options or discovery, excluding this member's. */
-  named: ReadonlySet<string>;
+  readonly listing: Listing;
+  readonly voterList: OwnVoterList;
   /** By address. */
   readonly peers: Map<string, Peer>;
   /** Counts additions and removals of peers. */
@@ -119,8 +110,8 @@ export interface Membership {
   readonly departed: Map<Boot, Peer>;
   /** Alive peers by id. */
   readonly byId: Map<string, Peer>;
-  /** The peers whose votes count. */
-  readonly voters: SmallSet<Peer>;
+  /** The peers in the voter set. */
+  readonly voterPeers: SmallSet<Peer>;
   /**
    * The probe orders for live credible peers, live strangers and absent configured peers. Strangers have their own
    * order so they do not take turns from credible peers.
@@ -176,28 +167,15 @@ export function createMembership(context: Context): Membership {
     nonces: createNonces(config.nonceSeed),
     incarnation: Math.min(Math.max(0, Math.floor(wall)), LIMITS.maxTerm - 1),
     toldEligible: config.eligible,
-    // No number of grants is a quorum until options or discovery provide the size.
-    electorate: {
-      votes: true,
-      isLeaving: false,
-      listedBy: undefined,
-      inDoubtUntil: -Infinity,
-      isDelisted: false,
-      isAll: true,
-      isStale: false,
-      size: Infinity,
-      before: { size: 0, until: -Infinity },
-      told: { isMany: false, hashes: [] },
-      nextReview: now,
-    },
-    named: new Set(),
+    listing: { listedBy: undefined, inDoubtUntil: -Infinity, isDelisted: false },
+    voterList: { isStale: false, told: { isMany: false, hashes: [] }, nextReview: now },
     peers: new Map(),
     changes: 0,
     rankChanges: 0,
     byBoot: new Map(),
     departed: new Map(),
     byId: new Map(),
-    voters: new SmallSet(),
+    voterPeers: new SmallSet(),
     orders: { credible: new ProbeOrder(), strangers: new ProbeOrder(), absent: new ProbeOrder() },
     roundTrips: { mean: NaN, deviation: 0, latest: 0, latestAt: -Infinity },
     turns: new SmallSet(),
@@ -232,26 +210,24 @@ export function nextNonce({ nonces }: Membership, peer: Peer): number {
   return drawNonce(peer.configured ? nonces.configured : nonces.strangers);
 }
 
-/**
- * Returns the number of voters: the size from options or discovery, or the number of known voters if that is larger.
- * `all` includes delisted voters until they fall silent. A smaller size applies to it after one timeout, because until
- * then a peer may lead on votes counted under the larger size.
- */
-export function electorateSize(
-  { electorate, voters: { items }, context: { now } }: Membership,
-): { named: number; all: number } {
-  const { before } = electorate;
-  const size = now < before.until ? Math.max(electorate.size, before.size) : electorate.size;
-  const own = electorate.votes ? 1 : 0;
-  let leaving = electorate.isLeaving ? 1 : 0;
-  for (let place = 0; place < items.length; place++) if (items[place]!.leaving) leaving += 1;
-  const all = items.length + own;
-  return { named: Math.max(electorate.size, all - leaving), all: Math.max(size, all) };
+/** Whether the peer's vote counts. */
+export function isVoter({ context }: Membership, { address }: Peer): boolean {
+  return context.voters.set.isVoter(address);
 }
 
-/** Whether this member is one of the listed voters. */
-export function isListedVoter({ electorate }: Membership): boolean {
-  return electorate.votes && !electorate.isLeaving;
+/** Whether the peer was dropped from the voters, and counts until it is retired. */
+export function isOutgoing({ context }: Membership, { address }: Peer): boolean {
+  return context.voters.set.isOutgoing(address);
+}
+
+/** Whether this member's own vote counts. With quorum "none", every member votes for itself. */
+export function votes({ context }: Membership): boolean {
+  return context.voters.role !== "none";
+}
+
+/** Returns the peers that options or discovery list. */
+export function listed({ context }: Membership): ReadonlySet<string> {
+  return context.voters.proposal.members;
 }
 
 /**
@@ -288,7 +264,7 @@ export function isMeshed({ orders }: Membership): boolean {
 export function audience(self: Membership): Set<Peer> {
   const told = new Set<Peer>();
   for (const peer of self.byBoot.values()) {
-    if (peer.voter || isMesh(orderOf(self, peer).size)) told.add(peer);
+    if (isVoter(self, peer) || isMesh(orderOf(self, peer).size)) told.add(peer);
   }
   return told;
 }

@@ -8,7 +8,7 @@ import { nextRandom } from "../util/random.ts";
 import { strainOf } from "./congestion.ts";
 import { isCalm, isDueWhenCalm } from "./pace.ts";
 import type { Peer } from "./peer.ts";
-import { isMeshed, type Membership } from "./state.ts";
+import { isMeshed, type Membership, votes } from "./state.ts";
 import { type Budget, budgetOf, CALM_FANOUT, fanout } from "./swim.ts";
 
 /** Timeouts between pings to a process from another cluster, in case it was misclassified. */
@@ -35,7 +35,7 @@ export function renewBudget(self: Membership): void {
 
 /** Fills `self.turns` with the peers that are due for a ping. */
 export function findTurns(self: Membership, wanted: Wanted): void {
-  const { orders: { credible, strangers, absent }, context: { random, now }, budget, turns, voters } = self;
+  const { orders: { credible, strangers, absent }, context: { random, now }, budget, turns, voterPeers } = self;
   turns.clear();
   const isSlow = !wanted.fullPace && isCalm(self);
   self.skippedTurns = isSlow && !isMeshed(self) ? Math.max(0, budget.turns - CALM_FANOUT) : 0;
@@ -47,9 +47,9 @@ export function findTurns(self: Membership, wanted: Wanted): void {
     absent.take(budget.searches, random, turns, (peer) => isDue(self, peer, wanted) && isSearcher(self, peer));
   }
   // The voters would be overloaded if every member kept searching for them.
-  const looks = self.electorate.votes || now < self.newUntil;
-  for (let place = 0; place < voters.items.length; place++) {
-    const peer = voters.items[place]!;
+  const looks = votes(self) || now < self.newUntil;
+  for (let place = 0; place < voterPeers.items.length; place++) {
+    const peer = voterPeers.items[place]!;
     if (peer.alive ? wanted.voters : looks && isDue(self, peer, wanted)) turns.add(peer);
   }
   if (self.lookups.size === 0) return;
@@ -73,9 +73,9 @@ export function findSkipped(self: Membership): void {
  * peers.
  */
 export function findRepeats(self: Membership, owes: (peer: Peer) => boolean, silent: Iterable<Peer>): void {
-  const { turns, voters } = self;
+  const { turns, voterPeers } = self;
   turns.clear();
-  for (const peer of voters.items) if (owes(peer)) turns.add(peer);
+  for (const peer of voterPeers.items) if (owes(peer)) turns.add(peer);
   const most = turns.size + fanout(self.byBoot.size);
   for (const peer of silent) {
     if (turns.size >= most) break;

@@ -8,7 +8,7 @@ import type { IIoK8sApiCoreV1Container as Container } from "kubernetes-models/v1
 import type { IIoK8sApiCoreV1EnvVar as Variable } from "kubernetes-models/v1/EnvVar";
 import type { IIoK8sApiCoreV1PodSpec as PodSpec } from "kubernetes-models/v1/PodSpec";
 import type { IIoK8sApiCoreV1PodTemplateSpec as PodTemplate } from "kubernetes-models/v1/PodTemplateSpec";
-import { ALL_VOTE } from "../../options/chosen_voters.ts";
+import { ALL_VOTE } from "../../core/voters/select.ts";
 import type { ManifestOptions } from "./manifest_options.ts";
 
 /** Minimum termination grace period in seconds. A closing member may stay for two timeouts if peers need its vote. */

@@ -7,17 +7,16 @@
 
 import { drop } from "../../drop.ts";
 import type { LeaderInfo } from "../../effect.ts";
-import { clockBound } from "../../context.ts";
+import { isAbsurd } from "../../lease/terms.ts";
 import { lookUp } from "../../membership/membership.ts";
 import { lacksMetadata } from "../../membership/metadata.ts";
 import type { Peer } from "../../membership/peer.ts";
-import { isMeshed, isTrusted } from "../../membership/state.ts";
+import { isMeshed, isTrusted, votes } from "../../membership/state.ts";
 import type { Lead } from "../../message/blank.ts";
 import type { Boot, LeaderHint, Status } from "../../message/message.ts";
 import { metadataField } from "../../message/metadata.ts";
-import { LIMITS } from "../../../base/limits.ts";
 import { outranks } from "../rank.ts";
-import { type ElectionState, type KnownLeader, recordOf } from "../state.ts";
+import { type ElectionState, type KnownLeader, leadIn, recordOf } from "../state.ts";
 
 /**
  * The part of the drift allowance by which a follower forgets a leader before the votes expire. With all of it, one late
@@ -38,8 +37,8 @@ export function setLeader(self: ElectionState, leader: KnownLeader | undefined):
   self.leader = leader;
   noteOffice(self, leader);
   if (leader !== undefined) {
-    self.failures = 0;
-    self.successor = undefined;
+    self.default.failures = 0;
+    self.default.successor = undefined;
   }
   const last = self.announced;
   if (leader?.id === last?.id && leader?.address === last?.source && leader?.term === last?.token) return;
@@ -49,12 +48,12 @@ export function setLeader(self: ElectionState, leader: KnownLeader | undefined):
 
 /** Records how long each leader holds office. Only preemption needs this. */
 function noteOffice(self: ElectionState, leader: KnownLeader | undefined): void {
-  const { offices, announced, context: { config, now }, membership: { byBoot } } = self;
+  const { damping, announced, context: { config, now }, membership: { byBoot } } = self;
   if (config.preemptAfter === undefined) return;
-  if (leader === undefined) return offices.end(now);
+  if (leader === undefined) return damping.end(now);
   if (leader.id === announced?.id && leader.term === announced.token) return;
   const { weight } = leader.boot === config.boot ? config : byBoot.get(leader.boot) ?? { weight: -Infinity };
-  offices.begin({ id: leader.id, address: leader.address, weight }, now);
+  damping.begin({ id: leader.id, address: leader.address, weight }, now);
 }
 
 /** Follows a peer that reports leading, unless its leadership is known to be over or superseded. */
@@ -68,10 +67,10 @@ export function followLeader(self: ElectionState, peer: Peer, status: Status): v
  * so far. It is then trusted for a full timeout, because gossip takes several intervals to arrive.
  */
 export function takeLeaderHint(self: ElectionState, leaderHint: LeaderHint): void {
-  if (isAbsurd(self, leaderHint.term)) return drop(self.context, "absurd-term");
+  if (isAbsurd(self.lease, leaderHint.term)) return drop(self.context, "absurd-term");
   const peer = self.membership.byBoot.get(leaderHint.boot);
   if (peer === undefined || !isTrusted(self.membership, peer)) return;
-  if (self.candidacy?.elected === true) {
+  if (leadIn(self) !== undefined) {
     // With quorum "none", one of two leaders yields once they make direct contact.
     if (self.context.config.quorum === "none") lookUp(self.membership, peer);
     return;
@@ -95,7 +94,7 @@ function follow(self: ElectionState, peer: Peer, { term, remaining }: Lead, beat
   const leaseEnd = now + Math.min(remaining, config.timeout);
   const grace = remaining > 0 ? Math.max(0, config.drift - FOLLOWED_DRIFT) * config.timeout : 0;
   // A voter remembers its leader for as long as its vote, and a non-voter should be no quicker to forget.
-  const followsLease = isMeshed(self.membership) && (self.membership.electorate.votes || remaining === 0);
+  const followsLease = isMeshed(self.membership) && (votes(self.membership) || remaining === 0);
   const until = Math.min(followsLease ? leaseEnd + grace : Infinity, now + config.timeout);
   if (until <= now) return;
   if (known !== undefined && known.boot !== peer.boot && now < known.until) {
@@ -124,15 +123,6 @@ function follow(self: ElectionState, peer: Peer, { term, remaining }: Lead, beat
 /** Forgets the leader when it is this boot and its term is over. */
 export function forgetLeader(self: ElectionState, boot: Boot, term: number): void {
   if (self.leader?.boot === boot && self.leader.term <= term) setLeader(self, undefined);
-}
-
-/**
- * Whether a term is implausibly far ahead of both the local wall clock and the accepted terms. Accepting it would
- * inflate the tokens of all future elections.
- */
-export function isAbsurd({ seenTerm, named, context }: ElectionState, term: number): boolean {
-  const known = Math.max(seenTerm, named.seenTerm);
-  return term > Math.min(LIMITS.maxTerm, Math.max(clockBound(context), known + LIMITS.clockLead));
 }
 
 function outranksKnown(self: ElectionState, peer: Peer, known: KnownLeader): boolean {

@@ -6,14 +6,13 @@
  */
 
 import { LIMITS } from "../../../base/limits.ts";
-import type { LeaderInfo } from "../../effect.ts";
-import type { MemberConfig } from "../../input.ts";
 import { drop } from "../../drop.ts";
+import type { LeaderInfo } from "../../effect.ts";
+import { isAbsurd, noteTerm } from "../../lease/terms.ts";
 import type { Peer } from "../../membership/peer.ts";
 import { send } from "../../membership/sending.ts";
 import { audience, isTrusted } from "../../membership/state.ts";
 import { fanout, isMesh } from "../../membership/swim.ts";
-import { ENTRY_BYTES, textBytes } from "../../message/size.ts";
 import {
   type Boot,
   DEFAULT_ELECTION,
@@ -22,11 +21,11 @@ import {
   type ListEntry,
 } from "../../message/message.ts";
 import { metadataField } from "../../message/metadata.ts";
+import { ENTRY_BYTES, textBytes } from "../../message/size.ts";
 import { isWilling, mayLead } from "../eligibility.ts";
-import { isAbsurd } from "./leader.ts";
-import type { ElectionState } from "../state.ts";
-import { noteNamedTerm } from "../terms.ts";
-import type { Contest, KnownLead, OwnList, PeerList } from "../named/state.ts";
+import { ownRank } from "../named/rank.ts";
+import type { KnownLead, NamedParticipation, OwnList, PeerList } from "../named/state.ts";
+import { candidacyIn, type ElectionState, leadIn } from "../state.ts";
 
 /** Minimum time between two announcements of changes, as a fraction of the interval. */
 const TOGETHER = 1 / 40;
@@ -46,11 +45,11 @@ export function setEntry(
   forgetWithdrawals(list);
 }
 
-/** Brings this member's election list entry up to date with its contest. */
-export function updateEntry(self: ElectionState, contest: Contest): void {
-  const { election, bid, isLastResort } = contest;
-  const stands = !isLastResort && !self.named.retired.has(contest);
-  setEntry(self, { election, stands, term: bid?.elected === true ? bid.term : 0 });
+/** Brings this member's election list entry up to date. */
+export function updateEntry(self: ElectionState, participation: NamedParticipation): void {
+  const { election, isLastResort } = participation;
+  const stands = !isLastResort && !self.named.retired.has(participation);
+  setEntry(self, { election, stands, term: leadIn(self, election)?.term ?? 0 });
 }
 
 /**
@@ -58,8 +57,8 @@ export function updateEntry(self: ElectionState, contest: Contest): void {
  * without a name carries that, which release 0.1 ignores.
  */
 export function tellAside(self: ElectionState): void {
-  const { contests, list } = self.named;
-  const stands = contests.size > 0 && mayLead(self) && !isWilling(self);
+  const { participations, list } = self.named;
+  const stands = participations.size > 0 && mayLead(self) && !isWilling(self);
   if (stands === (list.entries.get(DEFAULT_ELECTION)?.stands ?? false)) return;
   setEntry(self, { election: DEFAULT_ELECTION, stands, term: 0 });
 }
@@ -114,13 +113,10 @@ export function answerListRequest(self: ElectionState, peer: Peer, known: number
 }
 
 /** Returns the changes after version `since`, in at most `most` messages. */
-function changesSince(
-  { named: { list }, context: { config } }: ElectionState,
-  since: number,
-  most: number,
-): ElectionList[] {
+function changesSince(self: ElectionState, since: number, most: number): ElectionList[] {
+  const { named: { list }, context: { config } } = self;
   const lists: ElectionList[] = [];
-  const key = keyOf(config);
+  const { key } = ownRank(self);
   let [from, through] = [since, since];
   let entries: ListEntry[] = [];
   let room = config.rumorBytes;
@@ -138,11 +134,6 @@ function changesSince(
   }
   lists.push({ kind: "list", since: from, through: list.version, key, entries });
   return lists;
-}
-
-/** Returns the key that a member's rank is computed from. */
-export function keyOf({ rankKey, id }: Pick<MemberConfig, "rankKey" | "id">): string {
-  return rankKey ?? id;
 }
 
 /** Records the latest election list version that a peer advertises. */
@@ -193,11 +184,11 @@ function applyList(self: ElectionState, list: PeerList, { since, through, key, e
 function takeEntry(self: ElectionState, list: PeerList, entry: ListEntry): void {
   const { election, stands, term } = entry;
   if (election === DEFAULT_ELECTION) return void (list.isAside = stands);
-  if (isAbsurd(self, term)) return drop(self.context, "absurd-term");
+  if (isAbsurd(self.lease, term)) return drop(self.context, "absurd-term");
   if (!stands && term === 0) return clear(self, list, election);
   if (!list.entries.has(election) && list.entries.size >= LIMITS.elections) return;
   list.entries.set(election, entry);
-  noteNamedTerm(self, election, term);
+  noteTerm(self.lease, election, term);
   reviewLead(self, election);
 }
 
@@ -240,7 +231,7 @@ export function forgetGone(self: ElectionState): void {
     departures.delete(list.key);
     departures.set(list.key, [...recent.slice(-1), now]);
     for (const key of departures.keys()) {
-      if (departures.size <= LIMITS.officeRecords) break;
+      if (departures.size <= LIMITS.flapRecords) break;
       departures.delete(key);
     }
     for (const { election, term } of list.entries.values()) if (term > 0) reviewLead(self, election);
@@ -274,9 +265,9 @@ export function noteReleased(self: ElectionState, boot: Boot, election: Election
 
 /** Determines an election's leader: the member that reports leading with the highest term. */
 export function reviewLead(self: ElectionState, election: ElectionName): void {
-  const { named: { contests, open, lists, leads }, membership: { byBoot }, context: { config, now } } = self;
-  const own = contests.get(election)?.bid;
-  let lead: KnownLead | undefined = own?.elected === true ? { boot: config.boot, term: own.term } : undefined;
+  const { named: { participations, open, lists, leads }, membership: { byBoot }, context: { config, now } } = self;
+  const own = leadIn(self, election);
+  let lead: KnownLead | undefined = own && { boot: config.boot, term: own.term };
   // A leader ignores what peers reported earlier, except with quorum "none", which allows two leaders.
   const others = lead === undefined || config.quorum === "none" ? lists.values() : [];
   for (const { boot, entries } of others) {
@@ -284,16 +275,16 @@ export function reviewLead(self: ElectionState, election: ElectionName): void {
     if (term > (lead?.term ?? 0)) lead = { boot, term };
   }
   const known = leads.get(election);
-  const contest = contests.get(election);
-  if (contest !== undefined) {
+  const participation = participations.get(election);
+  if (participation !== undefined) {
     if (lead !== undefined) {
-      contest.openSince = undefined;
-      contest.heir = undefined;
-      contest.failures = 0;
-      open.delete(contest);
-    } else if (contest.openSince === undefined) {
-      contest.openSince = now;
-      if (contest.bid === undefined) open.add(contest);
+      participation.vacantSince = undefined;
+      participation.successor = undefined;
+      participation.failures = 0;
+      open.delete(participation);
+    } else if (participation.vacantSince === undefined) {
+      participation.vacantSince = now;
+      if (candidacyIn(self, election) === undefined) open.add(participation);
       self.named.isDirty = true;
     }
   }

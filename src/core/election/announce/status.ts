@@ -4,20 +4,13 @@
  * @module
  */
 
+import { isIdle } from "../../lease/quarantine.ts";
+import { isWithholding } from "../../lease/state.ts";
+import { votes } from "../../membership/state.ts";
 import type { Lead, Mutable } from "../../message/blank.ts";
 import type { LeaderHint, Status } from "../../message/message.ts";
 import { isWilling } from "../eligibility.ts";
-import { type ElectionState, isWithholding } from "../state.ts";
-
-/** Whether this member is idle: no lease can depend on its claims or promises. */
-function isIdle(self: ElectionState): boolean {
-  const { candidacy, named: { bids }, asking, voting: { supports }, context: { now, config } } = self;
-  if (candidacy !== undefined || bids.size > 0 || now < asking.lastAt + config.timeout) return false;
-  for (const { elections, expiresAt, restoredUntil } of supports.values()) {
-    if (elections > 0 && now < Math.max(expiresAt, restoredUntil)) return false;
-  }
-  return true;
-}
+import { type ElectionState, leadIn } from "../state.ts";
 
 /** The status fields that the election provides. */
 export type SaidByElection = "eligible" | "idle" | "voting" | "highestTerm" | "leading" | "list";
@@ -26,19 +19,21 @@ export type SaidByElection = "eligible" | "idle" | "voting" | "highestTerm" | "l
 export function sayStatus(self: ElectionState, status: Mutable<Status>): void {
   void ({
     eligible: status.eligible = isWilling(self),
-    idle: status.idle = isIdle(self),
-    voting: status.voting = self.membership.electorate.votes && !isWithholding(self),
-    highestTerm: status.highestTerm = self.seenTerm,
+    idle: status.idle = isIdle(self.lease),
+    voting: status.voting = votes(self.membership) && !isWithholding(self.lease),
+    highestTerm: status.highestTerm = self.lease.terms.seen,
     leading: status.leading = ownLead(self),
     list: status.list = self.named.list.version,
   } satisfies Pick<Status, SaidByElection>);
 }
 
-function ownLead({ candidacy, context: { now, pool: { lead } } }: ElectionState): Status["leading"] {
-  if (candidacy?.elected !== true) return undefined;
+function ownLead(self: ElectionState): Status["leading"] {
+  const { now, pool: { lead } } = self.context;
+  const candidacy = leadIn(self);
+  if (candidacy === undefined) return undefined;
   void ({
     term: lead.term = candidacy.term,
-    remaining: lead.remaining = Math.max(0, candidacy.deadline - now),
+    remaining: lead.remaining = Math.max(0, candidacy.lease!.deadline - now),
   } satisfies Lead);
   return lead;
 }

@@ -5,13 +5,15 @@
  * @module
  */
 
-import type { Boot, ElectionName } from "../../message/message.ts";
+import type { Peer } from "../../membership/peer.ts";
+import type { ElectionName } from "../../message/message.ts";
+import { hashOf } from "../../util/hash.ts";
 import { outranks } from "../rank.ts";
-import type { Contest } from "./state.ts";
+import type { ElectionState } from "../state.ts";
+import type { NamedParticipation } from "./state.ts";
 
 /** The inputs to a member's rank in an election. */
 export interface Ranked {
-  readonly boot: Boot;
   /** The member's id, or its address if no id was configured. */
   readonly key: string;
   readonly id: string;
@@ -19,22 +21,32 @@ export interface Ranked {
 }
 
 /** Whether `left` comes before `right` in that election. A strict total order as long as ids differ. */
-export function precedes({ election, byWeight }: Contest, left: Ranked, right: Ranked): boolean {
+export function precedes({ election, byWeight }: NamedParticipation, left: Ranked, right: Ranked): boolean {
   if (byWeight) return outranks(left, right);
   const [first, second] = [affinity(election, left.key), affinity(election, right.key)];
   return first !== second ? first > second : left.id > right.id;
 }
 
+/** Whether a peer comes before this member. Undefined if it has sent no election list, which has its key. */
+export function precedesSelf(
+  self: ElectionState,
+  election: ElectionName,
+  { boot, id, weight }: Peer,
+): boolean | undefined {
+  const key = self.named.lists.get(boot)?.key;
+  return key === undefined
+    ? undefined
+    : precedes(self.named.participations.get(election)!, { key, id, weight }, ownRank(self));
+}
+
+/** Returns the inputs to this member's rank. */
+export function ownRank({ context: { config: { rankKey, id, weight } } }: ElectionState): Ranked {
+  return { key: rankKey ?? id, id, weight };
+}
+
 /** Returns a member's score for an election: 32 pseudorandom bits that every member computes identically. */
 export function affinity(election: ElectionName, key: string): number {
   return scramble(hashOf(election) ^ scramble(hashOf(key)));
-}
-
-/** FNV-1a (G. Fowler, L. C. Noll, K.-P. Vo), over UTF-16 code units. */
-function hashOf(text: string): number {
-  let hash = 0x811c9dc5;
-  for (let place = 0; place < text.length; place++) hash = Math.imul(hash ^ text.charCodeAt(place), 0x01000193);
-  return hash;
 }
 
 /** The MurmurHash3 finalizer (A. Appleby). Each input bit flips about half of the output bits. */

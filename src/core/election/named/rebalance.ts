@@ -5,12 +5,12 @@
  */
 
 import { LIMITS } from "../../../base/limits.ts";
-import { isReady } from "../standing.ts";
-import type { ElectionState } from "../state.ts";
-import { precedes } from "./rank.ts";
 import { scheduleRebalance } from "../announce/lists.ts";
-import { candidatesOf, ownRank, rankedRivals, type Rival } from "./standing.ts";
-import type { Bid } from "./state.ts";
+import { isReady } from "../standing.ts";
+import { type ElectionState, namedCandidacies } from "../state.ts";
+import { ownRank, precedes } from "./rank.ts";
+import { candidatesOf, rankedRivals, type Rival } from "./standing.ts";
+import type { NamedParticipation } from "./state.ts";
 
 /** Timeouts that a member must be alive before it receives leaderships. A flapping member waits `STEADY` timeouts. */
 const HEALTHY_AFTER = 2;
@@ -29,36 +29,41 @@ export function considerRebalance(self: ElectionState): void {
   // A suspected member is passed over, and nothing tells when it has refuted the suspicion.
   if (self.membership.suspects.size > 0) scheduleRebalance(self);
   const others = rankedRivals(self);
-  const moves: { readonly made: Bid; readonly heir: Rival }[] = [];
-  for (const made of named.bids) {
-    const { rebalances, isLastResort } = made.contest;
-    if (!made.elected || !(isLastResort || (rebalances && !made.chosen))) continue;
-    const heir = firstBefore(self, made, others);
-    if (heir === undefined) continue;
-    if (!isLastResort && now < healthyAt(self, heir)) {
-      named.rebalanceAt = Math.min(named.rebalanceAt, healthyAt(self, heir));
-    } else if (isReady(self, heir.peer)) moves.push({ made, heir });
+  const moves: { readonly participation: NamedParticipation; readonly successor: Rival }[] = [];
+  for (const { election, elected } of namedCandidacies(self)) {
+    const participation = named.participations.get(election)!;
+    const { rebalances, isLastResort, chosen } = participation;
+    if (!elected || !(isLastResort || (rebalances && !chosen))) continue;
+    const successor = firstBefore(self, participation, others);
+    if (successor === undefined) continue;
+    if (!isLastResort && now < healthyAt(self, successor)) {
+      named.rebalanceAt = Math.min(named.rebalanceAt, healthyAt(self, successor));
+    } else if (isReady(self, successor.peer)) moves.push({ participation, successor });
     else named.rebalanceAt = Math.min(named.rebalanceAt, now + config.timeout);
   }
   const most = Math.min(Math.max(PACE.least, Math.ceil(moves.length * PACE.part)), PACE.most);
-  for (const { made, heir } of moves.slice(0, most)) move(self, made, heir);
+  for (const { participation, successor } of moves.slice(0, most)) move(self, participation, successor);
   if (moves.length > most) named.rebalanceAt = Math.min(named.rebalanceAt, now + config.interval);
 }
 
 /** The successor may be gone by the time the application answers, so the request is repeated later. */
-function move(self: ElectionState, made: Bid, { id }: Rival): void {
+function move(self: ElectionState, participation: NamedParticipation, { id }: Rival): void {
   const { named, context: { effects, now, config } } = self;
-  effects.push({ kind: "relocate", election: made.election, to: id });
+  effects.push({ kind: "relocate", election: participation.election, to: id });
   named.rebalanceAt = Math.min(named.rebalanceAt, now + STEADY * config.timeout);
 }
 
 /** Returns the top-ranked member of the election, or undefined if this member ranks first. */
-function firstBefore(self: ElectionState, { contest }: Bid, others: readonly Rival[]): Rival | undefined {
-  const own = contest.isLastResort ? undefined : ownRank(self);
+function firstBefore(
+  self: ElectionState,
+  participation: NamedParticipation,
+  others: readonly Rival[],
+): Rival | undefined {
+  const own = participation.isLastResort ? undefined : ownRank(self);
   let first: Rival | undefined;
-  for (const rival of candidatesOf(self, contest, others)) {
+  for (const rival of candidatesOf(self, participation, others)) {
     const best = first ?? own;
-    if (best === undefined || precedes(contest, rival, best)) first = rival;
+    if (best === undefined || precedes(participation, rival, best)) first = rival;
   }
   return first;
 }

@@ -5,19 +5,20 @@
  * @module
  */
 
+import { stateIn } from "../../lease/acceptor.ts";
+import { isWithholding } from "../../lease/state.ts";
+import { forceEnds } from "../../lease/support.ts";
 import type { Peer } from "../../membership/peer.ts";
 import { isMeshed, isTrusted } from "../../membership/state.ts";
-import { nextRandom } from "../../util/random.ts";
+import { forgetGone, noteRankChange, updateEntry } from "../announce/lists.ts";
+import { abandon, stand } from "../candidacy.ts";
 import { mayLead } from "../eligibility.ts";
-import { LAST_RESORT, turnOf } from "../patience.ts";
-import { endNamedBackoffs } from "../recovery.ts";
-import { healthyPeers, isReady, isSearchDue, reachesQuorum, waitOf } from "../standing.ts";
-import { type ElectionState, isWithholding } from "../state.ts";
-import { forceEnds } from "../support.ts";
-import { bid, endExhausted, recount } from "./bids.ts";
-import { precedes, type Ranked } from "./rank.ts";
-import { forgetGone, keyOf, noteRankChange, updateEntry } from "../announce/lists.ts";
-import type { Contest } from "./state.ts";
+import { isExhausted, LAST_RESORT, turnOf } from "../patience.ts";
+import { endBackoffs } from "../recovery.ts";
+import { healthyPeers, isSearchDue, isSuccessor, reachesQuorum, waitOf } from "../standing.ts";
+import { type ElectionState, namedCandidacies } from "../state.ts";
+import { ownRank, precedes, type Ranked } from "./rank.ts";
+import type { NamedParticipation } from "./state.ts";
 
 /** Intervals that a new member is given to report which elections it stands in. */
 const INTRODUCTION = 3;
@@ -31,7 +32,6 @@ export function considerNamed(self: ElectionState): void {
   if (membership.changes !== named.seenChanges) {
     named.seenChanges = membership.changes;
     forgetGone(self);
-    recount(self);
     noteRankChange(self);
   }
   if (membership.rankChanges !== named.seenRankChanges) {
@@ -58,8 +58,8 @@ export function seeksQuorum(self: ElectionState): boolean {
   const { named: { open }, membership, context: { now } } = self;
   if (open.size === 0 || isMeshed(membership) || !mayLead(self)) return false;
   const others = rankedRivals(self);
-  return [...open].some((contest) =>
-    isSearchDue(self, rankIn(self, contest, others), contest.lot, now - (contest.openSince ?? now))
+  return [...open].some((participation) =>
+    isSearchDue(self, rankIn(self, participation, others), participation.lot, now - (participation.vacantSince ?? now))
   );
 }
 
@@ -77,7 +77,7 @@ function noteReadiness(self: ElectionState): void {
   named.readySince ??= now;
   const wasOut = named.notReadySince !== undefined && now - named.notReadySince >= config.timeout;
   named.notReadySince = undefined;
-  if (wasOut) endNamedBackoffs(self);
+  if (wasOut) endBackoffs(self, named.open);
 }
 
 /**
@@ -88,49 +88,63 @@ function standWhereDue(self: ElectionState, readySince: number): void {
   const { named, context: { now } } = self;
   const others = rankedRivals(self);
   const heardFrom = introducedBy(self);
-  const later: Contest[] = [];
-  for (const contest of [...named.open]) {
-    const at = Math.max(standingAt(self, contest, others, readySince), heardFrom);
+  const later: NamedParticipation[] = [];
+  for (const participation of [...named.open]) {
+    const at = Math.max(standingAt(self, participation, others, readySince), heardFrom);
     if (now < at) named.dueAt = Math.min(named.dueAt, at);
-    else if (contest.rank.before > 0) later.push(contest);
+    else if (participation.rank.before > 0) later.push(participation);
     // Each win frees a slot and triggers another pass.
-    else if (named.candidates < named.window) stand(self, contest);
+    else if (named.candidates < named.window) standIn(self, participation);
     else return;
   }
-  for (const contest of later.slice(0, Math.max(0, named.window - named.candidates))) stand(self, contest);
+  for (const participation of later.slice(0, Math.max(0, named.window - named.candidates))) {
+    standIn(self, participation);
+  }
 }
 
-function stand(self: ElectionState, contest: Contest): void {
-  bid(self, contest, isHeir(self, contest) ? contest.heir : undefined);
+function standIn(self: ElectionState, participation: NamedParticipation): void {
+  stand(self, participation, isSuccessor(self, participation) ? participation.successor : undefined);
 }
 
-function standingAt(self: ElectionState, contest: Contest, others: readonly Rival[], readySince: number): number {
-  const { context: { now, config }, voting } = self;
-  const { heir, openSince = now, notBefore, election } = contest;
-  const isHeirKnown = heir !== undefined && now < heir.until;
-  if (isHeirKnown && heir.boot === config.boot) return Math.max(openSince, contest.retiredUntil);
-  const before = rankIn(self, contest, others);
-  const rank = isHeirKnown && self.membership.byBoot.has(heir.boot) ? Math.max(before, 1) : before;
+/** Abandons the candidacies that have timed out, or are too old to win. */
+function endExhausted(self: ElectionState): void {
+  if (self.named.candidates === 0) return;
+  for (const candidacy of namedCandidacies(self)) if (isExhausted(self, candidacy)) abandon(self, candidacy);
+}
+
+function standingAt(
+  self: ElectionState,
+  participation: NamedParticipation,
+  others: readonly Rival[],
+  readySince: number,
+): number {
+  const { context: { now, config }, lease } = self;
+  const { successor, vacantSince = now, notBefore, election } = participation;
+  const isNamed = successor !== undefined && now < successor.until;
+  if (isNamed && successor.boot === config.boot) return Math.max(vacantSince, participation.retiredUntil);
+  const before = rankIn(self, participation, others);
+  const rank = isNamed && self.membership.byBoot.has(successor.boot) ? Math.max(before, 1) : before;
   // Wait while a peer holds this member's vote. Standing would obstruct candidates that have their own.
-  const ballot = voting.ballots.get(election);
-  const freeAt = ballot?.holder?.boot === config.boot ? -Infinity : forceEnds(self, ballot?.holder);
+  const { holder } = stateIn(lease, election);
+  const freeAt = holder?.boot === config.boot ? -Infinity : forceEnds(lease, holder);
   // The top-ranked member may have many elections to stand in, and it handles them in batches.
   const crowd = rank > 0 ? self.named.open.size / self.named.window : 0;
-  const inTurn = Math.max(openSince, readySince) + (waitOf(rank, contest.lot) + crowd) * turnOf(self);
-  const deferred = contest.isLastResort
-    ? inTurn + LAST_RESORT * config.timeout + contest.lot * config.interval
+  const inTurn = Math.max(vacantSince, readySince) + (waitOf(rank, participation.lot) + crowd) * turnOf(self);
+  const deferred = participation.isLastResort
+    ? inTurn + LAST_RESORT * config.timeout + participation.lot * config.interval
     : inTurn;
-  return Math.max(deferred, notBefore, contest.retiredUntil, freeAt);
+  return Math.max(deferred, notBefore, participation.retiredUntil, freeAt);
 }
 
 /** Returns how many members outrank this one in an election. The result is cached until it may have changed. */
-function rankIn(self: ElectionState, contest: Contest, others: readonly Rival[]): number {
+function rankIn(self: ElectionState, participation: NamedParticipation, others: readonly Rival[]): number {
   const { named, context: { now, config } } = self;
-  const { rank } = contest;
+  const { rank } = participation;
   if (rank.changes === named.listChanges && now - rank.at < config.interval / 2) return rank.before;
   const own = ownRank(self);
-  const before = candidatesOf(self, contest, others).filter((rival) => precedes(contest, rival, own)).length;
-  contest.rank = { before, at: now, changes: named.listChanges };
+  const before =
+    candidatesOf(self, participation, others).filter((rival) => precedes(participation, rival, own)).length;
+  participation.rank = { before, at: now, changes: named.listChanges };
   return before;
 }
 
@@ -150,68 +164,36 @@ export function rankedRivals(self: ElectionState): Rival[] {
   return healthyPeers(self).flatMap((peer) => {
     const { boot, id, weight, eligible } = peer;
     const list = self.named.lists.get(boot);
-    return list !== undefined && (eligible || list.isAside) ? [{ peer, key: list.key, boot, id, weight }] : [];
+    return list !== undefined && (eligible || list.isAside) ? [{ peer, key: list.key, id, weight }] : [];
   });
 }
 
 /** Returns the rivals that stand in the election. */
 export function candidatesOf(
   { named: { lists } }: ElectionState,
-  { election }: Contest,
+  { election }: NamedParticipation,
   others: readonly Rival[],
 ): Rival[] {
-  return others.filter(({ boot }) => lists.get(boot)?.entries.get(election)?.stands === true);
-}
-
-/** Returns the inputs to this member's rank. */
-export function ownRank({ context: { config } }: ElectionState): Ranked {
-  return { boot: config.boot, key: keyOf(config), id: config.id, weight: config.weight };
-}
-
-/** Returns a peer that can take over immediately: the highest-ranked one, or the one with `id` if given. */
-export function heirOf(self: ElectionState, contest: Contest, others: readonly Rival[], id?: string): Peer | undefined {
-  let first: Rival | undefined;
-  for (const rival of candidatesOf(self, contest, others)) {
-    if (!isReady(self, rival.peer) || (id !== undefined && rival.id !== id)) continue;
-    if (first === undefined || precedes(contest, rival, first)) first = rival;
-  }
-  return first?.peer;
+  return others.filter(({ peer: { boot } }) => lists.get(boot)?.entries.get(election)?.stands === true);
 }
 
 /** Whether this member may lead any named election now. */
 function mayStand(self: ElectionState): boolean {
-  if (!mayLead(self) || isWithholding(self)) return false;
-  // A hand-over in a large cluster must not wait until the heir has met the voters.
-  return reachesQuorum(self) || (!isMeshed(self.membership) && [...self.named.open].some((each) => isHeir(self, each)));
-}
-
-/** Whether the election's last leader has just named this member. */
-function isHeir({ context: { now, config } }: ElectionState, { heir }: Contest): boolean {
-  return heir?.boot === config.boot && now < heir.until;
+  if (!mayLead(self) || isWithholding(self.lease)) return false;
+  // A hand-over in a large cluster must not wait until the successor has met the voters.
+  return reachesQuorum(self) ||
+    (!isMeshed(self.membership) && [...self.named.open].some((each) => isSuccessor(self, each)));
 }
 
 /** Re-enters the elections that this member resigned from on request, once the wait is over. */
 function returnFromRetirement(self: ElectionState): void {
   const { named, context: { now } } = self;
-  for (const contest of named.retired) {
-    const { retiredUntil } = contest;
+  for (const participation of named.retired) {
+    const { retiredUntil } = participation;
     if (now < retiredUntil) named.dueAt = Math.min(named.dueAt, retiredUntil);
     else {
-      named.retired.delete(contest);
-      updateEntry(self, contest);
+      named.retired.delete(participation);
+      updateEntry(self, participation);
     }
   }
-}
-
-/** Creates the state for an election that this member enters. */
-export function newContest(
-  self: ElectionState,
-  election: string,
-  terms: Pick<Contest, "byWeight" | "rebalances">,
-): Contest {
-  return {
-    ...{ ...terms, election, bid: undefined, openSince: undefined, lot: nextRandom(self.context.random) },
-    ...{ notBefore: -Infinity, retiredUntil: -Infinity, isLastResort: false, failures: 0, heir: undefined },
-    rank: { before: 0, at: -Infinity, changes: -1 },
-  };
 }

@@ -1,6 +1,47 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { leaseFrom, leaseLength, quorumOf } from "../../src/core/election/lease.ts";
+import { leaseLength } from "../../src/core/lease/length.ts";
+import { createVoters, propose, retire, reviewSize } from "../../src/core/voters/change.ts";
+import { quorumOf, VoterSet } from "../../src/core/voters/voter_set.ts";
+
+/** Returns the time that `needed` of the voters with these times have reached. */
+function leaseFrom(times, needed) {
+  const addresses = times.map((_, index) => String(index));
+  return new VoterSet(0, { addresses, size: times.length, needed }).quorumTime((address) => times[address]);
+}
+
+/** The proposal that all of these peers vote, beside the member "a". */
+function proposalOf(peers: string) {
+  return { members: new Set(peers), voters: new Set(peers), size: peers.length + 1, isAll: true };
+}
+
+Deno.test("a dropped voter counts in an outgoing configuration until it is retired", () => {
+  const voters = createVoters("a", "majority");
+  const isQuorum = (who: string) => voters.set.hasQuorum((address) => who.includes(address));
+  assert(!isQuorum("abc"), "nothing is a quorum until the size is known");
+  propose(voters, proposalOf("bc"), "current", 0);
+  const first = voters.set;
+  propose(voters, proposalOf("de"), "current", 0);
+  assertEquals(["ad", "abc", "abd", "ade"].map(isQuorum), [false, false, true, true]);
+  assertEquals([voters.set.isOutgoing("b"), first.isOutgoing("b"), first.isVoter("d")], [true, false, false]);
+  const times = { a: 9, b: 1, d: 5 };
+  assertEquals(voters.set.quorumTime((address) => times[address] && { now: times[address] }), { now: 1 });
+  for (const address of "bc") retire(voters, address);
+  assertEquals([isQuorum("ad"), voters.set.outgoing, voters.set.version > first.version], [true, [], true]);
+});
+
+Deno.test("a smaller size applies to the outgoing configuration only after a while", () => {
+  const voters = createVoters("a", "majority");
+  propose(voters, { ...proposalOf("bc"), size: 5 }, "current", 0);
+  propose(voters, proposalOf("bc"), "current", 1000);
+  for (const [now, isQuorum, prefix] of [[999, false, "3 of 5"], [1000, true, "2 of 3"]]) {
+    reviewSize(voters, now);
+    assertEquals([voters.set.hasQuorum((address) => address !== "c"), voters.set.fingerprint.split(",")[0]], [
+      isQuorum,
+      prefix,
+    ]);
+  }
+});
 
 Deno.test("a quorum is a majority, or more if configured, or one in plain democracy", () => {
   const table: [quorum: "majority" | "none" | number, clusterSize: number, expected: number][] = [

@@ -2,8 +2,8 @@
 
 import { heapUsed } from "../../scripts/harness/heap.ts";
 import { remindHolders } from "../../src/core/election/reminders.ts";
-import { support } from "../../src/core/election/support.ts";
-import { noteEnd, vote } from "../../src/core/election/voter.ts";
+import { support } from "../../src/core/lease/support.ts";
+import { noteEnd, vote } from "../../src/core/lease/acceptor.ts";
 import { bootOf, EPOCH, puppetOf, Solo } from "../core/harness.ts";
 
 /** With the default election, this many make a map double its table. An entry never costs more. */
@@ -11,7 +11,7 @@ const ELECTIONS = 8192;
 const VOTERS = 8;
 const names = Array.from({ length: ELECTIONS }, (_, index) => `job-${index}`);
 
-/** Creates a voter whose ballots are as full as they get: released once, granted again, and contested. */
+/** Creates a voter whose records are as full as they get: released once, granted again, and contested. */
 function busyVoter(): Solo {
   const candidate = puppetOf(2);
   const solo = new Solo([candidate], { eligible: false });
@@ -20,12 +20,12 @@ function busyVoter(): Solo {
   solo.introduce(candidate);
   const { election: self } = solo.state;
   const peer = self.membership.byBoot.get(candidate.boot)!;
-  const known = support(self, peer.boot, { sequence: 1, part: 0 })!;
+  const known = support(self.lease, peer.boot, { sequence: 1, part: 0, lease: 1 })!;
   const predecessor = bootOf(3);
   for (const [index, election] of names.entries()) {
-    noteEnd(self, predecessor, election, EPOCH + index);
+    noteEnd(self.lease, predecessor, election, EPOCH + index);
     const claim = { election, term: EPOCH + index + 1, succeeds: undefined, inOffice: false };
-    const { refusal } = vote(self, peer, peer.boot, known, claim);
+    const { refusal } = vote(self.lease, peer, known, claim);
     if (refusal !== undefined) throw new Error(`Expected a vote in ${election}, got ${refusal}`);
     remindHolders(self, [election]);
   }

@@ -1,5 +1,5 @@
 /**
- * Invariant violations.
+ * Assertions. No input can break one, so a broken one is a bug, and the member stops rather than risk a second leader.
  *
  * @module
  */
@@ -9,7 +9,7 @@ export class BrokenInvariant extends Error {
   override name = "BrokenInvariant";
 }
 
-/** Throws unless `holds` is true. `what` describes the invariant. */
+/** Throws unless `holds` is true. `what` states the invariant. */
 export function expect(holds: boolean, what: string): void {
   if (!holds) throw new BrokenInvariant(`invariant violated: ${what}`);
 }

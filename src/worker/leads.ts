@@ -1,5 +1,5 @@
 /**
- * The loop's side of named elections: the views that show the application whether it leads, and the gates that withhold
+ * The loop's side of the elections: the views that show the application whether it leads, and the gates that withhold
  * a leadership until its token is minted.
  *
  * @module
@@ -7,7 +7,7 @@
 
 import type { Effect } from "../core/effect.ts";
 import type { InputEvent } from "../core/input.ts";
-import { NamedView, SharedLeases } from "../ipc/lease_view.ts";
+import { LeaseView, SharedLeases } from "../ipc/lease_view.ts";
 import type { MintGate } from "./mint_gate.ts";
 import type { LoopCommand } from "../ipc/protocol.ts";
 
@@ -18,15 +18,15 @@ type Enter = Extract<LoopCommand, { type: "enter" }>;
 type LastResort = Extract<LoopCommand, { type: "last-resort" }>;
 
 interface Entry {
-  readonly view: NamedView;
+  readonly view: LeaseView;
   readonly gate: MintGate | undefined;
 }
 
-/** The named elections that this member stands in. */
-export class NamedLeads {
+/** The elections that this member stands in. The default one has no name here. */
+export class Leads {
   readonly #leases: SharedLeases;
-  readonly #entries = new Map<string, Entry>();
-  readonly #makeGate: ((election: string) => MintGate) | undefined;
+  readonly #entries = new Map<string | undefined, Entry>();
+  readonly #makeGate: ((election: string | undefined) => MintGate) | undefined;
 
   readonly #run: (event: InputEvent) => void;
   /** Commands queued until the core has its peers, which must be its first input. */
@@ -34,13 +34,18 @@ export class NamedLeads {
 
   /** `run` passes an event to the core. `makeGate` is undefined unless tokens are minted externally. */
   constructor(
-    leases: SharedArrayBuffer,
+    { leases, view }: Pick<Extract<LoopCommand, { type: "start" }>, "leases" | "view">,
     run: (event: InputEvent) => void,
-    makeGate: ((election: string) => MintGate) | undefined,
+    makeGate: ((election: string | undefined) => MintGate) | undefined,
   ) {
     this.#leases = new SharedLeases(leases);
     this.#run = run;
     this.#makeGate = makeGate;
+    this.#add(undefined, view);
+  }
+
+  #add(election: string | undefined, view: SharedArrayBuffer): void {
+    this.#entries.set(election, { view: new LeaseView(this.#leases, view), gate: this.#makeGate?.(election) });
   }
 
   /** Runs the queued commands. Call it once the core has its peers. */
@@ -54,7 +59,7 @@ export class NamedLeads {
   enter(command: Enter): void {
     if (this.#early !== undefined) return void this.#early.push(command);
     const { election, view, byWeight, rebalances } = command;
-    this.#entries.set(election, { view: new NamedView(this.#leases, view), gate: this.#makeGate?.(election) });
+    this.#add(election, view);
     this.#run({ kind: "enter", election, byWeight, rebalances });
   }
 
@@ -72,7 +77,7 @@ export class NamedLeads {
   }
 
   /** Returns an election's mint gate, if it has one. */
-  gateOf(election: string): MintGate | undefined {
+  gateOf(election: string | undefined): MintGate | undefined {
     return this.#entries.get(election)?.gate;
   }
 

@@ -3,7 +3,7 @@ import { capture } from "../../scripts/harness/process.ts";
 
 Deno.test("a voter keeps at most 200 bytes and the name for an election", async () => {
   // A compiler thread could keep a voter alive while the heap is measured.
-  const args = ["run", "--quiet", "--v8-flags=--expose-gc,--single-threaded", "tests/sweeps/ballot_probe.ts"];
+  const args = ["run", "--quiet", "--v8-flags=--expose-gc,--single-threaded", "tests/sweeps/acceptor_probe.ts"];
   const { ok, stdout, stderr } = await capture(Deno.execPath(), args, { timeout: 60_000 });
   assert(ok, `Expected the probe to run, got\n${stderr}`);
   const bytes: number = JSON.parse(stdout);

@@ -8,8 +8,9 @@
 import type { Mismatch } from "../effect.ts";
 import type { VoterList } from "../message/message.ts";
 import { LIMITS } from "../../base/limits.ts";
+import { hashOf } from "../util/hash.ts";
 import { nameOf, type Peer } from "./peer.ts";
-import { isListedVoter, type Membership } from "./state.ts";
+import { isVoter, type Membership } from "./state.ts";
 
 /** Number of times that a new list is sent to each process, to tolerate loss. */
 const TELLINGS = 3;
@@ -17,28 +18,17 @@ const TELLINGS = 3;
  * Timeouts that two lists may differ before a mismatch is reported, since members learn of changes at different times.
  * Also the time between checks.
  */
-const MISFIT_TIMEOUTS = 10;
-
-/** Hashes an address for a voter list with 32-bit FNV-1a (draft-eastlake-fnv). */
-export function hashOf(address: string): number {
-  let hash = 0x811c9dc5;
-  for (let place = 0; place < address.length; place++) {
-    hash = Math.imul(hash ^ address.charCodeAt(place), 0x01000193);
-  }
-  return hash >>> 0;
-}
+const MISMATCH_TIMEOUTS = 10;
 
 /** Handles a new or changed voter list. Schedules it for all peers and compares their lists again. */
-export function renewElectorate(self: Membership): void {
-  const { electorate, voters, context: { config } } = self;
-  const addresses = voters.items.filter(({ leaving }) => !leaving).map(({ address }) => address);
-  if (isListedVoter(self)) addresses.push(config.address);
+export function renewVoterList(self: Membership): void {
+  const { voterList, context: { voters: { set: { current: { addresses } } } } } = self;
   // A stale list is unfit for comparison, because members missing from it may have joined since.
-  const isMany = electorate.isStale || addresses.length > LIMITS.toldVoters;
+  const isMany = voterList.isStale || addresses.length > LIMITS.toldVoters;
   const hashes = isMany ? [] : addresses.map(hashOf).sort((a, b) => a - b);
-  const before = electorate.told;
+  const before = voterList.told;
   if (before.isMany === isMany && String(before.hashes) === String(hashes)) return;
-  electorate.told = { isMany, hashes };
+  voterList.told = { isMany, hashes };
   for (const peer of self.peers.values()) {
     peer.votersTold = 0;
     peer.foreign = undefined;
@@ -48,7 +38,7 @@ export function renewElectorate(self: Membership): void {
 
 /** Returns the voter list to send to a peer, or undefined with quorum "none". */
 export function voterListFor(
-  { electorate: { told }, context }: Membership,
+  { voterList: { told }, context }: Membership,
   peer: Peer | undefined,
 ): VoterList | undefined {
   if (context.config.quorum === "none") return undefined;
@@ -68,7 +58,7 @@ export function voterListDue(self: Membership, peer: Peer): VoterList | undefine
  * member has the same list as the voters.
  */
 export function foreignVoters(
-  { electorate: { told }, context }: Membership,
+  { voterList: { told }, context }: Membership,
   peer: Peer | undefined,
   theirs: VoterList,
 ): number | undefined {
@@ -83,7 +73,7 @@ export function foreignVoters(
  * discovered ones differ whenever an address changes, and stay safe because a voter that was dropped counts until it is
  * silent.
  */
-export function votersApart({ electorate: { told }, context }: Membership, { voterList }: Peer): number {
+export function votersApart({ voterList: { told }, context }: Membership, { voterList }: Peer): number {
   if (context.config.fixedVoters !== true || voterList === undefined || voterList.isMany || told.isMany) return 0;
   const shared = voterList.hashes.filter((hash) => told.hashes.includes(hash)).length;
   return told.hashes.length + voterList.hashes.length - 2 * shared;
@@ -96,28 +86,30 @@ export function takeVoterList(self: Membership, peer: Peer, theirs: VoterList): 
 }
 
 /** Reports peers whose lists have differed for longer than a change takes to propagate. */
-export function reviewElectorate(self: Membership): void {
-  const { electorate, context: { now, config: { timeout }, effects } } = self;
-  if (now < electorate.nextReview) return;
-  electorate.nextReview = now + MISFIT_TIMEOUTS * timeout;
+export function reviewVoterLists(self: Membership): void {
+  const { voterList, context: { now, config: { timeout }, effects } } = self;
+  if (now < voterList.nextReview) return;
+  voterList.nextReview = now + MISMATCH_TIMEOUTS * timeout;
   for (const peer of self.byBoot.values()) {
-    const { misfit } = peer;
-    if (misfit === undefined || now - misfit.since < MISFIT_TIMEOUTS * timeout) continue;
-    effects.push({ kind: "mismatch", what: misfit.what, member: nameOf(peer), value: 0 });
+    const { mismatch } = peer;
+    if (mismatch === undefined || now - mismatch.since < MISMATCH_TIMEOUTS * timeout) continue;
+    effects.push({ kind: "mismatch", what: mismatch.what, member: nameOf(peer), value: 0 });
   }
 }
 
 /** Records a mismatch if either side considers itself a voter and the other disagrees. */
 function compare(self: Membership, peer: Peer): void {
   const what = mismatchOf(self, peer);
-  if (what === undefined) peer.misfit = undefined;
-  else if (peer.misfit?.what !== what) peer.misfit = { what, since: self.context.now };
+  if (what === undefined) peer.mismatch = undefined;
+  else if (peer.mismatch?.what !== what) peer.mismatch = { what, since: self.context.now };
 }
 
 function mismatchOf(self: Membership, peer: Peer): Mismatch["what"] | undefined {
   const { config } = self.context;
   const { voterList } = peer;
   if (voterList === undefined || voterList.isMany || config.quorum === "none") return undefined;
-  if (voterList.hashes.includes(hashOf(peer.address)) && !peer.voter) return "unlisted";
-  return isListedVoter(self) && !voterList.hashes.includes(hashOf(config.address)) ? "own-unlisted" : undefined;
+  if (voterList.hashes.includes(hashOf(peer.address)) && !isVoter(self, peer)) return "unlisted";
+  return self.context.voters.role === "current" && !voterList.hashes.includes(hashOf(config.address))
+    ? "own-unlisted"
+    : undefined;
 }

@@ -1,0 +1,61 @@
+/**
+ * What a candidate makes of its voters' answers, apart from counting them.
+ *
+ * @module
+ */
+
+import { LIMITS } from "../../base/limits.ts";
+import { drop } from "../drop.ts";
+import { countAnswer } from "../lease/proposer.ts";
+import type { Candidacy } from "../lease/state.ts";
+import { isAbsurd, noteTerm } from "../lease/terms.ts";
+import { nameOf, type Peer } from "../membership/peer.ts";
+import { type Answer, type Boot, DEFAULT_ELECTION, type Vote } from "../message/message.ts";
+import { nextRandom } from "../util/random.ts";
+import { abandon, stepBack } from "./candidacy.ts";
+import { reviewOwed } from "./claims.ts";
+import { releaseGrant } from "./releases.ts";
+import { noteShorterLease } from "./requests.ts";
+import { candidacyIn, type ElectionState, participationIn } from "./state.ts";
+
+/** Handles an answer from the process `boot` of a voter. */
+export function takeAnswer(self: ElectionState, peer: Peer, boot: Boot, answer: Answer): void {
+  const { address } = peer;
+  const { votes } = answer;
+  if (votes[0]?.refusal === "longer-lease") noteShorterLease(self, peer, votes[0].limit);
+  for (let place = 0; place < votes.length; place++) takeVote(self, peer, votes[place]!);
+  const changed = countAnswer(self.lease, { address, boot }, answer);
+  for (let place = 0; place < changed.length; place++) reviewOwed(self, address, changed[place]!);
+}
+
+function takeVote(self: ElectionState, peer: Peer, { election, term, refusal, limit }: Vote): void {
+  const { effects, wall } = self.context;
+  const candidacy = candidacyIn(self, election);
+  if (candidacy?.term !== term) {
+    if (refusal === undefined) releaseGrant(self, peer, election, term);
+    return;
+  }
+  if (refusal === "future-term") {
+    effects.push({ kind: "mismatch", what: "own-clock-ahead", member: nameOf(peer), value: wall - limit });
+    return;
+  }
+  participationIn(self, election)!.answered.add(peer.address);
+  if (refusal === "too-many") {
+    effects.push({ kind: "mismatch", what: "too-many-elections", member: nameOf(peer), value: LIMITS.elections });
+  }
+  if (refusal !== "forgotten" && refusal !== "stale-term") return;
+  // Heartbeats tell the terms promised in the default election.
+  if (refusal === "forgotten" || election !== DEFAULT_ELECTION) {
+    if (isAbsurd(self.lease, limit)) drop(self.context, "absurd-term");
+    else noteTerm(self.lease, election, limit);
+  }
+  if (!candidacy.elected) standHigher(self, candidacy);
+}
+
+/** Gives up a term that a voter will never grant. */
+function standHigher(self: ElectionState, candidacy: Candidacy): void {
+  if (candidacy.election === DEFAULT_ELECTION) return abandon(self, candidacy);
+  const { now, config, random } = self.context;
+  stepBack(self, candidacy);
+  participationIn(self, candidacy.election)!.notBefore = now + config.interval * nextRandom(random);
+}

@@ -1,0 +1,146 @@
+/**
+ * Standing, and what follows when a candidacy wins or ends. The default election and the named ones differ in how
+ * their claims, releases and leaders travel: the first at once and with heartbeats, the others in batches.
+ *
+ * @module
+ */
+
+import type { ResignReason } from "../effect.ts";
+import { beginCandidacy, endCandidacy, raiseTerm } from "../lease/candidacy.ts";
+import type { Candidacy } from "../lease/state.ts";
+import { ping } from "../membership/sending.ts";
+import { audience } from "../membership/state.ts";
+import { DEFAULT_ELECTION } from "../message/message.ts";
+import { nextRandom } from "../util/random.ts";
+import { setLeader } from "./announce/leader.ts";
+import { reviewLead, scheduleRebalance, updateEntry } from "./announce/lists.ts";
+import { adjustWindow, cancelClaims, queueClaims } from "./claims.ts";
+import type { Participation, Successor } from "./participation.ts";
+import { backoffAfter, RETRY, turnOf } from "./patience.ts";
+import { releaseTerm } from "./releases.ts";
+import { ask, requestTo } from "./requests.ts";
+import { type ElectionState, isQuorum, participationIn } from "./state.ts";
+
+/** What the peers are told about the end of a term. */
+export interface Ending {
+  readonly successor?: Pick<Successor, "boot" | "chosen">;
+  /** Whether no quorum answered the candidacy. */
+  readonly unanswered?: boolean;
+  /** Whether this step also sends the leave message, which releases all votes for this member. */
+  readonly isLeaving?: boolean;
+}
+
+/** Stands for a new term. `named` is set if the last leader named this member. */
+export function stand(self: ElectionState, participation: Participation, named: Successor | undefined): void {
+  const candidacy = beginCandidacy(self.lease, participation.election, named?.released);
+  participation.chosen = named?.chosen === true;
+  if (participation !== self.default) {
+    participation.successor = undefined;
+    self.named.open.delete(self.named.participations.get(participation.election)!);
+    self.named.candidates += 1;
+    return queueClaims(self, candidacy);
+  }
+  self.deferred = self.readySince = self.standsAt = undefined;
+  if (!ask(self, true)) return;
+  for (const peer of self.membership.voterPeers.items) {
+    if (peer.alive) ping(self.membership, peer).request = requestTo(self, peer);
+  }
+}
+
+/** Handles a win. */
+export function takeOffice(self: ElectionState, candidacy: Candidacy): void {
+  announce(self, candidacy, true);
+  if (candidacy.election === DEFAULT_ELECTION) return;
+  adjustWindow(self, candidacy);
+  self.named.candidates -= 1;
+  self.named.isDirty = true;
+  // A higher-ranked member may have missed its turn without ever being removed.
+  scheduleRebalance(self);
+}
+
+/** Goes on leading above `term`, so that this member's token fences the one who used it. Only for quorum "none". */
+export function overtake(self: ElectionState, lead: Candidacy | undefined, term: number): void {
+  if (lead === undefined || self.context.config.quorum !== "none" || term < lead.term) return;
+  raiseTerm(self.lease, lead, term + 1);
+  announce(self, lead, true);
+}
+
+/** Ends a lead, and asks the successor to claim. */
+export function leaveOffice(self: ElectionState, lead: Candidacy, reason: ResignReason, ending: Ending = {}): void {
+  endCandidacy(self.lease, lead, reason);
+  finish(self, lead, ending);
+}
+
+/** Ends a candidacy that has not won, without backoff. The member may stand again at once. */
+export function stepBack(self: ElectionState, candidacy: Candidacy | undefined): void {
+  if (candidacy?.elected !== false) return;
+  endCandidacy(self.lease, candidacy, "requested");
+  finish(self, candidacy, {});
+}
+
+/** Ends a candidacy that has missed the quorum. */
+export function abandon(self: ElectionState, candidacy: Candidacy): void {
+  endCandidacy(self.lease, candidacy, "requested");
+  backOff(self, candidacy);
+}
+
+/** Handles the end of a candidacy that this member did not ask for. */
+export function noteLapse(self: ElectionState, candidacy: Candidacy, cause: ResignReason | "outdated"): void {
+  if (cause === "outdated") backOff(self, candidacy);
+  else finish(self, candidacy, {});
+}
+
+/**
+ * If a quorum answered, rivals held the votes, so the member retries soon. Otherwise votes or claims are being lost, so
+ * it roughly doubles its wait each time to give other candidates a chance.
+ */
+function backOff(self: ElectionState, candidacy: Candidacy): void {
+  const { now, random } = self.context;
+  const participation = participationIn(self, candidacy.election)!;
+  const isAnswered = isQuorum(self, ({ address }) => participation.answered.has(address));
+  finish(self, candidacy, { unanswered: !isAnswered });
+  if (isAnswered) return void (participation.notBefore = now + RETRY * turnOf(self) * nextRandom(random));
+  if (participation !== self.default) adjustWindow(self, candidacy);
+  participation.notBefore = now + backoffAfter(self, participation.failures++) * (0.5 + nextRandom(random) / 2);
+  self.steadySince = undefined;
+}
+
+function finish(self: ElectionState, candidacy: Candidacy, ending: Ending): void {
+  const { named, context: { now, config } } = self;
+  const { election, term, elected } = candidacy;
+  const participation = participationIn(self, election)!;
+  const { successor, unanswered = false, isLeaving = false } = ending;
+  if (elected) announce(self, candidacy, false);
+  if (participation !== self.default) {
+    cancelClaims(self, candidacy);
+    if (!elected) named.candidates -= 1;
+    if (participation.vacantSince !== undefined) named.open.add(named.participations.get(election)!);
+    named.isDirty = true;
+  }
+  // Every claim is released: a grant whose answer was lost would otherwise last as long as the support.
+  const claimed = [...participation.claimed.keys()];
+  participation.claimed.clear();
+  participation.answered.clear();
+  const released = { election, term, successor: successor?.boot, unanswered: false };
+  if (participation === self.default) releaseTerm(self, { ...released, unanswered }, claimed);
+  else if (!isLeaving) releaseTerm(self, successor?.chosen ? { ...released, chosen: true } : released, claimed);
+  if (!elected) return;
+  if (successor === undefined) participation.notBefore = Math.max(participation.notBefore, now + config.interval);
+  else {participation.successor = {
+      boot: successor.boot,
+      released: { term, boot: config.boot },
+      until: now + config.interval,
+    };}
+}
+
+/** Tells the application and the peers whether this member leads in the candidacy's term. */
+function announce(self: ElectionState, { election, term }: Candidacy, leads: boolean): void {
+  const { membership, context: { config: { id, address, boot } } } = self;
+  if (election !== DEFAULT_ELECTION) {
+    updateEntry(self, self.named.participations.get(election)!);
+    return reviewLead(self, election);
+  }
+  if (!leads) return setLeader(self, undefined);
+  setLeader(self, { id, address, boot, term, beat: 0, leaseEnd: Infinity, until: Infinity });
+  for (const peer of audience(membership)) ping(membership, peer);
+}

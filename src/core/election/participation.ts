@@ -1,0 +1,51 @@
+/**
+ * A member's part in one election.
+ *
+ * @module
+ */
+
+import type { Peer } from "../membership/peer.ts";
+import type { Boot, ElectionName, TermId } from "../message/message.ts";
+
+/** The process that a leader named when it released its term. It ranks first until `until`. */
+export interface Successor {
+  readonly boot: Boot;
+  readonly released: TermId;
+  readonly until: number;
+  /** Whether the application chose it. */
+  readonly chosen?: boolean;
+  /** When this member names a second one unless it has answered. */
+  answerDue?: number;
+}
+
+/** What decides when this member stands, and how its latest candidacy fared. Times are monotonic ms. */
+export interface Participation {
+  readonly election: ElectionName;
+  /** When this member first saw the vacancy. Failed candidacies do not reset it. */
+  vacantSince: number | undefined;
+  /** A random number in [0, 1) that spreads out members that would otherwise stand together. */
+  lot: number;
+  /** This member does not stand before this time. */
+  notBefore: number;
+  /** After resigning on request, it stands aside until this time. */
+  retiredUntil: number;
+  /** Whether it leads only while no other member can. */
+  isLastResort: boolean;
+  /** Consecutive candidacies that no quorum answered. */
+  failures: number;
+  successor: Successor | undefined;
+  /** The voters that were sent the candidacy's claim, with the sequence of the last request that carried it. */
+  readonly claimed: Map<Peer, number>;
+  /** The addresses of those that have answered, granted or not, unless they found the term far ahead. */
+  readonly answered: Set<string>;
+  /** Whether the application chose this member for the candidacy, so that rebalancing leaves the lead here. */
+  chosen: boolean;
+}
+
+/** Creates the state of an election that this member enters. */
+export function newParticipation(election: ElectionName, lot: number): Participation {
+  return {
+    ...{ election, vacantSince: undefined, lot, notBefore: -Infinity, retiredUntil: -Infinity, isLastResort: false },
+    ...{ failures: 0, successor: undefined, claimed: new Map(), answered: new Set(), chosen: false },
+  };
+}

@@ -1,0 +1,107 @@
+/**
+ * Requests to the voters. They ride on pings, and so does the claim in the default election.
+ *
+ * @module
+ */
+
+import { claimOf } from "../lease/candidacy.ts";
+import { leaseLength } from "../lease/length.ts";
+import { openRequest } from "../lease/proposer.ts";
+import type { Candidacy } from "../lease/state.ts";
+import { nameOf, type Peer } from "../membership/peer.ts";
+import { isMeshed, isVoter } from "../membership/state.ts";
+import { NO_CLAIMS } from "../message/blank.ts";
+import type { Answer, Claim, Request } from "../message/message.ts";
+import { candidacyIn, type ElectionState, leadIn, recordOf } from "./state.ts";
+
+/** The shortest lease that heartbeats can keep alive, in intervals. */
+const LEAST_LEASE = 2;
+
+/**
+ * Starts a round of requests to `all` voters, or only to those that owe an answer. Returns whether peers must be
+ * asked: with quorum "none", this member's own vote is enough.
+ */
+export function ask(self: ElectionState, all: boolean): boolean {
+  const length = grantedLease(self);
+  self.isUrgent = !all || !mayWait(self, length);
+  const sentAt = openRequest(self.lease, length);
+  if (all && self.isUrgent) self.askedAt = sentAt.now;
+  return self.context.config.quorum !== "none";
+}
+
+/** The longest lease in ms that all live voters grant. */
+function grantedLease(self: ElectionState): number {
+  const { items } = self.membership.voterPeers;
+  let lease = self.context.config.timeout;
+  for (let place = 0; place < items.length; place++) {
+    if (items[place]!.alive) lease = Math.min(lease, recordOf(self, items[place]!).longestLease);
+  }
+  return lease;
+}
+
+/** Adopts a voter's shorter `timeout` as the lease length, if this member can renew such a lease in time. */
+export function noteShorterLease(self: ElectionState, peer: Peer, timeout: number): void {
+  const { effects, config } = self.context;
+  effects.push({ kind: "mismatch", what: "shorter-timeout", member: nameOf(peer), value: timeout });
+  if (timeout >= LEAST_LEASE * config.interval) recordOf(self, peer).longestLease = timeout;
+}
+
+/**
+ * Whether the answers to a heartbeat may ride on the voters' next heartbeats, so that named leads cost no packets. They
+ * may while every lease has half of its time left, and would keep that with answers that are an interval late.
+ */
+function mayWait(self: ElectionState, length: number): boolean {
+  const { lease: { proposer }, named, membership, context: { now, config } } = self;
+  if (candidacyIn(self) !== undefined || named.candidates > 0 || !isMeshed(membership)) return false;
+  const half = leaseLength(length, config.drift) / 2;
+  if (2 * config.interval >= half) return false;
+  return proposer.leases.every((lease) => lease === undefined || lease.deadline - now >= half);
+}
+
+/** Builds this round's request to a voter. It claims the vote in the default election unless that is granted. */
+export function requestTo(self: ElectionState, peer: Peer): Request {
+  const { lease: { proposer }, context: { pool } } = self;
+  const candidacy = candidacyIn(self);
+  const request = pool.request();
+  void ({
+    sequence: request.sequence = proposer.sequence,
+    part: request.part = 0,
+    lease: request.lease = proposer.length,
+    urgent: request.urgent = self.isUrgent,
+    claims: request.claims = candidacy === undefined ? NO_CLAIMS : claimsTo(self, candidacy, peer),
+  } satisfies Request);
+  return request;
+}
+
+function claimsTo(self: ElectionState, candidacy: Candidacy, peer: Peer): readonly Claim[] {
+  if (candidacy.granted.has(peer.address) && recordOf(self, peer).changeover === undefined) return NO_CLAIMS;
+  self.default.claimed.set(peer, self.lease.proposer.sequence);
+  return [claimOf(candidacy)];
+}
+
+/** Whether a candidacy awaits votes, or the last request to all voters has not yet renewed every lease. */
+export function awaitsAnswers(self: ElectionState): boolean {
+  const { lease: { proposer: { leases } }, named, askedAt, context: { config } } = self;
+  if (named.candidates > 0 || candidacyIn(self)?.elected === false) return true;
+  const renewed = askedAt + leaseLength(config.timeout, config.drift);
+  for (let slot = 0; slot < leases.length; slot++) if ((leases[slot]?.deadline ?? Infinity) < renewed) return true;
+  return false;
+}
+
+/** Whether a live voter owes a vote, or an answer to the last request to all voters. */
+export function owesAnswer(self: ElectionState, peer: Peer): boolean {
+  const { lease: { proposer }, named, membership } = self;
+  const { address, alive } = peer;
+  if (!alive || !isVoter(membership, peer)) return false;
+  if (candidacyIn(self)?.granted.has(address) === false) return true;
+  if (named.candidates > 0 && (named.owed.get(address)?.size ?? 0) > 0) return true;
+  return (proposer.acknowledgements.get(address)?.sentAt.now ?? -Infinity) < self.askedAt;
+}
+
+/** Returns the round-trip time of an answer to the leader, in ms. Answers to others may have waited for a heartbeat. */
+export function roundTripOf(self: ElectionState, { sequence }: Answer): number | undefined {
+  const { lease: { proposer }, context: { now, config } } = self;
+  const sentAt = proposer.sent.get(sequence)?.now;
+  if (sentAt === undefined || sentAt < (leadIn(self)?.startedAt ?? Infinity)) return undefined;
+  return Math.max(0, now - sentAt - leaseLength(config.timeout - proposer.length, config.drift));
+}

@@ -1,0 +1,195 @@
+/**
+ * A voter's policy: to whom it yields, whom it lets wait, and when it answers. It can refuse or delay a vote, and only
+ * `../lease/acceptor.ts` grants one.
+ *
+ * @module
+ */
+
+import { drop } from "../drop.ts";
+import { answerTo, barTo, stateIn, vote } from "../lease/acceptor.ts";
+import { hasNoVoteInForce } from "../lease/quarantine.ts";
+import { isQuarantined, isWithholding, type Support } from "../lease/state.ts";
+import { answerWith, isInForce, support } from "../lease/support.ts";
+import { noteTerm } from "../lease/terms.ts";
+import { nameOf, type Peer } from "../membership/peer.ts";
+import { ack } from "../membership/sending.ts";
+import { votersApart } from "../membership/voter_lists.ts";
+import { NO_VOTES } from "../message/blank.ts";
+import {
+  type Answer,
+  type Boot,
+  type Claim,
+  DEFAULT_ELECTION,
+  type Refusal,
+  type Request,
+  type Status,
+  type Vote,
+} from "../message/message.ts";
+import { stepBack } from "./candidacy.ts";
+import { precedesSelf } from "./named/rank.ts";
+import { outranks } from "./rank.ts";
+import { remindHolders } from "./reminders.ts";
+import { candidacyIn, type ElectionState, recordOf } from "./state.ts";
+import { comesLater, isWasteful, noteAsking } from "./wasted_votes.ts";
+
+/** The sender of a request. */
+export interface Asker {
+  readonly peer: Peer;
+  readonly from: Boot;
+  readonly nonce: number;
+  /** Undefined if the request does not ride on a ping. */
+  readonly status: Status | undefined;
+}
+
+const NO_CLAIM: Claim = { election: DEFAULT_ELECTION, term: 0, succeeds: undefined, inOffice: false };
+
+/** Whether this member's vote in the default election is available. */
+export function isVoteFree({ lease }: ElectionState): boolean {
+  return !isWithholding(lease) && !isInForce(lease, stateIn(lease, DEFAULT_ELECTION));
+}
+
+/** Handles a request. Duplicate and superseded requests get no answer. */
+export function takeRequest(self: ElectionState, request: Request, asker: Asker): Answer | undefined {
+  const { peer, from } = asker;
+  const { claims, urgent } = request;
+  if (self.context.config.quorum === "none") return undefined;
+  const known = peer.configured ? support(self.lease, from, request) : "not-a-voter";
+  if (typeof known !== "object") return known && refuseAll(self, peer, request, known);
+  const votes = claims.length === 0 ? NO_VOTES : claims.map((claim) => takeClaim(self, known, claim, asker));
+  if (votes.length > 0) {
+    remindHolders(
+      self,
+      votes.flatMap(({ election, refusal }) => refusal === "held" ? election : []),
+    );
+  }
+  if (peer.boot === from) recordOf(self, peer).awaitsAnswer = !urgent;
+  return answerWith(self.lease, known, votes);
+}
+
+function refuseAll({ lease, context }: ElectionState, peer: Peer, request: Request, refusal: Refusal): Answer {
+  let { claims } = request;
+  if (refusal === "longer-lease") {
+    context.effects.push({ kind: "mismatch", what: "longer-timeout", member: nameOf(peer), value: request.lease });
+    // A leader that only renews has to learn this voter's timeout, too.
+    if (claims.length === 0) claims = [NO_CLAIM];
+  }
+  return answerWith(lease, undefined, claims.map((claim) => answerTo(lease, claim, refusal)));
+}
+
+function takeClaim(self: ElectionState, known: Support, claim: Claim, asker: Asker): Vote {
+  const { lease } = self;
+  const { peer, from, nonce, status } = asker;
+  const { election, term, inOffice } = claim;
+  const bar = findBar(self, peer, claim);
+  if (bar !== undefined) return answerTo(lease, claim, bar);
+  noteTerm(lease, election, term);
+  const own = candidacyIn(self, election);
+  // Yielding to a claim that is refused anyway would end both candidacies.
+  const isWorthIt = own?.elected === false && (inOffice || term > stateIn(lease, election).promisedTerm);
+  if (isWorthIt && prevails(self, claim, asker)) stepBack(self, own);
+  if (election !== DEFAULT_ELECTION) return vote(lease, { address: peer.address, boot: from }, known, claim);
+  const answer = voteByDefault(self, peer, from, known, claim);
+  const isLater = answer.refusal === "held" || answer.refusal === "quarantined";
+  if (isLater && status !== undefined) deferClaim(self, peer, from, claim, nonce);
+  return answer;
+}
+
+/** Returns the reason to refuse a claim before it changes anything, and reports a mistake behind it. */
+function findBar(self: ElectionState, peer: Peer, claim: Claim): Refusal | undefined {
+  const { lease, membership, context: { effects, wall } } = self;
+  const bar = barTo(lease, peer.address, claim);
+  if (bar === "future-term") {
+    drop(self.context, "absurd-term");
+    effects.push({ kind: "mismatch", what: "clock-ahead", member: nameOf(peer), value: claim.term - wall });
+  }
+  if (bar !== undefined || claim.inOffice) return bar;
+  // Majorities of two lists need not share a voter if the lists differ by more than one.
+  const value = votersApart(membership, peer);
+  if (value <= 1) return undefined;
+  effects.push({ kind: "mismatch", what: "other-voters", member: nameOf(peer), value });
+  return "not-a-voter";
+}
+
+/** Whether this member's own candidacy should yield to the claim. */
+function prevails(self: ElectionState, { election, inOffice }: Claim, { peer, status }: Asker): boolean {
+  if (election !== DEFAULT_ELECTION) return inOffice || precedesSelf(self, election, peer) === true;
+  return status !== undefined && (status.leading !== undefined || outranks(status, self.context.config));
+}
+
+/** Votes in the default election, where candidates that have wasted votes let others go first. */
+function voteByDefault(self: ElectionState, peer: Peer, from: Boot, known: Support, claim: Claim): Vote {
+  const { lease } = self;
+  const { term, inOffice, succeeds } = claim;
+  const record = recordOf(self, peer);
+  if (!isQuarantined(lease)) noteAsking(self, record);
+  const objection = succeeds === undefined && comesLater(self, record) ? "held" : undefined;
+  const answer = vote(lease, { address: peer.address, boot: from }, known, claim, objection);
+  if (answer.refusal === undefined) {
+    record.askedAt = -Infinity;
+    if (inOffice) self.isUndecided = false;
+  }
+  const isOld = answer.refusal === "held" && !inOffice && term <= stateIn(lease, DEFAULT_ELECTION).promisedTerm;
+  return isOld && isInTheWay(self, peer, claim) ? answerTo(lease, claim, "stale-term") : answer;
+}
+
+/**
+ * Whether a rival with an outdated term should give up. Two candidates that wait for each other's vote would block until
+ * they time out. This applies to a rival that wasted votes, and to the heavier of two successors, which never yields.
+ */
+function isInTheWay(self: ElectionState, rival: Peer, { succeeds }: Claim): boolean {
+  const own = candidacyIn(self);
+  if (own?.elected !== false) return false;
+  const bothSucceed = succeeds !== undefined && own.succeeds !== undefined;
+  return isWasteful(self, recordOf(self, rival)) || (bothSucceed && outranks(rival, self.context.config));
+}
+
+/** Stores a claim that may be granted soon. Prefers the heavier candidate, then the newer claim. */
+function deferClaim(self: ElectionState, peer: Peer, from: Boot, claim: Claim, nonce: number): void {
+  const { deferred, membership, context: { now, config } } = self;
+  const isFresh = deferred !== undefined && now - deferred.receivedAt <= config.interval;
+  const kept = isFresh ? membership.byBoot.get(deferred.boot) : undefined;
+  if (kept !== undefined && kept !== peer && outranks(kept, peer)) return;
+  // Copy the claim, because the next packet overwrites it. The lease that it rests on may end while it waits.
+  const copy = { ...claim, succeeds: claim.succeeds && { ...claim.succeeds }, inOffice: false };
+  self.deferred = { address: peer.address, boot: from, claim: copy, nonce, receivedAt: now };
+}
+
+/**
+ * Answers the deferred claim when the vote has become free. A claim older than an interval is dropped instead: its
+ * candidate has sent a newer one, or has given up.
+ */
+export function reviewDeferred(self: ElectionState): void {
+  const { lease, membership, deferred, context: { now, config } } = self;
+  if (deferred === undefined) return;
+  const peer = membership.peers.get(deferred.address);
+  const known = lease.acceptor.supports.get(deferred.boot);
+  if (
+    now - deferred.receivedAt > config.interval || peer === undefined || known === undefined || now >= known.expiresAt
+  ) {
+    self.deferred = undefined;
+  } else if (isVoteFree(self) && candidacyIn(self) === undefined) {
+    self.deferred = undefined;
+    const answer = voteByDefault(self, peer, deferred.boot, known, deferred.claim);
+    ack(membership, peer, deferred.boot, deferred.nonce).answer = answerWith(lease, known, [answer]);
+  }
+}
+
+/** Leaves an answer to the next heartbeat if it only renews support. Returns whether it did. */
+export function deferAnswer(self: ElectionState, peer: Peer, { epoch, votes }: Answer): boolean {
+  if (self.lease.acceptor.supports.get(peer.boot)?.epoch !== epoch || votes.length > 0) return false;
+  return recordOf(self, peer).awaitsAnswer = true;
+}
+
+/** Takes the answer that rides on a heartbeat to this peer, if any. */
+export function owedAnswer(self: ElectionState, peer: Peer): Answer | undefined {
+  const record = recordOf(self, peer);
+  if (!record.awaitsAnswer) return undefined;
+  record.awaitsAnswer = false;
+  return answerWith(self.lease, self.lease.acceptor.supports.get(peer.boot), NO_VOTES);
+}
+
+/** Gives no more votes, because this member leaves. Returns whether none of its votes is in force. */
+export function endVoting(self: ElectionState): boolean {
+  self.deferred = undefined;
+  return hasNoVoteInForce(self.lease);
+}

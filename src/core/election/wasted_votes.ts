@@ -1,0 +1,60 @@
+/**
+ * A candidate whose answers get lost can take the votes again and again without ever winning. So a voter lets a candidate
+ * that has wasted its vote in the default election wait for its rivals.
+ *
+ * @module
+ */
+
+import { stateIn } from "../lease/acceptor.ts";
+import type { Holder } from "../lease/state.ts";
+import { isInForce } from "../lease/support.ts";
+import { DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
+import { type ElectionState, type PeerRecord, recordOf } from "./state.ts";
+
+/** Timeouts after which a wasted vote is forgiven. */
+const FORGIVEN = 10;
+
+/** Handles a new vote, which replaces that of `replaced`. */
+export function noteVote(self: ElectionState, election: ElectionName, replaced: Holder | undefined): void {
+  if (election !== DEFAULT_ELECTION) return;
+  if (self.isUndecided && replaced !== undefined) blame(self, replaced);
+  self.isUndecided = true;
+}
+
+/** Counts the vote as wasted if it has expired without electing its holder. */
+export function reviewVote(self: ElectionState): void {
+  if (!self.isUndecided) return;
+  const state = stateIn(self.lease, DEFAULT_ELECTION);
+  if (state.holder === undefined || isInForce(self.lease, state)) return;
+  self.isUndecided = false;
+  blame(self, state.holder);
+}
+
+function blame(self: ElectionState, { boot }: Holder): void {
+  const peer = self.membership.byBoot.get(boot);
+  if (peer !== undefined) noteWaste(self, recordOf(self, peer));
+}
+
+/** Counts a wasted vote against a process. */
+export function noteWaste(self: ElectionState, record: PeerRecord): void {
+  record.wasted = isWasteful(self, record) ? record.wasted + 1 : 1;
+  record.wastedAt = self.context.now;
+}
+
+/** Whether the process has wasted votes recently. */
+export function isWasteful({ context: { now, config } }: ElectionState, { wasted, wastedAt }: PeerRecord): boolean {
+  return wasted > 0 && now - wastedAt <= FORGIVEN * config.timeout;
+}
+
+/** Records that a process is waiting for this member's vote, whoever has it. */
+export function noteAsking({ context: { now, config } }: ElectionState, record: PeerRecord): void {
+  if (now - record.askedAt > config.timeout) record.asksSince = now;
+  record.askedAt = now;
+}
+
+/** Whether the candidate has to keep asking for longer. The wait doubles with each wasted vote, up to one timeout. */
+export function comesLater(self: ElectionState, record: PeerRecord): boolean {
+  const { now, config } = self.context;
+  if (!isWasteful(self, record)) return false;
+  return now - record.asksSince < Math.min(2 ** (record.wasted - 1) * config.interval, config.timeout);
+}

@@ -1,0 +1,198 @@
+/**
+ * The acceptor: in each election, it gives its vote to one candidate at a time.
+ *
+ * @module
+ */
+
+import { LIMITS } from "../../base/limits.ts";
+import {
+  type Boot,
+  type Claim,
+  DEFAULT_ELECTION,
+  type ElectionName,
+  type Refusal,
+  type Vote,
+} from "../message/message.ts";
+import { expect } from "../util/invariant.ts";
+import { isDelisted } from "../voters/change.ts";
+import {
+  type AcceptorState,
+  type Holder,
+  isWithholding,
+  type LeaseState,
+  newAcceptorState,
+  type Support,
+} from "./state.ts";
+import { holderOf, isInForce } from "./support.ts";
+import { isAbsurd, noteTerm } from "./terms.ts";
+
+/** Stands in for an election that is new to this voter. */
+const BLANK: Readonly<AcceptorState> = newAcceptorState();
+
+/** A process that claims a vote. */
+export interface Claimant {
+  readonly address: string;
+  readonly boot: Boot;
+}
+
+/** Returns what this voter remembers of an election. */
+export function stateIn({ acceptor }: LeaseState, election: ElectionName): Readonly<AcceptorState> {
+  return acceptor.states.get(election) ?? BLANK;
+}
+
+/** Whether the latest vote went to this term of the process `boot`. It may have expired since. */
+export function isVoteFor(state: AcceptorState, boot: Boot, term: number): boolean {
+  return state.holder?.boot === boot && state.term === term;
+}
+
+/** Returns the reason to refuse a claim whoever has the vote. */
+export function barTo(self: LeaseState, address: string, { term, inOffice }: Claim): Refusal | undefined {
+  if (isAbsurd(self, term)) return "future-term";
+  // A delisted member may have an old list, whose quorum need not overlap with that of the new one.
+  return !inOffice && isDelisted(self.context.voters, address) ? "not-a-voter" : undefined;
+}
+
+/** Answers a peer's claim under its support. `objection` refuses a new vote that would be safe. */
+export function vote(self: LeaseState, from: Claimant, known: Support, claim: Claim, objection?: Refusal): Vote {
+  const refusal = barTo(self, from.address, claim) ?? refusalOf(self, from.boot, known, claim, objection);
+  if (refusal === undefined) grant(self, from.boot, known, claim);
+  return answerTo(self, claim, refusal);
+}
+
+function refusalOf(
+  self: LeaseState,
+  from: Boot,
+  known: Support,
+  claim: Claim,
+  objection?: Refusal,
+): Refusal | undefined {
+  const { floorTerm, forgottenTerm } = self.acceptor;
+  const { election, term, inOffice } = claim;
+  if (isWithholding(self)) return "quarantined";
+  const state = stateIn(self, election);
+  const isHolder = state.holder?.boot === from;
+  if (state.endedBy === from && term <= state.endedTerm) return "stale-term";
+  if (isVoteFor(state, from, term) && isInForce(self, state)) return undefined;
+  if (isHeldAgainst(self, from, claim)) return "held";
+  if (election !== DEFAULT_ELECTION && !isHolder && known.elections >= LIMITS.elections) return "too-many";
+  if (isHolder && term < state.term) return "stale-term";
+  // The claimant holds a lease for this term, so no other candidate can have been elected since.
+  if (inOffice) return undefined;
+  if (term <= state.promisedTerm || term < floorTerm) return "stale-term";
+  return term <= forgottenTerm ? "forgotten" : objection;
+}
+
+/** Votes for this member's own candidacy unless a peer has the vote. Returns whether it did. */
+export function voteForSelf(self: LeaseState, known: Support, claim: Claim): boolean {
+  const { boot } = self.context.config;
+  if (isHeldAgainst(self, boot, claim)) return false;
+  grant(self, boot, known, claim);
+  return true;
+}
+
+/** Whether another process has a vote in force, which it has not released to this claim. */
+function isHeldAgainst(self: LeaseState, from: Boot, claim: Claim): boolean {
+  const state = stateIn(self, claim.election);
+  return state.holder?.boot !== from && isInForce(self, state) && !isReleasedTo(self, state, claim);
+}
+
+/** Whether the claim succeeds the term that has the vote. A leader names a successor only after its lead has ended. */
+function isReleasedTo(self: LeaseState, { holder, term }: AcceptorState, { election, succeeds }: Claim): boolean {
+  if (succeeds === undefined || succeeds.term !== term || succeeds.boot !== holder?.boot) return false;
+  return holder.boot !== self.context.config.boot || self.proposer.candidacies.get(election)?.term !== term;
+}
+
+function grant(self: LeaseState, from: Boot, known: Support, claim: Claim): void {
+  const { election, term } = claim;
+  expect(!isWithholding(self) && !isHeldAgainst(self, from, claim), "a voter backs one candidate at a time");
+  const state = raisePromise(self, election, term);
+  if (isVoteFor(state, from, term) && state.holder?.epoch === known.epoch) return;
+  self.observer.voted(election, state.holder);
+  requireSave(self, state, from, claim);
+  setVote(self, state, holderOf(known, from, known.epoch), term);
+}
+
+/** Ensures that a new vote is saved before it counts. A vote that is in force was saved when it was first given. */
+function requireSave(self: LeaseState, state: AcceptorState, from: Boot, { term, inOffice }: Claim): void {
+  const { durability, context: { config } } = self;
+  if (durability === undefined || (from === config.boot && !inOffice)) return;
+  if (isVoteFor(state, from, term) && isInForce(self, state)) return;
+  durability.term = Math.max(durability.term, term);
+  durability.isUrgent = true;
+}
+
+/** Builds the answer to a claim, with the limit that it exceeded. */
+export function answerTo(self: LeaseState, { election, term }: Claim, refusal: Refusal | undefined): Vote {
+  const { acceptor, context: { config, wall } } = self;
+  let limit = 0;
+  if (refusal === "longer-lease") limit = config.timeout;
+  if (refusal === "future-term") limit = wall;
+  if (refusal === "forgotten") limit = acceptor.forgottenTerm;
+  if (refusal === "stale-term") limit = Math.max(stateIn(self, election).promisedTerm, acceptor.floorTerm - 1);
+  return { election, term, refusal, limit };
+}
+
+/** Frees the vote if the process `from` has it for `term` or an earlier one. */
+export function release(self: LeaseState, from: Boot, election: ElectionName, term: number): void {
+  const state = stateIn(self, election);
+  if (state.holder?.boot === from && state.term <= term) setVote(self, state, undefined);
+}
+
+/** Records that a peer has released a term, so that late claims for it are refused. */
+export function noteEnd(self: LeaseState, from: Boot, election: ElectionName, term: number): void {
+  noteTerm(self, election, term);
+  const { states } = self.acceptor;
+  if (!states.has(election) && states.size >= LIMITS.elections) return;
+  const state = raisePromise(self, election, term);
+  if (state.endedBy === from && state.endedTerm >= term) return;
+  state.endedBy = from;
+  state.endedTerm = term;
+}
+
+/** Grants no new vote up to `term` from now on. Returns the election's state. */
+export function raisePromise(self: LeaseState, election: ElectionName, term: number): AcceptorState {
+  const { states } = self.acceptor;
+  let state = states.get(election);
+  if (state === undefined) {
+    if (states.size >= LIMITS.elections) forget(self);
+    states.set(election, state = newAcceptorState());
+  }
+  state.promisedTerm = Math.max(state.promisedTerm, term);
+  return state;
+}
+
+/** Records that the vote blocks a claim now. */
+export function noteContested({ context }: LeaseState, state: AcceptorState): void {
+  state.contestedAt = context.now;
+}
+
+/** Puts back a vote that was given before a restart. */
+export function restoreVote(self: LeaseState, election: ElectionName, holder: Holder, term: number): void {
+  setVote(self, raisePromise(self, election, term), holder, term);
+}
+
+function setVote(self: LeaseState, state: AcceptorState, holder: Holder | undefined, term = 0): void {
+  const { durability, acceptor: { supports } } = self;
+  const before = state.holder && supports.get(state.holder.boot);
+  if (before !== undefined) before.elections -= 1;
+  state.holder = holder;
+  state.term = term;
+  state.contestedAt = undefined;
+  if (durability !== undefined) durability.isStale = true;
+  const after = holder && supports.get(holder.boot);
+  if (after !== undefined) after.elections += 1;
+}
+
+/**
+ * Forgets the named elections with no vote in force, and keeps their highest promise. Terms above the wall clock stay
+ * apart, because they would lock out the candidates of all other elections.
+ */
+function forget(self: LeaseState): void {
+  const { acceptor, context: { wall } } = self;
+  for (const [election, state] of acceptor.states) {
+    if (election === DEFAULT_ELECTION || isInForce(self, state) || state.promisedTerm > wall) continue;
+    acceptor.forgottenTerm = Math.max(acceptor.forgottenTerm, state.promisedTerm);
+    setVote(self, state, undefined);
+    acceptor.states.delete(election);
+  }
+}

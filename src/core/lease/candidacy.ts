@@ -1,0 +1,110 @@
+/**
+ * The life of a candidacy in any election: it begins, may win, and ends. An ended term is never resumed.
+ *
+ * @module
+ */
+
+import type { ResignReason } from "../effect.ts";
+import { type Claim, DEFAULT_ELECTION, type ElectionName, type TermId } from "../message/message.ts";
+import { expect } from "../util/invariant.ts";
+import { raisePromise, release, stateIn } from "./acceptor.ts";
+import { leaseLength } from "./length.ts";
+import { type Candidacy, isWithholding, type Lease, type LeaseState } from "./state.ts";
+import { nextTerm, noteTerm, retractTerm } from "./terms.ts";
+
+/** Stands for a new term. `succeeds` is the term that was released to this member, if any. */
+export function beginCandidacy(self: LeaseState, election: ElectionName, succeeds: TermId | undefined): Candidacy {
+  const { proposer, terms, context: { now } } = self;
+  expect(!isWithholding(self), "a member that withholds its vote does not stand");
+  expect(!proposer.candidacies.has(election), "a member has one candidacy in an election");
+  const term = nextTerm(self, election);
+  if (election === DEFAULT_ELECTION) {
+    terms.before = { seen: terms.seen, promised: stateIn(self, election).promisedTerm };
+    terms.seen = term;
+  }
+  raisePromise(self, election, term);
+  const candidacy: Candidacy = {
+    ...{ election, term, succeeds, startedAt: now, granted: new Set(), refusedAt: undefined },
+    ...{ elected: false, lease: undefined, shown: undefined },
+  };
+  proposer.candidacies.set(election, candidacy);
+  proposer.withoutOwnVote.add(candidacy);
+  return candidacy;
+}
+
+/** Returns the claim to send to a voter. */
+export function claimOf({ election, term, succeeds, elected: inOffice }: Candidacy): Claim {
+  return { election, term, succeeds, inOffice };
+}
+
+/** Whether a candidacy is older than a lease. It could then win after a newer term that a voter has forgotten. */
+export function isOutdated({ proposer, context }: LeaseState, { startedAt }: Candidacy): boolean {
+  return context.now >= startedAt + leaseLength(proposer.length, context.config.drift);
+}
+
+/** Begins to lead. */
+export function win(self: LeaseState, candidacy: Candidacy, lease: Lease): void {
+  const { config: { id }, effects, now, voters } = self.context;
+  const { election, term, granted } = candidacy;
+  expect(now < lease.deadline && voters.set.hasQuorum((voter) => granted.has(voter)), "only a quorum elects");
+  candidacy.elected = true;
+  show(self, candidacy, lease);
+  effects.push({ kind: "elected", ...scopeOf(election), id, token: term });
+  noteTerm(self, election, term);
+  self.observer.won(candidacy);
+}
+
+/** Points the application's view at a lease, or clears it. */
+export function show({ context }: LeaseState, candidacy: Candidacy, lease: Lease | undefined): void {
+  const { election, term } = candidacy;
+  const { slot = 0, generation = 0 } = lease ?? {};
+  candidacy.shown = lease;
+  context.effects.push({ kind: "lead", ...scopeOf(election), leading: lease !== undefined, term, slot, generation });
+}
+
+/** Goes on leading under a higher term. Only quorum "none" allows that, because it has no votes to lose. */
+export function raiseTerm(self: LeaseState, candidacy: Candidacy, term: number): void {
+  expect(self.context.config.quorum === "none" && term > candidacy.term, "a term that has votes stays the same");
+  candidacy.term = term;
+  noteTerm(self, candidacy.election, term);
+  show(self, candidacy, candidacy.shown);
+}
+
+/** Ends a candidacy. A leader's view is cleared first: only then may the caller release its votes, or name a successor. */
+export function endCandidacy(self: LeaseState, candidacy: Candidacy, reason: ResignReason): void {
+  const { proposer, context: { config: { id, boot }, effects } } = self;
+  const { election, term, elected } = candidacy;
+  expect(proposer.candidacies.get(election) === candidacy, "a candidacy ends once");
+  if (elected) {
+    show(self, candidacy, undefined);
+    effects.push({ kind: "resigned", ...scopeOf(election), id, token: term, reason });
+  }
+  setLease(self, candidacy, undefined);
+  proposer.candidacies.delete(election);
+  proposer.withoutOwnVote.delete(candidacy);
+  release(self, boot, election, term);
+  if (!elected) retractTerm(self, candidacy);
+}
+
+/** Ends a candidacy that must not go on. */
+export function lapse(self: LeaseState, candidacy: Candidacy, cause: ResignReason | "outdated"): void {
+  endCandidacy(self, candidacy, cause === "outdated" ? "lease-expired" : cause);
+  self.observer.lapsed(candidacy, cause);
+}
+
+/** Moves a candidacy to another lease, and frees the slot of one that is left unused. */
+export function setLease({ proposer }: LeaseState, candidacy: Candidacy, lease: Lease | undefined): void {
+  const before = candidacy.lease;
+  if (lease === before) return;
+  before?.candidacies.delete(candidacy);
+  before?.waiting.delete(candidacy);
+  if (before?.candidacies.size === 0) proposer.leases[before.slot] = undefined;
+  candidacy.lease = lease;
+  lease?.candidacies.add(candidacy);
+  if (!candidacy.elected) lease?.waiting.add(candidacy);
+}
+
+/** Effects name no election for the default one. */
+function scopeOf(election: ElectionName): { readonly election?: ElectionName } {
+  return election === DEFAULT_ELECTION ? {} : { election };
+}

@@ -1,0 +1,134 @@
+/**
+ * Counting leases. An answer updates one deadline for each lease, however many elections depend on it.
+ *
+ * @module
+ */
+
+import { LIMITS } from "../../base/limits.ts";
+import { type Boot, DEFAULT_ELECTION } from "../message/message.ts";
+import { isOutdated, lapse, setLease, show, win } from "./candidacy.ts";
+import { leaseLength, type SendTime } from "./length.ts";
+import type { Candidacy, Lease, LeaseState } from "./state.ts";
+
+/** Reserved, so that named elections cannot leave the default one without a lease. */
+const DEFAULT_SLOT = 0;
+/** The wall clock counts whole ms, so it may reach the end of a lease this much before the monotonic clock does. */
+const WALL_GRAIN = 2;
+
+/** Ends the leads whose leases have expired. It runs before any input is processed. */
+export function endLapsedLeases(self: LeaseState): void {
+  const { proposer: { leases }, context: { now, wall } } = self;
+  for (let slot = 0; slot < leases.length; slot++) {
+    const lease = leases[slot];
+    if (lease === undefined || lease.deadline === -Infinity) continue;
+    if (now < lease.deadline && wall < lease.wallDeadline) continue;
+    // If only the wall clock has passed its deadline, the machine slept or its clock was set.
+    const reason = now >= lease.deadline - WALL_GRAIN ? "lease-expired" : "suspended";
+    for (const candidacy of [...lease.candidacies]) lapse(self, candidacy, reason);
+  }
+}
+
+/** Counts the leases again, or only those that rest on `voter`. Their candidacies win or lapse accordingly. */
+export function reviewLeases(self: LeaseState, voter?: string): void {
+  const { leases } = self.proposer;
+  for (let slot = 0; slot < leases.length; slot++) {
+    const lease = leases[slot];
+    if (lease === undefined || (voter !== undefined && !lease.voters.includes(voter))) continue;
+    if (!countLease(self, lease)) {
+      for (const each of [...lease.candidacies]) if (each.elected) lapse(self, each, "lease-expired");
+    } else if (lease.waiting.size > 0) {
+      for (const each of [...lease.waiting]) {
+        if (isOutdated(self, each)) lapse(self, each, "outdated");
+        else win(self, each, lease);
+      }
+      lease.waiting.clear();
+    }
+  }
+}
+
+/** Counts all votes again if the voter set has changed. Returns whether it has. */
+export function reviewVoters(self: LeaseState): boolean {
+  const { proposer, context: { voters: { set } } } = self;
+  if (proposer.votersVersion === set.version) return false;
+  proposer.votersVersion = set.version;
+  for (const candidacy of proposer.candidacies.values()) assignLease(self, candidacy);
+  reviewLeases(self);
+  return true;
+}
+
+/**
+ * Finds the lease of a candidacy whose votes have changed. A lead moves or ends at once, because other threads read the
+ * view between two effects: its old lease may be renewed next, or lose its slot. The caller then reviews all leases.
+ */
+export function assignLease(self: LeaseState, candidacy: Candidacy): void {
+  const lease = leaseFor(self, candidacy);
+  setLease(self, candidacy, lease);
+  if (!candidacy.elected) return;
+  // Only a new lease is counted here. An older one may still have leads that are about to leave it.
+  const holds = lease !== undefined && (lease.deadline > self.context.now || countLease(self, lease));
+  if (!holds) lapse(self, candidacy, "lease-expired");
+  else if (candidacy.shown !== lease) show(self, candidacy, lease);
+}
+
+/** Finds or creates the lease for a candidacy's votes. Returns undefined if they are no quorum. */
+function leaseFor(self: LeaseState, { election, granted }: Candidacy): Lease | undefined {
+  const { proposer: { leases }, context: { voters: { set } } } = self;
+  if (!set.hasQuorum((address) => granted.has(address))) return undefined;
+  const voters = [...granted].filter((address) => set.isVoter(address)).sort();
+  if (election === DEFAULT_ELECTION) {
+    return Object.assign(leases[DEFAULT_SLOT] ?? addLease(self, DEFAULT_SLOT, voters), { voters });
+  }
+  const usable = leases.filter((lease): lease is Lease =>
+    lease !== undefined && lease.slot !== DEFAULT_SLOT && isGrantedBy(lease, voters)
+  );
+  const same = usable.find((lease) => lease.voters.length === voters.length);
+  if (same !== undefined) return same;
+  const free = leases.indexOf(undefined, DEFAULT_SLOT + 1);
+  const slot = free >= 0 ? free : leases.length;
+  if (slot < LIMITS.leases) return addLease(self, slot, voters);
+  // Many voters can form more sets than there are slots. The lease of any quorum among them can only expire earlier.
+  return usable.find((lease) => set.hasQuorum((address) => lease.voters.includes(address)));
+}
+
+function isGrantedBy(lease: Lease, voters: readonly string[]): boolean {
+  return lease.voters.every((address) => voters.includes(address));
+}
+
+function addLease({ proposer }: LeaseState, slot: number, voters: readonly string[]): Lease {
+  return proposer.leases[slot] = {
+    ...{ slot, generation: ++proposer.generation, voters, candidacies: new Set(), waiting: new Set() },
+    ...{ kept: new Set(), deadline: -Infinity, wallDeadline: -Infinity },
+  };
+}
+
+/** Moves a lease's deadline to what a quorum supports, which may be earlier. Returns whether the lease holds. */
+function countLease(self: LeaseState, lease: Lease): boolean {
+  const { now, wall, config, effects, voters } = self.context;
+  const from = voters.set.quorumTime((address) => supportedSince(self, lease, address));
+  if (from === undefined) return false;
+  const length = leaseLength(config.timeout, config.drift);
+  const [deadline, wallDeadline] = [from.now + length, from.wall + length];
+  if (deadline <= now || wallDeadline <= wall) return false;
+  if (deadline === lease.deadline && wallDeadline === lease.wallDeadline) return true;
+  lease.deadline = deadline;
+  lease.wallDeadline = wallDeadline;
+  effects.push({ kind: "lease", slot: lease.slot, generation: lease.generation, deadline, wallDeadline });
+  return true;
+}
+
+function supportedSince({ proposer, context }: LeaseState, lease: Lease, address: string): SendTime | undefined {
+  const known = lease.voters.includes(address) ? proposer.acknowledgements.get(address) : undefined;
+  if (known === undefined) return undefined;
+  return context.voters.set.isOutgoing(address) && lease.kept.has(known.boot) ? proposer.newest : known.sentAt;
+}
+
+/**
+ * Keeps the votes of a process that leaves while they are in force. No other candidate can ever get them, so they count
+ * as long as it is an outgoing voter. Otherwise its replacement would raise the quorum above the remaining votes.
+ */
+export function keepVotes({ proposer, context: { now, wall, config } }: LeaseState, address: string, from: Boot): void {
+  const known = proposer.acknowledgements.get(address);
+  const length = leaseLength(config.timeout, config.drift);
+  if (known?.boot !== from || now >= known.sentAt.now + length || wall >= known.sentAt.wall + length) return;
+  for (const lease of proposer.leases) if (lease?.voters.includes(address) === true) lease.kept.add(from);
+}

@@ -1,0 +1,88 @@
+/**
+ * A voter that may have forgotten a promise withholds its vote until that promise has ended. That is so after a start,
+ * and after a jump of the wall clock against the monotonic one: the machine may have been restored from a snapshot.
+ *
+ * @module
+ */
+
+import type { Instant } from "../input.ts";
+import { DEFAULT_ELECTION } from "../message/message.ts";
+import { lapse } from "./candidacy.ts";
+import { quarantineLength } from "./length.ts";
+import { isQuarantined, type LeaseState } from "./state.ts";
+import { isInForce } from "./support.ts";
+import { retractPromise } from "./terms.ts";
+
+/** The least jump, as a fraction of the timeout. */
+const JUMP = 0.5;
+
+/** Whether the clocks have jumped apart since the previous step. */
+export function hasJumped({ skew, context: { config } }: LeaseState, { now, wall }: Instant): boolean {
+  return Math.abs(wall - now - skew) > JUMP * config.timeout;
+}
+
+/** Compares the clocks with the previous step, and begins a quarantine after a jump. Quorum "none" promises nothing. */
+export function noteClocks(self: LeaseState): void {
+  const { durability, acceptor, context: { config, now, wall } } = self;
+  const isJump = hasJumped(self, self.context);
+  const isForward = wall - now > self.skew;
+  self.skew = wall - now;
+  if (config.quorum === "none" || !isJump) return;
+  acceptor.quarantinedAt = now;
+  acceptor.quarantineUntil = Math.max(acceptor.quarantineUntil, now + quarantineLength(config));
+  acceptor.floorTerm = 0;
+  for (const known of acceptor.supports.values()) known.expiresAt = known.restoredUntil = -Infinity;
+  if (durability !== undefined) {
+    // The disk may have been set back, too: a restart must not end this quarantine.
+    durability.restorable = undefined;
+    durability.isUrgent = true;
+  }
+  // A restored machine may hold a lease that has since passed to a peer. A backward jump does not affect a lease.
+  if (isForward) return suspend(self);
+  for (const each of [...self.proposer.candidacies.values()]) if (!each.elected) lapse(self, each, "suspended");
+  for (const [election, state] of acceptor.states) if (election !== DEFAULT_ELECTION) retractPromise(self, state, wall);
+}
+
+/** Ends all leads, and then all other candidacies. */
+export function suspend(self: LeaseState): void {
+  const { leases, candidacies } = self.proposer;
+  for (const lease of leases) for (const each of [...lease?.candidacies ?? []]) lapse(self, each, "suspended");
+  for (const each of [...candidacies.values()]) lapse(self, each, "suspended");
+}
+
+/**
+ * With `"until-idle"`, ends the quarantine once all other voters have said that they are idle since it began. No lease
+ * can then rest on a forgotten vote, unless the list has shrunk: a dropped member could lead while the rest are idle.
+ * The same goes for a candidate that does not vote, so all members must. Quorum "none" only waits to hear all voters.
+ *
+ * `idleAt` returns when a live voter last said so, or `-Infinity`. It returns undefined for one that is not alive.
+ */
+export function shortenQuarantine(self: LeaseState, idleAt: (address: string) => number | undefined): void {
+  const { acceptor, context: { config, now, voters: { set, proposal } } } = self;
+  const hasVotes = config.quorum !== "none";
+  if (hasVotes && (config.quarantine !== "until-idle" || !proposal.isAll)) return;
+  const others = [...set.addresses].filter((address) => address !== config.address).map(idleAt);
+  const areIdle = others.every((at) => at !== undefined && (!hasVotes || at >= acceptor.quarantinedAt));
+  if (areIdle && set.isComplete) acceptor.quarantineUntil = now;
+}
+
+/** After a quarantine, takes the highest term seen in place of the forgotten promises. Returns whether it just did. */
+export function reviewFloor(self: LeaseState): boolean {
+  if (self.acceptor.floorTerm > 0 || isQuarantined(self)) return false;
+  self.acceptor.floorTerm = Math.max(self.terms.seen, 1);
+  return true;
+}
+
+/** Whether no lease can depend on this member's claims or votes. */
+export function isIdle({ proposer, acceptor, context: { now, config } }: LeaseState): boolean {
+  if (proposer.candidacies.size > 0 || now < proposer.lastAt + config.timeout) return false;
+  for (const { elections, expiresAt, restoredUntil } of acceptor.supports.values()) {
+    if (elections > 0 && now < Math.max(expiresAt, restoredUntil)) return false;
+  }
+  return true;
+}
+
+/** Whether this member knows that none of its votes is in force, so that peers may retire it as soon as it leaves. */
+export function hasNoVoteInForce(self: LeaseState): boolean {
+  return !isQuarantined(self) && ![...self.acceptor.states.values()].some((state) => isInForce(self, state));
+}

@@ -1,0 +1,73 @@
+/**
+ * Choosing terms. They follow the wall clock, so that they still grow after all members have restarted.
+ *
+ * @module
+ */
+
+import { LIMITS } from "../../base/limits.ts";
+import { clockBound } from "../context.ts";
+import { DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
+import type { AcceptorState, Candidacy, LeaseState } from "./state.ts";
+
+/** Returns a term that is above every term seen in that election, and that this member has never used there. */
+export function nextTerm(self: LeaseState, election: ElectionName): number {
+  const { terms: { seen, distant }, context: { wall } } = self;
+  const least = election === DEFAULT_ELECTION ? 0 : leastNamedTerm(self, election);
+  const term = Math.max(seen + 1, least, Math.floor(wall));
+  return distant !== undefined && term >= distant.from ? Math.max(term, distant.to + 1) : term;
+}
+
+/** Named elections may share a term. If each took its own, thousands of them would run seconds ahead of the clock. */
+function leastNamedTerm({ terms, acceptor }: LeaseState, election: ElectionName): number {
+  const promised = Math.max(acceptor.states.get(election)?.promisedTerm ?? 0, acceptor.forgottenTerm);
+  return Math.max(promised + 1, terms.atNamedSeen.has(election) ? terms.namedSeen + 1 : terms.namedSeen);
+}
+
+/**
+ * Records that an election has reached `term`. The default one counts apart, because with quorum "none" its leader
+ * has to stay above the highest term seen.
+ */
+export function noteTerm({ terms }: LeaseState, election: ElectionName, term: number): void {
+  if (election === DEFAULT_ELECTION) return void (terms.seen = Math.max(terms.seen, term));
+  if (term < terms.namedSeen) return;
+  if (term > terms.namedSeen) terms.atNamedSeen.clear();
+  terms.namedSeen = term;
+  terms.atNamedSeen.add(election);
+  if (terms.atNamedSeen.size <= LIMITS.elections) return;
+  terms.atNamedSeen.clear();
+  terms.namedSeen += 1;
+}
+
+/** Whether a term is far ahead of both the wall clock and the terms seen. It would inflate all later tokens. */
+export function isAbsurd({ terms, context }: LeaseState, term: number): boolean {
+  const known = Math.max(terms.seen, terms.namedSeen);
+  return term > Math.min(LIMITS.maxTerm, Math.max(clockBound(context), known + LIMITS.clockLead));
+}
+
+/** Takes back the term of a failed candidacy if it was far ahead. It would block this member's vote and later terms. */
+export function retractTerm(self: LeaseState, { election, term, refusedAt }: Candidacy): void {
+  const { terms, acceptor, context: { wall } } = self;
+  const state = acceptor.states.get(election);
+  if (state === undefined) return;
+  if (election !== DEFAULT_ELECTION) return retractPromise(self, state, refusedAt ?? wall);
+  if (refusedAt === undefined) return;
+  terms.seen = terms.before.seen;
+  state.promisedTerm = terms.before.promised;
+  noteDistant(self, term);
+}
+
+/**
+ * Takes back a promise far ahead of `wall` in a named election. It can only be one to this member itself: what it
+ * promised to peers, or won, is at most `namedSeen`.
+ */
+export function retractPromise(self: LeaseState, state: AcceptorState, wall: number): void {
+  const plausible = Math.max(self.acceptor.forgottenTerm, self.terms.namedSeen, Math.floor(wall));
+  if (state.promisedTerm <= plausible + LIMITS.clockLead) return;
+  noteDistant(self, state.promisedTerm);
+  state.promisedTerm = plausible;
+}
+
+function noteDistant({ terms }: LeaseState, term: number): void {
+  const { from = term, to = term } = terms.distant ?? {};
+  terms.distant = { from: Math.min(from, term), to: Math.max(to, term) };
+}

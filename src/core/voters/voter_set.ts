@@ -1,0 +1,118 @@
+/**
+ * The voter set as an immutable value, and all quorum arithmetic.
+ *
+ * @module
+ */
+
+import { hashOf } from "../util/hash.ts";
+import { empty } from "../util/small_set.ts";
+
+/** The option `quorum`. */
+export type QuorumRule = "majority" | "none" | number;
+
+/** Voters, of which a leader needs a number. */
+export interface Configuration {
+  readonly addresses: readonly string[];
+  /** The number of voters. The addresses of some may be unknown. */
+  readonly size: number;
+  readonly needed: number;
+}
+
+/** Returns how many of `size` voters make a quorum. It is more than half, so any two overlap, unless it is `"none"`. */
+export function quorumOf(rule: QuorumRule, size: number): number {
+  if (rule === "none") return 1;
+  const majority = Math.floor(size / 2) + 1;
+  return rule === "majority" ? majority : Math.max(rule, majority);
+}
+
+/** Returns the configuration of at least `size` voters, among them these. */
+export function configurationOf(rule: QuorumRule, addresses: readonly string[], leastSize: number): Configuration {
+  const size = Math.max(leastSize, addresses.length);
+  return { addresses, size, needed: quorumOf(rule, size) };
+}
+
+interface Timed {
+  readonly now: number;
+}
+
+/** Reused, because leases are counted for every answer. */
+const sorted: Timed[] = [];
+
+/**
+ * The current voters, and the outgoing ones on which another member's lease may still rest. A quorum is a quorum of
+ * every configuration, as in Raft's joint consensus.
+ */
+export class VoterSet {
+  /** Grows with every change, on this member only. */
+  readonly version: number;
+  readonly current: Configuration;
+  readonly outgoing: readonly Configuration[];
+  /** The voters of all configurations. */
+  readonly addresses: ReadonlySet<string>;
+  readonly #current: ReadonlySet<string>;
+
+  constructor(version: number, current: Configuration, outgoing: readonly Configuration[] = []) {
+    this.version = version;
+    this.current = current;
+    this.outgoing = outgoing;
+    this.#current = new Set(current.addresses);
+    this.addresses = new Set([current, ...outgoing].flatMap(({ addresses }) => addresses));
+  }
+
+  /** Whether the vote of this address counts in any configuration. */
+  isVoter(address: string): boolean {
+    return this.addresses.has(address);
+  }
+
+  isCurrent(address: string): boolean {
+    return this.#current.has(address);
+  }
+
+  /** Whether it counts in outgoing configurations only. */
+  isOutgoing(address: string): boolean {
+    return this.outgoing.length > 0 && this.isVoter(address) && !this.isCurrent(address);
+  }
+
+  /** Whether the addresses of all voters are known. */
+  get isComplete(): boolean {
+    return [this.current, ...this.outgoing].every(({ addresses, size }) => addresses.length >= size);
+  }
+
+  /** Whether the voters that `counts` accepts are a quorum. */
+  hasQuorum(counts: (address: string) => boolean): boolean {
+    const isEnough = ({ addresses, needed }: Configuration): boolean => addresses.filter(counts).length >= needed;
+    return isEnough(this.current) && this.outgoing.every(isEnough);
+  }
+
+  /** Returns the latest of the voters' times that a quorum has reached, or undefined if no quorum has one. */
+  quorumTime<Time extends Timed>(timeOf: (address: string) => Time | undefined): Time | undefined {
+    let earliest = reachedBy(this.current, timeOf);
+    for (let place = 0; place < this.outgoing.length && earliest !== undefined; place++) {
+      const time = reachedBy(this.outgoing[place]!, timeOf);
+      if (time === undefined || time.now <= earliest.now) earliest = time;
+    }
+    return earliest;
+  }
+
+  /** Identifies the voters and their quorum. State files hold this text, so its form is fixed. */
+  get fingerprint(): string {
+    const { needed, size } = this.outgoing.at(-1) ?? this.current;
+    return `${needed} of ${size}, ${hashOf([...this.addresses].sort().join())}`;
+  }
+}
+
+function reachedBy<Time extends Timed>(
+  { addresses, needed }: Configuration,
+  timeOf: (address: string) => Time | undefined,
+): Time | undefined {
+  empty(sorted);
+  // Insertion sort, newest first: the list is short, and `sort` would allocate.
+  for (let index = 0; index < addresses.length; index++) {
+    const time = timeOf(addresses[index]!);
+    if (time === undefined) continue;
+    let place = sorted.length;
+    for (; place > 0 && sorted[place - 1]!.now < time.now; place--) sorted[place] = sorted[place - 1]!;
+    sorted[place] = time;
+  }
+  return sorted[needed - 1] as Time | undefined;
+}
