@@ -1,5 +1,6 @@
 /** Tests an unlisted process that joins from its own address and tries to change the leader. */
 
+import { candidacyIn } from "../../src/core/election/state.ts";
 import { assert, assertEquals } from "@std/assert";
 import { LIMITS } from "../../src/base/limits.ts";
 import { Threshold } from "../../src/worker/threshold.ts";
@@ -19,11 +20,11 @@ Deno.test("a stranger's refusal ends no candidacy", () => {
   const solo = new Solo([voter], { weight: 9 });
   for (const puppet of [stranger, voter]) solo.introduce(puppet);
   const { election } = solo.state;
-  for (let ms = 0; ms < TIMEOUT && election.candidacy === undefined; ms++) solo.advance(1);
-  const term = election.candidacy?.term;
+  for (let ms = 0; ms < TIMEOUT && candidacyIn(election) === undefined; ms++) solo.advance(1);
+  const term = candidacyIn(election)?.term;
   assert(term !== undefined, "m1 should stand");
   solo.packet(stranger, { kind: "votes", answer: voteFor({ term, sequence: 1 }, "stale-term") });
-  assertEquals(election.candidacy?.term, term, "m1 should still stand");
+  assertEquals(candidacyIn(election)?.term, term, "m1 should still stand");
 });
 
 for (const leaves of [false, true]) {

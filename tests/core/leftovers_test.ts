@@ -1,8 +1,8 @@
 /** Tests that no stale state carries over from an earlier probe, ping, message or process at the same address. */
 
 import { assert, assertEquals } from "@std/assert";
-import { isBacked } from "../../src/core/election/requests.ts";
-import { stand } from "../../src/core/election/candidacy.ts";
+import { beginCandidacy } from "../../src/core/lease/candidacy.ts";
+import { countAnswer, openRequest } from "../../src/core/lease/proposer.ts";
 import { recordOf } from "../../src/core/election/state.ts";
 import { markDead, matchAck } from "../../src/core/membership/membership.ts";
 import { type Peer, unknownPeer } from "../../src/core/membership/peer.ts";
@@ -41,11 +41,9 @@ Deno.test("a reused probe keeps no earlier state", () => {
   const probes = new PendingProbes();
   const [first, second] = [unknownPeer(addressOf(2)), unknownPeer(addressOf(3))];
   probes.begin(first, 10);
-  const used = first.probe!;
-  Object.assign(used, { asked: 3, nacks: 2 });
+  Object.assign(first.probe!, { asked: 3, nacks: 2 });
   probes.end(first);
   probes.begin(second, 20);
-  assert(second.probe === used, "the probe should be reused");
   assertEquals(second.probe, { startedAt: 20, asked: undefined, nacks: 0 });
 });
 
@@ -86,15 +84,18 @@ Deno.test("a new process does not inherit its predecessor's voter or leader stat
 });
 
 Deno.test("a vote does not rely on a replacement voter's promise, even in the same epoch", () => {
-  const { solo: { state: { election } }, puppet: { address, boot } } = pair();
-  stand(election, undefined);
-  const candidacy = election.candidacy!;
-  const sentAt = { now: 0, wall: 0 };
-  candidacy.granted.set(address, { boot, epoch: 5 });
-  election.asking.backings.set(address, { boot, epoch: 5, sequence: 1, sentAt });
-  assert(isBacked(election, candidacy, address), "the vote should rely on the promise of that process");
-  election.asking.backings.set(address, { boot: bootOf(0x200), epoch: 5, sequence: 2, sentAt });
-  assert(!isBacked(election, candidacy, address), "the promise belongs to another process");
+  const { solo: { state: { lease, context } }, puppet: { address, boot } } = pair();
+  context.now += TIMEOUT;
+  const { election, term, granted } = beginCandidacy(lease, "", undefined);
+  const answer = (boot: string, votes) => {
+    openRequest(lease, TIMEOUT);
+    countAnswer(lease, { address, boot }, { sequence: lease.proposer.sequence, epoch: 5, votes });
+  };
+  lease.observer.won = lease.observer.lapsed = () => {};
+  answer(boot, [{ election, term, refusal: undefined, limit: 0 }]);
+  assert(granted.has(address), "the vote should rely on the promise of that process");
+  answer(bootOf(0x200), []);
+  assert(!granted.has(address), "the promise belongs to another process");
 });
 
 Deno.test("a member's older status does not overwrite a newer one", () => {

@@ -52,10 +52,10 @@ Deno.test("an older term does not replace a newer vote for the same process", ()
 
 Deno.test("a member does not vote for itself while another holds its vote", () => {
   const { solo, first } = voter();
-  const { election } = solo.state;
+  const { lease } = solo.state;
   assertEquals(solo.claim(first, claimOf(10)), "granted");
   const request = requestOf(puppetOf(1), claimOf(20));
-  assertEquals(voteForSelf(election, support(election, solo.config.boot, request)!, request.claims[0]!), false);
+  assertEquals(voteForSelf(lease, support(lease, solo.config.boot, request)!, request.claims[0]!), false);
 });
 
 Deno.test("a leader refuses an heir to the term that it still holds", () => {
@@ -106,12 +106,12 @@ Deno.test("a process that holds the most votes allowed gets no more, and others 
 
 Deno.test("a full voter keeps support that is in force, and the sequence of a live process", () => {
   const { solo, first } = voter();
-  const { election } = solo.state;
+  const { lease } = solo.state;
   solo.claim(first, claimOf(10));
   solo.advance(TIMEOUT);
   const request = requestOf(first, claimOf(11));
-  for (let n = 0; n <= LIMITS.supports; n++) support(election, bootOf(0x1000 + n), request);
-  assertEquals([first.boot, bootOf(0x1000)].map((boot) => election.voting.supports.has(boot)), [true, true]);
+  for (let n = 0; n <= LIMITS.supports; n++) support(lease, bootOf(0x1000 + n), request);
+  assertEquals([first.boot, bootOf(0x1000)].map((boot) => lease.acceptor.supports.has(boot)), [true, true]);
 });
 
 Deno.test("idle voters do not end the quarantine if non-voters may stand", () => {

@@ -91,9 +91,9 @@ Deno.test("a writer stopped halfway does not block reads of the previous value",
   const { term } = lease(60_000);
   const words = new Int32Array(view.buffer);
   const before = words.slice();
-  open(view.share()).publish({ ...lease(-1), leading: false });
+  open(view.share()).publish({ ...lease(60_000), leading: false });
   const [version] = before;
-  // The second lease is fully written, except for the final version word that publishes it.
+  // The second state is fully written, except for the final version word that publishes it.
   Atomics.store(words, 0, version!);
   assertEquals(view.isLeader(), true);
   assertEquals(view.term(), term);
