@@ -8,7 +8,7 @@
 import { brotliCompressSync } from "node:zlib";
 import { fileOf } from "./manifest.ts";
 
-/** The source that exports `serveParent` and `startLocal`, and its CommonJS bundle. */
+/** The source that exports `serveParent` and `serveUdp`, and its CommonJS bundle. */
 export const LOOP = { source: "src/worker/start.ts", name: "democracy-loop" } as const;
 
 /** Makes the CommonJS bundle serve as a worker's entry, too. */
@@ -17,6 +17,8 @@ export const LOOP_FOOTER = "if (require.main === module) module.exports.servePar
 /** Returns replacements by source path. `loop` is the text of the CommonJS bundle, without the footer. */
 export function loadersOf(loop: string): Record<string, string> {
   const entry = `
+    import { localThread } from "./src/ipc/port.ts";
+
     const builtin = (name) => globalThis.process.getBuiltinModule(name);
 
     // Checks the permission first, so that the runtime neither prompts nor throws.
@@ -60,6 +62,6 @@ export function loadersOf(loop: string): Record<string, string> {
     }
 
     let loop;
-    export const startLocal = () => (loop ??= loadLoop()).startLocal();`;
-  return { "src/worker/entry.ts": entry, [LOOP.source]: 'export { startLocal } from "./src/worker/entry.ts";' };
+    export const startLocal = () => localThread((loop ??= loadLoop()).serveUdp);`;
+  return { "src/worker/entry.ts": entry };
 }

@@ -6,5 +6,5 @@
 
 import process from "node:process";
 
-/** Loads a built-in module at its first use. Members that never need it save up to 1 MB in each thread. */
+/** Loads a built-in module at its first use. Members that never need it save up to 4 MB in each thread. */
 export const builtin: typeof process.getBuiltinModule = process.getBuiltinModule;

@@ -130,6 +130,8 @@ export const LIMITS = {
   notices: { atOnce: 8, perSecond: 1 },
   /** Rate limit for warnings about peers. */
   warnings: { atOnce: 16, perSecond: 0.1 },
+  /** How long a closing member stays because its peers need its vote, in timeouts. */
+  stay: 2,
   /** Problems remembered to avoid repeating their warnings. */
   outages: 256,
   /** Senders whose sequence numbers are remembered against replay. */

@@ -5,7 +5,7 @@
  */
 
 import { Buffer } from "node:buffer";
-import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { builtin } from "./builtin.ts";
 
 const READ_BYTES = 65_536;
 
@@ -13,6 +13,7 @@ const READ_BYTES = 65_536;
  * Returns the bytes of a file, or undefined if it has more than `maxBytes`. Throws the file system's errors.
  */
 export function readAtMost(path: string, maxBytes: number): Uint8Array | undefined {
+  const { closeSync, fstatSync, openSync, readSync } = builtin("node:fs");
   const file = openSync(path, "r");
   try {
     if (fstatSync(file).size > maxBytes) return undefined;

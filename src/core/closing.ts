@@ -5,6 +5,7 @@
  * @module
  */
 
+import { LIMITS } from "../base/limits.ts";
 import { endVoting, withdraw } from "./election/commands.ts";
 import { isVoteWanted } from "./election/readiness.ts";
 import { repeatReleases } from "./election/releases.ts";
@@ -13,8 +14,6 @@ import { audience, nextNonce } from "./membership/state.ts";
 import { sample } from "./util/random.ts";
 import type { Closing, Departure, MemberState } from "./state.ts";
 
-/** Maximum time that a closing member stays because its peers need its vote, in timeouts. */
-export const STAY = 2;
 /** Leave messages sent per interval, and the number of intervals to keep sending them. */
 const LEAVES = 4;
 const LEAVE_INTERVALS = 2;
@@ -27,7 +26,7 @@ const TOLD = 10;
  */
 export function close(self: MemberState, graceful: boolean): void {
   const { election, context: { now, config } } = self;
-  const staysUntil = graceful ? now + STAY * config.timeout : now;
+  const staysUntil = graceful ? now + LIMITS.stay * config.timeout : now;
   if (self.closing === undefined) {
     self.closing = { staysUntil, departure: undefined };
     withdraw(election, !graceful);

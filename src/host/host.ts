@@ -8,7 +8,7 @@ import { clearInterval, setInterval } from "node:timers";
 import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 import { soon } from "../base/soon.ts";
 import { errorFromData, PermissionError, WorkerError } from "../base/errors.ts";
-import { STAY } from "../core/closing.ts";
+import { LIMITS } from "../base/limits.ts";
 import { Counters } from "../ipc/counters.ts";
 import { LeaseClock } from "../ipc/lease_clock.ts";
 import { SharedLeases } from "../ipc/lease_view.ts";
@@ -16,9 +16,8 @@ import { SharedView } from "../ipc/shared_view.ts";
 import type { Settings } from "../options/options.ts";
 import { Backlog } from "../ipc/backlog.ts";
 import { drawEntropy } from "../ipc/entropy.ts";
-import { workerEntry } from "../worker/entry.ts";
+import { startLocal, workerEntry } from "../worker/entry.ts";
 import { Latch } from "../ipc/latch.ts";
-import { startLocal } from "../worker/start.ts";
 import type { Platform } from "./platform.ts";
 import { spawn, type Thread } from "../ipc/port.ts";
 import type { LeaveListener } from "../ipc/prepared_leave.ts";
@@ -153,7 +152,7 @@ export class Host {
     await new Promise<void>((resolve) => {
       // Set a time limit, because a hung worker never answers.
       const { timeout } = this.#settings;
-      const stay = graceful ? STAY * timeout : 0;
+      const stay = graceful ? LIMITS.stay * timeout : 0;
       const cancel = this.clock.after(stay + Math.min(2 * timeout, LONGEST_FAREWELL) + CLOSE_GRACE, resolve);
       this.#closed = (): void => {
         cancel();

@@ -157,12 +157,21 @@ export function localPorts<Near, Far>(): [Port<Near, Far> & { flush(): void }, P
   ];
 }
 
+/** Returns a stand-in for a child thread. `serve` gets the child's end of the channel. */
+export function localThread<Sent, Received>(serve: (port: Port<Received, Sent>) => void): Thread<Sent, Received> {
+  const [near, far] = localPorts<Sent, Received>();
+  serve(far);
+  return { ...near, terminate: () => Promise.resolve() };
+}
+
+/** Keeps messages until it has a handler. */
 class Mailbox<Received> {
   readonly #waiting: Received[] = [];
   #handler: ((message: Received) => void) | undefined;
 
   open(handler: (message: Received) => void): void {
     this.#handler = handler;
+    if (this.#waiting.length > 0) soon(() => this.flush());
   }
 
   deliver(message: Received): void {
@@ -171,6 +180,6 @@ class Mailbox<Received> {
   }
 
   flush(): void {
-    for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) this.#handler?.(next);
+    while (this.#handler !== undefined && this.#waiting.length > 0) this.#handler(this.#waiting.shift()!);
   }
 }

@@ -5,10 +5,6 @@
  * @module
  */
 
-import { Buffer } from "node:buffer";
-import { leaveAddressees, type MemberState } from "../core/step.ts";
-import type { Wire } from "../wire/wire.ts";
-
 /** One datagram for each peer. Sending them ends all of the member's leases, so its work must be over first. */
 export type PreparedLeave = readonly { readonly address: string; readonly base64: string }[];
 
@@ -26,12 +22,4 @@ export function withLeaveListener<Given extends object>(options: Given, listener
 /** Returns the listener that {@linkcode withLeaveListener} put into the options, if any. */
 export function leaveListenerOf(options: object): LeaveListener | undefined {
   return Reflect.get(options, LEAVE_LISTENER);
-}
-
-/** Seals the leave. It never says "idle", because the member may still vote before it dies. */
-export function prepareLeave(member: MemberState, wire: Wire): PreparedLeave {
-  return leaveAddressees(member).map(({ address, cookie }) => ({
-    address,
-    base64: Buffer.from(wire.seal(cookie, { kind: "leave", nonce: 0, idle: false })).toString("base64"),
-  }));
 }

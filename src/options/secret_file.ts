@@ -4,8 +4,8 @@
  * @module
  */
 
-import { statSync } from "node:fs";
 import { clearInterval, setInterval } from "node:timers";
+import { builtin } from "../base/builtin.ts";
 import { onAbort } from "../base/abort.ts";
 import type { SecretFollower } from "./secret_source.ts";
 import { isComment, secretsOfFile } from "./secret_text.ts";
@@ -37,7 +37,7 @@ export function followSecretFile(path: string, initial: unknown, follower: Secre
 /** Whether the path is a pipe or a device, which can be read only once. */
 function isStream(path: string): boolean {
   try {
-    return !statSync(path).isFile();
+    return !builtin("node:fs").statSync(path).isFile();
   } catch {
     // The file may come back. Until then, polling reports the error.
     return false;

@@ -5,7 +5,7 @@
  */
 
 import { Buffer } from "node:buffer";
-import { existsSync } from "node:fs";
+import { builtin } from "../base/builtin.ts";
 import { codeOf } from "../base/error_code.ts";
 import { readAtMost } from "../base/read_at_most.ts";
 import { describe } from "../base/errors.ts";
@@ -15,7 +15,7 @@ import { cleaned } from "./typed_text.ts";
 /** Returns the path without quotes and white space around it, unless a file really has that name. */
 export function pathAsMeant(typed: string): string {
   const path = cleaned(typed);
-  return path === typed || existsSync(typed) ? typed : path;
+  return path === typed || builtin("node:fs").existsSync(typed) ? typed : path;
 }
 
 /**

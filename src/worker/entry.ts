@@ -1,9 +1,20 @@
 /**
- * Locates the worker's entry module. The npm package replaces this module, because it bundles the library into one file
- * per thread. See scripts/npm/loaders.ts.
+ * How the application's thread reaches the loop without loading it. The npm package replaces this module, because it
+ * bundles the library into one file per thread. See scripts/npm/loaders.ts.
  *
  * @module
  */
+
+import { localThread, type Thread } from "../ipc/port.ts";
+import { failure, type LoopCommand, type LoopReport } from "../ipc/protocol.ts";
+
+/** Starts a loop on this thread. Commands wait until it has loaded. */
+export function startLocal(): Thread<LoopCommand, LoopReport> {
+  return localThread((port) => {
+    // Deno asks for no permission to import a literal specifier.
+    import("./start.ts").then(({ serveUdp }) => serveUdp(port), (error) => port.post(failure(error)));
+  });
+}
 
 /**
  * Returns the URL of the worker entry next to this file. The extension differs between the source and a registry's

@@ -40,7 +40,7 @@ import { Latch } from "../ipc/latch.ts";
 import type { Port } from "../ipc/port.ts";
 import { NamedLeads } from "./named_leads.ts";
 import { NoticeBoard } from "./notice_board.ts";
-import { prepareLeave } from "../ipc/prepared_leave.ts";
+import { prepareLeave } from "./prepare_leave.ts";
 import {
   type EncodedMessage,
   failure,

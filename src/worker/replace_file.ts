@@ -4,8 +4,8 @@
  * @module
  */
 
-import fs from "node:fs";
 import { dirname, resolve, sep, win32 } from "node:path";
+import { builtin } from "../base/builtin.ts";
 import { codeOf } from "../base/error_code.ts";
 
 /** How Windows refuses a rename while a virus scanner or an indexer has either file open. */
@@ -18,7 +18,7 @@ const HELD_OPEN: ReadonlySet<string | undefined> = new Set(["EPERM", "EBUSY", "E
 export function replaceFile(link: string, text: string, patience: number): void {
   const path = linkTarget(link);
   const draft = `${path}.tmp`;
-  fs.writeFileSync(draft, text);
+  builtin("node:fs").writeFileSync(draft, text);
   syncPath(draft, "r+");
   rename(draft, path, patience);
   // A rename is durable once its directory is synced. Windows cannot open a directory.
@@ -30,7 +30,7 @@ export function replaceFile(link: string, text: string, patience: number): void 
 function rename(draft: string, path: string, patience: number): void {
   for (let waited = 0;;) {
     try {
-      return fs.renameSync(draft, path);
+      return builtin("node:fs").renameSync(draft, path);
     } catch (error) {
       if (waited >= patience || !HELD_OPEN.has(codeOf(error))) throw error;
     }
@@ -42,11 +42,13 @@ function rename(draft: string, path: string, patience: number): void {
 
 /** Follows symbolic links, dangling ones too. A rename would replace the link, and leave outdated votes in its target. */
 function linkTarget(path: string): string {
+  const fs = builtin("node:fs");
   if (fs.lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return path;
   return linkTarget(resolve(fs.realpathSync(dirname(path)), fs.readlinkSync(path)));
 }
 
 function syncPath(path: string, flags: string): void {
+  const fs = builtin("node:fs");
   const descriptor = fs.openSync(path, flags);
   try {
     fs.fsyncSync(descriptor);

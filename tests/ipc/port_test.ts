@@ -62,3 +62,16 @@ Deno.test("a channel within a thread keeps the order, and never delivers while p
   await until("all four messages have arrived", () => heard.length === 4);
   assertEquals(heard, [1, 2, "got 1", "got 2"]);
 });
+
+Deno.test("local ports keep messages until the other end has a handler", async () => {
+  const [near, far] = localPorts<number, string>();
+  near.post(1);
+  near.flush();
+  near.post(2);
+  await Promise.resolve();
+  const received: number[] = [];
+  far.receive((message) => received.push(message));
+  assertEquals(received, []);
+  await Promise.resolve();
+  assertEquals(received, [1, 2]);
+});
