@@ -111,6 +111,7 @@ export class ElectionHandle {
     this.running = new RunningWork({ patience, timers, warn });
     this.work = new Work({
       token: () => this.token,
+      remaining: () => view.remaining(),
       isHandingOver: () => this.#handOvers > 0 || this.#hasQuit,
       giveAway: (reason, aside) => {
         const handOver = this.giveAway({ reason, aside });

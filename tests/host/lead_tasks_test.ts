@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertInstanceOf, assertRejects, assertStrictEquals } from "@std/assert";
 import { type LeadContext, LeadTasks } from "../../src/host/work/lead_tasks.ts";
 
-const HOLDS = { signal: undefined, holds: () => true, period: 10 };
+const HOLDS = { signal: undefined, holds: () => true, wait: () => 10 };
 
 function untilAborted({ signal }: LeadContext): Promise<unknown> {
   return new Promise((resolve) => signal.addEventListener("abort", () => resolve(signal.reason)));

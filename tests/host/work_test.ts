@@ -1,6 +1,7 @@
 import { assert, assertEquals, assertLessOrEqual, assertRejects } from "@std/assert";
 import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
 import { ClosedError, WorkerError } from "../../src/base/errors.ts";
+import { VirtualClock } from "../../src/testing/virtual_clock.ts";
 import type { LeadWork, WhileLeadingOptions } from "../../src/host/work/work.ts";
 import { Work } from "../../src/host/work/work.ts";
 
@@ -11,16 +12,18 @@ class Stage {
   readonly given: { reason: string; aside: number | undefined }[] = [];
   readonly warnings: string[] = [];
   readonly work: Work;
+  remaining = 0;
 
-  constructor() {
+  constructor(clock = SYSTEM_CLOCK) {
     this.work = new Work({
       token: () => this.token,
+      remaining: () => this.remaining,
       giveAway: (reason, aside) => {
         this.given.push({ reason, aside });
         this.lose(reason);
         return Promise.resolve();
       },
-    }, { over: this.over.signal, clock: SYSTEM_CLOCK, period: 5, warn: (message) => this.warnings.push(message) });
+    }, { over: this.over.signal, clock, period: 5, warn: (message) => this.warnings.push(message) });
   }
 
   async elect(token: number): Promise<void> {
@@ -226,4 +229,17 @@ Deno.test("whileLeading: work begins again when a lease that seemed over was ren
   await stage.elect(7);
   await serving;
   assertEquals([runs, stage.given], [2, []]);
+});
+
+Deno.test("lead: work aborts at the end of a lease that nobody reports, and is not woken before", async () => {
+  const clock = new VirtualClock(1);
+  const waits: number[] = [];
+  const stage = new Stage({ ...SYSTEM_CLOCK, after: (ms, run) => (waits.push(ms), clock.after(ms, run)) });
+  stage.remaining = 842;
+  await stage.elect(7);
+  const abortedAt = stage.work.lead((lead) => Promise.resolve(untilAborted(lead)).then(() => clock.now()));
+  await clock.run(800, () => false);
+  stage.token = null;
+  await clock.run(200, () => false);
+  assertEquals([await abortedAt, waits], [842, [842]]);
 });

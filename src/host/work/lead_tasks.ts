@@ -32,23 +32,23 @@ export class LeadTasks {
 
   /**
    * Runs `work` and returns its result. The work's signal aborts on {@linkcode LeadTasks.end}, when `signal` aborts, or
-   * when `holds` returns false. `holds` is polled every `period` ms, because a hung worker would not report the loss.
+   * when `holds` returns false. A hung worker would not report the loss, so `holds` is polled, each time after `wait()` ms.
    */
   async run<Result>(
     work: (lead: LeadContext) => Result | Promise<Result>,
     token: number,
-    options: { readonly signal: AbortSignal | undefined; readonly holds: () => boolean; readonly period: number },
+    options: { readonly signal: AbortSignal | undefined; readonly holds: () => boolean; readonly wait: () => number },
   ): Promise<Result> {
-    const { signal, holds, period } = options;
+    const { signal, holds, wait } = options;
     const controller = new AbortController();
     const task = { token, controller };
     this.#running.add(task);
     const callOff = signal && onAbort(signal, () => controller.abort(signal.reason));
     const watch = (): void => {
-      if (holds()) stopWatching = this.#clock.after(period, watch);
+      if (holds()) stopWatching = this.#clock.after(wait(), watch);
       else controller.abort(lost(token, "lease-expired"));
     };
-    let stopWatching = this.#clock.after(period, watch);
+    let stopWatching = this.#clock.after(wait(), watch);
     try {
       return await work({ token, signal: controller.signal });
     } finally {

@@ -42,6 +42,8 @@ export interface WhileLeadingOptions {
 export interface Office {
   /** The token while it leads, else `null`. */
   token(): number | null;
+  /** The ms until the lease expires, unless it is renewed. */
+  remaining(): number;
   /** Whether the lead is on its way out, so that no work may begin. */
   isHandingOver?(): boolean;
   /** Resigns. If `aside` is set, the member does not lead again for that many ms. */
@@ -55,7 +57,7 @@ export interface WorkContext {
   /** Aborts with a reason when the member closes or fails. */
   readonly over: AbortSignal;
   readonly clock: Clock;
-  /** Time between lease checks, in ms. */
+  /** Minimum time between lease checks, in ms. */
   readonly period: number;
   /** Delay between winning an election and starting work, in ms. */
   readonly settle?: number;
@@ -251,7 +253,8 @@ export class Work {
     };
     const { running, period } = this.#context;
     const awaited: LeadWork<Result> = running === undefined ? work : (lead) => running.run(() => work(lead));
-    return this.#tasks.run(awaited, token, { signal, holds, period });
+    const wait = (): number => Math.max(period, this.#office.remaining());
+    return this.#tasks.run(awaited, token, { signal, holds, wait });
   }
 
   async #giveAway(token: number, reason: "requested" | "failed"): Promise<void> {
