@@ -137,6 +137,8 @@ export interface MemberConfig {
   readonly rumorBytes: number;
   /** `false` selects plain SWIM, the simulator's baseline for measuring Lifeguard. */
   readonly lifeguard: boolean;
+  /** Whether to skip every other heartbeat while this member leads and knows no peer. */
+  readonly mayRest?: boolean;
   /** Seeds the core's own random choices: any 32-bit unsigned integer. */
   readonly seed: number;
   /** Twelve secret random 32-bit words, from which nonces and cookies are derived. */
