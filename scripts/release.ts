@@ -11,7 +11,8 @@ import { capture, ROOT } from "./harness/process.ts";
 import { findRepository, readConfig } from "./npm/manifest.ts";
 import { NPM } from "./npm/runtimes.ts";
 import { type Candidate, obstaclesOf } from "./release/checks.ts";
-import { publish } from "./release/publish.ts";
+import { stageJsr } from "./release/jsr.ts";
+import { publish, type Run } from "./release/publish.ts";
 import { readWanted } from "./wanted.ts";
 
 const USAGE = "Usage: deno task release [--dry-run | --publish] [--tag v1.2.3]";
@@ -66,8 +67,10 @@ async function release({ dryRun, publishes, tag }: Wanted): Promise<number> {
   const tarball = await buildNpm();
   if (!publishes) return 0;
   const hasToken = Boolean(Deno.env.get("NODE_AUTH_TOKEN"));
-  const programs = { npm: NPM, deno: Deno.execPath() };
-  await publish({ ...await readConfig(), tarball, hasToken }, (program, args) => capture(programs[program], args));
+  using jsr = await stageJsr();
+  const run: Run = (program, args) =>
+    program === "npm" ? capture(NPM, args) : capture(Deno.execPath(), args, { cwd: jsr.cwd });
+  await publish({ ...await readConfig(), tarball, hasToken }, run);
   console.log(`release: ${wanted.version} is on npm and JSR`);
   return 0;
 }

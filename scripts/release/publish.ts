@@ -17,7 +17,7 @@ export interface Publication {
   readonly hasToken: boolean;
 }
 
-/** Runs npm or Deno in the root. */
+/** Runs npm in the root, or Deno in the package for JSR. */
 export type Run = (program: "npm" | "deno", args: readonly string[]) => Promise<RunResult>;
 
 /** Returns the versions that npm has, or undefined if it does not know the package. */

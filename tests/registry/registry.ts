@@ -5,7 +5,11 @@
  * @module
  */
 
+import { jsrFiles } from "../../scripts/release/jsr.ts";
+
 const ROOT = new URL("../../", import.meta.url);
+
+const TYPES: Readonly<Record<string, string>> = { ".ts": "text/typescript", ".js": "text/javascript" };
 
 interface Manifest {
   readonly name: string;
@@ -54,10 +58,11 @@ async function published(manifest: Manifest): Promise<Map<string, string>> {
   for (const path of ["mod.ts", ...await Array.fromAsync(sources("src/"))]) {
     files.set(`/${path}`, unfurl(await Deno.readTextFile(new URL(path, ROOT)), manifest.imports));
   }
+  for (const [path, text] of await jsrFiles()) files.set(`/${path}`, text);
   return files;
 }
 
-/** Returns all responses by path: JSON for the protocol and TypeScript for the sources. */
+/** Returns all responses by path: JSON for the protocol and code for the modules. */
 async function answersOf(manifest: Manifest): Promise<Map<string, string>> {
   const { name, version, exports } = manifest;
   const [scope, packageName] = name.slice(1).split("/");
@@ -83,7 +88,7 @@ export async function startRegistry(): Promise<Registry> {
     asked.push(pathname);
     const text = answers.get(pathname);
     if (text === undefined) return new Response("not found", { status: 404 });
-    const type = pathname.endsWith(".ts") ? "text/typescript" : "application/json";
+    const type = TYPES[pathname.slice(-3)] ?? "application/json";
     return new Response(text, { headers: { "content-type": `${type}; charset=utf-8` } });
   });
   const host = `127.0.0.1:${server.addr.port}`;

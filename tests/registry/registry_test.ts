@@ -1,4 +1,6 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
+import { capture } from "../../scripts/harness/process.ts";
+import { jsrFiles, stageJsr } from "../../scripts/release/jsr.ts";
 import { commandsLike } from "../readme.ts";
 import { type Registry, startRegistry } from "./registry.ts";
 
@@ -12,7 +14,8 @@ const LIMIT = 120_000;
 function program(specifier: string): string {
   return `
     import { Democracy } from "${specifier}";
-    const democracy = new Democracy({ source: "127.0.0.1:0", peers: [], broadcast: false });
+    const isolation = Deno.args[0] === "none" ? "none" : "worker";
+    const democracy = new Democracy({ source: "127.0.0.1:0", peers: [], broadcast: false, isolation });
     const elected = new Promise<{ token: number }>((done) => democracy.once("elected", done));
     await democracy.ready;
     const { token } = await elected;
@@ -77,6 +80,7 @@ Deno.test("registry: the documented deno add installs the package, which runs wi
     assertServedWorker(registry);
   }
   assertLed(await outsider.deno([...RUN, "--cached-only"], env));
+  assertLed(await outsider.deno([...RUN, "--cached-only"], env, ["main.ts", "none"]));
 });
 
 Deno.test("registry: a stranger runs the command line from JSR", async () => {
@@ -100,8 +104,20 @@ Deno.test("registry: the types of the package check where it is imported", async
   assertEquals(code, 0, stderr);
 });
 
-Deno.test("registry: the package runs from a plain tree of modules over http", async () => {
+Deno.test("registry: the package runs from a plain tree of modules over http, and loads the loop as one module", async () => {
   await using registry = await startRegistry();
   await using outsider = await stranger(`${registry.url}/${name}/${version}/mod.ts`);
   assertLed(await outsider.deno([...RUN, `--allow-import=${registry.host}`]));
+  const loop = registry.asked.filter((path) => /\/(start\.bundle\.js|worker\/loop\.ts|core\/step\.ts)$/.test(path));
+  assertEquals(loop, [`/${name}/${version}/src/worker/start.bundle.js`]);
+});
+
+Deno.test("registry: a release publishes the files that this registry serves", async () => {
+  using staged = await stageJsr();
+  const { ok, stderr } = await capture(Deno.execPath(), ["publish", "--dry-run", "--no-check"], { cwd: staged.cwd });
+  assertEquals(ok, true, stderr);
+  for (const [path, text] of await jsrFiles()) {
+    assertStringIncludes(stderr, `/${path} (`);
+    assertEquals(await Deno.readTextFile(`${staged.cwd}/${path}`), text);
+  }
 });
