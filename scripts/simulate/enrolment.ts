@@ -56,11 +56,11 @@ export class Enrolment {
   configOf({ name, address, weight, eligible }: MachinePlan, random: Random, storage?: Storage): MemberConfig {
     // A member that finds its state knows its earlier timeout without being told.
     const longest = storage?.saved === undefined ? this.#longest : this.#list.timeout;
-    const { interval, drift, quorum, lifeguard = true, rumorBytes = RUMOR_BYTES } = this.#plan;
+    const { interval, drift, quorum, rumorBytes = RUMOR_BYTES } = this.#plan;
     const { preemptAfter, quarantine = longest } = this.#plan;
     return {
       ...{ id: name, boot: random.boot(), address, weight, eligible },
-      ...{ preemptAfter, interval, timeout: this.#list.timeout, drift, quorum, lifeguard, rumorBytes },
+      ...{ preemptAfter, interval, timeout: this.#list.timeout, drift, quorum, rumorBytes },
       quarantine: quarantine === "until-idle" ? quarantine : Math.max(quarantine, longest),
       storage,
       sealed: true,

@@ -40,8 +40,7 @@ async function measure({ smoke, only, workers, json, extent }: ScaleArguments): 
 }
 
 function progress({ setting, seconds, failure }: Outcome): string {
-  const { experiment, members, loss, lifeguard } = setting;
-  const detector = lifeguard ? "" : ", plain SWIM";
+  const { experiment, members, loss } = setting;
   const verdict = failure === undefined ? `${seconds.toFixed(1)} s` : "FAILED";
-  return `${experiment}, ${members} members, ${Number((loss * 100).toFixed(1))} % loss${detector}: ${verdict}`;
+  return `${experiment}, ${members} members, ${Number((loss * 100).toFixed(1))} % loss: ${verdict}`;
 }

@@ -35,8 +35,6 @@ export interface WorldPlan {
   readonly socketBuffer: number;
   /** Maximum tick delay under normal conditions, in ms. */
   readonly lateness: number;
-  /** Whether failure detection uses Lifeguard rather than plain SWIM. Defaults to true. */
-  readonly lifeguard?: boolean;
   /** The named elections. Each member enters most of them. Defaults to none. */
   readonly elections?: readonly string[];
   /** One in this many steps is checked. Small clusters check every step by default. */

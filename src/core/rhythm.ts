@@ -35,8 +35,6 @@ export function takeCue(self: MemberState, peer: Peer): boolean {
 }
 
 /** Returns the leader if it is a peer that pings this member in every interval. */
-function cueingLeader({ membership, election: { leader }, context: { config } }: MemberState): Peer | undefined {
-  return leader !== undefined && config.lifeguard && isMeshed(membership)
-    ? membership.byBoot.get(leader.boot)
-    : undefined;
+function cueingLeader({ membership, election: { leader } }: MemberState): Peer | undefined {
+  return leader !== undefined && isMeshed(membership) ? membership.byBoot.get(leader.boot) : undefined;
 }

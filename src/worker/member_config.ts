@@ -21,7 +21,6 @@ export function memberConfig(
     ...start,
     // A random id changes with each start, which would move the member's leads.
     ...(settings.anonymous ? { rankKey: start.address } : {}),
-    lifeguard: true,
     rumorBytes: wire.rumorRoom(settings.maxPacketSize, settings.id),
     ...sealingOf(settings.secrets),
     seed: Math.floor(clock.jitter() * 2 ** 32),

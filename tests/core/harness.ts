@@ -52,7 +52,6 @@ export function configOf(n: number, overrides: Partial<MemberConfig> = {}): Memb
     drift: DRIFT,
     quorum: "majority",
     sealed: false,
-    lifeguard: true,
     rumorBytes: 700,
     seed: n,
     // Start fast by default. Tests of quarantine and restarts override this.

@@ -160,15 +160,6 @@ Deno.test("the health score scales the probe timeout, and is capped at eight", (
   assertEquals(solo.state.membership.localHealth, 8);
 });
 
-Deno.test("plain SWIM has no health score, ping retries or nacks", () => {
-  const { solo, first, rest } = community(4, { lifeguard: false });
-  first.answers = false;
-  assertEquals(pingsTo(solo.advance(BEGINS + INTERVAL - 1), first), 2);
-  solo.packet(rest[0]!, { kind: "probe", target: first.address });
-  assertEquals(messages(solo.advance(TIMEOUT), "nack"), []);
-  assertEquals(solo.state.membership.localHealth, 0);
-});
-
 Deno.test("a late tick does not count as peer silence", () => {
   const { solo, first } = community(1);
   solo.advance(BEGINS);

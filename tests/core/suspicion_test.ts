@@ -86,7 +86,7 @@ Deno.test("more confirmations remove a silent member sooner", () => {
     solo.advance(NOTICED);
     for (const witness of witnesses.slice(0, confirmations)) solo.accuse(witness, silent);
     const length = suspicionTimeout({
-      ...{ interval: INTERVAL, timeout: TIMEOUT, lifeguard: true },
+      ...{ interval: INTERVAL, timeout: TIMEOUT },
       ...{ confirmations, witnesses: witnesses.length },
     });
     assertAlmostEquals(removedAt(solo, silent), NOTICED + length, 1, `${confirmations} confirmations`);
@@ -186,12 +186,6 @@ Deno.test("a verdict on a later incarnation than the suspected one restarts the 
   solo.advance(2 * TIMEOUT);
   solo.tell(witnesses[0]!, dead({ ...silent, incarnation: silent.incarnation + 1 }));
   assertEquals(removedAt(solo, silent), 2 * TIMEOUT + SHORTEST);
-});
-
-Deno.test("plain SWIM believes a verdict at once", () => {
-  const { solo, silent, witnesses } = silence(3, { lifeguard: false });
-  solo.tell(witnesses[0]!, dead(silent));
-  assertEquals(solo.ids.includes("m2"), false);
 });
 
 Deno.test("a suspect is notified first, by the ping that probes it", () => {

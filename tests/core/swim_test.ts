@@ -11,7 +11,7 @@ import {
   WORST_HEALTH,
 } from "../../src/core/membership/swim.ts";
 
-const DOUBT: Doubt = { interval: 100, timeout: 500, confirmations: 0, witnesses: 3, lifeguard: true };
+const DOUBT: Doubt = { interval: 100, timeout: 500, confirmations: 0, witnesses: 3 };
 
 Deno.test("each interval pings all peers up to nine, and five beyond that", () => {
   const table = [[0, 0], [1, 1], [2, 2], [8, 8], [9, 9], [10, 5], [11, 5], [100, 5], [1024, 5]] as const;
@@ -60,14 +60,6 @@ Deno.test("the shortest suspicion is a timeout less the two intervals of the pro
   for (const [timeout, ms] of [[300, 100], [350, 150], [500, 300], [1000, 800], [3000, 2800]] as const) {
     assertEquals(suspicionTimeout({ ...sure, timeout }), ms, `timeout ${timeout}`);
     assertEquals(suspicionTimeout({ ...DOUBT, timeout }), 6 * ms, `alone, timeout ${timeout}`);
-  }
-});
-
-Deno.test("plain SWIM asks for no confirmations", () => {
-  for (let witnesses = 0; witnesses <= 4; witnesses++) {
-    for (let confirmations = 0; confirmations <= 3; confirmations++) {
-      assertEquals(suspicionTimeout({ ...DOUBT, witnesses, confirmations, lifeguard: false }), 300);
-    }
   }
 });
 

@@ -8,7 +8,7 @@ type Cluster = Stage<core.MemberState>;
 
 /** Forms a cluster whose members can each process `capacity` datagrams per interval from then on. */
 function clusterOf(members: number, capacity = Infinity): Cluster {
-  const stage = new Stage(core, { members, seed: 1, lifeguard: true, loss: 0 });
+  const stage = new Stage(core, { members, seed: 1, loss: 0 });
   stage.world.network.setWeather({ ...weatherOf(0), serviceTime: INTERVAL / capacity });
   return stage;
 }
@@ -72,7 +72,7 @@ Deno.test("congestion: a large cluster without a quorum spares its voters, and e
 for (const [role, light, timeouts] of [["voter", 0, 5], ["non-voter", 7, 8]] as const) {
   Deno.test(`congestion: the lightest ${role} leads within ${timeouts} timeouts if no other candidate reaches a quorum`, () => {
     for (let seed = 1; seed <= 3; seed++) {
-      const plan = clusterPlan(40, seed, true);
+      const plan = clusterPlan(40, seed);
       const machines = plan.machines.map((machine, index) => ({
         ...machine,
         weight: index,

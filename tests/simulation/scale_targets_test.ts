@@ -7,7 +7,7 @@ import type { Findings, Setting } from "../../scripts/simulate/scale/experiment.
 import { runSetting } from "../../scripts/simulate/scale/experiments.ts";
 import { Stage } from "../../scripts/simulate/scale/stage.ts";
 
-const HUNDRED: Setting = { experiment: "", members: 100, loss: 0, lifeguard: true, seed: 1, amount: 1 };
+const HUNDRED: Setting = { experiment: "", members: 100, loss: 0, seed: 1, amount: 1 };
 
 function found(setting: Partial<Setting>): Findings {
   const { findings, failure } = runSetting(core, { ...HUNDRED, ...setting });
@@ -53,15 +53,11 @@ Deno.test("at scale: none of 100 members is removed at 20% loss", () => {
   assertEquals(found({ experiment: "healthy", loss: 0.2, amount: 90 * TIMEOUT }).counts.any, 0);
 });
 
-Deno.test("at scale: slow members cause far fewer false positives than in plain SWIM", () => {
-  const slow: Partial<Setting> = { experiment: "slow", members: 50, amount: 60 * TIMEOUT };
-  const plain = found({ ...slow, lifeguard: false }).counts;
-  const careful = found(slow).counts;
-  const seen = `${JSON.stringify(careful)} against ${JSON.stringify(plain)}`;
-  assert((plain.any ?? 0) > 100, seen);
-  // The full run shows a 50-fold reduction. This run has too few events to distinguish 50-fold from 20-fold.
-  assert((careful.any ?? 0) * 10 <= (plain.any ?? 0), seen);
-  assert((careful.healthy ?? 0) * 20 <= (plain.healthy ?? 0), seen);
+Deno.test("at scale: slow members cause few false positives, and hardly any among healthy observers", () => {
+  const { counts } = found({ experiment: "slow", members: 50, amount: 60 * TIMEOUT });
+  const { slowRemoved = 0, any = NaN, healthy = NaN } = counts;
+  // SWIM without Lifeguard makes about 20 000 of each in this scene.
+  assert(slowRemoved > 0 && any <= 400 && healthy <= 40, JSON.stringify(counts));
 });
 
 Deno.test("at scale: metadata reaches all of 100 members by gossip, also in a burst, and reaches a newcomer", () => {

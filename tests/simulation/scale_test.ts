@@ -6,11 +6,10 @@ import { parseScale } from "../../scripts/simulate/scale/arguments.ts";
 import { clusterPlan, INTERVAL, TIMEOUT } from "../../scripts/simulate/scale/cluster_plan.ts";
 import type { Findings, Outcome, Setting } from "../../scripts/simulate/scale/experiment.ts";
 import { EXPERIMENTS, runSetting } from "../../scripts/simulate/scale/experiments.ts";
-import { ratioOf } from "../../scripts/simulate/scale/false_alarms.ts";
 import { runAll } from "../../scripts/simulate/scale/pool.ts";
 import { replayOf, targetsOf, tell, toJson } from "../../scripts/simulate/scale/report.ts";
 
-const SMALL: Setting = { experiment: "crash", members: 12, loss: 0.2, lifeguard: true, seed: 1, amount: 2 };
+const SMALL: Setting = { experiment: "crash", members: 12, loss: 0.2, seed: 1, amount: 2 };
 
 function found(setting: Setting, cluster: Core<core.MemberState> = core): Findings {
   const { findings, failure } = runSetting(cluster, setting);
@@ -29,7 +28,6 @@ function told(outcomes: readonly Outcome[]): unknown[] {
 /** Settings that cover every experiment in a few seconds. */
 const SETTINGS: readonly Setting[] = [
   SMALL,
-  { ...SMALL, lifeguard: false },
   { ...SMALL, experiment: "slow", amount: 20 * TIMEOUT },
   { ...SMALL, experiment: "healthy", amount: 10 * TIMEOUT },
   { ...SMALL, experiment: "leader", loss: 0 },
@@ -71,12 +69,10 @@ Deno.test("scale: 100 members agree on a leader after a third crash, if a quorum
   assertEquals((values.leader?.length ?? 0) + (counts.leaderKept ?? 0) + (counts.leaderless ?? 0), 1);
 });
 
-Deno.test("scale: slow members are slow at the same times with either detector", () => {
-  const slow: Setting = { ...SMALL, experiment: "slow", members: 20, loss: 0, amount: 30 * TIMEOUT };
-  const counts = [true, false].map((lifeguard) => found({ ...slow, lifeguard }).counts);
-  assertEquals(counts[0]?.slow, 2);
-  assert((counts[0]?.blocks ?? 0) > 4);
-  assertEquals(counts[0]?.blocks, counts[1]?.blocks);
+Deno.test("scale: a tenth of the members are slow, again and again", () => {
+  const { counts } = found({ ...SMALL, experiment: "slow", members: 20, loss: 0, amount: 30 * TIMEOUT });
+  assertEquals(counts.slow, 2);
+  assert((counts.blocks ?? 0) > 4);
 });
 
 Deno.test("scale: traffic is counted by role, and in bytes", () => {
@@ -133,22 +129,11 @@ Deno.test("scale: the standard simulation checkers run", () => {
   assertEquals(lines.at(-1)?.trim(), replayOf(SMALL));
 });
 
-Deno.test("scale: zero events give a lower bound, or no ratio if the baseline is zero too", () => {
-  const ratio = (baseline: number, events: number, hours = 1) =>
-    ratioOf({ events: baseline, hours: 1 }, { events, hours });
-  assertEquals(ratio(100, 2), { least: 50, text: "50.0 x" });
-  assertEquals(ratio(100, 2, 4), { least: 200, text: "200 x" });
-  assertEquals(ratio(300, 0), { least: 100, text: "> 100 x" });
-  assertEquals(ratio(300, 0, 2), { least: 200, text: "> 200 x" });
-  assertEquals(ratio(0, 0), { least: 0, text: "none in either" });
-});
-
 Deno.test("scale: up to nine members all vote; beyond that seven do, with a quorum of five", () => {
-  const voters = (members: number): number =>
-    clusterPlan(members, 1, true).machines.filter(({ voter }) => voter).length;
+  const voters = (members: number): number => clusterPlan(members, 1).machines.filter(({ voter }) => voter).length;
   assertEquals([1, 9, 10, 1000].map(voters), [1, 9, 7, 7]);
-  assertEquals([8, 9, 10].map((members) => clusterPlan(members, 1, true).quorum), ["majority", 6, 5]);
-  const addresses = clusterPlan(1000, 1, true).machines.map(({ address }) => address);
+  assertEquals([8, 9, 10].map((members) => clusterPlan(members, 1).quorum), ["majority", 6, 5]);
+  const addresses = clusterPlan(1000, 1).machines.map(({ address }) => address);
   assertEquals(new Set(addresses).size, 1000);
   assertEquals(TIMEOUT, 5 * INTERVAL);
 });

@@ -52,8 +52,8 @@ const anyTold = fc.record({
 
 Deno.test("state stays consistent and bounded under any gossip from a member with the secret", () => {
   fc.assert(
-    fc.property(fc.array(anyTold, { maxLength: 30 }), fc.boolean(), (told, lifeguard) => {
-      const { solo, teller } = village({ lifeguard });
+    fc.property(fc.array(anyTold, { maxLength: 30 }), (told) => {
+      const { solo, teller } = village();
       for (const { rumors, after } of told) {
         solo.tell(teller, ...rumors);
         solo.advance(after);

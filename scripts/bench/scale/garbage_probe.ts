@@ -129,7 +129,7 @@ function newNode(address: string, index: number, secrets: readonly string[]): No
       preemptAfter: undefined,
       quarantine: 1000,
     },
-    ...{ ...DEFAULT_TIMING, drift: 0.01, quorum: "majority", sealed: secrets.length > 0, lifeguard: true },
+    ...{ ...DEFAULT_TIMING, drift: 0.01, quorum: "majority", sealed: secrets.length > 0 },
     ...{ rumorBytes: RUMOR_BYTES, seed: index, nonceSeed },
   }, { now: 0, wall: wallAt(0) });
   const wire = createWire({ cluster: "garbage", boot, secrets });

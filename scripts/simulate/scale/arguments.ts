@@ -59,7 +59,7 @@ export const USAGE =
                                      [--workers W] [--json FILE]
 
 Measures simulated large clusters with the default interval and timeout (200 and 1000 ms), under the usual checks.
-Compares Lifeguard with plain SWIM, and ends a run early once it has seen enough false removals.
+Ends a run early once it has seen enough false removals.
 Exits with 0 if all targets are met, and with 1 otherwise.
 
   --only NAME        runs one experiment; repeatable:

@@ -30,12 +30,12 @@ export function percent(share: number): string {
 }
 
 /** Returns the cells that identify a row's setting. */
-export function settingCells({ members, loss, lifeguard }: Setting): string[] {
-  return [String(members), percent(loss), lifeguard ? "lifeguard" : "plain SWIM"];
+export function settingCells({ members, loss }: Setting): string[] {
+  return [String(members), percent(loss)];
 }
 
 /** The column names for {@linkcode settingCells}. */
-export const SETTING_COLUMNS = ["members", "loss", "detector"];
+export const SETTING_COLUMNS = ["members", "loss"];
 
 /** Formats a rate without rounding small values to zero. */
 export function rate(value: number): string {

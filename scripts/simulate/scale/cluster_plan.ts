@@ -24,10 +24,10 @@ export function weatherOf(loss: number): Weather {
 }
 
 /** Derives a plan from the size and seed. Voters are chosen as for static peers. */
-export function clusterPlan(members: number, seed: number, lifeguard: boolean): WorldPlan {
+export function clusterPlan(members: number, seed: number): WorldPlan {
   const random = new Random(seed ^ 0x5ca1e);
   return {
-    ...{ seed, lifeguard, interval: INTERVAL, timeout: TIMEOUT, drift: DRIFT },
+    ...{ seed, interval: INTERVAL, timeout: TIMEOUT, drift: DRIFT },
     machines: Array.from({ length: members }, (_, index) => machinePlan(index, members, random)),
     quorum: chosenQuorum(members),
     preemptAfter: undefined,

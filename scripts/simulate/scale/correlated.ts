@@ -102,7 +102,7 @@ export const CORRELATED: Experiment = {
   about:
     "a third crashes at one instant; times in multiples of the timeout until half of the survivors, and all, have " +
     "removed all the dead, and until all follow a new leader",
-  settings: (extent) => grid("correlated", { ...extent, losses: [0] }, [true, false], () => extent.disasters),
+  settings: (extent) => grid("correlated", { ...extent, losses: [0] }, () => extent.disasters),
   run,
   table: (outcomes) => ({
     columns: [

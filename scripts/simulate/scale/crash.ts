@@ -17,12 +17,6 @@ const LIMIT = 30;
 /** Timeouts between a restart and the next crash. Nearly all members see the restart by then. */
 const PAUSE = 1.5;
 
-/**
- * Stop crashing members after this many removals. With plain SWIM and loss, a large cluster has half a million removals
- * per second, which takes hours to simulate. Pending detections are reported as "not yet".
- */
-const STORM = 2_000_000;
-
 /** The target: the median crash is noticed by the median observer within this many timeouts, at this size. */
 const TARGET = { members: 1000, timeouts: 1.5 };
 
@@ -52,22 +46,18 @@ function crashOne<MemberState>(
     if (subject === victim.index && waiting.delete(observer)) times.push(time - begun);
   };
   stage.crash(victim);
-  stage.runUntil(() => waiting.size === 0 || isStormy(stage), LIMIT * TIMEOUT);
+  stage.runUntil(() => waiting.size === 0, LIMIT * TIMEOUT);
   watch.onRemoved = () => {};
   while (times.length < observers) times.push(Infinity);
   const [first = NaN] = times;
   return { victim, first, median: median(times), last: times.at(-1) ?? NaN, observers };
 }
 
-function isStormy<MemberState>(stage: Stage<MemberState>): boolean {
-  return stage.world.judge.removals >= STORM;
-}
-
 function run<MemberState>(core: Core<MemberState>, setting: Setting): Run {
   const stage = new Stage(core, setting);
   const detections: Detection[] = [];
   let spared: Machine<MemberState> | undefined;
-  for (let crash = 0; crash === 0 || (crash < setting.amount && !isStormy(stage)); crash++) {
+  for (let crash = 0; crash < setting.amount; crash++) {
     const { victim, ...detection } = crashOne(stage, spared);
     detections.push(detection);
     stage.revive(victim);
@@ -95,7 +85,7 @@ function run<MemberState>(core: Core<MemberState>, setting: Setting): Run {
 
 function targets(outcomes: readonly Success[]): Target[] {
   const { members, timeouts } = TARGET;
-  return outcomes.filter(({ setting }) => setting.lifeguard && setting.members === members && setting.loss === 0)
+  return outcomes.filter(({ setting }) => setting.members === members && setting.loss === 0)
     .map(({ findings }) => {
       const measured = median(findings.values.median ?? []);
       return {
@@ -111,7 +101,7 @@ export const CRASH: Experiment = {
   name: "crash",
   about:
     "a member crashes; times in multiples of the timeout until the first, the median and the last observer removed it",
-  settings: (extent) => grid("crash", extent, [true, false], () => extent.crashes),
+  settings: (extent) => grid("crash", extent, () => extent.crashes),
   run,
   table: (outcomes) => ({
     columns: [

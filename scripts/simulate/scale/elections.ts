@@ -53,7 +53,7 @@ function fullest<MemberState>(world: World<MemberState>): Machine<MemberState> {
 
 function run<MemberState>(core: Core<MemberState>, { members, seed, amount }: Setting): Run {
   const elections = Array.from({ length: amount }, (_, index) => `shard-${index}`);
-  const world = new World({ ...clusterPlan(members, seed, true), pace: PACE }, core, (packet) => packet);
+  const world = new World({ ...clusterPlan(members, seed), pace: PACE }, core, (packet) => packet);
   for (const machine of world.machines) world.start(machine);
   world.timeline.runUntil(3 * TIMEOUT);
   for (const machine of world.machines) {
@@ -86,7 +86,7 @@ export const ELECTIONS: Experiment = {
     "members stand in many elections, and the one that leads most crashes; times in multiples of the timeout until all are led",
   settings: ({ seed, elections }) =>
     MEMBERS.flatMap((members) =>
-      elections.map((amount): Setting => ({ experiment: "elections", members, loss: 0, lifeguard: true, seed, amount }))
+      elections.map((amount): Setting => ({ experiment: "elections", members, loss: 0, seed, amount }))
     ),
   run,
   table: (outcomes) => ({

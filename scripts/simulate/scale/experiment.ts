@@ -12,8 +12,6 @@ export interface Setting {
   readonly members: number;
   /** The share of the datagrams that is lost. */
   readonly loss: number;
-  /** Whether failure detection uses Lifeguard or plain SWIM. */
-  readonly lifeguard: boolean;
   readonly seed: number;
   /** A count or a duration in ms, depending on the experiment. */
   readonly amount: number;
@@ -91,16 +89,13 @@ export interface Run {
   readonly steps: number;
 }
 
-/** Returns every combination of size, loss rate and detector. */
+/** Returns every combination of size and loss rate. */
 export function grid(
   experiment: string,
   { members, losses, seed }: Pick<Extent, "members" | "losses" | "seed">,
-  modes: readonly boolean[],
   amount: (members: number) => number,
 ): Setting[] {
   return members.flatMap((members) =>
-    losses.flatMap((loss) =>
-      modes.map((lifeguard): Setting => ({ experiment, members, loss, lifeguard, seed, amount: amount(members) }))
-    )
+    losses.map((loss): Setting => ({ experiment, members, loss, seed, amount: amount(members) }))
   );
 }

@@ -7,7 +7,7 @@
 import type { Core } from "../core.ts";
 import { rate, SETTING_COLUMNS, settingCells } from "./cells.ts";
 import { TIMEOUT } from "./cluster_plan.ts";
-import { type Experiment, grid, type Run, type Setting, type Success, type Table, type Target } from "./experiment.ts";
+import { type Experiment, grid, type Run, type Setting, type Success, type Table } from "./experiment.ts";
 import { slowDown } from "./slow.ts";
 import { Stage } from "./stage.ts";
 
@@ -20,13 +20,10 @@ const RULE_OF_THREE = 3;
 const SLOW_SHARE = 0.1;
 
 /**
- * A run stops early once it has this many events and has lasted this many timeouts. With plain SWIM and loss, a large
- * cluster has thousands of removals per second. Simulating more would take hours without improving the estimate.
+ * A run stops early once it has this many events and has lasted this many timeouts. Under heavy loss, simulating
+ * more would take hours without improving the estimate.
  */
 const ENOUGH = { events: 100_000, timeouts: 5 };
-
-/** The target under Lifeguard's conditions. */
-const TARGET_RATIO = 50;
 
 /** The long run: its size and its loss. */
 const LONG = { members: 100, loss: 0.2 };
@@ -69,71 +66,24 @@ function hourly(events: number, hours: number): string {
   return events > 0 ? rate(events / hours) : `0 (< ${rate(RULE_OF_THREE / hours)})`;
 }
 
-/** Events, and the member-hours in which they were counted. */
-export interface Tally {
-  readonly events: number;
-  readonly hours: number;
-}
-
-/** Returns the baseline's event rate relative to this one. With zero events, the ratio is a lower bound. */
-export function ratioOf(baseline: Tally, { events, hours }: Tally): { readonly least: number; readonly text: string } {
-  const often = baseline.events / baseline.hours;
-  if (events > 0) return { least: often / (events / hours), text: `${rate(often / (events / hours))} x` };
-  const least = often / (RULE_OF_THREE / hours);
-  return { least, text: baseline.events === 0 ? "none in either" : `> ${rate(least)} x` };
-}
-
-function tallyOf(outcome: Success, name: string): Tally {
-  return { events: counted(outcome, name), hours: counted(outcome, "memberHours") };
-}
-
-/** Sums the events of several settings and scales their baselines to the same hours. */
-function compare(
-  outcomes: readonly Success[],
-  all: readonly Success[],
-  name: string,
-): { plain: Tally; careful: Tally } {
-  const plain = { events: 0, hours: 0 };
-  const careful = { events: 0, hours: 0 };
-  for (const outcome of outcomes) {
-    const baseline = baselineOf(all, outcome);
-    if (baseline === undefined) continue;
-    const { events, hours } = tallyOf(outcome, name);
-    const other = tallyOf(baseline, name);
-    careful.events += events;
-    careful.hours += hours;
-    plain.events += other.events / other.hours * hours;
-    plain.hours += hours;
-  }
-  return { plain, careful };
-}
-
 function counted({ findings: { counts } }: Success, name: string): number {
   return counts[name] ?? 0;
-}
-
-function baselineOf(outcomes: readonly Success[], { setting }: Success): Success | undefined {
-  if (!setting.lifeguard) return undefined;
-  const { members, loss } = setting;
-  return outcomes.find(({ setting }) => !setting.lifeguard && setting.members === members && setting.loss === loss);
 }
 
 function tableOf(outcomes: readonly Success[], observed: readonly [name: string, title: string][]): Table {
   return {
     columns: [
       ...[...SETTING_COLUMNS, "member-hours"],
-      ...observed.flatMap(([, title]) => [title, `${title} per member-hour`, "against plain SWIM"]),
+      ...observed.flatMap(([, title]) => [title, `${title} per member-hour`]),
       ...["members hit", "elections"],
     ],
     rows: outcomes.map((outcome) => {
       const hours = counted(outcome, "memberHours");
-      const baseline = baselineOf(outcomes, outcome);
       return [
         ...[...settingCells(outcome.setting), hours.toFixed(1)],
         ...observed.flatMap(([name]) => [
           String(counted(outcome, name)),
           hourly(counted(outcome, name), hours),
-          baseline === undefined ? "" : ratioOf(tallyOf(baseline, name), tallyOf(outcome, name)).text,
         ]),
         ...[String(counted(outcome, "victims")), String(counted(outcome, "elections"))],
       ];
@@ -149,7 +99,7 @@ function duration(memberHours: number): (members: number) => number {
 export const HEALTHY: Experiment = {
   name: "healthy",
   about: "packet loss without crashes: each removal is a false positive",
-  settings: (extent) => grid("healthy", extent, [true, false], duration(extent.memberHours)),
+  settings: (extent) => grid("healthy", extent, duration(extent.memberHours)),
   run: (core, setting) => watchFor(core, setting, 0),
   table: (outcomes) => tableOf(outcomes, [["any", "FP"]]),
   targets: () => [],
@@ -161,24 +111,10 @@ export const SLOW: Experiment = {
   about:
     `${SLOW_SHARE * 100} % of the members neither send nor receive at random times; removals of the others, by any ` +
     "observer (FP) and by observers that are not slow (FP-)",
-  settings: (extent) => grid("slow", extent, [true, false], duration(extent.memberHours)),
+  settings: (extent) => grid("slow", extent, duration(extent.memberHours)),
   run: (core, setting) => watchFor(core, setting, SLOW_SHARE),
   table: (outcomes) => tableOf(outcomes, [["any", "FP"], ["healthy", "FP-"]]),
-  targets(outcomes) {
-    const lossless = outcomes.filter(({ setting }) => setting.loss === 0);
-    if (lossless.length === 0) return [];
-    return ([["any", "FP"], ["healthy", "FP-"]] as const).map(([name, title]): Target => {
-      const { plain, careful } = compare(lossless, outcomes, name);
-      const { least, text } = ratioOf(plain, careful);
-      return {
-        what: `${title} with slow members, all sizes, no loss: at least ${TARGET_RATIO} x fewer than plain SWIM`,
-        measured: `${text} (${careful.events} against ${plain.events.toFixed(0)} in ${
-          careful.hours.toFixed(1)
-        } member-hours)`,
-        met: least >= TARGET_RATIO,
-      };
-    });
-  },
+  targets: () => [],
 };
 
 /** The long run. */
@@ -186,7 +122,7 @@ export const HOUR_LONG: Experiment = {
   name: "hour",
   about: `${LONG.members} members at ${LONG.loss * 100} % loss in a long run: nobody may be removed`,
   settings: ({ hours, seed }) => [
-    { ...LONG, experiment: "hour", lifeguard: true, seed, amount: hours * HOUR },
+    { ...LONG, experiment: "hour", seed, amount: hours * HOUR },
   ],
   run: (core, setting) => watchFor(core, setting, 0),
   table: (outcomes) => tableOf(outcomes, [["any", "FP"]]),

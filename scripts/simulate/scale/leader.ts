@@ -55,7 +55,7 @@ function run<MemberState>(core: Core<MemberState>, setting: Setting): Run {
 export const LEADER: Experiment = {
   name: "leader",
   about: "the leader crashes; times in multiples of the timeout until another is elected, and until all follow it",
-  settings: (extent) => grid("leader", { ...extent, losses: [0] }, [true], () => extent.crashes),
+  settings: (extent) => grid("leader", { ...extent, losses: [0] }, () => extent.crashes),
   run,
   table: (outcomes) => ({
     columns: [...SETTING_COLUMNS, "crashes", ...spreadColumns("elected"), ...spreadColumns("all agree")],

@@ -15,7 +15,7 @@ const ENOUGH = 200;
 function probe(members: number): number {
   const clusters = Math.ceil(ENOUGH / members);
   const stages = Array.from({ length: clusters }, (_, index) => {
-    return new Stage(core, { members, loss: 0, lifeguard: true, seed: index + 1 });
+    return new Stage(core, { members, loss: 0, seed: index + 1 });
   });
   const full = heapUsed();
   // Free only the members' state.

@@ -87,7 +87,7 @@ export const PARTITION: Experiment = {
   name: "partition",
   about: "the cluster splits in half, then heals; times in multiples of the timeout until the halves have removed " +
     "each other, and from healing until all see each other and follow one leader",
-  settings: (extent) => grid("partition", { ...extent, losses: [0] }, [true], () => extent.disasters),
+  settings: (extent) => grid("partition", { ...extent, losses: [0] }, () => extent.disasters),
   run,
   table: (outcomes) => ({
     columns: [

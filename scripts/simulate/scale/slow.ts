@@ -20,8 +20,8 @@ function logUniform(random: Random, { low, high }: { low: number; high: number }
 }
 
 /**
- * Makes a member slow until `end`. The schedule depends only on the seed and the member's index, so different detectors
- * face the same faults.
+ * Makes a member slow until `end`. The schedule depends only on the seed and the member's index, so a changed protocol
+ * faces the same faults.
  */
 export function slowDown<MemberState>(
   world: World<MemberState>,

@@ -29,10 +29,10 @@ export class Stage<MemberState> {
   /** Time from the first start until all members saw each other, in ms. */
   readonly formation: number;
 
-  constructor(core: Core<MemberState>, { members, seed, lifeguard, loss }: Omit<Setting, "experiment" | "amount">) {
+  constructor(core: Core<MemberState>, { members, seed, loss }: Omit<Setting, "experiment" | "amount">) {
     this.random = new Random(seed ^ 0x57a6e);
     this.watch = new Watch(members);
-    this.world = new World(clusterPlan(members, seed, lifeguard), core, (packet) => packet, this.watch);
+    this.world = new World(clusterPlan(members, seed), core, (packet) => packet, this.watch);
     this.watch.attach(this.world.machines);
     const { timeline } = this.world;
     for (const machine of this.machines) {

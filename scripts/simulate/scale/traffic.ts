@@ -92,7 +92,7 @@ export const TRAFFIC: Experiment = {
   name: "traffic",
   about: "steady state; traffic sent per member and interval, encoded without a secret",
   settings: ({ sizes, seed }) =>
-    grid("traffic", { members: sizes, losses: [0], seed }, [true], (members) => members < 200 ? 20_000 : 10_000),
+    grid("traffic", { members: sizes, losses: [0], seed }, (members) => members < 200 ? 20_000 : 10_000),
   run,
   table: (outcomes) => ({
     columns: [

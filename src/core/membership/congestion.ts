@@ -30,7 +30,7 @@ export function lateAfter({ context: { config: { interval, timeout } } }: Member
  */
 export function congestionOf(self: Membership): number {
   const { roundTrips: { mean, latest, latestAt }, context: { now, config } } = self;
-  if (isMeshed(self) || !config.lifeguard || now - latestAt > config.timeout) return 0;
+  if (isMeshed(self) || now - latestAt > config.timeout) return 0;
   return Math.min(WORST_HEALTH, Math.floor(Math.min(mean, latest) / (POINT * lateAfter(self))));
 }
 
@@ -46,7 +46,7 @@ export function strainOf(self: Membership): number {
 
 /** Whether the peer's latest ack is recent and was late. */
 export function isSlow({ context: { now, config } }: Membership, { lateAckAt }: Peer): boolean {
-  return config.lifeguard && now - lateAckAt <= SLOW_FOR * config.timeout;
+  return now - lateAckAt <= SLOW_FOR * config.timeout;
 }
 
 /** Whether a suspect is probably busy with the pings that its suspicion draws from a whole large cluster. */

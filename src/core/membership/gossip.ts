@@ -73,7 +73,7 @@ export function tellOfSelf(self: Membership): void {
 export function rumorsFor(self: Membership, peer: Peer, reserved: number): readonly Rumor[] {
   const { config } = self.context;
   let room = config.rumorBytes - reserved;
-  const buddy = config.lifeguard ? buddyRumor(self, peer) : undefined;
+  const buddy = buddyRumor(self, peer);
   if (buddy !== undefined) room -= bytesOf(buddy);
   // Sends to suspects do not count. In a mass failure, dead peers would use up the transmissions that live peers need.
   const inVain = peer.suspicion !== undefined;

@@ -17,7 +17,7 @@ const SECOND_BEAT = 1.5;
 
 /** Whether the cluster's size and timing allow the slower pace. */
 function maySlow({ orders: { credible }, context: { config } }: Membership): boolean {
-  return credible.size >= MANY && config.lifeguard && config.timeout >= LONG_TIMEOUT * config.interval;
+  return credible.size >= MANY && config.timeout >= LONG_TIMEOUT * config.interval;
 }
 
 /** Whether the membership can do with fewer pings: it has no rumors to spread and misses no answers. */

@@ -35,7 +35,7 @@ export function sendProbe(self: Membership, peer: Peer): Mutable<Ping> {
 
 function beginProbe(self: Membership, peer: Peer): void {
   if (!peer.alive || peer.probe !== undefined) return;
-  if (self.context.config.lifeguard && isFresh(self, peer, self.context.now)) return;
+  if (isFresh(self, peer, self.context.now)) return;
   self.probing.begin(peer, self.context.now);
 }
 
@@ -116,7 +116,7 @@ export function reviewProbes(self: Membership): void {
     if (self.context.now >= indirect.until) self.indirectProbes.delete(target);
     else if (self.context.now >= indirect.nackAt) {
       indirect.nackAt = Infinity;
-      if (self.context.config.lifeguard) { for (const boot of indirect.askers) nack(self, boot, target); }
+      for (const boot of indirect.askers) nack(self, boot, target);
     }
   }
 }
@@ -151,7 +151,7 @@ export function listAwaited(self: Membership): Peer[] {
 
 /** Whether to ping the member again before the next heartbeat: a datagram may have been lost. */
 function isOverdue(self: Membership, peer: Peer): boolean {
-  if (!self.context.config.lifeguard || isSlow(self, peer)) return false;
+  if (isSlow(self, peer)) return false;
   const { probe, suspicion } = peer;
   return suspicion?.own === true ||
     (probe !== undefined && self.context.now < probe.startedAt + self.context.config.interval);
@@ -159,7 +159,6 @@ function isOverdue(self: Membership, peer: Peer): boolean {
 
 /** Extends the peers' deadlines after this member was paused for `ms`, so they are not blamed for the silence. */
 export function forgiveSilence(self: Membership, ms: number): void {
-  if (!self.context.config.lifeguard) return;
   changeLocalHealth(self, 1);
   const later = (at: number): number => Math.min(self.context.now, at + ms);
   for (const peer of self.byBoot.values()) {
@@ -177,7 +176,7 @@ function noteLife(self: Membership, peer: Peer): void {
     changeLocalHealth(self, -1);
   }
   // A direct or vouched sign of life overrides a rumor.
-  if (self.context.config.lifeguard && peer.suspicion !== undefined && peer.lastSign > peer.suspicion.since) {
+  if (peer.suspicion !== undefined && peer.lastSign > peer.suspicion.since) {
     clearSuspicion(self, peer);
   }
 }

@@ -130,8 +130,8 @@ function takePing(self: Membership, packet: Packet, message: Ping): Heard | unde
  * succession are retries and do need an ack.
  */
 function isMutual(self: Membership, peer: Peer): boolean {
-  const { context: { now, config: { interval, lifeguard } } } = self;
-  if (!lifeguard || !isMesh(orderOf(self, peer).size)) return false;
+  const { context: { now, config: { interval } } } = self;
+  if (!isMesh(orderOf(self, peer).size)) return false;
   return now - peer.lastPinged > interval * 0.4 && now - peer.lastPing <= interval * (paceOf(self) + 0.6);
 }
 

@@ -58,7 +58,6 @@ export function clearSuspicion(self: Membership, peer: Peer): void {
 export function condemn(self: Membership, peer: Peer, { incarnation, left }: DeadRumor): void {
   if (!peer.alive || incarnation < peer.incarnation) return;
   peer.incarnation = incarnation;
-  if (!self.context.config.lifeguard && !left) return declareDead(self, peer);
   // A suspicion of an earlier incarnation no longer applies.
   const before = peer.suspicion?.incarnation === incarnation ? peer.suspicion : undefined;
   if (before?.confirmed === true && before.left >= left) return;
@@ -96,7 +95,7 @@ export function postponeSuspicion({ context: { now } }: Membership, peer: Peer, 
 
 /** Schedules a direct ping to suspects that are about to be removed and have not been pinged as suspects. */
 export function lookUpCondemned(self: Membership): void {
-  if (!self.context.config.lifeguard || self.suspects.size === 0) return;
+  if (self.suspects.size === 0) return;
   const soon = self.context.now + LAST_CALL * self.context.config.interval;
   for (const peer of self.suspects) {
     const suspicion = peer.suspicion!;
@@ -124,7 +123,6 @@ export function findRemovalDue(self: Membership): number {
 
 /** Adjusts local health by `points`. A higher score means that the peers' silence is more likely a local fault. */
 export function changeLocalHealth(self: Membership, points: number): void {
-  if (!self.context.config.lifeguard) return;
   self.localHealth = Math.min(WORST_HEALTH, Math.max(0, self.localHealth + points));
 }
 
@@ -135,7 +133,7 @@ export function changeLocalHealth(self: Membership, points: number): void {
 function silentSince(self: Membership, { lastSign }: Peer): number {
   const { config, now } = self.context;
   const expected = lastSign + 2 * config.interval;
-  return config.lifeguard && expected <= now && now - expected < paceOf(self) * config.interval ? expected : now;
+  return expected <= now && now - expected < paceOf(self) * config.interval ? expected : now;
 }
 
 /** Removes a peer that is dead or has left, and gossips the removal. */
@@ -162,16 +160,16 @@ function witnessesOf({ byBoot, suspects }: Membership): number {
 
 function removalDue(self: Membership, peer: Peer, suspicion: Suspicion): number {
   const { since, by, confirmed, left } = suspicion;
-  const { interval, timeout, lifeguard } = self.context.config;
+  const { interval, timeout } = self.context.config;
   const answerDue = answerDueAt(self, suspicion);
   if (left) return Math.max(since + LAST_CALL * interval, answerDue);
   const witnesses = confirmed ? 0 : witnessesOf(self);
   // `by` is empty if a dead rumor arrived before any suspicion.
   const confirmations = Math.max(0, by.size - 1);
-  const length = suspicionTimeout({ interval, timeout, confirmations, witnesses, lifeguard });
+  const length = suspicionTimeout({ interval, timeout, confirmations, witnesses });
   const due = since + length;
   // In a full mesh, direct observation overrides rumors.
-  return lifeguard ? Math.max(due, peer.lastSign + timeout, answerDue) : due;
+  return Math.max(due, peer.lastSign + timeout, answerDue);
 }
 
 /** A rumor removes a peer only after this member's own ping has gone unanswered. */

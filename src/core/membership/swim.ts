@@ -94,17 +94,16 @@ export interface Doubt {
   readonly confirmations: number;
   /** Number of peers that could confirm, which excludes all suspects. */
   readonly witnesses: number;
-  readonly lifeguard: boolean;
 }
 
 /**
  * Returns the ms that a suspect has to refute before it is removed. In a full mesh, the minimum plus the preceding
  * probe equals one timeout since the last sign of life. The maximum applies to an unconfirmed suspicion.
  */
-export function suspicionTimeout({ interval, timeout, confirmations, witnesses, lifeguard }: Doubt): number {
+export function suspicionTimeout({ interval, timeout, confirmations, witnesses }: Doubt): number {
   const least = Math.max(interval, timeout - 2 * interval);
   const wanted = Math.min(CONFIRMATIONS, witnesses);
-  if (!lifeguard || confirmations >= wanted) return least;
+  if (confirmations >= wanted) return least;
   const share = Math.log(confirmations + 1) / Math.log(wanted + 1);
   return least + (1 - share) * (SUSPICION_SPAN - 1) * least;
 }
