@@ -19,14 +19,13 @@ import { PROCESSES } from "./bench/processes.ts";
 import { QUOTAS } from "./bench/quotas.ts";
 import { benchScale } from "./bench/scale.ts";
 import { STATE } from "./bench/state.ts";
-import { THREADS } from "./bench/threads.ts";
 import { UnavailableError } from "./bench/unavailable.ts";
 import { SMOKE_HELP, SMOKE_NOTICE } from "./harness/smoke.ts";
 import { table } from "./harness/table.ts";
 import { readWanted } from "./wanted.ts";
 
 /** These need much time, memory or quiet, so they run only if `--only` names them. */
-const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS, QUOTAS, PROCESSES, THREADS];
+const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS, QUOTAS, PROCESSES];
 
 const SECTIONS: readonly Section[] = [
   ...[CALL, START, COLD_START, HAND_OVER, CRASH, STATE, BLOCK, STOP, PARTITION, LOSS, STEADY, ELECTIONS, MANY_LEADS],

@@ -52,14 +52,7 @@ function checkPeers({ args, output, read }: Run): void {
     const row = rows.find(({ contender }) => labelOf(contender) === label);
     assertEquals(measures.filter((name) => !row?.outcome[name].length), [], `${label} should have these samples`);
     assertMatch(output, new RegExp(`^${label} +3 `, "mu"), `the table should have ${label}`);
-    assertStringIncludes(read("bench_peers/peers.svg"), label);
   }
-}
-
-function checkProfile({ output }: Run): void {
-  assertMatch(output, /% +area\n[- ]+\n *\d/u, "the profile should list areas");
-  assertMatch(output, /% +function\n[- ]+\n *\d/u, "the profile should list functions");
-  assertMatch(output, /leaves -?\d+ bytes of garbage/u, "the run should measure garbage");
 }
 
 function checkScale({ read }: Run): void {
@@ -72,7 +65,6 @@ function checkScale({ read }: Run): void {
 const CHECKS = Object.entries({
   "--footprint": checkFootprint,
   "--peers": checkPeers,
-  "--profile": checkProfile,
   "--scale": checkScale,
 });
 

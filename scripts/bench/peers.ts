@@ -15,7 +15,7 @@ import { parsePeersArguments, PEERS_USAGE, type PeersArguments } from "./peers/a
 import { labelOf } from "./peers/contender.ts";
 import { Election } from "./peers/election.ts";
 import { emptyOutcome, type Row } from "./peers/outcome.ts";
-import { chartOf, tableOf } from "./peers/report.ts";
+import { tableOf } from "./peers/report.ts";
 import { play } from "./peers/scenes.ts";
 import { measureSteady, settle } from "./peers/steady.ts";
 import { targetsOf } from "./peers/targets.ts";
@@ -108,7 +108,6 @@ export async function benchPeers(args: readonly string[]): Promise<number> {
   if (rows.length === 0) return 1;
   const out = `${wanted.effort.out}/bench_peers`;
   await Deno.mkdir(out, { recursive: true });
-  await Deno.writeTextFile(`${out}/peers.svg`, `${chartOf(rows)}\n`);
   await Deno.writeTextFile(`${out}/peers.json`, `${JSON.stringify(rows, undefined, 2)}\n`);
   console.log(`\n${tableOf(rows).join("\n")}\n`);
   for (const { name, remark } of new Set(rows.map(({ contender }) => contender))) {
@@ -117,6 +116,6 @@ export async function benchPeers(args: readonly string[]): Promise<number> {
   const targets = targetsOf(rows).map((figure) => wanted.effort.judged ? figure : unjudged(figure));
   if (targets.length > 0) console.log(`\n${table(COLUMNS, targets.map(cells)).join("\n")}\n`);
   const node = (await capture("node", ["--version"])).stdout.trim();
-  console.log(`${navigator.hardwareConcurrency} cores, Node ${node}, Deno ${Deno.version.deno}; ${out}/peers.svg`);
+  console.log(`${navigator.hardwareConcurrency} cores, Node ${node}, Deno ${Deno.version.deno}; ${out}/peers.json`);
   return comparison.failed || targets.some(({ met }) => met === false) ? 1 : 0;
 }

@@ -13,7 +13,7 @@ import { Election } from "./peers/election.ts";
 import { emptyOutcome } from "./peers/outcome.ts";
 import type { Status } from "./peers/rival.ts";
 import { measureSteady } from "./peers/steady.ts";
-import { threadsOf, totalOf } from "./peers/usage.ts";
+import { cpuOf } from "./peers/usage.ts";
 import { UnavailableError } from "./unavailable.ts";
 
 const TIMING = { interval: 1000, timeout: 5000 };
@@ -67,7 +67,7 @@ export const PROCESSES: Section = {
     const [removed, changed] = [removals(await agree(election)), changes()];
     yield report("  from then until all see each other and one leader", "s", [(performance.now() - ready) / 1000]);
     yield report("  false removals until then", "times", [removed]);
-    const spent = election.rivals.map(({ pid }) => totalOf(threadsOf(pid).values()).cpu);
+    const spent = election.rivals.map(({ pid }) => cpuOf(pid));
     yield report("  CPU of a process until then", "ms", spent);
     const outcome = emptyOutcome();
     await measureSteady(election, effort.samples(4), effort.ms(TIMING.timeout), outcome);

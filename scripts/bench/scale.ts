@@ -7,9 +7,7 @@
 import { table } from "../harness/table.ts";
 import { DEFAULT_TIMING } from "../harness/stand.ts";
 import { parseScaleBench, SCALE_USAGE, type ScaleBenchArguments } from "./scale/arguments.ts";
-import { garbageOf, tellGarbage } from "./scale/garbage.ts";
 import { measure, type Measurement } from "./scale/measure.ts";
-import { readProfiles, shares } from "./scale/profile.ts";
 import {
   cellsOf,
   chartsOf,
@@ -24,15 +22,12 @@ import { readWanted } from "../wanted.ts";
 
 /** Time allowed for cluster formation, in ms: a base plus an amount per member. */
 const GATHERING_TIME = { base: 30_000, each: 100 };
-/** Number of functions listed from a profile. */
-const NAMED = 20;
 
 /** Runs the benchmark and resolves with the exit code. */
 export async function benchScale(args: readonly string[]): Promise<number> {
   const wanted = readWanted(parseScaleBench, args, SCALE_USAGE);
   if (typeof wanted === "number") return wanted;
   await Deno.mkdir(wanted.out, { recursive: true });
-  if (wanted.profile !== undefined) return await profile(wanted, wanted.profile);
   const measured = await measureSizes(wanted);
   await report(wanted, measured);
   return measured.some((each) => succeeded(wanted, each)) ? 0 : 1;
@@ -46,10 +41,9 @@ function succeeded({ effort }: ScaleBenchArguments, measurement: Measurement): b
 async function measureOne(
   { processes, warmUp, window }: ScaleBenchArguments,
   members: number,
-  profile?: string,
 ): Promise<Measurement> {
   const patience = GATHERING_TIME.base + members * GATHERING_TIME.each;
-  return await measure({ members, processes, ...DEFAULT_TIMING, warmUp, window, patience, profile });
+  return await measure({ members, processes, ...DEFAULT_TIMING, warmUp, window, patience });
 }
 
 async function measureSizes(wanted: ScaleBenchArguments): Promise<Measurement[]> {
@@ -86,17 +80,4 @@ async function report({ out }: ScaleBenchArguments, measured: readonly Measureme
   await Deno.writeTextFile(`${out}/figures.json`, `${JSON.stringify(figures, undefined, 2)}\n`);
   console.log(`\n${table(COLUMNS, measured.map((each) => cellsOf(each, interval))).join("\n")}\n`);
   console.log(`${tellCarried(measured, cores)}\n${tellMemory(measured)}\n${out}/report.html`);
-}
-
-async function profile(wanted: ScaleBenchArguments, members: number): Promise<number> {
-  const folder = await Deno.makeTempDir({ dir: wanted.out, prefix: "profile_" });
-  const measurement = await measureOne(wanted, members, folder);
-  const { areas, functions } = await readProfiles(folder, measurement.windows);
-  console.log(`${members} members in ${measurement.processes} processes, in steady state: where their time goes\n`);
-  console.log(table(["%", "area"], shares(areas, areas.size)).join("\n"));
-  console.log(`\n${table(["%", "function"], shares(functions, NAMED)).join("\n")}`);
-  console.log(`\n${measurement.cpu.toFixed(2)} ms of CPU per member and second, including the profiler`);
-  console.log(tellGarbage(await garbageOf(members)));
-  console.log(`${folder}: profiles for Chrome DevTools`);
-  return succeeded(wanted, measurement) ? 0 : 1;
 }

@@ -49,7 +49,7 @@ export const REST: readonly Rest[] = [
   { path: "tests/end_to_end/long_flood_test.ts", why: "half a minute of forged datagrams, six times", isNightly: true },
   { path: "tests/end_to_end/fuzz_test.ts", why: "400 000 datagrams over real sockets", isNightly: true },
   { path: "tests/scripts/bench_peers_test.ts", why: "processes that are killed and stopped", isNightly: true },
-  { path: "tests/scripts/bench_scale_test.ts", why: "measures what datagrams cost", isNightly: true },
+  { path: "tests/scripts/bench_scale_test.ts", why: "measures clusters of real processes", isNightly: true },
   { path: "tests/netns", why: "a minute and a half of real faults", need: NAMESPACES },
   {
     path: "tests/kubernetes/control_plane",

@@ -4,11 +4,11 @@ import { parsePeersArguments } from "../../scripts/bench/peers/arguments.ts";
 import { labelOf } from "../../scripts/bench/peers/contender.ts";
 import { Election } from "../../scripts/bench/peers/election.ts";
 import { emptyOutcome, type Outcome, type Row } from "../../scripts/bench/peers/outcome.ts";
-import { chartOf, tableOf } from "../../scripts/bench/peers/report.ts";
+import { tableOf } from "../../scripts/bench/peers/report.ts";
 import { play, SCENES } from "../../scripts/bench/peers/scenes.ts";
 import { measureSteady, settle } from "../../scripts/bench/peers/steady.ts";
 import { targetsOf } from "../../scripts/bench/peers/targets.ts";
-import { parseThread, ratesOf, totalOf } from "../../scripts/bench/peers/usage.ts";
+import { spentBetween } from "../../scripts/bench/peers/usage.ts";
 
 function rowOf(name: string, samples: Partial<Outcome> = {}, members = 3): Row {
   const [contender] = parsePeersArguments(["--only", name]).contenders;
@@ -39,13 +39,6 @@ Deno.test("bench --peers: the table reports medians, maxima, and wrong or unrepl
   assert(other.includes("never replaced"), `a leader that was stopped and never replaced: ${other}`);
 });
 
-Deno.test("bench --peers: the picture has a bar for each measured figure", () => {
-  const svg = chartOf([rowOf("etcd", { crash: [900], cpu: [1] }), rowOf("memberlist", { cpu: [2] }, 10)]);
-  assertEquals(svg.match(/<rect [^>]*fill="#/g)?.length, 3);
-  assert(svg.includes("memberlist 200/1000, 10 members"), "a bar names its system and size");
-  assert(!svg.includes("NaN"), "a missing figure has no number");
-});
-
 Deno.test("bench --peers: CPU is compared window by window, with the peer of the same size", () => {
   const targets = targetsOf([
     rowOf("Deno", { cpu: [2, 8], sent: [10.1], leaderSent: [30], resign: [6] }),
@@ -65,14 +58,7 @@ Deno.test("bench --peers: CPU is compared window by window, with the peer of the
 });
 
 Deno.test("bench --peers: usage is read by thread, and a thread that ends takes nothing away", () => {
-  const files = {
-    schedstat: "42500000 1946210 12\n",
-    status: "nonvoluntary_ctxt_switches:\t4\nvoluntary_ctxt_switches:\t8\n",
-  };
-  const usage = parseThread((file) => files[file]);
-  assertEquals(usage, { cpu: 42.5, wakeUps: 8 });
-  const rates = ratesOf(new Map([[1, usage], [2, usage]]), new Map([[1, { ...usage, cpu: 44 }], [3, usage]]), 2);
-  assertEquals(totalOf(rates.values()), { cpu: 22, wakeUps: 4 });
+  assertEquals(spentBetween(new Map([[1, 42.5], [2, 30]]), new Map([[1, 44], [3, 7]])), 8.5);
 });
 
 Deno.test("bench --peers: three members of this library play all scenes, and are never wrong", async () => {

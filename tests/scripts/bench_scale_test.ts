@@ -4,8 +4,6 @@ import { spanOf, tickText } from "../../scripts/bench/scale/axis.ts";
 import { drawChart } from "../../scripts/bench/scale/chart.ts";
 import { factorsOf } from "../../scripts/bench/scale/fit.ts";
 import { measure, type Measurement } from "../../scripts/bench/scale/measure.ts";
-import { shares, spend } from "../../scripts/bench/scale/profile.ts";
-import { garbageOf, tellGarbage } from "../../scripts/bench/scale/garbage.ts";
 import {
   cellsOf,
   chartsOf,
@@ -21,7 +19,7 @@ import {
 const MEASUREMENT: Measurement = {
   ...{ members: 20, processes: 4, formation: 500, packets: [50, 51, 52], bytes: [6000, 6100, 6200] },
   ...{ leaderPackets: 80, leaderBytes: 9000, cpu: 6, cores: 0.12, load: 1, removals: 0, lost: 0 },
-  ...{ state: 20_480, heap: 204_800, rss: 921_600, windows: [] },
+  ...{ state: 20_480, heap: 204_800, rss: 921_600 },
 };
 
 Deno.test("bench --scale: axes begin and end at round numbers", () => {
@@ -92,35 +90,12 @@ Deno.test("bench --scale: memory is reported per member and per known member", (
   assertEquals(memoryShares(measured.slice(2)), undefined);
 });
 
-Deno.test("bench --scale: nearly all garbage comes from sockets and node:crypto", async () => {
-  const { library, sealed, sockets } = await garbageOf(10);
-  // Each datagram carries its boxed numbers, and a fifth of the work that a member does once per interval.
-  assert(library > 0 && library < 700, `the library should leave under 700 bytes per datagram, not ${library}`);
-  assert(library < sockets / 4 && library < sealed, `${library} bytes against ${sockets} and ${sealed}`);
-  assert(tellGarbage({ library: 200, sealed: 4500, sockets: 4000 }).includes("20 times as much; with a secret 4500"));
-});
-
-Deno.test("bench --scale: a profile reports areas within its window, excluding idle time", () => {
-  const frame = (id: number, functionName: string, url: string) => ({
-    id,
-    callFrame: { functionName, url, lineNumber: 9 },
-  });
-  const profile = {
-    nodes: [frame(1, "step", "file:///a/src/core/step.ts"), frame(2, "(idle)", ""), frame(3, "(program)", "")],
-    samples: [1, 2, 1, 3, 1],
-    timeDeltas: [1000, 4000, 2000, 3000, 1000],
-  };
-  const spent = spend({ areas: new Map(), functions: new Map() }, profile, { from: 2, to: 100 });
-  assertEquals([...spent.areas], [["core", 3], ["native: system calls and the event loop", 1]]);
-  assertEquals(shares(spent.functions, 1), [["75.0", "step core/citizen.ts:10"]]);
-});
-
 Deno.test("bench --scale: arguments are read, and wrong ones refused with their value", () => {
   assertEquals(parseScaleBench(["--scale"]).processes, 4);
-  const { members, window, warmUp, out, profile } = parseScaleBench(
-    ["--scale", "--members", "20,5", "--seconds=2.5", "--warm-up", "0", "--out", "x", "--profile=10"],
+  const { members, window, warmUp, out } = parseScaleBench(
+    ["--scale", "--members", "20,5", "--seconds=2.5", "--warm-up", "0", "--out", "x"],
   );
-  assertEquals([members, window, warmUp, out, profile], [[5, 20], 2500, 0, "x", 10]);
+  assertEquals([members, window, warmUp, out], [[5, 20], 2500, 0, "x"]);
   assertThrows(() => parseScaleBench(["--members", "5,1.5"]), RangeError, `got "1.5"`);
   assertThrows(() => parseScaleBench(["--processes", "0"]), RangeError, `from 1 to 64, got "0"`);
   assertThrows(() => parseScaleBench(["--seconds"]), RangeError, `"--seconds" needs a value`);
@@ -137,5 +112,5 @@ Deno.test("bench --scale: members of two processes find each other, and their co
   assert(measured.leaderPackets > 5 && measured.leaderBytes > 20 * measured.leaderPackets);
   assert(measured.cpu > 0 && measured.cores > 0 && measured.heap > 0);
   assert(1000 < measured.state && measured.state < 1_000_000, `${measured.state} bytes`);
-  assertEquals([measured.processes, measured.windows.length], [2, 2]);
+  assertEquals(measured.processes, 2);
 });

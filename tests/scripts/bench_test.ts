@@ -5,9 +5,7 @@ import { findParent, quotaSetting } from "../../scripts/bench/cpu_group.ts";
 import { effortOf } from "../../scripts/bench/effort.ts";
 import { electionsPage } from "../../scripts/bench/elections_report.ts";
 import { bounded, cells, digits, zero } from "../../scripts/bench/figure.ts";
-import { kernelShareOf } from "../../scripts/bench/kernel_share.ts";
 import { disagreement } from "../../scripts/bench/processes.ts";
-import { profileCells } from "../../scripts/bench/threads.ts";
 import { footprintCells, type Row } from "../../scripts/bench/footprint.ts";
 import { percentile } from "../../scripts/harness/statistics.ts";
 import { deafening, losing, parting, Relay } from "../../scripts/harness/relay.ts";
@@ -161,27 +159,6 @@ Deno.test("bench: members agree only if all see each other and follow one leader
   assertEquals(disagreement([view("a"), view("a", 1)]), "1 of 2 members do not see all others");
   assertEquals(disagreement([view("a"), view("b")]), "they follow a, b");
   assertEquals(disagreement([view(null), view(null)]), "they follow nobody");
-});
-
-Deno.test("bench: a profile is the mean of its processes, by main thread, worker and the rest", () => {
-  const profile = (pid: number, times: number[]) => ({
-    pid,
-    threads: new Map(times.map((cpu, index) => [pid + index, { cpu, wakeUps: 2 * cpu }])),
-  });
-  assertEquals(profileCells([profile(10, [9, 1, 4, 1]), profile(20, [3, 6])]), [
-    "12.00",
-    "6.00",
-    "5.00",
-    "1.00",
-
-    "24",
-    "10",
-  ]);
-});
-
-Deno.test("bench: only addresses in the upper half count as the kernel's", () => {
-  assertEquals(kernelShareOf(" ffffffff81a0c2d1\n     7f3a10c4e1b0\n     ffff8a3c41b0\n   ff12a0\n"), 0.25);
-  assertEquals(kernelShareOf(""), NaN);
 });
 
 Deno.test("bench: a footprint is the median over the idle process of the same runtime", () => {

@@ -19,7 +19,7 @@ export const PEERS_USAGE =
 Runs each system with one process per member, and takes ten samples of each scene, in about half an hour. The systems take
 turns, except in the steady state, which they run side by side. That scene needs Linux, and root to count all packets.
 A system is skipped if its program is missing: redis-server, etcd, initdb (Postgres) or go. Node is the one on PATH.
-Draws tmp/bench_peers/peers.svg. Exits with 1 if a system fails or a target is missed.
+Writes tmp/bench_peers/peers.json. Exits with 1 if a system fails or a target is missed.
 
   --quick       three samples, and a short warm-up
   --smoke       ${SMOKE_HELP}

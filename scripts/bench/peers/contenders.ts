@@ -82,16 +82,6 @@ export function ours(settings: Timing & { readonly resting?: boolean }, runtime:
   };
 }
 
-/** A worker that only wakes once per interval and exchanges `rate` datagrams per second. */
-export function bareWorker(rate: number, runtime: keyof typeof RUNTIMES): Contender {
-  const settings = { ...DEFAULT_TIMING, rate, resting: true };
-  return {
-    name: `bare worker, ${rate} datagrams/s, ${runtime}`,
-    ...DEFAULT_TIMING,
-    prepare: ({ ports }) => Promise.resolve((index) => RUNTIMES[runtime]("bare", { index, ports, ...settings })),
-  };
-}
-
 /** democracy.js, the predecessor of this library. */
 export const DEMOCRACY: Contender = {
   name: "democracy.js 3.1.3",

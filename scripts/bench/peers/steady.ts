@@ -9,7 +9,7 @@ import { sleep } from "../../harness/waiting.ts";
 import type { Election } from "./election.ts";
 import type { Outcome } from "./outcome.ts";
 import type { Rival } from "./rival.ts";
-import { memoryOf, meter, totalOf } from "./usage.ts";
+import { memoryOf, meter } from "./usage.ts";
 
 /** Starts the members, waits for a leader, and stops their polling. */
 export async function settle(election: Election): Promise<void> {
@@ -19,7 +19,7 @@ export async function settle(election: Election): Promise<void> {
 }
 
 /** Starts counting a member's packets. The returned function gives the number sent per second since this call. */
-export async function countSent(rival: Rival): Promise<() => Promise<number>> {
+async function countSent(rival: Rival): Promise<() => Promise<number>> {
   const [before, begun] = [await rival.status(), performance.now()];
   return async () => ((await rival.status()).sent - before.sent) / (performance.now() - begun) * 1000;
 }
@@ -36,7 +36,7 @@ export async function measureSteady(election: Election, windows: number, ms: num
     await sleep(ms);
     const followers: number[] = [];
     for (const { rival, read } of meters) {
-      (rival.leads ? outcome.leaderCpu : followers).push(totalOf(read().values()).cpu);
+      (rival.leads ? outcome.leaderCpu : followers).push(read());
     }
     outcome.cpu.push(mean(followers));
   }

@@ -4,33 +4,14 @@
  * @module
  */
 
-/** A thread's usage. */
-export interface ThreadUsage {
-  /** Exact time on a CPU, in ms. */
-  readonly cpu: number;
-  /** Voluntary context switches. */
-  readonly wakeUps: number;
-}
+/** Exact time on a CPU in ms, by thread id. The main thread has the id of the process. */
+type Threads = ReadonlyMap<number, number>;
 
-/** Usage by thread id. The main thread has the id of the process. */
-export type Threads = ReadonlyMap<number, ThreadUsage>;
-
-const UNUSED: ThreadUsage = { cpu: 0, wakeUps: 0 };
-
-/** Parses the files in `/proc/PID/task/TID`. */
-export function parseThread(read: (file: "schedstat" | "status") => string): ThreadUsage {
-  return {
-    cpu: parseInt(read("schedstat")) / 1e6,
-    wakeUps: Number(/^voluntary_ctxt_switches:\s+(\d+)/mu.exec(read("status"))?.[1]),
-  };
-}
-
-/** Reads the usage of each thread since it started. */
-export function threadsOf(pid: number): Threads {
-  const threads = new Map<number, ThreadUsage>();
+function threadsOf(pid: number): Threads {
+  const threads = new Map<number, number>();
   for (const { name } of Deno.readDirSync(`/proc/${pid}/task`)) {
     try {
-      threads.set(Number(name), parseThread((file) => Deno.readTextFileSync(`/proc/${pid}/task/${name}/${file}`)));
+      threads.set(Number(name), parseInt(Deno.readTextFileSync(`/proc/${pid}/task/${name}/schedstat`)) / 1e6);
     } catch (error) {
       // Any thread but the main one may have ended since it was listed.
       if (Number(name) === pid) throw error;
@@ -44,26 +25,18 @@ export function memoryOf(pid: number): number {
   return Number(/^VmRSS:\s+(\d+)/mu.exec(Deno.readTextFileSync(`/proc/${pid}/status`))?.[1]) / 1024;
 }
 
-function byField(value: (field: keyof ThreadUsage) => number): ThreadUsage {
-  return { cpu: value("cpu"), wakeUps: value("wakeUps") };
+/** Returns the ms of CPU between two readings. Threads that ended in between are left out. */
+export function spentBetween(before: Threads, after: Threads): number {
+  return [...after].reduce((sum, [id, cpu]) => sum + cpu - (before.get(id) ?? 0), 0);
 }
 
-/** Returns each thread's usage per second between two readings. Threads that ended in between are left out. */
-export function ratesOf(before: Threads, after: Threads, seconds: number): Threads {
-  return new Map(
-    [...after].map((
-      [id, usage],
-    ) => [id, byField((field) => (usage[field] - (before.get(id) ?? UNUSED)[field]) / seconds)]),
-  );
+/** Reads the ms of CPU that a process's threads have used since they started. */
+export function cpuOf(pid: number): number {
+  return spentBetween(new Map(), threadsOf(pid));
 }
 
-/** Adds up the usage of several threads. */
-export function totalOf(threads: Iterable<ThreadUsage>): ThreadUsage {
-  return [...threads].reduce((sum, usage) => byField((field) => sum[field] + usage[field]), UNUSED);
-}
-
-/** Starts measuring a process. The returned function gives its usage per second since this call. */
-export function meter(pid: number): () => Threads {
+/** Starts measuring a process. The returned function gives its ms of CPU per second since this call. */
+export function meter(pid: number): () => number {
   const [before, begun] = [threadsOf(pid), performance.now()];
-  return () => ratesOf(before, threadsOf(pid), (performance.now() - begun) / 1000);
+  return () => spentBetween(before, threadsOf(pid)) / (performance.now() - begun) * 1000;
 }

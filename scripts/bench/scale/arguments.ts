@@ -18,7 +18,6 @@ export interface ScaleBenchArguments {
   readonly warmUp: number;
   readonly window: number;
   readonly out: string;
-  readonly profile: number | undefined;
 }
 
 const SIZES = [5, 10, 20, 50, 100, 200, 400];
@@ -26,7 +25,7 @@ const SIZES = [5, 10, 20, 50, 100, 200, 400];
 /** The help text. */
 export const SCALE_USAGE =
   `Usage: deno task bench --scale [--quick] [--smoke] [--members N,N] [--processes P] [--seconds S] [--warm-up S]
-                                  [--out FOLDER] [--profile N]
+                                  [--out FOLDER]
 
 Measures the cost per member by cluster size, over UDP on 127.0.0.1. Each process runs several members on its main
 thread. Sizes grow until a cluster fails to form in time, or two sizes in a row remove a healthy member. Writes
@@ -39,7 +38,6 @@ report.html, SVG charts and figures.json. Exits with 1 if no size succeeds.
   --quick          5, 10 and 20 members, 2 s each
   --smoke          ${SMOKE_HELP}
   --out FOLDER     output folder (tmp/bench_scale)
-  --profile N      runs N members under V8's CPU profiler
   --help           this text`;
 
 const DEFAULTS = { members: SIZES, processes: 4, warmUp: 10_000, window: 10_000 };
@@ -55,7 +53,7 @@ export function parseScaleBench(args: readonly string[]): ScaleBenchArguments {
       flags.add(name);
       continue;
     }
-    if (!["--members", "--processes", "--seconds", "--warm-up", "--out", "--profile"].includes(name)) {
+    if (!["--members", "--processes", "--seconds", "--warm-up", "--out"].includes(name)) {
       throw new RangeError(`Cannot measure: unknown argument "${args[index]}"`);
     }
     const value = joined ?? args[++index];
@@ -68,7 +66,6 @@ export function parseScaleBench(args: readonly string[]): ScaleBenchArguments {
     return text === undefined ? otherwise : readNumber(name, text, least, most);
   };
   const sizes = given.get("--members")?.split(",").map((text) => readWhole("--members", text, 2, 1000));
-  const profile = given.get("--profile");
   const effort = effortOf(args);
   const members = [...sizes ?? base.members].sort((one, other) => one - other);
   return {
@@ -79,7 +76,6 @@ export function parseScaleBench(args: readonly string[]): ScaleBenchArguments {
     warmUp: effort.ms(number("--warm-up", base.warmUp / 1000, 0, 3600) * 1000),
     window: effort.ms(number("--seconds", base.window / 1000, 0.5, 3600) * 1000),
     out: given.get("--out") ?? `${effort.out}/bench_scale`,
-    profile: profile === undefined ? undefined : effort.size(readWhole("--profile", profile, 2, 1000)),
   };
 }
 

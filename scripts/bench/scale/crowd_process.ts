@@ -24,14 +24,9 @@ export class CrowdProcess {
   readonly #conversation: Conversation;
   #stderr = "";
 
-  /** If `profile` is set, the process writes a CPU profile to that directory on exit. */
-  constructor(name: string, profile: string | undefined) {
-    const profiling = profile === undefined ? [] : ["--cpu-prof", `--cpu-prof-dir=${profile}`];
+  constructor(name: string) {
     this.#child = new Deno.Command(Deno.execPath(), {
-      args: [
-        ...["run", "--quiet", "--allow-net", "--allow-read", "--v8-flags=--expose-gc"],
-        ...[...profiling, "scripts/bench/scale/crowd.ts"],
-      ],
+      args: ["run", "--quiet", "--allow-net", "--allow-read", "--v8-flags=--expose-gc", "scripts/bench/scale/crowd.ts"],
       cwd: ROOT,
       stdin: "piped",
       stdout: "piped",

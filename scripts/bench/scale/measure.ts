@@ -22,8 +22,6 @@ export interface MeasureSettings {
   readonly window: number;
   /** Time allowed for cluster formation, in ms. */
   readonly patience: number;
-  /** A folder for the profiles of the processes. */
-  readonly profile?: string;
 }
 
 /** Steady-state cost per member at one cluster size. */
@@ -51,8 +49,6 @@ export interface Measurement {
   /** Heap and resident bytes added per member. */
   readonly heap: number;
   readonly rss: number;
-  /** The measured window of each process, in ms since its start. */
-  readonly windows: readonly { readonly from: number; readonly to: number }[];
 }
 
 const LOOK_EVERY = 250;
@@ -63,10 +59,7 @@ const PROBE_LIMIT = 600_000;
 export async function measure(settings: MeasureSettings): Promise<Measurement> {
   const state = await stateOf(settings.members);
   const count = Math.min(settings.processes, settings.members);
-  const crowds = Array.from(
-    { length: count },
-    (_, index) => new CrowdProcess(`process ${index + 1}`, settings.profile),
-  );
+  const crowds = Array.from({ length: count }, (_, index) => new CrowdProcess(`process ${index + 1}`));
   try {
     return { ...await watch(settings, crowds), state };
   } finally {
@@ -101,7 +94,6 @@ async function watch(settings: MeasureSettings, crowds: readonly CrowdProcess[])
     ...trafficOf(before, after, leader),
     ...costOf(before, after, members),
     ...growth(empty, await memory(), members),
-    windows: before.map(({ at }, index) => ({ from: at, to: after[index]?.at ?? at })),
   };
 }
 
