@@ -22,7 +22,7 @@ import { STATE } from "./bench/state.ts";
 import { UnavailableError } from "./bench/unavailable.ts";
 import { SMOKE_HELP, SMOKE_NOTICE } from "./harness/smoke.ts";
 import { table } from "./harness/table.ts";
-import { readWanted } from "./wanted.ts";
+import { Arguments, readWanted } from "./wanted.ts";
 
 /** These need much time, memory or quiet, so they run only if `--only` names them. */
 const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS, QUOTAS, PROCESSES];
@@ -60,28 +60,9 @@ export interface BenchArguments {
 
 /** Parses the arguments. Throws a RangeError if they are invalid. */
 export function parseArguments(args: readonly string[]): BenchArguments {
-  const only: string[] = [];
-  let help = false;
-  let json: string | undefined;
-  for (let index = 0; index < args.length; index++) {
-    const [name = "", joined] = (args[index] ?? "").split(/=(.*)/s);
-    if (name === "--help" || name === "-h") {
-      help = true;
-    } else if (name === "--quick" || name === "--smoke") {
-      continue;
-    } else if (name === "--elections") {
-      only.push(ELECTIONS.name, MANY_LEADS.name);
-    } else if (name === "--only" || name === "--json") {
-      const value = joined ?? args[++index];
-      if (value === undefined || value === "") throw new RangeError(`Cannot measure: "${name}" needs a value`);
-      if (name === "--json") json = value;
-      else if (NAMES.includes(value)) only.push(value);
-      else throw new RangeError(`Cannot measure: "--only" must be one of ${NAMES.join(", ")}, got "${value}"`);
-    } else {
-      throw new RangeError(`Cannot measure: unknown argument "${args[index]}"`);
-    }
-  }
-  return { help, effort: effortOf(args), only, json };
+  const given = new Arguments("measure", args, ["--quick", "--smoke", "--elections"], ["--only", "--json"]);
+  const only = [...given.all("--only", NAMES), ...given.has("--elections") ? [ELECTIONS.name, MANY_LEADS.name] : []];
+  return { help: given.help, effort: effortOf(args), only, json: given.text("--json") };
 }
 
 /** Returns the named sections, or the default ones if there is no name. */

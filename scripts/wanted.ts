@@ -21,3 +21,71 @@ export function readWanted<Wanted extends { readonly help: boolean }>(
   console.log(usage);
   return 0;
 }
+
+/** The range of a numeric argument. */
+export interface Range {
+  readonly least: number;
+  readonly most: number;
+  readonly whole: boolean;
+}
+
+/** A command line of switches, and of options as `--name value` or `--name=value`. Bad ones throw a RangeError. */
+export class Arguments {
+  readonly #verb: string;
+  readonly #given = new Map<string, string[]>();
+
+  /** `verb` completes "Cannot ..." in errors. Every script has the switches `--help` and `-h`. */
+  constructor(verb: string, args: readonly string[], switches: readonly string[], options: readonly string[]) {
+    this.#verb = verb;
+    for (let index = 0; index < args.length; index++) {
+      const [name = "", joined] = (args[index] ?? "").split(/=(.*)/s);
+      const isSwitch = ["--help", "-h", ...switches].includes(name);
+      if (!isSwitch && !options.includes(name)) {
+        throw new RangeError(`Cannot ${verb}: unknown argument "${args[index]}"`);
+      }
+      const value = isSwitch ? name : joined ?? args[++index];
+      if (!value) throw new RangeError(`Cannot ${verb}: "${name}" needs a value`);
+      this.#given.set(name, [...this.all(name), value]);
+    }
+  }
+
+  get help(): boolean {
+    return this.has("--help") || this.has("-h");
+  }
+
+  has(name: string): boolean {
+    return this.#given.has(name);
+  }
+
+  /** Returns each value of a repeatable option. With `allowed`, others are refused. */
+  all(name: string, allowed?: readonly string[]): string[] {
+    const values = this.#given.get(name) ?? [];
+    const wrong = values.find((value) => allowed?.includes(value) === false);
+    if (wrong !== undefined) throw this.refusal(name, `one of ${allowed?.join(", ")}`, wrong);
+    return values;
+  }
+
+  text(name: string): string | undefined {
+    return this.all(name).at(-1);
+  }
+
+  number(name: string, range: Range): number | undefined {
+    return this.all(name).map((text) => this.#read(name, text, range)).at(-1);
+  }
+
+  /** Returns the numbers of an option that is repeated, or separated by commas. */
+  numbers(name: string, range: Range): number[] | undefined {
+    return this.#given.get(name)?.flatMap((text) => text.split(",")).map((text) => this.#read(name, text, range));
+  }
+
+  refusal(name: string, expected: string, value: string): RangeError {
+    return new RangeError(`Cannot ${this.#verb}: "${name}" must be ${expected}, got "${value}"`);
+  }
+
+  #read(name: string, text: string, { least, most, whole }: Range): number {
+    const value = Number(text.trim() === "" ? NaN : text);
+    if (value >= least && value <= most && (!whole || Number.isInteger(value))) return value;
+    const range = most === Infinity ? `of at least ${least}` : `from ${least} to ${most}`;
+    throw this.refusal(name, `a ${whole ? "whole " : ""}number ${range}`, text);
+  }
+}

@@ -5,6 +5,7 @@
  */
 
 import { SMOKE_HELP } from "../../harness/smoke.ts";
+import { Arguments } from "../../wanted.ts";
 import { type Effort, effortOf } from "../effort.ts";
 import { type Contender, labelOf } from "./contender.ts";
 import { CONTENDERS } from "./contenders.ts";
@@ -39,44 +40,25 @@ export interface PeersArguments {
   readonly jobs: number;
 }
 
-function refusal(option: string, expected: string, value: string): RangeError {
-  return new RangeError(`Cannot compare: "${option}" must be ${expected}, got "${value}"`);
-}
-
-function readCount(option: string, value: string, least: number): number {
-  if (/^\d+$/.test(value) && Number(value) >= least) return Number(value);
-  throw refusal(option, `a whole number of at least ${least}`, value);
-}
-
 /** Returns the items whose label contains one of the texts, or all items if there is no text. */
-function select<Item>(option: string, texts: string[], all: readonly Item[], label: (item: Item) => string): Item[] {
-  const unknown = texts.find((text) => text === "" || !all.some((item) => label(item).includes(text)));
-  if (unknown !== undefined) throw refusal(option, `a part of one of ${all.map(label).join("; ")}`, unknown);
+function select<Item>(given: Arguments, option: string, all: readonly Item[], label: (item: Item) => string): Item[] {
+  const texts = given.all(option);
+  const unknown = texts.find((text) => !all.some((item) => label(item).includes(text)));
+  if (unknown !== undefined) throw given.refusal(option, `a part of one of ${all.map(label).join("; ")}`, unknown);
   return all.filter((item) => texts.length === 0 || texts.some((text) => label(item).includes(text)));
 }
 
 /** Parses the arguments. Throws a RangeError if they are invalid. */
 export function parsePeersArguments(args: readonly string[]): PeersArguments {
-  const only: string[] = [];
-  const scenes: string[] = [];
-  const sizes = new Set<number>();
+  const given = new Arguments("compare", args, ["--quick", "--smoke"], ["--only", "--scene", "--members", "--jobs"]);
   const effort = effortOf(args);
-  let [help, jobs] = [false, effort.jobs];
-  for (let index = 0; index < args.length; index++) {
-    const [name = "", joined] = (args[index] ?? "").split(/=(.*)/s);
-    const value = (): string => joined ?? args[++index] ?? "";
-    if (name === "--help" || name === "-h") help = true;
-    else if (name === "--quick" || name === "--smoke") continue;
-    else if (name === "--only") only.push(value());
-    else if (name === "--scene") scenes.push(value());
-    else if (name === "--members") sizes.add(effort.size(readCount(name, value(), 3)));
-    else if (name === "--jobs") jobs = readCount(name, value(), 1);
-    else throw new RangeError(`Cannot compare: unknown argument "${args[index]}"`);
-  }
+  const sizes = given.numbers("--members", { least: 3, most: Infinity, whole: true });
   return {
-    ...{ help, effort, jobs },
-    contenders: select("--only", only, CONTENDERS, labelOf),
-    scenes: select("--scene", scenes, ALL_SCENES, String),
-    sizes: sizes.size === 0 ? undefined : [...sizes],
+    help: given.help,
+    effort,
+    jobs: given.number("--jobs", { least: 1, most: Infinity, whole: true }) ?? effort.jobs,
+    contenders: select(given, "--only", CONTENDERS, labelOf),
+    scenes: select(given, "--scene", ALL_SCENES, String),
+    sizes: sizes && [...new Set(sizes.map((size) => effort.size(size)))],
   };
 }

@@ -5,6 +5,7 @@
  */
 
 import { SMOKE_HELP } from "../../harness/smoke.ts";
+import { Arguments } from "../../wanted.ts";
 import { type Effort, effortOf } from "../effort.ts";
 
 /** Parsed command-line arguments. */
@@ -45,48 +46,20 @@ const QUICK = { ...DEFAULTS, members: [5, 10, 20], warmUp: 1000, window: 2000 };
 
 /** Parses the arguments. Throws a RangeError if they are invalid. */
 export function parseScaleBench(args: readonly string[]): ScaleBenchArguments {
-  const given = new Map<string, string>();
-  const flags = new Set<string>();
-  for (let index = 0; index < args.length; index++) {
-    const [name = "", joined] = (args[index] ?? "").split(/=(.*)/s);
-    if (["--scale", "--quick", "--smoke", "--help"].includes(name)) {
-      flags.add(name);
-      continue;
-    }
-    if (!["--members", "--processes", "--seconds", "--warm-up", "--out"].includes(name)) {
-      throw new RangeError(`Cannot measure: unknown argument "${args[index]}"`);
-    }
-    const value = joined ?? args[++index];
-    if (value === undefined || value === "") throw new RangeError(`Cannot measure: "${name}" needs a value`);
-    given.set(name, value);
-  }
-  const base = flags.has("--quick") ? QUICK : DEFAULTS;
-  const number = (name: string, otherwise: number, least: number, most: number): number => {
-    const text = given.get(name);
-    return text === undefined ? otherwise : readNumber(name, text, least, most);
-  };
-  const sizes = given.get("--members")?.split(",").map((text) => readWhole("--members", text, 2, 1000));
+  const options = ["--members", "--processes", "--seconds", "--warm-up", "--out"];
+  const given = new Arguments("measure", args, ["--scale", "--quick", "--smoke"], options);
+  const base = given.has("--quick") ? QUICK : DEFAULTS;
   const effort = effortOf(args);
-  const members = [...sizes ?? base.members].sort((one, other) => one - other);
+  const ms = (name: string, least: number, otherwise: number): number =>
+    effort.ms((given.number(name, { least, most: 3600, whole: false }) ?? otherwise / 1000) * 1000);
+  const members = given.numbers("--members", { least: 2, most: 1000, whole: true }) ?? base.members;
   return {
-    help: flags.has("--help"),
+    help: given.help,
     effort,
-    members: effort.variants(members).map((size) => effort.size(size)),
-    processes: given.has("--processes") ? readWhole("--processes", given.get("--processes")!, 1, 64) : base.processes,
-    warmUp: effort.ms(number("--warm-up", base.warmUp / 1000, 0, 3600) * 1000),
-    window: effort.ms(number("--seconds", base.window / 1000, 0.5, 3600) * 1000),
-    out: given.get("--out") ?? `${effort.out}/bench_scale`,
+    members: effort.variants(members.toSorted((one, other) => one - other)).map((size) => effort.size(size)),
+    processes: given.number("--processes", { least: 1, most: 64, whole: true }) ?? base.processes,
+    warmUp: ms("--warm-up", 0, base.warmUp),
+    window: ms("--seconds", 0.5, base.window),
+    out: given.text("--out") ?? `${effort.out}/bench_scale`,
   };
-}
-
-function readWhole(name: string, text: string, least: number, most: number): number {
-  const value = readNumber(name, text, least, most);
-  if (Number.isInteger(value)) return value;
-  throw new RangeError(`Cannot measure: "${name}" must be a whole number, got "${text}"`);
-}
-
-function readNumber(name: string, text: string, least: number, most: number): number {
-  const value = Number(text.trim() === "" ? NaN : text);
-  if (value >= least && value <= most) return value;
-  throw new RangeError(`Cannot measure: "${name}" must be a number from ${least} to ${most}, got "${text}"`);
 }

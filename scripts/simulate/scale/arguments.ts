@@ -5,6 +5,7 @@
  */
 
 import { SMOKE_HELP } from "../../harness/smoke.ts";
+import { Arguments, type Range } from "../../wanted.ts";
 import type { Extent } from "./experiment.ts";
 import { EXPERIMENTS } from "./experiments.ts";
 
@@ -83,32 +84,15 @@ function firstClause(about: string): string {
 
 /** Parses the arguments. Throws a RangeError if they are invalid. */
 export function parseScale(args: readonly string[]): ScaleArguments {
-  const only: string[] = [];
-  const given = new Map<string, string>();
-  const flags = new Set<string>();
-  for (let index = 0; index < args.length; index++) {
-    const [name = "", joined] = (args[index] ?? "").split(/=(.*)/s);
-    if (["--scale", "--quick", "--smoke", "--help"].includes(name)) {
-      flags.add(name);
-      continue;
-    }
-    if (name !== "--only" && !VALUED.includes(name)) {
-      throw new RangeError(`Cannot simulate: unknown argument "${args[index]}"`);
-    }
-    const value = joined ?? args[++index];
-    if (value === undefined || value === "") throw new RangeError(`Cannot simulate: "${name}" needs a value`);
-    if (name === "--only") only.push(experimentNamed(value));
-    else given.set(name, value);
-  }
-  const base = flags.has("--quick") ? QUICK : FULL;
-  const smoke = flags.has("--smoke");
+  const given = new Arguments("simulate", args, ["--scale", "--quick", "--smoke"], ["--only", ...VALUED]);
+  const smoke = given.has("--smoke");
   return {
-    help: flags.has("--help"),
+    help: given.help,
     smoke,
-    only,
-    workers: numberOf(given, "--workers", Math.min(4, navigator.hardwareConcurrency), WHOLE),
-    json: given.get("--json"),
-    extent: { ...extentOf(given, base), ...(smoke ? SMOKE : {}) },
+    only: given.all("--only", EXPERIMENTS.map(({ name }) => name)),
+    workers: given.number("--workers", WHOLE) ?? Math.min(4, navigator.hardwareConcurrency),
+    json: given.text("--json"),
+    extent: { ...extentOf(given, given.has("--quick") ? QUICK : FULL), ...(smoke ? SMOKE : {}) },
   };
 }
 
@@ -116,57 +100,22 @@ const VALUED = [
   ...["--members", "--loss", "--seed", "--crashes", "--disasters", "--member-hours", "--hours", "--workers", "--json"],
 ];
 
-function extentOf(given: ReadonlyMap<string, string>, base: Extent): Extent {
-  const members = listOf(given, "--members", base.members, SIZE);
-  const losses = listOf(given, "--loss", base.losses.map((loss) => loss * 100), PER_CENT);
+function extentOf(given: Arguments, base: Extent): Extent {
+  const members = given.numbers("--members", SIZE);
   return {
-    members,
-    sizes: given.has("--members") ? members : base.sizes,
-    losses: losses.map((loss) => loss / 100),
-    seed: numberOf(given, "--seed", base.seed, { least: 0, most: 2 ** 32 - 1, whole: true }),
-    crashes: numberOf(given, "--crashes", base.crashes, WHOLE),
-    disasters: numberOf(given, "--disasters", base.disasters, WHOLE),
-    memberHours: numberOf(given, "--member-hours", base.memberHours, HOURS),
-    hours: numberOf(given, "--hours", base.hours, HOURS),
+    members: members ?? base.members,
+    sizes: members ?? base.sizes,
+    losses: given.numbers("--loss", PER_CENT)?.map((loss) => loss / 100) ?? base.losses,
+    seed: given.number("--seed", { least: 0, most: 2 ** 32 - 1, whole: true }) ?? base.seed,
+    crashes: given.number("--crashes", WHOLE) ?? base.crashes,
+    disasters: given.number("--disasters", WHOLE) ?? base.disasters,
+    memberHours: given.number("--member-hours", HOURS) ?? base.memberHours,
+    hours: given.number("--hours", HOURS) ?? base.hours,
     elections: base.elections,
   };
-}
-
-interface Range {
-  readonly least: number;
-  readonly most: number;
-  readonly whole: boolean;
 }
 
 const WHOLE: Range = { least: 1, most: 10_000, whole: true };
 const SIZE: Range = { least: 2, most: 2000, whole: true };
 const PER_CENT: Range = { least: 0, most: 90, whole: false };
 const HOURS: Range = { least: 0.001, most: 100_000, whole: false };
-
-function numberOf(given: ReadonlyMap<string, string>, name: string, otherwise: number, range: Range): number {
-  const text = given.get(name);
-  return text === undefined ? otherwise : readNumber(name, text, range);
-}
-
-function listOf(
-  given: ReadonlyMap<string, string>,
-  name: string,
-  otherwise: readonly number[],
-  range: Range,
-): readonly number[] {
-  const text = given.get(name);
-  return text === undefined ? otherwise : text.split(",").map((part) => readNumber(name, part, range));
-}
-
-function readNumber(name: string, text: string, { least, most, whole }: Range): number {
-  const value = Number(text.trim() === "" ? NaN : text);
-  if (value >= least && value <= most && (!whole || Number.isInteger(value))) return value;
-  const kind = whole ? "a whole number" : "a number";
-  throw new RangeError(`Cannot simulate: "${name}" must be ${kind} from ${least} to ${most}, got "${text}"`);
-}
-
-function experimentNamed(name: string): string {
-  const names = EXPERIMENTS.map((experiment) => experiment.name);
-  if (names.includes(name)) return name;
-  throw new RangeError(`Cannot simulate: "--only" must be one of ${names.join(", ")}, got "${name}"`);
-}
