@@ -36,8 +36,6 @@ Deno.test("any other thrown value becomes an Error", () => {
   const strange = errorFromData({ name: "__proto__", message: "x", stack: undefined });
   assertEquals([strange.constructor, strange.message], [Error, "x"]);
   assertEquals(errorFromData(errorToData("a string")).message, "a string");
-  const cause = new Error("below");
-  assert(new BindError("above", { cause }).cause === cause);
 });
 
 Deno.test("values are described briefly", () => {

@@ -27,12 +27,14 @@ Deno.test("the seeds vary in size, quorum and treatment", () => {
   assert(plans.some(({ quarantine, timeout }) => quarantine === timeout));
 });
 
-Deno.test("a seed is deterministic", () => {
-  const trace = (): string => {
+Deno.test("a seed determines its trace", () => {
+  const trace = (seed: number): string => {
     const lines: string[] = [];
     const line = (time: number, member: string, text: string): void => void lines.push(`${time} ${member} ${text}`);
-    runSeed(core, 7, carryOf(7), { line, verbose: true });
+    runSeed(core, seed, carryOf(seed), { line, verbose: true });
     return lines.join("\n");
   };
-  assertEquals(trace(), trace());
+  const first = trace(7);
+  assert(first === trace(7), "the same seed should give the same trace");
+  assert(first !== trace(8), "another seed should give another trace");
 });
