@@ -4,21 +4,21 @@
  * @module
  */
 
-import { LOSS, PARTITION } from "./bench/bad_network.ts";
-import { CALL, START } from "./bench/calls.ts";
-import { STEADY } from "./bench/cost.ts";
+import { LOSS, PARTITION } from "./bench/latency/bad_network.ts";
+import { CALL, START } from "./bench/latency/calls.ts";
+import { STEADY } from "./bench/cost/steady.ts";
 import { type Effort, effortOf } from "./bench/effort.ts";
-import { ELECTIONS, MANY_LEADS } from "./bench/elections.ts";
-import { COLD_START, CRASH, FALSE_FAILOVERS, FAST_CRASH, HAND_OVER } from "./bench/failover.ts";
-import { cells, COLUMNS, type Figure, type Section, unjudged } from "./bench/figure.ts";
-import { benchFootprint } from "./bench/footprint.ts";
+import { ELECTIONS, MANY_LEADS } from "./bench/cost/elections.ts";
+import { COLD_START, CRASH, FALSE_FAILOVERS, FAST_CRASH, HAND_OVER } from "./bench/latency/failover.ts";
+import { cells, COLUMNS, type Figure, type Section, unjudged } from "./bench/report/figure.ts";
+import { benchFootprint } from "./bench/cost/footprint.ts";
 import { median, percentile } from "./harness/statistics.ts";
-import { BLOCK, STOP } from "./bench/pauses.ts";
-import { benchPeers } from "./bench/peers.ts";
-import { PROCESSES } from "./bench/processes.ts";
-import { QUOTAS } from "./bench/quotas.ts";
-import { benchScale } from "./bench/scale.ts";
-import { STATE } from "./bench/state.ts";
+import { BLOCK, STOP } from "./bench/latency/pauses.ts";
+import { benchPeers } from "./bench/peers/peers.ts";
+import { PROCESSES } from "./bench/scale/processes.ts";
+import { QUOTAS } from "./bench/latency/quotas.ts";
+import { benchScale } from "./bench/scale/scale.ts";
+import { STATE } from "./bench/latency/state.ts";
 import { UnavailableError } from "./bench/unavailable.ts";
 import { SMOKE_HELP, SMOKE_NOTICE } from "./harness/smoke.ts";
 import { table } from "./harness/table.ts";

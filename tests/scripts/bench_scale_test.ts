@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { parseScaleBench } from "../../scripts/bench/scale/arguments.ts";
-import { spanOf, tickText } from "../../scripts/bench/scale/axis.ts";
-import { drawChart } from "../../scripts/bench/scale/chart.ts";
+import { spanOf, tickText } from "../../scripts/bench/report/axis.ts";
+import { drawChart } from "../../scripts/bench/report/chart.ts";
 import { factorsOf } from "../../scripts/bench/scale/fit.ts";
 import { measure, type Measurement } from "../../scripts/bench/scale/measure.ts";
 import {

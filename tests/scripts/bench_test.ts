@@ -1,12 +1,12 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { createSocket, type Socket } from "node:dgram";
 import { parseArguments, toJson } from "../../scripts/bench.ts";
-import { findParent, quotaSetting } from "../../scripts/bench/cpu_group.ts";
+import { findParent, quotaSetting } from "../../scripts/bench/latency/cpu_group.ts";
 import { effortOf } from "../../scripts/bench/effort.ts";
-import { electionsPage } from "../../scripts/bench/elections_report.ts";
-import { bounded, cells, digits, zero } from "../../scripts/bench/figure.ts";
-import { disagreement } from "../../scripts/bench/processes.ts";
-import { footprintCells, type Row } from "../../scripts/bench/footprint.ts";
+import { electionsPage } from "../../scripts/bench/report/elections_page.ts";
+import { bounded, cells, digits, zero } from "../../scripts/bench/report/figure.ts";
+import { disagreement } from "../../scripts/bench/scale/processes.ts";
+import { footprintCells, type Row } from "../../scripts/bench/cost/footprint.ts";
 import { percentile } from "../../scripts/harness/statistics.ts";
 import { deafening, losing, parting, Relay } from "../../scripts/harness/relay.ts";
 

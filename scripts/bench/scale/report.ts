@@ -4,9 +4,9 @@
  * @module
  */
 
-import { digits } from "../figure.ts";
+import { digits } from "../report/figure.ts";
 import { greatest, median } from "../../harness/statistics.ts";
-import { type Chart, drawChart, escapeText } from "./chart.ts";
+import { type Chart, drawChart, escapeText } from "../report/chart.ts";
 import { factorsOf } from "./fit.ts";
 import type { Measurement } from "./measure.ts";
 

@@ -5,7 +5,7 @@
  */
 
 const begun = performance.now();
-const { Democracy } = await import("../../mod.ts");
+const { Democracy } = await import("../../../mod.ts");
 const imported = performance.now();
 const democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
 const constructed = performance.now();

@@ -4,17 +4,17 @@
  * @module
  */
 
-import { removeLeftovers } from "../harness/leftovers.ts";
-import { named } from "../harness/stand.ts";
-import { sleep } from "../harness/waiting.ts";
-import { bounded, type Figure, type Section, zero } from "./figure.ts";
-import { ours } from "./peers/contenders.ts";
-import { Election } from "./peers/election.ts";
-import { emptyOutcome } from "./peers/outcome.ts";
-import type { Status } from "./peers/rival.ts";
-import { measureSteady } from "./peers/steady.ts";
-import { cpuOf } from "./peers/usage.ts";
-import { UnavailableError } from "./unavailable.ts";
+import { removeLeftovers } from "../../harness/leftovers.ts";
+import { named } from "../../harness/stand.ts";
+import { sleep } from "../../harness/waiting.ts";
+import { bounded, type Figure, type Section, zero } from "../report/figure.ts";
+import { ours } from "../peers/contenders.ts";
+import { Election } from "../peers/election.ts";
+import { emptyOutcome } from "../peers/outcome.ts";
+import type { Status } from "../peers/rival.ts";
+import { measureSteady } from "../peers/steady.ts";
+import { cpuOf } from "../peers/usage.ts";
+import { UnavailableError } from "../unavailable.ts";
 
 const TIMING = { interval: 1000, timeout: 5000 };
 /** Time allowed for starting, and again for agreeing, in ms. */

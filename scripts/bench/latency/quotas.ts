@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { Answers } from "../harness/protocol.ts";
-import { named, type Timing, withProcesses } from "../harness/stand.ts";
+import type { Answers } from "../../harness/protocol.ts";
+import { named, type Timing, withProcesses } from "../../harness/stand.ts";
 import { CpuGroup } from "./cpu_group.ts";
-import { bounded, type Figure, type Section } from "./figure.ts";
+import { bounded, type Figure, type Section } from "../report/figure.ts";
 
 const MILLICORES = [50, 100, 200];
 const TIMEOUTS = [100, 250, 1000, 2500];

@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { Cluster } from "../harness/cluster.ts";
-import { sleep } from "../harness/waiting.ts";
-import type { Usage } from "../harness/protocol.ts";
-import { bounded, type Figure, type Section } from "./figure.ts";
-import { DEFAULT_TIMING, withProcesses } from "../harness/stand.ts";
+import type { Cluster } from "../../harness/cluster.ts";
+import { sleep } from "../../harness/waiting.ts";
+import type { Usage } from "../../harness/protocol.ts";
+import { bounded, type Figure, type Section } from "../report/figure.ts";
+import { DEFAULT_TIMING, withProcesses } from "../../harness/stand.ts";
 
 const COUNTS = [3, 10, 30];
 /** Time allowed for all members to see each other on a busy machine, in ms. */

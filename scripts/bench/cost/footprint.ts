@@ -8,14 +8,14 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
-import { currentNpm, OUTPUT } from "../build_npm.ts";
-import { ROOT } from "../harness/process.ts";
-import { SMOKE_HELP } from "../harness/smoke.ts";
-import { median } from "../harness/statistics.ts";
-import { table } from "../harness/table.ts";
-import { runtimes } from "../npm/runtimes.ts";
-import { readWanted } from "../wanted.ts";
-import { type Effort, effortOf } from "./effort.ts";
+import { currentNpm, OUTPUT } from "../../build_npm.ts";
+import { ROOT } from "../../harness/process.ts";
+import { SMOKE_HELP } from "../../harness/smoke.ts";
+import { median } from "../../harness/statistics.ts";
+import { table } from "../../harness/table.ts";
+import { runtimes } from "../../npm/runtimes.ts";
+import { readWanted } from "../../wanted.ts";
+import { type Effort, effortOf } from "../effort.ts";
 import { playRound, type Sample, type Subject } from "./footprint/round.ts";
 
 const USAGE = `Usage: deno task bench --footprint [--quick] [--smoke] [--against FOLDER]

@@ -4,21 +4,12 @@
  * @module
  */
 
-import { table } from "../harness/table.ts";
-import { DEFAULT_TIMING } from "../harness/stand.ts";
-import { parseScaleBench, SCALE_USAGE, type ScaleBenchArguments } from "./scale/arguments.ts";
-import { measure, type Measurement } from "./scale/measure.ts";
-import {
-  cellsOf,
-  chartsOf,
-  COLUMNS,
-  isCarried,
-  memoryShares,
-  pageOf,
-  tellCarried,
-  tellMemory,
-} from "./scale/report.ts";
-import { readWanted } from "../wanted.ts";
+import { table } from "../../harness/table.ts";
+import { DEFAULT_TIMING } from "../../harness/stand.ts";
+import { parseScaleBench, SCALE_USAGE, type ScaleBenchArguments } from "./arguments.ts";
+import { measure, type Measurement } from "./measure.ts";
+import { cellsOf, chartsOf, COLUMNS, isCarried, memoryShares, pageOf, tellCarried, tellMemory } from "./report.ts";
+import { readWanted } from "../../wanted.ts";
 
 /** Time allowed for cluster formation, in ms: a base plus an amount per member. */
 const GATHERING_TIME = { base: 30_000, each: 100 };

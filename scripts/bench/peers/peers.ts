@@ -4,22 +4,22 @@
  * @module
  */
 
-import { removeLeftovers } from "../harness/leftovers.ts";
-import { capture } from "../harness/process.ts";
-import { table } from "../harness/table.ts";
-import { sleep } from "../harness/waiting.ts";
-import { readWanted } from "../wanted.ts";
-import type { Effort } from "./effort.ts";
-import { cells, COLUMNS, unjudged } from "./figure.ts";
-import { parsePeersArguments, PEERS_USAGE, type PeersArguments } from "./peers/arguments.ts";
-import { labelOf } from "./peers/contender.ts";
-import { Election } from "./peers/election.ts";
-import { emptyOutcome, type Row } from "./peers/outcome.ts";
-import { tableOf } from "./peers/report.ts";
-import { play } from "./peers/scenes.ts";
-import { measureSteady, settle } from "./peers/steady.ts";
-import { targetsOf } from "./peers/targets.ts";
-import { UnavailableError } from "./unavailable.ts";
+import { removeLeftovers } from "../../harness/leftovers.ts";
+import { capture } from "../../harness/process.ts";
+import { table } from "../../harness/table.ts";
+import { sleep } from "../../harness/waiting.ts";
+import { readWanted } from "../../wanted.ts";
+import type { Effort } from "../effort.ts";
+import { cells, COLUMNS, unjudged } from "../report/figure.ts";
+import { parsePeersArguments, PEERS_USAGE, type PeersArguments } from "./arguments.ts";
+import { labelOf } from "./contender.ts";
+import { Election } from "./election.ts";
+import { emptyOutcome, type Row } from "./outcome.ts";
+import { tableOf } from "./report.ts";
+import { play } from "./scenes.ts";
+import { measureSteady, settle } from "./steady.ts";
+import { targetsOf } from "./targets.ts";
+import { UnavailableError } from "../unavailable.ts";
 
 /** In ms. */
 const WINDOW = 3_000;

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { median } from "../harness/statistics.ts";
+import { median } from "../../harness/statistics.ts";
 import { digits } from "./figure.ts";
-import { drawChart, escapeText } from "./scale/chart.ts";
-import { PAGE_STYLE } from "./scale/report.ts";
+import { drawChart, escapeText } from "./chart.ts";
+import { PAGE_STYLE } from "../scale/report.ts";
 
 /** The metrics measured for each number of elections. */
 export const MEASURES = [

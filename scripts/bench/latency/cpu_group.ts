@@ -5,8 +5,8 @@
  */
 
 import { dirname, join, relative } from "node:path/posix";
-import { isLeftover, ownName } from "../harness/leftovers.ts";
-import { UnavailableError } from "./unavailable.ts";
+import { isLeftover, ownName } from "../../harness/leftovers.ts";
+import { UnavailableError } from "../unavailable.ts";
 
 /** The period of a quota in µs. It is the default of the kernel, Docker and Kubernetes. */
 const PERIOD = 100_000;

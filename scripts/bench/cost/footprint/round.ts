@@ -4,9 +4,9 @@
  * @module
  */
 
-import { freeAddresses } from "../../harness/addresses.ts";
-import { readLines } from "../../harness/lines.ts";
-import { ROOT } from "../../harness/process.ts";
+import { freeAddresses } from "../../../harness/addresses.ts";
+import { readLines } from "../../../harness/lines.ts";
+import { ROOT } from "../../../harness/process.ts";
 
 /** A probe's report. */
 interface ProcessUsage {
@@ -42,7 +42,7 @@ async function* probe({ command, ...part }: Subject, stay: number, peers?: strin
   // These make an idle process load what the library would otherwise pay for.
   const { NODE_OPTIONS: _options, NODE_EXTRA_CA_CERTS: _certificates, ...env } = Deno.env.toObject();
   await using child = new Deno.Command(program, {
-    args: [...flags, `${ROOT}/scripts/bench/footprint/probe.mjs`, JSON.stringify({ ...part, peers, stay })],
+    args: [...flags, `${ROOT}/scripts/bench/cost/footprint/probe.mjs`, JSON.stringify({ ...part, peers, stay })],
     ...{ env, clearEnv: true, stdin: "null", stdout: "piped", signal: AbortSignal.timeout(stay + PATIENCE) },
   }).spawn();
   for await (const line of readLines(child.stdout)) yield JSON.parse(line);

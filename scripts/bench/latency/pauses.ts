@@ -4,9 +4,9 @@
  * @module
  */
 
-import { sleep } from "../harness/waiting.ts";
-import type { MemberProcess } from "../harness/member_process.ts";
-import { bounded, type Figure, type Section, zero } from "./figure.ts";
+import { sleep } from "../../harness/waiting.ts";
+import type { MemberProcess } from "../../harness/member_process.ts";
+import { bounded, type Figure, type Section, zero } from "../report/figure.ts";
 import {
   countHappenings,
   DEFAULT_TIMING,
@@ -16,7 +16,7 @@ import {
   QUICK_TIMING,
   type Timing,
   withProcesses,
-} from "../harness/stand.ts";
+} from "../../harness/stand.ts";
 
 const BELOW = 5_000;
 

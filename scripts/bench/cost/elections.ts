@@ -4,14 +4,14 @@
  * @module
  */
 
-import type { Cluster } from "../harness/cluster.ts";
-import type { MemberProcess } from "../harness/member_process.ts";
-import type { Usage } from "../harness/protocol.ts";
-import { DEFAULT_TIMING, withProcesses } from "../harness/stand.ts";
-import { sleep } from "../harness/waiting.ts";
-import type { Effort } from "./effort.ts";
-import { type ElectionCosts, electionsPage, MEASURES } from "./elections_report.ts";
-import { bounded, type Figure, type Section } from "./figure.ts";
+import type { Cluster } from "../../harness/cluster.ts";
+import type { MemberProcess } from "../../harness/member_process.ts";
+import type { Usage } from "../../harness/protocol.ts";
+import { DEFAULT_TIMING, withProcesses } from "../../harness/stand.ts";
+import { sleep } from "../../harness/waiting.ts";
+import type { Effort } from "../effort.ts";
+import { type ElectionCosts, electionsPage, MEASURES } from "../report/elections_page.ts";
+import { bounded, type Figure, type Section } from "../report/figure.ts";
 
 const COUNTS = [1, 10, 100, 1000];
 const MEMBERS = 3;

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { percentile } from "../harness/statistics.ts";
-import { sleep } from "../harness/waiting.ts";
-import { bounded, digits, type Figure, type Section, zero } from "./figure.ts";
+import { percentile } from "../../harness/statistics.ts";
+import { sleep } from "../../harness/waiting.ts";
+import { bounded, digits, type Figure, type Section, zero } from "../report/figure.ts";
 import {
   countHappenings,
   DEFAULT_TIMING,
@@ -16,7 +16,7 @@ import {
   QUICK_TIMING,
   type Timing,
   withProcesses,
-} from "../harness/stand.ts";
+} from "../../harness/stand.ts";
 
 async function* crashes(
   timing: Timing,

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { Democracy, type Election } from "../../mod.ts";
-import { freeAddresses } from "../harness/addresses.ts";
-import { capture } from "../harness/process.ts";
-import { bounded, type Figure, type Section } from "./figure.ts";
+import { Democracy, type Election } from "../../../mod.ts";
+import { freeAddresses } from "../../harness/addresses.ts";
+import { capture } from "../../harness/process.ts";
+import { bounded, type Figure, type Section } from "../report/figure.ts";
 
 /** A round is shorter than a time slice, so that other processes do not move the median. */
 const CALLS = 2000;
@@ -58,7 +58,7 @@ export const START: Section = {
   async *run(effort): AsyncGenerator<Figure> {
     const probes: Record<string, number>[] = [];
     for (let time = 0; time < effort.samples(15, 4); time++) {
-      const args = ["run", "--quiet", "--allow-net", "--allow-read", "scripts/bench/start_probe.ts"];
+      const args = ["run", "--quiet", "--allow-net", "--allow-read", "scripts/bench/latency/start_probe.ts"];
       const { ok, stdout, stderr } = await capture(Deno.execPath(), args, { timeout: 60_000 });
       if (!ok) throw new Error(`A process could not start a member\n${stderr}`);
       probes.push(JSON.parse(stdout));
