@@ -5,16 +5,16 @@
  */
 
 import * as core from "../src/core/step.ts";
-import { carryOf } from "./simulate/carry.ts";
+import { carryOf } from "./simulate/world/carry.ts";
 import { runWalk } from "./simulate/explore/run_walk.ts";
 import { walkPlanOf } from "./simulate/explore/walk_plan.ts";
 import { runSeed } from "./simulate/run_seed.ts";
-import { simulateScale } from "./simulate/scale.ts";
-import { planOf } from "./simulate/seed_plan.ts";
+import { simulateScale } from "./simulate/scale/scale.ts";
+import { planOf } from "./simulate/faults/seed_plan.ts";
 import { include, noTotals, replayCommand, seedsFrom, type Totals } from "./simulate/sweep.ts";
 import { recordSeed, serveStory } from "./simulate/ui.ts";
 import { runWithWorkers } from "./simulate/workers.ts";
-import type { WorldPlan } from "./simulate/world_plan.ts";
+import type { WorldPlan } from "./simulate/world/world_plan.ts";
 import { DEFAULT_PORT } from "./harness/serve_page.ts";
 
 const USAGE = `Usage: deno task simulate [--explore] [--seeds N] [--from S] [--workers W]

@@ -5,18 +5,18 @@
  */
 
 import { DEFAULT_ELECTION } from "../../src/core/message/message.ts";
-import { adversaryOf } from "./adversary.ts";
-import { imbalanceOf, ranksAbove } from "./balance.ts";
-import { hasQuorum, makePeace, unleash } from "./chaos.ts";
-import type { Core } from "./core.ts";
-import { type Check, Failure } from "./failure.ts";
-import type { Agreement } from "./judge.ts";
-import { Liveness } from "./liveness.ts";
-import type { Machine } from "./machine.ts";
-import { Random } from "./random.ts";
-import { planOf, type SeedPlan } from "./seed_plan.ts";
-import type { Carry, Spectator } from "./spectator.ts";
-import { World } from "./world.ts";
+import { adversaryOf } from "./faults/adversary.ts";
+import { imbalanceOf, ranksAbove } from "./checkers/balance.ts";
+import { hasQuorum, makePeace, unleash } from "./faults/chaos.ts";
+import type { Core } from "./world/core.ts";
+import { type Check, Failure } from "./checkers/failure.ts";
+import type { Agreement } from "./checkers/judge.ts";
+import { Liveness } from "./checkers/liveness.ts";
+import type { Machine } from "./world/machine.ts";
+import { Random } from "./world/random.ts";
+import { planOf, type SeedPlan } from "./faults/seed_plan.ts";
+import type { Carry, Spectator } from "./world/spectator.ts";
+import { World } from "./world/world.ts";
 
 /** The result of a seed. */
 export interface Outcome {

@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { Core } from "./core.ts";
+import type { Core } from "./world/core.ts";
 import { type Outcome, runSeed } from "./run_seed.ts";
-import { carryOf } from "./carry.ts";
+import { carryOf } from "./world/carry.ts";
 
 /** The sum of the outcomes of many seeds. */
 export interface Totals {

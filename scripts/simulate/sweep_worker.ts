@@ -6,7 +6,7 @@
  */
 
 import * as core from "../../src/core/step.ts";
-import { carryOf } from "./carry.ts";
+import { carryOf } from "./world/carry.ts";
 import { runWalk } from "./explore/run_walk.ts";
 import { runSeed } from "./run_seed.ts";
 import type { Share } from "./workers.ts";

@@ -7,10 +7,10 @@
 import * as core from "../../src/core/step.ts";
 import type { Story } from "../../src/ui/page/change.ts";
 import { type PageServer, servePage } from "../harness/serve_page.ts";
-import { carryOf } from "./carry.ts";
-import { PageRecorder } from "./page_recorder.ts";
+import { carryOf } from "./world/carry.ts";
+import { PageRecorder } from "./world/page_recorder.ts";
 import { type Outcome, runSeed } from "./run_seed.ts";
-import { planOf } from "./seed_plan.ts";
+import { planOf } from "./faults/seed_plan.ts";
 
 /** A seed's recording for the page. */
 export interface RecordedSeed {

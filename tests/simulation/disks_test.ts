@@ -1,7 +1,7 @@
 import { assertEquals, assertGreater } from "@std/assert";
 import * as core from "../../src/core/step.ts";
-import { carryOf } from "../../scripts/simulate/carry.ts";
-import { FIRST_SEED_WITH_DISKS } from "../../scripts/simulate/disks.ts";
+import { carryOf } from "../../scripts/simulate/world/carry.ts";
+import { FIRST_SEED_WITH_DISKS } from "../../scripts/simulate/world/disks.ts";
 import { runWalk } from "../../scripts/simulate/explore/run_walk.ts";
 import { runSeed } from "../../scripts/simulate/run_seed.ts";
 import { include, noTotals, replayCommand, seedsFrom } from "../../scripts/simulate/sweep.ts";

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import * as core from "../../src/core/step.ts";
 import type { Effect, MemberInfo } from "../../src/core/effect.ts";
-import type { Core } from "../../scripts/simulate/core.ts";
+import type { Core } from "../../scripts/simulate/world/core.ts";
 import { parseScale } from "../../scripts/simulate/scale/arguments.ts";
 import { clusterPlan, INTERVAL, TIMEOUT } from "../../scripts/simulate/scale/cluster_plan.ts";
 import type { Findings, Outcome, Setting } from "../../scripts/simulate/scale/experiment.ts";

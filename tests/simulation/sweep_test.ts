@@ -1,8 +1,8 @@
 import { assert, assertEquals } from "@std/assert";
 import * as core from "../../src/core/step.ts";
-import { carryOf } from "../../scripts/simulate/carry.ts";
+import { carryOf } from "../../scripts/simulate/world/carry.ts";
 import { runSeed } from "../../scripts/simulate/run_seed.ts";
-import { planOf } from "../../scripts/simulate/seed_plan.ts";
+import { planOf } from "../../scripts/simulate/faults/seed_plan.ts";
 import { seedsFrom } from "../../scripts/simulate/sweep.ts";
 import { FIRST, SEEDS, testParts } from "./sweep_parts.ts";
 

@@ -5,11 +5,11 @@
  * @module
  */
 
-import type { Applications } from "../application.ts";
-import type { Machine } from "../machine.ts";
-import type { Random } from "../random.ts";
-import { oneVoter } from "../rollout.ts";
-import type { World } from "../world.ts";
+import type { Applications } from "../world/application.ts";
+import type { Machine } from "../world/machine.ts";
+import type { Random } from "../world/random.ts";
+import { oneVoter } from "../faults/rollout.ts";
+import type { World } from "../world/world.ts";
 
 /** Timeouts until removed voters stop counting. */
 const AFTERWARDS = 3;

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { Applications } from "../application.ts";
-import type { Core } from "../core.ts";
-import { Failure } from "../failure.ts";
-import { Liveness } from "../liveness.ts";
-import { Random } from "../random.ts";
+import { Applications } from "../world/application.ts";
+import type { Core } from "../world/core.ts";
+import { Failure } from "../checkers/failure.ts";
+import { Liveness } from "../checkers/liveness.ts";
+import { Random } from "../world/random.ts";
 import type { Outcome } from "../run_seed.ts";
-import type { Carry, Spectator } from "../spectator.ts";
-import { World } from "../world.ts";
+import type { Carry, Spectator } from "../world/spectator.ts";
+import { World } from "../world/world.ts";
 import { habitsOf, move, pauseAfter } from "./moves.ts";
 import { walkPlanOf } from "./walk_plan.ts";
 

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { EPOCH, type MachinePlan } from "../machine.ts";
-import { Random } from "../random.ts";
-import type { WorldPlan } from "../world_plan.ts";
-import { FIRST_SEED_WITH_DISKS } from "../disks.ts";
+import { EPOCH, type MachinePlan } from "../world/machine.ts";
+import { Random } from "../world/random.ts";
+import type { WorldPlan } from "../world/world_plan.ts";
+import { FIRST_SEED_WITH_DISKS } from "../world/disks.ts";
 
 /** The parameters that a walk derives from its seed. */
 export interface WalkPlan extends WorldPlan {

@@ -5,10 +5,10 @@
  */
 
 import { ALL_VOTE, CHOSEN, chosenQuorum } from "../../../src/options/chosen_voters.ts";
-import type { MachinePlan } from "../machine.ts";
-import type { Weather } from "../network.ts";
-import { Random } from "../random.ts";
-import type { WorldPlan } from "../world_plan.ts";
+import type { MachinePlan } from "../world/machine.ts";
+import type { Weather } from "../world/network.ts";
+import { Random } from "../world/random.ts";
+import type { WorldPlan } from "../world/world_plan.ts";
 
 /** The library's default interval and timeout, in ms. */
 export const INTERVAL = 200;

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { Core } from "../core.ts";
-import { Failure } from "../failure.ts";
+import type { Core } from "../world/core.ts";
+import { Failure } from "../checkers/failure.ts";
 import { SETTING_COLUMNS, settingCells, spread, spreadColumns } from "./cells.ts";
 import { TIMEOUT } from "./cluster_plan.ts";
 import { type Experiment, grid, type Run, type Setting } from "./experiment.ts";

@@ -5,8 +5,8 @@
  */
 
 import { median } from "../../harness/statistics.ts";
-import type { Core } from "../core.ts";
-import type { Machine } from "../machine.ts";
+import type { Core } from "../world/core.ts";
+import type { Machine } from "../world/machine.ts";
 import { inTimeouts, SETTING_COLUMNS, settingCells, spread, spreadColumns } from "./cells.ts";
 import { TIMEOUT } from "./cluster_plan.ts";
 import { type Experiment, grid, type Run, type Setting, type Success, type Target } from "./experiment.ts";

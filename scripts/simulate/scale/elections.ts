@@ -5,10 +5,10 @@
  * @module
  */
 
-import type { Core } from "../core.ts";
-import { Failure } from "../failure.ts";
-import type { Machine } from "../machine.ts";
-import { World } from "../world.ts";
+import type { Core } from "../world/core.ts";
+import { Failure } from "../checkers/failure.ts";
+import type { Machine } from "../world/machine.ts";
+import { World } from "../world/world.ts";
 import { inTimeouts } from "./cells.ts";
 import { clusterPlan, INTERVAL, TIMEOUT } from "./cluster_plan.ts";
 import type { Experiment, Run, Setting, Success } from "./experiment.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Core } from "../core.ts";
+import type { Core } from "../world/core.ts";
 
 /** The parameters that fully determine one run. */
 export interface Setting {

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { Core } from "../core.ts";
-import { Failure } from "../failure.ts";
+import type { Core } from "../world/core.ts";
+import { Failure } from "../checkers/failure.ts";
 import { CORRELATED } from "./correlated.ts";
 import { CRASH } from "./crash.ts";
 import { ELECTIONS } from "./elections.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Core } from "../core.ts";
+import type { Core } from "../world/core.ts";
 import { rate, SETTING_COLUMNS, settingCells } from "./cells.ts";
 import { TIMEOUT } from "./cluster_plan.ts";
 import { type Experiment, grid, type Run, type Setting, type Success, type Table } from "./experiment.ts";

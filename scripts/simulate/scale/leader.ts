@@ -5,8 +5,8 @@
  */
 
 import { greatest } from "../../harness/statistics.ts";
-import type { Core } from "../core.ts";
-import { Failure } from "../failure.ts";
+import type { Core } from "../world/core.ts";
+import { Failure } from "../checkers/failure.ts";
 import { inTimeouts, SETTING_COLUMNS, settingCells, spread, spreadColumns } from "./cells.ts";
 import { TIMEOUT } from "./cluster_plan.ts";
 import { type Experiment, grid, type Run, type Setting } from "./experiment.ts";

@@ -5,9 +5,9 @@
  * @module
  */
 
-import type { Machine } from "../machine.ts";
-import { Random } from "../random.ts";
-import type { World } from "../world.ts";
+import type { Machine } from "../world/machine.ts";
+import { Random } from "../world/random.ts";
+import type { World } from "../world/world.ts";
 import { INTERVAL } from "./cluster_plan.ts";
 
 /** Durations and gaps in intervals. They span the same range as in the paper, whose interval is 1 s. */

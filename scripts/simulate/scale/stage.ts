@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { Core } from "../core.ts";
-import { Failure } from "../failure.ts";
-import type { Machine } from "../machine.ts";
-import { Random } from "../random.ts";
-import { World } from "../world.ts";
+import type { Core } from "../world/core.ts";
+import { Failure } from "../checkers/failure.ts";
+import type { Machine } from "../world/machine.ts";
+import { Random } from "../world/random.ts";
+import { World } from "../world/world.ts";
 import { clusterPlan, INTERVAL, TIMEOUT, weatherOf } from "./cluster_plan.ts";
 import type { Setting } from "./experiment.ts";
 import { Watch } from "./watch.ts";

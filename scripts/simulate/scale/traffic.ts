@@ -6,8 +6,8 @@
 
 import type { Message } from "../../../src/core/message/message.ts";
 import { createWire } from "../../../src/wire/wire.ts";
-import type { Core } from "../core.ts";
-import { Failure } from "../failure.ts";
+import type { Core } from "../world/core.ts";
+import { Failure } from "../checkers/failure.ts";
 import { rate } from "./cells.ts";
 import { INTERVAL } from "./cluster_plan.ts";
 import { type Experiment, grid, type Run, type Setting, type Success, type Target } from "./experiment.ts";

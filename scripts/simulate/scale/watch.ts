@@ -6,7 +6,7 @@
 
 import type { Effect } from "../../../src/core/effect.ts";
 import type { Cookie, Message } from "../../../src/core/message/message.ts";
-import type { Spectator, Watched } from "../spectator.ts";
+import type { Spectator, Watched } from "../world/spectator.ts";
 
 /** A removal. `observer` and `subject` are machine indexes. */
 export interface Removal {

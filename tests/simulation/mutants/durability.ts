@@ -4,7 +4,7 @@
  * @module
  */
 
-import { FIRST_SEED_WITH_DISKS } from "../../../scripts/simulate/disks.ts";
+import { FIRST_SEED_WITH_DISKS } from "../../../scripts/simulate/world/disks.ts";
 import { seedsFrom } from "../../../scripts/simulate/sweep.ts";
 import type { Mutant } from "./mutant.ts";
 

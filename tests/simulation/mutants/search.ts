@@ -4,10 +4,10 @@
  * @module
  */
 
-import { carryOf } from "../../../scripts/simulate/carry.ts";
+import { carryOf } from "../../../scripts/simulate/world/carry.ts";
 import { runWalk } from "../../../scripts/simulate/explore/run_walk.ts";
 import { runSeed } from "../../../scripts/simulate/run_seed.ts";
-import { isCrowd } from "../../../scripts/simulate/seed_plan.ts";
+import { isCrowd } from "../../../scripts/simulate/faults/seed_plan.ts";
 import { seedsFrom } from "../../../scripts/simulate/sweep.ts";
 import * as core from "../../../src/core/step.ts";
 

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { ContestTerms, InputEvent, MemberConfig } from "../../src/core/input.ts";
-import { DEFAULT_ELECTION, type ElectionName } from "../../src/core/message/message.ts";
+import type { ContestTerms, InputEvent, MemberConfig } from "../../../src/core/input.ts";
+import { DEFAULT_ELECTION, type ElectionName } from "../../../src/core/message/message.ts";
 
 /** How a member stands in one election. */
 export interface Stance extends ContestTerms {

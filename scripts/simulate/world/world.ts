@@ -4,18 +4,18 @@
  * @module
  */
 
-import { resignationFor } from "../harness/relocation.ts";
-import type { InputEvent } from "../../src/core/input.ts";
-import type { Effect } from "../../src/core/effect.ts";
-import { DEFAULT_ELECTION, type ElectionName } from "../../src/core/message/message.ts";
-import { BrokenInvariant } from "../harness/examine/broken_invariant.ts";
+import { resignationFor } from "../../harness/relocation.ts";
+import type { InputEvent } from "../../../src/core/input.ts";
+import type { Effect } from "../../../src/core/effect.ts";
+import { DEFAULT_ELECTION, type ElectionName } from "../../../src/core/message/message.ts";
+import { BrokenInvariant } from "../../harness/examine/broken_invariant.ts";
 import type { Core } from "./core.ts";
 import { Delivery } from "./delivery.ts";
 import { Disks } from "./disks.ts";
 import { Enrolment } from "./enrolment.ts";
-import { Failure } from "./failure.ts";
-import { quorumOf } from "../../src/core/election/lease.ts";
-import { Judge } from "./judge.ts";
+import { Failure } from "../checkers/failure.ts";
+import { quorumOf } from "../../../src/core/election/lease.ts";
+import { Judge } from "../checkers/judge.ts";
 import { Machine, type Outgoing, type Packet } from "./machine.ts";
 import { Network } from "./network.ts";
 import { Random } from "./random.ts";

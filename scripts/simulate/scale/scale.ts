@@ -4,13 +4,13 @@
  * @module
  */
 
-import { SMOKE_NOTICE } from "../harness/smoke.ts";
-import { parseScale, type ScaleArguments, USAGE } from "./scale/arguments.ts";
-import type { Outcome } from "./scale/experiment.ts";
-import { EXPERIMENTS } from "./scale/experiments.ts";
-import { runAll } from "./scale/pool.ts";
-import { targetsOf, tell, tellSpeed, tellTarget, toJson } from "./scale/report.ts";
-import { readWanted } from "../wanted.ts";
+import { SMOKE_NOTICE } from "../../harness/smoke.ts";
+import { parseScale, type ScaleArguments, USAGE } from "./arguments.ts";
+import type { Outcome } from "./experiment.ts";
+import { EXPERIMENTS } from "./experiments.ts";
+import { runAll } from "./pool.ts";
+import { targetsOf, tell, tellSpeed, tellTarget, toJson } from "./report.ts";
+import { readWanted } from "../../wanted.ts";
 
 /** Runs the selected experiments and resolves with the exit code. */
 export async function simulateScale(args: readonly string[]): Promise<number> {

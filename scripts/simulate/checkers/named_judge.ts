@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { Effect } from "../../src/core/effect.ts";
+import type { Effect } from "../../../src/core/effect.ts";
 import { Failure } from "./failure.ts";
 import type { Leadership, Ledger } from "./ledger.ts";
-import type { Machine } from "./machine.ts";
-import type { WorldPlan } from "./world_plan.ts";
+import type { Machine } from "../world/machine.ts";
+import type { WorldPlan } from "../world/world_plan.ts";
 
 /** The events that a member has emitted for one election. */
 interface ToldOfElection {

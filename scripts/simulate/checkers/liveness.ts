@@ -6,11 +6,11 @@
  * @module
  */
 
-import { DEFAULT_ELECTION, type ElectionName } from "../../src/core/message/message.ts";
+import { DEFAULT_ELECTION, type ElectionName } from "../../../src/core/message/message.ts";
 import { Failure } from "./failure.ts";
-import type { Machine } from "./machine.ts";
-import type { World } from "./world.ts";
-import { slowly } from "./world_plan.ts";
+import type { Machine } from "../world/machine.ts";
+import type { World } from "../world/world.ts";
+import { slowly } from "../world/world_plan.ts";
 
 /** The liveness bound in timeouts. */
 const BOUND = 5;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { InputEvent } from "../../src/core/input.ts";
+import type { InputEvent } from "../../../src/core/input.ts";
 import type { MachinePlan } from "./machine.ts";
 import type { Weather } from "./network.ts";
 

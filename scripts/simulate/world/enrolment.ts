@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { InputEvent, MemberConfig } from "../../src/core/input.ts";
+import type { InputEvent, MemberConfig } from "../../../src/core/input.ts";
 import type { MachinePlan } from "./machine.ts";
 import type { Random } from "./random.ts";
 import type { MemberList } from "./member_list.ts";
 import type { WorldPlan } from "./world_plan.ts";
-import type { Storage } from "../../src/core/saved_state.ts";
+import type { Storage } from "../../../src/core/saved_state.ts";
 
 type Peers = Extract<InputEvent, { kind: "peers" }>;
 

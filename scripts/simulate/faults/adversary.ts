@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { Effect } from "../../src/core/effect.ts";
+import type { Effect } from "../../../src/core/effect.ts";
 import { cut } from "./chaos.ts";
-import type { Machine, Outgoing } from "./machine.ts";
+import type { Machine, Outgoing } from "../world/machine.ts";
 import { later, restart, type Scene, span } from "./scene.ts";
-import type { Adversary } from "./world.ts";
+import type { Adversary } from "../world/world.ts";
 
 /** Creates a seed's adversary. It strikes about `plan.spite` times per timeout, and often after an election. */
 export function adversaryOf<MemberState>(scene: Scene<MemberState>): Adversary<MemberState> {

@@ -4,15 +4,15 @@
  * @module
  */
 
-import { Applications } from "./application.ts";
-import type { Machine } from "./machine.ts";
-import type { Delay, Weather } from "./network.ts";
-import { Random } from "./random.ts";
+import { Applications } from "../world/application.ts";
+import type { Machine } from "../world/machine.ts";
+import type { Delay, Weather } from "../world/network.ts";
+import { Random } from "../world/random.ts";
 import { later, restart, type Scene, span } from "./scene.ts";
 import { rollOut } from "./rollout.ts";
 import { type SeedPlan, wallRateOf } from "./seed_plan.ts";
-import type { World } from "./world.ts";
-import { entryTo } from "./world_plan.ts";
+import type { World } from "../world/world.ts";
+import { entryTo } from "../world/world_plan.ts";
 
 /** Starts all machines, some of them late, and lets faults happen until `plan.faultsEnd`. */
 export function unleash<MemberState>(world: World<MemberState>, plan: SeedPlan, random: Random): void {

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { DEFAULTS } from "../../src/base/limits.ts";
-import { EPOCH, type MachinePlan } from "./machine.ts";
-import type { Delay, Weather } from "./network.ts";
-import { Random } from "./random.ts";
-import type { WorldPlan } from "./world_plan.ts";
-import { FIRST_SEED_WITH_DISKS } from "./disks.ts";
+import { DEFAULTS } from "../../../src/base/limits.ts";
+import { EPOCH, type MachinePlan } from "../world/machine.ts";
+import type { Delay, Weather } from "../world/network.ts";
+import { Random } from "../world/random.ts";
+import type { WorldPlan } from "../world/world_plan.ts";
+import { FIRST_SEED_WITH_DISKS } from "../world/disks.ts";
 
 /** The fault profile: all faults, none, or only 20% loss. */
 export type Treatment = "chaos" | "calm" | "lossy";

@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { Resignation } from "../../src/core/input.ts";
-import { DEFAULT_ELECTION, type ElectionName } from "../../src/core/message/message.ts";
-import { resignationFor } from "../harness/relocation.ts";
+import type { Resignation } from "../../../src/core/input.ts";
+import { DEFAULT_ELECTION, type ElectionName } from "../../../src/core/message/message.ts";
+import { resignationFor } from "../../harness/relocation.ts";
 import type { Machine } from "./machine.ts";
 import type { Random } from "./random.ts";
 import type { World } from "./world.ts";

@@ -4,14 +4,14 @@
  * @module
  */
 
-import type { Input, InputEvent, MemberConfig } from "../../src/core/input.ts";
-import type { Effect } from "../../src/core/effect.ts";
+import type { Input, InputEvent, MemberConfig } from "../../../src/core/input.ts";
+import type { Effect } from "../../../src/core/effect.ts";
 import type { Core } from "./core.ts";
-import { keepMessage } from "../harness/keep.ts";
-import { NamedViews } from "../harness/named_views.ts";
-import { takeStep } from "../harness/examine/examine.ts";
-import { DEFAULT_ELECTION, type ElectionName } from "../../src/core/message/message.ts";
-import { Intent } from "./intent.ts";
+import { keepMessage } from "../../harness/keep.ts";
+import { NamedViews } from "../../harness/named_views.ts";
+import { takeStep } from "../../harness/examine/examine.ts";
+import { DEFAULT_ELECTION, type ElectionName } from "../../../src/core/message/message.ts";
+import { Intent } from "../checkers/intent.ts";
 import { MachineClock } from "./machine_clock.ts";
 import type { MemberList } from "./member_list.ts";
 

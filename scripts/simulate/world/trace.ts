@@ -4,15 +4,15 @@
  * @module
  */
 
-import type { InputEvent } from "../../src/core/input.ts";
-import type { Effect } from "../../src/core/effect.ts";
+import type { InputEvent } from "../../../src/core/input.ts";
+import type { Effect } from "../../../src/core/effect.ts";
 import {
   type Answer,
   DEFAULT_ELECTION,
   type Message,
   type ReleasedTerm,
   type Request,
-} from "../../src/core/message/message.ts";
+} from "../../../src/core/message/message.ts";
 import type { Machine } from "./machine.ts";
 
 /** A message in one line. */

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { Machine } from "./machine.ts";
-import type { Random } from "./random.ts";
+import type { Machine } from "../world/machine.ts";
+import type { Random } from "../world/random.ts";
 import type { SeedPlan } from "./seed_plan.ts";
-import type { World } from "./world.ts";
+import type { World } from "../world/world.ts";
 
 /** The context for injecting faults. */
 export interface Scene<MemberState> {

@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { Boot } from "../../src/core/message/message.ts";
-import { createWire, type Wire } from "../../src/wire/wire.ts";
-import { keepMessage } from "../harness/keep.ts";
+import type { Boot } from "../../../src/core/message/message.ts";
+import { createWire, type Wire } from "../../../src/wire/wire.ts";
+import { keepMessage } from "../../harness/keep.ts";
 import type { Carry } from "./spectator.ts";
 
 /** The boot used for decoding. No member has it. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Effect } from "../../src/core/effect.ts";
+import type { Effect } from "../../../src/core/effect.ts";
 import type { Machine, Packet } from "./machine.ts";
 
 /** Transforms a datagram in transit without changing its message. */

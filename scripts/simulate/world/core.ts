@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { Input, Instant, MemberConfig } from "../../src/core/input.ts";
-import type { Effect, LeaderInfo } from "../../src/core/effect.ts";
+import type { Input, Instant, MemberConfig } from "../../../src/core/input.ts";
+import type { Effect, LeaderInfo } from "../../../src/core/effect.ts";
 
 /** The functions of `src/core/step.ts`. The member state is opaque. */
 export interface Core<MemberState> {

@@ -7,10 +7,10 @@
  * @module
  */
 
-import type { Machine } from "./machine.ts";
-import type { MemberList } from "./member_list.ts";
+import type { Machine } from "../world/machine.ts";
+import type { MemberList } from "../world/member_list.ts";
 import { later, restart, type Scene } from "./scene.ts";
-import type { World } from "./world.ts";
+import type { World } from "../world/world.ts";
 
 /** Timeouts after a rollout until removed voters stop counting. */
 const AFTERWARDS = 3;

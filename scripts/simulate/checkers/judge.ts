@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { Effect } from "../../src/core/effect.ts";
-import { DEFAULT_ELECTION, type Message } from "../../src/core/message/message.ts";
+import type { Effect } from "../../../src/core/effect.ts";
+import { DEFAULT_ELECTION, type Message } from "../../../src/core/message/message.ts";
 import { Failure } from "./failure.ts";
 import { type Leadership, Ledger } from "./ledger.ts";
-import type { Machine } from "./machine.ts";
+import type { Machine } from "../world/machine.ts";
 import { NamedJudge } from "./named_judge.ts";
-import type { WorldPlan } from "./world_plan.ts";
+import type { WorldPlan } from "../world/world_plan.ts";
 
 /** An agreed leader. `name` combines its machine's name and its token. */
 export interface Agreement<MemberState> {

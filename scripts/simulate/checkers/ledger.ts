@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { ElectionName, Message } from "../../src/core/message/message.ts";
+import type { ElectionName, Message } from "../../../src/core/message/message.ts";
 import { Failure } from "./failure.ts";
-import { EPOCH, type Machine } from "./machine.ts";
+import { EPOCH, type Machine } from "../world/machine.ts";
 
 /** One period of leadership. */
 export interface Leadership {

@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { Change, Phase } from "../../src/ui/page/change.ts";
+import type { Change, Phase } from "../../../src/ui/page/change.ts";
 import type { Phase as MachinePhase } from "./machine.ts";
-import type { SeedPlan } from "./seed_plan.ts";
+import type { SeedPlan } from "../faults/seed_plan.ts";
 import type { Spectator, Watched } from "./spectator.ts";
 
 const PHASES: Readonly<Record<MachinePhase, Phase>> = {

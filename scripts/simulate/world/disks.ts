@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { SavedState, Storage } from "../../src/core/saved_state.ts";
+import type { SavedState, Storage } from "../../../src/core/saved_state.ts";
 import { Random } from "./random.ts";
 
 /** Machines have disks in seeds and walks from this number on. */

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { affinity } from "../../src/core/election/named/rank.ts";
-import type { ElectionName } from "../../src/core/message/message.ts";
-import type { Machine } from "./machine.ts";
-import type { World } from "./world.ts";
+import { affinity } from "../../../src/core/election/named/rank.ts";
+import type { ElectionName } from "../../../src/core/message/message.ts";
+import type { Machine } from "../world/machine.ts";
+import type { World } from "../world/world.ts";
 
 /** Describes the first named election that is led by another member than it should. */
 export function imbalanceOf<MemberState>(world: World<MemberState>): string | undefined {
