@@ -4,29 +4,28 @@
  * @module
  */
 
-import { LOSS, PARTITION } from "./bench/bad_network.ts";
-import { CALL, START } from "./bench/calls.ts";
-import { STEADY } from "./bench/cost.ts";
+import { LOSS, PARTITION } from "./bench/latency/bad_network.ts";
+import { CALL, START } from "./bench/latency/calls.ts";
+import { STEADY } from "./bench/cost/steady.ts";
 import { type Effort, effortOf } from "./bench/effort.ts";
-import { ELECTIONS, MANY_LEADS } from "./bench/elections.ts";
-import { COLD_START, CRASH, FALSE_FAILOVERS, FAST_CRASH, HAND_OVER } from "./bench/failover.ts";
-import { cells, COLUMNS, type Figure, type Section, unjudged } from "./bench/figure.ts";
-import { benchFootprint } from "./bench/footprint.ts";
+import { ELECTIONS, MANY_LEADS } from "./bench/cost/elections.ts";
+import { COLD_START, CRASH, FALSE_FAILOVERS, FAST_CRASH, HAND_OVER } from "./bench/latency/failover.ts";
+import { cells, COLUMNS, type Figure, type Section, unjudged } from "./bench/report/figure.ts";
+import { benchFootprint } from "./bench/cost/footprint.ts";
 import { median, percentile } from "./harness/statistics.ts";
-import { BLOCK, STOP } from "./bench/pauses.ts";
-import { benchPeers } from "./bench/peers.ts";
-import { PROCESSES } from "./bench/processes.ts";
-import { QUOTAS } from "./bench/quotas.ts";
-import { benchScale } from "./bench/scale.ts";
-import { STATE } from "./bench/state.ts";
-import { THREADS } from "./bench/threads.ts";
+import { BLOCK, STOP } from "./bench/latency/pauses.ts";
+import { benchPeers } from "./bench/peers/peers.ts";
+import { PROCESSES } from "./bench/scale/processes.ts";
+import { QUOTAS } from "./bench/latency/quotas.ts";
+import { benchScale } from "./bench/scale/scale.ts";
+import { STATE } from "./bench/latency/state.ts";
 import { UnavailableError } from "./bench/unavailable.ts";
 import { SMOKE_HELP, SMOKE_NOTICE } from "./harness/smoke.ts";
 import { table } from "./harness/table.ts";
-import { readWanted } from "./wanted.ts";
+import { Arguments, readWanted } from "./wanted.ts";
 
 /** These need much time, memory or quiet, so they run only if `--only` names them. */
-const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS, QUOTAS, PROCESSES, THREADS];
+const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS, QUOTAS, PROCESSES];
 
 const SECTIONS: readonly Section[] = [
   ...[CALL, START, COLD_START, HAND_OVER, CRASH, STATE, BLOCK, STOP, PARTITION, LOSS, STEADY, ELECTIONS, MANY_LEADS],
@@ -61,28 +60,9 @@ export interface BenchArguments {
 
 /** Parses the arguments. Throws a RangeError if they are invalid. */
 export function parseArguments(args: readonly string[]): BenchArguments {
-  const only: string[] = [];
-  let help = false;
-  let json: string | undefined;
-  for (let index = 0; index < args.length; index++) {
-    const [name = "", joined] = (args[index] ?? "").split(/=(.*)/s);
-    if (name === "--help" || name === "-h") {
-      help = true;
-    } else if (name === "--quick" || name === "--smoke") {
-      continue;
-    } else if (name === "--elections") {
-      only.push(ELECTIONS.name, MANY_LEADS.name);
-    } else if (name === "--only" || name === "--json") {
-      const value = joined ?? args[++index];
-      if (value === undefined || value === "") throw new RangeError(`Cannot measure: "${name}" needs a value`);
-      if (name === "--json") json = value;
-      else if (NAMES.includes(value)) only.push(value);
-      else throw new RangeError(`Cannot measure: "--only" must be one of ${NAMES.join(", ")}, got "${value}"`);
-    } else {
-      throw new RangeError(`Cannot measure: unknown argument "${args[index]}"`);
-    }
-  }
-  return { help, effort: effortOf(args), only, json };
+  const given = new Arguments("measure", args, ["--quick", "--smoke", "--elections"], ["--only", "--json"]);
+  const only = [...given.all("--only", NAMES), ...given.has("--elections") ? [ELECTIONS.name, MANY_LEADS.name] : []];
+  return { help: given.help, effort: effortOf(args), only, json: given.text("--json") };
 }
 
 /** Returns the named sections, or the default ones if there is no name. */

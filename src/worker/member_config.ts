@@ -28,7 +28,6 @@ export function memberConfig(
     ...start,
     // A random id changes with each start, which would move the member's leads.
     ...(settings.anonymous ? { rankKey: start.address } : {}),
-    lifeguard: true,
     // The application may block its own thread, and the guard of `democracy exec` counts on that time for the grace.
     mayRest: hasTime && isolation === "worker" && !start.hasGuard,
     rumorBytes: wire.rumorRoom(settings.maxPacketSize, settings.id),

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { Core } from "../core.ts";
-import { Failure } from "../failure.ts";
+import type { Core } from "../world/core.ts";
+import { Failure } from "../checkers/failure.ts";
 import { SETTING_COLUMNS, settingCells, spread, spreadColumns } from "./cells.ts";
 import { TIMEOUT } from "./cluster_plan.ts";
 import { type Experiment, grid, type Run, type Setting } from "./experiment.ts";
@@ -102,7 +102,7 @@ export const CORRELATED: Experiment = {
   about:
     "a third crashes at one instant; times in multiples of the timeout until half of the survivors, and all, have " +
     "removed all the dead, and until all follow a new leader",
-  settings: (extent) => grid("correlated", { ...extent, losses: [0] }, [true, false], () => extent.disasters),
+  settings: (extent) => grid("correlated", { ...extent, losses: [0] }, () => extent.disasters),
   run,
   table: (outcomes) => ({
     columns: [

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Core } from "../core.ts";
+import type { Core } from "../world/core.ts";
 import { SETTING_COLUMNS, settingCells, spread, spreadColumns } from "./cells.ts";
 import { TIMEOUT } from "./cluster_plan.ts";
 import { type Experiment, grid, type Run, type Setting } from "./experiment.ts";
@@ -87,7 +87,7 @@ export const PARTITION: Experiment = {
   name: "partition",
   about: "the cluster splits in half, then heals; times in multiples of the timeout until the halves have removed " +
     "each other, and from healing until all see each other and follow one leader",
-  settings: (extent) => grid("partition", { ...extent, losses: [0] }, [true], () => extent.disasters),
+  settings: (extent) => grid("partition", { ...extent, losses: [0] }, () => extent.disasters),
   run,
   table: (outcomes) => ({
     columns: [

@@ -5,9 +5,9 @@
  * @module
  */
 
-import type { Machine } from "../machine.ts";
-import { Random } from "../random.ts";
-import type { World } from "../world.ts";
+import type { Machine } from "../world/machine.ts";
+import { Random } from "../world/random.ts";
+import type { World } from "../world/world.ts";
 import { INTERVAL } from "./cluster_plan.ts";
 
 /** Durations and gaps in intervals. They span the same range as in the paper, whose interval is 1 s. */
@@ -20,8 +20,8 @@ function logUniform(random: Random, { low, high }: { low: number; high: number }
 }
 
 /**
- * Makes a member slow until `end`. The schedule depends only on the seed and the member's index, so different detectors
- * face the same faults.
+ * Makes a member slow until `end`. The schedule depends only on the seed and the member's index, so a changed protocol
+ * faces the same faults.
  */
 export function slowDown<MemberState>(
   world: World<MemberState>,

@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { Core } from "../core.ts";
-import { Failure } from "../failure.ts";
-import type { Machine } from "../machine.ts";
-import { Random } from "../random.ts";
-import { World } from "../world.ts";
+import type { Core } from "../world/core.ts";
+import { Failure } from "../checkers/failure.ts";
+import type { Machine } from "../world/machine.ts";
+import { Random } from "../world/random.ts";
+import { World } from "../world/world.ts";
 import { clusterPlan, INTERVAL, TIMEOUT, weatherOf } from "./cluster_plan.ts";
 import type { Setting } from "./experiment.ts";
 import { Watch } from "./watch.ts";
@@ -29,10 +29,10 @@ export class Stage<MemberState> {
   /** Time from the first start until all members saw each other, in ms. */
   readonly formation: number;
 
-  constructor(core: Core<MemberState>, { members, seed, lifeguard, loss }: Omit<Setting, "experiment" | "amount">) {
+  constructor(core: Core<MemberState>, { members, seed, loss }: Omit<Setting, "experiment" | "amount">) {
     this.random = new Random(seed ^ 0x57a6e);
     this.watch = new Watch(members);
-    this.world = new World(clusterPlan(members, seed, lifeguard), core, (packet) => packet, this.watch);
+    this.world = new World(clusterPlan(members, seed), core, (packet) => packet, this.watch);
     this.watch.attach(this.world.machines);
     const { timeline } = this.world;
     for (const machine of this.machines) {
