@@ -30,7 +30,7 @@ export const CHECKS: readonly Step[] = [
   deno("tidy", "task", "tidy"),
   // Other packages document their own types.
   deno("public API docs", "doc", "--lint", "--no-npm", NPM_IMPORTS, ...Object.values((await readConfig()).exports)),
-  { name: "docs", run: () => denoTest(["--doc", "--parallel", "mod.ts", "src", "README.md"]) },
+  { name: "docs", run: () => denoTest(["--doc", "--parallel", "mod.ts", "src", "README.md", "docs"]) },
   deno("publish dry run", "publish", "--dry-run", "--allow-dirty", "--quiet"),
 ];
 

@@ -1,4 +1,4 @@
-/** Installs the package in each way that the README gives, into a project outside the checkout. */
+/** Installs the package in each way that docs/installing.md gives, into a project outside the checkout. */
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { readdirSync } from "node:fs";
@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import config from "../deno.json" with { type: "json" };
 import { capture, mustRun } from "../scripts/harness/process.ts";
 import { NPM } from "../scripts/npm/runtimes.ts";
-import { commandsLike, readmeBlock } from "./readme.ts";
+import { commandsLike, docBlock } from "./docs/pages.ts";
 import { startNpmRegistry } from "./registry/npm_registry.ts";
 import { type Folder, repositoryCopy, temporaryFolder } from "./repository_copy.ts";
 
@@ -59,7 +59,7 @@ Deno.test("the documented installs", async (t) => {
   let packed: string[] = [];
 
   await t.step("Deno links the clone", async () => {
-    const linking = (await readmeBlock("json", '{ "links"')).replace(CLONE, pathToFileURL(clone.cwd).pathname);
+    const linking = (await docBlock("json", '{ "links"')).replace(CLONE, pathToFileURL(clone.cwd).pathname);
     using project = projectWith({ "deno.json": linking });
     assertEquals(await run("deno run --quiet -A main.mjs", project), "leading\n");
   });

@@ -7,13 +7,13 @@
 import { dirname } from "node:path";
 import { ROOT } from "../harness/process.ts";
 
-/** Every `README.md` below these folders is a chapter. */
-export const CHAPTER_FOLDERS: readonly string[] = ["src", "scripts", "tests"];
+/** The folder of the manual. Every file in it is a page. */
+export const MANUAL = "docs";
 
-/** Every file in this folder is a chapter too. */
-export const PAGES = "docs";
+/** The pages for contributors, which the manual links to. */
+export const GUIDES: readonly string[] = ["src/README.md", "tests/README.md"];
 
-/** Other files that readers of the chapters need. `publish.include` in `deno.json` lists them for JSR. */
+/** Other files that readers need. `publish.include` in `deno.json` lists them for JSR. */
 export const ATTACHMENTS: readonly string[] = [
   "LICENSE",
   "CHANGELOG.md",
@@ -22,23 +22,15 @@ export const ATTACHMENTS: readonly string[] = [
   "scripts/operations/grafana.json",
 ];
 
-async function* chaptersIn(folder: string): AsyncGenerator<string> {
-  for await (const { name, isDirectory } of Deno.readDir(`${ROOT}/${folder}`)) {
-    if (isDirectory && name !== "node_modules") yield* chaptersIn(`${folder}/${name}`);
-    else if (name === "README.md") yield `${folder}/${name}`;
-  }
+/** The paths of the README, the manual and the guides, relative to the root. */
+export async function pagePaths(): Promise<string[]> {
+  const manual = await Array.fromAsync(Deno.readDir(`${ROOT}/${MANUAL}`), ({ name }) => `${MANUAL}/${name}`);
+  return ["README.md", ...manual.sort(), ...GUIDES];
 }
 
-/** The paths of the README and its chapters, relative to the root. */
-export async function chapterPaths(): Promise<string[]> {
-  const found = await Promise.all(CHAPTER_FOLDERS.map((folder) => Array.fromAsync(chaptersIn(folder))));
-  const pages = await Array.fromAsync(Deno.readDir(`${ROOT}/${PAGES}`), ({ name }) => `${PAGES}/${name}`);
-  return ["README.md", ...[...pages, ...found.flat()].sort()];
-}
-
-/** The paths of the chapters and their attachments. */
+/** The paths of the pages and their attachments. */
 export async function documentPaths(): Promise<string[]> {
-  return [...await chapterPaths(), ...ATTACHMENTS];
+  return [...await pagePaths(), ...ATTACHMENTS];
 }
 
 /** Copies the documentation into a package folder. */

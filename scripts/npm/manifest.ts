@@ -5,7 +5,7 @@
  */
 
 import { capture, ROOT } from "../harness/process.ts";
-import { ATTACHMENTS, CHAPTER_FOLDERS, PAGES } from "./documents.ts";
+import { ATTACHMENTS, GUIDES, MANUAL } from "./documents.ts";
 
 /** The fields of `deno.json` that the package uses. */
 export interface Config {
@@ -161,7 +161,7 @@ export function manifestOf(config: Config, repository: string | undefined) {
       "*": Object.fromEntries(companions.map(([entry, source]) => [entry.slice(2), [`${typesOf(source)}.d.ts`]])),
     },
     bin: { democracy: `./${CODE}/cli.js` },
-    files: [...BUILT, PAGES, ...CHAPTER_FOLDERS.map((folder) => `${folder}/**/README.md`), ...ATTACHMENTS],
+    files: [...BUILT, MANUAL, ...GUIDES, ...ATTACHMENTS],
     engines: { node: ">=20" },
     publishConfig: { access: "public", provenance: true },
     dependencies: rangesOf(config, DEPENDENCIES),

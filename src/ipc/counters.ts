@@ -93,7 +93,7 @@ const DROP_REASONS: Readonly<Record<DropReason, "usual" | "suspicious">> = {
   "not-a-member": "usual",
 };
 
-/** Reasons that indicate an attack or misconfiguration. The alert in src/metrics/README.md uses them. */
+/** Reasons that indicate an attack or misconfiguration. The alert in docs/metrics.md uses them. */
 export const SUSPICIOUS: readonly string[] = Object.entries(DROP_REASONS)
   .filter(([, kind]) => kind === "suspicious").map(([reason]) => reason);
 

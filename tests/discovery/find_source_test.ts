@@ -6,7 +6,7 @@ import { parseAddress } from "../../src/base/address.ts";
 import { type FindOptions, findSource, type LocalNetwork } from "../../src/discovery/find_source.ts";
 import { resolveOptions } from "../../src/options/options.ts";
 import { canBind, routeFrom } from "../../src/transport/routes.ts";
-import { readmeBlock } from "../readme.ts";
+import { docBlock } from "../docs/pages.ts";
 
 const NAMES = { alpha: ["10.0.0.1"], beta: ["10.0.0.2"], gamma: ["10.0.0.3"] };
 const NEVER = new AbortController().signal;
@@ -29,9 +29,9 @@ function machine(own: string[], names: Record<string, string[]>, canList = true)
 
 Deno.test("source: the examples for Compose, systemd and Nomad give each machine its own address", async () => {
   const examples = [
-    await readmeBlock("yaml", "# compose"),
-    await readmeBlock("ini", "# /etc/systemd"),
-    await readmeBlock("hcl", "# scheduler"),
+    await docBlock("yaml", "# compose"),
+    await docBlock("ini", "# /etc/systemd"),
+    await docBlock("hcl", "# scheduler"),
   ];
   for (const example of examples) {
     const peers = /DEMOCRACY_PEERS\W+([\w:,]+)/u.exec(example)![1]!.split(",");

@@ -3,7 +3,7 @@ import { parse } from "yaml";
 import { PrometheusText } from "../../src/metrics/mod.ts";
 import { capture, ROOT } from "../../scripts/harness/process.ts";
 import { agreed, withCluster } from "../../scripts/harness/members.ts";
-import { readmeBlock } from "../readme.ts";
+import { docBlock } from "../docs/pages.ts";
 import { type Tool, toolTest } from "../tools.ts";
 import { respell, respellings, scrapes } from "./scrapes.ts";
 
@@ -15,8 +15,8 @@ const STORIES = `${ROOT}/tests/metrics/alert_stories.yaml`;
 async function withFiles(test: (folder: string) => Promise<void>): Promise<void> {
   const folder = await Deno.makeTempDir({ prefix: "democracy_promtool_" });
   try {
-    await Deno.writeTextFile(`${folder}/prometheus.yaml`, await readmeBlock("yaml", "rule_files:"));
-    await Deno.writeTextFile(`${folder}/democracy.rules.yaml`, await readmeBlock("yaml", "groups:"));
+    await Deno.writeTextFile(`${folder}/prometheus.yaml`, await docBlock("yaml", "rule_files:"));
+    await Deno.writeTextFile(`${folder}/democracy.rules.yaml`, await docBlock("yaml", "groups:"));
     await Deno.copyFile(STORIES, `${folder}/alert_stories.yaml`);
     await test(folder);
   } finally {
@@ -51,9 +51,9 @@ await toolTest(PROMTOOL, "the alerts fire alike with the names of OpenTelemetry'
   });
 });
 
-Deno.test("the README lists the names that OpenTelemetry's exporter spells differently", async () => {
-  const readme = await Deno.readTextFile(`${ROOT}/src/metrics/README.md`);
-  const rows = readme.matchAll(/^\| `(democracy_\w+)` +\| `(democracy_\w+)` +\|$/gmu);
+Deno.test("the manual lists the names that OpenTelemetry's exporter spells differently", async () => {
+  const page = await Deno.readTextFile(`${ROOT}/docs/metrics.md`);
+  const rows = page.matchAll(/^\| `(democracy_\w+)` +\| `(democracy_\w+)` +\|$/gmu);
   assertEquals(new Map(Array.from(rows, ([, name, other]) => [name!, other!])), respellings(await scrapes()));
 });
 
@@ -83,7 +83,7 @@ interface Stories {
 }
 
 Deno.test("the documented alerts query exported metrics, and each has a scenario", async () => {
-  const { groups: [group] } = parse(await readmeBlock("yaml", "groups:")) as Rules;
+  const { groups: [group] } = parse(await docBlock("yaml", "groups:")) as Rules;
   assert(group !== undefined);
   const { tests } = parse(await Deno.readTextFile(STORIES)) as Stories;
   const told = tests.flatMap(({ alert_rule_test }) => alert_rule_test);

@@ -3,7 +3,7 @@ import { capture } from "../../scripts/harness/process.ts";
 import { Command } from "../../scripts/harness/command.ts";
 import { freeAddresses } from "../../scripts/harness/addresses.ts";
 import { sleep } from "../../scripts/harness/waiting.ts";
-import { readmeBlock } from "../readme.ts";
+import { docBlock } from "../docs/pages.ts";
 import { type Tool, toolTest } from "../tools.ts";
 
 const HAPROXY: Tool = { program: "haproxy", probe: ["-v"], debian: "haproxy" };
@@ -50,7 +50,7 @@ async function startMachines(): Promise<Machine[]> {
 
 /** The documented configuration with the machines of this test. */
 async function configurationFor(machines: readonly Machine[], frontend: number): Promise<string> {
-  let text = (await readmeBlock("haproxy", "defaults\n")).replace("bind :8000", `bind 127.0.0.1:${frontend}`);
+  let text = (await docBlock("haproxy", "defaults\n")).replace("bind :8000", `bind 127.0.0.1:${frontend}`);
   for (const [index, { http, application }] of machines.entries()) {
     const checked = ` port ${http.slice(http.lastIndexOf(":") + 1)}`;
     text = text.replace(`10.0.0.${7 + index}:8080`, `127.0.0.1:${application.addr.port} check${checked}`);
@@ -73,8 +73,8 @@ async function leaderOf({ http }: Machine): Promise<string | undefined> {
 await toolTest(HAPROXY, "haproxy accepts both of the documented configurations", async () => {
   const folder = await Deno.makeTempDir({ prefix: "democracy_haproxy_" });
   try {
-    const first = await readmeBlock("haproxy", "defaults\n");
-    const second = first.slice(0, first.indexOf("\nbackend") + 1) + await readmeBlock("haproxy", "resolvers");
+    const first = await docBlock("haproxy", "defaults\n");
+    const second = first.slice(0, first.indexOf("\nbackend") + 1) + await docBlock("haproxy", "resolvers");
     for (const text of [first, second]) {
       await Deno.writeTextFile(`${folder}/haproxy.cfg`, text);
       const { code, stderr } = await capture("haproxy", ["-c", "-f", `${folder}/haproxy.cfg`]);

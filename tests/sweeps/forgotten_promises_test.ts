@@ -112,7 +112,7 @@ Deno.test("voters that restart with a shorter timeout withhold their votes for t
   assertGreater(
     restart(500),
     1000,
-    "without the old timeout as quarantine, leaders should overlap, as the README warns",
+    "without the old timeout as quarantine, leaders should overlap, as the manual warns",
   );
 });
 

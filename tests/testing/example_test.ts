@@ -1,6 +1,6 @@
-// Registers the Deno test of src/testing/README.md as it stands.
+// Registers the Deno test of docs/testing.md as it stands.
 import { pathToFileURL } from "node:url";
-import { writeExamples } from "../examples.ts";
+import { writeExamples } from "../docs/example_files.ts";
 
 const folder = await Deno.makeTempDir({ prefix: "democracy_examples_" });
 try {

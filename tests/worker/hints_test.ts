@@ -3,7 +3,7 @@ import type { MemberInfo } from "../../src/core/effect.ts";
 import type { AliveRumor, Message, Status } from "../../src/core/message/message.ts";
 import { type Clues, hintOf, HINTS, isSuspicious } from "../../src/worker/diagnostics/hints.ts";
 import { SUSPICIOUS } from "../../src/ipc/counters.ts";
-import { readmeBlock } from "../readme.ts";
+import { docBlock } from "../docs/pages.ts";
 
 const SELF = { id: "m0", source: "10.0.0.7:1" };
 const MEMBERS: readonly MemberInfo[] = [
@@ -51,7 +51,7 @@ Deno.test("every other hint names where the datagram came from", () => {
 });
 
 Deno.test("the documented alert covers every reason that is an attack or a mistake, and each with a hint", async () => {
-  const rules = await readmeBlock("yaml", "groups:\n");
+  const rules = await docBlock("yaml", "groups:\n");
   const [, reasons = ""] = /alert: DemocracyForgedDatagrams[^]*?democracy_reason=~"([^"]+)"/u.exec(rules) ?? [];
   assertEquals(new Set(reasons.split("|")), new Set(SUSPICIOUS));
   for (const reason of Object.keys(HINTS)) assert(SUSPICIOUS.includes(reason), `the alert should cover ${reason}`);

@@ -1,5 +1,5 @@
 /**
- * Builds the cluster's images. The application is the program in src/kubernetes/README.md, with the packed npm package.
+ * Builds the cluster's images. The application is the program in docs/kubernetes.md, with the packed npm package.
  * The documented `docker build` commands run with buildah, on base images made from this machine's programs.
  *
  * @module
@@ -11,7 +11,7 @@ import { capture, mustRun, ROOT } from "../../../scripts/harness/process.ts";
 import { onPath } from "../../../scripts/kubernetes/program_cache.ts";
 import { UnavailableError } from "../../../scripts/kubernetes/unavailable_error.ts";
 import { INSTALL, NPM } from "../../../scripts/npm/runtimes.ts";
-import { readmeBlock } from "../../readme.ts";
+import { docBlock } from "../../docs/pages.ts";
 import { copyProgram, packImage } from "./image.ts";
 import { PAUSE } from "./node.ts";
 
@@ -36,7 +36,7 @@ export async function makeImages(folder: string, pause: string): Promise<readonl
   await Promise.all([makeBases(folder), makeDenoImage(folder, app)]);
   await withBuildah(
     folder,
-    `${await readmeBlock("sh", "docker build")}
+    `${await docBlock("sh", "docker build")}
     docker push ${IMAGES.node} docker-archive:node.tar:${IMAGES.node}
     docker push ${IMAGES.sidecar} docker-archive:sidecar.tar:${IMAGES.sidecar}`,
   );
@@ -104,9 +104,9 @@ async function installApplication(folder: string, cache: string): Promise<void> 
   const lock = ["--package-lock", "--omit-lockfile-registry-resolved=false"];
   await mustRun(NPM, [...INSTALL, ...lock, `--cache=${cache}`, "./democracy.tgz"], { cwd: folder });
   await Deno.copyFile(`${ROOT}/tests/kubernetes/cluster/sample.mjs`, `${folder}/sample.mjs`);
-  const program = await readmeBlock("js", 'import { createServer } from "node:http";\nimport { Democracy }');
+  const program = await docBlock("js", 'import { createServer } from "node:http";\nimport { Democracy }');
   const made = "new Democracy(kubernetes())";
-  if (!program.includes(made)) throw new Error(`The chapter's program should contain ${made}`);
+  if (!program.includes(made)) throw new Error(`The documented program should contain ${made}`);
   const watched = program.replace(made, '(await import("./sample.mjs")).sampled(kubernetes())');
   await Deno.writeTextFile(`${folder}/main.mjs`, watched);
 }

@@ -9,18 +9,18 @@ import { parse } from "yaml";
 import { follow } from "../../../scripts/harness/process.ts";
 import { sleep } from "../../../scripts/harness/waiting.ts";
 import { at, listAt } from "../../../src/kubernetes/json.ts";
-import { readmeBlock } from "../../readme.ts";
+import { docBlock } from "../../docs/pages.ts";
 import type { Application } from "./application.ts";
 import type { Cluster } from "./cluster.ts";
 import { eventually } from "./eventually.ts";
 import { PAUSE } from "./node.ts";
 import { TIMEOUT } from "./timing.ts";
 
-/** Follows src/kubernetes/README.md from an empty namespace to a rolling restart. */
+/** Follows docs/kubernetes.md from an empty namespace to a rolling restart. */
 export async function walkThrough(app: Application): Promise<void> {
-  await app.shell(await readmeBlock("sh", "kubectl create secret generic app-secret --from-literal"));
+  await app.shell(await docBlock("sh", "kubectl create secret generic app-secret --from-literal"));
   const { token } = await app.leader();
-  const output = await app.shell(await readmeBlock("sh", "kubectl logs"));
+  const output = await app.shell(await docBlock("sh", "kubectl logs"));
   for (const name of ["app-0", "app-1", "app-2"]) {
     assertStringIncludes(output, `[pod/${name}/app] `, `the logs should include ${name}`);
   }
@@ -38,7 +38,7 @@ export async function changeSecret(app: Application): Promise<void> {
   const [none, first, second] = ["(unsealed)", crypto.randomUUID(), crypto.randomUUID()];
   const store = async (lines: readonly string[]): Promise<void> => {
     await Deno.writeTextFile(`${app.folder}/secrets.txt`, lines.join("\n"));
-    await app.shell(await readmeBlock("sh", "kubectl create secret generic app-secret --from-file"));
+    await app.shell(await docBlock("sh", "kubectl create secret generic app-secret --from-file"));
   };
   await store([none, first]);
   await app.apply({ secretName: "app-secret" });
@@ -66,7 +66,7 @@ export async function rollOutByEviction(app: Application): Promise<void> {
   await app.shell(`kubectl set image pod/${down} app=${PAUSE}
     kubectl wait pdb/app --for=jsonpath='{.status.currentHealthy}'=2 --timeout=2m`);
   await app.restart();
-  const recipe = await readmeBlock("sh", "kubectl get pods -l");
+  const recipe = await docBlock("sh", "kubectl get pods -l");
   const mend = async (): Promise<void> => {
     await sleep(2 * TIMEOUT);
     const others = (await app.pods()).filter(({ name }) => name !== down);
@@ -90,7 +90,7 @@ export async function forwardToPage(app: Application, cluster: Cluster): Promise
     sidecar?.args.push("--ui");
   });
   await sidecarsAgree(app);
-  const command = await readmeBlock("sh", "kubectl port-forward");
+  const command = await docBlock("sh", "kubectl port-forward");
   const env = await cluster.control.kubectlEnvironment(app.namespace);
   const forward = follow("bash", ["-c", command], { env }, () => {});
   try {
@@ -104,7 +104,7 @@ export async function forwardToPage(app: Application, cluster: Cluster): Promise
 
 /** Runs the container that replaces leader-elector. Its own security context must satisfy the namespace. */
 export async function replaceElector(app: Application): Promise<void> {
-  const containers = parse(await readmeBlock("yaml", "- name: elector"));
+  const containers = parse(await docBlock("yaml", "- name: elector"));
   await app.apply({}, (object) => {
     Object.assign(at(object, "spec", "template") ?? {}, { spec: { serviceAccountName: "jobs", containers } });
   });

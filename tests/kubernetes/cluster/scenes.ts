@@ -70,7 +70,7 @@ export const SCENES: readonly Scene[] = [
   { name: "rollout by eviction, with a pod down", play: rollOutByEviction, expected: RESTART },
   { name: "rollout restart, in Deno", values: DENO, play: restart, expected: RESTART },
   { name: "Deployment with surge", values: DEPLOYMENT, play: restart, expected: { ...GRACEFUL, moves: 3 } },
-  { name: "the chapter's commands", short: true, start: walkThrough },
+  { name: "the documented commands", short: true, start: walkThrough },
   { name: "scale 3 to 5 to 3", short: true, play: scale, expected: UNTOUCHED },
   { name: "apply with 5 replicas, then 3", play: resize, expected: UNTOUCHED },
   { name: "the leader's pod deleted", play: deleteLeader, expected: GRACEFUL },

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { until } from "../../../scripts/harness/waiting.ts";
 import type { ControlPlane } from "../../../scripts/kubernetes/control_plane.ts";
-import { readmeBlock } from "../../readme.ts";
+import { docBlock } from "../../docs/pages.ts";
 import { LOOPBACKS } from "../../../scripts/harness/loopbacks.ts";
 import { Proxy } from "../proxy.ts";
 import { makePodAccess, planeTest } from "./plane.ts";
@@ -32,7 +32,7 @@ planeTest("the documented recipe labels the pod of the leader, and no other", as
   try {
     await Deno.writeTextFile(
       `${folder}/leader_label.mjs`,
-      await readmeBlock("js", "import { X509Certificate }"),
+      await docBlock("js", "import { X509Certificate }"),
     );
     const pairs = starter.runtimes.flatMap((runtime) => LOOPBACKS.map((host) => ({ runtime, host })));
     for (const [index, { runtime, host }] of pairs.entries()) {

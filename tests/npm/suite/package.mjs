@@ -110,9 +110,9 @@ describe("package", () => {
     assert.equal(manifest.bin.democracy, manifest.exports["./cli"].default);
   });
 
-  it("ships the chapters, and their links resolve", async () => {
+  it("ships the manual, and its links resolve", async () => {
     const paths = await files(/./);
-    assert.ok(paths.includes("src/README.md"), "the package should have the chapters");
+    assert.ok(paths.includes("docs/options.md"), "the package should have the manual");
     assert.deepEqual(brokenLinks(paths, (path) => readFileSync(join(root, path), "utf8")), []);
   });
 

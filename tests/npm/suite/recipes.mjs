@@ -1,4 +1,4 @@
-// What every recipe of the API guide promises.
+// What every recipe of docs/recipes.md promises.
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { FakeDemocracy } from "@polis/democracy/testing";

@@ -1,4 +1,4 @@
-// Metadata, update(), the README's forward(), and a member without `source`.
+// Metadata, update(), the recipe forward(), and a member without `source`.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -9,7 +9,7 @@ import { it } from "node:test";
 import { Democracy, SourceError } from "@polis/democracy";
 import { agreedLeader, freeAddresses, until } from "./support.mjs";
 
-const README = new URL("./node_modules/@polis/democracy/README.md", import.meta.url);
+const RECIPES = new URL("./node_modules/@polis/democracy/docs/recipes.md", import.meta.url);
 const logger = { debug() {}, info() {}, warn() {}, error() {} };
 /** A lease that outlasts a busy machine, without the wait of a cold start. */
 const STEADY = { interval: 50, timeout: 60_000, quarantine: "until-idle", broadcast: false, logger };
@@ -47,8 +47,8 @@ it("a member finds itself among its peers, or says why it cannot", async () => {
   }
 });
 
-it("the README's forward() reaches the leader and no other host", async () => {
-  const [recipe] = /function forward\(.*?^\}/msu.exec(await readFile(README, "utf8"));
+it("the recipe forward() reaches the leader and no other host", async () => {
+  const [recipe] = /function forward\(.*?^\}/msu.exec(await readFile(RECIPES, "utf8"));
   const forward = new Function(`return ${recipe}`)();
   const server = createServer(async (request, response) => {
     response.end(`${request.method} ${request.url} ${request.headers["x-hop"]} ${await text(request)}`);

@@ -1,17 +1,17 @@
 /**
- * Reads the README and its chapters, so that tests can run their examples.
+ * Reads the documentation, so that tests can run its examples.
  *
  * @module
  */
 
-import { ROOT } from "../scripts/harness/process.ts";
-import { chapterPaths } from "../scripts/npm/documents.ts";
+import { ROOT } from "../../scripts/harness/process.ts";
+import { pagePaths } from "../../scripts/npm/documents.ts";
 
-/** The text of the README and of every chapter, by path. */
-export async function readChapters(): Promise<Map<string, string>> {
-  const chapters = new Map<string, string>();
-  for (const path of await chapterPaths()) chapters.set(path, await Deno.readTextFile(`${ROOT}/${path}`));
-  return chapters;
+/** The text of every page, by path. */
+export async function readPages(): Promise<Map<string, string>> {
+  const pages = new Map<string, string>();
+  for (const path of await pagePaths()) pages.set(path, await Deno.readTextFile(`${ROOT}/${path}`));
+  return pages;
 }
 
 /** A fenced code block. */
@@ -23,17 +23,17 @@ export interface Block {
   readonly text: string;
 }
 
-/** Every code block of the README and its chapters. */
-export async function readmeBlocks(): Promise<Block[]> {
-  return [...await readChapters()].flatMap(([path, chapter]) =>
-    [...chapter.matchAll(/^```(\w+)( [^\n]*)?\n(.*?)^```$/gmsu)]
+/** Every code block of the documentation. */
+export async function docBlocks(): Promise<Block[]> {
+  return [...await readPages()].flatMap(([path, page]) =>
+    [...page.matchAll(/^```(\w+)( [^\n]*)?\n(.*?)^```$/gmsu)]
       .map(([, language = "", flags = "", text = ""]) => ({ path, language, ignored: flags.includes("ignore"), text }))
   );
 }
 
-/** The only block in that language that starts with `beginning`, in any chapter. */
-export async function readmeBlock(language: string, beginning: string): Promise<string> {
-  const found = (await readmeBlocks()).filter((each) => each.language === language && each.text.startsWith(beginning));
+/** The only block in that language that starts with `beginning`, on any page. */
+export async function docBlock(language: string, beginning: string): Promise<string> {
+  const found = (await docBlocks()).filter((each) => each.language === language && each.text.startsWith(beginning));
   if (found.length !== 1) {
     throw new Error(
       `Expected one ${language} block that starts with ${JSON.stringify(beginning)}, found ${found.length}`,
@@ -52,11 +52,11 @@ export interface FirstSteps {
 
 /** Returns the README's first program and its arguments. */
 export async function firstSteps(addresses: readonly string[]): Promise<FirstSteps> {
-  const text = await readmeBlock(
+  const text = await docBlock(
     "ts",
     'import process from "node:process";\nimport { setTimeout as sleep } from "node:timers/promises";',
   );
-  const commands = (await readmeBlock("sh", "node invoices.mjs")).trimEnd().split("\n");
+  const commands = (await docBlock("sh", "node invoices.mjs")).trimEnd().split("\n");
   const peers = /^ {2}peers: (\[.*\]),/m.exec(text)?.[1];
   if (peers === undefined) throw new Error(`The first program names no peers:\n${text}`);
   const shown: string[] = JSON.parse(peers);
@@ -73,12 +73,12 @@ const INLINE_COMMAND = /(?<=`)(?:bun|curl|democracy|deno|docker|kubectl|node|npm
  * Every command in a shell block or in the text. Pipelines are split, comments and variables are removed,
  * and launchers such as `npx` are replaced by the program that they start.
  */
-export async function readmeCommands(): Promise<string[]> {
-  const lines = (await readmeBlocks()).filter(({ language }) => language === "sh")
+export async function docCommands(): Promise<string[]> {
+  const lines = (await docBlocks()).filter(({ language }) => language === "sh")
     // A script with a loop runs only as a whole, so it counts as one command.
     .map(({ text }) => /^ *done$/mu.test(text) ? text.split(/ \||\n/u)[0]! : text)
     .flatMap((text) => text.replaceAll("\\\n", "").replaceAll(/(^| )#.*$/gmu, "").split(/\n| \| | && /u));
-  const texts = [...(await readChapters()).values(), await Deno.readTextFile(`${ROOT}/.github/CONTRIBUTING.md`)];
+  const texts = [...(await readPages()).values(), await Deno.readTextFile(`${ROOT}/.github/CONTRIBUTING.md`)];
   const inline = texts.flatMap((text) => text.match(INLINE_COMMAND) ?? []);
   const commands = [...lines, ...inline].map((line) =>
     line.trim().replaceAll(/\s+/gu, " ").replace(/^(\w+=\S+ )+/u, "").replace("npx -y deno@2", "deno")
@@ -89,7 +89,7 @@ export async function readmeCommands(): Promise<string[]> {
 
 /** The documented commands that match. Throws if there is none, so that a test cannot pass without running one. */
 export async function commandsLike(pattern: RegExp): Promise<string[]> {
-  const commands = (await readmeCommands()).filter((command) => pattern.test(command));
+  const commands = (await docCommands()).filter((command) => pattern.test(command));
   if (commands.length === 0) throw new Error(`The documentation should have a command like ${pattern}`);
   return commands;
 }

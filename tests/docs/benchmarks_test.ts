@@ -2,16 +2,16 @@
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { cpSync, rmSync } from "node:fs";
-import { parseArguments, sectionsOf } from "../scripts/bench.ts";
-import { parsePeersArguments } from "../scripts/bench/peers/arguments.ts";
-import { labelOf } from "../scripts/bench/peers/contender.ts";
-import type { Row } from "../scripts/bench/peers/outcome.ts";
-import { subLane } from "../scripts/harness/addresses.ts";
-import { follow, mustRun } from "../scripts/harness/process.ts";
-import { SMOKE_NOTICE } from "../scripts/harness/smoke.ts";
-import { runJobs } from "../scripts/test/pool.ts";
-import { commandsLike } from "./readme.ts";
-import { repositoryCopy } from "./repository_copy.ts";
+import { parseArguments, sectionsOf } from "../../scripts/bench.ts";
+import { parsePeersArguments } from "../../scripts/bench/peers/arguments.ts";
+import { labelOf } from "../../scripts/bench/peers/contender.ts";
+import type { Row } from "../../scripts/bench/peers/outcome.ts";
+import { subLane } from "../../scripts/harness/addresses.ts";
+import { follow, mustRun } from "../../scripts/harness/process.ts";
+import { SMOKE_NOTICE } from "../../scripts/harness/smoke.ts";
+import { runJobs } from "../../scripts/test/pool.ts";
+import { commandsLike } from "./pages.ts";
+import { repositoryCopy } from "../repository_copy.ts";
 
 /** Commands that run at once. They mostly wait for leases to end. */
 const LANES = 3;

@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { parse } from "yaml";
 import { capture, type RunResult } from "../../scripts/harness/process.ts";
-import { readmeBlock } from "../readme.ts";
+import { docBlock } from "../docs/pages.ts";
 import { toolTest } from "../tools.ts";
 
 /** Saves `text` as `file` in an empty folder, and runs a command there that must succeed. */
@@ -22,7 +22,7 @@ async function validate(file: string, text: string, [program = "", ...args]: rea
 const COMPOSE = { program: "docker-compose", probe: ["--version"], debian: "docker-compose" };
 
 await toolTest(COMPOSE, "Compose accepts the example, and its services are the peers", async () => {
-  const { stdout } = await validate("compose.yaml", await readmeBlock("yaml", "# compose"), [
+  const { stdout } = await validate("compose.yaml", await docBlock("yaml", "# compose"), [
     COMPOSE.program,
     "config",
   ]);
@@ -36,7 +36,7 @@ const SYSTEMD = { program: "systemd-analyze", probe: ["--version"], debian: "sys
 
 await toolTest(SYSTEMD, "systemd accepts the example without a warning", async () => {
   // systemd requires the executable to exist.
-  const unit = (await readmeBlock("ini", "# /etc/systemd")).replace(/(?<=^ExecStart=)\S+/mu, "/bin/sh");
+  const unit = (await docBlock("ini", "# /etc/systemd")).replace(/(?<=^ExecStart=)\S+/mu, "/bin/sh");
   const { stderr } = await validate("scheduler.service", unit, [SYSTEMD.program, "verify", "./scheduler.service"]);
   assert(!stderr.includes("scheduler.service"), `systemd should understand every line: ${stderr}`);
 });
@@ -44,5 +44,5 @@ await toolTest(SYSTEMD, "systemd accepts the example without a warning", async (
 await toolTest({ program: "nomad", probe: ["version"] }, "Nomad accepts the example", async () => {
   // No agent listens on this port, so Nomad validates the job locally.
   const command = ["nomad", "job", "validate", "-address=http://127.0.0.1:1", "scheduler.nomad.hcl"];
-  await validate("scheduler.nomad.hcl", await readmeBlock("hcl", "# scheduler"), command);
+  await validate("scheduler.nomad.hcl", await docBlock("hcl", "# scheduler"), command);
 });

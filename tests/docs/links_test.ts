@@ -1,9 +1,9 @@
 /** Links resolve in the repository and in the JSR package. `tests/npm/suite/package.mjs` checks the npm tarball. */
 
 import { assert, assertEquals } from "@std/assert";
-import { capture, ROOT } from "../scripts/harness/process.ts";
-import { chapterPaths, documentPaths } from "../scripts/npm/documents.ts";
-import { brokenLinks } from "./npm/suite/links.mjs";
+import { capture, ROOT } from "../../scripts/harness/process.ts";
+import { documentPaths, pagePaths } from "../../scripts/npm/documents.ts";
+import { brokenLinks } from "../npm/suite/links.mjs";
 
 const read = (path: string): string => Deno.readTextFileSync(`${ROOT}/${path}`);
 
@@ -21,16 +21,16 @@ Deno.test("every link leads to a document that the packages ship, and to a headi
   assertEquals(brokenLinks(paths, read), [], "fix these links; name source files in backticks instead of linking them");
 });
 
-Deno.test("the README links to every chapter", async () => {
-  const [readme = "", ...chapters] = await chapterPaths();
-  assertEquals(chapters.filter((path) => !read(readme).includes(`](${path}`)), [], "these chapters have no link");
+Deno.test("the README links to every page", async () => {
+  const [readme = "", ...pages] = await pagePaths();
+  assertEquals(pages.filter((path) => !read(readme).includes(`](${path}`)), [], "these pages have no link");
 });
 
 Deno.test("the JSR package has every document, and its links resolve", async () => {
   const args = ["publish", "--dry-run", "--allow-dirty", "--no-check"];
   const { ok, stderr } = await capture(Deno.execPath(), args, { env: { NO_COLOR: "1" } });
   assert(ok, `the dry run should succeed:\n${stderr}`);
-  const root = new URL("../", import.meta.url).href;
+  const root = new URL("../../", import.meta.url).href;
   const paths = stderr.split(/\s+/u).filter((word) => word.startsWith(root)).map((url) => url.slice(root.length));
   const missing = (await documentPaths()).filter((path) => !paths.includes(path));
   assertEquals(missing, [], "add these to publish.include in deno.json");

@@ -1,12 +1,12 @@
 /** Runs the documented tasks. */
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { capture, follow, ROOT, type RunOptions } from "../scripts/harness/process.ts";
-import { until } from "../scripts/harness/waiting.ts";
-import { parseScale } from "../scripts/simulate/scale/arguments.ts";
-import { EXPERIMENTS } from "../scripts/simulate/scale/experiments.ts";
-import { commandsLike } from "./readme.ts";
-import { repositoryCopy } from "./repository_copy.ts";
+import { capture, follow, ROOT, type RunOptions } from "../../scripts/harness/process.ts";
+import { until } from "../../scripts/harness/waiting.ts";
+import { parseScale } from "../../scripts/simulate/scale/arguments.ts";
+import { EXPERIMENTS } from "../../scripts/simulate/scale/experiments.ts";
+import { commandsLike } from "./pages.ts";
+import { repositoryCopy } from "../repository_copy.ts";
 
 const LIMIT = 240_000;
 const PROGRAMS: Readonly<Record<string, string>> = { deno: Deno.execPath() };

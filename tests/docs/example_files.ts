@@ -4,20 +4,20 @@
  * @module
  */
 
-import { readmeBlock } from "./readme.ts";
+import { docBlock } from "./pages.ts";
 
 /** Writes the examples into `folder`. */
 export async function writeExamples(folder: string): Promise<void> {
   const examples = await Promise.all([
-    readmeBlock("js", "// crunch.mjs"),
-    readmeBlock("js", "// service.mjs"),
-    readmeBlock("js", "// service.spec.mjs"),
-    readmeBlock("js", "// service_test.mjs"),
-    readmeBlock("js", "// cluster.test.mjs"),
-    readmeBlock("js", "// schedule.mjs"),
-    readmeBlock("js", "// consume.mjs"),
-    readmeBlock("js", "// server.mjs"),
-    readmeBlock("js", "// operator.mjs"),
+    docBlock("js", "// crunch.mjs"),
+    docBlock("js", "// service.mjs"),
+    docBlock("js", "// service.spec.mjs"),
+    docBlock("js", "// service_test.mjs"),
+    docBlock("js", "// cluster.test.mjs"),
+    docBlock("js", "// schedule.mjs"),
+    docBlock("js", "// consume.mjs"),
+    docBlock("js", "// server.mjs"),
+    docBlock("js", "// operator.mjs"),
   ]);
   await Deno.mkdir(folder, { recursive: true });
   for (const text of examples) {

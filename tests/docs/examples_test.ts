@@ -1,0 +1,144 @@
+/** Every example in the documentation runs in a test, and every command has only flags that exist. */
+
+import { assert, assertEquals } from "@std/assert";
+
+import { DatabaseSync } from "node:sqlite";
+import { parse } from "yaml";
+import config from "../../deno.json" with { type: "json" };
+import { parseArguments as parseBench } from "../../scripts/bench.ts";
+import { parseFootprintArguments } from "../../scripts/bench/footprint.ts";
+import { parsePeersArguments } from "../../scripts/bench/peers/arguments.ts";
+import { parseScaleBench } from "../../scripts/bench/scale/arguments.ts";
+import { parseArguments as parseDemo } from "../../scripts/demo.ts";
+import { capture, ROOT } from "../../scripts/harness/process.ts";
+import { parseArguments as parseSimulate } from "../../scripts/simulate.ts";
+import { parseScale } from "../../scripts/simulate/scale/arguments.ts";
+import { isIn, modulesIn, testFiles } from "../../scripts/test/groups.ts";
+import { optionsOf } from "../../src/cli/flags.ts";
+import * as cli from "../../src/cli/settings.ts";
+import { type Block, commandsLike, docBlock, docBlocks, docCommands, readPages } from "./pages.ts";
+
+/** The language and beginning that each call of `docBlock` in the tests asks for. */
+async function requestedBlocks(): Promise<{ language: string; beginning: string }[]> {
+  return (await Array.fromAsync(modulesIn("tests"))).flatMap((path) =>
+    [...Deno.readTextFileSync(`${ROOT}/${path}`).matchAll(/docBlock\(\s*"(\w+)",\s*(["'])(.*?)\2/gu)]
+      .map(([, language = "", , text = ""]) => ({ language, beginning: text.replaceAll("\\n", "\n") }))
+  );
+}
+
+/** Whether `deno task checks` runs the block with `deno test --doc`. */
+function isDocTest({ path, language, ignored }: Block): boolean {
+  return ["ts", "js"].includes(language) && !ignored && !path.startsWith("tests/");
+}
+
+Deno.test("every example is a doc test or is read by a test, and every test finds its example", async () => {
+  const [blocks, requested] = [await docBlocks(), await requestedBlocks()];
+  const untested = new Set(blocks.filter((block) => !["sh", "text"].includes(block.language) && !isDocTest(block)));
+  for (const { language, beginning } of requested) {
+    const found = blocks.filter((block) => block.language === language && block.text.startsWith(beginning));
+    assertEquals(found.length, 1, `a test expects one ${language} block that starts with ${beginning}`);
+    untested.delete(found[0]!);
+  }
+  const names = [...untested].map(({ path, text }) => `${path}: ${text.split("\n")[0]}`);
+  assertEquals(names, [], "make these examples runnable, or test them through docBlock() with literal arguments");
+});
+
+Deno.test("no example escapes the tests", async () => {
+  const blocks = await docBlocks();
+  for (const [path, text] of await readPages()) {
+    const found = blocks.filter((block) => block.path === path).length;
+    assertEquals(
+      text.match(/```|~~~/gu)?.length ?? 0,
+      2 * found,
+      `each block of ${path} needs a language, and no indent`,
+    );
+  }
+  const modules = ["mod.ts", ...await Array.fromAsync(modulesIn("src"))];
+  const ignored = modules.flatMap((path) =>
+    [...Deno.readTextFileSync(`${ROOT}/${path}`).matchAll(/```\w+ ignore/gu)].map(() => path)
+  );
+  assertEquals(ignored, ["mod.ts"], "a docstring may ignore only the example that end_to_end/readme_test.ts runs");
+});
+
+/** Each task's own parser, which throws for arguments that the task would refuse. */
+const PARSERS: Readonly<Record<string, (args: string[]) => unknown>> = {
+  demo: parseDemo,
+  simulate: (args) => args.includes("--scale") ? parseScale(args) : parseSimulate(args),
+  bench(args) {
+    if (args.includes("--footprint")) return parseFootprintArguments(args);
+    if (args.includes("--scale")) return parseScaleBench(args);
+    const rest = args.filter((arg) => arg !== "--peers");
+    return args.includes("--peers") ? parsePeersArguments(rest) : parseBench(rest);
+  },
+};
+
+Deno.test("every documented task exists and accepts its arguments", async () => {
+  for (const command of (await docCommands()).filter((each) => each.startsWith("deno task "))) {
+    const [, , task = "", ...args] = command.split(" ");
+    assert(task in config.tasks, `deno.json should have the task of "${command}"`);
+    try {
+      PARSERS[task]?.(args);
+    } catch (cause) {
+      throw new Error(`"${command}" should be accepted`, { cause });
+    }
+  }
+});
+
+const SETTINGS: Readonly<Record<string, Parameters<typeof optionsOf>[0]>> = {
+  exec: [...cli.MEMBER_SETTINGS, ...cli.EXEC_SETTINGS],
+  join: [...cli.MEMBER_SETTINGS, ...cli.SIDECAR_SETTINGS],
+  sidecar: [...cli.MEMBER_SETTINGS, ...cli.SIDECAR_SETTINGS],
+  manifests: cli.MANIFEST_SETTINGS,
+  status: cli.STATUS_SETTINGS,
+};
+
+Deno.test("the documented commands and the sidecar container use only flags that exist", async () => {
+  const [container] = parse(await docBlock("yaml", "- name: elector"));
+  const commands = (await docCommands()).filter((each) => each.startsWith("democracy "));
+  for (const command of [...commands, `democracy ${container.args.join(" ")}`]) {
+    const [, name = "", ...args] = command.replace(/ -- .*/u, "").split(/[ =]/u);
+    const known = optionsOf(SETTINGS[name] ?? []).map(({ long }) => long);
+    assertEquals(
+      args.filter((arg) => arg.startsWith("--") && !known.includes(arg)),
+      [],
+      `unknown flags in "${command}"`,
+    );
+  }
+});
+
+Deno.test("the SQL example refuses an older token", async () => {
+  const [guard = "", write = ""] = (await docBlock("sql", "UPDATE accounts_lock")).split(";");
+  const database = new DatabaseSync(":memory:");
+  try {
+    database.exec("CREATE TABLE accounts_lock AS SELECT 'billing' AS name, 0 AS token");
+    database.exec("CREATE TABLE accounts AS SELECT 42 AS id, 100 AS balance");
+    const changed = [5, 5, 7, 5].map((token) => database.prepare(guard).run({ token }).changes);
+    assertEquals(changed, [1, 1, 1, 0], "token 5 should pass until token 7 has written");
+    assertEquals(database.prepare(write).run().changes, 1, "the guarded write should change the account");
+  } finally {
+    database.close();
+  }
+});
+
+Deno.test("the Deno KV example refuses an older token", async () => {
+  const program = `using kv = await Deno.openKv(":memory:");
+    for (const [total, token] of [5, 7, 5].entries()) {
+      try { ${await docBlock("ts", "const entry = await kv.get")} } catch ({ message }) { console.log(message); }
+    }
+    console.log(JSON.stringify((await kv.get(["billing"])).value));`;
+  const { stdout, stderr } = await capture(Deno.execPath(), [
+    "eval",
+    "--no-config",
+    "--ext=ts",
+    "--unstable-kv",
+    program,
+  ]);
+  assertEquals(stdout, 'A newer leader has written\n{"token":7,"total":1}\n', `token 7 should win: ${stderr}`);
+});
+
+Deno.test("every documented test command selects a test", async () => {
+  const files = await testFiles();
+  for (const command of await commandsLike(/^deno task test tests\//u)) {
+    assert(files.some((file) => isIn(file, command.split(" ")[3]!)), `"${command}" should select a test`);
+  }
+});
