@@ -18,7 +18,7 @@ function generatedFrom(config: Config): Record<string, string> {
   return {
     "package.json": `${JSON.stringify({ "//": NOTICE, ...manifest, private: true, scripts }, null, 2)}\n`,
     "src/cli/version.ts": `/**\n * ${NOTICE}\n *\n * @module\n */\n\n` +
-      `/** The version of the package. */\nexport const VERSION = "${config.version}";\n`,
+      `export const VERSION = "${config.version}";\n`,
   };
 }
 

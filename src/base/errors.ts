@@ -190,9 +190,7 @@ export class StateError extends DemocracyError {
 export interface ErrorData {
   /** The class of the error. */
   readonly name: string;
-  /** The error message. */
   readonly message: string;
-  /** The stack trace. */
   readonly stack: string | undefined;
 }
 

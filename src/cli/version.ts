@@ -4,5 +4,4 @@
  * @module
  */
 
-/** The version of the package. */
 export const VERSION = "0.2.0";

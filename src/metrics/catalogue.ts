@@ -25,7 +25,6 @@ export interface DurationsPoint {
 
 /** The source of metric values. */
 export interface Source {
-  /** The member. */
   readonly democracy: Democracy;
   /** Leader changes by reason. See `LeaderChanges`. */
   readonly changes: ReadonlyMap<string, number>;

@@ -70,7 +70,7 @@ function doubtAbout(line: string): string | undefined {
   return /[\p{L}\p{N}]/u.test(text) ? undefined : "it has no letter or digit";
 }
 
-/** The entry of the option `secret` that a line stands for. */
+/** Returns the secret in a line, without its `(secret) ` prefix, or null for `(unsealed)`. */
 export function secretOfLine(line: string): string | null {
   if (line.startsWith(LITERAL)) return line.slice(LITERAL.length);
   return line === UNSEALED ? null : line;

@@ -20,7 +20,6 @@ import { type Feed, formatEvent, Streams } from "./streams.ts";
 
 /** Options for a {@linkcode Sidecar}. */
 export interface SidecarOptions {
-  /** The member to expose. */
   readonly democracy: Democracy;
   /** The cluster name shown in responses. */
   readonly cluster: string;

@@ -13,7 +13,7 @@ import { AddressInUseError, BindError, PermissionError } from "../base/errors.ts
 import { isOffline, localHosts } from "./interfaces.ts";
 
 const SYSTEM_BUFFER_BYTES = 1_048_576;
-/** Linux doubles this size. */
+/** The least that Deno allocates for each datagram it receives. See `setReceiveBuffer`. */
 const DATAGRAM_BUFFER_BYTES = 8192;
 /** Deno reports a socket as closed before its port is free. Retry, so that a restarting service does not fail. */
 const IN_USE = { tries: 10, pause: 20 } as const;

@@ -16,7 +16,6 @@ import { pageResponse } from "./respond.ts";
 /** Options for a {@linkcode MemberPage}. */
 export interface MemberPageOptions {
   readonly democracy: Democracy;
-  /** The cluster name. */
   readonly cluster: string;
   /** The member's own `timeout`, in ms. */
   readonly timeout: number;

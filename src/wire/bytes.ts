@@ -49,7 +49,6 @@ export class ByteWriter {
     this.#view = new DataView(buffer.buffer, buffer.byteOffset, buffer.byteLength);
   }
 
-  /** Rewinds to the start of the buffer. */
   reset(): void {
     this.#length = 0;
   }

@@ -5,7 +5,6 @@
  * @module
  */
 
-/** An element. */
 export interface Element extends EventTarget {
   textContent: string | null;
   hidden: boolean;
@@ -52,7 +51,6 @@ function fill(element: Element, attributes: Readonly<Record<string, string>>, co
   return element;
 }
 
-/** Creates an HTML element. */
 export function html(
   tag: string,
   attributes: Readonly<Record<string, string>> = {},
@@ -61,7 +59,6 @@ export function html(
   return fill(page().createElement(tag), attributes, contents);
 }
 
-/** Creates an SVG element. */
 export function svg(
   tag: string,
   attributes: Readonly<Record<string, string>> = {},

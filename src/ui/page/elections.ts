@@ -40,7 +40,6 @@ export function choose(elections: Iterable<NamedLead>, filter: string, latest: b
   return { rows: found.slice(0, ROWS_SHOWN), shares, found: found.length };
 }
 
-/** The table. */
 export class Elections {
   readonly #section = byId("elections");
   readonly #rows = byId("elections-rows");

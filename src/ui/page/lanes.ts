@@ -57,7 +57,6 @@ export interface Shown {
 /** How far live reports from two members may be out of order, in ms. */
 const SETTLING = 1000;
 
-/** The timeline view. */
 export class Lanes {
   readonly #root = byId("lanes");
   readonly #axis = byId("axis");

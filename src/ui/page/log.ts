@@ -11,7 +11,6 @@ import { type Clock, formatTime } from "./words.ts";
 /** Maximum lines displayed. */
 const SHOWN = 60;
 
-/** The list. */
 export class Log {
   readonly #list = byId("log");
   #first: Note | undefined;

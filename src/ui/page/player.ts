@@ -19,7 +19,6 @@ export function advance(at: number, elapsed: number, speed: number, end: number)
   return Math.min(end, at + elapsed * speed);
 }
 
-/** The controls. */
 export class Player {
   /** The time shown. */
   at: number;

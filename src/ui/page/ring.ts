@@ -27,7 +27,6 @@ interface Figure {
   pulsed: number;
 }
 
-/** The ring view. */
 export class Ring {
   readonly #root = byId("ring");
   readonly #lines = byId("ring-lines");

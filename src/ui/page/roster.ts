@@ -68,7 +68,6 @@ interface Card {
   readonly buttons: readonly Element[];
 }
 
-/** The list. */
 export class Roster {
   readonly #list = byId("roster");
   readonly #act: Act | undefined;
