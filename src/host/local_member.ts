@@ -57,8 +57,8 @@ export class LocalMember {
   readonly #logger: Journal;
   /** Aborts with a reason when this member closes or fails. */
   readonly #over = new AbortController();
-  /** Pending resignations. Each resolves with the reason why the named successor cannot lead, if any. */
-  readonly #resignations = new Requests<string | undefined>();
+  /** Resignations, withdrawals and updates that await the loop. An answer says why a named successor cannot lead. */
+  readonly #requests = new Requests<string | undefined>();
   /** Functions that unregister the process exit handlers. */
   readonly #callOffs: (() => void)[] = [];
   #closing: Promise<void> | undefined;
@@ -110,7 +110,7 @@ export class LocalMember {
     this.#owner = {
       self: this.roster.self,
       over: this.#over.signal,
-      requests: this.#resignations,
+      requests: this.#requests,
       minter: fencing && new Minter(fencing, settings.timeout, this.host.clock),
       clock: this.host.clock,
       timers: platform?.timers ?? this.host.clock,
@@ -161,7 +161,7 @@ export class LocalMember {
     this.roster.updateSelf({ ...changes, metadata: metadata === undefined ? undefined : parseMetadata(metadata) });
     const handles = changes.eligible === false ? this.#handles() : [];
     const keep = keptBy(handles);
-    const applied = this.#resignations.open((request) => this.host.post({ type: "update", request, keep, ...changes }));
+    const applied = this.#requests.open((request) => this.host.post({ type: "update", request, keep, ...changes }));
     const handOvers = handles.map((handle) => handle.giveAway({ aside: 0 }));
     return this.awaitable(handles, Promise.all([applied, ...handOvers]).then(() => {}));
   }
@@ -279,7 +279,7 @@ export class LocalMember {
   }
 
   #endRequests(): void {
-    this.#resignations.end(undefined);
+    this.#requests.end(undefined);
     for (const callOff of this.#callOffs) callOff();
   }
 
@@ -330,7 +330,7 @@ export class LocalMember {
         return this.#logger.warn(news.text);
       default:
         // Only `done` remains. Any other unhandled report would fail to compile here.
-        this.#resignations.answer(news.request, news.obstacle);
+        this.#requests.answer(news.request, news.obstacle);
     }
   }
 
