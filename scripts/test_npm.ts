@@ -7,7 +7,7 @@
  */
 
 import { buildNpm, OUTPUT } from "./build_npm.ts";
-import { writeExamples } from "../tests/docs/example_files.ts";
+import { writeExamples } from "../tests/examples.ts";
 import { capture, print, ROOT, type RunOptions, show } from "./harness/process.ts";
 import { INLINED, rangesOf, readConfig } from "./npm/manifest.ts";
 import { lintPackage } from "./npm/lint.ts";

@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import config from "../deno.json" with { type: "json" };
 import { capture, mustRun } from "../scripts/harness/process.ts";
 import { NPM } from "../scripts/npm/runtimes.ts";
-import { commandsLike, docBlock } from "./docs/pages.ts";
+import { commandsLike, docBlock } from "./doc_pages.ts";
 import { startNpmRegistry } from "./registry/npm_registry.ts";
 import { type Folder, repositoryCopy, temporaryFolder } from "./repository_copy.ts";
 

@@ -73,6 +73,7 @@ const ROOM = /^(?:scripts\/(?:bench|demo|kubernetes|simulate|test|tidy)(?=\/|\.t
 /** The other areas that each area may import. `tests/scripts/` needs no entry. */
 const ABOUT: Readonly<Record<string, readonly string[]>> = {
   "scripts/test": ["scripts/kubernetes"],
+  "tests/docs": ["scripts/bench", "scripts/demo", "scripts/simulate", "scripts/test", "tests/npm"],
   "tests/kubernetes": ["scripts/kubernetes"],
   "tests/releases": ["tests/kubernetes"],
   "tests/simulation": ["scripts/simulate"],

@@ -4,7 +4,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { freeAddresses } from "../../scripts/harness/addresses.ts";
 import { Command, runCli } from "../../scripts/harness/command.ts";
 import { until } from "../../scripts/harness/waiting.ts";
-import { commandsLike } from "../docs/pages.ts";
+import { commandsLike } from "../doc_pages.ts";
 
 /** A lease that outlasts a busy machine, without the wait of a cold start. */
 const PATIENT = { DEMOCRACY_TIMEOUT: "30s", DEMOCRACY_QUARANTINE: "until-idle" };

@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { parse } from "yaml";
 import { capture, type RunResult } from "../../scripts/harness/process.ts";
-import { docBlock } from "../docs/pages.ts";
+import { docBlock } from "../doc_pages.ts";
 import { toolTest } from "../tools.ts";
 
 /** Saves `text` as `file` in an empty folder, and runs a command there that must succeed. */

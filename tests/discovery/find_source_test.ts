@@ -6,7 +6,7 @@ import { parseAddress } from "../../src/base/address.ts";
 import { type FindOptions, findSource, type LocalNetwork } from "../../src/discovery/find_source.ts";
 import { resolveOptions } from "../../src/options/options.ts";
 import { canBind, routeFrom } from "../../src/transport/routes.ts";
-import { docBlock } from "../docs/pages.ts";
+import { docBlock } from "../doc_pages.ts";
 
 const NAMES = { alpha: ["10.0.0.1"], beta: ["10.0.0.2"], gamma: ["10.0.0.3"] };
 const NEVER = new AbortController().signal;

@@ -10,7 +10,7 @@ import { subLane } from "../../scripts/harness/addresses.ts";
 import { follow, mustRun } from "../../scripts/harness/process.ts";
 import { SMOKE_NOTICE } from "../../scripts/harness/smoke.ts";
 import { runJobs } from "../../scripts/test/pool.ts";
-import { commandsLike } from "./pages.ts";
+import { commandsLike } from "../doc_pages.ts";
 import { repositoryCopy } from "../repository_copy.ts";
 
 /** Commands that run at once. They mostly wait for leases to end. */

@@ -16,7 +16,7 @@ import { parseScale } from "../../scripts/simulate/scale/arguments.ts";
 import { isIn, modulesIn, testFiles } from "../../scripts/test/groups.ts";
 import { optionsOf } from "../../src/cli/flags.ts";
 import * as cli from "../../src/cli/settings.ts";
-import { type Block, commandsLike, docBlock, docBlocks, docCommands, readPages } from "./pages.ts";
+import { type Block, commandsLike, docBlock, docBlocks, docCommands, readPages } from "../doc_pages.ts";
 
 /** The language and beginning that each call of `docBlock` in the tests asks for. */
 async function requestedBlocks(): Promise<{ language: string; beginning: string }[]> {

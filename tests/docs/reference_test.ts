@@ -7,7 +7,7 @@ import { EVENT_NAMES } from "../../src/base/message_name.ts";
 import { Counters, SUSPICIOUS } from "../../src/ipc/counters.ts";
 import { DURATIONS, NUMBERS } from "../../src/metrics/catalogue.ts";
 import { resolveOptions } from "../../src/options/options.ts";
-import { readPages } from "./pages.ts";
+import { readPages } from "../doc_pages.ts";
 
 const PAGES = await readPages();
 

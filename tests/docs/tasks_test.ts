@@ -5,7 +5,7 @@ import { capture, follow, ROOT, type RunOptions } from "../../scripts/harness/pr
 import { until } from "../../scripts/harness/waiting.ts";
 import { parseScale } from "../../scripts/simulate/scale/arguments.ts";
 import { EXPERIMENTS } from "../../scripts/simulate/scale/experiments.ts";
-import { commandsLike } from "./pages.ts";
+import { commandsLike } from "../doc_pages.ts";
 import { repositoryCopy } from "../repository_copy.ts";
 
 const LIMIT = 240_000;

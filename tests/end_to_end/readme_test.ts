@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertGreater, assertMatch } from "@std/assert";
 import { fileURLToPath } from "node:url";
-import { firstSteps } from "../docs/pages.ts";
+import { firstSteps } from "../doc_pages.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { freeAddresses } from "../../scripts/harness/addresses.ts";
 import { until } from "../../scripts/harness/waiting.ts";

@@ -3,7 +3,7 @@ import { parse } from "yaml";
 import { PrometheusText } from "../../src/metrics/mod.ts";
 import { capture, ROOT } from "../../scripts/harness/process.ts";
 import { agreed, withCluster } from "../../scripts/harness/members.ts";
-import { docBlock } from "../docs/pages.ts";
+import { docBlock } from "../doc_pages.ts";
 import { type Tool, toolTest } from "../tools.ts";
 import { respell, respellings, scrapes } from "./scrapes.ts";
 

@@ -1,5 +1,5 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { commandsLike } from "../docs/pages.ts";
+import { commandsLike } from "../doc_pages.ts";
 import { type Registry, startRegistry } from "./registry.ts";
 
 const { name, version } = JSON.parse(await Deno.readTextFile(new URL("../../deno.json", import.meta.url)));

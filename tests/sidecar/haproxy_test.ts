@@ -3,7 +3,7 @@ import { capture } from "../../scripts/harness/process.ts";
 import { Command } from "../../scripts/harness/command.ts";
 import { freeAddresses } from "../../scripts/harness/addresses.ts";
 import { sleep } from "../../scripts/harness/waiting.ts";
-import { docBlock } from "../docs/pages.ts";
+import { docBlock } from "../doc_pages.ts";
 import { type Tool, toolTest } from "../tools.ts";
 
 const HAPROXY: Tool = { program: "haproxy", probe: ["-v"], debian: "haproxy" };

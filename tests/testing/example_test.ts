@@ -1,6 +1,6 @@
 // Registers the Deno test of docs/testing.md as it stands.
 import { pathToFileURL } from "node:url";
-import { writeExamples } from "../docs/example_files.ts";
+import { writeExamples } from "../examples.ts";
 
 const folder = await Deno.makeTempDir({ prefix: "democracy_examples_" });
 try {

@@ -3,7 +3,7 @@ import type { MemberInfo } from "../../src/core/effect.ts";
 import type { AliveRumor, Message, Status } from "../../src/core/message/message.ts";
 import { type Clues, hintOf, HINTS, isSuspicious } from "../../src/worker/diagnostics/hints.ts";
 import { SUSPICIOUS } from "../../src/ipc/counters.ts";
-import { docBlock } from "../docs/pages.ts";
+import { docBlock } from "../doc_pages.ts";
 
 const SELF = { id: "m0", source: "10.0.0.7:1" };
 const MEMBERS: readonly MemberInfo[] = [

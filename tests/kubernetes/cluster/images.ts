@@ -11,7 +11,7 @@ import { capture, mustRun, ROOT } from "../../../scripts/harness/process.ts";
 import { onPath } from "../../../scripts/kubernetes/program_cache.ts";
 import { UnavailableError } from "../../../scripts/kubernetes/unavailable_error.ts";
 import { INSTALL, NPM } from "../../../scripts/npm/runtimes.ts";
-import { docBlock } from "../../docs/pages.ts";
+import { docBlock } from "../../doc_pages.ts";
 import { copyProgram, packImage } from "./image.ts";
 import { PAUSE } from "./node.ts";
 

@@ -9,7 +9,7 @@ import { parse } from "yaml";
 import { follow } from "../../../scripts/harness/process.ts";
 import { sleep } from "../../../scripts/harness/waiting.ts";
 import { at, listAt } from "../../../src/kubernetes/json.ts";
-import { docBlock } from "../../docs/pages.ts";
+import { docBlock } from "../../doc_pages.ts";
 import type { Application } from "./application.ts";
 import type { Cluster } from "./cluster.ts";
 import { eventually } from "./eventually.ts";

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { until } from "../../../scripts/harness/waiting.ts";
 import type { ControlPlane } from "../../../scripts/kubernetes/control_plane.ts";
-import { docBlock } from "../../docs/pages.ts";
+import { docBlock } from "../../doc_pages.ts";
 import { LOOPBACKS } from "../../../scripts/harness/loopbacks.ts";
 import { Proxy } from "../proxy.ts";
 import { makePodAccess, planeTest } from "./plane.ts";

@@ -1,6 +1,6 @@
 import { assert, assertMatch } from "@std/assert";
 import { capture } from "../../../scripts/harness/process.ts";
-import { commandsLike } from "../../docs/pages.ts";
+import { commandsLike } from "../../doc_pages.ts";
 import { HAS_CONTROL_PLANE } from "./plane.ts";
 
 Deno.test("control plane: the documented script starts one and stops it", { ignore: !HAS_CONTROL_PLANE }, async () => {

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { ROOT } from "../../scripts/harness/process.ts";
-import { pagePaths } from "../../scripts/npm/documents.ts";
+import { ROOT } from "../scripts/harness/process.ts";
+import { pagePaths } from "../scripts/npm/documents.ts";
 
 /** The text of every page, by path. */
 export async function readPages(): Promise<Map<string, string>> {

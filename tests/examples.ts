@@ -4,7 +4,7 @@
  * @module
  */
 
-import { docBlock } from "./pages.ts";
+import { docBlock } from "./doc_pages.ts";
 
 /** Writes the examples into `folder`. */
 export async function writeExamples(folder: string): Promise<void> {
