@@ -145,7 +145,7 @@ describe("package", () => {
     const program = `import { Democracy } from "@polis/democracy"; new Democracy({ source: 5 });`;
     const args = ["--enable-source-maps", "--input-type=module", "--eval", program];
     const { stderr } = await execute(process.execPath, args, { cwd: import.meta.dirname }).catch((error) => error);
-    assert.match(stderr, /^ {4}at new Democracy \(.*src[\\/]democracy\.ts:\d+:\d+\)$/m);
+    assert.match(stderr, /^ {4}at new Democracy \(.*api[\\/]democracy\.ts:\d+:\d+\)$/m);
     assert.match(stderr, /^ {4}at resolveOptions \(.*options[\\/]options\.ts:\d+:\d+\)$/m);
   });
 
@@ -161,8 +161,8 @@ describe("package", () => {
         await first.close();`,
         "--enable-source-maps",
       );
-      const [, line] = /democracy[\\/]src[\\/]transport[\\/]udp\.ts:(\d+)/.exec(stdout) ?? assert.fail(stdout);
-      const source = await readFile(new URL("./src/transport/udp.ts", process.env.POLIS_SOURCE), "utf8");
+      const [, line] = /democracy[\\/]src[\\/]transport[\\/]open_socket\.ts:(\d+)/.exec(stdout) ?? assert.fail(stdout);
+      const source = await readFile(new URL("./src/transport/open_socket.ts", process.env.POLIS_SOURCE), "utf8");
       assert.match(source.split("\n")[line - 1], /new AddressInUseError/);
     });
   }
