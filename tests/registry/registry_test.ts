@@ -1,7 +1,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { capture } from "../../scripts/harness/process.ts";
 import { jsrFiles, stageJsr } from "../../scripts/release/jsr.ts";
-import { commandsLike } from "../readme.ts";
+import { commandsLike } from "../doc_pages.ts";
 import { type Registry, startRegistry } from "./registry.ts";
 
 const { name, version } = JSON.parse(await Deno.readTextFile(new URL("../../deno.json", import.meta.url)));
