@@ -45,26 +45,17 @@ export function isPublished(path: string): boolean {
   return path === "mod.ts" || path.startsWith("src/");
 }
 
-/** The core's layers, from the top. A file may import from its own layer and lower ones. */
-const CORE_FLOORS = [
-  /^src\/core\/[^/]+\.ts$/,
-  /^src\/core\/election\//,
-  /^src\/core\/membership\//,
-  /^src\/core\/message\//,
-  /^src\/core\/util\//,
-];
+/** The core's folders, from the top. A file may import from its own and lower ones. */
+const CORE_FLOORS = ["", "election", "membership", "lease", "context", "voters", "message", "util"];
 
-/** Files in the core's top directory that belong to its bottom layer. */
+/** The files in the core's top directory that make up the layer "context". Any layer may import the types of effects. */
 const CORE_BOTTOM = ["context", "drop", "effect", "input", "saved_state"].map((name) => `src/core/${name}.ts`);
 
 function coreProblem(path: string, target: string): string | undefined {
-  if (!path.startsWith("src/core/") || CORE_BOTTOM.includes(target)) return undefined;
+  if (!path.startsWith("src/core/") || target === "src/core/effect.ts") return undefined;
   const floorOf = (file: string): number =>
-    CORE_BOTTOM.includes(file) ? CORE_FLOORS.length : CORE_FLOORS.findIndex((floor) => floor.test(file));
-  const [from, to] = [floorOf(path), floorOf(target)];
-  // Effects contain messages.
-  const isBottom = from === CORE_FLOORS.length && /^src\/core\/(message|util)\//.test(target);
-  return to >= from || isBottom ? undefined : `imports ${target}: that file is in a higher layer`;
+    CORE_FLOORS.indexOf(CORE_BOTTOM.includes(file) ? "context" : /^src\/core\/(\w+)\//.exec(file)?.[1] ?? "");
+  return floorOf(target) >= floorOf(path) ? undefined : `imports ${target}: that file is in a higher layer`;
 }
 
 /** Matches an area of the scripts or tests. Shared code belongs in `scripts/harness/` or directly in `tests/`. */

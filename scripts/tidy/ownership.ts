@@ -1,6 +1,6 @@
 /**
- * Checks that each part of the core (membership and election) writes only its own state. A part may read the other's
- * state but must change it through the other's functions.
+ * Checks that each part of the core writes only its own state. A part may read another's state but must change it
+ * through that part's functions. So no policy can grant a vote, and the voter set has one writer.
  *
  * @module
  */
@@ -16,7 +16,7 @@ export interface Trespass {
   readonly message: string;
 }
 
-const PARTS = ["membership", "election"] as const;
+const PARTS = ["membership", "election", "lease", "voters"] as const;
 type Part = typeof PARTS[number];
 
 /** Built-in methods that change their collection. */
@@ -39,7 +39,7 @@ const MUTATORS = [
 const ACCESSORS = ["get", "at", "find", "findLast", "values", "entries", "subarray"];
 /** Built-in functions that change their first argument. */
 const WRITERS = /^(Object|Reflect)\.(assign|set|defineProperty|defineProperties|deleteProperty|setPrototypeOf)$/;
-/** Both parts hold the context, and both may write it. */
+/** All parts hold the context, and may write it. */
 const SHARED = "/src/core/context.ts";
 
 function partOf(node: ts.Node | undefined): Part | undefined {

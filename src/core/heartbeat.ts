@@ -63,7 +63,7 @@ export function heartbeat(self: MemberState): void {
   const voters = stands(self) || isAboutToStand(election) || seeksQuorum(election);
   findTurns(membership, {
     voters,
-    absent: votes(membership) && isQuarantined(election.lease),
+    absent: votes(membership) && isQuarantined(self.lease),
     fullPace: !follows(self) || isListNews(election),
     isClose: (peer) => isClose(self, peer),
   });

@@ -11,10 +11,10 @@ import type { MemberState } from "./state.ts";
 
 /** Replaces the boot if it has outlived a clock jump and has a key. */
 export function reviewBoot(self: MemberState): void {
-  const { context, membership, election } = self;
+  const { context, membership, lease } = self;
   if (!self.isBootSpent || context.config.hasKey !== true) return;
   self.isBootSpent = false;
-  suspend(election.lease);
+  suspend(lease);
   const boot = drawBoot(membership);
   context.config = { ...context.config, boot };
   context.effects.unshift({ kind: "reboot", boot });

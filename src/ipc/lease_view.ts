@@ -74,7 +74,7 @@ export class LeaseView {
 
   constructor(
     leases: SharedLeases,
-    buffer = new SharedArrayBuffer(Seqlock.bytes(CELL_NUMBERS) + Silence.BYTES),
+    buffer: SharedArrayBuffer = new SharedArrayBuffer(Seqlock.bytes(CELL_NUMBERS) + Silence.BYTES),
     clock: LeaseClock = new LeaseClock(),
   ) {
     this.#clock = clock;

@@ -5,7 +5,7 @@
  */
 
 import type { Clock } from "../base/clock.ts";
-import { leaseLength } from "../core/election/lease.ts";
+import { leaseLength } from "../core/lease/length.ts";
 import type { MemberConfig } from "../core/input.ts";
 import { REST } from "../core/rhythm.ts";
 import type { Settings } from "../options/options.ts";

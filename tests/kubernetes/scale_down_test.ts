@@ -35,6 +35,7 @@ Deno.test(
         const warnings: string[] = [];
         const quiet = { debug() {}, info() {}, warn() {}, error() {} };
         scale(3);
+        const watches = api.requests("watch").length + (kind === "dns" ? 0 : PODS.length);
         const [last, ...others] = PODS.map((ip, index) =>
           new Democracy({
             ...{ source: `${ip}:${port}`, peers: discover(port), clusterSize: 3, interval: 50, timeout: 300 },
@@ -44,6 +45,8 @@ Deno.test(
         ) as [Democracy, ...Democracy[]];
         try {
           await until("the first pod is ready", () => last.isReady(), 20_000);
+          // The fake server does not replay what happened before a watch began.
+          await until("all watch", () => api.requests("watch").length >= watches, 20_000);
           await Promise.all(others.map((other) => other.close()));
           warnings.length = 0;
           scale(1);

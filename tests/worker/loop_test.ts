@@ -2,8 +2,8 @@ import { assert, assertEquals } from "@std/assert";
 import { type Clock, SYSTEM_CLOCK } from "../../src/base/clock.ts";
 import { LeaseClock } from "../../src/ipc/lease_clock.ts";
 import { Counters } from "../../src/ipc/counters.ts";
-import { SharedLeases } from "../../src/ipc/lease_view.ts";
-import { SharedView } from "../../src/ipc/shared_view.ts";
+import { LeaseView, SharedLeases } from "../../src/ipc/lease_view.ts";
+import { Stamp } from "../../src/ipc/stamp.ts";
 import { type Options, resolveOptions } from "../../src/options/options.ts";
 import type { Bind, DatagramHandlers } from "../../src/transport/datagram.ts";
 import { Backlog } from "../../src/ipc/backlog.ts";
@@ -17,7 +17,8 @@ import { block, until } from "../../scripts/harness/waiting.ts";
 
 interface Bench {
   readonly port: Port<LoopCommand, LoopReport>;
-  readonly view: SharedView;
+  readonly view: LeaseView;
+  readonly stamp: Stamp;
   readonly counters: Counters;
   readonly reports: LoopReport[];
   readonly sockets: { handlers: DatagramHandlers; closed: boolean }[];
@@ -51,7 +52,8 @@ function start(options: StartOptions = {}): Bench {
     });
   };
   serve(far, options.bind ?? bind, options.clock);
-  const view = new SharedView();
+  const [leases, stamp] = [new SharedLeases(), new Stamp()];
+  const view = new LeaseView(leases);
   const counters = new Counters();
   const { settings } = resolveOptions({
     source: "127.0.0.1:12345",
@@ -63,12 +65,13 @@ function start(options: StartOptions = {}): Bench {
     broadcast: false,
   });
   const now = (options.clock instanceof VirtualClock ? options.clock : SYSTEM_CLOCK).now();
-  view.stamp(now);
+  stamp.write(now);
   port.post({
     type: "start",
     settings,
     view: view.buffer,
-    leases: new SharedLeases().buffer,
+    leases: leases.buffer,
+    stamp: stamp.buffer,
     counters: counters.buffer,
     backlog: new Backlog().buffer,
     entropy: drawEntropy(),
@@ -80,7 +83,7 @@ function start(options: StartOptions = {}): Bench {
   });
   const hears = (type: LoopReport["type"]): Promise<void> =>
     until(`the loop says ${type}`, () => reports.some((report) => report.type === type));
-  return { port, view, counters, reports, sockets, hears };
+  return { port, view, stamp, counters, reports, sockets, hears };
 }
 
 function lead({ port }: Bench): void {
@@ -152,14 +155,14 @@ Deno.test("incoming traffic is counted", async () => {
 Deno.test("a thread that stops stamping loses the lead, and regains it", async () => {
   const bench = start({ watched: true });
   lead(bench);
-  const stamping = setInterval(() => bench.view.stamp(performance.now()), 10);
+  const stamping = setInterval(() => bench.stamp.write(performance.now()), 10);
   await bench.hears("elected");
   clearInterval(stamping);
   await bench.hears("resigned");
   const resigned = bench.reports.find((report) => report.type === "resigned");
   assertEquals(resigned?.type === "resigned" && resigned.reason, "stalled");
   assert(!bench.view.isLeader());
-  const stamps = setInterval(() => bench.view.stamp(performance.now()), 10);
+  const stamps = setInterval(() => bench.stamp.write(performance.now()), 10);
   await until("it leads again", () => bench.view.isLeader());
   clearInterval(stamps);
   bench.port.post({ type: "close" });
@@ -185,7 +188,7 @@ Deno.test("a stamp that arrives while the loop is preempted does not prolong lat
   const preemptedNow = (): number => {
     const reading = time.now();
     if (preemptions-- > 0) skipped += 100;
-    bench.view.stamp(time.now());
+    bench.stamp.write(time.now());
     return reading;
   };
   const bench = start({ watched: true, clock: { ...time, now: preemptedNow } });
@@ -193,7 +196,11 @@ Deno.test("a stamp that arrives while the loop is preempted does not prolong lat
   await bench.hears("elected");
   preemptions = 20;
   // A wall clock that stands still leaves only the monotonic deadline.
-  const view = new SharedView(bench.view.buffer, new LeaseClock({ ...time, wall: () => 0 }));
+  const view = new LeaseView(
+    new SharedLeases(bench.view.share().leases),
+    bench.view.buffer,
+    new LeaseClock({ ...time, wall: () => 0 }),
+  );
   await until("the loop leads after the preemptions", () => preemptions < -20 && view.isLeader());
   const remaining = view.remaining();
   bench.port.post({ type: "close" });

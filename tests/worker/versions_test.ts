@@ -5,8 +5,8 @@
 
 import { assertEquals, assertGreater } from "@std/assert";
 import { Counters } from "../../src/ipc/counters.ts";
-import { SharedLeases } from "../../src/ipc/lease_view.ts";
-import { SharedView } from "../../src/ipc/shared_view.ts";
+import { LeaseView, SharedLeases } from "../../src/ipc/lease_view.ts";
+import { Stamp } from "../../src/ipc/stamp.ts";
 import { resolveOptions } from "../../src/options/options.ts";
 import type { Bind, DatagramHandlers } from "../../src/transport/datagram.ts";
 import { BOOT_BYTES, INTEGER_BYTES } from "../../src/core/message/size.ts";
@@ -49,7 +49,7 @@ function later(datagram: Uint8Array): Uint8Array[] {
 
 interface Member {
   readonly port: Port<LoopCommand, LoopReport>;
-  readonly view: SharedView;
+  readonly view: LeaseView;
   readonly counters: Counters;
   readonly reports: LoopReport[];
 }
@@ -81,7 +81,7 @@ class Hub {
       return Promise.resolve({ address, send, close });
     };
     serve(far, bind);
-    const [view, counters] = [new SharedView(), new Counters()];
+    const [view, counters] = [new LeaseView(new SharedLeases()), new Counters()];
     const { settings } = resolveOptions({
       ...{ source, peers: [], cluster: CLUSTER, id: `m${index}`, weight: 9 - index, broadcast: false },
       ...{ interval: 50, timeout: 500, channels: ["news"] },
@@ -90,7 +90,8 @@ class Hub {
       ...{ type: "start", settings, view: view.buffer, counters: counters.buffer, backlog: new Backlog().buffer },
       entropy: drawEntropy(),
       latch: new Latch().buffer,
-      leases: new SharedLeases().buffer,
+      leases: view.share().leases,
+      stamp: new Stamp().buffer,
       ...{ sentAt: performance.now(), watched: false, fenced: false },
     });
     port.post({ type: "peers", addresses, clusterSize: addresses.length });

@@ -9,32 +9,40 @@ import type { Mutant } from "./mutant.ts";
 export const CANDIDACIES: readonly Mutant[] = [
   {
     bug: "a candidacy outlives a lease",
-    changes: [{ of: "endLapsedLease", without: ["isOutdated"] }],
+    changes: [{ of: "reviewCandidacy", without: ["isOutdated"] }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
   {
     bug: "a named candidacy outlives a lease",
-    changes: [{ of: "review", in: "named/bids", without: ["isOutdated"] }],
+    changes: [{ of: "reviewLeases", without: ["isOutdated"] }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
   {
     bug: "a candidacy goes on without its own vote",
-    changes: [{ of: "endLapsedLease", without: ["votes", "isVoteFree"] }],
+    changes: [{ of: "reviewCandidacy", without: ["votes", "isVoteFree"] }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
   {
     bug: "a candidacy goes on while stalled",
-    changes: [{ of: "setStalled", without: ["stepBack"] }],
+    changes: [{
+      of: "setStalled",
+      instead:
+        "(real, self, stalled) => candidacyIn(self)?.elected === false ? self.stalled = stalled : real(self, stalled)",
+    }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
   {
     bug: "a candidacy goes on while closing",
-    changes: [{ of: "withdraw", without: ["stepBack"] }, { of: "standDown", without: ["stepBack"] }],
+    changes: [{
+      of: "stepDown",
+      instead:
+        "(real, self, ...how) => candidacyIn(self)?.elected === false ? self.closing = true : real(self, ...how)",
+    }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
   {
     bug: "a named candidacy goes on while stalled or closing",
-    changes: [{ of: "giveUp", swap: ["makeWay", "void"] }],
+    changes: [{ of: "standDown", swap: ["stepBack", "void"] }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
   {
@@ -49,16 +57,18 @@ export const CANDIDACIES: readonly Mutant[] = [
   },
   {
     bug: "a term is released only to voters that are alive",
-    changes: [{ of: "endCandidacy", without: ["claimed", "told"] }],
+    changes: [{
+      of: "releaseTerm",
+      instead: "(real, self, released, claimed) => real(self, released, claimed.filter((peer) => peer.alive))",
+    }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
   {
     bug: "a named term is released only to voters that granted it",
     changes: [{
-      of: "end",
-      in: "named/bids",
+      of: "finish",
       instead:
-        "(real, self, made, ...rest) => { for (const peer of made.claimed.keys()) if (!made.granted.has(peer.address)) made.claimed.delete(peer); real(self, made, ...rest); }",
+        "(real, self, candidacy, ending) => { const { claimed } = participationIn(self, candidacy.election); for (const peer of claimed.keys()) if (!candidacy.granted.has(peer.address)) claimed.delete(peer); real(self, candidacy, ending); }",
     }],
     byTests: "tests/core/candidacy_end_test.ts",
   },

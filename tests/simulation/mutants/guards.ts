@@ -14,7 +14,7 @@ export const GUARDS: readonly Mutant[] = [
   },
   {
     bug: "a deferred claim still counts as in office",
-    changes: [{ of: "reviewDeferred", without: ["inOffice"] }],
+    changes: [{ of: "deferClaim", without: ["inOffice"] }],
     byTests: "tests/core/vote_guards_test.ts",
   },
   {
@@ -24,12 +24,12 @@ export const GUARDS: readonly Mutant[] = [
   },
   {
     bug: "an older vote replaces a newer one of the same process",
-    changes: [{ of: "refusalOf", without: ["holder", "boot", "from", "term", "stale-term"] }],
+    changes: [{ of: "refusalOf", without: ["isHolder", "term", "stale-term"] }],
     byTests: "tests/core/vote_guards_test.ts",
   },
   {
     bug: "a release of an older term frees a newer vote",
-    changes: [{ of: "release", without: ["ballot", "term"] }],
+    changes: [{ of: "release", without: ["state", "term"] }],
     byTests: "tests/core/vote_guards_test.ts",
   },
   {
@@ -37,7 +37,7 @@ export const GUARDS: readonly Mutant[] = [
     changes: [{
       of: "forceEnds",
       instead:
-        "(real, self, holder) => real(self, holder && { ...holder, epoch: self.voting.supports.get(holder.boot)?.epoch })",
+        "(real, self, holder) => real(self, holder && { ...holder, epoch: self.acceptor.supports.get(holder.boot)?.epoch })",
     }],
     byTests: "tests/core/support_test.ts",
   },
@@ -46,7 +46,7 @@ export const GUARDS: readonly Mutant[] = [
     changes: [{
       of: "support",
       instead:
-        "(real, self, from, request) => { const known = self.voting.supports.get(from); if (known?.sequence === request.sequence && self.context.now >= known.expiresAt) known.sequence--; return real(self, from, request); }",
+        "(real, self, from, request) => { const known = self.acceptor.supports.get(from); if (known?.sequence === request.sequence && self.context.now >= known.expiresAt) known.sequence--; return real(self, from, request); }",
     }],
     byTests: "tests/core/support_test.ts",
   },
@@ -55,7 +55,7 @@ export const GUARDS: readonly Mutant[] = [
     changes: [{
       of: "takeRelease",
       instead:
-        "(real, self, peer, from, message) => { const known = self.voting.supports.get(from); if (known) known.expiresAt = self.context.now + self.context.config.timeout; real(self, peer, from, message); }",
+        "(real, self, peer, from, message) => { const known = self.lease.acceptor.supports.get(from); if (known) known.expiresAt = self.context.now + self.context.config.timeout; real(self, peer, from, message); }",
     }],
     byTests: "tests/core/support_test.ts",
   },
@@ -63,21 +63,20 @@ export const GUARDS: readonly Mutant[] = [
     bug: "a quarantined voter acknowledges no support",
     changes: [{
       of: "takeRequest",
-      instead:
-        "(real, self, ...rest) => self.context.now < self.voting.quarantineUntil ? undefined : real(self, ...rest)",
+      instead: "(real, self, ...rest) => isQuarantined(self.lease) ? undefined : real(self, ...rest)",
     }],
     byTests: "tests/core/support_test.ts",
   },
   {
-    bug: "an heir names its predecessor by the term alone",
+    bug: "a successor names its predecessor by the term alone",
     changes: [{ of: "isReleasedTo", without: ["succeeds", "boot"] }],
     byTests: "tests/sweeps/forgotten_promises_test.ts",
   },
   {
-    bug: "a leader grants an heir the term that it still holds",
+    bug: "a leader grants a successor the term that it still holds",
     changes: [{
       of: "isReleasedTo",
-      instead: "(real, self, ...rest) => real({ ...self, candidacy: undefined }, ...rest)",
+      instead: "(real, self, ...rest) => real({ ...self, proposer: { candidacies: new Map() } }, ...rest)",
     }],
     byTests: "tests/core/vote_guards_test.ts",
   },
@@ -96,18 +95,18 @@ export const GUARDS: readonly Mutant[] = [
     changes: [{
       of: "endSupport",
       instead:
-        "(real, self) => { for (const boot of self.voting.supports.keys()) if (!self.membership.byBoot.has(boot)) real(self, boot); }",
+        "(real, self) => { for (const boot of self.acceptor.supports.keys()) if (!self.observer.isAlive(boot)) real(self, boot); }",
     }],
     byTests: "tests/core/vote_guards_test.ts",
   },
   {
     bug: "a forgotten election leaves no floor",
-    changes: [{ of: "forget", in: "election/voter", without: ["forgottenTerm"] }],
+    changes: [{ of: "forget", in: "lease/acceptor", without: ["forgottenTerm"] }],
     byTests: "tests/core/vote_guards_test.ts",
   },
   {
     bug: "an election is forgotten while its vote is in force",
-    changes: [{ of: "forget", in: "election/voter", without: ["isInForce"] }],
+    changes: [{ of: "forget", in: "lease/acceptor", without: ["isInForce"] }],
     byTests: "tests/core/vote_guards_test.ts",
   },
   {
@@ -115,18 +114,18 @@ export const GUARDS: readonly Mutant[] = [
     changes: [{
       of: "refusalOf",
       instead:
-        "(real, self, peer, from, known, claim) => claim.term <= self.voting.forgottenTerm ? 'forgotten' : real(self, peer, from, known, claim)",
+        "(real, self, from, known, claim) => claim.term <= self.acceptor.forgottenTerm ? 'forgotten' : real(self, from, known, claim)",
     }],
     byTests: "tests/core/vote_guards_test.ts",
   },
   {
     bug: "support is evicted while it is in force",
-    changes: [{ of: "makeRoom", in: "election/support", without: ["now", "expiresAt"] }],
+    changes: [{ of: "makeRoom", in: "lease/support", without: ["now", "expiresAt"] }],
     byTests: "tests/core/vote_guards_test.ts",
   },
   {
     bug: "the sequence of a live process is evicted",
-    changes: [{ of: "makeRoom", in: "election/support", without: ["byBoot"] }],
+    changes: [{ of: "makeRoom", in: "lease/support", without: ["isAlive"] }],
     byTests: "tests/core/vote_guards_test.ts",
   },
 ];

@@ -28,78 +28,82 @@ export const LEASES: readonly Mutant[] = [
   {
     bug: "an older answer of the same epoch replaces a newer one",
     changes: [{
-      of: "noteBacking",
+      of: "acknowledge",
       instead:
-        "(real, self, address, word) => { const known = self.asking.backings.get(address); if (known?.epoch === word.epoch) Object.assign(known, word); return real(self, address, word); }",
+        "(real, self, address, told) => { const known = self.proposer.acknowledgements.get(address); if (known?.epoch === told.epoch) Object.assign(known, told); return real(self, address, told); }",
     }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
   {
     bug: "clock drift is ignored",
     changes: [{ of: "leaseLength", instead: "(real, timeout) => timeout" }],
-    byTests: "tests/core/lease_test.ts",
+    byTests: "tests/core/voter_set_test.ts",
   },
   {
     bug: "the lease counts from the newest promise",
-    changes: [{ of: "leaseFrom", instead: "(real, times, quorum) => real(times, Math.min(1, quorum))" }],
+    changes: [{ of: "reachedBy", instead: "(real, voters, timeOf) => real({ ...voters, needed: 1 }, timeOf)" }],
   },
   {
     bug: "a promise counts from when its answer comes",
     changes: [{
-      of: "takeAnswer",
+      of: "countAnswer",
       instead:
-        "(real, self, peer, from, answer) => { const sent = self.asking.sent.get(answer.sequence); if (sent) Object.assign(sent, { now: self.context.now, wall: self.context.wall }); real(self, peer, from, answer); }",
+        "(real, self, from, answer) => { const sent = self.proposer.sent.get(answer.sequence); if (sent) Object.assign(sent, { now: self.context.now, wall: self.context.wall }); return real(self, from, answer); }",
     }],
   },
   {
     bug: "any answer counts as an answer to the newest request",
     changes: [{
-      of: "takeAnswer",
-      instead:
-        "(real, self, peer, from, answer) => real(self, peer, from, { ...answer, sequence: self.asking.sequence })",
+      of: "countAnswer",
+      instead: "(real, self, from, answer) => real(self, from, { ...answer, sequence: self.proposer.sequence })",
     }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
   {
     bug: "a late answer revives an ended promise",
-    changes: [{ of: "noteBacking", without: ["known", "undefined", "word", "sequence"] }],
+    changes: [{ of: "acknowledge", without: ["known", "undefined", "told", "sequence"] }],
     byTests: "tests/core/support_test.ts",
   },
   {
     bug: "a vote from an ended epoch counts",
-    changes: [{ of: "isBacked", instead: "(real, self, { granted }, address) => granted.has(address)" }],
+    changes: [{ of: "acknowledge", swap: ["delete", "has"] }],
   },
   {
     bug: "support without a vote counts",
-    changes: [{ of: "isBacked", instead: "(real, self, candidacy, address) => self.asking.backings.has(address)" }],
+    changes: [{
+      of: "leaseFor",
+      instead:
+        "(real, self, candidacy) => { for (const address of self.proposer.acknowledgements.keys()) candidacy.granted.add(address); return real(self, candidacy); }",
+    }],
   },
   {
     bug: "quorum from live members",
     changes: [{
-      of: "quorum",
+      of: "review",
+      in: "election/review",
       instead:
-        "(real, self) => { const needed = real(self); const live = self.membership.voters.items.filter((peer) => peer.alive).length + 1; return { named: Math.min(needed.named, Math.floor(live / 2) + 1), all: Math.min(needed.all, Math.floor(live / 2) + 1) }; }",
+        "(real, self, anew) => { const { current } = self.context.voters.set; if (Number.isFinite(current.size)) current.needed = Math.floor((self.membership.voterPeers.items.filter((peer) => peer.alive).length + 1) / 2) + 1; real(self, anew); }",
     }],
   },
   {
     bug: "one vote less than a quorum is enough",
-    changes: [{
-      of: "quorum",
-      instead: "(real, self) => ({ named: Math.max(1, real(self).named - 1), all: Math.max(1, real(self).all - 1) })",
-    }],
+    changes: [{ of: "quorumOf", instead: "(real, ...args) => Math.max(1, real(...args) - 1)" }],
   },
   {
     bug: "known voters beyond the cluster size are not counted",
     changes: [{
-      of: "electorateSize",
-      instead:
-        "(real, self) => { const { size } = self.electorate; const { named, all } = real(self); return Number.isFinite(size) ? { named: Math.min(named, size), all: Math.min(all, size) } : { named, all }; }",
+      of: "configurationOf",
+      instead: "(real, rule, addresses, size) => ({ ...real(rule, [], size), addresses })",
     }],
     byTests: "tests/core/electorate_test.ts",
   },
   {
     bug: "votes of delisted voters count toward the quorum",
-    changes: [{ of: "findCounting", without: ["leaving", "sentAt", "named"] }],
+    changes: [{
+      of: "rebuild",
+      instead:
+        "(real, self) => { real(self); const { version, current, outgoing, addresses } = self.set; self.set = new VoterSet(version, { ...current, addresses: [...addresses] }, outgoing); }",
+    }],
     byTests: "tests/core/electorate_test.ts",
   },
   {
@@ -107,45 +111,37 @@ export const LEASES: readonly Mutant[] = [
     crowd: true,
     changes: [
       {
-        of: "findCounting",
+        of: "countAnswer",
         instead:
-          "(real, self, candidacy) => { real(self, candidacy); for (const [address] of candidacy.granted) { const peer = self.membership.peers.get(address); const sentAt = peer && !peer.voter ? countedFrom(self, candidacy, address) : undefined; if (sentAt) { candidacy.counting.named.push(sentAt); candidacy.counting.all.push(sentAt); } } }",
+          "(real, self, from, answer) => { const { set, own } = self.context.voters; return real(self, set.isVoter(from.address) ? from : { ...from, address: [...set.addresses].find((each) => each !== own) }, answer); }",
       },
-      { of: "round", in: "core/heartbeat", without: ["voter"] },
-      { of: "obstacleFor", without: ["votes"] },
+      { of: "round", in: "core/heartbeat", without: ["isVoter"] },
+      { of: "support", without: ["role"] },
     ],
   },
   {
     bug: "a candidate counts its own vote, although it has none",
     crowd: true,
-    changes: [
-      {
-        of: "findCounting",
-        instead:
-          "(real, self, candidacy) => { const { electorate } = self.membership; const { votes } = electorate; electorate.votes = true; real(self, candidacy); electorate.votes = votes; }",
-      },
-      { of: "supportSelf", without: ["electorate", "votes"] },
-    ],
+    changes: [{
+      of: "rebuild",
+      instead:
+        "(real, self) => { real(self); const { version, current, outgoing } = self.set; if (self.role === 'none') self.set = new VoterSet(version, { ...current, addresses: [...current.addresses, self.own] }, outgoing); }",
+    }, { of: "support", without: ["role"] }],
   },
   {
     bug: "an unelected candidacy outlives both its lease and its own vote",
-    changes: [{
-      of: "endLapsedLease",
-      instead: "(real, self) => self.candidacy?.elected === true ? real(self) : undefined",
-    }],
+    changes: [{ of: "reviewCandidacy", instead: "() => {}" }],
   },
   {
     bug: "a late tick does not end the lapsed lease first",
-    changes: [{
-      of: "endLapsedLease",
-      instead: "(real, self) => self.candidacy?.elected === true ? undefined : real(self)",
-    }],
+    changes: [{ of: "endLapsedLeases", instead: "() => {}" }],
   },
   {
     bug: "a suspension goes unnoticed",
     changes: [{
-      of: "openRequest",
-      instead: "(real, self) => Object.assign(real(self), { wall: self.context.wall + 1e9 })",
+      of: "acknowledge",
+      instead:
+        "(real, self, address, told) => real(self, address, { ...told, sentAt: { now: told.sentAt.now, wall: told.sentAt.wall + 1e9 } })",
     }],
     byTests: "tests/core/leadership_test.ts",
   },
@@ -156,12 +152,12 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "terms ignore the wall clock",
-    changes: [{ of: "nextTerm", instead: "(real, self) => self.seenTerm + 1" }],
+    changes: [{ of: "nextTerm", instead: "(real, self) => self.terms.seen + 1" }],
     byTests: "tests/core/election_test.ts",
   },
   {
     bug: "terms are not released",
-    changes: [{ of: "sendRelease", instead: "() => {}" }],
+    changes: [{ of: "sendReleases", instead: "() => {}" }],
     byTests: "tests/core/support_test.ts",
   },
   {
@@ -171,20 +167,16 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "a member that closes keeps the lead",
-    changes: [{ of: "withdraw", instead: "() => {}" }],
+    changes: [{ of: "stepDown", instead: "() => {}" }],
     byTests: "tests/core/closing_test.ts",
   },
   {
     bug: "the view of a leader that leaves is not cleared",
-    changes: [{
-      of: "leaveOffice",
-      instead:
-        "(real, self, ...how) => { const { effects } = self.context; const before = effects.length; real(self, ...how); const at = effects.findIndex((effect, place) => place >= before && effect.kind === 'view'); if (at >= 0) effects.splice(at, 1); }",
-    }],
+    changes: [{ of: "endCandidacy", without: ["show"] }],
   },
   {
     bug: "a leader that leaves office keeps its candidacy",
-    changes: [{ of: "endCandidacy", without: ["self", "candidacy", "undefined"] }],
+    changes: [{ of: "endCandidacy", without: ["candidacies", "delete"] }],
     byTests: "tests/core/leadership_test.ts",
   },
   {
@@ -205,17 +197,14 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "a leader does not ask again",
-    changes: [{
-      of: "ask",
-      instead: "(real, self, all) => self.candidacy?.elected === true ? false : real(self, all)",
-    }],
+    changes: [{ of: "ask", instead: "(real, self, all) => leadIn(self) === undefined && real(self, all)" }],
   },
   {
     bug: "a leader asks only those voters whose turn it is to be pinged",
-    changes: [
-      { of: "findTurns", instead: "(real, self, wanted) => real(self, { ...wanted, voters: false })" },
-      { of: "owesVote", instead: "(real, self, candidacy, peer) => !candidacy.elected && real(self, candidacy, peer)" },
-    ],
+    changes: [{ of: "findTurns", instead: "(real, self, wanted) => real(self, { ...wanted, voters: false })" }, {
+      of: "owesAnswer",
+      instead: "(real, self, peer) => leadIn(self) === undefined && real(self, peer)",
+    }],
     byTests: "tests/sweeps/scale_election_test.ts",
   },
   {
@@ -258,7 +247,11 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "a promise is known by its epoch alone, without the voter's boot",
-    changes: [{ of: "isBacked", without: ["boot"] }, { of: "isGranted", without: ["boot"] }],
+    changes: [{
+      of: "acknowledge",
+      instead:
+        "(real, self, address, told) => real(self, address, { ...told, boot: self.proposer.acknowledgements.get(address)?.boot ?? told.boot })",
+    }],
     byTests: "tests/core/leftovers_test.ts",
   },
   {
@@ -268,7 +261,7 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "a term that was given up is minted again",
-    changes: [{ of: "nextTerm", instead: "(real, self) => Math.max(self.seenTerm, Math.floor(self.context.wall))" }],
+    changes: [{ of: "nextTerm", instead: "(real, self) => Math.max(self.terms.seen, Math.floor(self.context.wall))" }],
     byTests: "tests/core/far_clocks_test.ts",
   },
   {

@@ -10,9 +10,9 @@ export const LISTING: readonly Mutant[] = [
   {
     bug: "a delisted member counts its own vote as that of a listed voter",
     changes: [{
-      of: "findCounting",
+      of: "rebuild",
       instead:
-        "(real, self, candidacy) => { const { electorate } = self.membership; const { isLeaving } = electorate; electorate.isLeaving = false; real(self, candidacy); electorate.isLeaving = isLeaving; }",
+        "(real, self) => { const { role } = self; if (role === 'outgoing') self.role = 'current'; real(self); self.role = role; }",
     }],
     first: [11, 31, 34],
   },
@@ -21,13 +21,13 @@ export const LISTING: readonly Mutant[] = [
     changes: [{
       of: "placeSelf",
       instead:
-        "(real, self, ...lists) => { real(self, ...lists); self.electorate.isDelisted = self.electorate.isLeaving = false; }",
+        "(real, self, ...lists) => { const role = real(self, ...lists); self.listing.isDelisted = false; return role === 'outgoing' ? 'current' : role; }",
     }],
     first: [21, 104, 144],
   },
   {
     bug: "a voter grants a new claim of a delisted member",
-    changes: [{ of: "takeClaim", without: ["isDelisted", "inOffice", "answerTo"] }],
+    changes: [{ of: "isDelisted", instead: "() => false" }],
     byTests: "tests/core/voter_lists_test.ts",
   },
   {

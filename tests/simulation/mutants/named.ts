@@ -36,7 +36,8 @@ export const NAMED: readonly Mutant[] = [
     bug: "a shorter lease counts as a full one",
     changes: [{
       of: "openRequest",
-      instead: "(real, self) => Object.assign(real(self), { now: self.context.now, wall: self.context.wall })",
+      instead:
+        "(real, self, length) => Object.assign(real(self, length), { now: self.context.now, wall: self.context.wall })",
     }],
     byTests: "tests/core/disagreement_test.ts",
   },
@@ -45,13 +46,10 @@ export const NAMED: readonly Mutant[] = [
     changes: [{ of: "votersApart", instead: "() => 0" }],
     byTests: "tests/core/disagreement_test.ts",
   },
-  {
-    bug: "a vote in a named election counts in another epoch than its own",
-    changes: [{ of: "isGranted", instead: "(real, self, bid, address) => bid.granted.has(address)" }],
-  },
+
   {
     bug: "terms of named elections are never released",
-    changes: [{ of: "tellSurrendered", instead: "() => {}" }],
+    changes: [{ of: "sendQueuedReleases", instead: "() => {}" }],
     first: [7],
   },
   { bug: "a candidate of a named election never gives up", changes: [{ of: "endExhausted", instead: "() => {}" }] },
@@ -66,23 +64,29 @@ export const NAMED: readonly Mutant[] = [
   },
   {
     bug: "neither of two leaders of a named election yields",
-    changes: [{ of: "settleDuels", instead: "() => {}" }],
+    changes: [{
+      of: "settleConflict",
+      instead: "(real, self, peer, election, term) => election === '' && real(self, peer, election, term)",
+    }],
     byTests: "tests/core/list_order_test.ts",
   },
   { bug: "claims of named elections are never sent", changes: [{ of: "sendClaims", instead: "() => {}" }] },
   {
-    bug: "a named lease is shared by bids that other voters have granted",
-    changes: [{ of: "leansOn", instead: "() => true" }],
+    bug: "a named lease is shared by candidacies that other voters have granted",
+    changes: [{ of: "isGrantedBy", instead: "() => true" }],
   },
-  { bug: "named leases that have lapsed are not ended", changes: [{ of: "endLapsedLeases", instead: "() => {}" }] },
+
   {
     bug: "a lead that was won out of turn is never rebalanced",
-    changes: [{ of: "takeOffice", in: "bids", without: ["scheduleRebalance"] }],
+    changes: [{ of: "takeOffice", without: ["scheduleRebalance"] }],
     first: [10, 148, 215],
   },
   {
     bug: "standing aside in the default election blocks the named ones",
-    changes: [{ of: "mayStand", instead: "(real, self) => self.context.now >= self.retiredUntil && real(self)" }],
+    changes: [{
+      of: "mayStand",
+      instead: "(real, self) => self.context.now >= self.default.retiredUntil && real(self)",
+    }],
     first: [42],
   },
   {
