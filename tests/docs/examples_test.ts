@@ -6,7 +6,7 @@ import { DatabaseSync } from "node:sqlite";
 import { parse } from "yaml";
 import config from "../../deno.json" with { type: "json" };
 import { parseArguments as parseBench } from "../../scripts/bench.ts";
-import { parseFootprintArguments } from "../../scripts/bench/footprint.ts";
+import { parseFootprintArguments } from "../../scripts/bench/cost/footprint.ts";
 import { parsePeersArguments } from "../../scripts/bench/peers/arguments.ts";
 import { parseScaleBench } from "../../scripts/bench/scale/arguments.ts";
 import { parseArguments as parseDemo } from "../../scripts/demo.ts";
