@@ -36,7 +36,6 @@ interface Told {
 export class Judge<MemberState> {
   elections = 0;
   handovers = 0;
-  removals = 0;
   /** While set, any removal and any change of leader is a failure. */
   calm = false;
   /** While set, removing a live member or adding a dead one is a failure. */
@@ -252,7 +251,6 @@ export class Judge<MemberState> {
   }
 
   #removed(machine: Machine<MemberState>, told: Told, boot: string, id: string, time: number): void {
-    this.removals++;
     const source = told.present.get(boot);
     if (source === undefined) {
       throw new Failure(time, "events", `${machine.plan.name} removed ${id}, which it had not added`);

@@ -82,9 +82,10 @@ export function sendClaims(self: ElectionState, isFreshOnly = false): void {
 
 /** Whether the last claim may still wait in the voter's queue: it has answered neither that request nor a later one. */
 function isInFlight(self: ElectionState, peer: Peer, claimed: number | undefined): boolean {
-  const [known, { changeover }] = [self.lease.proposer.acknowledgements.get(peer.address), recordOf(self, peer)];
+  const known = self.lease.proposer.acknowledgements.get(peer.address);
+  const { changeover } = recordOf(self, peer);
   if (changeover === undefined && known !== undefined && known.boot !== peer.boot) return false;
-  return (claimed ?? 0) > ((changeover ?? known)?.sequence ?? 0);
+  return (claimed ?? 0) > (changeover?.sequence ?? known?.sequence ?? 0);
 }
 
 /** Sends a voter one batch: as many of these claims as the newest request can carry. */
