@@ -26,7 +26,7 @@ export interface NamedHandle {
 export class NamedHandles {
   readonly #handles = new Map<string, NamedHandle>();
   /**
-   * Seats that have withdrawn and keep their lease while their work ends. The name is free at once, so the commands of a
+   * Handles that have withdrawn and keep their lease while their work ends. The name is free at once, so the commands of a
    * later handle wait here.
    */
   readonly #leaving = new Map<string, { readonly handle: ElectionHandle; readonly held: LoopCommand[] }>();

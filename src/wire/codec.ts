@@ -27,7 +27,7 @@ import { type ByteReader, type ByteWriter, MICROSECONDS } from "./bytes.ts";
 import type { Steps } from "./fields.ts";
 import { chunkOf, type DataFragment } from "./fragments.ts";
 import { readRumors, writeRumors } from "./gossip.ts";
-import { readAnswer, readRequest, readTerms, writeAnswer, writeRequest, writeTerms } from "./ballots.ts";
+import { readAnswer, readRequest, readTerms, writeAnswer, writeRequest, writeTerms } from "./claims.ts";
 import { readFlags } from "./flags.ts";
 import { readAck, readPing, writeAck, writePing } from "./heartbeat.ts";
 import { readElectionList, writeElectionList } from "./election_list.ts";

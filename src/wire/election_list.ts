@@ -6,7 +6,7 @@
 
 import type { ElectionList, ListEntry } from "../core/message/message.ts";
 import { BOUNDS } from "../base/limits.ts";
-import { readElection, readList, writeCount, writeElection } from "./ballots.ts";
+import { readElection, readList, writeCount, writeElection } from "./claims.ts";
 import type { ByteReader, ByteWriter } from "./bytes.ts";
 import type { Steps } from "./fields.ts";
 import { readFlags } from "./flags.ts";

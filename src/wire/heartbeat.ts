@@ -10,7 +10,7 @@ import { BOOT_BYTES, DOUBLE_BYTES, INTEGER_BYTES, type Sizes, total } from "../c
 import { BOUNDS, LIMITS } from "../base/limits.ts";
 import { readAddress, writeAddress } from "./address_bytes.ts";
 import { type ByteReader, type ByteWriter, DURATION_BYTES, MICROSECONDS } from "./bytes.ts";
-import { ANSWER_BYTES, readAnswer, readRequest, REQUEST_BYTES, writeAnswer, writeRequest } from "./ballots.ts";
+import { ANSWER_BYTES, readAnswer, readRequest, REQUEST_BYTES, writeAnswer, writeRequest } from "./claims.ts";
 import type { Steps } from "./fields.ts";
 import { known, readFlags } from "./flags.ts";
 import { GOSSIP_BYTES, readGossip, writeGossip } from "./gossip.ts";

@@ -40,7 +40,7 @@ const STYLE = `
     .chart { --ground: #12161d; --ink: #e9edf4; --faint: #a2acbb; --grid: #2b3341;
       --s0: #7fb0ff; --s1: #ffa566; --s2: #5fd6a4; --s3: #d49bff; }
   }
-  .context { fill: var(--ground); } text { fill: var(--ink); } .faint { fill: var(--faint); }
+  .ground { fill: var(--ground); } text { fill: var(--ink); } .faint { fill: var(--faint); }
   .title { font-size: 16px; font-weight: 600; } .grid { stroke: var(--grid); } .axis { stroke: var(--faint); }
   .line { fill: none; stroke-width: 2; stroke-linejoin: round; } .formula { stroke-dasharray: 7 5; }
   ${
@@ -60,7 +60,7 @@ export function drawChart(name: string, { title, description, x, y, series }: Ch
     `<title id="${name}-title">${escapeText(title)}</title>`,
     `<desc id="${name}-text">${escapeText(description)}</desc>`,
     `<style>${STYLE}</style>`,
-    `<rect class="context" width="${WIDTH}" height="${HEIGHT}"/>`,
+    `<rect class="ground" width="${WIDTH}" height="${HEIGHT}"/>`,
     `<text class="title" x="${AREA.left}" y="28">${escapeText(title)}</text>`,
     ...legend(series),
     ...grid(across, up),

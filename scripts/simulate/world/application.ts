@@ -107,9 +107,9 @@ export class Applications<MemberState> {
     ending.add(election);
     this.#afterWork(machine, () => {
       ending.delete(election);
-      const heir = isAble() ? this.#world.machines.find(({ plan }) => plan.name === to) : undefined;
-      if (reason === "requested") heir?.intent.chosen.add(election);
-      this.#world.command(machine, { ...resignation, kind: "resign", to: heir?.plan.name });
+      const successor = isAble() ? this.#world.machines.find(({ plan }) => plan.name === to) : undefined;
+      if (reason === "requested") successor?.intent.chosen.add(election);
+      this.#world.command(machine, { ...resignation, kind: "resign", to: successor?.plan.name });
     });
   }
 

@@ -22,7 +22,7 @@ import { Random } from "./random.ts";
 import type { Carry, Spectator } from "./spectator.ts";
 import { Timeline } from "./timeline.ts";
 import { describeCommand, describeEffect, describeMessage } from "./trace.ts";
-import { contestsOf, entryTo, slowly, type WorldPlan } from "./world_plan.ts";
+import { entriesOf, entryTo, slowly, type WorldPlan } from "./world_plan.ts";
 
 /** Called after a step's effects have been applied. It may inject faults. */
 export type Adversary<MemberState> = (machine: Machine<MemberState>, effect: Effect) => void;
@@ -116,7 +116,7 @@ export class World<MemberState> {
     this.#handle(machine, this.enrolment.peersOf(plan));
     const { base } = this.plan;
     if (base !== undefined && machine.phase === "running") this.#handle(machine, { kind: "advance-term", term: base });
-    for (const election of contestsOf(this.plan, machine.index)) {
+    for (const election of entriesOf(this.plan, machine.index)) {
       if (machine.phase === "running") this.#handle(machine, entryTo(this.plan, election));
     }
   }

@@ -55,6 +55,6 @@ export function entryTo({ elections = [] }: WorldPlan, election: string): InputE
 }
 
 /** Returns the named elections that a member enters: the first, and two thirds of the rest. */
-export function contestsOf({ elections = [] }: WorldPlan, index: number): string[] {
+export function entriesOf({ elections = [] }: WorldPlan, index: number): string[] {
   return elections.filter((_, place) => place === 0 || (place + index) % 3 !== 0);
 }

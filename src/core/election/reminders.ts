@@ -23,7 +23,7 @@ export function remindOfVacancies(self: ElectionState): void {
 
 /**
  * Repeats the grants that have blocked these elections for a timeout, one datagram's worth at most. No candidacy lasts that long,
- * so ordinary contests cost nothing.
+ * so ordinary elections cost nothing.
  */
 export function remindHolders(self: ElectionState, blocked: readonly ElectionName[]): void {
   const { membership, lease, lease: { acceptor: { supports } }, context: { now, config } } = self;
