@@ -45,7 +45,10 @@ export function completeAnswer(self: ElectionState, peer: Peer, from: Boot, answ
   const record = recordOf(self, peer);
   const mayWait = answer.epoch > 0 && record.voting && hasOldPromise(self, peer, from);
   if (record.changeover?.epoch !== answer.epoch) {
-    record.changeover = mayWait ? beginChangeover(self, peer, answer) : undefined;
+    if (mayWait || record.changeover !== undefined) oweAll(self, peer);
+    record.changeover = mayWait
+      ? { epoch: answer.epoch, sequence: answer.sequence, votes: new Map(), awaited: undefined }
+      : undefined;
   }
   const { changeover } = record;
   if (changeover === undefined) return answer;
@@ -55,6 +58,8 @@ export function completeAnswer(self: ElectionState, peer: Peer, from: Boot, answ
     return undefined;
   }
   record.changeover = undefined;
+  // Those that it has refused are claimed again.
+  oweAll(self, peer);
   return { ...answer, sequence: changeover.sequence, votes: [...changeover.votes.values()] };
 }
 
@@ -65,9 +70,8 @@ function hasOldPromise(self: ElectionState, peer: Peer, from: Boot): boolean {
   return old !== undefined && old.boot !== from && now < old.sentAt.now + leaseLength(config.timeout, config.drift);
 }
 
-function beginChangeover(self: ElectionState, { address }: Peer, { epoch, sequence }: Answer): Changeover {
+function oweAll(self: ElectionState, { address }: Peer): void {
   for (const candidacy of namedCandidacies(self)) owe(self, address, candidacy);
-  return { epoch, sequence, votes: new Map(), awaited: undefined };
 }
 
 function collectVotes(self: ElectionState, { address }: Peer, changeover: Changeover, answer: Answer): void {

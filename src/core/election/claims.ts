@@ -90,7 +90,7 @@ function isInFlight(self: ElectionState, peer: Peer, claimed: number | undefined
 
 /** Sends a voter one batch: as many of these claims as the newest request can carry. */
 export function claimFrom(self: ElectionState, peer: Peer, candidacies: Iterable<Candidacy>): void {
-  const { context: { config }, lease: { proposer: { sequence, length } } } = self;
+  const { context: { config }, lease: { proposer: { request: sequence, length } } } = self;
   const { changeover } = recordOf(self, peer);
   let [part, room, claims]: [number, number, Claim[]] = [1, config.rumorBytes, []];
   const flush = (): void => {

@@ -64,7 +64,7 @@ export function requestTo(self: ElectionState, peer: Peer): Request {
   const candidacy = candidacyIn(self);
   const request = pool.request();
   void ({
-    sequence: request.sequence = proposer.sequence,
+    sequence: request.sequence = proposer.request,
     part: request.part = 0,
     lease: request.lease = proposer.length,
     urgent: request.urgent = self.isUrgent,
@@ -75,7 +75,7 @@ export function requestTo(self: ElectionState, peer: Peer): Request {
 
 function claimsTo(self: ElectionState, candidacy: Candidacy, peer: Peer): readonly Claim[] {
   if (candidacy.granted.has(peer.address) && recordOf(self, peer).changeover === undefined) return NO_CLAIMS;
-  self.default.claimed.set(peer, self.lease.proposer.sequence);
+  self.default.claimed.set(peer, self.lease.proposer.request);
   return [claimOf(candidacy)];
 }
 

@@ -82,10 +82,11 @@ function refusalOf(
   return term <= forgottenTerm ? "forgotten" : objection;
 }
 
-/** Votes for this member's own candidacy unless a peer has the vote. Returns whether it did. */
+/** Votes for this member's own candidacy unless a peer has the vote, or has had a higher term. Returns whether it did. */
 export function voteForSelf(self: LeaseState, known: Support, claim: Claim): boolean {
   const { boot } = self.context.config;
   if (isHeldAgainst(self, boot, claim)) return false;
+  if (!claim.inOffice && claim.term < stateIn(self, claim.election).promisedTerm) return false;
   grant(self, boot, known, claim);
   return true;
 }

@@ -23,7 +23,8 @@ export function openRequest(self: LeaseState, length: number): SendTime {
   proposer.length = length;
   proposer.newest = sentAt;
   if (config.quorum !== "none") proposer.lastAt = now;
-  proposer.sent.set(nextSequence(self), sentAt);
+  proposer.request = nextSequence(self);
+  proposer.sent.set(proposer.request, sentAt);
   for (const [sequence, sent] of proposer.sent) {
     if (now - sent.now <= config.timeout) break;
     proposer.sent.delete(sequence);
@@ -39,7 +40,7 @@ export function nextSequence({ proposer }: LeaseState): number {
 }
 
 function answerSelf(self: LeaseState, sentAt: SendTime): void {
-  const { proposer: { sequence, length, withoutOwnVote }, context: { config: { address, boot } } } = self;
+  const { proposer: { request: sequence, length, withoutOwnVote }, context: { config: { address, boot } } } = self;
   const own = support(self, boot, { sequence, part: 0, lease: length });
   if (typeof own !== "object") return;
   const changed = acknowledge(self, address, { boot, epoch: own.epoch, sequence, sentAt });

@@ -111,8 +111,9 @@ export interface Lease {
 
 /** This member as a candidate and leader. One round of requests serves all its elections. */
 export interface Proposer {
-  /** The number of the newest request or release. */
+  /** The number of the newest request or release, and that of the newest request. */
   sequence: number;
+  request: number;
   /** When the newest request was sent, the time from which it counts, and the lease that it asks for, in ms. */
   lastAt: number;
   newest: SendTime | undefined;
@@ -194,7 +195,7 @@ export function createLeaseState(context: Context, observer: Observer): LeaseSta
       ...{ forgottenTerm: 0, floorTerm: 0, quarantinedAt: now, quarantineUntil: now + quarantineLength(config) },
     },
     proposer: {
-      ...{ sequence: 0, lastAt: -Infinity, newest: undefined, length: config.timeout, sent: new Map() },
+      ...{ sequence: 0, request: 0, lastAt: -Infinity, newest: undefined, length: config.timeout, sent: new Map() },
       ...{ acknowledgements: new Map(), candidacies: new Map(), withoutOwnVote: new Set() },
       ...{ leases: [undefined], generation: 0, votersVersion: 0 },
     },

@@ -8,6 +8,11 @@ import type { Mutant } from "./mutant.ts";
 
 export const NAMED: readonly Mutant[] = [
   {
+    bug: "a candidate votes for itself below a term that it has granted",
+    changes: [{ of: "voteForSelf", without: ["inOffice", "promisedTerm"] }],
+    byTests: "tests/core/named_votes_test.ts",
+  },
+  {
     bug: "claims are repeated while they wait in a voter's queue",
     changes: [{ of: "isInFlight", instead: "() => false" }],
     byTests: "tests/core/slow_answers_test.ts",

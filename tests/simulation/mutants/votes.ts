@@ -82,6 +82,7 @@ export const VOTES: readonly Mutant[] = [
       of: "isHeldAgainst",
       instead: "(real, self, from, claim) => from !== self.context.config.boot && real(self, from, claim)",
     }],
+    first: [209],
   },
   {
     bug: "a self-vote skips the check for the current holder",
