@@ -135,8 +135,6 @@ export interface MemberConfig {
   readonly hasKey?: boolean;
   /** Bytes of rumors that fit into a datagram, see `bytesOf`. */
   readonly rumorBytes: number;
-  /** Whether to skip every other heartbeat while this member leads and knows no peer. */
-  readonly mayRest?: boolean;
   /** Seeds the core's own random choices: any 32-bit unsigned integer. */
   readonly seed: number;
   /** Twelve secret random 32-bit words, from which nonces and cookies are derived. */

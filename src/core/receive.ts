@@ -15,7 +15,7 @@ import { take } from "./membership/reception.ts";
 import { ack, send } from "./membership/sending.ts";
 import { isVoter } from "./membership/state.ts";
 import { type Ack, type Boot, UNKNOWN_BOOT } from "./message/message.ts";
-import { isResting, takeCue } from "./rhythm.ts";
+import { takeCue } from "./rhythm.ts";
 import type { Departure, MemberState } from "./state.ts";
 
 type Packet = Extract<InputEvent, { kind: "packet" }>;
@@ -29,9 +29,7 @@ export function receive(self: MemberState, packet: Packet): void {
   if (message.kind === "ack") acknowledgeRelease(election, from, message.nonce);
   if (departure !== undefined && message.kind === "ping") return;
   if (departure !== undefined && message.kind === "ack") return noteDeparture(departure, from, message);
-  const wasResting = isResting(self);
   const heard = take(membership, packet);
-  if (wasResting && !isResting(self)) self.nextHeartbeat = context.now;
   if (heard === undefined) return;
   const answer = respond(election, heard);
   if (message.kind === "claims") {

@@ -16,22 +16,14 @@ import type { MemberState } from "./state.ts";
 const GRACE = 1 / 8;
 /** The limit on how far a heartbeat is brought forward, in intervals. */
 const EARLY = 1 / 2;
-/** The intervals between the heartbeats of a resting member. One lost heartbeat leaves the same gap in a cluster. */
-export const REST = 2;
 
 /** Returns the ms from this heartbeat to the next. A wrong wall clock only costs wake-ups. */
 export function untilNextBeat(self: MemberState): number {
   const { now, wall, config: { interval } } = self.context;
-  if (isResting(self)) return REST * interval;
   const leader = cueingLeader(self);
   if (leader !== undefined && now - leader.lastPinged < interval) return (1 + GRACE) * interval;
   const wait = interval - wall % interval;
   return wait < EARLY * interval ? wait + interval : wait;
-}
-
-/** Whether this member leads, knows no peer and may rest. Its heartbeats then only renew leases, and none is lost. */
-export function isResting({ membership, election: { leader }, context: { config } }: MemberState): boolean {
-  return config.mayRest === true && membership.peers.size === 0 && leader?.boot === config.boot;
 }
 
 /** Brings the next heartbeat forward to now if a ping from `peer` is its cue. Returns whether it was. */

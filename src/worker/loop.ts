@@ -104,8 +104,6 @@ export class Loop {
   /** A settled quorum status is not counted again before this time, unless a command or an event comes first. */
   #recountAt = -Infinity;
   #stalled = false;
-  /** When the application's thread counts as stalled unless it stamps again. A resting core would wake too late. */
-  #stallsAt = Infinity;
   #over = false;
 
   constructor(start: Start, port: LoopPort, socket: Datagram, clock: Clock) {
@@ -127,8 +125,7 @@ export class Loop {
     this.#offset = new ClockOffset(watched ? start.sentAt : now, now);
     this.#wire = createWire({ cluster: settings.cluster, boot: this.#boot, secrets: settings.secrets });
     const storage = openStateFile(settings, address, this.#boot);
-    const known = { ...start.entropy, address, storage, hasGuard: this.#preparesLeave };
-    const config = memberConfig(settings, known, this.#wire, clock);
+    const config = memberConfig(settings, { ...start.entropy, address, storage }, this.#wire, clock);
     this.#member = createMember(config, { now, wall: clock.wall() });
     this.#saver = new Saver(this.#member, storage, (text) => port.post({ type: "warning", text }));
     this.#messenger = new Messenger(this.#wire.payloadRoom(settings.maxPacketSize), settings.channels);
@@ -289,9 +286,7 @@ export class Loop {
     const stamped = this.#stamp.read();
     const now = this.#clock.now();
     this.#offset.observe(stamped, now);
-    const left = stamped + this.#settings.stallTimeout - this.#offset.translate(now);
-    const stalled = left < 0;
-    this.#stallsAt = stalled ? Infinity : now + left;
+    const stalled = this.#offset.translate(now) - stamped > this.#settings.stallTimeout;
     if (stalled === this.#stalled) return;
     this.#stalled = stalled;
     this.#run({ kind: "stall", stalled });
@@ -328,7 +323,7 @@ export class Loop {
   #schedule(): void {
     if (this.#over) return;
     const now = this.#clock.now();
-    this.#alarm.set(Math.min(wakeAt(this.#member), now + this.#settings.timeout, this.#stallsAt), now);
+    this.#alarm.set(Math.min(wakeAt(this.#member), now + this.#settings.timeout), now);
   }
 
   #perform(effect: Effect): void {

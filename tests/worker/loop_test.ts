@@ -4,7 +4,7 @@ import { LeaseClock } from "../../src/ipc/lease_clock.ts";
 import { Counters } from "../../src/ipc/counters.ts";
 import { LeaseView, SharedLeases } from "../../src/ipc/lease_view.ts";
 import { Stamp } from "../../src/ipc/stamp.ts";
-import { type Options, resolveOptions } from "../../src/options/options.ts";
+import { resolveOptions } from "../../src/options/options.ts";
 import type { Bind, DatagramHandlers } from "../../src/transport/datagram.ts";
 import { Backlog } from "../../src/ipc/backlog.ts";
 import { drawEntropy } from "../../src/ipc/entropy.ts";
@@ -12,7 +12,6 @@ import { Latch } from "../../src/ipc/latch.ts";
 import { serve } from "../../src/worker/serve.ts";
 import { localPorts, type Port } from "../../src/ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../../src/ipc/protocol.ts";
-import { VirtualClock } from "../../src/testing/virtual_clock.ts";
 import { block, until } from "../../scripts/harness/waiting.ts";
 
 interface Bench {
@@ -26,15 +25,8 @@ interface Bench {
   hears(type: LoopReport["type"]): Promise<void>;
 }
 
-interface StartOptions extends Pick<Options, "interval" | "timeout" | "stallTimeout" | "isolation"> {
-  readonly watched?: boolean;
-  readonly preparesLeave?: boolean;
-  readonly bind?: Bind;
-  readonly clock?: Clock;
-}
-
 /** Starts a loop on this thread with a stub socket. */
-function start(options: StartOptions = {}): Bench {
+function start(options: { readonly watched?: boolean; readonly bind?: Bind; readonly clock?: Clock } = {}): Bench {
   const [port, far] = localPorts<LoopCommand, LoopReport>();
   const reports: LoopReport[] = [];
   const sockets: Bench["sockets"] = [];
@@ -58,14 +50,12 @@ function start(options: StartOptions = {}): Bench {
   const { settings } = resolveOptions({
     source: "127.0.0.1:12345",
     peers: [],
-    interval: options.interval ?? 20,
-    timeout: options.timeout ?? 200,
-    stallTimeout: options.stallTimeout ?? 200,
-    isolation: options.isolation,
+    interval: 20,
+    timeout: 200,
+    stallTimeout: 200,
     broadcast: false,
   });
-  const now = (options.clock instanceof VirtualClock ? options.clock : SYSTEM_CLOCK).now();
-  stamp.write(now);
+  stamp.write(performance.now());
   port.post({
     type: "start",
     settings,
@@ -76,10 +66,9 @@ function start(options: StartOptions = {}): Bench {
     backlog: new Backlog().buffer,
     entropy: drawEntropy(),
     latch: new Latch().buffer,
-    sentAt: now,
+    sentAt: performance.now(),
     watched: options.watched ?? false,
     fenced: false,
-    preparesLeave: options.preparesLeave,
   });
   const hears = (type: LoopReport["type"]): Promise<void> =>
     until(`the loop says ${type}`, () => reports.some((report) => report.type === type));
@@ -206,34 +195,4 @@ Deno.test("a stamp that arrives while the loop is preempted does not prolong lat
   bench.port.post({ type: "close" });
   await bench.hears("closed");
   assert(remaining <= 200, `the lease should end within the timeout of 200 ms, but has ${remaining} ms left`);
-});
-
-const DEFAULT_TIMING = { interval: 200, timeout: 1000, stallTimeout: 60_000, watched: true };
-
-Deno.test("a lone leader wakes half as often, unless it needs the time that is left of its lease", async () => {
-  const ticksIn20s = async (options: StartOptions): Promise<number> => {
-    const clock = new VirtualClock(1);
-    const bench = start({ ...DEFAULT_TIMING, clock, ...options });
-    const ticks = (): number => bench.counters.read().workerLateness.counts.reduce((sum, count) => sum + count);
-    lead(bench);
-    await clock.run(3000, () => false);
-    const before = ticks();
-    await clock.run(20_000, () => false);
-    assertEquals(bench.reports.filter(({ type }) => type === "elected" || type === "resigned").length, 1);
-    return ticks() - before;
-  };
-  assertEquals(await ticksIn20s({}), 50);
-  for (const options of [{ timeout: 900 }, { isolation: "none" }, { preparesLeave: true }] as const) {
-    assertEquals(await ticksIn20s(options), 100, JSON.stringify(options));
-  }
-});
-
-Deno.test("a lone leader notices a stall on time, between two heartbeats", async () => {
-  for (const stallTimeout of [3050, 3150, 3250, 3350]) {
-    const clock = new VirtualClock(1);
-    const bench = start({ ...DEFAULT_TIMING, stallTimeout, clock });
-    lead(bench);
-    await clock.run(5000, () => bench.reports.some(({ type }) => type === "resigned"));
-    assertEquals(clock.now(), stallTimeout + 1);
-  }
 });
