@@ -14,6 +14,7 @@ import { SMOKE_HELP } from "../../harness/smoke.ts";
 import { median } from "../../harness/statistics.ts";
 import { table } from "../../harness/table.ts";
 import { runtimes } from "../../npm/runtimes.ts";
+import { stageJsr } from "../../release/jsr.ts";
 import { readWanted } from "../../wanted.ts";
 import { type Effort, effortOf } from "../effort.ts";
 import { playRound, type Sample, type Subject } from "./footprint/round.ts";
@@ -62,7 +63,8 @@ export interface Row extends Subject {
   readonly name: string;
 }
 
-async function rowsFor(checkouts: readonly string[]): Promise<Row[]> {
+/** `jsr` is the folder with this checkout's package for JSR. */
+async function rowsFor(checkouts: readonly string[], jsr: string): Promise<Row[]> {
   const rowsIn = (runtime: string, command: Subject["command"], entries: Record<string, string>): Row[] => [
     { runtime, command, role: "idle", name: "idle" },
     { runtime, command, role: "worker", name: "empty worker" },
@@ -78,6 +80,13 @@ async function rowsFor(checkouts: readonly string[]): Promise<Row[]> {
   return [
     ...nodes.flatMap(({ version, program }) => rowsIn(`Node ${version}`, [program], { package: PACKAGE })),
     ...rowsIn(`Deno ${Deno.version.deno}`, deno, { package: PACKAGE, sources: "mod.ts" }),
+    {
+      runtime: `Deno ${Deno.version.deno}`,
+      command: deno,
+      role: "leader",
+      name: "JSR",
+      library: pathToFileURL(`${jsr}/mod.ts`).href,
+    },
   ];
 }
 
@@ -107,7 +116,8 @@ export async function benchFootprint(args: readonly string[]): Promise<number> {
   const wanted = readWanted(parseFootprintArguments, args, USAGE);
   if (typeof wanted === "number") return wanted;
   await currentNpm();
-  const rows = await rowsFor(wanted.against === undefined ? [ROOT] : [ROOT, wanted.against]);
+  using jsr = await stageJsr();
+  const rows = await rowsFor(wanted.against === undefined ? [ROOT] : [ROOT, wanted.against], jsr.cwd);
   const [count, stay] = [wanted.effort.samples(10, 3), wanted.effort.ms(60_000, 5_000)];
   const rounds: Sample[][] = [];
   while (rounds.length < count) {
