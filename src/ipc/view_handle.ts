@@ -13,9 +13,9 @@ export interface ViewHandle {
   readonly format: string;
   /** The election's state. */
   readonly view: SharedArrayBuffer;
-  /** The member's leases. */
-  readonly leases: SharedArrayBuffer;
+  /** The member's leases. Version 0.1 gives none for the default election, whose view has another layout there. */
+  readonly leases?: SharedArrayBuffer;
 }
 
 /** Change this with the layout of the buffers: a thread may load another version of the package. */
-export const VIEW_FORMAT = "democracy-view/2";
+export const VIEW_FORMAT = "democracy-view/1";

@@ -74,7 +74,7 @@ class AttachedView implements View {
 }
 
 function checkHandle(handle: ViewHandle): void {
-  if (handle?.format !== VIEW_FORMAT) {
+  if (handle?.format !== VIEW_FORMAT || handle.leases === undefined) {
     // Avoid `describe`: in the npm package, importing errors.ts loads the whole library.
     const given = inspect(handle, { depth: 0 });
     throw new TypeError(
