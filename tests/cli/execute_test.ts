@@ -37,7 +37,7 @@ class Trial {
         isLeader: () => true,
         remaining: () => this.remaining,
         resign: () => Promise.resolve(),
-        lead: (work, { signal } = {}) => this.#tasks.run(work, 1, { signal, holds: () => true, period: ENDLESS }),
+        lead: (work, { signal } = {}) => this.#tasks.run(work, 1, { signal, holds: () => true, wait: () => ENDLESS }),
       },
       source: "127.0.0.1:0",
       command: ["sh", "-c", `cd "$0"; exec >log 2>/dev/null; ${script}`, this.#folder],

@@ -111,10 +111,15 @@ async function plantBreaks({ step }: Deno.TestContext, guard: Guard, today: Proj
     );
   });
   await step("planted: a renamed annotation, and a state file that loses its term or is not trusted", async () => {
-    using forgetful = withBreaks(today, [[/"democracy\/token"/gu, '"other/token"'], [/\?\.term\?\?0/gu, "&&0||0"]]);
+    using forgetful = withBreaks(today, [
+      [/"democracy\/token"/gu, '"other/token"'],
+      [/\?\.term\?\?0/gu, "&&0||0"],
+      // A member would otherwise refuse itself a term below its restored vote, and never lead.
+      [/\.term<[\w$]+\([\w$.,]+\)\.promisedTerm/gu, ".term<0"],
+    ]);
     assertFinds(await leaseBreaks("9639f21", forgetful), /and the next is/u);
     assertFinds(await stateBreaks("0f30aa5", forgetful), /the token of "" fell/u);
-    using wary = withBreaks(today, [[/\.all\} of /gu, ".all} among "]]);
+    using wary = withBreaks(today, [[/\} of \$\{(?=[\w$]+\}, \$\{)/gu, "} among ${"]]);
     assertFinds(await stateBreaks("0f30aa5", wary, 4000), /Nobody leads/u);
   });
   await step("planted: another key for the same secret", async () => {

@@ -248,7 +248,7 @@ Deno.test("groups: every test file runs on each change or in test:all, and every
 Deno.test("groups: the essential tests run on each change", async () => {
   const quick = (await testFiles()).filter((file) => !isRest(file));
   const heart = [
-    "core/lease",
+    "core/voter_set",
     "wire/wire",
     "simulation/sweep",
     "end_to_end/cluster",

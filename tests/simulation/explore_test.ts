@@ -18,12 +18,12 @@ const FAULTS: readonly (Mutant & { readonly walks: readonly number[] })[] = [
   },
   {
     bug: "a voter that restarted votes as soon as all others of its list are idle",
-    changes: [{ of: "reviewQuarantine", without: ["plain", "until-idle", "isAll"] }],
+    changes: [{ of: "shortenQuarantine", without: ["hasVotes", "until-idle", "isAll"] }],
     walks: [7, 372, 527],
   },
   {
     bug: "a voter that restarted with a shorter timeout withholds its vote for no longer than that",
-    changes: [{ of: "quarantineOf", instead: "(real, { timeout }) => timeout" }],
+    changes: [{ of: "quarantineLength", instead: "(real, { timeout }) => timeout" }],
     walks: [18, 93, 358],
   },
 ];
