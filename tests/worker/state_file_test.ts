@@ -107,8 +107,10 @@ test("a member that starts on a full disk, or whose write fails later, warns and
   await member.ready;
   await until("the member warns", () => warnings.length === 1);
   assertMatch(warnings[0]!, /no space left on device.*withholds its vote/iu);
-  assertEquals([member.isLeader(), member.isReady()], [false, false]);
+  assertEquals(member.isLeader(), false);
+  // The warning is reported before the other effects of the failed step.
   await until("it explains the vacancy", () => member.quorum().why?.includes("cannot write its state file") === true);
+  assertEquals([member.isLeader(), member.isReady()], [false, false]);
   Deno.removeSync(`${state}.tmp`);
   await until("the member leads", () => member.isLeader());
 
