@@ -46,7 +46,7 @@ export function isPublished(path: string): boolean {
 }
 
 /** The core's folders, from the top. A file may import from its own and lower ones. */
-const CORE_FLOORS = ["", "election", "membership", "lease", "context", "voters", "message", "util"];
+const CORE_FLOORS = ["", "witness", "election", "membership", "lease", "context", "voters", "message", "util"];
 
 /** The files in the core's top directory that make up the layer "context". Any layer may import the types of effects. */
 const CORE_BOTTOM = ["context", "drop", "effect", "input", "saved_state"].map((name) => `src/core/${name}.ts`);

@@ -16,7 +16,7 @@ export interface Trespass {
   readonly message: string;
 }
 
-const PARTS = ["membership", "election", "lease", "voters"] as const;
+const PARTS = ["witness", "membership", "election", "lease", "voters"] as const;
 type Part = typeof PARTS[number];
 
 /** Built-in methods that change their collection. */

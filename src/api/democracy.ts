@@ -21,7 +21,7 @@ import {
   readWaits,
 } from "../options/election_options.ts";
 import { Spread, type SpreadHandlers, type SpreadOptions } from "./spread.ts";
-import type { Options } from "../options/options.ts";
+import type { Options, WitnessOptions } from "../options/options.ts";
 import type { UpdateOptions } from "../options/update.ts";
 import type { Stats } from "../ipc/counters.ts";
 import { encodeValue } from "../wire/value.ts";
@@ -60,7 +60,7 @@ export class Democracy extends TypedEvents implements Election {
    * @param options The member's configuration.
    * @throws {TypeError | RangeError} If an option is invalid. The message gives the option, the reason and the value.
    */
-  constructor(options: Options) {
+  constructor(options: Options | WitnessOptions) {
     super();
     this.#member = new LocalMember(options, { target: this, hears: (name) => this.hears(name) });
     this.ready = this.#member.ready;
@@ -408,7 +408,8 @@ export class Democracy extends TypedEvents implements Election {
    *
    * @param options Set `graceful` for a process that is being replaced. The member then keeps voting, for at most two
    *   timeouts, while another member could lead but the other active voters do not form a quorum. A later call without
-   *   `graceful` ends the wait.
+   *   `graceful` ends the wait. With `witness` it is the default, and the member votes until it is replaced as a voter,
+   *   for at most three timeouts.
    * @returns A promise that resolves once the socket, worker, timers and channels are released.
    */
   close(options?: { readonly graceful?: boolean }): Promise<void>;

@@ -17,6 +17,7 @@ export type DemocracyErrorCode =
   | "worker"
   | "discovery"
   | "state"
+  | "witness"
   | "hand-over";
 
 /**
@@ -104,6 +105,20 @@ export class PermissionError extends DemocracyError {
   constructor(message: string, options?: ErrorOptions) {
     super("permission", message, options);
     this.name = "PermissionError";
+  }
+}
+
+/** The witness holds a record that is damaged, of a newer format or not Democracy's. It is never overwritten. */
+export class WitnessError extends DemocracyError {
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
+  constructor(message: string, options?: ErrorOptions) {
+    super("witness", message, options);
+    this.name = "WitnessError";
   }
 }
 
@@ -204,6 +219,7 @@ const SUBCLASSES = {
   PermissionError,
   ClosedError,
   WorkerError,
+  WitnessError,
   DiscoveryError,
   HandOverError,
   StateError,

@@ -15,6 +15,9 @@ export const DEFAULTS = {
   broadcast: "democracy",
   /** chrony slews a clock by up to 1/12 either way, and 1 - 11/13 is 0.154. The rest covers the oscillators. */
   drift: 0.155,
+  /** With a witness: the outage that a set of voters survives, and that for a set of one. */
+  outage: 120_000,
+  loneOutage: 15_000,
   /** Initial and maximum backoff after a leader's work fails. */
   firstBackoff: 1000,
   longestBackoff: 60_000,
@@ -38,7 +41,13 @@ export const BOUNDS = {
   minPacketSize: 656,
   /** Sizes from here up to `minPacketSize` are deprecated, and raised to it. */
   minDeprecatedPacketSize: 600,
+  /** With a witness, a datagram must also fit the largest record. */
+  minWitnessPacketSize: 1024,
   maxPacketSize: 65_507,
+  /** A shorter `outage` would cut leases short between two reads. */
+  minTimeoutsPerOutage: 3,
+  /** A day. */
+  maxOutage: 86_400_000,
   maxNameBytes: 128,
   /** Maximum size of an election name on the wire. */
   maxElectionBytes: 64,
@@ -132,6 +141,17 @@ export const LIMITS = {
   warnings: { atOnce: 16, perSecond: 0.1 },
   /** How long a closing member stays because its peers need its vote, in timeouts. */
   stay: 2,
+  /** The same with a witness, and how long it then tries to record its end. */
+  recordedStay: 3,
+  recordingEnd: 2,
+  /** The witness's record: its size as text, its sets, and the voters of a set. */
+  recordBytes: 8192,
+  recordedSets: 3,
+  recordedVoters: 5,
+  /** Ended processes that are remembered. A record that lists them may arrive later. */
+  endedProcesses: 1024,
+  /** How long a call to the witness may take, unless `timeout` is longer. */
+  witnessPatience: 10_000,
   /** Problems remembered to avoid repeating their warnings. */
   outages: 256,
   /** Senders whose sequence numbers are remembered against replay. */

@@ -14,6 +14,7 @@ import { cookieTo } from "./membership/sending.ts";
 import { audience, nextNonce } from "./membership/state.ts";
 import type { Closing, Departure, MemberState } from "./state.ts";
 import { sample } from "./util/random.ts";
+import { endOwn, isEndUnrecorded, isVoteNeeded } from "./witness/review.ts";
 
 /** Leave messages sent per interval, and the number of intervals to keep sending them. */
 const LEAVES = 4;
@@ -27,10 +28,12 @@ const TOLD = 10;
  */
 export function close(self: MemberState, graceful: boolean): void {
   const { election, context: { now, config } } = self;
-  const staysUntil = graceful ? now + LIMITS.stay * config.timeout : now;
+  const staysUntil = graceful ? now + (self.witness ? LIMITS.recordedStay : LIMITS.stay) * config.timeout : now;
   if (self.closing === undefined) {
     self.closing = { staysUntil, departure: undefined };
     stepDown(election, [], !graceful);
+    // The leader replaces a voter as soon as it hears that it is leaving.
+    if (self.witness !== undefined) self.nextHeartbeat = now;
   } else self.closing.staysUntil = Math.min(self.closing.staysUntil, staysUntil);
 }
 
@@ -45,11 +48,12 @@ export function nextClosingDue({ staysUntil, departure }: Closing): number {
  * it or time runs out.
  */
 export function reviewClosing(self: MemberState): void {
-  const { closing, context: { now } } = self;
+  const { closing, witness, context: { now } } = self;
   if (closing === undefined) return;
   if (closing.departure === undefined) {
-    if (now < closing.staysUntil && isVoteWanted(self.election)) return;
+    if (now < closing.staysUntil && (witness ? isVoteNeeded(witness) : isVoteWanted(self.election))) return;
     closing.departure = beginDeparture(self);
+    if (witness !== undefined) endOwn(witness, self.context.config.boot);
   }
   goOn(self, closing.departure);
 }
@@ -59,6 +63,7 @@ function beginDeparture({ membership, election, context: { now, config, random }
     idle: endVoting(election),
     pending: new Map(),
     until: now + LEAVE_INTERVALS * config.interval,
+    recordsUntil: now + LIMITS.recordingEnd * config.timeout,
     nextTry: -Infinity,
     done: false,
   };
@@ -74,8 +79,10 @@ function goOn(self: MemberState, departure: Departure): void {
   const { now, config, effects } = self.context;
   if (departure.done) return;
   if (departure.pending.size === 0 || now >= departure.until) {
+    const isUnrecorded = self.witness !== undefined && isEndUnrecorded(self.witness);
+    if (isUnrecorded && now < departure.recordsUntil) return void (departure.nextTry = departure.recordsUntil);
     departure.done = true;
-    effects.push({ kind: "closed" });
+    effects.push(isUnrecorded ? { kind: "closed", isUnrecorded } : { kind: "closed" });
     return;
   }
   if (now < departure.nextTry) return;

@@ -42,6 +42,6 @@ export function createContext(config: MemberConfig, { now, wall }: Instant): Con
     effects: [],
     pool: new MessagePool(),
     random: { word: config.seed >>> 0 },
-    voters: createVoters(config.address, config.quorum),
+    voters: createVoters(config.address, config.quorum, config.witness !== undefined),
   };
 }

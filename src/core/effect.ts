@@ -6,6 +6,8 @@
  */
 
 import type { Boot, Cookie, ElectionName, Message } from "./message/message.ts";
+import type { WitnessRecord } from "./message/record.ts";
+import type { Ticket } from "./input.ts";
 import type { SavedState } from "./saved_state.ts";
 import type { Metadata } from "./message/metadata.ts";
 
@@ -48,7 +50,7 @@ export type CoreDrop =
   | "flooded"
   /** An unlisted process advertises an address other than the one it sends from. */
   | "elsewhere"
-  /** The sender belongs to another cluster with different voters. */
+  /** The sender belongs to another cluster with different voters, or only one of the two has a witness. */
   | "foreign"
   /** A term is over a day ahead of this clock, or an incarnation is implausibly high. */
   | "absurd-term";
@@ -102,6 +104,9 @@ export type MismatchKind =
   | "own-unlisted"
   /** The voter lists differ by more than one. Value: the number of differing voters. */
   | "other-voters"
+  /** The peer has a witness and this member has none, or the reverse. Value: unused. */
+  | "witness"
+  | "no-witness"
   /** The peer already holds votes for this member in the maximum number of elections. Value: that maximum. */
   | "too-many-elections"
   /**
@@ -125,6 +130,12 @@ export type Effect =
    */
   | { readonly kind: "save"; readonly state: SavedState }
   | { readonly kind: "send"; readonly address: string; readonly cookie: Cookie; readonly message: Message }
+  /** Reads the record, or replaces `base` if that is still stored. The driver answers with the input `witness`. */
+  | {
+    readonly kind: "witness";
+    readonly ticket: Ticket;
+    readonly swap?: { readonly base: WitnessRecord | null; readonly next: WitnessRecord };
+  }
   | { readonly kind: "added"; readonly member: MemberInfo }
   | { readonly kind: "updated"; readonly member: MemberInfo }
   | { readonly kind: "removed"; readonly member: MemberInfo }
@@ -176,5 +187,5 @@ export type Effect =
   | ({ readonly kind: "mismatch" } & Mismatch)
   /** A ping was answered after `ms`. */
   | { readonly kind: "round-trip"; readonly ms: number }
-  /** Every notified peer has acknowledged the leave, or the wait timed out. */
-  | { readonly kind: "closed" };
+  /** Every notified peer has acknowledged the leave, or the wait timed out. The witness may lack this voter's end. */
+  | { readonly kind: "closed"; readonly isUnrecorded?: true };

@@ -5,6 +5,7 @@
  */
 
 import type { Boot, Cookie, ElectionName, Message } from "./message/message.ts";
+import type { WitnessRecord } from "./message/record.ts";
 import type { Storage } from "./saved_state.ts";
 
 /** The two clocks of the member at the instant of an input, both in ms. */
@@ -48,6 +49,14 @@ export interface Kept {
   readonly keep?: readonly ElectionName[];
 }
 
+/** Goes to the witness with a request, and comes back with its answer. */
+export interface Ticket {
+  readonly sentAt: Instant;
+  /** The number of records that the member had adopted by then. */
+  readonly adoptions: number;
+  readonly isWrite: boolean;
+}
+
 /** An event for the core to process. */
 export type InputEvent =
   /** Time has passed. Due at `wakeAt(state)` at the latest; earlier or extra ticks do no harm. */
@@ -71,6 +80,8 @@ export type InputEvent =
     /** Number of voters. */
     readonly clusterSize: number;
   }
+  /** The witness has answered with what it stores now: `null` for no record. Undefined if the request has failed. */
+  | { readonly kind: "witness"; readonly ticket: Ticket; readonly record: WitnessRecord | null | undefined }
   /** The last discovery result may be stale, or is current again. */
   | { readonly kind: "stale"; readonly isStale: boolean }
   /** The application changes the configuration. */
@@ -98,6 +109,20 @@ export type InputEvent =
 
 /** An event and its time. */
 export type Input = Instant & InputEvent;
+
+/** How a member uses its witness. */
+export interface WitnessConfig {
+  /** The outage that this member gives the sets that it writes, and the one for a set of one voter, in ms. */
+  readonly outage: number;
+  readonly loneOutage: number;
+  /**
+   * When it creates a missing record: at once, once it hears all listed members or has waited for an outage, or only
+   * by way of a blank.
+   */
+  readonly founding: "quick" | "when-heard" | "patient";
+  /** Names the network namespace, if a new holder of a port there proves that the old one has ended. */
+  readonly place?: string;
+}
 
 /** A member's configuration, validated by `src/options/options.ts`. */
 export interface MemberConfig {
@@ -129,6 +154,8 @@ export interface MemberConfig {
   readonly quorum: "majority" | "none" | number;
   /** Whether the list of voters is complete, and changes only with a restart. */
   readonly fixedVoters?: boolean;
+  /** Present if a witness records the voters. The driver must carry out the effect `witness`. */
+  readonly witness?: WitnessConfig;
   /** Whether datagrams are authenticated, so that a member that was not configured can be trusted. */
   readonly sealed: boolean;
   /** Whether datagrams may be sealed with a key that is derived from the boot. */

@@ -1,6 +1,6 @@
 /**
  * A new boot after a clock jump. The machine may have been restored from a snapshot, and then repeats nonces under the
- * key of its boot. Peers see a restart.
+ * key of its boot. It may also have gone back to an older record of the witness. Peers see a restart.
  *
  * @module
  */
@@ -8,16 +8,18 @@
 import { suspend } from "./lease/quarantine.ts";
 import { drawBoot, startOver } from "./membership/new_boot.ts";
 import type { MemberState } from "./state.ts";
+import { applyRecord } from "./witness/review.ts";
 
-/** Replaces the boot if it has outlived a clock jump and has a key. */
+/** Replaces the boot if it has outlived a clock jump and has a key or a witness. */
 export function reviewBoot(self: MemberState): void {
   const { context, membership, lease } = self;
-  if (!self.isBootSpent || context.config.hasKey !== true) return;
+  if (!self.isBootSpent || (context.config.hasKey !== true && self.witness === undefined)) return;
   self.isBootSpent = false;
   suspend(lease);
   const boot = drawBoot(membership);
   context.config = { ...context.config, boot };
   context.effects.unshift({ kind: "reboot", boot });
   startOver(membership);
+  if (self.witness !== undefined) applyRecord(self.witness, false);
   self.nextHeartbeat = context.now;
 }

@@ -17,21 +17,27 @@ import { isVoter } from "./membership/state.ts";
 import { type Ack, type Boot, UNKNOWN_BOOT } from "./message/message.ts";
 import { takeCue } from "./rhythm.ts";
 import type { Departure, MemberState } from "./state.ts";
+import { dropsOtherKind, hear } from "./witness/exchange.ts";
+import { applyRecord } from "./witness/review.ts";
 
 type Packet = Extract<InputEvent, { kind: "packet" }>;
 
 /** Handles one packet. */
 export function receive(self: MemberState, packet: Packet): void {
-  const { membership, election, context } = self;
+  const { membership, election, witness, context } = self;
   const departure = self.closing?.departure;
   const { from, message } = packet;
   if (from === context.config.boot || from === UNKNOWN_BOOT) return drop(context, "misdirected");
+  if (dropsOtherKind(witness, membership, message)) return;
   if (message.kind === "ack") acknowledgeRelease(election, from, message.nonce);
   if (departure !== undefined && message.kind === "ping") return;
   if (departure !== undefined && message.kind === "ack") return noteDeparture(departure, from, message);
   const heard = take(membership, packet);
   if (heard === undefined) return;
-  const answer = respond(election, heard);
+  const counts = witness === undefined || hear(witness, heard);
+  // New voters must be asked, and old ones shown that this member has moved on.
+  if (witness !== undefined && applyRecord(witness, false)) self.nextHeartbeat = context.now;
+  const answer = counts ? respond(election, heard) : undefined;
   if (message.kind === "claims") {
     if (answer !== undefined) send(membership, heard.peer, { kind: "votes", answer });
     return;

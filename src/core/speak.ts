@@ -8,10 +8,12 @@ import { type SaidByElection, sayLeader, sayStatus } from "./election/announce/s
 import type { Mutable } from "./message/blank.ts";
 import type { Gossip, Status } from "./message/message.ts";
 import type { MemberState } from "./state.ts";
+import { sayRecordStatus } from "./witness/exchange.ts";
 
 /** Completes the heartbeats that the step sends. */
 export function speak(self: MemberState): void {
   const { election, context: { pool: { heartbeats } } } = self;
+  if (self.witness !== undefined) sayRecordStatus(self.witness);
   if (heartbeats.length === 0) return;
   completeStatus(self);
   const leaderHint = sayLeader(election);

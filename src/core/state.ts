@@ -13,12 +13,15 @@ import { loadState } from "./lease/durability.ts";
 import { createLeaseState, type LeaseState } from "./lease/state.ts";
 import { createMembership, type Membership } from "./membership/state.ts";
 import type { Boot, Cookie } from "./message/message.ts";
+import { createWitness, type WitnessState } from "./witness/state.ts";
 
 /** The progress of announcing that this member is leaving. */
 export interface Departure {
   /** Nonces of leaves that were not acknowledged, by address. */
   readonly pending: Map<string, { readonly boot: Boot; readonly cookie: Cookie; readonly nonce: number }>;
   readonly until: number;
+  /** Until this time it waits for the witness to record its end. */
+  readonly recordsUntil: number;
   /** Whether none of this member's promises is in force. */
   readonly idle: boolean;
   nextTry: number;
@@ -39,6 +42,7 @@ export interface MemberState {
   readonly membership: Membership;
   readonly lease: LeaseState;
   readonly election: ElectionState;
+  readonly witness: WitnessState | undefined;
   /** The beat of the last status sent. */
   beat: number;
   closing: Closing | undefined;
@@ -68,6 +72,7 @@ export function createMember(config: MemberConfig, at: Instant): MemberState {
     membership,
     lease,
     election,
+    witness: config.witness && createWitness(election, config.witness),
     beat: 0,
     closing: undefined,
     isBootSpent: false,

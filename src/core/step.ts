@@ -10,7 +10,7 @@ import type { Effect, LeaderInfo, MemberInfo } from "./effect.ts";
 import { leaderOf as electedLeader } from "./election/announce/leader.ts";
 import { leaderIn } from "./election/announce/lists.ts";
 import { advanceTerm, enter, resign, setLastResort, setStalled, stepDown, withdraw } from "./election/commands.ts";
-import { type QuorumStatus, quorumStatusOf as electionQuorumStatus } from "./election/quorum_status.ts";
+import { type QuorumStatus as VotersStatus, quorumStatusOf as electionQuorumStatus } from "./election/quorum_status.ts";
 import { nextDue, review, reviewCandidacy } from "./election/review.ts";
 import { postpone } from "./election/standing.ts";
 import { leadIn } from "./election/state.ts";
@@ -19,12 +19,13 @@ import { catchUp, heartbeat, isRepeatDue, nextRepeatDue, repeat } from "./heartb
 import type { Input, Instant } from "./input.ts";
 import { noteSave, restoreVotes, saveState } from "./lease/durability.ts";
 import { retractStep } from "./lease/failed_save.ts";
-import { endLapsedLeases } from "./lease/leases.ts";
+import { endLapsedLeases, reviewLeases } from "./lease/leases.ts";
 import { hasJumped, noteClocks } from "./lease/quarantine.ts";
 import { reviewCongestion } from "./membership/congestion.ts";
 import { setPeers, setStale } from "./membership/membership.ts";
 import { infoOf } from "./membership/peer.ts";
 import { forgiveSilence, nextProbeDue, reviewProbes } from "./membership/probing.ts";
+import { setMembers } from "./membership/recorded_voters.ts";
 import { cookieTo, introduce } from "./membership/sending.ts";
 import { audience, isMeshed } from "./membership/state.ts";
 import { nextRemovalDue, reviewSuspects } from "./membership/suspicion.ts";
@@ -36,10 +37,16 @@ import { speak } from "./speak.ts";
 import type { MemberState } from "./state.ts";
 import { empty } from "./util/small_set.ts";
 import { reviewSize } from "./voters/change.ts";
+import { takeAnswer } from "./witness/requests.ts";
+import { applyRecord, reviewWitness } from "./witness/review.ts";
+import { type WitnessStatus, witnessStatusOf } from "./witness/status.ts";
 
 export { createMember } from "./state.ts";
-export type { QuorumStatus, VoterStatus } from "./election/quorum_status.ts";
+export type { VoterStatus } from "./election/quorum_status.ts";
 export type { MemberState } from "./state.ts";
+
+/** The state of the voters, and of the witness if there is one. */
+export type QuorumStatus = VotersStatus & { readonly witness?: WitnessStatus };
 
 /** Processes one input and returns its effects. Apply them in order before the next step, which overwrites them. */
 export function step(self: MemberState, input: Input): readonly Effect[] {
@@ -48,6 +55,7 @@ export function step(self: MemberState, input: Input): readonly Effect[] {
   obey(self, input);
   review(election, input.kind !== "packet" || isMeshed(membership));
   reviewClosing(self);
+  if (self.witness !== undefined) reviewWitness(self.witness, input.kind === "packet");
   catchUp(self);
   saveState(self.lease, self.nextHeartbeat > nextHeartbeat || self.closing?.departure?.done === true);
   self.dueAt = nextTick(self);
@@ -82,12 +90,16 @@ function obey(self: MemberState, input: Input): void {
       receive(self, input);
       break;
     case "peers":
-      setPeers(membership, input);
+      if (self.witness === undefined) setPeers(membership, input);
+      else setMembers(membership, input.addresses);
       restoreVotes(self.lease);
       self.nextHeartbeat = self.context.now;
       break;
+    case "witness":
+      hearWitness(self, input);
+      break;
     case "stale":
-      setStale(membership, input.isStale);
+      if (self.witness === undefined) setStale(membership, input.isStale);
       break;
     case "update":
       reconfigure(self, input);
@@ -123,6 +135,12 @@ function obey(self: MemberState, input: Input): void {
   }
 }
 
+function hearWitness(self: MemberState, { ticket, record }: Extract<Input, { kind: "witness" }>): void {
+  takeAnswer(self.witness!, ticket, record);
+  if (applyRecord(self.witness!, true)) self.nextHeartbeat = self.context.now;
+  reviewLeases(self.lease);
+}
+
 /** Returns the deadline for the next tick, in monotonic ms. */
 export function wakeAt(self: MemberState): number {
   return self.dueAt;
@@ -145,8 +163,9 @@ export function termLed({ election }: MemberState, { now, wall }: Instant): numb
 }
 
 /** Reports which voters are responding. */
-export function quorumStatusOf(self: MemberState): QuorumStatus {
-  return electionQuorumStatus(self.election);
+export function quorumStatusOf({ election, witness }: MemberState): QuorumStatus {
+  const status = electionQuorumStatus(election);
+  return witness === undefined ? status : { ...status, witness: witnessStatusOf(witness) };
 }
 
 /** Returns the reason why leadership cannot be handed to member `id`, or undefined if it can. */
@@ -248,7 +267,13 @@ function tick(self: MemberState): void {
 function nextTick(self: MemberState): number {
   const { membership, election, closing, nextHeartbeat, context: { now } } = self;
   const membershipDue = Math.min(nextRemovalDue(membership), nextProbeDue(membership));
-  const due = Math.min(nextHeartbeat, membershipDue, nextDue(election), nextRepeatDue(self));
+  const due = Math.min(
+    nextHeartbeat,
+    membershipDue,
+    nextDue(election),
+    nextRepeatDue(self),
+    self.witness?.dueAt ?? Infinity,
+  );
   const closingDue = closing === undefined ? Infinity : nextClosingDue(closing);
   return closingDue > now ? Math.min(due, closingDue) : due;
 }

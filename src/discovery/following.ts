@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Settings } from "../options/options.ts";
+import type { Settings } from "../options/settings.ts";
 import type { Discovery } from "./discovery.ts";
 import { followDiscovery, type FollowOptions } from "./follow.ts";
 

@@ -13,18 +13,20 @@ import { Counters } from "../ipc/counters.ts";
 import { LeaseClock } from "../ipc/lease_clock.ts";
 import { LeaseView, SharedLeases } from "../ipc/lease_view.ts";
 import { Stamp } from "../ipc/stamp.ts";
-import type { Settings } from "../options/options.ts";
+import type { Settings } from "../options/settings.ts";
 import { Backlog } from "../ipc/backlog.ts";
-import { drawEntropy } from "../ipc/entropy.ts";
+import { drawEntropy, drawKey } from "../ipc/entropy.ts";
 import { startLocal, workerEntry } from "../worker/entry.ts";
 import { Latch } from "../ipc/latch.ts";
 import type { Platform } from "./platform.ts";
 import { spawn, type Thread } from "../ipc/port.ts";
 import type { LeaveListener } from "../ipc/prepared_leave.ts";
 import { isLatched, type LoopCommand, type LoopReport } from "../ipc/protocol.ts";
+import type { Witness } from "./witness.ts";
+import { WitnessRelay } from "./witness_relay.ts";
 
 /** The loop's reports, excluding those that the host handles itself. */
-export type News = Exclude<LoopReport, { type: "batch" | "failed" | "closed" | "prepared-leave" }>;
+export type News = Exclude<LoopReport, { type: "batch" | "failed" | "closed" | "prepared-leave" | "witness" }>;
 
 /** Options for starting the loop. */
 export interface HostStart {
@@ -32,6 +34,7 @@ export interface HostStart {
   readonly workerUrl: string | undefined;
   /** Whether leadership takes effect only after its token is minted. */
   readonly fenced: boolean;
+  readonly witness?: Witness;
   /** Finds the address to bind, if the settings have none. */
   readonly findSource?: (signal: AbortSignal) => Promise<string>;
   /** Replaces the machine in tests of applications. */
@@ -66,6 +69,7 @@ export class Host {
   readonly #handlers: HostHandlers;
   readonly #thread: Thread<LoopCommand, LoopReport>;
   readonly #stamps: ReturnType<typeof setInterval> | undefined;
+  readonly #relay: WitnessRelay | undefined;
   /** Aborts a pending search for this member's address. */
   #search: AbortController | undefined;
   #bound = false;
@@ -75,11 +79,12 @@ export class Host {
 
   /** Starts a loop. Failures are reported through `onDeath`, never before the constructor returns. */
   constructor(settings: Settings, start: HostStart, handlers: HostHandlers) {
-    const { workerUrl, fenced, platform, findSource } = start;
+    const { workerUrl, fenced, platform, findSource, witness } = start;
     this.clock = platform?.clock ?? SYSTEM_CLOCK;
     this.view = new LeaseView(this.leases, undefined, new LeaseClock(this.clock));
     this.#settings = settings;
     this.#handlers = handlers;
+    this.#relay = witness && new WitnessRelay(witness, settings, this.clock);
     const watched = settings.isolation === "worker";
     if (watched) this.#stamps = this.#stamp();
     this.#thread = watched ? this.#spawn(workerUrl) : platform?.start() ?? startLocal();
@@ -99,7 +104,8 @@ export class Host {
   #start(settings: Settings, fenced: boolean): void {
     this.post({
       type: "start",
-      settings,
+      // Until the record has a key, this member seals with the one that it would store there.
+      settings: settings.witness?.sharesKey ? { ...settings, secrets: [drawKey()] } : settings,
       entropy: drawEntropy(),
       stamp: this.#lastRun.buffer,
       view: this.view.buffer,
@@ -138,7 +144,7 @@ export class Host {
   }
 
   /**
-   * Lets the loop leave the cluster, then frees its resources. A graceful close may keep the member for up to two
+   * Lets the loop leave the cluster, then frees its resources. A graceful close may keep the member for a few
    * timeouts. Safe to call more than once. A later non-graceful call ends the wait.
    */
   close(graceful: boolean): Promise<void> {
@@ -153,8 +159,8 @@ export class Host {
     if (this.#search !== undefined) return await this.#end();
     await new Promise<void>((resolve) => {
       // Set a time limit, because a hung worker never answers.
-      const { timeout } = this.#settings;
-      const stay = graceful ? LIMITS.stay * timeout : 0;
+      const { timeout, witness } = this.#settings;
+      const stay = timeout * (witness ? LIMITS.recordedStay + LIMITS.recordingEnd : graceful ? LIMITS.stay : 0);
       const cancel = this.clock.after(stay + Math.min(2 * timeout, LONGEST_FAREWELL) + CLOSE_GRACE, resolve);
       this.#closed = (): void => {
         cancel();
@@ -171,6 +177,9 @@ export class Host {
     if (report.type === "failed") return this.#die(errorFromData(report.error));
     if (report.type === "prepared-leave") return this.#handlers.onLeave?.(report.leave);
     if (report.type === "closed") return this.#closed?.();
+    if (report.type === "witness") {
+      return this.#relay?.serve(report, (result) => this.post({ type: "witness", ...result }));
+    }
     // Send a second clock reading, because thread startup delayed the first.
     if (report.type === "ready") {
       this.#bound = true;
@@ -191,6 +200,7 @@ export class Host {
   #end(): Promise<void> {
     this.#over = true;
     this.#search?.abort();
+    this.#relay?.stop();
     clearInterval(this.#stamps);
     return this.#thread.terminate();
   }

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { onAbort } from "../base/abort.ts";
 import { WatchedPromise } from "../base/watched_promise.ts";
 import type { MemberInfo } from "../core/effect.ts";
 import { metadataField, parseMetadata } from "../core/message/metadata.ts";
@@ -15,28 +14,26 @@ import { ClosedError, closedError } from "../base/errors.ts";
 import { emit, type LifecycleEvents } from "./events/events.ts";
 import { keptBy, quitAll } from "./hand_overs.ts";
 import { Minter } from "./minting.ts";
-import { NO_TALLY, type QuorumInfo, reasonOf } from "../ipc/quorum.ts";
+import { NO_CONTACT, NO_TALLY, type QuorumInfo, reasonOf } from "../ipc/quorum.ts";
 import { Requests } from "./requests.ts";
 import { refreshed, Roster } from "./roster.ts";
 import { awaitable, ElectionHandle, type HandleOwner } from "./election_handle.ts";
 import { noteSubscription } from "./events/updated_messages.ts";
 import { type Journal, journalOf } from "../base/logger.ts";
 import { NamedHandles } from "./named_handles.ts";
-import { type Options, resolveOptions, type Settings } from "../options/options.ts";
+import { type Options, resolveOptions, type WitnessOptions } from "../options/options.ts";
+import type { Settings } from "../options/settings.ts";
 import { adviceOn, adviceOnElections } from "../options/advice.ts";
 import { wrongType } from "../options/checks.ts";
 import type { Waits } from "../options/election_options.ts";
 import { secretSourceOf } from "../options/secret_source.ts";
 import { readUpdate, type UpdateOptions } from "../options/update.ts";
-import { atExit } from "./exit.ts";
+import { closeOnSignals, departAtExit, type Departer } from "./departure.ts";
 import { Host, type News } from "./host.ts";
 import { platformOf } from "./platform.ts";
 import { leaveListenerOf } from "../ipc/prepared_leave.ts";
 import { type EncodedMessage, transferOf } from "../ipc/protocol.ts";
-import { closeOn } from "./signals.ts";
 
-/** The signal that a platform sends when it replaces this process. */
-const REPLACED = "SIGTERM";
 const DELISTED = "This member is no longer in the list of peers, and does not lead until it is listed again";
 
 /** A member, its loop, and the work that depends on its lead. */
@@ -71,9 +68,9 @@ export class LocalMember {
   #settle: { resolve(): void; reject(error: Error): void } = { resolve: () => {}, reject: () => {} };
 
   /** Joins the cluster. Throws if an option is invalid. */
-  constructor(options: Options, listener: Listener) {
-    const { settings, discovery, fencing, logger: given, signal, workerUrl, handOverOnExit, signals, waits, search } =
-      resolveOptions(options);
+  constructor(options: Options | WitnessOptions, listener: Listener) {
+    const resolved = resolveOptions(options);
+    const { settings, discovery, witness, fencing, logger: given, workerUrl, waits, search } = resolved;
     const platform = platformOf(options);
     if (platform !== undefined && search !== undefined) {
       throw wrongType("source", "an ip:port in a test", options.source);
@@ -87,9 +84,10 @@ export class LocalMember {
       settings,
       isAlive: (peer) => this.roster.isAt(peer),
       onVoters: (found) => {
+        this.host.post({ type: "peers", ...found });
+        if (witness !== undefined) return;
         this.#isVoter = found.voters?.includes(this.roster.self.source) ?? true;
         this.roster.self.voter = this.#isVoter && !this.#isDelisted;
-        this.host.post({ type: "peers", ...found });
         this.named.advise(adviceOnElections(Math.max(found.addresses.length, found.clusterSize), found.clusterSize));
       },
       onStale: (isStale) => this.host.post({ type: "stale", isStale }),
@@ -98,11 +96,11 @@ export class LocalMember {
     for (const advice of adviceOn({ ...settings, maxPacketSize: options.maxPacketSize })) logger.warn(advice);
     for (const channel of settings.channels) noteSubscription(listener.target, channel);
     const { id, advertise: source, weight, eligible } = settings;
-    this.roster = new Roster({ id, source, weight, eligible, voter: true, ...metadataField(settings.metadata) });
+    this.roster = new Roster({ id, source, weight, eligible, voter: !witness, ...metadataField(settings.metadata) });
     this.ready = new WatchedPromise((resolve, reject) => this.#settle = { resolve, reject });
     const warn = (text: string): void => logger.warn(text);
     const find = search && ((signal: AbortSignal) => findSource(search, { signal, warn }));
-    this.host = new Host(settings, { workerUrl, fenced: fencing !== undefined, platform, findSource: find }, {
+    this.host = new Host(settings, { workerUrl, fenced: fencing !== undefined, platform, witness, findSource: find }, {
       onReport: (news) => this.#hear(news),
       onLeave: leaveListenerOf(options),
       onDeath: (error) => this.#die(error),
@@ -128,17 +126,12 @@ export class LocalMember {
       info: (message) => logger.info(message),
       warn: this.#owner.warn,
     });
-    if (handOverOnExit) this.#callOffs.push(this.#departAtExit());
-    if (signals.length > 0) {
-      onAbort(
-        this.#over.signal,
-        closeOn(signals, (name, isInsistent) => {
-          if (isInsistent) { for (const { running } of this.#handles()) running.abandon(); }
-          return this.#end({ graceful: name === REPLACED });
-        }),
-      );
-    }
-    if (signal !== undefined) onAbort(this.#over.signal, onAbort(signal, () => this.#end({ graceful: false, signal })));
+    const departer: Departer = {
+      ...{ host: this.host, over: this.#over.signal, warn, isVoter: () => this.roster.self.voter },
+      ...{ handles: () => this.#handles(), end: (how) => this.#end(how), leave: () => this.#leave() },
+    };
+    if (resolved.handOverOnExit) this.#callOffs.push(departAtExit(departer, resolved));
+    closeOnSignals(departer, resolved);
   }
 
   /** Throws unless the member can begin to stand in all of these named elections. */
@@ -154,7 +147,7 @@ export class LocalMember {
 
   /** Changes options at run time. Throws before anything changes if one of them is wrong. */
   update(options: UpdateOptions): Promise<void> {
-    const changes = readUpdate(options, this.settings.maxPacketSize);
+    const changes = readUpdate(options, this.settings.maxPacketSize, this.settings.witness !== undefined);
     this.#wantMember("update");
     for (const advice of adviceOn(changes)) this.#logger.warn(advice);
     const { metadata } = changes;
@@ -178,8 +171,9 @@ export class LocalMember {
 
   /** Reports the voters' states and explains a missing leader. */
   quorum(): QuorumInfo {
-    const { needed, reachable, voters } = this.#over.signal.aborted ? NO_TALLY : this.#tally;
-    return { needed, reachable, voters, why: this.handle.leader() === null ? this.#whyNobody() : null };
+    const { needed, reachable, voters, witness = NO_CONTACT } = this.#over.signal.aborted ? NO_TALLY : this.#tally;
+    const why = this.handle.leader() === null ? this.#whyNobody() : null;
+    return { needed, reachable, voters, why, ...this.settings.witness && { witness } };
   }
 
   #whyNobody(): string {
@@ -230,7 +224,7 @@ export class LocalMember {
    * Leaves the cluster and releases all resources. A graceful close waits until peers no longer need this member's
    * vote.
    */
-  close({ graceful = false }: { readonly graceful?: boolean } = {}): Promise<void> {
+  close({ graceful = this.settings.witness !== undefined }: { readonly graceful?: boolean } = {}): Promise<void> {
     return this.awaitable(this.#handles(), this.#end({ graceful }));
   }
 
@@ -283,19 +277,6 @@ export class LocalMember {
     for (const callOff of this.#callOffs) callOff();
   }
 
-  #departAtExit(): () => void {
-    return atExit({
-      leave: () => {
-        void this.#end({ graceful: false });
-        // Work ends with the process, which cannot wait for it.
-        void this.#leave();
-      },
-      handOver: () => this.#handles().forEach((handle) => handle.abandon()),
-      flush: (ms) => this.host.flush(ms),
-      settle: (ms) => this.host.settle(ms),
-    });
-  }
-
   #hear(news: News): void {
     switch (news.type) {
       case "ready":
@@ -336,12 +317,13 @@ export class LocalMember {
 
   #noteListing(isDelisted: boolean): void {
     this.#isDelisted = isDelisted;
-    this.roster.self.voter = this.#isVoter && !isDelisted;
+    if (this.settings.witness === undefined) this.roster.self.voter = this.#isVoter && !isDelisted;
     if (isDelisted && !this.isLeaving()) this.#logger.warn(DELISTED);
   }
 
   #noteUpdate(member: MemberInfo): void {
     if (member.id !== this.settings.id) this.roster.set(member);
+    else if (this.settings.witness !== undefined) this.roster.self.voter = member.voter;
     this.named.refreshLeaders(member);
     for (const handle of this.#handles()) handle.known &&= refreshed(handle.known, member);
     this.#emit("updated", member);

@@ -12,6 +12,11 @@ import { randomBoot } from "./random_boot.ts";
 /** Values for one loop. They must never be used again. */
 export type Entropy = Pick<MemberConfig, "boot" | "nonceSeed">;
 
+/** Draws a key for the witness's record: 64 hex digits. */
+export function drawKey(): string {
+  return Array.from(crypto.getRandomValues(new Uint8Array(32)), (byte) => byte.toString(16).padStart(2, "0")).join("");
+}
+
 /** Draws fresh values. */
 export function drawEntropy(): Entropy {
   return { boot: randomBoot(), nonceSeed: [...crypto.getRandomValues(new Uint32Array(NONCE_SEED_WORDS))] };

@@ -5,10 +5,10 @@
  */
 
 import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
-import type { Kept, Ranking, Resignation } from "../core/input.ts";
+import type { Kept, Ranking, Resignation, Ticket } from "../core/input.ts";
 import { type ErrorData, errorToData } from "../base/errors.ts";
 import type { Tally } from "./quorum.ts";
-import type { Settings } from "../options/options.ts";
+import type { Settings } from "../options/settings.ts";
 import type { SettingsUpdate } from "../options/update.ts";
 import type { Entropy } from "./entropy.ts";
 import type { PreparedLeave } from "./prepared_leave.ts";
@@ -19,6 +19,19 @@ export interface EncodedMessage {
   /** Whether the name refers to a channel. Only subscribers receive channel messages. */
   readonly channel: boolean;
   readonly body: Uint8Array;
+}
+
+/** A request to the witness: a read, or a swap. */
+export interface WitnessCall {
+  readonly ticket: Ticket;
+  readonly swap?: { readonly expected: string | undefined; readonly next: string };
+}
+
+/** The outcome of a {@linkcode WitnessCall}: the text that is stored afterwards, if any, or why it has failed. */
+export interface WitnessResult {
+  readonly ticket: Ticket;
+  readonly text?: string;
+  readonly error?: string;
 }
 
 /** From the application's thread to the loop. */
@@ -73,6 +86,7 @@ export type LoopCommand =
   | { readonly type: "withdraw"; readonly election: string; readonly request: number }
   /** Answers `mint` with the minted token, which is at least the term. */
   | { readonly type: "minted"; readonly term: number; readonly token: number; readonly election?: string }
+  | ({ readonly type: "witness" } & WitnessResult)
   | ({ readonly type: "send" } & EncodedMessage)
   | { readonly type: "subscribe" | "unsubscribe"; readonly channel: string }
   /** See the core's input. */
@@ -108,6 +122,8 @@ export type LoopReport =
   | { readonly type: "relocate"; readonly election?: string; readonly to?: string }
   | { readonly type: "listing"; readonly isDelisted: boolean }
   | ({ readonly type: "message"; readonly from: MemberInfo } & EncodedMessage)
+  /** Answered by the command `witness`. */
+  | ({ readonly type: "witness" } & WitnessCall)
   /** The current state of the voters. */
   | { readonly type: "tally"; readonly tally: Tally }
   /** A peer's behavior or report needs attention. */

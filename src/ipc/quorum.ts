@@ -4,6 +4,9 @@
  * @module
  */
 
+import type { Wait } from "../core/witness/status.ts";
+import { secondsOf, waitText } from "./witness_text.ts";
+
 /** A voter as seen by this member. */
 export interface VoterInfo {
   /** The voter's `ip:port`, or its `peers` entry if the host name has not resolved yet. */
@@ -39,6 +42,22 @@ export interface VoterInfo {
   readonly reason: string | null;
 }
 
+/** The witness as seen by this member. Times are in ms since the Unix epoch. */
+export interface WitnessInfo {
+  /** Whether this member's requests have been failing for two timeouts. */
+  readonly isAway: boolean;
+  /** Why its last read or its last write has failed, otherwise `null`. */
+  readonly error: string | null;
+  /** When the witness last answered this member or, as far as it knows, a peer. `null` if never. */
+  readonly lastContact: number | null;
+  /** Until when the cluster can have a leader without another answer. `null` if no answer has allowed a lease yet. */
+  readonly lastsUntil: number | null;
+  /** The version of this member's record, or `null` while it has none. */
+  readonly version: number | null;
+  /** When the wait for founding or recovery ends, or `null` if there is none. `why` gives its reason. */
+  readonly waitsUntil: number | null;
+}
+
 /** Whether a leader can be elected, and if not, why. */
 export interface QuorumInfo {
   /** The number of votes required, or `null` until the voters are known. */
@@ -49,6 +68,8 @@ export interface QuorumInfo {
   readonly voters: readonly VoterInfo[];
   /** Explains why there is no leader, or `null` while a leader is known. */
   readonly why: string | null;
+  /** Present with the option `witness`. */
+  readonly witness?: WitnessInfo;
 }
 
 /** The loop's report on the voters. */
@@ -59,11 +80,18 @@ export interface Tally extends Omit<QuorumInfo, "why"> {
   readonly size: number | null;
   /** The number of live, eligible members. */
   readonly candidates: number;
+  /** What the record keeps the cluster waiting for. */
+  readonly wait?: Wait;
 }
 
 /** The tally before the loop's first report. */
 export const NO_TALLY: Tally = {
   ...{ needed: null, reachable: 0, voters: [], isQuorum: false, size: null, candidates: 0 },
+};
+
+/** The witness before the loop's first report. */
+export const NO_CONTACT: WitnessInfo = {
+  ...{ isAway: false, error: null, lastContact: null, lastsUntil: null, version: null, waitsUntil: null },
 };
 
 /** Maximum number of voters listed per state. */
@@ -72,6 +100,7 @@ const NAMED = 10;
 /** Explains why no leader is elected. `now` is in Unix ms. */
 export function reasonOf(tally: Tally, now: number): string {
   const { needed, size, voters, isQuorum, candidates } = tally;
+  if (tally.wait !== undefined) return waitText(tally.wait, tally.witness!, now);
   if (needed === null || size === null) return "Nobody can be elected: discovery has not reported the voters yet";
   if (!isQuorum) return unreachableText(tally, needed, size, now);
   const voting = voters.filter(({ state }) => state === "votes").length;
@@ -118,6 +147,12 @@ function unreachableText(tally: Tally, needed: number, size: number, now: number
 
 function adviceOn(tally: Tally): string {
   const { voters } = tally;
+  if (tally.witness !== undefined) {
+    const { error, isAway } = tally.witness;
+    return isAway || error !== null
+      ? `Other voters cannot be chosen, because the witness fails: ${error ?? "it does not answer"}`
+      : 'The members choose other voters, which takes up to two times "outage" if most have vanished without a word';
+  }
   if (listsTooFew(tally)) {
     return `Discovery lists fewer voters than the quorum needs, only ${listedIn(voters)}. Start more members, and ` +
       'check that "peers" finds them; if the cluster was scaled down for good, lower its size on every member ' +
@@ -139,8 +174,4 @@ function list(voters: readonly VoterInfo[], state: VoterInfo["state"], detail: (
   });
   if (those.length > NAMED) names.push(`and ${those.length - NAMED} more`);
   return names.join(", ");
-}
-
-function secondsOf(ms: number): string {
-  return ms < 1000 ? `${Math.max(0, Math.round(ms))} ms` : `${Math.round(ms / 1000)} s`;
 }

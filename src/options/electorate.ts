@@ -108,6 +108,7 @@ export interface ElectorateOptions {
   readonly voters?: unknown;
   readonly clusterSize?: unknown;
   readonly quorum?: unknown;
+  readonly witness?: unknown;
 }
 
 /** Reads `peers`, `voters`, `clusterSize` and `quorum` and checks that they are consistent. */
@@ -119,13 +120,18 @@ export function readElectorate(options: ElectorateOptions, own: OwnAddresses): E
     whole: true,
   });
   const peers = isDiscovery(options.peers) ? options.peers : readPeers("peers", options.peers, own.source);
+  if (options.witness !== undefined) {
+    // The record has the voters, so a list only names members.
+    const discovery = isList(peers) ? new StaticPeers(peers.map(formatAddress)) : peers;
+    return { discovery, clusterSize: 1, quorum, fixedVoters: false };
+  }
   if (options.voters !== undefined) return withVoters(peers, options.voters, { given, quorum, own });
   if (!isList(peers)) {
     if (given === undefined && quorum !== "none") {
       throw new TypeError(
         'Cannot join: "clusterSize" or "voters" must be set when "peers" is a discovery, because counting the visible ' +
           "members is unsafe: each side of a partition would consider itself complete and elect a leader; or " +
-          `set "quorum" to "none"`,
+          `set "witness", or set "quorum" to "none"`,
       );
     }
     return { discovery: peers, clusterSize: checkQuorum(quorum, given ?? 1), quorum, fixedVoters: false };

@@ -249,3 +249,8 @@ export function readFencing(fencing: unknown): Fencing | undefined {
 function isFencing(value: unknown): value is Fencing {
   return typeof value === "object" && value !== null && "mint" in value && typeof value.mint === "function";
 }
+
+/** Returns the signals that close a member with a witness. One that ends without a word may cost an `outage`. */
+export function defaultSignals(): readonly NodeJS.Signals[] {
+  return builtin("node:worker_threads").isMainThread ? ["SIGTERM", "SIGINT"] : [];
+}

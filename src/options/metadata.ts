@@ -4,12 +4,12 @@
  * @module
  */
 
-import { metadataBytes, textBytes } from "../core/message/size.ts";
+import { metadataBytes, RECORD_STATUS_BYTES, textBytes } from "../core/message/size.ts";
 import { BOUNDS } from "../base/limits.ts";
 import { outOfRange, wrongType } from "./checks.ts";
 
 /** Reads `metadata` as JSON text, and checks that it fits into a datagram of `maxPacketSize` bytes. */
-export function readMetadata(value: unknown, maxPacketSize: number): string | undefined {
+export function readMetadata(value: unknown, maxPacketSize: number, hasWitness = false): string | undefined {
   if (value === undefined) return undefined;
   if (value !== null && !isPlainObject(value)) throw wrongType("metadata", "a plain object, like { url }", value);
   checkJson("metadata", value, []);
@@ -18,7 +18,7 @@ export function readMetadata(value: unknown, maxPacketSize: number): string | un
   if (bytes > BOUNDS.maxMetadataBytes) {
     throw outOfRange("metadata", `at most ${BOUNDS.maxMetadataBytes} bytes as JSON`, bytes);
   }
-  const least = BOUNDS.minPacketSize + metadataBytes(text);
+  const least = BOUNDS.minPacketSize + metadataBytes(text) + (hasWitness ? RECORD_STATUS_BYTES : 0);
   if (maxPacketSize >= least) return text;
   throw outOfRange("maxPacketSize", `at least ${least} to carry ${bytes} bytes of "metadata"`, maxPacketSize);
 }

@@ -14,6 +14,7 @@ import { checkBoolean, checkKnown, wrongType } from "./checks.ts";
 import { readWaits, type Waits } from "./election_options.ts";
 import { readElectorate, readOwnAddresses } from "./electorate.ts";
 import {
+  defaultSignals,
   readDurations,
   readFencing,
   readIdentity,
@@ -26,7 +27,9 @@ import {
   readWorkerUrl,
 } from "./fields.ts";
 import { readMetadata } from "./metadata.ts";
-import type { Secrets } from "../wire/wire.ts";
+import type { Settings } from "./settings.ts";
+import { readWitness, readWitnessSettings } from "./witness_options.ts";
+import type { Witness } from "../host/witness.ts";
 
 /** A member's configuration. Durations are in ms and sizes in bytes. Only `peers` is required. */
 export interface Options {
@@ -40,9 +43,31 @@ export interface Options {
   /**
    * The members' addresses as `host:port`, or a {@linkcode Discovery}. The list may include this member. Host names are
    * resolved periodically, so they need not resolve at startup. A discovery requires `clusterSize` or `voters` unless
-   * `quorum` is `"none"`.
+   * there is a `witness`, or `quorum` is `"none"`.
    */
   peers: readonly string[] | Discovery;
+  /**
+   * A store in which the members record their own choice of voters, so that the cluster works at any size, from one
+   * member on. Elections stay among the members, and a steady cluster never writes. Not with `voters`, `clusterSize`,
+   * `quorum` or `state`.
+   *
+   * @default The options fix the voters
+   */
+  witness?: Witness;
+  /**
+   * With `witness`: how long the cluster outlives its witness, in ms, less a sixth and less `drift`. It is also how long
+   * recovery takes after most voters vanish without a word. From three times `timeout` to one day.
+   *
+   * @default 120_000, or 15_000 while there is one voter. At least 12 and 6 times `timeout`.
+   */
+  outage?: number;
+  /**
+   * With `witness`: whether a member that finds no record waits one `outage` before it founds a cluster. Only that is
+   * safe if the record can be lost while the member is cut off from the running ones.
+   *
+   * @default It waits only while a `Discovery` lists a member that it cannot hear
+   */
+  patient?: boolean;
   /**
    * The voters' addresses, in the same format as `peers`. Voters are also members.
    *
@@ -234,7 +259,7 @@ export interface Options {
    * Signals that close the member, such as `["SIGTERM", "SIGINT"]`. The signal then terminates the process as usual,
    * unless the application also listens for it.
    *
-   * @default []
+   * @default [], or SIGTERM and SIGINT with `witness` on the main thread
    */
   signals?: readonly string[];
   /**
@@ -245,41 +270,15 @@ export interface Options {
   logger?: Logger;
 }
 
-/** Validated, complete options as plain data that can be posted to the worker. */
-export interface Settings {
-  /** The canonical `ip:port` to bind; port 0 lets the system choose. */
-  readonly source: string;
-  /** The canonical advertised `ip:port`. Port 0 means the bound port. See `advertisedAddress`. */
-  readonly advertise: string;
-  readonly id: string;
-  /** Whether the id was generated. */
-  readonly anonymous: boolean;
-  readonly weight: number;
-  readonly interval: number;
-  readonly timeout: number;
-  readonly drift: number;
-  readonly quorum: "majority" | "none" | number;
-  /** The number of voters according to the options. A discovery update can override it. */
-  readonly clusterSize: number;
-  /** Whether the options name every voter by its IP address, and a bare majority of them elects. */
-  readonly fixedVoters: boolean;
-  readonly cluster: string;
-  /** The first secret encrypts, and all can decrypt. Empty if encryption is off. */
-  readonly secrets: Secrets;
-  /** The metadata as JSON text. */
-  readonly metadata: string | undefined;
-  readonly eligible: boolean;
-  /** How long a heavier member must be healthy before it preempts the leader, in ms. Undefined disables preemption. */
-  readonly preemptAfter: number | undefined;
-  /** A duration in ms, or `"until-idle"`. */
-  readonly quarantine: number | "until-idle";
-  /** The absolute path of the state file, if there is one. */
-  readonly state: string | undefined;
-  readonly stallTimeout: number;
-  readonly channels: readonly string[];
-  readonly maxPacketSize: number;
-  readonly broadcast: string | false;
-  readonly isolation: "worker" | "none";
+/** The options of a member with a witness. Without `peers`, the members find each other through the record. */
+export interface WitnessOptions extends Omit<Options, "peers" | "witness"> {
+  /** See {@linkcode Options.witness}. */
+  witness: Witness;
+  /**
+   * See {@linkcode Options.peers}. Without it, `cluster` and `source` are required, and datagrams are sealed with a key
+   * from the record unless `secret` is set.
+   */
+  peers?: Options["peers"];
 }
 
 /** All options after validation. */
@@ -293,6 +292,7 @@ export interface ResolvedOptions {
    * `advertise`.
    */
   readonly search: SourceSearch | undefined;
+  readonly witness: Witness | undefined;
   readonly fencing: Fencing | undefined;
   readonly waits: Waits;
   readonly logger: Logger;
@@ -307,6 +307,9 @@ export interface ResolvedOptions {
 const NAMES: { readonly [Name in keyof Required<Options>]: true } = {
   source: true,
   peers: true,
+  witness: true,
+  outage: true,
+  patient: true,
   voters: true,
   advertise: true,
   id: true,
@@ -353,14 +356,16 @@ const NAMES: { readonly [Name in keyof Required<Options>]: true } = {
  * console.log(settings.clusterSize, settings.timeout); // 3 1000
  * ```
  */
-export function resolveOptions(options: Options): ResolvedOptions {
+export function resolveOptions(options: Options | WitnessOptions): ResolvedOptions {
   if (typeof options !== "object" || options === null || Array.isArray(options)) {
     throw wrongType("options", "an object", options);
   }
   checkKnown(options, Object.keys(NAMES));
   const given: { readonly [Name in keyof Options]?: unknown } = { ...options };
-  const own = readOwnAddresses(given);
-  const { discovery, clusterSize, quorum, fixedVoters } = readElectorate(given, own);
+  const witness = readWitness(given);
+  const listed = witness !== undefined && given.peers === undefined ? { ...given, peers: [] } : given;
+  const own = readOwnAddresses(listed);
+  const { discovery, clusterSize, quorum, fixedVoters } = readElectorate(listed, own);
   const messaging = readMessaging(given);
   const settings: Settings = {
     source: own.search ? "" : formatAddress(own.source),
@@ -373,17 +378,18 @@ export function resolveOptions(options: Options): ResolvedOptions {
     ...readDurations(given),
     ...readSeal(given),
     ...messaging,
-    metadata: readMetadata(given.metadata, messaging.maxPacketSize),
+    metadata: readMetadata(given.metadata, messaging.maxPacketSize, witness !== undefined),
   };
   return {
-    settings,
+    settings: witness ? { ...settings, witness: readWitnessSettings(given, witness, settings) } : settings,
     discovery,
+    witness,
     search: own.search,
     fencing: readFencing(given.fencing),
     logger: readLogger(given.logger),
     signal: readSignal(given.signal),
     handOverOnExit: checkBoolean("handOverOnExit", given.handOverOnExit ?? true),
-    signals: readSignals(given.signals),
+    signals: readSignals(given.signals ?? (witness && defaultSignals())),
     waits: readWaits(given, { settle: 0, patience: settings.timeout }),
     workerUrl: readWorkerUrl(given.workerUrl),
   };

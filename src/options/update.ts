@@ -6,7 +6,7 @@
 
 import type { Metadata } from "../core/message/metadata.ts";
 import { describe } from "../base/errors.ts";
-import type { Settings } from "./options.ts";
+import type { Settings } from "./settings.ts";
 import { checkBoolean, wrongType } from "./checks.ts";
 import { readSeal, readWeight } from "./fields.ts";
 import { readMetadata } from "./metadata.ts";
@@ -30,9 +30,9 @@ export interface UpdateOptions {
 export type SettingsUpdate = Partial<Pick<Settings, "weight" | "eligible" | "metadata" | "secrets">>;
 
 /** Checks an update by the rules of the constructor's options. Throws a TypeError or a RangeError. */
-export function readUpdate(options: UpdateOptions, maxPacketSize: number): SettingsUpdate {
+export function readUpdate(options: UpdateOptions, maxPacketSize: number, hasWitness = false): SettingsUpdate {
   try {
-    return readChanges(options, maxPacketSize);
+    return readChanges(options, maxPacketSize, hasWitness);
   } catch (error) {
     if (!(error instanceof TypeError || error instanceof RangeError)) throw error;
     const message = error.message.replace(/^Cannot join/u, "Cannot update");
@@ -40,7 +40,7 @@ export function readUpdate(options: UpdateOptions, maxPacketSize: number): Setti
   }
 }
 
-function readChanges(options: UpdateOptions, maxPacketSize: number): SettingsUpdate {
+function readChanges(options: UpdateOptions, maxPacketSize: number, hasWitness: boolean): SettingsUpdate {
   if (typeof options !== "object" || options === null) throw wrongType("options", "an object", options);
   const { weight, eligible, metadata, secret, ...others } = options;
   const [other] = Object.keys(others);
@@ -52,7 +52,7 @@ function readChanges(options: UpdateOptions, maxPacketSize: number): SettingsUpd
   return {
     weight: weight === undefined ? undefined : readWeight(weight),
     eligible: eligible === undefined ? undefined : checkBoolean("eligible", eligible),
-    metadata: readMetadata(metadata, maxPacketSize),
+    metadata: readMetadata(metadata, maxPacketSize, hasWitness),
     secrets: secret === undefined ? undefined : readSeal({ secret }).secrets,
   };
 }

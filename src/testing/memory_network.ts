@@ -8,11 +8,13 @@ import { formatAddress, isWildcard, parseAddress } from "../base/address.ts";
 import { Democracy } from "../api/democracy.ts";
 import { AddressInUseError, describe } from "../base/errors.ts";
 import type { Logger } from "../base/logger.ts";
-import type { Options } from "../options/options.ts";
+import type { Options, WitnessOptions } from "../options/options.ts";
 import { serve } from "../worker/serve.ts";
 import { onPlatform } from "../host/platform.ts";
 import { localPorts, type Thread } from "../ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
+import { checkRange, LONGEST_SPAN } from "./ranges.ts";
+import { MemoryWitness } from "./memory_witness.ts";
 import { onAwait } from "./on_await.ts";
 import { Switchboard } from "./switchboard.ts";
 import { turn } from "./turn.ts";
@@ -38,8 +40,6 @@ export interface Conditions {
 export type MemberOptions = Omit<Options, "source" | "peers" | "advertise">;
 
 const NO_LOG: Logger = { debug() {}, info() {}, warn() {}, error() {} };
-/** The longest span of virtual time in one call: the limit of real timers. */
-const LONGEST_SPAN = 2 ** 31 - 1;
 
 /**
  * Creates a network in memory with a clock of its own. Its members run the real protocol, without sockets or workers.
@@ -76,7 +76,7 @@ export class MemoryNetwork {
   /** The members that run, by address. */
   readonly #members = new Map<string, Democracy>();
   /** The options of every member that has ever joined. */
-  readonly #options = new WeakMap<Democracy, Options>();
+  readonly #options = new WeakMap<Democracy, Options | WitnessOptions>();
   #lastPort = 0;
 
   /**
@@ -119,13 +119,13 @@ export class MemoryNetwork {
    * @throws {TypeError | RangeError} If an option is invalid.
    * @throws {AddressInUseError} If a member runs at that address.
    */
-  join(options: Options): Democracy {
+  join(options: Options | WitnessOptions): Democracy {
     const address = checkIp("source", options.advertise ?? options.source);
     for (const list of ["peers", "voters"] as const) {
       if (Array.isArray(options[list])) { for (const entry of options[list]) checkIp(list, entry); }
     }
     if (this.#members.has(address)) throw new AddressInUseError(`Cannot bind ${address}: another member is using it`);
-    const filled: Options = { id: address, weight: this.#clock.jitter(), broadcast: false, logger: NO_LOG, ...options };
+    const filled = { id: address, weight: this.#clock.jitter(), broadcast: false as const, logger: NO_LOG, ...options };
     const member = new Democracy(onPlatform(filled, {
       clock: this.#clock,
       start: () => this.#start(address),
@@ -134,6 +134,15 @@ export class MemoryNetwork {
     this.#members.set(address, member);
     this.#options.set(member, filled);
     return member;
+  }
+
+  /**
+   * Creates a witness on this network's clock. Partitions and loss do not affect it.
+   *
+   * @returns An empty witness, for the option `witness`.
+   */
+  witness(): MemoryWitness {
+    return new MemoryWitness(this.#clock);
   }
 
   /**
@@ -259,7 +268,7 @@ export class MemoryNetwork {
     return this.close();
   }
 
-  #optionsOf(member: Democracy): Options {
+  #optionsOf(member: Democracy): Options | WitnessOptions {
     const options = this.#options.get(member);
     if (options === undefined) throw new TypeError(`Expected a member of this network, got ${describe(member)}`);
     return options;
@@ -297,10 +306,4 @@ function checkIp(label: string, text: unknown): string {
   const address = parseAddress(text, { label });
   if (address.kind !== "name" && !isWildcard(address)) return formatAddress(address);
   throw new TypeError(`Cannot join a memory network: "${label}" must name members by ip:port, got ${describe(text)}`);
-}
-
-function checkRange(name: string, value: unknown, least: number, most: number): number {
-  if (typeof value === "number" && value >= least && value <= most) return value;
-  const Kind = typeof value === "number" ? RangeError : TypeError;
-  throw new Kind(`In a memory network "${name}" must be a number from ${least} to ${most}, got ${describe(value)}`);
 }

@@ -18,3 +18,4 @@
 
 export { FakeDemocracy, type FakeOptions, type FakePeer } from "./fake_democracy.ts";
 export { type Conditions, type MemberOptions, type MemoryNetwork, memoryNetwork } from "./memory_network.ts";
+export type { MemoryWitness, WitnessConditions } from "./memory_witness.ts";

@@ -31,6 +31,7 @@ import { readAnswer, readRequest, readTerms, writeAnswer, writeRequest, writeTer
 import { readFlags } from "./flags.ts";
 import { readAck, readPing, writeAck, writePing } from "./heartbeat.ts";
 import { readElectionList, writeElectionList } from "./election_list.ts";
+import { readRecord, readRecordStatus, writeRecord, writeRecordStatus } from "./record.ts";
 
 /** A datagram's payload: a message for the core, or a fragment of an application message. */
 export type Payload = Message | DataFragment;
@@ -52,6 +53,10 @@ const KINDS = {
   list: 14,
   "pull-with-metadata": 15,
   "metadata-query": 16,
+  // Since 2.1.
+  "claims-with-witness": 17,
+  "votes-with-witness": 18,
+  record: 19,
 } as const;
 /** Fragment flag. */
 const CHANNEL = 1;
@@ -81,13 +86,15 @@ function writeNamed(writer: ByteWriter, message: Named): void {
   switch (message.kind) {
     case "claims":
       return void ({
-        kind: writer.u8(KINDS.claims),
+        kind: writer.u8(message.witness ? KINDS["claims-with-witness"] : KINDS.claims),
         request: writeRequest(writer, message.request),
+        witness: message.witness && writeRecordStatus(writer, message.witness),
       } satisfies Steps<Claims>);
     case "votes":
       return void ({
-        kind: writer.u8(KINDS.votes),
+        kind: writer.u8(message.witness ? KINDS["votes-with-witness"] : KINDS.votes),
         answer: writeAnswer(writer, message.answer),
+        witness: message.witness && writeRecordStatus(writer, message.witness),
       } satisfies Steps<Votes>);
     case "list-request":
       return void ({
@@ -139,6 +146,9 @@ function writeOther(writer: ByteWriter, message: Exclude<Payload, { kind: "ping"
         withMetadata: writer.u8(message.withMetadata ? KINDS["pull-with-metadata"] : KINDS.pull),
         after: writeAddressOrNone(writer, message.after, "after"),
       } satisfies Steps<Omit<Pull, "kind">>);
+    case "record":
+      writer.u8(KINDS.record);
+      return writeRecord(writer, message.record);
     case "metadata-query":
       return void ({ kind: writer.u8(KINDS["metadata-query"]) } satisfies Steps<MetadataQuery>);
     case "page":
@@ -175,7 +185,8 @@ export function readBody(reader: ByteReader, exact: boolean): Payload | "unknown
 }
 
 function readKind(reader: ByteReader, exact: boolean): Payload | undefined {
-  switch (reader.u8()) {
+  const kind = reader.u8();
+  switch (kind) {
     case KINDS.ping:
       return readPing(reader, exact);
     case KINDS.ack:
@@ -222,6 +233,20 @@ function readKind(reader: ByteReader, exact: boolean): Payload | undefined {
       return { kind: "list-request", known: reader.integer() };
     case KINDS.list:
       return readElectionList(reader, exact);
+    default:
+      return readWitnessed(kind, reader, exact);
+  }
+}
+
+/** Reads the kinds that only members with a witness send. */
+function readWitnessed(kind: number, reader: ByteReader, exact: boolean): Payload | undefined {
+  switch (kind) {
+    case KINDS["claims-with-witness"]:
+      return { kind: "claims", request: readRequest(reader, exact), witness: readRecordStatus(reader, exact) };
+    case KINDS["votes-with-witness"]:
+      return { kind: "votes", answer: readAnswer(reader), witness: readRecordStatus(reader, exact) };
+    case KINDS.record:
+      return { kind: "record", record: readRecord(reader, exact) };
     default:
       return undefined;
   }

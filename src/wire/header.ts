@@ -33,7 +33,7 @@ export const MAGIC = 0xd3c4;
 /** The protocol version that this code implements. */
 export const MAJOR = 2;
 /** See {@linkcode MAJOR}. */
-export const MINOR = 0;
+export const MINOR = 1;
 /** The form of a datagram with a checksum. */
 export const CHECKSUMMED = 0;
 /** The form of a datagram that is encrypted and authenticated. */

@@ -15,6 +15,7 @@ import type { Steps } from "./fields.ts";
 import { known, readFlags } from "./flags.ts";
 import { GOSSIP_BYTES, readGossip, writeGossip } from "./gossip.ts";
 import { readMetadata, writeMetadata } from "./metadata.ts";
+import { readRecordStatus, writeRecordStatus } from "./record.ts";
 
 const STATUS_ELIGIBLE = 1;
 const IDLE = 2;
@@ -33,7 +34,10 @@ const LIST = 512;
 const HAS_METADATA = 4096;
 /** Acks only. */
 const METADATA = 8192;
-const COMMON_FLAGS = STATUS_ELIGIBLE | IDLE | LEADING | ANSWER | GOSSIP | VOTING | VOTERS | LIST | HAS_METADATA;
+/** Since 2.1. The status follows all fields of 2.0. */
+const WITNESS = 16384;
+const COMMON_FLAGS = WITNESS | STATUS_ELIGIBLE | IDLE | LEADING | ANSWER | GOSSIP | VOTING | VOTERS | LIST |
+  HAS_METADATA;
 const ACK_FLAGS = COMMON_FLAGS | METADATA;
 const PING_FLAGS = COMMON_FLAGS | HEARS | REQUEST;
 /** Voter list flags. */
@@ -61,7 +65,7 @@ const STATUS_BYTES = total(
     ...{ eligible: 0, idle: 0, voting: 0, hasMetadata: 0 },
   } satisfies Sizes<Status>,
 );
-/** A voter list counts as 0 here, because the core takes its `VOTERS_BYTES` from the room for rumors. */
+/** A voter list counts as 0 here, because the core takes its `VOTERS_BYTES` from the room for rumors. So does the status of a member with a witness. */
 const COMMON_BYTES = {
   ...{ kind: 1, nonce: INTEGER_BYTES, status: STATUS_BYTES, answer: ANSWER_BYTES, gossip: GOSSIP_BYTES, voters: 0 },
 };
@@ -76,8 +80,8 @@ export function statusBytes(id: string): number {
 
 /** Writes the fields of a ping after the kind byte. */
 export function writePing(writer: ByteWriter, ping: Ping): void {
-  const { nonce, hears, status, request, answer, gossip, voters } = ping;
-  const asks = request === undefined ? 0 : REQUEST;
+  const { nonce, hears, status, request, answer, gossip, voters, witness } = ping;
+  const asks = (request === undefined ? 0 : REQUEST) | (witness === undefined ? 0 : WITNESS);
   const flags = asks | answerFlag(answer) | gossipFlag(gossip) | votersFlag(voters) | (hears ? HEARS : 0);
   void ({
     nonce: writer.integer(nonce, "nonce"),
@@ -86,12 +90,15 @@ export function writePing(writer: ByteWriter, ping: Ping): void {
     answer: answer && writeAnswer(writer, answer),
     gossip: gossip && writeGossip(writer, gossip),
     voters: voters && writeVoters(writer, voters),
+    witness: witness && writeRecordStatus(writer, witness),
   } satisfies Steps<Omit<Ping, "kind" | "hears">>);
 }
 
 /** Writes the fields of an ack after the kind byte. */
-export function writeAck(writer: ByteWriter, { nonce, cookie, status, answer, gossip, voters, metadata }: Ack): void {
-  const flags = answerFlag(answer) | gossipFlag(gossip) | votersFlag(voters) | (metadata === undefined ? 0 : METADATA);
+export function writeAck(writer: ByteWriter, ack: Ack): void {
+  const { nonce, cookie, status, answer, gossip, voters, metadata, witness } = ack;
+  const last = (metadata === undefined ? 0 : METADATA) | (witness === undefined ? 0 : WITNESS);
+  const flags = answerFlag(answer) | gossipFlag(gossip) | votersFlag(voters) | last;
   void ({
     nonce: writer.integer(nonce, "nonce"),
     cookie: writer.boot(cookie, "cookie"),
@@ -100,6 +107,7 @@ export function writeAck(writer: ByteWriter, { nonce, cookie, status, answer, go
     gossip: gossip && writeGossip(writer, gossip),
     voters: voters && writeVoters(writer, voters),
     metadata: metadata !== undefined && writeMetadata(writer, metadata),
+    witness: witness && writeRecordStatus(writer, witness),
   } satisfies Steps<Omit<Ack, "kind">>);
 }
 
@@ -177,6 +185,7 @@ export function readPing(reader: ByteReader, exact: boolean): Ping {
     answer: ping.answer = flags & ANSWER ? readAnswer(reader) : undefined,
     gossip: ping.gossip = flags & GOSSIP ? readGossip(reader) : undefined,
     voters: ping.voters = flags & VOTERS ? readVoters(reader, exact) : undefined,
+    witness: ping.witness = flags & WITNESS ? readRecordStatus(reader, exact) : undefined,
   } satisfies Omit<Ping, "kind" | "nonce">);
   return ping;
 }
@@ -192,6 +201,7 @@ export function readAck(reader: ByteReader, exact: boolean): Ack {
     gossip: ack.gossip = flags & GOSSIP ? readGossip(reader) : undefined,
     voters: ack.voters = flags & VOTERS ? readVoters(reader, exact) : undefined,
     metadata: ack.metadata = flags & METADATA ? readMetadata(reader) : undefined,
+    witness: ack.witness = flags & WITNESS ? readRecordStatus(reader, exact) : undefined,
   } satisfies Omit<Ack, "kind" | "nonce" | "cookie">);
   return ack;
 }

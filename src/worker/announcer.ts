@@ -9,7 +9,7 @@ import { electionsOf, leaderOf, type MemberState, peersOf, termLed } from "../co
 import type { Effect, LeaderInfo } from "../core/effect.ts";
 import { Broadcast, type BroadcastChange, type BroadcastState } from "../ipc/broadcast.ts";
 import type { LoopEvent } from "../host/events/events.ts";
-import type { Settings } from "../options/options.ts";
+import type { Settings } from "../options/settings.ts";
 import type { MintGate } from "./mint_gate.ts";
 import type { LoopReport } from "../ipc/protocol.ts";
 

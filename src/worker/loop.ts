@@ -24,7 +24,7 @@ import type { Mutable } from "../core/message/blank.ts";
 import { ClockOffset } from "./clock_offset.ts";
 import { Counters, type DropReason } from "../ipc/counters.ts";
 import { Stamp } from "../ipc/stamp.ts";
-import type { Settings } from "../options/options.ts";
+import type { Settings } from "../options/settings.ts";
 import type { Datagram } from "../transport/datagram.ts";
 import type { Payload } from "../wire/codec.ts";
 import { readOrigin } from "../wire/notice.ts";
@@ -50,9 +50,11 @@ import {
   transferOf,
 } from "../ipc/protocol.ts";
 import { Saver } from "./saver.ts";
+import { StallWatch } from "./stall_watch.ts";
 import { openStateFile } from "./state_file.ts";
 import { Threshold } from "./threshold.ts";
 import { Warnings } from "./diagnostics/warnings.ts";
+import { WitnessLink } from "./witness_link.ts";
 
 export type LoopPort = Port<LoopReport, LoopCommand>;
 export type Start = Extract<LoopCommand, { type: "start" }>;
@@ -64,13 +66,13 @@ type Refused = Extract<Opened, { ok: false }>;
 /** One running member. */
 export class Loop {
   readonly #settings: Settings;
-  readonly #watched: boolean;
   readonly #preparesLeave: boolean;
   readonly #port: LoopPort;
   readonly #socket: Datagram;
   readonly #clock: Clock;
   readonly #alarm: Alarm;
-  readonly #stamp: Stamp;
+  /** Absent if the application runs on this thread. */
+  readonly #stalls: StallWatch | undefined;
   readonly #counters: Counters;
   readonly #offset: ClockOffset;
   readonly #boot: Boot;
@@ -85,6 +87,7 @@ export class Loop {
   readonly #threshold: Threshold;
   readonly #notices: NoticeBoard;
   readonly #warnings: Warnings;
+  readonly #link: WitnessLink;
   /** The input object, reused for every packet to avoid garbage. */
   readonly #packet: PacketInput = {
     ...{ kind: "packet", source: "", from: UNKNOWN_BOOT, cookie: NO_COOKIE, now: 0, wall: 0 },
@@ -103,7 +106,6 @@ export class Loop {
   #hasPeers = false;
   /** A settled quorum status is not counted again before this time, unless a command or an event comes first. */
   #recountAt = -Infinity;
-  #stalled = false;
   #over = false;
 
   constructor(start: Start, port: LoopPort, socket: Datagram, clock: Clock) {
@@ -113,16 +115,15 @@ export class Loop {
     this.#boot = start.entropy.boot;
     this.#settings = settings;
     this.#address = address;
-    this.#watched = watched;
     this.#preparesLeave = start.preparesLeave === true;
     this.#port = port;
     this.#socket = socket;
     this.#clock = clock;
     this.#alarm = new Alarm(clock, (lateness) => this.#tick(lateness));
-    this.#stamp = new Stamp(start.stamp);
     this.#counters = new Counters(start.counters);
     this.#latch = new Latch(start.latch);
     this.#offset = new ClockOffset(watched ? start.sentAt : now, now);
+    this.#stalls = watched ? new StallWatch(new Stamp(start.stamp), this.#offset, settings.stallTimeout) : undefined;
     this.#wire = createWire({ cluster: settings.cluster, boot: this.#boot, secrets: settings.secrets });
     const storage = openStateFile(settings, address, this.#boot);
     const config = memberConfig(settings, { ...start.entropy, address, storage }, this.#wire, clock);
@@ -138,6 +139,7 @@ export class Loop {
     this.#threshold = new Threshold(this.#member, now);
     this.#notices = new NoticeBoard(this.#wire, now, (bytes, to) => socket.send(bytes, to));
     this.#warnings = new Warnings(settings, now, (report) => port.post(report));
+    this.#link = new WitnessLink(settings, (key) => this.#wire.rekey([key]));
     const gateFor = (election: string | undefined): MintGate =>
       new MintGate(settings.id, (term) => port.post({ type: "mint", term, election }));
     this.#leads = new Leads(start, (event) => this.#run(event), fenced ? gateFor : undefined);
@@ -155,7 +157,7 @@ export class Loop {
   #execute(command: Command): void {
     switch (command.type) {
       case "clock":
-        if (this.#watched) this.#offset.observe(command.sentAt, this.#clock.now());
+        if (this.#stalls !== undefined) this.#offset.observe(command.sentAt, this.#clock.now());
         return;
       case "peers":
         this.#hasPeers = true;
@@ -173,6 +175,8 @@ export class Loop {
       case "withdraw":
         this.#leads.withdraw(command.election);
         return this.#port.post({ type: "done", request: command.request });
+      case "witness":
+        return this.#link.take(command, (event) => this.#run(event), (error) => this.fail(error));
       case "minted":
         return this.#admit(command);
       case "send":
@@ -268,7 +272,8 @@ export class Loop {
     const wall = this.#clock.wall();
     this.#step({ kind: "tick", now, wall });
     if (this.#over) return;
-    if (this.#watched) this.#watch();
+    const stalled = this.#stalls?.look(this.#clock);
+    if (stalled !== undefined) this.#run({ kind: "stall", stalled });
     this.#exchange.expire(now);
     if (this.#preparesLeave) this.#port.post({ type: "prepared-leave", leave: prepareLeave(this.#member, this.#wire) });
     if (this.#hasPeers && now >= this.#recountAt) this.#reviewQuorumStatus(now, wall);
@@ -277,19 +282,8 @@ export class Loop {
 
   #reviewQuorumStatus(now: number, wall: number): void {
     const status = quorumStatusOf(this.#member);
-    this.#warnings.quorumStatus(status, now, wall);
+    this.#warnings.quorumStatus(status, now, wall, this.#link.error);
     if (status.isSettled) this.#recountAt = now + this.#settings.timeout;
-  }
-
-  #watch(): void {
-    // Read the stamp first. A stamp that is newer than `now` would make the offset too large, and so prolong leases.
-    const stamped = this.#stamp.read();
-    const now = this.#clock.now();
-    this.#offset.observe(stamped, now);
-    const stalled = this.#offset.translate(now) - stamped > this.#settings.stallTimeout;
-    if (stalled === this.#stalled) return;
-    this.#stalled = stalled;
-    this.#run({ kind: "stall", stalled });
   }
 
   #run(event: InputEvent): void {
@@ -343,6 +337,8 @@ export class Loop {
         return this.#port.post({ type: "relocate", election: effect.election, to: effect.to });
       case "listing":
         return this.#port.post({ type: "listing", isDelisted: effect.isDelisted });
+      case "witness":
+        return this.#port.post({ type: "witness", ...this.#link.callFor(effect) });
       case "reboot":
         return this.#wire.reboot(effect.boot);
       case "dropped":
@@ -356,6 +352,7 @@ export class Loop {
       case "round-trip":
         return this.#counters.roundTrips.add(effect.ms);
       case "closed":
+        if (effect.isUnrecorded) this.#warnings.unrecordedEnd(this.#link.error);
         return this.#end({ type: "closed" });
       default:
         if (effect.kind === "removed") this.#messenger.forget(effect.member.boot);

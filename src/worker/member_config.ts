@@ -6,7 +6,8 @@
 
 import type { Clock } from "../base/clock.ts";
 import type { MemberConfig } from "../core/input.ts";
-import type { Settings } from "../options/options.ts";
+import { RECORD_STATUS_BYTES } from "../core/message/size.ts";
+import type { Settings } from "../options/settings.ts";
 import { isSealedOnly, type Secrets, type Wire } from "../wire/wire.ts";
 
 /** Adds the values that are known only at startup, including a seed for jitter. */
@@ -21,7 +22,7 @@ export function memberConfig(
     ...start,
     // A random id changes with each start, which would move the member's leads.
     ...(settings.anonymous ? { rankKey: start.address } : {}),
-    rumorBytes: wire.rumorRoom(settings.maxPacketSize, settings.id),
+    rumorBytes: wire.rumorRoom(settings.maxPacketSize, settings.id) - (settings.witness ? RECORD_STATUS_BYTES : 0),
     ...sealingOf(settings.secrets),
     seed: Math.floor(clock.jitter() * 2 ** 32),
   };

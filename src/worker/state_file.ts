@@ -12,7 +12,7 @@ import { readAtMost } from "../base/read_at_most.ts";
 import type { SavedState, Storage } from "../core/saved_state.ts";
 import { describe, PermissionError, StateError } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
-import type { Settings } from "../options/options.ts";
+import type { Settings } from "../options/settings.ts";
 import { crc32 } from "../wire/checksum.ts";
 import { replaceFile } from "./replace_file.ts";
 

@@ -25,7 +25,7 @@ Deno.test("tidy: imports that follow the layering pass", () => {
       "src/transport/udp.ts": `import "../wire/codec.ts";\nimport "../base/errors.ts";\nimport "@logtape/logtape";`,
       "src/wire/codec.ts": `import type { Message } from "../core/message.ts";\nimport { parse } from "devalue";`,
       "src/core/step.ts": `import "../base/limits.ts";\nimport "./message.ts";`,
-      "src/worker/loop.ts": `import type { Settings } from "../options/options.ts";`,
+      "src/worker/loop.ts": `import type { Settings } from "../options/settings.ts";`,
       "src/ipc/view.ts": `import type { Effect } from "../core/effect.ts";`,
     }),
     [],

@@ -37,6 +37,8 @@ export function describeMessage(message: Message): string {
       return `does not hear ${message.target} either`;
     case "pull":
       return `asks for the members after "${message.after}"`;
+    case "record":
+      return `passes on version ${message.record.version} of the record`;
     case "metadata-query":
       return "asks for metadata";
     case "page":

@@ -11,6 +11,7 @@ import type { Candidacy } from "../lease/state.ts";
 import { isAbsurd, noteTerm } from "../lease/terms.ts";
 import { nameOf, type Peer } from "../membership/peer.ts";
 import { type Answer, type Boot, DEFAULT_ELECTION, type Vote } from "../message/message.ts";
+import type { RecordStatus } from "../message/record.ts";
 import { nextRandom } from "../util/random.ts";
 import { abandon, stepBack } from "./candidacy.ts";
 import { reviewOwed } from "./claims.ts";
@@ -19,12 +20,12 @@ import { noteShorterLease } from "./requests.ts";
 import { candidacyIn, type ElectionState, participationIn } from "./state.ts";
 
 /** Handles an answer from the process `boot` of a voter. */
-export function takeAnswer(self: ElectionState, peer: Peer, boot: Boot, answer: Answer): void {
+export function takeAnswer(self: ElectionState, peer: Peer, boot: Boot, answer: Answer, status?: RecordStatus): void {
   const { address } = peer;
   const { votes } = answer;
   if (votes[0]?.refusal === "longer-lease") noteShorterLease(self, peer, votes[0].limit);
   for (let place = 0; place < votes.length; place++) takeVote(self, peer, votes[place]!);
-  const changed = countAnswer(self.lease, { address, boot }, answer);
+  const changed = countAnswer(self.lease, { address, boot }, answer, status);
   for (let place = 0; place < changed.length; place++) reviewOwed(self, address, changed[place]!);
 }
 

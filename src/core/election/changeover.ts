@@ -66,6 +66,8 @@ export function completeAnswer(self: ElectionState, peer: Peer, from: Boot, answ
 /** Whether a promise of an earlier process at the peer's address still holds. */
 function hasOldPromise(self: ElectionState, peer: Peer, from: Boot): boolean {
   const { now, config } = self.context;
+  // With a witness the new process is another voter. Its answers must each count under the version that they show.
+  if (config.witness !== undefined) return false;
   const old = self.lease.proposer.acknowledgements.get(peer.address);
   return old !== undefined && old.boot !== from && now < old.sentAt.now + leaseLength(config.timeout, config.drift);
 }

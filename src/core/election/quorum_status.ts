@@ -51,8 +51,13 @@ export interface QuorumStatus {
 
 /** The quorum status that a leader could count on now. */
 export function quorumStatusOf(self: ElectionState): QuorumStatus {
-  const { membership, membership: { byBoot, voterPeers }, context: { voters: { set, role } } } = self;
-  const others = voterPeers.items.filter(({ address }) => set.isCurrent(address)).map((peer) => statusOf(self, peer));
+  const { membership, membership: { byBoot, voterPeers }, context: { voters: { set, role, own } } } = self;
+  const { addresses, boots } = set.current;
+  const isReplaced = ({ address, boot }: Peer): boolean => (boots?.[addresses.indexOf(address)] ?? boot) !== boot;
+  const others = voterPeers.items.filter(({ address }) => set.isCurrent(address)).map((peer) =>
+    isReplaced(peer) ? silentAt(peer.address) : statusOf(self, peer)
+  );
+  if (role !== "current" && set.isCurrent(own)) others.push(silentAt(own));
   const rivals = [...byBoot.values()].filter((peer) => peer.eligible && isTrusted(membership, peer));
   const voters = role === "current" ? [ownStatus(self), ...others] : others;
   return {
@@ -63,6 +68,11 @@ export function quorumStatusOf(self: ElectionState): QuorumStatus {
     voters,
     candidates: rivals.length + (isEligible(self) ? 1 : 0),
   };
+}
+
+/** A recorded voter that this member has not met, or whose address another process has taken. */
+function silentAt(address: string): VoterStatus {
+  return { address, id: "", self: false, state: "silent", since: -Infinity, until: undefined };
 }
 
 function ownStatus(self: ElectionState): VoterStatus {

@@ -10,7 +10,7 @@ import { keepVotes } from "../lease/leases.ts";
 import { endSupport } from "../lease/support.ts";
 import { isAbsurd, noteTerm } from "../lease/terms.ts";
 import type { Peer } from "../membership/peer.ts";
-import { type Heard, isTrusted } from "../membership/state.ts";
+import { type Heard, isTrusted, mayClaim } from "../membership/state.ts";
 import {
   type Answer,
   type Boot,
@@ -19,6 +19,7 @@ import {
   type ReleasedTerm,
   type Status,
 } from "../message/message.ts";
+import type { RecordStatus } from "../message/record.ts";
 import { followLeader, forgetLeader, takeLeaderHint } from "./announce/leader.ts";
 import { answerListRequest, noteReleased, noteVersion, takeList } from "./announce/lists.ts";
 import { takeAnswer } from "./answers.ts";
@@ -41,7 +42,9 @@ export function respond(self: ElectionState, heard: Heard): Answer | undefined {
     case "leave":
       return void (hasSay && takeLeave(self, peer, from));
     case "votes":
-      return void (hasSay && hearAnswer(self, peer, from, message.answer));
+      return void (hasSay && hearAnswer(self, peer, from, message.answer, message.witness));
+    case "record":
+      return undefined;
     case "claims":
       return takeRequest(self, message.request, { peer, from, nonce: 0, status: undefined });
     case "list-request":
@@ -55,21 +58,21 @@ export function respond(self: ElectionState, heard: Heard): Answer | undefined {
   }
   if (heard.isNews) takeStatus(self, peer, message.status);
   if (heard.leaderHint !== undefined) takeLeaderHint(self, heard.leaderHint);
-  if (hasSay && message.answer !== undefined) hearAnswer(self, peer, from, message.answer);
+  if (hasSay && message.answer !== undefined) hearAnswer(self, peer, from, message.answer, message.witness);
   if (message.kind === "ack" || message.request === undefined) return undefined;
   return takeRequest(self, message.request, { peer, from, nonce: message.nonce, status: message.status });
 }
 
-function hearAnswer(self: ElectionState, peer: Peer, from: Boot, answer: Answer): void {
+function hearAnswer(self: ElectionState, peer: Peer, from: Boot, answer: Answer, status?: RecordStatus): void {
   const complete = completeAnswer(self, peer, from, answer);
-  if (complete !== undefined) takeAnswer(self, peer, from, complete);
+  if (complete !== undefined) takeAnswer(self, peer, from, complete, status);
 }
 
 function takeStatus(self: ElectionState, peer: Peer, status: Status): void {
   const record = recordOf(self, peer);
   if (status.voting && !record.voting) noteVoting(self, peer);
   record.voting = status.voting;
-  if (peer.configured) takeTerms(self, peer, status);
+  if (mayClaim(self.membership, peer)) takeTerms(self, peer, status);
   noteVersion(self, peer, status.list);
   if (status.leading !== undefined) takeLeading(self, peer, status, status.leading.term);
 }

@@ -5,13 +5,16 @@
  * @module
  */
 
+import { leaseLength } from "../lease/length.ts";
 import { isWithholding } from "../lease/state.ts";
 import { ofLate } from "../membership/pace.ts";
 import type { Peer } from "../membership/peer.ts";
 import { isMeshed, isTrusted, isVoter, votes } from "../membership/state.ts";
 import { gossipIntervals } from "../membership/swim.ts";
+import { currentOf } from "../message/record.ts";
 import { nextRandom } from "../util/random.ts";
 import { isDelisted } from "../voters/change.ts";
+import { ageOf } from "../voters/recorded.ts";
 import { stand } from "./candidacy.ts";
 import { isEligible } from "./eligibility.ts";
 import type { Participation } from "./participation.ts";
@@ -130,9 +133,16 @@ function isVacant(self: ElectionState): boolean {
 export function reachesQuorum(self: ElectionState): boolean {
   const { membership, context: { now, voters } } = self;
   // Until discovery has answered, a member hears nobody. Even with quorum "none" it must not lead then.
-  if (voters.proposal.size === Infinity) return false;
+  if (voters.proposal.size === Infinity || !isConfirmed(self)) return false;
   const patience = ofLate(membership);
   return isQuorum(self, (peer) => peer.alive && now - peer.lastHeardBy <= patience && recordOf(self, peer).voting);
+}
+
+/** Whether the witness, if there is one, has answered this member or a peer recently enough for a lease. */
+function isConfirmed({ context, context: { config, voters: { recorded } } }: ElectionState): boolean {
+  if (recorded?.record === undefined) return true;
+  const age = Math.min(ageOf(recorded.confirmedAt, context), ageOf(recorded.reportedAt, context));
+  return age + config.interval < leaseLength(currentOf(recorded.record).outage, config.drift);
 }
 
 /** Returns how many members may stand before this one. */

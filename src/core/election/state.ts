@@ -183,7 +183,11 @@ export function isQuorum(
   withSelf = true,
 ): boolean {
   const { set, own } = context.voters;
-  return set.hasQuorum((address) => address === own ? withSelf : counts(membership.peers.get(address)!));
+  return set.hasQuorum((address, boot) => {
+    if (address === own) return withSelf && (boot ?? context.config.boot) === context.config.boot;
+    const peer = membership.peers.get(address)!;
+    return (boot ?? peer.boot) === peer.boot && counts(peer);
+  });
 }
 
 /** Returns the record of the current or most recent process at a peer's address. A new process gets a new record. */

@@ -13,6 +13,7 @@ import { answerWith, isInForce, support } from "../lease/support.ts";
 import { noteTerm } from "../lease/terms.ts";
 import { nameOf, type Peer } from "../membership/peer.ts";
 import { ack } from "../membership/sending.ts";
+import { mayClaim } from "../membership/state.ts";
 import { votersApart } from "../membership/voter_lists.ts";
 import { NO_VOTES } from "../message/blank.ts";
 import {
@@ -53,7 +54,7 @@ export function takeRequest(self: ElectionState, request: Request, asker: Asker)
   const { peer, from } = asker;
   const { claims, urgent } = request;
   if (self.context.config.quorum === "none") return undefined;
-  const known = peer.configured ? support(self.lease, from, request) : "not-a-voter";
+  const known = mayClaim(self.membership, peer) ? support(self.lease, from, request) : "not-a-voter";
   if (typeof known !== "object") return known && refuseAll(self, peer, request, known);
   const votes = claims.length === 0 ? NO_VOTES : claims.map((claim) => takeClaim(self, known, claim, asker));
   if (votes.length > 0) {

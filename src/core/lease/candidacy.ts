@@ -42,11 +42,18 @@ export function isOutdated({ proposer, context }: LeaseState, { startedAt }: Can
   return context.now >= startedAt + leaseLength(proposer.length, context.config.drift);
 }
 
+/** Whether the processes that have answered from these addresses are a quorum. */
+export function isQuorum({ proposer, context }: LeaseState, addresses: ReadonlySet<string>): boolean {
+  return context.voters.set.hasQuorum((address, boot) =>
+    addresses.has(address) && (boot === undefined || proposer.acknowledgements.get(address)?.boot === boot)
+  );
+}
+
 /** Begins to lead. */
 export function win(self: LeaseState, candidacy: Candidacy, lease: Lease): void {
-  const { config: { id }, effects, now, voters } = self.context;
+  const { config: { id }, effects, now } = self.context;
   const { election, term, granted } = candidacy;
-  expect(now < lease.deadline && voters.set.hasQuorum((voter) => granted.has(voter)), "only a quorum elects");
+  expect(now < lease.deadline && isQuorum(self, granted), "only a quorum elects");
   candidacy.elected = true;
   show(self, candidacy, lease);
   effects.push({ kind: "elected", ...scopeOf(election), id, token: term });

@@ -1,12 +1,16 @@
 /**
  * Counting leases. An answer updates one deadline for each lease, however many elections depend on it.
  *
+ * With a witness, a lease keeps its deadline when it no longer has a quorum. No record drops the set under which it was
+ * counted before then, so new voters have that long to answer.
+ *
  * @module
  */
 
 import { LIMITS } from "../../base/limits.ts";
 import { type Boot, DEFAULT_ELECTION } from "../message/message.ts";
-import { isOutdated, lapse, setLease, show, win } from "./candidacy.ts";
+import { currentOf } from "../message/record.ts";
+import { isOutdated, isQuorum, lapse, setLease, show, win } from "./candidacy.ts";
 import { leaseLength, type SendTime } from "./length.ts";
 import type { Candidacy, Lease, LeaseState } from "./state.ts";
 
@@ -35,6 +39,7 @@ export function reviewLeases(self: LeaseState, voter?: string): void {
     const lease = leases[slot];
     if (lease === undefined || (voter !== undefined && !lease.voters.includes(voter))) continue;
     if (!countLease(self, lease)) {
+      if (keepsDeadlines(self)) continue;
       for (const each of [...lease.candidacies]) if (each.elected) lapse(self, each, "lease-expired");
     } else if (lease.waiting.size > 0) {
       for (const each of [...lease.waiting]) {
@@ -48,10 +53,15 @@ export function reviewLeases(self: LeaseState, voter?: string): void {
 
 /** Counts all votes again if the voter set has changed. Returns whether it has. */
 export function reviewVoters(self: LeaseState): boolean {
-  const { proposer, context: { voters: { set } } } = self;
+  const { proposer, context: { voters: { set, recorded } } } = self;
   if (proposer.votersVersion === set.version) return false;
   proposer.votersVersion = set.version;
-  for (const candidacy of proposer.candidacies.values()) assignLease(self, candidacy);
+  const floor = recorded?.record?.floor ?? 0;
+  for (const candidacy of proposer.candidacies.values()) {
+    // The voters that remember the terms up to the floor may be gone.
+    if (!candidacy.elected && candidacy.term <= floor) lapse(self, candidacy, "requested");
+    else assignLease(self, candidacy);
+  }
   reviewLeases(self);
   return true;
 }
@@ -61,6 +71,7 @@ export function reviewVoters(self: LeaseState): boolean {
  * view between two effects: its old lease may be renewed next, or lose its slot. The caller then reviews all leases.
  */
 export function assignLease(self: LeaseState, candidacy: Candidacy): void {
+  if (candidacy.elected && keepsDeadlines(self)) return moveLead(self, candidacy);
   const lease = leaseFor(self, candidacy);
   setLease(self, candidacy, lease);
   if (!candidacy.elected) return;
@@ -70,10 +81,30 @@ export function assignLease(self: LeaseState, candidacy: Candidacy): void {
   else if (candidacy.shown !== lease) show(self, candidacy, lease);
 }
 
+function keepsDeadlines({ context }: LeaseState): boolean {
+  return context.voters.recorded !== undefined;
+}
+
+/** Moves a lead only to a lease that holds now. The deadline that another has kept does not rest on this lead's votes. */
+function moveLead(self: LeaseState, lead: Candidacy): void {
+  const lease = leaseFor(self, lead);
+  if (lease === undefined || lease === lead.lease) return;
+  if (countLease(self, lease)) {
+    setLease(self, lead, lease);
+    show(self, lead, lease);
+  } else if (lease.candidacies.size === 0) self.proposer.leases[lease.slot] = undefined;
+}
+
+/** Stops counting a voter's support in the leases that keep their deadlines, because its votes are void. */
+export function voidVotes(self: LeaseState, address: string): void {
+  if (!keepsDeadlines(self)) return;
+  for (const lease of self.proposer.leases) if (lease) lease.voters = lease.voters.filter((each) => each !== address);
+}
+
 /** Finds or creates the lease for a candidacy's votes. Returns undefined if they are no quorum. */
 function leaseFor(self: LeaseState, { election, granted }: Candidacy): Lease | undefined {
   const { proposer: { leases }, context: { voters: { set } } } = self;
-  if (!set.hasQuorum((address) => granted.has(address))) return undefined;
+  if (!isQuorum(self, granted)) return undefined;
   const voters = [...granted].filter((address) => set.isVoter(address)).sort();
   if (election === DEFAULT_ELECTION) {
     return Object.assign(leases[DEFAULT_SLOT] ?? addLease(self, DEFAULT_SLOT, voters), { voters });
@@ -87,7 +118,7 @@ function leaseFor(self: LeaseState, { election, granted }: Candidacy): Lease | u
   const slot = free >= 0 ? free : leases.length;
   if (slot < LIMITS.leases) return addLease(self, slot, voters);
   // Many voters can form more sets than there are slots. The lease of any quorum among them can only expire earlier.
-  return usable.find((lease) => set.hasQuorum((address) => lease.voters.includes(address)));
+  return usable.find((lease) => isQuorum(self, new Set(lease.voters)));
 }
 
 function isGrantedBy(lease: Lease, voters: readonly string[]): boolean {
@@ -104,10 +135,19 @@ function addLease({ proposer }: LeaseState, slot: number, voters: readonly strin
 /** Moves a lease's deadline to what a quorum supports, which may be earlier. Returns whether the lease holds. */
 function countLease(self: LeaseState, lease: Lease): boolean {
   const { now, wall, config, effects, voters } = self.context;
-  const from = voters.set.quorumTime((address) => supportedSince(self, lease, address));
+  const from = voters.set.quorumTime((address, boot) => supportedSince(self, lease, address, boot));
   if (from === undefined) return false;
-  const length = leaseLength(config.timeout, config.drift);
-  const [deadline, wallDeadline] = [from.now + length, from.wall + length];
+  const { record, confirmedAt } = voters.recorded ?? {};
+  const set = record && currentOf(record);
+  const length = leaseLength(Math.min(config.timeout, set?.timeout ?? Infinity), config.drift);
+  let [deadline, wallDeadline] = [from.now + length, from.wall + length];
+  if (set !== undefined) {
+    if (confirmedAt === undefined) return false;
+    // A notice in the record lets others drop the set one outage later.
+    const outage = leaseLength(set.outage, config.drift);
+    deadline = Math.min(deadline, confirmedAt.now + outage);
+    wallDeadline = Math.min(wallDeadline, confirmedAt.wall + outage);
+  }
   if (deadline <= now || wallDeadline <= wall) return false;
   if (deadline === lease.deadline && wallDeadline === lease.wallDeadline) return true;
   lease.deadline = deadline;
@@ -116,15 +156,22 @@ function countLease(self: LeaseState, lease: Lease): boolean {
   return true;
 }
 
-function supportedSince({ proposer, context }: LeaseState, lease: Lease, address: string): SendTime | undefined {
+function supportedSince(
+  { proposer, context }: LeaseState,
+  lease: Lease,
+  address: string,
+  boot?: Boot,
+): SendTime | undefined {
   const known = lease.voters.includes(address) ? proposer.acknowledgements.get(address) : undefined;
   if (known === undefined) return undefined;
+  if (boot !== undefined) return known.boot === boot ? known.sentAt : undefined;
   return context.voters.set.isOutgoing(address) && lease.kept.has(known.boot) ? proposer.newest : known.sentAt;
 }
 
 /**
  * Keeps the votes of a process that leaves while they are in force. No other candidate can ever get them, so they count
- * as long as it is an outgoing voter. Otherwise its replacement would raise the quorum above the remaining votes.
+ * as long as it is an outgoing voter. Otherwise its replacement would raise the quorum above the remaining votes. A
+ * recorded voter has no replacement at its address, so its votes expire.
  */
 export function keepVotes({ proposer, context: { now, wall, config } }: LeaseState, address: string, from: Boot): void {
   const known = proposer.acknowledgements.get(address);

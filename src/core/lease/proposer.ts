@@ -5,9 +5,11 @@
  */
 
 import type { Answer } from "../message/message.ts";
+import type { RecordStatus } from "../message/record.ts";
+import { confirm, mayCount } from "../voters/recorded.ts";
 import { type Claimant, voteForSelf } from "./acceptor.ts";
 import { claimOf } from "./candidacy.ts";
-import { assignLease, reviewLeases } from "./leases.ts";
+import { assignLease, reviewLeases, voidVotes } from "./leases.ts";
 import { leaseLength, type SendTime } from "./length.ts";
 import { type Acknowledgement, type Candidacy, isWithholding, type LeaseState } from "./state.ts";
 import { support } from "./support.ts";
@@ -54,15 +56,18 @@ function answerSelf(self: LeaseState, sentAt: SendTime): void {
   }
 }
 
-/** Counts a voter's answer. Returns the candidacies whose votes from it have changed. */
+/** Counts a voter's answer. `status` came with it. Returns the candidacies whose votes from it have changed. */
 export function countAnswer(
   self: LeaseState,
   from: Claimant,
   { sequence, epoch, votes }: Answer,
+  status?: RecordStatus,
 ): readonly Candidacy[] {
-  const { candidacies, sent } = self.proposer;
+  const { proposer: { candidacies, sent }, context, context: { voters: { recorded } } } = self;
+  if (recorded !== undefined && !mayCount(recorded, status)) return NONE;
   const { address, boot } = from;
   const sentAt = epoch > 0 ? sent.get(sequence) : undefined;
+  if (recorded !== undefined && sentAt !== undefined) confirm(recorded, sentAt, status!.age, context);
   const voided = sentAt && acknowledge(self, address, { boot, epoch, sequence, sentAt });
   if (votes.length === 0 && (voided === undefined || voided.length === 0)) {
     reviewLeases(self, address);
@@ -89,10 +94,11 @@ const NONE: readonly Candidacy[] = [];
  * Returns undefined for a late answer of another epoch, which must not revive that epoch's votes.
  */
 function acknowledge(
-  { proposer }: LeaseState,
+  self: LeaseState,
   address: string,
   told: Acknowledgement,
 ): readonly Candidacy[] | undefined {
+  const { proposer } = self;
   const known = proposer.acknowledgements.get(address);
   if (known?.boot === told.boot && known.epoch === told.epoch) {
     if (told.sequence <= known.sequence) return NONE;
@@ -103,5 +109,6 @@ function acknowledge(
   }
   if (known !== undefined && told.sequence <= known.sequence) return undefined;
   proposer.acknowledgements.set(address, told);
+  voidVotes(self, address);
   return [...proposer.candidacies.values()].filter(({ granted }) => granted.delete(address));
 }

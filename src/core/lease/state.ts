@@ -185,14 +185,16 @@ export interface LeaseState {
   skew: number;
 }
 
-/** Creates the state of a member that has just started, and so is in quarantine. */
+/** Creates the state of a member that has just started, and so is in quarantine unless it has a witness. */
 export function createLeaseState(context: Context, observer: Observer): LeaseState {
   const { config, now, wall } = context;
+  // With a witness a voter is a process, and a new one has promised nothing.
+  const quarantineUntil = config.witness === undefined ? now + quarantineLength(config) : now;
   return {
     ...{ context, observer, durability: undefined, startedAt: now, skew: wall - now },
     acceptor: {
       ...{ supports: new Map(), epoch: 0, states: new Map([[DEFAULT_ELECTION, newAcceptorState()]]) },
-      ...{ forgottenTerm: 0, floorTerm: 0, quarantinedAt: now, quarantineUntil: now + quarantineLength(config) },
+      ...{ forgottenTerm: 0, floorTerm: 0, quarantinedAt: now, quarantineUntil },
     },
     proposer: {
       ...{ sequence: 0, request: 0, lastAt: -Infinity, newest: undefined, length: config.timeout, sent: new Map() },

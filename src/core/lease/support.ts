@@ -22,7 +22,8 @@ export function support(
   { sequence, part, lease }: Pick<Request, "sequence" | "part" | "lease">,
 ): Support | Refusal | undefined {
   const { now, config, voters } = self.context;
-  if (voters.role === "none") return "not-a-voter";
+  // With a witness every member answers, because a record that it has not seen yet may list it.
+  if (voters.recorded?.ended.has(config.boot) ?? voters.role === "none") return "not-a-voter";
   // Saved votes are not prolonged either: peers retire a dropped voter a timeout after it has ceased to vote.
   if (self.durability?.isFailing === true) return "quarantined";
   // The lease would outlast this voter's promise, or its quarantine after a restart.

@@ -11,9 +11,9 @@ import type { AcceptorState, Candidacy, LeaseState } from "./state.ts";
 
 /** Returns a term that is above every term seen in that election, and that this member has never used there. */
 export function nextTerm(self: LeaseState, election: ElectionName): number {
-  const { terms: { seen, distant }, context: { wall } } = self;
+  const { terms: { seen, distant }, context: { wall, voters } } = self;
   const least = election === DEFAULT_ELECTION ? 0 : leastNamedTerm(self, election);
-  const term = Math.max(seen + 1, least, Math.floor(wall));
+  const term = Math.max(seen + 1, (voters.recorded?.highestTerm ?? 0) + 1, least, Math.floor(wall));
   return distant !== undefined && term >= distant.from ? Math.max(term, distant.to + 1) : term;
 }
 
@@ -40,7 +40,7 @@ export function noteTerm({ terms }: LeaseState, election: ElectionName, term: nu
 
 /** Whether a term is far ahead of both the wall clock and the terms seen. It would inflate all later tokens. */
 export function isAbsurd({ terms, context }: LeaseState, term: number): boolean {
-  const known = Math.max(terms.seen, terms.namedSeen);
+  const known = Math.max(terms.seen, terms.namedSeen, context.voters.recorded?.highestTerm ?? 0);
   return term > Math.min(LIMITS.maxTerm, Math.max(clockBound(context), known + LIMITS.clockLead));
 }
 

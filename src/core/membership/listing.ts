@@ -38,7 +38,7 @@ export function placeSelf(self: Membership, addresses: readonly string[], voters
 /** Follows the live voters' lists if this member's own does not tell. */
 export function reviewListing(self: Membership): void {
   const { listing, voterPeers: { items }, context: { now, config, voters, voters: { proposal: { isAll } } } } = self;
-  if (listing.listedBy === "own-list" || now < listing.inDoubtUntil) return;
+  if (voters.recorded !== undefined || listing.listedBy === "own-list" || now < listing.inDoubtUntil) return;
   if (!isAll && (votes(self) || listing.listedBy === undefined)) return;
   const own = hashOf(config.address);
   let isListed: boolean | undefined;

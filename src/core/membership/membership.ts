@@ -65,13 +65,19 @@ export function setStale(self: Membership, isStale: boolean): void {
   }
 }
 
-function configure(self: Membership, address: string, wasVoter: boolean): void {
+/** Makes the peer at an address a listed one, and returns it. */
+export function enlist(self: Membership, address: string): Peer {
   const peer = self.peers.get(address) ?? unknownPeer(address);
   if (!self.peers.has(address)) remember(self, peer);
   if (!peer.configured) peer.votersTold = 0;
   peer.configured = true;
   peer.wasConfigured = true;
   place(self, peer);
+  return peer;
+}
+
+function configure(self: Membership, address: string, wasVoter: boolean): void {
+  const peer = enlist(self, address);
   if (!self.context.voters.set.isCurrent(address)) return;
   peer.abstainsSince = Infinity;
   self.voterPeers.add(peer);
@@ -318,7 +324,7 @@ function retireIfOver(self: Membership, peer: Peer): void {
 }
 
 /** Treats a delisted peer as a stranger from now on. */
-function dismiss(self: Membership, peer: Peer): void {
+export function dismiss(self: Membership, peer: Peer): void {
   if (!peer.configured || listed(self).has(peer.address)) return;
   peer.configured = false;
   // Resend the voter list so the peer learns that it was delisted.

@@ -157,7 +157,7 @@ export function infoOf({ voters }: Context, peer: Peer): MemberInfo {
     source: peer.address,
     weight: peer.weight,
     eligible: peer.eligible,
-    voter: voters.set.isVoter(peer.address),
+    voter: voters.set.counts(peer.address, peer.boot),
     ...metadataField(peer.metadata),
   };
 }

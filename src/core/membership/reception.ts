@@ -64,6 +64,7 @@ export function take(self: Membership, packet: Packet): Heard | undefined {
       return takeFarewell(self, packet, message);
     case "claims":
     case "votes":
+    case "record":
     case "list-request":
     case "list": {
       const peer = self.byBoot.get(from);

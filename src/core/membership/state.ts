@@ -14,6 +14,7 @@ import type {
   Leave,
   ListRequest,
   Ping,
+  RecordCopy,
   Release,
   VoterList,
   Votes,
@@ -59,7 +60,7 @@ export interface Heard {
   readonly peer: Peer;
   /** The sending process. The sender of a release may have left since. */
   readonly from: Boot;
-  readonly message: Ping | Ack | Release | Leave | Claims | Votes | ListRequest | ElectionList;
+  readonly message: Ping | Ack | Release | Leave | Claims | Votes | ListRequest | ElectionList | RecordCopy;
   /** Whether the status is the newest so far. A delayed or replayed status is ignored. */
   readonly isNews: boolean;
   /** The leader, as reported by a credible peer. */
@@ -217,7 +218,7 @@ export function isVoter({ context }: Membership, { address }: Peer): boolean {
 
 /** Whether the peer was dropped from the voters, and counts until it is retired. */
 export function isOutgoing({ context }: Membership, { address }: Peer): boolean {
-  return context.voters.set.isOutgoing(address);
+  return context.voters.dropped.has(address);
 }
 
 /** Whether this member's own vote counts. With quorum "none", every member votes for itself. */
@@ -232,10 +233,15 @@ export function listed({ context }: Membership): ReadonlySet<string> {
 
 /**
  * Whether a peer may lead. An unlisted peer may not: in majority mode it would get no votes, and with quorum "none" any
- * stranger could take over. The exception is quorum "none" with a secret, which authenticates the peer.
+ * stranger could take over. The exception is a secret, which authenticates the peer, with quorum "none" or a witness.
  */
 export function isTrusted({ context: { config } }: Membership, peer: Peer): boolean {
-  return peer.configured || (config.sealed && config.quorum === "none");
+  return peer.configured || (config.sealed && (config.quorum === "none" || config.witness !== undefined));
+}
+
+/** Whether a peer may ask for votes. */
+export function mayClaim(self: Membership, peer: Peer): boolean {
+  return self.context.config.quorum === "none" ? peer.configured : isTrusted(self, peer);
 }
 
 /**

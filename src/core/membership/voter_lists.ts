@@ -36,12 +36,12 @@ export function renewVoterList(self: Membership): void {
   }
 }
 
-/** Returns the voter list to send to a peer, or undefined with quorum "none". */
+/** Returns the voter list to send to a peer, or undefined with quorum "none" or a witness. */
 export function voterListFor(
   { voterList: { told }, context }: Membership,
   peer: Peer | undefined,
 ): VoterList | undefined {
-  if (context.config.quorum === "none") return undefined;
+  if (context.config.quorum === "none" || context.config.witness !== undefined) return undefined;
   return { listsReceiver: peer?.configured === true, isMany: told.isMany, hashes: told.hashes };
 }
 

@@ -7,6 +7,7 @@
 
 import type { Ack, Answer, Claim, Gossip, LeaderHint, Ping, Request, Rumor, Status, Vote } from "./message.ts";
 import { NO_COOKIE, UNKNOWN_BOOT } from "./message.ts";
+import type { RecordStatus } from "./record.ts";
 
 /** A writable version of a type, for objects that are reused. */
 export type Mutable<Whole> = { -readonly [Part in keyof Whole]: Whole[Part] };
@@ -31,6 +32,10 @@ export function newStatus(): Mutable<Status> {
   };
 }
 
+export function newRecordStatus(): Mutable<RecordStatus> {
+  return { lineage: "", version: 0, age: Infinity, highestTerm: 0, place: "", isLeaving: false, hasQuorum: false };
+}
+
 export function newLead(): Mutable<Lead> {
   return { term: 0, remaining: 0 };
 }
@@ -53,10 +58,10 @@ export function newGossip(): Mutable<Gossip> {
 
 export function newPing(status: Status): Mutable<Ping> {
   const empty = { request: undefined, answer: undefined, gossip: undefined, voters: undefined };
-  return { kind: "ping", nonce: 0, hears: false, status, ...empty };
+  return { kind: "ping", nonce: 0, hears: false, status, ...empty, witness: undefined };
 }
 
 export function newAck(status: Status): Mutable<Ack> {
   const empty = { answer: undefined, gossip: undefined, voters: undefined, metadata: undefined };
-  return { kind: "ack", nonce: 0, cookie: NO_COOKIE, status, ...empty };
+  return { kind: "ack", nonce: 0, cookie: NO_COOKIE, status, ...empty, witness: undefined };
 }

@@ -5,6 +5,8 @@
  * @module
  */
 
+import type { RecordStatus, WitnessRecord } from "./record.ts";
+
 /** 64 random bits, as 16 lower-case hex digits, that identify one start of a member. */
 export type Boot = string;
 
@@ -210,8 +212,14 @@ export interface Gossip {
   readonly rumors: readonly Rumor[];
 }
 
+/** A message that can carry a claim or a vote. */
+export interface WithRecordStatus {
+  /** Present if the sender has a witness. */
+  readonly witness?: RecordStatus;
+}
+
 /** Requests a sign of life. It can also carry a request from a candidate or leader, and a voter's answer. */
-export interface Ping {
+export interface Ping extends WithRecordStatus {
   readonly kind: "ping";
   readonly nonce: number;
   /** Whether the sender recently heard the receiver directly. This confirms that the receiver's datagrams arrive. */
@@ -224,7 +232,7 @@ export interface Ping {
 }
 
 /** Answers a ping, a release or a leave by its nonce. */
-export interface Ack {
+export interface Ack extends WithRecordStatus {
   readonly kind: "ack";
   readonly nonce: number;
   /**
@@ -250,13 +258,13 @@ export interface Release {
 }
 
 /** Claims that do not fit in the ping that carries part 0 of their request. Answered by {@linkcode Votes}. */
-export interface Claims {
+export interface Claims extends WithRecordStatus {
   readonly kind: "claims";
   readonly request: Request;
 }
 
 /** A voter's answer to {@linkcode Claims}. */
-export interface Votes {
+export interface Votes extends WithRecordStatus {
   readonly kind: "votes";
   readonly answer: Answer;
 }
@@ -329,6 +337,12 @@ export interface MetadataQuery {
   readonly kind: "metadata-query";
 }
 
+/** Passes on the witness's record to a member that has shown an older version, or none. */
+export interface RecordCopy {
+  readonly kind: "record";
+  readonly record: WitnessRecord;
+}
+
 /** Any message that the core handles. */
 export type Message =
   | Ping
@@ -344,4 +358,5 @@ export type Message =
   | Claims
   | Votes
   | ListRequest
-  | ElectionList;
+  | ElectionList
+  | RecordCopy;

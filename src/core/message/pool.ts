@@ -16,11 +16,13 @@ import {
   newLead,
   newLeaderHint,
   newPing,
+  newRecordStatus,
   newRequest,
   newStatus,
 } from "./blank.ts";
 import type { Ack, Answer, Gossip, LeaderHint, Ping, Request, Status } from "./message.ts";
 import { NO_COOKIE } from "./message.ts";
+import type { RecordStatus } from "./record.ts";
 
 /** A send effect for the caller to fill in. */
 export type Sent<Message> = Mutable<Omit<Extract<Effect, { kind: "send" }>, "message">> & {
@@ -66,6 +68,8 @@ export class MessagePool {
   readonly lead: Mutable<Lead> = newLead();
   /** The leader hint, shared by all heartbeats of a step. */
   readonly leaderHint: Mutable<LeaderHint> = newLeaderHint();
+  /** With a witness, all messages of a step share it. */
+  readonly recordStatus: Mutable<RecordStatus> = newRecordStatus();
   readonly #heartbeats: (Mutable<Ping> | Mutable<Ack>)[] = [];
   readonly #pings = new Pool(() => sent(newPing(this.status)));
   readonly #acks = new Pool(() => sent(newAck(this.status)));

@@ -16,6 +16,7 @@ import type {
   TermId,
   VoterList,
 } from "./message.ts";
+import type { RecordStatus } from "./record.ts";
 
 /** The most bytes that each field takes. With `satisfies Sizes<Part>`, a new field compiles only once it is measured. */
 export type Sizes<Part> = { readonly [Name in keyof Part]: number };
@@ -62,6 +63,14 @@ export const ENTRY_BYTES: number = total({ election: 1, stands: 1, term: INTEGER
 /** Bytes of the longest voter list. */
 export const VOTERS_BYTES: number = total(
   { listsReceiver: 1, isMany: 0, hashes: 1 + 4 * LIMITS.toldVoters } satisfies Sizes<VoterList>,
+);
+
+/** Bytes of the status that a member with a witness adds to its messages. */
+export const RECORD_STATUS_BYTES: number = total(
+  {
+    ...{ lineage: BOOT_BYTES, version: INTEGER_BYTES, age: 4, highestTerm: INTEGER_BYTES, place: BOOT_BYTES },
+    ...{ isLeaving: 1, hasQuorum: 0 },
+  } satisfies Sizes<RecordStatus>,
 );
 
 /** Bytes of a rumor. */

@@ -1,11 +1,14 @@
 /**
  * The only writer of the voter set. Options and discovery propose voters. One that a proposal drops stays in an outgoing
  * configuration until it is retired, because it may have helped a member with the old list to a lease.
+ * With a witness they only list members, and the set follows the record.
  *
  * @module
  */
 
-import { configurationOf, type QuorumRule, VoterSet } from "./voter_set.ts";
+import { lists, type RecordedSet } from "../message/record.ts";
+import { createRecorded, type Recorded } from "./recorded.ts";
+import { type Configuration, configurationOf, halfOf, quorumOf, type QuorumRule, VoterSet } from "./voter_set.ts";
 
 /** Where this member's own vote counts. */
 export type Role = "current" | "outgoing" | "none";
@@ -32,13 +35,18 @@ export interface Voters {
   readonly dropped: Set<string>;
   /** A larger size that applied before. A peer may lead on votes counted under it `until` then. */
   former: { readonly size: number; readonly until: number } | undefined;
+  /** Present with a witness. */
+  readonly recorded: Recorded | undefined;
+  /** With a witness, the peers that options or discovery list, once they have. */
+  discovered: ReadonlySet<string> | undefined;
 }
 
 /** Creates the voters of a new member. No number of votes is a majority until a proposal gives the size. */
-export function createVoters(own: string, rule: QuorumRule): Voters {
+export function createVoters(own: string, rule: QuorumRule, hasWitness = false): Voters {
   return {
-    ...{ own, rule, role: "current", dropped: new Set(), former: undefined },
-    set: new VoterSet(0, configurationOf(rule, [own], Infinity)),
+    ...{ own, rule, role: hasWitness ? "none" : "current", dropped: new Set(), former: undefined },
+    ...{ recorded: hasWitness ? createRecorded() : undefined, discovered: undefined },
+    set: new VoterSet(0, configurationOf(rule, hasWitness ? [] : [own], Infinity)),
     proposal: { members: new Set(), voters: new Set(), size: Infinity, isAll: true },
   };
 }
@@ -77,6 +85,34 @@ export function reviewSize(self: Voters, now: number): void {
 /** Whether a dropped voter is not even listed as a member. It may finish a lead, but not begin one. */
 export function isDelisted({ dropped, proposal }: Voters, address: string): boolean {
   return dropped.has(address) && !proposal.members.has(address);
+}
+
+/** With a witness: takes the members that options or discovery list. */
+export function noteDiscovered(self: Voters, addresses: readonly string[]): void {
+  self.discovered = new Set(addresses.filter((address) => address !== self.own));
+  listMembers(self);
+}
+
+/** Makes the sets of the adopted record the voters. `boot` is this member. */
+export function followRecord(self: Voters, boot: string): void {
+  const { sets } = self.recorded!.record!;
+  const outgoing = sets.slice(0, -1).map((set) => configurationFor(set, halfOf(set.voters.length)));
+  const current = sets.at(-1)!;
+  const needed = quorumOf("majority", current.voters.length);
+  self.set = new VoterSet(self.set.version + 1, configurationFor(current, needed), outgoing);
+  self.role = lists([current], boot) ? "current" : lists(sets, boot) ? "outgoing" : "none";
+  listMembers(self);
+}
+
+function configurationFor({ voters }: RecordedSet, needed: number): Configuration {
+  const [addresses, boots] = [voters.map(({ address }) => address), voters.map(({ boot }) => boot)];
+  return { addresses, boots, size: voters.length, needed };
+}
+
+function listMembers(self: Voters): void {
+  const { own, set, discovered = [] } = self;
+  const voters = new Set([...set.addresses].filter((address) => address !== own));
+  self.proposal = { members: new Set([...discovered, ...voters]), voters, size: set.current.size, isAll: false };
 }
 
 function rebuild(self: Voters): void {

@@ -13,6 +13,8 @@ export type QuorumRule = "majority" | "none" | number;
 /** Voters, of which a leader needs a number. */
 export interface Configuration {
   readonly addresses: readonly string[];
+  /** With a witness, the only process whose vote counts at each of the addresses. */
+  readonly boots?: readonly string[];
   /** The number of voters. The addresses of some may be unknown. */
   readonly size: number;
   readonly needed: number;
@@ -23,6 +25,11 @@ export function quorumOf(rule: QuorumRule, size: number): number {
   if (rule === "none") return 1;
   const majority = Math.floor(size / 2) + 1;
   return rule === "majority" ? majority : Math.max(rule, majority);
+}
+
+/** Returns the fewest of `size` voters that include one of every majority. */
+export function halfOf(size: number): number {
+  return Math.ceil(size / 2);
 }
 
 /** Returns the configuration of at least `size` voters, among them these. */
@@ -64,6 +71,12 @@ export class VoterSet {
     return this.addresses.has(address);
   }
 
+  /** Whether the vote of the process `boot` at this address counts. */
+  counts(address: string, boot: string): boolean {
+    if (this.current.boots === undefined) return this.isVoter(address);
+    return [this.current, ...this.outgoing].some(({ addresses, boots }) => boots![addresses.indexOf(address)] === boot);
+  }
+
   isCurrent(address: string): boolean {
     return this.#current.has(address);
   }
@@ -78,14 +91,15 @@ export class VoterSet {
     return [this.current, ...this.outgoing].every(({ addresses, size }) => addresses.length >= size);
   }
 
-  /** Whether the voters that `counts` accepts are a quorum. */
-  hasQuorum(counts: (address: string) => boolean): boolean {
-    const isEnough = ({ addresses, needed }: Configuration): boolean => addresses.filter(counts).length >= needed;
+  /** Whether the voters that `counts` accepts are a quorum. It gets a boot if only that process may count. */
+  hasQuorum(counts: (address: string, boot?: string) => boolean): boolean {
+    const isEnough = ({ addresses, boots, needed }: Configuration): boolean =>
+      addresses.filter((address, index) => counts(address, boots?.[index])).length >= needed;
     return isEnough(this.current) && this.outgoing.every(isEnough);
   }
 
   /** Returns the latest of the voters' times that a quorum has reached, or undefined if no quorum has one. */
-  quorumTime<Time extends Timed>(timeOf: (address: string) => Time | undefined): Time | undefined {
+  quorumTime<Time extends Timed>(timeOf: (address: string, boot?: string) => Time | undefined): Time | undefined {
     let earliest = reachedBy(this.current, timeOf);
     for (let place = 0; place < this.outgoing.length && earliest !== undefined; place++) {
       const time = reachedBy(this.outgoing[place]!, timeOf);
@@ -102,13 +116,13 @@ export class VoterSet {
 }
 
 function reachedBy<Time extends Timed>(
-  { addresses, needed }: Configuration,
-  timeOf: (address: string) => Time | undefined,
+  { addresses, boots, needed }: Configuration,
+  timeOf: (address: string, boot?: string) => Time | undefined,
 ): Time | undefined {
   empty(sorted);
   // Insertion sort, newest first: the list is short, and `sort` would allocate.
   for (let index = 0; index < addresses.length; index++) {
-    const time = timeOf(addresses[index]!);
+    const time = timeOf(addresses[index]!, boots?.[index]);
     if (time === undefined) continue;
     let place = sorted.length;
     for (; place > 0 && sorted[place - 1]!.now < time.now; place--) sorted[place] = sorted[place - 1]!;

@@ -43,6 +43,12 @@ export function mismatchText({ what, member, value }: Mismatch, { cluster, timeo
         votersOf(value)
       }, and gets no new vote: ` +
         "add or remove one voter at a time";
+    case "witness":
+    case "no-witness":
+      return `${other} has ${
+        what === "witness" ? 'a "witness" and this member has none' : 'no "witness" and this member has one'
+      }, ` +
+        "so they ignore each other: stop all members once to add or remove a witness";
     case "too-many-elections":
       return `${other} has reached its limit of ${value} elections for this member, which cannot lead any more of them; use fewer elections`;
     case "foreign":

@@ -19,6 +19,8 @@ export class QuorumWatch {
   #saidAt: number | undefined;
   /** Whether the last warning blamed discovery. */
   #saidTooFew = false;
+  /** The reason for a wait that it gave. */
+  #saidWait: string | undefined;
 
   /** `timeout` is the member's timeout, in ms. */
   constructor(timeout: number) {
@@ -27,17 +29,19 @@ export class QuorumWatch {
 
   /** Checks the tally and returns a warning if one is due. `wall` is in ms since 1970. Call it on every tick. */
   look(tally: Tally, now: number, wall: number): string | undefined {
-    if (tally.isQuorum) {
+    if (tally.isQuorum && tally.wait === undefined) {
       this.#since = this.#saidAt = undefined;
       return undefined;
     }
     this.#since ??= now;
     if (now - this.#since < this.#patience) return undefined;
     // Discovery may drop the members long after they fell silent.
-    const isNews = listsTooFew(tally) && !this.#saidTooFew;
+    const isNews = (listsTooFew(tally) && !this.#saidTooFew) ||
+      (tally.wait !== undefined && tally.wait.reason !== this.#saidWait);
     if (this.#saidAt !== undefined && now - this.#saidAt < AGAIN && !isNews) return undefined;
     this.#saidAt = now;
     this.#saidTooFew = listsTooFew(tally);
+    this.#saidWait = tally.wait?.reason;
     return reasonOf(tally, wall);
   }
 }

@@ -5,8 +5,12 @@
  */
 
 import type { QuorumStatus, VoterStatus } from "../../core/step.ts";
+import type { WitnessStatus } from "../../core/witness/status.ts";
 import type { Tally, VoterInfo } from "../../ipc/quorum.ts";
 import type { Ignored } from "./ignored.ts";
+
+/** The least change of a time in the state of the witness that is worth a report, in ms. */
+const GRAIN = 100;
 
 /** Keeps a member's tally. Internal times are monotonic ms, and reported times are ms since 1970. */
 export class TallyKeeper {
@@ -29,9 +33,11 @@ export class TallyKeeper {
   }
 
   /** Returns the current tally, and reports it if it changed. `wall` is in ms since 1970. */
-  look(quorumStatus: QuorumStatus, now: number, wall: number): Tally {
+  look(quorumStatus: QuorumStatus, now: number, wall: number, error?: string): Tally {
     this.#ignored.follow(new Set(quorumStatus.voters.map(({ address }) => address)));
-    const tally = this.#tallyOf(quorumStatus, now, (at) => Math.round(wall - now + at));
+    const timeOf = (at: number): number => Math.round(wall - now + at);
+    const { witness } = quorumStatus;
+    const tally = { ...this.#tallyOf(quorumStatus, now, timeOf), ...witness && witnessPart(witness, timeOf, error) };
     const facts = this.#factsOf(quorumStatus, tally);
     if (facts !== this.#told) {
       this.#told = facts;
@@ -73,9 +79,28 @@ export class TallyKeeper {
   }
 
   /** Returns a key for change detection. It uses monotonic times, because the wall clock can jump. */
-  #factsOf({ voters, isQuorum, needed, size, candidates }: QuorumStatus, tally: Tally): string {
+  #factsOf({ voters, isQuorum, needed, size, candidates, witness }: QuorumStatus, tally: Tally): string {
     const times = voters.map(({ since, until }) => [since, until]);
     const states = tally.voters.map(({ source, id, state, reason }) => [source, id, state, reason]);
-    return JSON.stringify([isQuorum, needed, size, candidates, times, states]);
+    // These times are estimates that vary by a datagram's delay, and each report wakes the application's thread.
+    const contact = witness &&
+      [witness.lastContact, witness.lastsUntil, witness.waitsUntil].map((at) => Math.round(at / GRAIN));
+    const record = witness && [witness.isAway, witness.version, witness.wait, tally.witness?.error, contact];
+    return JSON.stringify([isQuorum, needed, size, candidates, times, states, record]);
   }
+}
+
+function witnessPart(
+  status: WitnessStatus,
+  timeOf: (at: number) => number,
+  error?: string,
+): Pick<Tally, "witness" | "wait"> {
+  const { isAway, version = null, wait } = status;
+  const [lastContact = null, lastsUntil = null, waitsUntil = null] = [
+    status.lastContact,
+    status.lastsUntil,
+    status.waitsUntil,
+  ]
+    .map((at) => Number.isFinite(at) ? timeOf(at) : null);
+  return { witness: { isAway, error: error ?? null, lastContact, lastsUntil, version, waitsUntil }, wait };
 }

@@ -9,6 +9,7 @@ import type { Mismatch } from "../../core/effect.ts";
 import type { DropReason } from "../../ipc/counters.ts";
 import type { Notice } from "../../wire/notice.ts";
 import type { Tally } from "../../ipc/quorum.ts";
+import { awayText } from "../../ipc/witness_text.ts";
 import { type Clues, hintOf, isSuspicious } from "./hints.ts";
 import { Ignored } from "./ignored.ts";
 import { mismatchText, noticeText, type Own, refusalText } from "./mismatches.ts";
@@ -65,10 +66,21 @@ export class Warnings {
     this.#keeper.noteUnresolved(entries, now);
   }
 
-  /** Checks whether enough voters respond. Call it on every tick. */
-  quorumStatus(quorumStatus: QuorumStatus, now: number, wall: number): void {
-    const text = this.#quorum.look(this.#keeper.look(quorumStatus, now, wall), now, wall);
+  /** Checks whether enough voters respond. Call it on every tick. `error` says why the witness fails, if it does. */
+  quorumStatus(quorumStatus: QuorumStatus, now: number, wall: number, error?: string): void {
+    const tally = this.#keeper.look(quorumStatus, now, wall, error);
+    const text = this.#quorum.look(tally, now, wall);
     if (text !== undefined) this.#say(text);
+    const { witness } = tally;
+    if (witness?.isAway && this.#outages.isNews("witness", now)) this.#say(awayText(witness, wall));
+  }
+
+  /** Warns that this voter has closed, and the witness does not know. */
+  unrecordedEnd(error: string | undefined): void {
+    this.#say(
+      `Cannot record the end of this voter in the witness: ${error ?? "it does not answer"}. If most voters end like ` +
+        'this, their successors wait for one "outage". Keep the witness open until close() has resolved',
+    );
   }
 
   /** Warns that peers reported this member as dead or departed. */

@@ -20,7 +20,8 @@ export function sayStatus(self: ElectionState, status: Mutable<Status>): void {
   void ({
     eligible: status.eligible = isWilling(self),
     idle: status.idle = isIdle(self.lease),
-    voting: status.voting = votes(self.membership) && !isWithholding(self.lease),
+    voting: status.voting = (votes(self.membership) || self.context.config.witness !== undefined) &&
+      !isWithholding(self.lease),
     highestTerm: status.highestTerm = self.lease.terms.seen,
     leading: status.leading = ownLead(self),
     list: status.list = self.named.list.version,

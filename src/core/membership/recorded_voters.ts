@@ -1,0 +1,38 @@
+/**
+ * The membership's side of voters that a witness records. They count as listed, whatever discovery says.
+ *
+ * @module
+ */
+
+import { metadataField } from "../message/metadata.ts";
+import { noteDiscovered, type Role } from "../voters/change.ts";
+import type { VoterSet } from "../voters/voter_set.ts";
+import { placeSelf } from "./listing.ts";
+import { dismiss, enlist } from "./membership.ts";
+import { infoOf } from "./peer.ts";
+import { isVoter, listed, type Membership } from "./state.ts";
+
+/** Sets the complete list from options or discovery. It says who may vote and lead, but not who votes. */
+export function setMembers(self: Membership, addresses: readonly string[]): void {
+  const { voters } = self.context;
+  placeSelf(self, addresses, undefined);
+  noteDiscovered(voters, addresses);
+  followVoters(self, voters.set, voters.role);
+}
+
+/** Brings the peers in line with the lists and the voter set, which was `before`. This member's role was `role`. */
+export function followVoters(self: Membership, before: VoterSet, role: Role): void {
+  const { context, context: { voters, effects, config } } = self;
+  for (const address of listed(self)) enlist(self, address);
+  for (const peer of self.peers.values()) {
+    if (isVoter(self, peer)) self.voterPeers.add(peer);
+    else self.voterPeers.delete(peer);
+    const hasChanged = before.counts(peer.address, peer.boot) !== voters.set.counts(peer.address, peer.boot);
+    if (peer.alive && hasChanged) effects.push({ kind: "updated", member: infoOf(context, peer) });
+    dismiss(self, peer);
+  }
+  const voter = voters.role !== "none";
+  if (voter === (role !== "none")) return;
+  const { id, boot, address: source, weight, eligible, metadata } = config;
+  effects.push({ kind: "updated", member: { id, boot, source, weight, eligible, voter, ...metadataField(metadata) } });
+}

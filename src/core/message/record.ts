@@ -1,0 +1,80 @@
+/**
+ * The record that a witness stores, and that members pass on to each other. Durations are in ms.
+ *
+ * @module
+ */
+
+/** A voter is one process, never an address. */
+export interface RecordedVoter {
+  readonly address: string;
+  readonly boot: string;
+  /** A hash of where it held its port, as 16 hex digits. "" if that proves nothing. */
+  readonly place: string;
+}
+
+/** One choice of voters. */
+export interface RecordedSet {
+  /** The version that appended it. */
+  readonly number: number;
+  /** The longest time for which a vote counts while this set is current. */
+  readonly timeout: number;
+  /** How long after the last answer of the witness a lease may last while this set is current. */
+  readonly outage: number;
+  readonly voters: readonly RecordedVoter[];
+}
+
+/** An immutable version of the record. */
+export interface WitnessRecord {
+  /** 16 random hex digits, drawn when the record is created. Versions are comparable only within a lineage. */
+  readonly lineage: string;
+  readonly version: number;
+  /** The last set is current and the others are outgoing. A blank, which replaces a lost record, has none. */
+  readonly sets: readonly RecordedSet[];
+  /** Announces that the sets will be dropped. While it stands, answers of the witness prolong no lease. */
+  readonly notice: boolean;
+  /** The boots of listed voters that will never vote again. */
+  readonly ended: readonly string[];
+  /** The highest term that the writer knew of. */
+  readonly floor: number;
+  /** The longest outage that the writer knew of. A blank must stand for this long. */
+  readonly outage: number;
+}
+
+/** A sender's part in the record. Only members with a witness send it, with every heartbeat, claim and vote. */
+export interface RecordStatus {
+  /** That of the sender's record, or "" if it has none. */
+  readonly lineage: string;
+  readonly version: number;
+  /** The time since the witness last confirmed that record, or Infinity. */
+  readonly age: number;
+  /** The highest term that the sender knows of, in any election. */
+  readonly highestTerm: number;
+  /** See {@linkcode RecordedVoter}. */
+  readonly place: string;
+  /** Whether it is closing or no longer listed, and so should not be a voter. */
+  readonly isLeaving: boolean;
+  /** Whether it knows a leader or hears a quorum. */
+  readonly hasQuorum: boolean;
+}
+
+/** Returns the current set of a record that is not a blank. */
+export function currentOf({ sets }: WitnessRecord): RecordedSet {
+  return sets[sets.length - 1]!;
+}
+
+/** Whether any of the sets lists the process. */
+export function lists(sets: readonly RecordedSet[], boot: string): boolean {
+  return sets.some(({ voters }) => voters.some((voter) => voter.boot === boot));
+}
+
+/** Returns a text that two sets share only if they are equal. */
+export function keyOf({ number, timeout, outage, voters }: RecordedSet): string {
+  return [number, timeout, outage, ...voters.map(({ boot }) => boot)].join();
+}
+
+/** Whether two records are equal. A store that has gone back can hold another record under the same version. */
+export function isSameRecord(a: WitnessRecord | null | undefined, b: WitnessRecord | null | undefined): boolean {
+  if (!a || !b || a === b) return a === b;
+  return a.lineage === b.lineage && a.version === b.version && a.notice === b.notice &&
+    String(a.ended) === String(b.ended) && a.sets.map(keyOf).join(";") === b.sets.map(keyOf).join(";");
+}

@@ -1,0 +1,93 @@
+/**
+ * Which members are within reach, and which of them should vote.
+ *
+ * @module
+ */
+
+import { LIMITS } from "../../base/limits.ts";
+import { leadIn } from "../election/state.ts";
+import type { Peer } from "../membership/peer.ts";
+import { isMeshed } from "../membership/state.ts";
+import { currentOf, type RecordedSet, type RecordedVoter } from "../message/record.ts";
+import { halfOf, quorumOf } from "../voters/voter_set.ts";
+import { isLeaving, statusOf, type WitnessState } from "./state.ts";
+
+/** The voters of a small cluster, and the number of members from which on it has the most. */
+const FEW_VOTERS = 3;
+const MANY_MEMBERS = 7;
+
+/**
+ * Whether datagrams pass to a peer and back. A leader gives up sooner, to replace its voters before its lease ends. Other
+ * members of a large cluster seldom ping a given peer, and rely on gossip.
+ */
+export function reachesPeer({ election, membership, context: { now, config } }: WitnessState, peer: Peer): boolean {
+  if (!peer.alive) return false;
+  if (leadIn(election) !== undefined) return now - peer.lastHeardBy < config.timeout / 2;
+  return isMeshed(membership) ? now - peer.lastHeardBy < config.timeout : peer.suspicion === undefined;
+}
+
+/** Whether a voter is this member or within its reach. */
+export function reaches(self: WitnessState, { boot }: RecordedVoter): boolean {
+  if (self.recorded.ended.has(boot)) return false;
+  const peer = self.membership.byBoot.get(boot);
+  return peer === undefined ? boot === self.context.config.boot : reachesPeer(self, peer);
+}
+
+/** Whether this member reaches a majority of the last of these sets, and half of each of the others. */
+export function reachesAll(self: WitnessState, sets: readonly RecordedSet[]): boolean {
+  for (let place = 0; place < sets.length; place++) {
+    const { voters } = sets[place]!;
+    let missing = place === sets.length - 1 ? quorumOf("majority", voters.length) : halfOf(voters.length);
+    for (let index = 0; index < voters.length; index++) if (reaches(self, voters[index]!)) missing -= 1;
+    if (missing > 0) return false;
+  }
+  return true;
+}
+
+/** Whether a voter has ended, or has said that it is about to. */
+export function isGoing(self: WitnessState, { boot }: RecordedVoter): boolean {
+  if (boot === self.context.config.boot) return isLeaving(self);
+  const peer = self.membership.byBoot.get(boot);
+  return self.recorded.ended.has(boot) || (peer !== undefined && statusOf(self, peer)?.isLeaving === true);
+}
+
+/** Returns the live peers that may vote and have not said that they are leaving. */
+export function stayingPeers(self: WitnessState): Peer[] {
+  const { membership, recorded: { record, ended }, context: { config, voters } } = self;
+  return [...membership.byBoot.values()].filter((peer) => {
+    const { isLeaving = false, lineage = "" } = statusOf(self, peer) ?? {};
+    const isListed = config.sealed || voters.discovered?.has(peer.address) === true;
+    // A new lineage follows a blank, which members of the old one wait for.
+    const isForeign = lineage !== "" && lineage !== record?.lineage;
+    return isListed && !isLeaving && !isForeign && !ended.has(peer.boot) && peer.suspicion?.left !== true;
+  });
+}
+
+/** Returns the set that this member would append: the current voters that stay, and then the oldest members. */
+export function chooseSet(self: WitnessState): Omit<RecordedSet, "number"> {
+  const { config, membership, place, recorded: { record }, context: { config: { address, boot, timeout } } } = self;
+  const staying = stayingPeers(self);
+  const able = staying.flatMap((peer) => {
+    const status = reachesPeer(self, peer) ? statusOf(self, peer) : undefined;
+    const since = peer.incarnation;
+    return status === undefined
+      ? []
+      : { since, voter: { address: peer.address, boot: peer.boot, place: status.place } };
+  });
+  // A leader whose work is still ending needs a lease even if everybody is leaving.
+  if (!isLeaving(self) || able.length === 0) {
+    able.push({ since: membership.incarnation, voter: { address, boot, place } });
+  }
+  const current = new Set(record && currentOf(record).voters.map((voter) => voter.boot));
+  const rankOf = ({ boot }: RecordedVoter): number => current.has(boot) ? 0 : 1;
+  able.sort((a, b) => rankOf(a.voter) - rankOf(b.voter) || a.since - b.since || (a.voter.boot < b.voter.boot ? -1 : 1));
+  const members = staying.length + (isLeaving(self) ? 0 : 1);
+  const voters = able.slice(0, members >= MANY_MEMBERS ? LIMITS.recordedVoters : FEW_VOTERS).map(({ voter }) => voter);
+  return { voters, timeout, outage: voters.length === 1 ? config.loneOutage : config.outage };
+}
+
+/** Whether a choice is the same as a recorded set. */
+export function isSameChoice(choice: Omit<RecordedSet, "number">, { voters, timeout, outage }: RecordedSet): boolean {
+  return choice.timeout === timeout && choice.outage === outage && choice.voters.length === voters.length &&
+    choice.voters.every(({ boot }) => voters.some((voter) => voter.boot === boot));
+}

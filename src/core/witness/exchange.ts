@@ -1,0 +1,124 @@
+/**
+ * What members tell each other about the record. Every heartbeat, claim and vote shows its sender's version, and a
+ * member that is behind is sent the record.
+ *
+ * @module
+ */
+
+import { drop } from "../drop.ts";
+import { isAbsurd } from "../lease/terms.ts";
+import type { Peer } from "../membership/peer.ts";
+import { cookieTo, send } from "../membership/sending.ts";
+import { type Heard, isTrusted, type Membership } from "../membership/state.ts";
+import type { Mutable } from "../message/blank.ts";
+import { type Message, NO_COOKIE, type WithRecordStatus } from "../message/message.ts";
+import type { RecordStatus, WitnessRecord } from "../message/record.ts";
+import { ageOf, isKin, noteEnded, noteStatus, takeFromPeer } from "../voters/recorded.ts";
+import { isLeaving, type PeerStatus, statusOf, type WitnessState } from "./state.ts";
+
+/** Intervals between two copies of one record to a peer. */
+const RESEND = 1 / 4;
+
+function mayHaveStatus(message: Message): message is Extract<Message, { kind: "ping" | "ack" | "claims" | "votes" }> {
+  const { kind } = message;
+  return kind === "ping" || kind === "ack" || kind === "claims" || kind === "votes";
+}
+
+/**
+ * Drops a message if only one of its sender and this member has a witness, and returns whether it did. They could not
+ * count each other's votes. A member without one answers as earlier versions do, so that the other hears of it.
+ */
+export function dropsOtherKind(self: WitnessState | undefined, membership: Membership, message: Message): boolean {
+  if (!mayHaveStatus(message) || (message.witness === undefined) === (self === undefined)) return false;
+  const { context } = membership;
+  if ("status" in message) {
+    const { id, address: source } = message.status;
+    if (context.config.sealed || membership.peers.get(source)?.configured === true) {
+      context.effects.push({
+        kind: "mismatch",
+        what: self ? "no-witness" : "witness",
+        member: { id, source },
+        value: 0,
+      });
+      if (self !== undefined) self.otherKindAt = context.now;
+    }
+  }
+  if (self === undefined && message.kind === "ping") return false;
+  drop(context, "foreign");
+  return true;
+}
+
+/** Handles what a verified peer says about the record. Returns whether the election may go by the message. */
+export function hear(self: WitnessState, { peer, from, message, isNews }: Heard): boolean {
+  const { recorded, membership, context, context: { now } } = self;
+  if (!peer.wasConfigured && !isTrusted(membership, peer)) return true;
+  if (message.kind === "leave") noteEnded(recorded, from);
+  if (message.kind === "record") takeRecord(self, message.record);
+  if (!mayHaveStatus(message)) return true;
+  const status = message.witness!;
+  const known = isNews ? remember(self, peer, status) : statusOf(self, peer);
+  const { lineage, version, highestTerm } = status;
+  const isBehind = lineage === "" || (lineage === recorded.record?.lineage && version < recorded.record.version);
+  if (isBehind && known !== undefined) tell(self, peer, known);
+  if (lineage !== "" && lineage !== recorded.record?.lineage) self.otherLineageAt = now;
+  if (!isKin(recorded, status)) return false;
+  noteStatus(
+    recorded,
+    from,
+    isAbsurd(self.election.lease, highestTerm) ? { ...status, highestTerm: 0 } : status,
+    context,
+  );
+  return true;
+}
+
+/** The witness comes first, because only it can tell a peer's record from that of another cluster with the same name. */
+function takeRecord({ recorded, election, context: { now, config } }: WitnessState, record: WitnessRecord): void {
+  const hasAsked = recorded.base !== undefined || now >= election.lease.startedAt + config.timeout;
+  if (hasAsked) takeFromPeer(recorded, record, now);
+}
+
+function remember(self: WitnessState, peer: Peer, { lineage, place, isLeaving, hasQuorum }: RecordStatus): PeerStatus {
+  const { now } = self.context;
+  let known = statusOf(self, peer);
+  if (known === undefined) {
+    known = { boot: peer.boot, lineage, place, isLeaving, hasQuorum, heardAt: now, told: 0, toldAt: -Infinity };
+    self.statuses.set(peer, known);
+  }
+  if (isLeaving !== known.isLeaving) self.dueAt = now;
+  known.lineage = lineage;
+  known.isLeaving = isLeaving;
+  known.hasQuorum = hasQuorum;
+  known.heardAt = now;
+  return known;
+}
+
+/** Sends a peer this member's record, unless that is on its way. */
+export function tell(self: WitnessState, peer: Peer, known: PeerStatus): void {
+  const { membership, recorded: { record, adoptions }, context: { now, config } } = self;
+  if (record === undefined || cookieTo(peer) === NO_COOKIE) return;
+  if (known.told === adoptions && now - known.toldAt < RESEND * config.interval) return;
+  known.told = adoptions;
+  known.toldAt = now;
+  send(membership, peer, { kind: "record", record });
+}
+
+/** Adds this member's status to the messages of a step. It is as of the step's end, so no vote in them is newer. */
+export function sayRecordStatus(self: WitnessState): void {
+  const { recorded, election: { lease: { terms } }, context, context: { effects, pool: { recordStatus: status } } } =
+    self;
+  void ({
+    lineage: status.lineage = recorded.record?.lineage ?? "",
+    version: status.version = recorded.record?.version ?? 0,
+    age: status.age = ageOf(recorded.confirmedAt, context),
+    highestTerm: status.highestTerm = Math.max(recorded.highestTerm, terms.seen, terms.namedSeen),
+    place: status.place = self.place,
+    isLeaving: status.isLeaving = isLeaving(self),
+    hasQuorum: status.hasQuorum = self.hasQuorum,
+  } satisfies RecordStatus);
+  for (let place = 0; place < effects.length; place++) {
+    const effect = effects[place]!;
+    if (effect.kind !== "send" || !mayHaveStatus(effect.message)) continue;
+    const message: Mutable<WithRecordStatus> = effect.message;
+    message.witness = status;
+  }
+}

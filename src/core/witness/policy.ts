@@ -1,0 +1,129 @@
+/**
+ * Decides what to write. The leader keeps the voters up to date. Other members append a set only when nobody leads.
+ *
+ * @module
+ */
+
+import { LIMITS } from "../../base/limits.ts";
+import { leadIn } from "../election/state.ts";
+import { drawBoot } from "../membership/new_boot.ts";
+import { currentOf, lists, type RecordedSet, type WitnessRecord } from "../message/record.ts";
+import { blank, blankEnds, type Change, found, lapsesAt, outvotedAt, rewrite, type Writer } from "../voters/rewrite.ts";
+import { halfOf } from "../voters/voter_set.ts";
+import { chooseSet, isGoing, isSameChoice, reaches, reachesAll, reachesPeer } from "./choice.ts";
+import { isLeaving, statusOf, type WitnessState } from "./state.ts";
+
+/** Timeouts for which a member without a witness counts as heard. It pings an absent peer twice in a timeout. */
+const OTHER_KIND = 3;
+
+/** Builds the record to write. */
+export type Draft = (writer: Writer) => WitnessRecord;
+
+/** Returns what a write takes from this member now. */
+export function writerOf({ context: { now }, config, membership, election: { lease } }: WitnessState): Writer {
+  const highestTerm = Math.max(lease.terms.seen, lease.terms.namedSeen);
+  return { now, highestTerm, outage: config.outage, lineage: drawBoot(membership) };
+}
+
+/** Whether the record lists a voter whose end only this member may know. */
+export function owesEnd({ ownEnds, recorded: { record, base } }: WitnessState): boolean {
+  if (ownEnds.size === 0 || record === undefined || base !== record) return false;
+  return [...ownEnds].some((boot) => lists(record.sets, boot) && !record.ended.includes(boot));
+}
+
+/** Whether a listed member without a witness runs. It may lead, whatever the record says. */
+export function hearsOtherKind({ otherKindAt, context: { now, config } }: WitnessState): boolean {
+  return now - otherKindAt < OTHER_KIND * config.timeout;
+}
+
+/** Returns the listed members that this one cannot hear. They may still lead under a record that was deleted. */
+export function unheard(self: WitnessState): string[] {
+  const { membership: { peers }, context: { voters: { discovered = new Set<string>() } } } = self;
+  return [...discovered].filter((address) => !peers.get(address)!.alive);
+}
+
+/** Returns when this member founds a cluster if there is still no record, and it hears of none. */
+export function foundsAt(self: WitnessState): number {
+  const { config, recorded: { baseAt }, election: { lease: { startedAt } }, context: { config: { timeout } } } = self;
+  const isInDoubt = config.founding === "when-heard" && unheard(self).length > 0;
+  return Math.max(startedAt + timeout, self.otherLineageAt + timeout, isInDoubt ? baseAt + config.outage : -Infinity);
+}
+
+/** Returns the write that is due, if any. */
+export function chooseWrite(self: WitnessState): Draft | undefined {
+  const { recorded, recorded: { base, record, ended }, election, context: { now, config } } = self;
+  if (owesEnd(self)) return (writer) => rewrite(recorded, { keep: record!.sets, notice: record!.notice }, writer);
+  const leads = leadIn(election) !== undefined;
+  // A new member listens first, so that it chooses among all that run.
+  const isNew = now < election.lease.startedAt + config.timeout;
+  if (base === undefined || ended.has(config.boot) || (!leads && (isNew || isLeaving(self)))) return undefined;
+  if (base !== record) return chooseStart(self);
+  const change = chooseChange(self, record!, leads);
+  return change && ((writer) => rewrite(recorded, change, writer));
+}
+
+/** Handles a witness that does not hold this member's record. */
+function chooseStart(self: WitnessState): Draft | undefined {
+  const { config, recorded, recorded: { base, record }, context: { now } } = self;
+  if (base?.sets.length === 0) {
+    if (now < blankEnds(recorded, config.outage) || hearsOtherKind(self)) return undefined;
+    return (writer) => rewrite(recorded, { keep: [], append: chooseSet(self), notice: false }, writer);
+  }
+  if (record !== undefined) return (writer) => blank(recorded, writer);
+  if (hearsOtherKind(self)) return undefined;
+  if (config.founding === "patient") return (writer) => blank(recorded, writer);
+  return now < foundsAt(self) ? undefined : (writer) => found(recorded, chooseSet(self), writer);
+}
+
+function chooseChange(self: WitnessState, record: WitnessRecord, leads: boolean): Change | undefined {
+  const { recorded, election, context: { now, config } } = self;
+  const isLed = election.leader !== undefined;
+  if (isLed && !leads && record.sets.length === 1 && !record.notice) return undefined;
+  const current = currentOf(record);
+  const keep = record.sets.filter((set) => now < lapsesAt(recorded, set));
+  const rest = keep.includes(current) ? keep : [...keep, current];
+  const isQuorate = reachesAll(self, rest);
+  const isStuck = !isLed && !isQuorate && !hasQuorumNearby(self) && !hearsOtherKind(self);
+  // The voters must follow the fleet even if no member is willing to lead the default election.
+  const tends = leads || (isQuorate && now - (self.vacantSince ?? now) >= config.timeout);
+  if (isStuck || (tends && isAppendDue(self, record, isQuorate))) {
+    const append = chooseSet(self);
+    const isNew = !isSameChoice(append, current) && keep.length < LIMITS.recordedSets;
+    if (isNew && keep.every((set) => hasHalf(self, set))) return { keep, append, notice: false };
+  }
+  // A write that only drops a set would make those that wait for the notice begin again.
+  if (record.notice) return isQuorate ? { keep: rest, notice: false } : undefined;
+  if (rest.length < record.sets.length) return { keep: rest, notice: false };
+  // New voters need a moment to answer. A member that reaches only the witness must not disturb them all the time.
+  const mayAnnounce = now >= Math.max(self.currentSince + config.timeout, self.noticeAt + current.outage);
+  return isStuck && mayAnnounce && !keep.every((set) => hasHalf(self, set)) ? { keep, notice: true } : undefined;
+}
+
+/** Whether half of a set answers or has moved on, so that it blocks no lease once it is outgoing. */
+function hasHalf(self: WitnessState, set: RecordedSet): boolean {
+  const { recorded } = self;
+  const settled = set.voters.filter((voter) => reaches(self, voter) || recorded.ended.has(voter.boot));
+  return outvotedAt(recorded, set) < Infinity || settled.length >= halfOf(set.voters.length);
+}
+
+function hasQuorumNearby(self: WitnessState): boolean {
+  const { membership, recorded: { record }, context: { now, config } } = self;
+  for (const peer of membership.byBoot.values()) {
+    const status = statusOf(self, peer);
+    if (status?.hasQuorum !== true || status.lineage !== record!.lineage) continue;
+    if (now - status.heardAt < config.timeout && reachesPeer(self, peer)) return true;
+  }
+  return false;
+}
+
+/** Whether the quorum is lost, a voter is leaving, or better voters have been at hand for a timeout. */
+function isAppendDue(self: WitnessState, record: WitnessRecord, isQuorate: boolean): boolean {
+  const { now, config: { timeout } } = self.context;
+  const current = currentOf(record);
+  if (!isQuorate || current.voters.some((voter) => isGoing(self, voter))) return true;
+  if (now >= self.choosesAt) {
+    self.choosesAt = now + timeout / 2;
+    self.betterSince = isSameChoice(chooseSet(self), current) ? undefined : self.betterSince ?? now;
+  }
+  return record.sets.length === 1 && now - (self.betterSince ?? now) >= timeout;
+}

@@ -1,0 +1,103 @@
+/**
+ * Decides when to ask the witness. Voters read six times in an outage, and members take turns to write.
+ *
+ * @module
+ */
+
+import { leadIn } from "../election/state.ts";
+import type { Ticket } from "../input.ts";
+import { currentOf, isSameRecord, type WitnessRecord } from "../message/record.ts";
+import { ageOf, takeFromWitness } from "../voters/recorded.ts";
+import { reachesPeer, stayingPeers } from "./choice.ts";
+import { chooseWrite, owesEnd, writerOf } from "./policy.ts";
+import type { WitnessState } from "./state.ts";
+
+const READS_PER_OUTAGE = 6;
+/** The length of a turn, in timeouts, and the last turn. The first writers may all be cut off from the witness. */
+const TURN = 1 / 4;
+const LAST_TURN = 8;
+/** The longest wait before a failed request is repeated, in timeouts. */
+const LONGEST_RETRY = 5;
+
+/** Sends the request that is due, if any. Returns when to look again at the latest. */
+export function considerAsking(self: WitnessState): number {
+  const { now } = self.context;
+  // The leader's lease may end before a read does.
+  const isFree = now >= self.busyUntil;
+  if (!isFree && (now < self.writingUntil || self.unanswered > 1)) return self.busyUntil;
+  const draft = now < self.writesFrom ? undefined : chooseWrite(self);
+  self.dueSince = draft && (self.dueSince ?? now);
+  const writesAt = self.dueSince === undefined ? Infinity : self.dueSince + waitToWrite(self);
+  if (draft !== undefined && now >= writesAt) ask(self, draft(writerOf(self)));
+  else if (isFree && isReadDue(self)) ask(self);
+  return Math.min(writesAt, now < self.busyUntil ? self.busyUntil : Infinity);
+}
+
+/** The leader writes first, and the others in the order of their boots. */
+function waitToWrite(self: WitnessState): number {
+  const { election, context: { config: { boot, timeout } } } = self;
+  if (leadIn(election) !== undefined || owesEnd(self)) return 0;
+  const before = stayingPeers(self).filter((peer) => peer.boot < boot && reachesPeer(self, peer)).length;
+  return (Math.min(before, LAST_TURN) + (election.leader === undefined ? 0 : 2)) * TURN * timeout;
+}
+
+function periodOf({ config, recorded: { record } }: WitnessState): number {
+  return (record === undefined ? config.loneOutage : currentOf(record).outage) / READS_PER_OUTAGE;
+}
+
+function isReadDue(self: WitnessState): boolean {
+  const { recorded, context, context: { now, voters, config: { timeout } } } = self;
+  const period = periodOf(self);
+  if (recorded.base === undefined) return true;
+  const isPuzzled = self.otherLineageAt > self.askedAt;
+  if (isPuzzled && now - self.askedAt >= Math.min(period, timeout)) return true;
+  if (voters.role !== "none" || now - (self.vacantSince ?? now) >= timeout) {
+    // After a jump of the wall clock the last answer allows no lease, however recent it is.
+    return self.unanswered > 0 || now - self.readAt >= period ||
+      self.readAt < self.election.lease.acceptor.quarantinedAt;
+  }
+  // Other members read only to tell why the voters have had no answer.
+  const age = Math.min(ageOf(recorded.confirmedAt, context), ageOf(recorded.reportedAt, context));
+  return now - self.askedAt >= period && (self.unanswered > 0 || age >= 2 * period);
+}
+
+/** Reads the record, or replaces the base by `next`. */
+export function ask(self: WitnessState, next?: WitnessRecord): void {
+  const { recorded: { base, adoptions }, context: { now, wall, effects, config: { timeout } } } = self;
+  const ticket: Ticket = { sentAt: { now, wall }, adoptions, isWrite: next !== undefined };
+  effects.push(
+    next === undefined ? { kind: "witness", ticket } : { kind: "witness", ticket, swap: { base: base!, next } },
+  );
+  if (self.unanswered++ === 0) self.unansweredSince = now;
+  self.askedAt = now;
+  self.busyUntil = now + Math.max(timeout, retryAfter(self, self.unanswered));
+  if (next === undefined) return;
+  self.writingUntil = self.busyUntil;
+  self.dueSince = undefined;
+  // Reads get their turn in between, because a witness that refuses all writes can still confirm the record.
+  self.writesFrom = self.busyUntil + (self.failedWrites++ > 0 ? timeout : 0);
+}
+
+function retryAfter(self: WitnessState, failures: number): number {
+  const { timeout } = self.context.config;
+  return Math.min(TURN * timeout * 2 ** (failures - 1), LONGEST_RETRY * timeout, periodOf(self));
+}
+
+/** Handles the end of a request: `stored` is undefined if it has failed. */
+export function takeAnswer(self: WitnessState, ticket: Ticket, stored: WitnessRecord | null | undefined): void {
+  const { recorded, recorded: { base }, context, context: { now } } = self;
+  const { sentAt, isWrite, adoptions } = ticket;
+  if (stored !== undefined) {
+    takeFromWitness(recorded, stored, ticket, context);
+    self.answeredAt = now;
+    self.readAt = Math.max(self.readAt, sentAt.now);
+    self.unanswered = 0;
+  }
+  if (sentAt.now >= self.askedAt) {
+    self.busyUntil = self.unanswered === 0 ? now : now + retryAfter(self, self.unanswered);
+  }
+  if (!isWrite) return;
+  self.writingUntil = -Infinity;
+  if (stored !== undefined && (adoptions !== recorded.adoptions || !isSameRecord(base, stored))) self.failedWrites = 0;
+  self.writesFrom = self.failedWrites === 0 ? now : now + 2 * retryAfter(self, self.failedWrites);
+}

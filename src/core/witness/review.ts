@@ -1,0 +1,91 @@
+/**
+ * Applies an adopted record, and reacts to elapsed time.
+ *
+ * @module
+ */
+
+import { reviewAllOwed } from "../election/claims.ts";
+import { reviewVoters } from "../lease/leases.ts";
+import { followVoters } from "../membership/recorded_voters.ts";
+import { audience } from "../membership/state.ts";
+import { currentOf, keyOf, lists } from "../message/record.ts";
+import { followRecord } from "../voters/change.ts";
+import { noteEnded } from "../voters/recorded.ts";
+import { lapsesAt, reviewMoves } from "../voters/rewrite.ts";
+import { reachesAll, stayingPeers } from "./choice.ts";
+import { tell } from "./exchange.ts";
+import { owesEnd } from "./policy.ts";
+import { considerAsking } from "./requests.ts";
+import { statusOf, type WitnessState } from "./state.ts";
+
+/**
+ * Rebuilds the voter set after an adoption or a new boot, before any answer counts. Returns whether there was one.
+ * `isNews` means that no peer has sent the record, so they may all lack it.
+ */
+export function applyRecord(self: WitnessState, isNews: boolean): boolean {
+  const { recorded, recorded: { record }, membership, election, context: { now, voters, config: { boot } } } = self;
+  if (self.adoptions === recorded.adoptions && self.boot === boot) return false;
+  if (self.boot !== boot) endOwn(self, self.boot);
+  self.boot = boot;
+  self.adoptions = recorded.adoptions;
+  self.dueAt = now;
+  if (record === undefined) return false;
+  for (const voter of record.sets.flatMap(({ voters }) => voters)) {
+    // This process holds the port that the voter needs.
+    if (self.place !== "" && voter.place === self.place && voter.boot !== boot) endOwn(self, voter.boot);
+  }
+  if (record.notice) self.noticeAt = now;
+  if (self.current !== keyOf(currentOf(record))) {
+    self.current = keyOf(currentOf(record));
+    self.currentSince = self.choosesAt = now;
+    self.betterSince = undefined;
+  }
+  const { set, role } = voters;
+  followRecord(voters, boot);
+  followVoters(membership, set, role);
+  if (reviewVoters(election.lease)) reviewAllOwed(election);
+  for (const peer of isNews ? audience(membership) : []) {
+    const known = statusOf(self, peer);
+    if (known !== undefined) tell(self, peer, known);
+  }
+  return true;
+}
+
+/** Ends this member, or an earlier holder of its port, as a voter. */
+export function endOwn(self: WitnessState, boot: string): void {
+  noteEnded(self.recorded, boot);
+  if (lists(self.recorded.record?.sets ?? [], boot) || boot === self.context.config.boot) self.ownEnds.add(boot);
+  self.dueAt = self.context.now;
+}
+
+/** Runs after every input. Datagrams come too often to think anew after each, unless a record is changing. */
+export function reviewWitness(self: WitnessState, isPacket: boolean): void {
+  const { recorded, recorded: { record }, election, context: { now, voters, config } } = self;
+  const isLed = election.leader !== undefined;
+  if (voters.discovered === undefined) return void (self.dueAt = Infinity);
+  if (isPacket && now < self.dueAt && isLed === (self.vacantSince === undefined) && record?.sets.length === 1) return;
+  self.vacantSince = isLed ? undefined : self.vacantSince ?? now;
+  reviewMoves(recorded, config.boot, now);
+  self.hasQuorum = isLed || (record !== undefined && reachesAll(self, record.sets));
+  let due = Infinity;
+  const wakeAt = (at: number): void => void (due = at > now && at < due ? at : due);
+  wakeAt(considerAsking(self));
+  wakeAt(election.lease.startedAt + config.timeout);
+  if (record !== undefined) { for (const set of record.sets) wakeAt(lapsesAt(recorded, set)); }
+  self.dueAt = due;
+}
+
+/** Whether this closing member is a voter, and a peer that stays or still leads needs its vote. */
+export function isVoteNeeded(self: WitnessState): boolean {
+  const { membership, election: { lease }, context: { now, voters } } = self;
+  if (voters.role === "none") return false;
+  return stayingPeers(self).length > 0 || [...membership.byBoot.keys()].some((boot) => {
+    const support = lease.acceptor.supports.get(boot);
+    return support !== undefined && support.elections > 0 && now < support.expiresAt;
+  });
+}
+
+/** Whether the record lists this ended member as a live voter, or a write of its own may be about to. */
+export function isEndUnrecorded(self: WitnessState): boolean {
+  return owesEnd(self) || self.context.now < self.writingUntil;
+}

@@ -1,0 +1,110 @@
+/**
+ * The policy of a member with a witness: whom to choose as voters, and when to read and write. Nothing here can make a
+ * second leader; the rules for that are in `../voters` and `../lease`.
+ *
+ * @module
+ */
+
+import type { Context } from "../context.ts";
+import type { ElectionState } from "../election/state.ts";
+import type { WitnessConfig } from "../input.ts";
+import { cookieOf } from "../membership/cookie.ts";
+import type { Peer } from "../membership/peer.ts";
+import type { Membership } from "../membership/state.ts";
+import type { Boot } from "../message/message.ts";
+import type { Recorded } from "../voters/recorded.ts";
+
+/** What one process last said about the record. */
+export interface PeerStatus {
+  readonly boot: Boot;
+  lineage: string;
+  place: string;
+  isLeaving: boolean;
+  hasQuorum: boolean;
+  heardAt: number;
+  /** The number of this member's adoption whose record it was last sent, and when. */
+  told: number;
+  toldAt: number;
+}
+
+/** Times are monotonic ms. */
+export interface WitnessState {
+  readonly context: Context;
+  readonly config: WitnessConfig;
+  readonly membership: Membership;
+  readonly election: ElectionState;
+  readonly recorded: Recorded;
+  /** See `RecordedVoter`. */
+  readonly place: string;
+  readonly statuses: WeakMap<Peer, PeerStatus>;
+  /** The ended processes whose end only this member may know: itself, and those that held its port before. */
+  readonly ownEnds: Set<Boot>;
+  /** The boot, and the number of adoptions, that the voter set was built for. */
+  boot: Boot;
+  adoptions: number;
+  /** The current set as a `keyOf`, and since when this member has known it. */
+  current: string;
+  currentSince: number;
+  /** When the witness last answered, and when the newest request was sent. */
+  answeredAt: number;
+  askedAt: number;
+  /** When the newest request that it answered was sent. */
+  readAt: number;
+  /** No request is sent before this time. */
+  busyUntil: number;
+  /** Requests since the last answer, and when the first of them was sent. */
+  unanswered: number;
+  unansweredSince: number;
+  /** Writes in a row that neither succeeded nor lost to another, and when to try the next. */
+  failedWrites: number;
+  writesFrom: number;
+  /** The newest write is in flight until then, unless it is answered. */
+  writingUntil: number;
+  /** Since when a write has been due. */
+  dueSince: number | undefined;
+  /** When a peer last showed another lineage, and when a listed member without a witness was last heard. */
+  otherLineageAt: number;
+  otherKindAt: number;
+  /** When this member last saw a notice appear. */
+  noticeAt: number;
+  /** Since when no leader is known. */
+  vacantSince: number | undefined;
+  /** Whether it knows a leader or hears a quorum. */
+  hasQuorum: boolean;
+  /** Since when other voters would be better, and when to compare them again. */
+  betterSince: number | undefined;
+  choosesAt: number;
+  /** When the policy next needs a review, apart from heartbeats. */
+  dueAt: number;
+}
+
+/** Creates the policy's state for a member that has just started. */
+export function createWitness(election: ElectionState, config: WitnessConfig): WitnessState {
+  const { context, membership, context: { now, voters, config: { address, boot } } } = election;
+  const never = -Infinity;
+  return {
+    ...{ context, config, membership, election, recorded: voters.recorded!, place: placeOf(config, address) },
+    ...{ statuses: new WeakMap(), ownEnds: new Set(), boot, adoptions: 0, current: "", currentSince: now },
+    ...{ answeredAt: never, askedAt: never, readAt: never, busyUntil: never, unanswered: 0, unansweredSince: now },
+    ...{ failedWrites: 0, writesFrom: never, writingUntil: never, dueSince: undefined },
+    ...{ otherLineageAt: never, otherKindAt: never, noticeAt: never, vacantSince: now, hasQuorum: false },
+    ...{ betterSince: undefined, choosesAt: now, dueAt: Infinity },
+  };
+}
+
+/** The hash need not be secret, only the same in all processes. */
+function placeOf({ place }: WitnessConfig, address: string): string {
+  if (place === undefined) return "";
+  return cookieOf([0, 0, 0, 0], encodeURIComponent(place), address.slice(address.lastIndexOf(":") + 1) + " ");
+}
+
+/** Returns what the process at a peer's address has said, if anything. */
+export function statusOf({ statuses }: WitnessState, peer: Peer): PeerStatus | undefined {
+  const known = statuses.get(peer);
+  return known?.boot === peer.boot ? known : undefined;
+}
+
+/** Whether this member should not be a voter. */
+export function isLeaving({ election, membership }: WitnessState): boolean {
+  return election.closing || membership.listing.isDelisted;
+}

@@ -1,0 +1,77 @@
+/**
+ * Reports the contact with the witness, and what the record keeps the cluster waiting for.
+ *
+ * @module
+ */
+
+import { leaseLength } from "../lease/length.ts";
+import { currentOf } from "../message/record.ts";
+import { ageOf } from "../voters/recorded.ts";
+import { blankEnds, lapsesAt } from "../voters/rewrite.ts";
+import { reachesAll } from "./choice.ts";
+import { foundsAt, hearsOtherKind, unheard } from "./policy.ts";
+import type { WitnessState } from "./state.ts";
+
+/** Timeouts without an answer after which the witness is away. */
+const AWAY = 2;
+
+/** Why nobody can be elected, as far as it is up to the record. */
+export type Wait =
+  | {
+    readonly reason:
+      /** The witness has not answered yet. */
+      | "unread"
+      /** A member without a witness runs. */
+      | "other-kind"
+      /** There is no record, and this member is about to found one. */
+      | "founding"
+      /** A blank stands, in place of a lost record or at a patient start. */
+      | "blank"
+      /** A notice stands, because too many voters are silent. */
+      | "notice"
+      /** Enough voters have ended, and their last votes are running out. */
+      | "ended"
+      /** The last answer of the witness is too old for a lease. */
+      | "unconfirmed";
+  }
+  /** There is no record, and these listed members are silent. */
+  | { readonly reason: "unheard"; readonly addresses: readonly string[] };
+
+/** Times are monotonic ms, or infinite if there is none. */
+export interface WitnessStatus {
+  readonly isAway: boolean;
+  readonly lastContact: number;
+  readonly lastsUntil: number;
+  readonly version: number | undefined;
+  readonly wait: Wait | undefined;
+  readonly waitsUntil: number;
+}
+
+/** Returns the state of the witness as this member sees it. */
+export function witnessStatusOf(self: WitnessState): WitnessStatus {
+  const { recorded: { record, confirmedAt, reportedAt }, context, context: { now, config } } = self;
+  const confirmed = now - Math.min(ageOf(confirmedAt, context), ageOf(reportedAt, context));
+  const lastsUntil = record === undefined ? -Infinity : confirmed + leaseLength(currentOf(record).outage, config.drift);
+  const [wait, waitsUntil = Infinity] = self.election.leader === undefined ? waitOf(self, now < lastsUntil) : [];
+  return {
+    isAway: self.unanswered > 0 && now - self.unansweredSince >= AWAY * config.timeout,
+    lastContact: Math.max(self.answeredAt, confirmed),
+    ...{ lastsUntil, version: record?.version, wait, waitsUntil },
+  };
+}
+
+function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?: number] {
+  const { config, recorded, recorded: { base, record }, context: { voters } } = self;
+  if (voters.discovered === undefined) return [];
+  if (hearsOtherKind(self) && !self.hasQuorum) return [{ reason: "other-kind" }];
+  if (base === undefined) return [{ reason: "unread" }];
+  if (base?.sets.length === 0) return [{ reason: "blank" }, blankEnds(recorded, config.outage)];
+  if (record === undefined) {
+    const addresses = config.founding === "when-heard" ? unheard(self) : [];
+    return [addresses.length > 0 ? { reason: "unheard", addresses } : { reason: "founding" }, foundsAt(self)];
+  }
+  if (self.hasQuorum) return isConfirmed ? [] : [{ reason: "unconfirmed" }];
+  const blocking = record.sets.filter((set) => !reachesAll(self, [set]));
+  const until = Math.max(...blocking.map((set) => lapsesAt(recorded, set)));
+  return Number.isFinite(until) ? [{ reason: record.notice ? "notice" : "ended" }, until] : [];
+}

@@ -1,0 +1,60 @@
+/**
+ * Closes a member when its process ends, on a signal or at an exit.
+ *
+ * @module
+ */
+
+import { onAbort } from "../base/abort.ts";
+import type { ResolvedOptions } from "../options/options.ts";
+import type { ElectionHandle } from "./election_handle.ts";
+import { atExit } from "./exit.ts";
+import type { Host } from "./host.ts";
+import { closeOn } from "./signals.ts";
+
+/** The signal that a platform sends when it replaces this process. */
+const REPLACED = "SIGTERM";
+const UNRECORDED = "This voter's process exits before close() has resolved, so the witness may not learn of its end. " +
+  'If most voters end like this, their successors wait for one "outage". Await close() before the exit';
+
+/** The member, as far as its departure needs it. */
+export interface Departer {
+  readonly host: Host;
+  /** Aborts when the member closes or fails. */
+  readonly over: AbortSignal;
+  handles(): ElectionHandle[];
+  /** Begins to close, or shortens a graceful close. */
+  end(how: { readonly graceful: boolean; readonly signal?: AbortSignal }): Promise<void>;
+  /** Leaves at once, even while work is ending. */
+  leave(): Promise<void>;
+  isVoter(): boolean;
+  warn(message: string): void;
+}
+
+/** Closes the member on its `signals` and its `signal`. */
+export function closeOnSignals(member: Departer, { signals, signal, witness }: ResolvedOptions): void {
+  const isRecorded = witness !== undefined;
+  if (signals.length > 0) {
+    const close = (name: NodeJS.Signals, isInsistent: boolean): Promise<void> => {
+      if (isInsistent) { for (const { running } of member.handles()) running.abandon(); }
+      return member.end({ graceful: name === REPLACED || (isRecorded && !isInsistent) });
+    };
+    onAbort(member.over, closeOn(signals, close));
+  }
+  if (signal !== undefined) onAbort(member.over, onAbort(signal, () => member.end({ graceful: isRecorded, signal })));
+}
+
+/** Hands over when the process exits. Returns a function that calls that off. */
+export function departAtExit(member: Departer, { witness }: ResolvedOptions): () => void {
+  return atExit({
+    leave: () => {
+      // The witness runs on this thread, which does nothing asynchronous any more.
+      if (witness !== undefined && member.isVoter()) member.warn(UNRECORDED);
+      void member.end({ graceful: false });
+      // Work ends with the process, which cannot wait for it.
+      void member.leave();
+    },
+    handOver: () => member.handles().forEach((handle) => handle.abandon()),
+    flush: (ms) => member.host.flush(ms),
+    settle: (ms) => member.host.settle(ms),
+  });
+}

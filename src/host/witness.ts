@@ -1,0 +1,58 @@
+/**
+ * The store in which a cluster records its voters.
+ *
+ * @module
+ */
+
+/**
+ * A store of short texts with compare-and-swap. It knows nothing of elections.
+ *
+ * Both calls must be linearizable: a read returns the text of the latest swap that succeeded before it began. A cache,
+ * a lagging replica or a store that loses writes can cause two leaders. The calls run on the application's thread, so a
+ * blocked thread counts as an outage of the witness.
+ *
+ * @example A witness for members in one process
+ * ```ts
+ * import type { Witness } from "./witness.ts";
+ *
+ * const texts = new Map<string, string>();
+ * const witness: Witness = {
+ *   read: (key) => Promise.resolve(texts.get(key)),
+ *   swap(key, expected, next) {
+ *     const isUnchanged = texts.get(key) === expected;
+ *     if (isUnchanged) texts.set(key, next);
+ *     return Promise.resolve(isUnchanged);
+ *   },
+ * };
+ * ```
+ */
+export interface Witness {
+  /**
+   * Names the network namespace of this process, with a name that no other ever gets, such as a pod's UID. A member
+   * that binds a port there proves that its earlier holder has ended, which speeds up recovery after a restart. A name
+   * that two machines share can cause two leaders.
+   *
+   * @default No proof
+   */
+  readonly place?: string;
+  /**
+   * Reads a text.
+   *
+   * @param key The member's `cluster`.
+   * @param signal Aborts when the answer is no longer needed.
+   * @returns The text, or `undefined` if there is none.
+   * @throws If the store does not answer. The member tries again.
+   */
+  read(key: string, signal: AbortSignal): Promise<string | undefined>;
+  /**
+   * Replaces a text if it is unchanged, in one atomic step.
+   *
+   * @param key The member's `cluster`.
+   * @param expected The text that must be stored, or `undefined` if there must be none.
+   * @param next The new text, of at most 8192 bytes.
+   * @param signal Aborts when the answer is no longer needed.
+   * @returns `true` if `next` was stored, and `false` if the stored text was not `expected`.
+   * @throws If the outcome is unknown. The member tries again.
+   */
+  swap(key: string, expected: string | undefined, next: string, signal: AbortSignal): Promise<boolean>;
+}

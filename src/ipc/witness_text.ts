@@ -1,0 +1,63 @@
+/**
+ * Explains what the witness keeps a cluster waiting for.
+ *
+ * @module
+ */
+
+import type { Wait } from "../core/witness/status.ts";
+
+/** Maximum number of addresses in a text. */
+const NAMED = 10;
+
+/** What the texts need of a `WitnessInfo`. */
+interface Contact {
+  readonly error: string | null;
+  readonly lastsUntil: number | null;
+  readonly waitsUntil: number | null;
+}
+
+/** Explains why nobody can be elected, and until when. `now` is in Unix ms. */
+export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number): string {
+  const left = (waitsUntil ?? now) - now;
+  const until = left > 0
+    ? `for ${secondsOf(left)} more, until ${new Date(waitsUntil!).toISOString()}`
+    : "any moment now";
+  const waits = left > 0 ? `waits ${until}` : `goes on ${until}`;
+  const cause = error === null ? "" : ` The witness fails: ${error}`;
+  switch (wait.reason) {
+    case "unread":
+      return `Nobody can be elected: the witness has not answered yet.${cause}`;
+    case "other-kind":
+      return "Nobody can be elected: a member without a witness runs. Stop all members once to add or remove a witness";
+    case "founding":
+      return `Nobody can be elected yet: the witness has no record. This member listens for peers, and founds one.${cause}`;
+    case "unheard":
+      return `Nobody can be elected yet: the witness has no record, and listed members are silent that may lead under a ` +
+        `deleted one: ${wait.addresses.slice(0, NAMED).join(", ")}. This member ${waits}, unless they answer; ` +
+        `"patient": false skips the wait.${cause}`;
+    case "blank":
+      return `Nobody can be elected yet: the witness's record is new or was lost, and a member may still lead under an ` +
+        `earlier one. The cluster ${waits}; at a first start, "patient": false avoids the wait.${cause}`;
+    case "notice":
+      return `Nobody can be elected yet: most voters have vanished without a word, and may still lead elsewhere. ` +
+        `Recovery takes one "outage", and ${waits}.${cause}`;
+    case "ended":
+      return `Nobody can be elected yet: the voters have ended, and their last votes run out. The cluster ${waits}.${cause}`;
+    case "unconfirmed":
+      return `Nobody can be elected: the witness has not confirmed the voters for too long.${cause}`;
+  }
+}
+
+/** Warns that requests to the witness fail. `now` is in Unix ms. */
+export function awayText({ error, lastsUntil }: Contact, now: number): string {
+  const left = (lastsUntil ?? now) - now;
+  const outlook = left > 0 ? `The cluster can go on for ${secondsOf(left)} without it` : "Nobody can lead without it";
+  return `Cannot use the witness: ${
+    (error ?? "it does not answer").replace(/\.$/u, "")
+  }. ${outlook}, and the voters cannot change`;
+}
+
+/** Formats a duration in ms. */
+export function secondsOf(ms: number): string {
+  return ms < 1000 ? `${Math.max(0, Math.round(ms))} ms` : `${Math.round(ms / 1000)} s`;
+}

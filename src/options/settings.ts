@@ -1,0 +1,47 @@
+/**
+ * The options that the worker needs, after validation.
+ *
+ * @module
+ */
+
+import type { Secrets } from "../wire/wire.ts";
+import type { WitnessSettings } from "./witness_options.ts";
+
+/** Validated, complete options as plain data that can be posted to the worker. */
+export interface Settings {
+  /** The canonical `ip:port` to bind; port 0 lets the system choose. */
+  readonly source: string;
+  /** The canonical advertised `ip:port`. Port 0 means the bound port. See `advertisedAddress`. */
+  readonly advertise: string;
+  readonly id: string;
+  /** Whether the id was generated. */
+  readonly anonymous: boolean;
+  readonly weight: number;
+  readonly interval: number;
+  readonly timeout: number;
+  readonly drift: number;
+  readonly quorum: "majority" | "none" | number;
+  /** The number of voters according to the options. A discovery update can override it. */
+  readonly clusterSize: number;
+  /** Whether the options name every voter by its IP address, and a bare majority of them elects. */
+  readonly fixedVoters: boolean;
+  readonly cluster: string;
+  /** The first secret encrypts, and all can decrypt. Empty if encryption is off. */
+  readonly secrets: Secrets;
+  /** The metadata as JSON text. */
+  readonly metadata: string | undefined;
+  readonly eligible: boolean;
+  /** How long a heavier member must be healthy before it preempts the leader, in ms. Undefined disables preemption. */
+  readonly preemptAfter: number | undefined;
+  /** A duration in ms, or `"until-idle"`. */
+  readonly quarantine: number | "until-idle";
+  /** The absolute path of the state file, if there is one. */
+  readonly state: string | undefined;
+  /** Set if a witness records the voters. */
+  readonly witness?: WitnessSettings;
+  readonly stallTimeout: number;
+  readonly channels: readonly string[];
+  readonly maxPacketSize: number;
+  readonly broadcast: string | false;
+  readonly isolation: "worker" | "none";
+}

@@ -1,0 +1,85 @@
+/**
+ * Validates the option `witness` and those that go with it.
+ *
+ * @module
+ */
+
+import { BOUNDS, DEFAULTS } from "../base/limits.ts";
+import type { WitnessConfig } from "../core/input.ts";
+import { StaticPeers } from "../discovery/static_peers.ts";
+import type { Witness } from "../host/witness.ts";
+import { checkBoolean, checkNumber, checkText, outOfRange, wrongType } from "./checks.ts";
+
+/** What the worker needs to know about the witness. */
+export interface WitnessSettings extends WitnessConfig {
+  /** Whether datagrams are sealed with the key in the record, because there are neither `peers` nor a `secret`. */
+  readonly sharesKey: boolean;
+}
+
+type Given = Readonly<Record<string, unknown>>;
+
+/** The options that a witness replaces, and why. */
+const REPLACED = {
+  voters: "the members choose the voters",
+  clusterSize: "the voters follow the number of members",
+  state: "a restarted process is a new voter, which has promised nothing",
+  quorum: "a leader always needs a majority of the recorded voters",
+};
+/** The least default outages in timeouts, for a long `timeout`. */
+const OUTAGE_TIMEOUTS = 12;
+const LONE_OUTAGE_TIMEOUTS = 6;
+
+/** Returns the witness, if there is one. Throws if an option does not go with that. */
+export function readWitness(given: Given): Witness | undefined {
+  const { witness } = given;
+  if (witness === undefined) {
+    const stray = ["outage", "patient"].find((name) => given[name] !== undefined);
+    if (stray === undefined) return undefined;
+    throw wrongType(stray, 'left out unless "witness" is set', given[stray]);
+  }
+  if (!isWitness(witness)) {
+    // A connection string may hold a password.
+    const got = typeof witness === "string" ? ", got a string" : "";
+    const hint = witness === true ? "; for a Lease, pass kubernetes({ witness: true }) as the options" : "";
+    throw new TypeError(`Cannot join: "witness" must be an object with the methods read and swap${got}${hint}`);
+  }
+  for (const [name, why] of Object.entries(REPLACED)) {
+    if (given[name] === undefined || (name === "quorum" && given[name] === "majority")) continue;
+    throw wrongType(name, `left out beside "witness", because ${why}`, given[name]);
+  }
+  if (given.peers === undefined && given.cluster === undefined) {
+    const must = 'set when "witness" has no "peers", or two applications with one store would form one cluster';
+    throw wrongType("cluster", must, undefined);
+  }
+  return witness;
+}
+
+/** Reads `outage` and `patient`. `timeout` is in ms and `maxPacketSize` in bytes. */
+export function readWitnessSettings(
+  given: Given,
+  { place }: Witness,
+  { timeout, maxPacketSize }: { readonly timeout: number; readonly maxPacketSize: number },
+): WitnessSettings {
+  if (maxPacketSize < BOUNDS.minWitnessPacketSize) {
+    throw outOfRange("maxPacketSize", `at least ${BOUNDS.minWitnessPacketSize} with "witness"`, maxPacketSize);
+  }
+  const rules = { min: BOUNDS.minTimeoutsPerOutage * timeout, max: BOUNDS.maxOutage, unit: "ms" };
+  const outage = given.outage === undefined ? undefined : checkNumber("outage", given.outage, rules);
+  return {
+    outage: outage ?? Math.max(DEFAULTS.outage, OUTAGE_TIMEOUTS * timeout),
+    loneOutage: outage ?? Math.max(DEFAULTS.loneOutage, LONE_OUTAGE_TIMEOUTS * timeout),
+    founding: foundingOf(given),
+    place: place === undefined ? undefined : checkText("witness.place", place, BOUNDS.maxNameBytes),
+    sharesKey: given.peers === undefined && given.secret === undefined,
+  };
+}
+
+function foundingOf({ patient, peers = [] }: Given): WitnessConfig["founding"] {
+  if (patient !== undefined) return checkBoolean("patient", patient) ? "patient" : "quick";
+  // A fixed list also names members that do not run.
+  return Array.isArray(peers) || peers instanceof StaticPeers ? "quick" : "when-heard";
+}
+
+function isWitness(value: unknown): value is Witness {
+  return typeof Object(value).read === "function" && typeof Object(value).swap === "function";
+}

@@ -1,0 +1,118 @@
+/**
+ * The witness's record as it is stored: one JSON object, whose first field gives the version of its format.
+ *
+ * @module
+ */
+
+import { canonicalAddress } from "../base/address.ts";
+import { WitnessError } from "../base/errors.ts";
+import { LIMITS } from "../base/limits.ts";
+import type { RecordedSet, RecordedVoter, WitnessRecord } from "../core/message/record.ts";
+import { textBytes } from "../core/message/size.ts";
+import { flawIn } from "./record.ts";
+
+const NAME = "democracy-witness";
+const FORMAT = 1;
+const BOOT = /^(?!0{16})[0-9a-f]{16}$/u;
+const KEY = /^[0-9a-f]{64}$/u;
+const DELETE = "Stop all members, delete the record, and start them again";
+
+/** What a witness stores. */
+export interface Stored {
+  readonly record: WitnessRecord;
+  /** Seals the datagrams of members that have neither `peers` nor a `secret`: 64 hex digits. */
+  readonly key: string | undefined;
+}
+
+/** Returns the text to store. Equal records give equal texts, however they were decoded. */
+export function formatRecord(
+  { record: { lineage, version, notice, floor, outage, sets, ended }, key }: Stored,
+): string {
+  const texts = sets.map(({ number, timeout, outage, voters }) => ({
+    ...{ number, timeout, outage },
+    voters: voters.map(({ address, boot, place }) => ({ address, boot, place: place || undefined })),
+  }));
+  return JSON.stringify({ [NAME]: FORMAT, lineage, version, notice, floor, outage, sets: texts, ended, key });
+}
+
+/** Parses the text stored for `cluster`, or throws a WitnessError. Its message never quotes the text, which may hold a key. */
+export function parseRecord(text: string, cluster: string): Stored {
+  const fail = (what: string, advice: string): never => {
+    throw new WitnessError(`The witness's record ${JSON.stringify(cluster)} ${what}, and is left as it is. ${advice}`);
+  };
+  const foreign = 'Give this cluster another "cluster" or another witness';
+  if (text.length > LIMITS.recordBytes || textBytes(text) > LIMITS.recordBytes) {
+    fail(`has more than ${LIMITS.recordBytes} bytes, so it is not Democracy's`, foreign);
+  }
+  const json = objectIn(text);
+  if (json === undefined && (text.includes(NAME) || text.trim() === "")) fail("is damaged: it is not JSON", DELETE);
+  const format = json?.[NAME] ?? fail("is not Democracy's", foreign);
+  if (Number.isSafeInteger(format) && Number(format) > FORMAT) {
+    fail(`has format ${format}, but this version reads only format ${FORMAT}`, "Upgrade this member");
+  }
+  try {
+    field(json, NAME, (value) => value === FORMAT);
+    const record = recordIn(json);
+    const flaw = flawIn(record);
+    if (flaw !== undefined) throw new RangeError(flaw);
+    return { record, key: field(json, "key", (value) => value === undefined || matches(KEY, value)) };
+  } catch (error) {
+    return fail(`is damaged: ${(error as Error).message}`, DELETE);
+  }
+}
+
+function objectIn(text: string): Readonly<Record<string, unknown>> | undefined {
+  try {
+    // Trimming also removes a byte order mark.
+    return Object(JSON.parse(text.trim()));
+  } catch {
+    return undefined;
+  }
+}
+
+function recordIn(json: unknown): WitnessRecord {
+  return {
+    lineage: field(json, "lineage", isBoot),
+    version: field(json, "version", isCount),
+    notice: field(json, "notice", (value) => typeof value === "boolean"),
+    floor: field(json, "floor", isCount),
+    outage: field(json, "outage", Number.isFinite),
+    sets: field<unknown[]>(json, "sets", Array.isArray).map(setIn),
+    ended: field(json, "ended", (value) => Array.isArray(value) && value.every(isBoot)),
+  };
+}
+
+function setIn(json: unknown): RecordedSet {
+  return {
+    number: field(json, "number", isCount),
+    timeout: field(json, "timeout", Number.isFinite),
+    outage: field(json, "outage", Number.isFinite),
+    voters: field<unknown[]>(json, "voters", Array.isArray).map(voterIn),
+  };
+}
+
+function voterIn(json: unknown): RecordedVoter {
+  return {
+    address: field(json, "address", (value) => typeof value === "string" && canonicalAddress(value) === value),
+    boot: field(json, "boot", isBoot),
+    place: field<string | undefined>(json, "place", (value) => value === undefined || isBoot(value)) ?? "",
+  };
+}
+
+function field<Value>(json: unknown, name: string, isValid: (value: unknown) => boolean): Value {
+  const value = Object(json)[name];
+  if (isValid(value)) return value;
+  throw new TypeError(`"${name}" is ${value === undefined ? "missing" : "invalid"}`);
+}
+
+function matches(pattern: RegExp, value: unknown): boolean {
+  return typeof value === "string" && pattern.test(value);
+}
+
+function isBoot(value: unknown): boolean {
+  return matches(BOOT, value);
+}
+
+function isCount(value: unknown): boolean {
+  return Number.isSafeInteger(value) && Number(value) >= 0;
+}

@@ -1,0 +1,77 @@
+/**
+ * Translates between the core's records and the witness's texts.
+ *
+ * @module
+ */
+
+import type { Effect } from "../core/effect.ts";
+import type { InputEvent } from "../core/input.ts";
+import { isSameRecord, type WitnessRecord } from "../core/message/record.ts";
+import type { WitnessCall, WitnessResult } from "../ipc/protocol.ts";
+import type { Settings } from "../options/settings.ts";
+import { formatRecord, parseRecord } from "../wire/record_text.ts";
+
+/** One member's link to its witness. */
+export class WitnessLink {
+  readonly #cluster: string;
+  /** Absent unless this member seals with the record's key. */
+  readonly #onKey: ((key: string) => void) | undefined;
+  /** The last key that was read, or else the one that this member would store. */
+  #key: string | undefined;
+  /** The last record that was read, with its exact text. */
+  #last: { readonly record: WitnessRecord; readonly text: string } | undefined;
+  #hasAnswered = false;
+  #readError: string | undefined;
+  #writeError: string | undefined;
+
+  /** If this member seals with the record's key, `onKey` gets every new one that it finds there. */
+  constructor({ cluster, witness, secrets }: Settings, onKey: (key: string) => void) {
+    this.#cluster = cluster;
+    this.#key = witness?.sharesKey ? secrets[0]! : undefined;
+    this.#onKey = witness?.sharesKey ? onKey : undefined;
+  }
+
+  /** Why the last read or the last write has failed. */
+  get error(): string | undefined {
+    return this.#readError ?? this.#writeError;
+  }
+
+  /** Returns the call that carries out an effect. Every write keeps the key, also one that replaces a lost record. */
+  callFor({ ticket, swap }: Extract<Effect, { kind: "witness" }>): WitnessCall {
+    if (swap === undefined) return { ticket };
+    const key = this.#key;
+    const textOf = (record: WitnessRecord): string =>
+      isSameRecord(record, this.#last?.record) ? this.#last!.text : formatRecord({ record, key });
+    const expected = swap.base === null ? undefined : textOf(swap.base);
+    return { ticket, swap: { expected, next: formatRecord({ record: swap.next, key }) } };
+  }
+
+  /**
+   * Passes a result to the core. A text that cannot be read makes the member `fail` if it is the first answer. Later it
+   * counts as an outage, so that one wrong write does not end all members at once.
+   */
+  take({ ticket, text, error }: WitnessResult, run: (event: InputEvent) => void, fail: (error: unknown) => void): void {
+    let record: WitnessRecord | null | undefined;
+    try {
+      if (error === undefined) record = text === undefined ? null : this.#read(text);
+    } catch (flaw) {
+      if (!this.#hasAnswered) return fail(flaw);
+      error = (flaw as Error).message;
+    }
+    this.#hasAnswered ||= error === undefined;
+    if (ticket.isWrite) this.#writeError = error;
+    if (!ticket.isWrite || error === undefined) this.#readError = error;
+    run({ kind: "witness", ticket, record });
+  }
+
+  #read(text: string): WitnessRecord {
+    const last = this.#last;
+    if (text === last?.text) return last.record;
+    const { record, key } = parseRecord(text, this.#cluster);
+    if (key !== undefined && key !== this.#key) this.#onKey?.(key);
+    this.#key = key ?? this.#key;
+    this.#last = { record, text };
+    if (record.lineage === last?.record.lineage && record.version > last.record.version) this.#writeError = undefined;
+    return record;
+  }
+}
