@@ -148,6 +148,8 @@ export const LIMITS = {
   recordBytes: 8192,
   recordedSets: 3,
   recordedVoters: 5,
+  /** The voters that a small cluster chooses. */
+  fewVoters: 3,
   /** Ended processes that are remembered. A record that lists them may arrive later. */
   endedProcesses: 1024,
   /** How long a call to the witness may take, unless `timeout` is longer. */

@@ -96,7 +96,7 @@ Deno.test("a new process at a voter's address proves nothing without a place", a
   await scene.kill([old], { staysListed: true });
   const fresh = scene.network.restart(old);
   await scene.run(5 * TIMEOUT);
-  assertMatch(fresh.quorum().why, /vanished without a word.*waits for 11 s more, until 20\d\d-/);
+  assertMatch(fresh.quorum().why, /vanished without a word.*waits for 11 s more, until \d{4}-/);
   assertEquals(fresh.quorum().voters.map(({ state, self }) => [state, self]), [["silent", false]]);
   await scene.run(10 * TIMEOUT);
   assert(!fresh.isLeader());
@@ -171,4 +171,14 @@ Deno.test("three steady members never write, and read six times in an outage", a
   await scene.run(OUTAGE);
   assertEquals([scene.witness.writes - writes, scene.vacancy()], [0, 0]);
   assertLessOrEqual(scene.witness.reads - reads, 15_000 / 86_400_000 * OUTAGE);
+});
+
+Deno.test("a founder that dies at once is replaced without the witness", async () => {
+  await using scene = fleet();
+  const [founder] = [3, 2, 1].map((weight) => scene.start({ weight }));
+  await scene.until(() => founder.isLeader());
+  await scene.run(TIMEOUT / 2);
+  scene.witness.set({ away: true });
+  await scene.kill([founder]);
+  await scene.until(scene.leader, 1.5 * TIMEOUT);
 });

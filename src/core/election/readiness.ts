@@ -5,6 +5,7 @@
  * @module
  */
 
+import { LIMITS } from "../../base/limits.ts";
 import { isWithholding } from "../lease/state.ts";
 import { ofLate } from "../membership/pace.ts";
 import type { Peer } from "../membership/peer.ts";
@@ -40,6 +41,9 @@ function isJoined(self: ElectionState): boolean {
   if (voters.proposal.size === Infinity) return false;
   if (config.quorum === "none") return true;
   const isPatient = now - lease.startedAt < MOST_TIMEOUTS_UNCOUNTED * config.timeout;
+  // With a witness, a cluster that is short of voters makes this member one. The others may be stopped next.
+  const isShort = voters.recorded !== undefined && voters.set.current.size < LIMITS.fewVoters;
+  if (isPatient && isShort && voters.role !== "current") return false;
   const leading = leader && membership.byBoot.get(leader.boot);
   const isAwaited = (peer: Peer): boolean =>
     peer === leading || (isPatient && peer.alive && peer.suspicion === undefined);

@@ -12,8 +12,7 @@ import { currentOf, type RecordedSet, type RecordedVoter } from "../message/reco
 import { halfOf, quorumOf } from "../voters/voter_set.ts";
 import { isLeaving, statusOf, type WitnessState } from "./state.ts";
 
-/** The voters of a small cluster, and the number of members from which on it has the most. */
-const FEW_VOTERS = 3;
+/** The number of members from which on a cluster has the most voters. */
 const MANY_MEMBERS = 7;
 
 /**
@@ -80,9 +79,13 @@ export function chooseSet(self: WitnessState): Omit<RecordedSet, "number"> {
   }
   const current = new Set(record && currentOf(record).voters.map((voter) => voter.boot));
   const rankOf = ({ boot }: RecordedVoter): number => current.has(boot) ? 0 : 1;
-  able.sort((a, b) => rankOf(a.voter) - rankOf(b.voter) || a.since - b.since || (a.voter.boot < b.voter.boot ? -1 : 1));
+  able.sort((a, b) =>
+    rankOf(a.voter) - rankOf(b.voter) || a.since - b.since || (a.voter.address < b.voter.address ? -1 : 1)
+  );
   const members = staying.length + (isLeaving(self) ? 0 : 1);
-  const voters = able.slice(0, members >= MANY_MEMBERS ? LIMITS.recordedVoters : FEW_VOTERS).map(({ voter }) => voter);
+  const voters = able.slice(0, members >= MANY_MEMBERS ? LIMITS.recordedVoters : LIMITS.fewVoters).map(({ voter }) =>
+    voter
+  );
   return { voters, timeout, outage: voters.length === 1 ? config.loneOutage : config.outage };
 }
 

@@ -33,11 +33,11 @@ export function considerAsking(self: WitnessState): number {
   return Math.min(writesAt, now < self.busyUntil ? self.busyUntil : Infinity);
 }
 
-/** The leader writes first, and the others in the order of their boots. */
+/** The leader writes first, and the others in the order of their addresses. */
 function waitToWrite(self: WitnessState): number {
-  const { election, context: { config: { boot, timeout } } } = self;
+  const { election, context: { config: { address, timeout } } } = self;
   if (leadIn(election) !== undefined || owesEnd(self)) return 0;
-  const before = stayingPeers(self).filter((peer) => peer.boot < boot && reachesPeer(self, peer)).length;
+  const before = stayingPeers(self).filter((peer) => peer.address < address && reachesPeer(self, peer)).length;
   return (Math.min(before, LAST_TURN) + (election.leader === undefined ? 0 : 2)) * TURN * timeout;
 }
 
@@ -46,18 +46,22 @@ function periodOf({ config, recorded: { record } }: WitnessState): number {
 }
 
 function isReadDue(self: WitnessState): boolean {
-  const { recorded, context, context: { now, voters, config: { timeout } } } = self;
+  const {
+    recorded: { base, record, confirmedAt, reportedAt },
+    context,
+    context: { now, voters, config: { timeout } },
+  } = self;
   const period = periodOf(self);
-  if (recorded.base === undefined) return true;
+  if (base === undefined) return true;
   const isPuzzled = self.otherLineageAt > self.askedAt;
   if (isPuzzled && now - self.askedAt >= Math.min(period, timeout)) return true;
   if (voters.role !== "none" || now - (self.vacantSince ?? now) >= timeout) {
-    // After a jump of the wall clock the last answer allows no lease, however recent it is.
-    return self.unanswered > 0 || now - self.readAt >= period ||
-      self.readAt < self.election.lease.acceptor.quarantinedAt;
+    // A voter needs an answer of its own, also for a record from a peer: the member that got the last one may die.
+    const isStale = base === record && record?.notice === false && ageOf(confirmedAt, context) >= period;
+    return self.unanswered > 0 || now - self.readAt >= period || (isStale && now - self.askedAt >= TURN * timeout);
   }
   // Other members read only to tell why the voters have had no answer.
-  const age = Math.min(ageOf(recorded.confirmedAt, context), ageOf(recorded.reportedAt, context));
+  const age = Math.min(ageOf(confirmedAt, context), ageOf(reportedAt, context));
   return now - self.askedAt >= period && (self.unanswered > 0 || age >= 2 * period);
 }
 
