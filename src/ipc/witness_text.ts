@@ -7,7 +7,7 @@
 import type { Wait } from "../core/witness/status.ts";
 
 /** Maximum number of addresses in a text. */
-const NAMED = 10;
+const NAMED_ADDRESSES = 10;
 
 /** What the texts need of a `WitnessInfo`. */
 interface Contact {
@@ -33,7 +33,9 @@ export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number
       return `Nobody can be elected yet: the witness has no record. This member listens for peers, and founds one.${cause}`;
     case "unheard":
       return `Nobody can be elected yet: the witness has no record, and listed members are silent that may lead under a ` +
-        `deleted one: ${wait.addresses.slice(0, NAMED).join(", ")}. This member ${waits}, unless they answer; ` +
+        `deleted one: ${
+          wait.addresses.slice(0, NAMED_ADDRESSES).join(", ")
+        }. This member ${waits}, unless they answer; ` +
         `"patient": false skips the wait.${cause}`;
     case "blank":
       return `Nobody can be elected yet: the witness's record is new or was lost, and a member may still lead under an ` +

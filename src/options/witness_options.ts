@@ -19,7 +19,7 @@ export interface WitnessSettings extends WitnessConfig {
 type Given = Readonly<Record<string, unknown>>;
 
 /** The options that a witness replaces, and why. */
-const REPLACED = {
+const NEEDLESS = {
   voters: "the members choose the voters",
   clusterSize: "the voters follow the number of members",
   state: "a restarted process is a new voter, which has promised nothing",
@@ -43,7 +43,7 @@ export function readWitness(given: Given): Witness | undefined {
     const hint = witness === true ? "; for a Lease, pass kubernetes({ witness: true }) as the options" : "";
     throw new TypeError(`Cannot join: "witness" must be an object with the methods read and swap${got}${hint}`);
   }
-  for (const [name, why] of Object.entries(REPLACED)) {
+  for (const [name, why] of Object.entries(NEEDLESS)) {
     if (given[name] === undefined || (name === "quorum" && given[name] === "majority")) continue;
     throw wrongType(name, `left out beside "witness", because ${why}`, given[name]);
   }

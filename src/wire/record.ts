@@ -16,7 +16,7 @@ import { readFlags } from "./flags.ts";
 const LEAVING = 1;
 const HAS_QUORUM = 2;
 /** Record flag. */
-const NOTICE = 1;
+const HAS_NOTICE = 1;
 /** Stands for an age that is unknown, or too long to matter. */
 const NO_AGE = 0xffff_ffff;
 
@@ -53,7 +53,7 @@ export function readRecordStatus(reader: ByteReader, exact: boolean): RecordStat
 
 export function writeRecord(writer: ByteWriter, record: WitnessRecord): void {
   void ({
-    notice: writer.u8(record.notice ? NOTICE : 0),
+    notice: writer.u8(record.notice ? HAS_NOTICE : 0),
     lineage: writer.boot(record.lineage, "record.lineage"),
     version: writer.integer(record.version, "record.version"),
     floor: writer.integer(record.floor, "record.floor"),
@@ -85,7 +85,7 @@ function writeEach<Item>(writer: ByteWriter, items: readonly Item[], write: (ite
 export function readRecord(reader: ByteReader, exact: boolean): WitnessRecord {
   const readVoter = () => ({ address: readAddress(reader), boot: reader.boot(), place: reader.bootOrNone() });
   const record: WitnessRecord = {
-    notice: (readFlags(reader, NOTICE, exact) & NOTICE) !== 0,
+    notice: (readFlags(reader, HAS_NOTICE, exact) & HAS_NOTICE) !== 0,
     ...{ lineage: reader.boot(), version: reader.integer(), floor: reader.integer(), outage: reader.finite() },
     sets: readEach(reader, () => ({
       ...{ number: reader.integer(), timeout: reader.finite(), outage: reader.finite() },

@@ -11,8 +11,8 @@ import type { RecordedSet, RecordedVoter, WitnessRecord } from "../core/message/
 import { textBytes } from "../core/message/size.ts";
 import { flawIn } from "./record.ts";
 
-const NAME = "democracy-witness";
-const FORMAT = 1;
+const FORMAT_FIELD = "democracy-witness";
+const RECORD_FORMAT = 1;
 const BOOT = /^(?!0{16})[0-9a-f]{16}$/u;
 const KEY = /^[0-9a-f]{64}$/u;
 const DELETE = "Stop all members, delete the record, and start them again";
@@ -32,7 +32,17 @@ export function formatRecord(
     ...{ number, timeout, outage },
     voters: voters.map(({ address, boot, place }) => ({ address, boot, place: place || undefined })),
   }));
-  return JSON.stringify({ [NAME]: FORMAT, lineage, version, notice, floor, outage, sets: texts, ended, key });
+  return JSON.stringify({
+    [FORMAT_FIELD]: RECORD_FORMAT,
+    lineage,
+    version,
+    notice,
+    floor,
+    outage,
+    sets: texts,
+    ended,
+    key,
+  });
 }
 
 /** Parses the text stored for `cluster`, or throws a WitnessError. Its message never quotes the text, which may hold a key. */
@@ -45,13 +55,15 @@ export function parseRecord(text: string, cluster: string): Stored {
     fail(`has more than ${LIMITS.recordBytes} bytes, so it is not Democracy's`, foreign);
   }
   const json = objectIn(text);
-  if (json === undefined && (text.includes(NAME) || text.trim() === "")) fail("is damaged: it is not JSON", DELETE);
-  const format = json?.[NAME] ?? fail("is not Democracy's", foreign);
-  if (Number.isSafeInteger(format) && Number(format) > FORMAT) {
-    fail(`has format ${format}, but this version reads only format ${FORMAT}`, "Upgrade this member");
+  if (json === undefined && (text.includes(FORMAT_FIELD) || text.trim() === "")) {
+    fail("is damaged: it is not JSON", DELETE);
+  }
+  const format = json?.[FORMAT_FIELD] ?? fail("is not Democracy's", foreign);
+  if (Number.isSafeInteger(format) && Number(format) > RECORD_FORMAT) {
+    fail(`has format ${format}, but this version reads only format ${RECORD_FORMAT}`, "Upgrade this member");
   }
   try {
-    field(json, NAME, (value) => value === FORMAT);
+    field(json, FORMAT_FIELD, (value) => value === RECORD_FORMAT);
     const record = recordIn(json);
     const flaw = flawIn(record);
     if (flaw !== undefined) throw new RangeError(flaw);

@@ -73,14 +73,10 @@ Deno.test("two that are cut off from each other keep one leader, and vote togeth
 for (const size of [1, 2, 3]) {
   Deno.test(`${size} that are killed and restart in their places lead within four timeouts`, async () => {
     await using scene = fleet();
-    const { read, swap } = {
-      read: (...call) => scene.witness.read(...call),
-      swap: (...call) => scene.witness.swap(...call),
-    };
     const startAll = () =>
       Array.from(
         { length: size },
-        (_, pod) => scene.start({ source: `10.0.1.${pod}:7000`, witness: { read, swap, place: `pod-${pod}` } }),
+        (_, pod) => scene.start({ source: `10.0.1.${pod}:7000`, witness: scene.through(() => true, `pod-${pod}`) }),
       );
     const first = startAll();
     await scene.run(6 * TIMEOUT);
@@ -106,10 +102,7 @@ Deno.test("a new process at a voter's address proves nothing without a place", a
 Deno.test("two of three that are cut off from the third and the witness cost one outage", async () => {
   await using scene = fleet();
   let isCut = false;
-  const unlessCut = (call) => (...args) => isCut ? new Promise(() => {}) : scene.witness[call](...args);
-  const far = [2, 3].map((weight) =>
-    scene.start({ weight, witness: { read: unlessCut("read"), swap: unlessCut("swap") } })
-  );
+  const far = [2, 3].map((weight) => scene.start({ weight, witness: scene.through(() => !isCut) }));
   const near = scene.start({ weight: 1 });
   await scene.run(6 * TIMEOUT);
   isCut = true;
@@ -181,4 +174,14 @@ Deno.test("a founder that dies at once is replaced without the witness", async (
   scene.witness.set({ away: true });
   await scene.kill([founder]);
   await scene.until(scene.leader, 1.5 * TIMEOUT);
+});
+
+Deno.test("members of a large cluster that stay hear of a hand-over to a successor that closes too", async () => {
+  await using scene = await settled(1, { weight: 0 });
+  const going = Array.from({ length: 9 }, (_, index) => scene.start({ weight: 10 + index }));
+  await scene.run(TIMEOUT / 2);
+  scene.add(2);
+  await scene.run(6 * TIMEOUT);
+  await scene.close([...going.reverse(), scene.leader()]);
+  assertLessOrEqual(scene.vacancy(), TIMEOUT / 2);
 });

@@ -26,7 +26,10 @@ export function releaseTerm(self: ElectionState, released: ReleasedTerm, claimed
     return void named.releases.push({ released, told: new Set([...claimed, ...successor]) });
   }
   // The successor comes first, because it has the most to do. The release also tells followers of the vacancy.
-  for (const peer of new Set([...successor, ...audience(membership), ...claimed])) sendReleases(self, peer, [released]);
+  // A fleet that shrinks may close the successor and all voters at once, so the members that stay must hear it too.
+  const mayShrink = self.closing && self.context.config.witness !== undefined && next !== undefined;
+  const followers = mayShrink ? membership.byBoot.values() : audience(membership);
+  for (const peer of new Set([...successor, ...followers, ...claimed])) sendReleases(self, peer, [released]);
 }
 
 /** Releases a vote for a term that this member has given up. There is none in an election that it never entered. */

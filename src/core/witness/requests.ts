@@ -17,7 +17,7 @@ const READS_PER_OUTAGE = 6;
 const TURN = 1 / 4;
 const LAST_TURN = 8;
 /** The longest wait before a failed request is repeated, in timeouts. */
-const LONGEST_RETRY = 5;
+const RETRY_TIMEOUTS = 5;
 
 /** Sends the request that is due, if any. Returns when to look again at the latest. */
 export function considerAsking(self: WitnessState): number {
@@ -84,7 +84,7 @@ export function ask(self: WitnessState, next?: WitnessRecord): void {
 
 function retryAfter(self: WitnessState, failures: number): number {
   const { timeout } = self.context.config;
-  return Math.min(TURN * timeout * 2 ** (failures - 1), LONGEST_RETRY * timeout, periodOf(self));
+  return Math.min(TURN * timeout * 2 ** (failures - 1), RETRY_TIMEOUTS * timeout, periodOf(self));
 }
 
 /** Handles the end of a request: `stored` is undefined if it has failed. */
