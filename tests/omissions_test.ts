@@ -30,7 +30,7 @@ const ADDITIONS: readonly Addition[] = [
     ],
   },
   { file: "src/options/options.ts", to: "Options", wanted: ["src/cli/settings.ts", "src/options/options.ts"] },
-  { file: "src/options/options.ts", to: "Settings", wanted: ["src/options/options.ts"] },
+  { file: "src/options/settings.ts", to: "Settings", wanted: ["src/options/options.ts"] },
 ];
 
 /** A compiler error. */

@@ -54,7 +54,9 @@ export interface WitnessInfo {
   readonly lastsUntil: number | null;
   /** The version of this member's record, or `null` while it has none. */
   readonly version: number | null;
-  /** When the wait for founding or recovery ends, or `null` if there is none. `why` gives its reason. */
+  /** What the record keeps the default election waiting for, or `null`. `why` explains it. */
+  readonly waitsFor: Wait["reason"] | null;
+  /** When the wait for founding or recovery ends, or `null` if there is none or its end is not known. */
   readonly waitsUntil: number | null;
 }
 
@@ -91,7 +93,8 @@ export const NO_TALLY: Tally = {
 
 /** The witness before the loop's first report. */
 export const NO_CONTACT: WitnessInfo = {
-  ...{ isAway: false, error: null, lastContact: null, lastsUntil: null, version: null, waitsUntil: null },
+  ...{ isAway: false, error: null, lastContact: null, lastsUntil: null, version: null },
+  ...{ waitsFor: null, waitsUntil: null },
 };
 
 /** Maximum number of voters listed per state. */

@@ -18,6 +18,7 @@ import type {
   Page,
   Probe,
   Pull,
+  RecordCopy,
   Release,
   Votes,
   Vouch,
@@ -147,8 +148,10 @@ function writeOther(writer: ByteWriter, message: Exclude<Payload, { kind: "ping"
         after: writeAddressOrNone(writer, message.after, "after"),
       } satisfies Steps<Omit<Pull, "kind">>);
     case "record":
-      writer.u8(KINDS.record);
-      return writeRecord(writer, message.record);
+      return void ({
+        kind: writer.u8(KINDS.record),
+        record: writeRecord(writer, message.record),
+      } satisfies Steps<RecordCopy>);
     case "metadata-query":
       return void ({ kind: writer.u8(KINDS["metadata-query"]) } satisfies Steps<MetadataQuery>);
     case "page":

@@ -32,7 +32,7 @@ import { type ByteReader, ByteWriter } from "./bytes.ts";
 export const MAGIC = 0xd3c4;
 /** The protocol version that this code implements. */
 export const MAJOR = 2;
-/** See {@linkcode MAJOR}. */
+/** See {@linkcode MAJOR}. It adds only what a witness needs, so members without one send 0. */
 export const MINOR = 1;
 /** The form of a datagram with a checksum. */
 export const CHECKSUMMED = 0;
@@ -98,12 +98,12 @@ export function envelopeBytes(clusterBytes: number, sealed: boolean): number {
 }
 
 /** Returns the constant prefix of a sender's headers, up to and including its boot. */
-export function headerPrefix(cluster: string, boot: Boot, form: number): Uint8Array {
+export function headerPrefix(cluster: string, boot: Boot, form: number, minor = 0): Uint8Array {
   const bytes = new Uint8Array(FIXED_BYTES + 1 + BOUNDS.maxNameBytes + BOOT_BYTES);
   const writer = new ByteWriter(bytes);
   writer.u16(MAGIC);
   writer.u8(MAJOR);
-  writer.u8(MINOR);
+  writer.u8(minor);
   writer.u8(form);
   writer.text(cluster, BOUNDS.maxNameBytes, "cluster");
   writer.boot(boot, "boot");

@@ -47,6 +47,7 @@ export interface WireConfig {
   /** Must be new for every wire. With a secret, reusing a boot would expose its messages. */
   readonly boot: Boot;
   readonly secrets: Secrets;
+  readonly hasWitness?: boolean;
 }
 
 /** A decoded datagram. Except for its rumors, it is valid only until the next datagram is opened on this thread. */
@@ -119,6 +120,7 @@ const writer = new ByteWriter(scratch.bytes);
 class MemberWire implements Wire {
   #boot: Boot;
   readonly #cluster: string;
+  readonly #minor: number;
   #sealer: Sealer | undefined;
   #sendsSealed = false;
   #acceptsUnsealed = true;
@@ -135,13 +137,14 @@ class MemberWire implements Wire {
   };
   readonly #opened: Opened = { ok: true, packet: this.#packet };
 
-  constructor({ cluster, boot, secrets }: WireConfig) {
+  constructor({ cluster, boot, secrets, hasWitness }: WireConfig) {
     if (!isBoot(boot)) {
       throw new RangeError(`Cannot seal: "boot" must be 16 hex digits, not all zero, got ${JSON.stringify(boot)}`);
     }
     this.#boot = boot;
     this.#cluster = cluster;
-    this.#prefix = headerPrefix(cluster, boot, CHECKSUMMED);
+    this.#minor = hasWitness ? MINOR : 0;
+    this.#prefix = headerPrefix(cluster, boot, CHECKSUMMED, this.#minor);
     this.#clusterBytes = new TextEncoder().encode(cluster).length;
     if (secrets.length > 0) this.rekey(secrets);
   }
@@ -152,13 +155,13 @@ class MemberWire implements Wire {
     else this.#sealer.rekey(keys);
     this.#sendsSealed = secrets[0] !== null;
     this.#acceptsUnsealed = !isSealedOnly(secrets);
-    this.#prefix = headerPrefix(this.#cluster, this.#boot, this.#sendsSealed ? SEALED : CHECKSUMMED);
+    this.#prefix = headerPrefix(this.#cluster, this.#boot, this.#sendsSealed ? SEALED : CHECKSUMMED, this.#minor);
   }
 
   reboot(boot: Boot): void {
     this.#boot = boot;
     this.#sealer?.reboot(boot);
-    this.#prefix = headerPrefix(this.#cluster, boot, this.#sendsSealed ? SEALED : CHECKSUMMED);
+    this.#prefix = headerPrefix(this.#cluster, boot, this.#sendsSealed ? SEALED : CHECKSUMMED, this.#minor);
   }
 
   seal(cookie: Cookie, payload: Payload): Uint8Array {

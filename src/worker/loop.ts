@@ -124,7 +124,7 @@ export class Loop {
     this.#latch = new Latch(start.latch);
     this.#offset = new ClockOffset(watched ? start.sentAt : now, now);
     this.#stalls = watched ? new StallWatch(new Stamp(start.stamp), this.#offset, settings.stallTimeout) : undefined;
-    this.#wire = createWire({ cluster: settings.cluster, boot: this.#boot, secrets: settings.secrets });
+    this.#wire = createWire({ ...settings, boot: this.#boot, hasWitness: settings.witness !== undefined });
     const storage = openStateFile(settings, address, this.#boot);
     const config = memberConfig(settings, { ...start.entropy, address, storage }, this.#wire, clock);
     this.#member = createMember(config, { now, wall: clock.wall() });

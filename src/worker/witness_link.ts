@@ -11,6 +11,8 @@ import type { WitnessCall, WitnessResult } from "../ipc/protocol.ts";
 import type { Settings } from "../options/settings.ts";
 import { formatRecord, parseRecord } from "../wire/record_text.ts";
 
+const UNCHANGED = "its swap() returns false, although the record is unchanged";
+
 /** One member's link to its witness. */
 export class WitnessLink {
   readonly #cluster: string;
@@ -20,6 +22,8 @@ export class WitnessLink {
   #key: string | undefined;
   /** The last record that was read, with its exact text. */
   #last: { readonly record: WitnessRecord; readonly text: string } | undefined;
+  /** The text that the newest write replaces. */
+  #expected: string | undefined;
   #hasAnswered = false;
   #readError: string | undefined;
   #writeError: string | undefined;
@@ -43,6 +47,7 @@ export class WitnessLink {
     const textOf = (record: WitnessRecord): string =>
       isSameRecord(record, this.#last?.record) ? this.#last!.text : formatRecord({ record, key });
     const expected = swap.base === null ? undefined : textOf(swap.base);
+    this.#expected = expected;
     return { ticket, swap: { expected, next: formatRecord({ record: swap.next, key }) } };
   }
 
@@ -59,7 +64,7 @@ export class WitnessLink {
       error = (flaw as Error).message;
     }
     this.#hasAnswered ||= error === undefined;
-    if (ticket.isWrite) this.#writeError = error;
+    if (ticket.isWrite) this.#writeError = error ?? (text === this.#expected ? UNCHANGED : undefined);
     if (!ticket.isWrite || error === undefined) this.#readError = error;
     run({ kind: "witness", ticket, record });
   }

@@ -182,7 +182,7 @@ Deno.test("an unknown option is refused, with the one that was probably meant", 
     [
       { frobnicate: 1 },
       TypeError,
-      'unknown option "frobnicate"; expected one of source, peers, voters, advertise, id, weight, interval, timeout, drift, quorum, ' +
+      'unknown option "frobnicate"; expected one of source, peers, witness, outage, patient, voters, advertise, id, weight, interval, timeout, drift, quorum, ' +
       "clusterSize, cluster, secret, metadata, eligible, preempt, quarantine, state, stallTimeout, channels, maxPacketSize, broadcast, isolation, " +
       "workerUrl, settle, patience, fencing, signal, handOverOnExit, signals, logger",
     ],
@@ -264,7 +264,7 @@ Deno.test("a cluster size or quorum under which two could lead, or nobody, is re
     'if that is what you want, use "none"';
   const live =
     '"clusterSize" or "voters" must be set when "peers" is a discovery, because counting the visible members is unsafe: ' +
-    'each side of a partition would consider itself complete and elect a leader; or set "quorum" to "none"';
+    'each side of a partition would consider itself complete and elect a leader; or set "witness", or set "quorum" to "none"';
   refused([
     [{ clusterSize: 2 }, RangeError, '"clusterSize" must be at least 3, counting "peers" and this member, got 2'],
     [{ clusterSize: 0 }, RangeError, '"clusterSize" must be a whole number from 1 to 1025, got 0'],

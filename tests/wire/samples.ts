@@ -50,6 +50,7 @@ export const PING: Ping = {
   answer: { sequence: 4, epoch: 1_700_000_000_003, votes: [] },
   gossip: undefined,
   voters: undefined,
+  witness: undefined,
 };
 
 export const ACK: Ack = {
@@ -68,6 +69,7 @@ export const ACK: Ack = {
   },
   gossip: GOSSIP,
   voters: { listsReceiver: true, isMany: false, hashes: [0, 0x1234, 0xffffffff] },
+  witness: undefined,
 };
 
 /** One payload of each kind. */
@@ -154,6 +156,7 @@ export const LONGEST: readonly Message[] = [
     answer,
     gossip,
     voters: undefined,
+    witness: undefined,
   },
   {
     kind: "ping",
@@ -164,6 +167,7 @@ export const LONGEST: readonly Message[] = [
     answer,
     gossip: undefined,
     voters: { listsReceiver: true, isMany: true, hashes: Array.from({ length: 9 }, () => 0xffffffff) },
+    witness: undefined,
   },
   {
     kind: "ack",
@@ -174,6 +178,7 @@ export const LONGEST: readonly Message[] = [
     answer,
     gossip,
     voters: undefined,
+    witness: undefined,
   },
   {
     kind: "release",

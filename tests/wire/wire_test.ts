@@ -246,7 +246,7 @@ Deno.test("additions from a later minor version are ignored", () => {
     const datagram = alice.seal(BOB, sample);
     const longer = splice(datagram, datagram.length - 4, datagram.length, 1, 2, 3, 0, 0, 0, 0);
     assertEquals(reasonOf(longer), "malformed", sample.kind);
-    const later = splice(longer, 3, 4, 1);
+    const later = splice(longer, 3, 4, 2);
     assertEquals(bob.open(later), { ok: true, packet: { from: ALICE, cookie: BOB, payload: sample } }, sample.kind);
   }
   const ping = splice(alice.seal(BOB, PING), 3, 4, 200);

@@ -36,7 +36,7 @@ function withChecksum(body: Uint8Array): Uint8Array {
 function later(datagram: Uint8Array): Uint8Array[] {
   const body = new Uint8Array(datagram.length - CHECKSUM_BYTES + 3);
   body.set(datagram.subarray(0, -CHECKSUM_BYTES));
-  body[3] = 1;
+  body[3] = 2;
   const kind = body[BODY];
   // Set an unassigned flag. The flags follow the nonce in a ping, and the nonce and cookie in an ack.
   const flags = BODY + 1 + INTEGER_BYTES + (kind === ACK ? BOOT_BYTES : 0);

@@ -102,5 +102,6 @@ function witnessPart(
     status.waitsUntil,
   ]
     .map((at) => Number.isFinite(at) ? timeOf(at) : null);
-  return { witness: { isAway, error: error ?? null, lastContact, lastsUntil, version, waitsUntil }, wait };
+  const waitsFor = wait?.reason ?? null;
+  return { witness: { isAway, error: error ?? null, lastContact, lastsUntil, version, waitsFor, waitsUntil }, wait };
 }

@@ -73,6 +73,10 @@ export class Warnings {
     if (text !== undefined) this.#say(text);
     const { witness } = tally;
     if (witness?.isAway && this.#outages.isNews("witness", now)) this.#say(awayText(witness, wall));
+    const isRefused = quorumStatus.witness?.refusesWrites && !witness!.isAway;
+    if (isRefused && this.#outages.isNews("witness writes", now)) {
+      this.#say(`Cannot write to the witness: ${error ?? "it does not answer"}. The voters cannot change`);
+    }
   }
 
   /** Warns that this voter has closed, and the witness does not know. */

@@ -1,0 +1,120 @@
+/** The witness's record, as stored and as sent. The fixture is format 1, which every later release must open. */
+
+import { assert, assertEquals, assertLessOrEqual, assertMatch, assertThrows } from "@std/assert";
+import { Buffer } from "node:buffer";
+import fc from "fast-check";
+import { WitnessError } from "../../mod.ts";
+import { BOUNDS, LIMITS } from "../../src/base/limits.ts";
+import { RECORD_STATUS_BYTES } from "../../src/core/message/size.ts";
+import { formatRecord, parseRecord } from "../../src/wire/record_text.ts";
+import { createWire } from "../../src/wire/wire.ts";
+import { record } from "./arbitraries.ts";
+import { ALICE, BOB, CLUSTER, LONGEST } from "./samples.ts";
+
+const TEXT = Deno.readTextFileSync(new URL("witness_record_1.txt", import.meta.url)).trim();
+const KEY = "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f";
+const bob = { address: "[fd00::7]:80", boot: BOB, place: "" };
+const RECORD = {
+  ...{ lineage: "5f3a9c0d11e2b478", version: 7, notice: true, floor: 1_798_240_000_123, outage: 120_000 },
+  sets: [
+    {
+      ...{ number: 4, timeout: 1000, outage: 120_000 },
+      voters: [{ address: "10.0.0.7:12345", boot: ALICE, place: "9d1c00aa42f07e35" }, bob],
+    },
+    { number: 6, timeout: 1000, outage: 15_000, voters: [bob] },
+  ],
+  ended: [ALICE],
+};
+const STATUS = {
+  ...{ lineage: RECORD.lineage, version: 7, age: 2500, highestTerm: 9, place: "9d1c00aa42f07e35" },
+  ...{ isLeaving: false, hasQuorum: true },
+};
+
+const wireOf = (boot, cluster = CLUSTER, secrets = []) => createWire({ cluster, boot, secrets, hasWitness: true });
+const edited = (change) => JSON.stringify(change(JSON.parse(TEXT)));
+const withSet = (change) => edited((json) => ({ ...json, sets: [{ ...json.sets[0], ...change }] }));
+
+Deno.test("a record of format 1 opens whole, and is written the same way", () => {
+  assertEquals(parseRecord(TEXT, CLUSTER), { record: RECORD, key: KEY });
+  assertEquals(formatRecord({ record: RECORD, key: KEY }), TEXT);
+});
+
+Deno.test("a record that an editor or a backup has saved again opens the same", () => {
+  const pretty = JSON.stringify(JSON.parse(TEXT), null, 2);
+  for (const text of [`\uFEFF${TEXT}`, `${TEXT}\n`, pretty.replaceAll("\n", "\r\n")]) {
+    assertEquals(parseRecord(text, CLUSTER), { record: RECORD, key: KEY });
+  }
+});
+
+Deno.test("every record round-trips as text", () => {
+  fc.assert(fc.property(record, (record) => {
+    assertEquals(parseRecord(formatRecord({ record, key: undefined }), CLUSTER), { record, key: undefined });
+  }));
+});
+
+Deno.test("a text that is no record of this format is an error that says what to do, and hides the key", () => {
+  const damaged = (why) => new RegExp(`is damaged: ${why}.*Stop all members, delete the record`);
+  const { voters } = JSON.parse(TEXT).sets[0];
+  const cases = [
+    ...["hello", "null", "[]", "7", '{"holder":"x"}'].map((text) => [text, /is not Democracy's.*another "cluster"/]),
+    [" ".repeat(LIMITS.recordBytes) + TEXT, /more than 8192 bytes/],
+    [edited((json) => ({ ...json, "democracy-witness": 2, sets: 5 })), /has format 2.*Upgrade this member/],
+    ...["", TEXT.slice(0, -9)].map((text) => [text, damaged("it is not JSON")]),
+    [edited((json) => ({ ...json, "democracy-witness": "1" })), damaged('"democracy-witness" is invalid')],
+    [edited((json) => ({ ...json, version: undefined })), damaged('"version" is missing')],
+    [edited((json) => ({ ...json, version: 5 })), damaged("its sets are out of order")],
+    [edited((json) => ({ ...json, floor: 2 ** 52 })), damaged('"floor" is out of range')],
+    [edited((json) => ({ ...json, key: "short" })), damaged('"key" is invalid')],
+    [edited((json) => ({ ...json, ended: ["00000000000000ff"] })), damaged('"ended" is not')],
+    [edited((json) => ({ ...json, sets: [], ended: [], notice: false })), damaged("it has neither")],
+    [edited((json) => ({ ...json, sets: [null] })), damaged('"number" is missing')],
+    [withSet({ voters: [voters[0], voters[0]] }), damaged("a set lists a voter twice")],
+    [withSet({ voters: [{ ...voters[0], address: "host:1" }] }), damaged('"address" is invalid')],
+    [withSet({ timeout: 0 }), damaged("a set's durations")],
+  ];
+  for (const [text, expected] of cases) {
+    const error = assertThrows(() => parseRecord(text, CLUSTER), WitnessError);
+    assertMatch(error.message, expected);
+    assert(error.code === "witness" && !error.message.includes(KEY.slice(0, 8)));
+  }
+});
+
+Deno.test("the datagrams of version 2.1 keep their bytes", () => {
+  const answer = { sequence: 1, epoch: 2, votes: [] };
+  for (
+    const [payload, hex] of [[
+      { kind: "record", record: RECORD },
+      "d3c40201000964656d6f637261637900000000000000a1b0b000000000000213015f3a9c0d11e2b478000000000000070001a2af74d87b40fd4c00000000000200000000000004408f40000000000040fd4c000000000002040a000007303900000000000000a19d1c00aa42f07e3506fd0000000000000000000000000000070050b0b0000000000002000000000000000000000000000006408f40000000000040cd4c00000000000106fd0000000000000000000000000000070050b0b000000000000200000000000000000100000000000000a1056454cc",
+    ], [
+      { kind: "votes", answer, witness: STATUS },
+      "d3c40201000964656d6f637261637900000000000000a1b0b000000000000212000000000000010000000000000200025f3a9c0d11e2b47800000000000007000009c4000000000000099d1c00aa42f07e352af02111",
+    ]]
+  ) {
+    assertEquals(Buffer.from(wireOf(ALICE).seal(BOB, payload)).toString("hex"), hex);
+    assertEquals(wireOf(BOB).open(Buffer.from(hex, "hex")).packet.payload, payload);
+  }
+});
+
+Deno.test("a record that breaks the limits is dropped as malformed", () => {
+  const sent = wireOf(ALICE).seal(BOB, {
+    kind: "record",
+    record: { ...RECORD, sets: [{ ...RECORD.sets[0], voters: [] }] },
+  });
+  assertEquals(wireOf(BOB).open(sent), { ok: false, reason: "malformed" });
+});
+
+Deno.test("the largest record and the status fit the smallest datagram of a member with a witness", () => {
+  const wire = wireOf(ALICE, "ü".repeat(64), ["secret"]);
+  const sets = [1, 2, 3].map((number) => ({
+    ...{ number, timeout: 1000, outage: 120_000 },
+    voters: [1, 2, 3, 4, 5].map((port) => ({
+      address: `[fd00::7]:${port}`,
+      boot: `${number}${port}`.repeat(8),
+      place: BOB,
+    })),
+  }));
+  const largest = { ...RECORD, sets, ended: sets.flatMap(({ voters }) => voters.map(({ boot }) => boot)) };
+  assertLessOrEqual(wire.seal(BOB, { kind: "record", record: largest }).length, BOUNDS.minWitnessPacketSize);
+  const bare = wire.seal(BOB, LONGEST[0]).length;
+  assertEquals(wire.seal(BOB, { ...LONGEST[0], witness: STATUS }).length, bare + RECORD_STATUS_BYTES);
+});

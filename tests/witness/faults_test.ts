@@ -1,0 +1,189 @@
+/** Witnesses that fail or hold the wrong thing, and members that do not fit. */
+
+import { assert, assertEquals, assertGreater, assertInstanceOf, assertLess, assertMatch } from "@std/assert";
+import { WitnessError } from "../../mod.ts";
+import { fleet, settled, TIMEOUT } from "./fleet.ts";
+
+const SHORT = { outage: 6 * TIMEOUT };
+const warned = (scene, pattern) => scene.warnings.some((text) => pattern.test(text));
+
+Deno.test("a member that starts on a foreign record fails, and leaves it alone", async () => {
+  await using scene = fleet();
+  await scene.store('{"holder":"somebody"}');
+  let failure;
+  scene.start().on("error", (error) => failure = error);
+  await scene.until(() => failure);
+  assertInstanceOf(failure, WitnessError);
+  assertEquals(await scene.text(), '{"holder":"somebody"}');
+});
+
+Deno.test("running members take a damaged record for an outage, and go on once it is restored", async () => {
+  await using scene = await settled(2, SHORT);
+  const text = await scene.text();
+  await scene.store(text.slice(0, 40));
+  await scene.run(10 * TIMEOUT);
+  assertMatch(scene.members()[0].quorum().why, /is damaged: it is not JSON/);
+  assert(warned(scene, /^Cannot use the witness: .*is damaged.*delete the record/));
+  await scene.kill([scene.members()[1]]);
+  await scene.run(3 * TIMEOUT);
+  assertEquals(await scene.text(), text.slice(0, 40));
+  await scene.store(`${text}\n`);
+  await scene.until(scene.leader, 5 * TIMEOUT);
+});
+
+Deno.test("a witness that refuses all writes keeps its leader, is not flooded, and is named", async () => {
+  await using scene = fleet(SHORT);
+  let refusal;
+  const witness = { ...scene.through(() => true), swap: (...call) => refusal?.() ?? scene.witness.swap(...call) };
+  const first = scene.start({ witness });
+  await scene.until(scene.leader);
+  scene.vacancy();
+  let tries = 0;
+  scene.start({ witness, eligible: false });
+  for (
+    const refuse of [() => Promise.resolve(false), () => new Promise(() => {}), () => Promise.reject(new Error("403"))]
+  ) {
+    refusal = () => (tries++, refuse());
+    await scene.run(20 * TIMEOUT);
+  }
+  assertEquals([scene.vacancy(), first.quorum().witness.error], [0, "403"]);
+  assert(warned(scene, /^Cannot write to the witness: /));
+  assertLess(tries, 60);
+  refusal = undefined;
+  await scene.run(15 * TIMEOUT);
+  assertEquals([await scene.sizes(), first.quorum().witness.error], [[2], null]);
+});
+
+Deno.test("a witness that returns the wrong types elects nobody, and the reason is given", async () => {
+  const cases = [
+    [{ read: () => ({ rows: [] }), swap: () => true }, /read\(\) must return a string or undefined, got an object/],
+    [{ read: () => null, swap: () => ({ rowCount: 0 }) }, /swap\(\) must return true or false, got an object/],
+    [{ read: () => new Promise(() => {}), swap() {} }, /has not answered yet.*no answer within 10000 ms/],
+  ];
+  for (const [witness, expected] of cases) {
+    await using scene = fleet({ witness });
+    const member = scene.start();
+    await scene.run(12 * TIMEOUT);
+    assertMatch(member.quorum().why, expected);
+  }
+});
+
+Deno.test("a slow witness is enough", async () => {
+  await using scene = fleet();
+  scene.witness.set({ delay: 1500 });
+  scene.add(2);
+  await scene.until(scene.leader, 15 * TIMEOUT);
+  scene.vacancy();
+  await scene.run(60 * TIMEOUT);
+  assertEquals(scene.vacancy(), 0);
+});
+
+Deno.test("members with and without a witness ignore each other, and nothing is founded meanwhile", async () => {
+  await using scene = fleet({ patient: false });
+  const sources = ["10.0.0.1:7000", "10.0.0.2:7000", "10.0.0.3:7000"];
+  const old = sources.slice(1).map((source) =>
+    scene.start({ source, peers: sources, witness: undefined, patient: undefined })
+  );
+  const fresh = scene.start();
+  await scene.run(10 * TIMEOUT);
+  assertEquals([await scene.text(), Object.keys(fresh.nodes()).length, Object.keys(old[0].nodes()).length], [
+    undefined,
+    1,
+    2,
+  ]);
+  assertMatch(fresh.quorum().why, /Stop all members once/);
+  assert(
+    warned(scene, /has a "witness" and this member has none/) && warned(scene, /has no "witness" and this member/),
+  );
+  await scene.close(old);
+  await scene.until(() => fresh.isLeader(), 5 * TIMEOUT);
+});
+
+Deno.test("a member founds no cluster while a listed one is silent, until an outage has passed", async () => {
+  await using scene = fleet(SHORT);
+  scene.registry.set("10.0.9.9:7000", true);
+  const member = scene.start();
+  await scene.run(5 * TIMEOUT);
+  assertMatch(member.quorum().why, /silent .*: 10\.0\.9\.9:7000\. This member waits for .*"patient": false/);
+  await scene.until(scene.leader, 2 * TIMEOUT);
+});
+
+for (const patient of [true, undefined]) {
+  Deno.test(`with patient: ${patient}, a newcomer that is cut off after a deletion is no second leader`, async () => {
+    await using scene = fleet({ ...SHORT, patient });
+    let isCut = false;
+    const old = [1, 2, 3].map(() => scene.start({ witness: scene.through(() => !isCut) }));
+    await scene.until(scene.leader);
+    assertEquals(scene.network.now > SHORT.outage, patient === true);
+    isCut = true;
+    scene.witness.clear();
+    scene.network.partition(old);
+    const fresh = scene.start();
+    await scene.until(() => fresh.isLeader(), 9 * TIMEOUT);
+  });
+}
+
+Deno.test("a store that has gone back is repaired with a new lineage", async () => {
+  await using scene = await settled(1, SHORT);
+  const old = await scene.text();
+  scene.add(2);
+  await scene.run(4 * TIMEOUT);
+  await scene.store(old);
+  await scene.run(12 * TIMEOUT);
+  assert(scene.leader() && (await scene.record()).lineage !== JSON.parse(old).lineage);
+  assertEquals(await scene.sizes(), [3]);
+});
+
+Deno.test("the record has a key only where it is the only discovery, and the key survives a deletion", async () => {
+  for (const options of [{}, { discovery: false, secret: "sixteen bytes or more" }]) {
+    await using scene = await settled(2, options);
+    assertEquals([(await scene.record()).key, await scene.sizes()], [undefined, [2]]);
+  }
+  await using scene = await settled(2, { ...SHORT, discovery: false });
+  const { key } = await scene.record();
+  assertMatch(key, /^[0-9a-f]{64}$/);
+  scene.witness.clear();
+  await scene.run(10 * TIMEOUT);
+  assertEquals([(await scene.record()).key, await scene.sizes()], [key, [2]]);
+  assert(
+    !JSON.stringify([scene.warnings, scene.members().map((member) => [member.quorum(), member.nodes()])]).includes(key),
+  );
+});
+
+Deno.test("a process that is neither listed nor has the secret gets no vote and does not lead", async () => {
+  await using scene = await settled(2, SHORT);
+  const stranger = scene.start({ peers: scene.members().map(({ source }) => source), weight: 9 });
+  scene.registry.set(stranger.source, false);
+  await scene.run(4 * TIMEOUT);
+  await scene.leader().resign();
+  await scene.run(4 * TIMEOUT);
+  assertEquals([stranger.isLeader(), stranger.leader().id, await scene.sizes()], [false, scene.leader().id, [2]]);
+});
+
+Deno.test("a voter that closes while the witness is away says what that costs", async () => {
+  await using scene = await settled(1);
+  scene.witness.set({ away: true });
+  const { now } = scene.network;
+  await scene.close(scene.members());
+  assertLess(scene.network.now - now, 2.1 * TIMEOUT);
+  assert(warned(scene, /^Cannot record the end of this voter.*unreachable.*wait for one "outage"/));
+});
+
+Deno.test("the voters follow the fleet even if no member may lead", async () => {
+  await using scene = fleet({ eligible: false });
+  const first = scene.add(3);
+  await scene.run(4 * TIMEOUT);
+  await scene.close(first.slice(1));
+  assertEquals(await scene.sizes(), [1]);
+});
+
+Deno.test("the floor lifts the tokens of a later cluster whose clock is behind", async () => {
+  await using scene = await settled(1);
+  await scene.close(scene.members());
+  const record = await scene.record();
+  const floor = record.floor + 3 * 86_400_000;
+  await scene.store(JSON.stringify({ ...record, floor }));
+  const elections = scene.add(2).map((member) => member.election("reports"));
+  await scene.until(() => scene.leader() && elections[0].leader());
+  assertGreater(Math.min(scene.leader().leader().token, elections[0].leader().token), floor);
+});
