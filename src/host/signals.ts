@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { EventEmitter } from "node:events";
 import process from "node:process";
 import { setTimeout } from "node:timers";
 import { builtin } from "../base/builtin.ts";
@@ -39,21 +40,50 @@ export function closeOn(signals: readonly NodeJS.Signals[], close: Close): () =>
 function listen(name: NodeJS.Signals, closes: Set<Close>): void {
   closings.set(name, closes);
   let firstAt: number | undefined;
-  // A listener that was added with `once` is gone by the time this one's turn comes.
-  let hasJustLeft = false;
-  const onRemoval = (event: string | symbol, listener: object): void => {
-    if (event !== name || OURS in listener) return;
-    hasJustLeft = true;
-    setTimeout(() => hasJustLeft = false).unref();
-  };
+  const others = watchListeners(name);
   const handler = Object.assign((): void => {
     firstAt ??= performance.now();
     const isInsistent = name === "SIGINT" && performance.now() - firstAt >= INSISTENCE;
-    const isHandled = hasJustLeft || process.listeners(name).filter((each) => !(OURS in each)).length > exitHooks();
+    const isHandled = others.hasJustLeft || hasOwnListener(name);
     void Promise.all([...closes].map((close) => close(name, isInsistent))).then(() => isHandled || end(name));
   }, { [OURS]: true });
-  process.on("removeListener", onRemoval).on(name, handler);
-  callOffs.set(name, () => process.off("removeListener", onRemoval).off(name, handler));
+  process.on(name, handler);
+  callOffs.set(name, () => {
+    others.stop();
+    process.off(name, handler);
+  });
+}
+
+/** Whether the application itself listens for the signal. */
+function hasOwnListener(name: NodeJS.Signals): boolean {
+  return process.listeners(name).filter((each) => !(OURS in each)).length > exitHooks();
+}
+
+/** Notices listeners that were added with `once`. One that runs earlier is gone by the time this library's does. */
+function watchListeners(name: NodeJS.Signals): { hasJustLeft: boolean; stop(): void } {
+  const note = (): void => {
+    watch.hasJustLeft = true;
+    setTimeout(() => watch.hasJustLeft = false).unref();
+  };
+  // Bun reports no removals, so a listener that stays in front of all others looks instead.
+  const isBun = "Bun" in globalThis;
+  const look = Object.assign((): void => void (hasOwnListener(name) && note()), { [OURS]: true });
+  const comeFirst = (): void => void (closings.has(name) && process.off(name, look).prependListener(name, look));
+  const onChange = (event: string | symbol, listener: object): void => {
+    if (event !== name || OURS in listener) return;
+    if (isBun) queueMicrotask(comeFirst);
+    else note();
+  };
+  const events: EventEmitter = process;
+  const change = isBun ? "newListener" : "removeListener";
+  const stop = (): void => {
+    events.off(change, onChange);
+    if (isBun) events.off(name, look);
+  };
+  const watch = { hasJustLeft: false, stop };
+  events.on(change, onChange);
+  if (isBun) comeFirst();
+  return watch;
 }
 
 function forget(name: NodeJS.Signals, close: Close): void {
