@@ -7,6 +7,7 @@
 import { LIMITS } from "../../base/limits.ts";
 import { leadIn } from "../election/state.ts";
 import { drawBoot } from "../membership/new_boot.ts";
+import { isMeshed } from "../membership/state.ts";
 import { currentOf, lists, type RecordedSet, type WitnessRecord } from "../message/record.ts";
 import { blank, blankEnds, type Change, found, lapsesAt, outvotedAt, rewrite, type Writer } from "../voters/rewrite.ts";
 import { halfOf } from "../voters/voter_set.ts";
@@ -38,8 +39,12 @@ export function hearsOtherKind({ otherKindAt, context: { now, config } }: Witnes
 
 /** Returns the listed members that this one cannot hear. They may still lead under a record that was deleted. */
 export function unheard(self: WitnessState): string[] {
-  const { membership: { peers }, context: { voters: { discovered = new Set<string>() } } } = self;
-  return [...discovered].filter((address) => !peers.get(address)!.alive);
+  const { membership, context: { voters: { discovered = new Set<string>() } } } = self;
+  return [...discovered].filter((address) => {
+    const peer = membership.peers.get(address)!;
+    // Gossip does not say whether a member has a record. In a large cluster those that met it would have that record.
+    return !peer.alive || (isMeshed(membership) && statusOf(self, peer) === undefined);
+  });
 }
 
 /** Returns when this member founds a cluster if there is still no record, and it hears of none. */
