@@ -18,11 +18,13 @@ import { decodeValue, encodeValue } from "../wire/value.ts";
 import { onPlatform } from "../host/platform.ts";
 import { localPorts } from "../ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
+import type { WitnessInfo } from "../ipc/quorum.ts";
 import { randomBoot } from "../ipc/random_boot.ts";
 import { FakeLoop, REAL_TIMERS, STOPPED_CLOCK } from "./fake_loop.ts";
+import { readWitnessChanges } from "./fake_witness.ts";
 import { turn } from "./turn.ts";
 
-/** The options of a member that apply to a fake. `id` defaults to `"self"`, `weight` to 1. */
+/** The options of a member that apply to a fake. `id` defaults to `"self"`, `weight` to 1. A `witness` is never called. */
 export type FakeOptions = Partial<
   Pick<
     Options,
@@ -37,6 +39,9 @@ export type FakeOptions = Partial<
     | "channels"
     | "signal"
     | "logger"
+    | "witness"
+    | "outage"
+    | "patient"
   >
 >;
 
@@ -167,6 +172,18 @@ export class FakeDemocracy extends Democracy {
    */
   removePeer(id: string): Promise<void> {
     return this.#act("remove a peer", (loop) => loop.remove(id));
+  }
+
+  /**
+   * Changes `quorum().witness`, and nothing else: a lead lasts until `lose`. At first the witness has just answered.
+   *
+   * @param changes The fields to change. The others keep their values.
+   * @returns A promise that resolves once `quorum()` has the changes.
+   * @throws {TypeError} If the option `witness` is not set, or a change is invalid.
+   */
+  updateWitness(changes: Partial<WitnessInfo>): Promise<void> {
+    const action = "update the witness";
+    return this.#act(action, (loop) => loop.updateWitness(readWitnessChanges(checkObject(action, changes))));
   }
 
   /**

@@ -8,12 +8,13 @@ import { clearTimeout, setTimeout } from "node:timers";
 import { isDeepStrictEqual } from "node:util";
 import type { Clock } from "../base/clock.ts";
 import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
+import { leaseLength } from "../core/lease/length.ts";
 import { quorumOf } from "../core/voters/voter_set.ts";
 import { DEFAULT_ELECTION } from "../core/message/message.ts";
 import { metadataField } from "../core/message/metadata.ts";
 import { ClosedError, describe } from "../base/errors.ts";
 import { LeaseView, SharedLeases } from "../ipc/lease_view.ts";
-import type { VoterInfo } from "../ipc/quorum.ts";
+import { NO_CONTACT, type VoterInfo, type WitnessInfo } from "../ipc/quorum.ts";
 import type { SettingsUpdate } from "../options/update.ts";
 import type { Port } from "../ipc/port.ts";
 import type { EncodedMessage, LoopCommand, LoopReport } from "../ipc/protocol.ts";
@@ -46,6 +47,7 @@ export class FakeLoop {
   readonly #peers = new Map<string, MemberInfo>();
   readonly #channels: Set<string>;
   #self: MemberInfo;
+  #witness: WitnessInfo | undefined;
   #lastToken = 0;
   #isClosed = false;
 
@@ -59,6 +61,14 @@ export class FakeLoop {
     this.#leases.publish(this.#lease);
     this.#views.set(undefined, new LeaseView(this.#leases, view));
     port.post({ type: "ready", address: source });
+    if (settings.witness !== undefined) {
+      // Applications compare these times with their own clock.
+      const lastContact = Date.now();
+      const lastsUntil = lastContact + Math.round(leaseLength(settings.witness.outage, settings.drift));
+      this.#witness = { ...NO_CONTACT, lastContact, lastsUntil, version: 1 };
+      // A member with a witness takes itself for a voter only once it is told.
+      port.post({ type: "updated", member: this.#self });
+    }
     port.post({ type: "readiness", ready: true });
     this.#tally();
   }
@@ -157,6 +167,12 @@ export class FakeLoop {
     this.#tally();
   }
 
+  updateWitness(changes: Partial<WitnessInfo>): void {
+    if (this.#witness === undefined) throw new TypeError('Cannot update the witness: the option "witness" is not set');
+    this.#witness = { ...this.#witness, ...changes };
+    this.#tally();
+  }
+
   deliver(id: string, message: EncodedMessage): void {
     const from = this.#peer("receive from", id);
     if (!message.channel || this.#channels.has(message.name)) this.#port.post({ type: "message", from, ...message });
@@ -217,6 +233,7 @@ export class FakeLoop {
     const size = voters.length;
     const candidates = members.filter(({ eligible }) => eligible).length;
     const needed = quorumOf("majority", size);
-    this.#port.post({ type: "tally", tally: { needed, reachable: size, voters, isQuorum: true, size, candidates } });
+    const tally = { needed, reachable: size, voters, isQuorum: true, size, candidates, witness: this.#witness };
+    this.#port.post({ type: "tally", tally });
   }
 }

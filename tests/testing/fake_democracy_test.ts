@@ -115,3 +115,21 @@ Deno.test("the fake refuses what cannot happen", async () => {
   await fake.close();
   await assertRejects(() => fake.elect(), ClosedError);
 });
+
+Deno.test("a fake never calls its witness, and the test decides quorum().witness", async () => {
+  const witness = memoryNetwork().witness();
+  const fake = new FakeDemocracy({ witness, outage: 60_000, patient: true });
+  await fake.elect();
+  const healthy = fake.quorum().witness!;
+  assertEquals([healthy.isAway, healthy.lastsUntil! - healthy.lastContact!], [false, 50_700]);
+  assertEquals(fake.nodes()["self"]?.voter, true);
+  await fake.updateWitness({ isAway: true, error: "refused", version: undefined });
+  await fake.addPeer("beta");
+  assertEquals(fake.quorum().witness, { ...healthy, isAway: true, error: "refused" });
+  assert(fake.isLeader());
+  await assertRejects(() => fake.updateWitness({ away: true } as never), TypeError, 'no field "away"');
+  await assertRejects(() => fake.updateWitness({ isAway: null } as never), TypeError, '"isAway" must be a boolean');
+  await assertRejects(() => new FakeDemocracy().updateWitness({}), TypeError, '"witness" is not set');
+  await fake.close();
+  assertEquals([witness.reads, witness.writes], [0, 0]);
+});

@@ -1,0 +1,28 @@
+/**
+ * Validates what a test says about a fake's witness.
+ *
+ * @module
+ */
+
+import { describe } from "../base/errors.ts";
+import type { WitnessInfo } from "../ipc/quorum.ts";
+
+/** All but `isAway` may also be null. */
+const TYPES: Readonly<Record<keyof WitnessInfo, string>> = {
+  ...{ isAway: "boolean", error: "string", lastContact: "number", lastsUntil: "number", version: "number" },
+  ...{ waitsFor: "string", waitsUntil: "number" },
+};
+
+/** Returns the changes without those that are undefined. Throws a TypeError for an unknown field or a wrong type. */
+export function readWitnessChanges(changes: Partial<WitnessInfo>): Partial<WitnessInfo> {
+  const entries = Object.entries(changes).filter(([, value]) => value !== undefined);
+  for (const [name, value] of entries) {
+    if (!Object.hasOwn(TYPES, name)) {
+      throw new TypeError(`Cannot update the witness: it has no field ${describe(name)}`);
+    }
+    const [expected, actual] = [TYPES[name as keyof WitnessInfo], typeof value];
+    if (actual === expected || (value === null && name !== "isAway")) continue;
+    throw new TypeError(`Cannot update the witness: "${name}" must be a ${expected}, got ${describe(value)}`);
+  }
+  return Object.fromEntries(entries);
+}
