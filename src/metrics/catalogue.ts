@@ -7,6 +7,7 @@
 
 import type { Democracy } from "../api/democracy.ts";
 import type { DurationStats } from "../ipc/durations.ts";
+import type { QuorumInfo, VoterInfo, WitnessInfo } from "../ipc/quorum.ts";
 
 /** The attributes of a data point, using OpenTelemetry names. */
 export type Attributes = Readonly<Record<string, string>>;
@@ -73,6 +74,65 @@ function byDirection(sent: number, received: number): NumberPoint[] {
     { attributes: { [DIRECTION]: "receive" }, value: received },
   ];
 }
+
+/** Every state has a series, so that none has to end. */
+const NO_VOTERS: Readonly<Record<VoterInfo["state"], number>> = {
+  ...{ "votes": 0, "quarantined": 0, "one-way": 0, "ignored": 0, "silent": 0, "unresolved": 0 },
+};
+
+function ifWitnessed(read: (witness: WitnessInfo, quorum: QuorumInfo) => NumberPoint[]): NumberMetric["read"] {
+  return ({ democracy }) => {
+    const quorum = democracy.quorum();
+    return quorum.witness === undefined ? [] : read(quorum.witness, quorum);
+  };
+}
+
+function secondsUntil(at: number | null): number {
+  return at === null ? 0 : Math.max(0, at - Date.now()) / 1000;
+}
+
+/** The numeric metrics that only a member with a witness has. */
+export const WITNESS_NUMBERS: readonly NumberMetric[] = [
+  {
+    name: "democracy.voters",
+    kind: "sum",
+    unit: "{voter}",
+    description: "Voters in the witness's record, by their state as this member sees it",
+    read: ifWitnessed((_, { voters }) => {
+      const counts = { ...NO_VOTERS };
+      for (const { state } of voters) counts[state] += 1;
+      return Object.entries(counts).map(([state, value]) => ({ attributes: { [STATE]: state }, value }));
+    }),
+  },
+  {
+    name: "democracy.witness.away",
+    kind: "gauge",
+    unit: "{witness}",
+    description: "1 while this member's requests to the witness have been failing for two timeouts, else 0",
+    read: ifWitnessed(({ isAway }) => alone(isAway ? 1 : 0)),
+  },
+  {
+    name: "democracy.witness.silence",
+    kind: "gauge",
+    unit: "s",
+    description: "Time since the witness last answered this member or a peer; absent or 0 if it never has",
+    read: ifWitnessed(({ lastContact: at }) => at === null ? [] : alone(Math.max(0, Date.now() - at) / 1000)),
+  },
+  {
+    name: "democracy.witness.remaining",
+    kind: "gauge",
+    unit: "s",
+    description: "Time for which the cluster can have a leader without another answer from the witness",
+    read: ifWitnessed(({ lastsUntil }) => alone(secondsUntil(lastsUntil))),
+  },
+  {
+    name: "democracy.witness.wait",
+    kind: "gauge",
+    unit: "s",
+    description: "Time left of a wait for founding or recovery, by reason; 0 if there is none, or its end is not known",
+    read: ifWitnessed(({ waitsFor, waitsUntil }) => byReason([[waitsFor ?? "none", secondsUntil(waitsUntil)]])),
+  },
+];
 
 /** The numeric metrics. */
 export const NUMBERS: readonly NumberMetric[] = [
@@ -175,6 +235,7 @@ export const NUMBERS: readonly NumberMetric[] = [
       return byDirection(bytesSent, bytesReceived);
     },
   },
+  ...WITNESS_NUMBERS,
 ];
 
 /** The duration histograms. */

@@ -167,3 +167,18 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, democracy_cluster: jobs }
             exp_annotations: { summary: "jobs: datagrams with a wrong secret, or forged ones" }
+
+  - name: the witness fails for a moment, later for two of three members for minutes, and returns
+    interval: 15s
+    input_series:
+      - { series: 'democracy_witness_away{democracy_cluster="jobs", instance="a"}', values: "0x3 1 1 0x5 1x11 0x8" }
+      - { series: 'democracy_witness_away{democracy_cluster="jobs", instance="b"}', values: "0x11 1x11 0x8" }
+      - { series: 'democracy_witness_away{democracy_cluster="jobs", instance="c"}', values: "0x32" }
+    alert_rule_test:
+      - { eval_time: 1m15s, alertname: DemocracyWitnessAway }
+      - eval_time: 3m30s
+        alertname: DemocracyWitnessAway
+        exp_alerts:
+          - exp_labels: { severity: warning, democracy_cluster: jobs }
+            exp_annotations: { summary: "jobs: the witness fails for 2 of the members" }
+      - { eval_time: 6m, alertname: DemocracyWitnessAway }

@@ -1,6 +1,7 @@
-import { assert, assertEquals, assertGreater, assertMatch, assertStringIncludes } from "@std/assert";
-import { DURATIONS, NUMBERS } from "../../src/metrics/catalogue.ts";
+import { assert, assertEquals, assertGreater, assertLessOrEqual, assertMatch, assertStringIncludes } from "@std/assert";
+import { DURATIONS, NUMBERS, WITNESS_NUMBERS } from "../../src/metrics/catalogue.ts";
 import { prometheusName, PrometheusText } from "../../src/metrics/prometheus.ts";
+import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { agreed, withCluster } from "../../scripts/harness/members.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 import { withLoner } from "./loner.ts";
@@ -31,7 +32,8 @@ Deno.test("a cluster's metrics are correct, and in Prometheus text format", asyn
     for (const [index, member] of members.entries()) {
       const text = texts[index]?.render() ?? "";
       const values = samples(text);
-      for (const metric of [...NUMBERS, ...DURATIONS]) {
+      assertEquals(text.match(/democracy_(witness|voters)/gu), null, "only a member with a witness has these");
+      for (const metric of [...NUMBERS.filter((each) => !WITNESS_NUMBERS.includes(each)), ...DURATIONS]) {
         const type = metric.kind === "sum" ? "gauge" : metric.kind;
         assertStringIncludes(text, `# HELP ${prometheusName(metric)} ${metric.description}\n`);
         assertStringIncludes(text, `# TYPE ${prometheusName(metric)} ${type}\n`);
@@ -87,4 +89,33 @@ Deno.test("buckets add up, and labels are escaped", async () => {
       .filter(([name]) => name.includes('"worker"')).map(([, value]) => value);
     assertEquals(buckets, [...buckets].sort((a, b) => a - b));
   });
+});
+
+Deno.test("the witness's metrics follow quorum(), with times in seconds from now", async () => {
+  const member = new FakeDemocracy({ witness: memoryNetwork().witness() });
+  const text = new PrometheusText(member);
+  await member.addPeer("beta");
+  const now = Date.now();
+  await member.updateWitness({ isAway: true, lastContact: now - 30_000, lastsUntil: now + 70_000 });
+  await member.updateWitness({ waitsFor: "notice", waitsUntil: now + 110_000 });
+  const values = samples(text.render());
+  const passed = (Date.now() - now) / 1000;
+  const expected = {
+    "democracy_witness_silence_seconds": 30,
+    "democracy_witness_remaining_seconds": 70,
+    'democracy_witness_wait_seconds{democracy_reason="notice"}': 110,
+  };
+  for (const [name, seconds] of Object.entries(expected)) {
+    assertLessOrEqual(Math.abs(values.get(name)! - seconds), passed + 1e-6, name);
+  }
+  assertEquals(values.get("democracy_witness_away"), 1);
+  assertEquals(values.get('democracy_voters{democracy_state="votes"}'), 2);
+  assertEquals(values.get('democracy_voters{democracy_state="silent"}'), 0);
+
+  await member.updateWitness({ isAway: false, lastContact: null, lastsUntil: 1, waitsFor: null, waitsUntil: null });
+  assertEquals([...samples(text.render())].filter(([name]) => name.includes("witness")), [
+    ["democracy_witness_away", 0],
+    ["democracy_witness_remaining_seconds", 0],
+    ['democracy_witness_wait_seconds{democracy_reason="none"}', 0],
+  ]);
 });

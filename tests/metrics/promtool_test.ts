@@ -1,10 +1,10 @@
 import { assert, assertEquals, assertGreater } from "@std/assert";
-import { parse } from "yaml";
+import { parse, stringify } from "yaml";
 import { PrometheusText } from "../../src/metrics/mod.ts";
 import { capture, ROOT } from "../../scripts/harness/process.ts";
-import { agreed, withCluster } from "../../scripts/harness/members.ts";
 import { docBlock } from "../doc_pages.ts";
 import { type Tool, toolTest } from "../tools.ts";
+import { settled } from "../witness/fleet.ts";
 import { respell, respellings, scrapes } from "./scrapes.ts";
 
 const PROMTOOL: Tool = { program: "promtool", probe: ["--version"], debian: "prometheus" };
@@ -58,17 +58,55 @@ Deno.test("the manual lists the names that OpenTelemetry's exporter spells diffe
 });
 
 await toolTest(PROMTOOL, "promtool finds no problems in a member's metrics", async () => {
-  await withCluster({}, async (members) => {
-    const text = new PrometheusText(await agreed(members), { "democracy.cluster": "jobs" });
-    const file = await Deno.makeTempFile({ prefix: "democracy_", suffix: ".prom" });
-    try {
-      await Deno.writeTextFile(file, text.render());
-      const check = await capture("sh", ["-c", 'promtool check metrics < "$1"', "sh", file], { timeout: 60_000 });
-      assertEquals([check.ok, check.stdout, check.stderr], [true, "", ""]);
-    } finally {
-      text.stop();
-      await Deno.remove(file);
+  const file = await Deno.makeTempFile({ prefix: "democracy_", suffix: ".prom" });
+  try {
+    await Deno.writeTextFile(file, (await scrapes()).own);
+    const check = await capture("sh", ["-c", 'promtool check metrics < "$1"', "sh", file], { timeout: 60_000 });
+    assertEquals([check.ok, check.stdout, check.stderr], [true, "", ""]);
+  } finally {
+    await Deno.remove(file);
+  }
+});
+
+/** Scrapes members with a witness every 15 s of virtual time. It answers for six minutes, and then fails for one. */
+async function scrapeFleet(size: number): Promise<{ series: string; values: string }[]> {
+  await using scene = await settled(size);
+  const texts = scene.members().map((member) =>
+    new PrometheusText(member, { "democracy.cluster": "jobs", "instance": member.id })
+  );
+  const series = new Map<string, string[]>();
+  for (let scrape = 0; scrape <= 28; scrape++) {
+    for (const [, name, value] of texts.map((text) => text.render()).join("").matchAll(/^(\w+\{.*\}) (\S+)$/gmu)) {
+      series.set(name!, Object.assign(series.get(name!) ?? [], { [scrape]: value }));
     }
+    scene.witness.set({ away: scrape >= 24 });
+    await scene.network.advance(15_000);
+  }
+  return Array.from(series, ([series, values]) => ({ series, values: Array.from(values, (v) => v ?? "_").join(" ") }));
+}
+
+await toolTest(PROMTOOL, "one or two members with a witness raise no alert until it is away", async () => {
+  const story = async (size: number, alerts: readonly string[]): Promise<unknown> => ({
+    interval: "15s",
+    input_series: await scrapeFleet(size),
+    promql_expr_test: [
+      // This includes alerts that are only pending.
+      { expr: "count_over_time(ALERTS[6m])", eval_time: "6m", exp_samples: [] },
+      {
+        expr: 'count by (alertname) (ALERTS{alertstate="firing"})',
+        eval_time: "7m",
+        exp_samples: alerts.map((name) => ({ labels: `{alertname="${name}"}`, value: 1 })),
+      },
+    ],
+  });
+  const tests = [
+    await story(1, ["DemocracyWitnessAway", "DemocracyNoLeader"]),
+    await story(2, ["DemocracyWitnessAway"]),
+  ];
+  await withFiles(async (folder) => {
+    const file = { rule_files: ["democracy.rules.yaml"], evaluation_interval: "15s", tests };
+    await Deno.writeTextFile(`${folder}/fleet.yaml`, stringify(file));
+    await promtool(folder, "test", "rules", "fleet.yaml");
   });
 });
 

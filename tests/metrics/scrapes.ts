@@ -7,6 +7,7 @@
 import { PrometheusExporter, PrometheusSerializer } from "@opentelemetry/exporter-prometheus";
 import { MeterProvider } from "@opentelemetry/sdk-metrics";
 import { instrument, PrometheusText } from "../../src/metrics/mod.ts";
+import { memoryNetwork } from "../../src/testing/mod.ts";
 import { agreed, withCluster } from "../../scripts/harness/members.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 
@@ -22,7 +23,7 @@ export function scrapes(): Promise<Scrapes> {
 
 async function scrape(): Promise<Scrapes> {
   const texts = { own: "", exporter: "" };
-  await withCluster({}, async (members) => {
+  await withCluster({ witness: memoryNetwork().witness(), signals: [] }, async (members) => {
     const leader = await agreed(members);
     const attributes = { "democracy.cluster": "jobs" };
     const exporter = new PrometheusExporter({ preventServerStart: true });
