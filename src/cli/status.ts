@@ -4,6 +4,7 @@
  * @module
  */
 
+import { secondsOf } from "../ipc/witness_text.ts";
 import type { SidecarState } from "../sidecar/sidecar.ts";
 import { askSidecar, UNAVAILABLE } from "./sidecar_client.ts";
 import { say } from "./terminal.ts";
@@ -42,6 +43,26 @@ function voting(quorum: SidecarState["quorum"] | undefined): string[] {
   ];
 }
 
+/** Describes the witness, if there is one. Durations count from `at`, because this machine's clock may differ. */
+function witnessed({ quorum, at }: SidecarState): string[] {
+  if (!quorum?.witness || !Array.isArray(quorum.voters)) return [];
+  const { voters, witness: { isAway, error, lastContact, lastsUntil, version } } = quorum;
+  const now = Date.parse(at);
+  const names = voters.map(({ id, source }) => id === null ? source : `${id} at ${source}`);
+  const contact = lastContact === null
+    ? "no answer yet"
+    : `last answer ${secondsOf(now - Date.parse(lastContact))} ago`;
+  const left = lastsUntil === null ? 0 : Date.parse(lastsUntil) - now;
+  const outlook = left > 0
+    ? `the cluster can go on without it for ${secondsOf(left)}, until ${lastsUntil}`
+    : "nobody can lead until it confirms the voters";
+  return [
+    version === null ? "voters: none recorded" : `voters in version ${version} of the record: ${names.join(", ")}`,
+    `witness: ${isAway ? "AWAY, " : ""}${contact}; ${outlook}`,
+    ...(error === null ? [] : [`witness error: ${error}`]),
+  ];
+}
+
 /** A line for each named election, those without a leader first. */
 function named(elections: SidecarState["elections"] | undefined): string[] {
   if (!Array.isArray(elections) || elections.length === 0) return [];
@@ -60,7 +81,8 @@ function named(elections: SidecarState["elections"] | undefined): string[] {
 }
 
 /** Formats the state as separate lines, so that a newline in a name cannot forge another line. */
-function describe({ id, cluster, source, leading, token, remaining, leader, members, quorum }: SidecarState): string[] {
+function describe(state: SidecarState): string[] {
+  const { id, cluster, source, leading, token, remaining, leader, members, quorum } = state;
   const own = leading ? `leads with token ${token}, ${remaining} ms of its lease are left` : "does not lead";
   const lead = leader === null
     ? "no known leader"
@@ -80,5 +102,5 @@ function describe({ id, cluster, source, leading, token, remaining, leader, memb
       member.metadata === undefined ? "" : JSON.stringify(member.metadata),
     ].filter((part) => part !== "").join("  ")
   );
-  return [`${id} at ${source} in ${cluster}: ${own}`, lead, ...voting(quorum), ...lines];
+  return [`${id} at ${source} in ${cluster}: ${own}`, lead, ...voting(quorum), ...witnessed(state), ...lines];
 }

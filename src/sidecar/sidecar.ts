@@ -8,7 +8,7 @@ import type { Democracy } from "../api/democracy.ts";
 import type { LeaderInfo } from "../core/effect.ts";
 import type { Stats } from "../ipc/counters.ts";
 import { type LifecycleEvents, onEach } from "../host/events/events.ts";
-import type { QuorumInfo, VoterInfo } from "../ipc/quorum.ts";
+import type { QuorumInfo, VoterInfo, WitnessInfo } from "../ipc/quorum.ts";
 import type { NodeInfo } from "../host/roster.ts";
 import type { NamedElection } from "../api/named_election.ts";
 import { PrometheusText } from "../metrics/prometheus.ts";
@@ -46,6 +46,13 @@ export type SidecarVoter = Omit<VoterInfo, "since" | "until"> & {
   readonly until: string | null;
 };
 
+/** The witness in `GET /state`, with ISO 8601 times. */
+export type SidecarWitness = Omit<WitnessInfo, "lastContact" | "lastsUntil" | "waitsUntil"> & {
+  readonly lastContact: string | null;
+  readonly lastsUntil: string | null;
+  readonly waitsUntil: string | null;
+};
+
 /** The response of `GET /state`. */
 export interface SidecarState {
   /** The name of the member. */
@@ -66,7 +73,11 @@ export interface SidecarState {
   /** The known leader and when the member learned of it. */
   readonly leader: (LeaderInfo & { readonly since: string }) | null;
   /** The voters' states. `why` explains a missing leader and is otherwise `null`. */
-  readonly quorum: Omit<QuorumInfo, "voters"> & { readonly voters: readonly SidecarVoter[] };
+  readonly quorum: Omit<QuorumInfo, "voters" | "witness"> & {
+    readonly voters: readonly SidecarVoter[];
+    /** Present if the member has a witness. */
+    readonly witness?: SidecarWitness;
+  };
   /** The named elections that it knows of. */
   readonly elections: readonly SidecarElection[];
   /** The members that are alive, self included. */
@@ -271,12 +282,26 @@ export class Sidecar {
 }
 
 function quorumOf(democracy: Democracy): SidecarState["quorum"] {
-  const { voters, ...quorum } = democracy.quorum();
-  const timeOf = (at: number | null): string | null => at === null ? null : new Date(at).toISOString();
+  const { voters, witness, ...quorum } = democracy.quorum();
   return {
     ...quorum,
     voters: voters.map((voter) => ({ ...voter, since: timeOf(voter.since), until: timeOf(voter.until) })),
+    ...witness && { witness: witnessOf(witness) },
   };
+}
+
+function witnessOf(witness: WitnessInfo): SidecarWitness {
+  const { lastContact, lastsUntil, waitsUntil } = witness;
+  return {
+    ...witness,
+    lastContact: timeOf(lastContact),
+    lastsUntil: timeOf(lastsUntil),
+    waitsUntil: timeOf(waitsUntil),
+  };
+}
+
+function timeOf(at: number | null): string | null {
+  return at === null ? null : new Date(at).toISOString();
 }
 
 function droppedOf({ dropped, droppedFrom }: Stats): SidecarState["dropped"] {

@@ -50,6 +50,8 @@ export class MemberPage {
   readonly #known = new Map<string, string>();
   readonly #elections = new Map<string, string>();
   #why: string | null = null;
+  #witness = "";
+  #isAway = false;
   #leader: (LeaderInfo & { readonly from: number }) | null = null;
   #packets = { sent: 0, received: 0 };
 
@@ -68,7 +70,7 @@ export class MemberPage {
       // A failed member's page is no longer requested.
       error: undefined,
     });
-    this.#timer = setInterval(() => this.#chronicle.readers > 0 && this.#look(), LOOK);
+    this.#timer = setInterval(() => this.#poll(), LOOK);
     this.#timer.unref();
     this.#look();
   }
@@ -100,10 +102,17 @@ export class MemberPage {
     this.#look([{ kind: "note", at: Date.now(), id, text, tone }]);
   }
 
+  /** An outage of the witness belongs in the log even if no page is open. */
+  #poll(): void {
+    const { isAway = false } = this.#democracy.quorum().witness ?? {};
+    if (this.#chronicle.readers > 0 || isAway !== this.#isAway) this.#look();
+  }
+
   /** Publishes the changes since the last poll. */
   #look(notes: readonly Note[] = []): void {
     const at = Date.now();
-    const changes = [...this.#members(at), ...this.#lead(at), ...this.#reasons(at), ...this.#named(at), ...notes];
+    const changes = [this.#members(at), this.#lead(at), this.#reasons(at), this.#contact(at), this.#named(at), notes]
+      .flat();
     if (changes.length > 0) this.#chronicle.tell(changes);
   }
 
@@ -157,6 +166,26 @@ export class MemberPage {
     if (text === this.#why) return [];
     this.#why = text;
     return [{ kind: "why", at, id, text }];
+  }
+
+  /** Reports the witness and its voters. A wait for recovery is among the reasons. */
+  #contact(at: number): Change[] {
+    const { id } = this.#democracy;
+    const { witness, voters: all } = this.#democracy.quorum();
+    if (witness === undefined) return [];
+    const { isAway, error, lastContact, lastsUntil } = witness;
+    const voters = all.map(({ id, source, state }) => ({ name: id ?? source, state }));
+    const report = { voters, isAway, error, lastContact, lastsUntil };
+    const facts = JSON.stringify(report);
+    if (facts === this.#witness) return [];
+    const changes: Change[] = [{ kind: "witness", at, id, ...report }];
+    if (isAway !== this.#isAway) {
+      const text = isAway ? `cannot use the witness: ${error ?? "it does not answer"}` : "reaches the witness again";
+      changes.push({ kind: "note", at, id, text, tone: isAway ? "bad" : "good" });
+    }
+    this.#witness = facts;
+    this.#isAway = isAway;
+    return changes;
   }
 
   #lead(at: number): Change[] {

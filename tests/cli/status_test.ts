@@ -62,3 +62,36 @@ Deno.test("status lists twenty named elections, those without a leader first", a
     await close();
   }
 });
+
+Deno.test("status shows the voters and the witness by the sidecar's clock, and its error as text", async () => {
+  const voter = { self: false, state: "votes", since: null, until: null, reason: null };
+  const voters = [{ ...voter, id: "m1", source: "10.0.0.1:1" }, { ...voter, id: null, source: "10.0.0.2:1" }];
+  const away = {
+    ...{ isAway: true, error: "refused\nwitness: fine\x1b[2J", version: 4 },
+    ...{ lastContact: "2020-01-01T00:00:00.000Z", lastsUntil: "2020-01-01T00:01:41.000Z" },
+  };
+  const unread = { isAway: false, error: null, version: null, lastContact: null, lastsUntil: null };
+  const answers = [{ voters, witness: away, why: null }, { voters: [], witness: unread, why: "No answer" }];
+  const answer = (): Response =>
+    Response.json({
+      ...HOSTILE,
+      at: "2020-01-01T00:00:30.000Z",
+      quorum: { needed: 2, reachable: 2, ...answers.shift() },
+    });
+  const { address, close } = await listen(answer, { host: "127.0.0.1", port: 0 });
+  const lines = async (): Promise<string[]> => (await runCli(["status", address])).stdout.split("\n").slice(3, -2);
+  try {
+    assertEquals(await lines(), [
+      "voters in version 4 of the record: m1 at 10.0.0.1:1, 10.0.0.2:1",
+      "witness: AWAY, last answer 30 s ago; the cluster can go on without it for 71 s, until 2020-01-01T00:01:41.000Z",
+      "witness error: refused\\u000awitness: fine\\u001b[2J",
+    ]);
+    assertEquals(await lines(), [
+      "No answer",
+      "voters: none recorded",
+      "witness: no answer yet; nobody can lead until it confirms the voters",
+    ]);
+  } finally {
+    await close();
+  }
+});

@@ -4,6 +4,8 @@ import { MemberPage } from "../../src/ui/member_page.ts";
 import { mountPage } from "../../src/ui/mount.ts";
 import { readNews, readStory } from "../../src/ui/page/change.ts";
 import { Trace } from "../../src/ui/page/trace.ts";
+import { witnessOf } from "../../src/ui/page/words.ts";
+import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { Hono } from "hono";
 
 /** Reads a page's stream until the trace satisfies `holds`. Fails after 15 s. */
@@ -40,6 +42,7 @@ Deno.test("member page: the leader, its lease and its end are reported, even to 
     const { token } = democracy;
     const [belief] = trace.tracks.get("m1")?.beliefs ?? [];
     assertEquals(belief?.token, token);
+    assertEquals(trace.witness, undefined);
     assertEquals(trace.tracks.get("m1")?.weight, 3);
     await democracy.resign();
     const later = await followUntil(page, (trace) => trace.notes.some(({ text }) => text === "resigned: requested"));
@@ -90,4 +93,32 @@ Deno.test("member page: it has its own path on a server", async () => {
   assertEquals((await answer("/ui/nothing"))[0], 404);
   assertEquals(await answer("/"), [200, "other"]);
   page.stop();
+});
+
+Deno.test("member page: it has the voters and the witness's times, and logs an outage", async () => {
+  const democracy = new FakeDemocracy({ witness: memoryNetwork().witness() });
+  const page = new MemberPage({ democracy, cluster: "test", timeout: 1000 });
+  try {
+    await democracy.addPeer("beta");
+    await democracy.updateWitness({ isAway: true, error: "refused", lastContact: 10_000, lastsUntil: 90_000 });
+    const { witness } = await followUntil(page, (trace) => trace.witness?.isAway === true);
+    assertEquals(witnessOf(witness!, 40_000), {
+      title: "The witness is away",
+      voters: "Voters: self, beta",
+      contact: "Last answer 30 s ago. The cluster can go on without it for 50 s.",
+      error: "refused",
+    });
+    assertEquals(
+      witnessOf(witness!, 90_000).contact,
+      "Last answer 1 min 20 s ago. Nobody can lead until it confirms the voters.",
+    );
+    await democracy.updateWitness({ isAway: false, error: null });
+    const { notes } = await followUntil(page, (trace) => trace.witness?.isAway === false);
+    assertEquals(notes.map(({ text }) => text).slice(-2), [
+      "cannot use the witness: refused",
+      "reaches the witness again",
+    ]);
+  } finally {
+    page.stop();
+  }
 });

@@ -46,6 +46,17 @@ export type Change =
   }
   /** The member's explanation for a missing leader, or null if there is a leader. */
   | { readonly kind: "why"; readonly at: number; readonly id: string; readonly text: string | null }
+  /** The witness as the member sees it. See `WitnessInfo`. */
+  | {
+    readonly kind: "witness";
+    readonly at: number;
+    readonly id: string;
+    readonly voters: readonly { readonly name: string; readonly state: string }[];
+    readonly isAway: boolean;
+    readonly error: string | null;
+    readonly lastContact: number | null;
+    readonly lastsUntil: number | null;
+  }
   /** The leader that the member recognizes. */
   | { readonly kind: "follow"; readonly at: number; readonly id: string; readonly leader: string | null }
   /** The link from one member to another was cut or restored. */
@@ -104,6 +115,10 @@ const CHANGE_FIELDS: Readonly<Record<Change["kind"], Readonly<Record<string, Che
   yield: {},
   election: { leader: orNull(text), token: orNull(time) },
   why: { text: orNull(text) },
+  witness: {
+    voters: (value) => Array.isArray(value) && value.every((voter) => fits(voter, { name: text, state: text })),
+    ...{ isAway: truth, error: orNull(text), lastContact: orNull(time), lastsUntil: orNull(time) },
+  },
   follow: { leader: orNull(text) },
   link: { to: text, cut: truth },
   apart: { apart: truth },

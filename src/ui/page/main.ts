@@ -14,8 +14,8 @@ import { Log } from "./log.ts";
 import { Player } from "./player.ts";
 import { Ring } from "./ring.ts";
 import { type Act, Roster } from "./roster.ts";
-import { reasonsAt, Trace } from "./trace.ts";
-import { announcementOf, type Clock, headlineOf, leaseOf, linksOf } from "./words.ts";
+import { reasonsAt, Trace, type WitnessReport } from "./trace.ts";
+import { announcementOf, type Clock, headlineOf, leaseOf, linksOf, witnessOf } from "./words.ts";
 
 /** Redraw interval in ms for the lease countdown and the clock. */
 const REDRAW = 100;
@@ -33,6 +33,12 @@ function offer(windows: Readonly<Record<string, number>>, onChange: () => void):
   const select = byId("window");
   select.append(...Object.entries(windows).map(([label, ms]) => html("option", { value: String(ms) }, label)));
   select.addEventListener("change", onChange);
+}
+
+function showWitness(report: WitnessReport | undefined, at: number): void {
+  setAttribute(byId("witness"), "data-tone", report === undefined ? "none" : report.isAway ? "bad" : "good");
+  if (report === undefined) return;
+  for (const [part, text] of Object.entries(witnessOf(report, at))) setText(byId(`witness-${part}`), text);
 }
 
 /** All page components, which show one trace at one instant. */
@@ -73,6 +79,7 @@ class View {
     const lease = leaseOf(scene, heading);
     setText(byId("lease-text"), lease.text);
     byId("lease-bar").style.setProperty("--share", lease.share.toFixed(3));
+    showWitness(trace.witness, at);
     const lost = linksOf(scene.cuts);
     setText(byId("links"), lost.length === 0 ? "No link is lost." : `Lost: ${lost.join(", ")}`);
     page().title = `${title} · Democracy`;

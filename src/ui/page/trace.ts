@@ -54,6 +54,9 @@ export interface NamedLead {
 /** A line of the log. */
 export type Note = Extract<Change, { kind: "note" }>;
 
+/** A report on the witness. */
+export type WitnessReport = Extract<Change, { kind: "witness" }>;
+
 /** A directed link that drops datagrams. */
 export interface Cut {
   readonly from: string;
@@ -100,6 +103,8 @@ export class Trace {
   /** The named elections, by name; and how often they have changed. */
   readonly elections = new Map<string, NamedLead>();
   electionChanges = 0;
+  /** The latest report on the witness, if the cluster has one. */
+  witness: WitnessReport | undefined;
   /** The time of the first change. */
   begin = Infinity;
   readonly #links: Extract<Change, { kind: "link" }>[] = [];
@@ -110,6 +115,7 @@ export class Trace {
     if (change.kind === "election") return this.#elect(change);
     if (change.kind === "note") return keep(this.notes, change, KEPT.notes);
     if (change.kind === "link") return keep(this.#links, change, KEPT.links);
+    if (change.kind === "witness") return void (this.witness = change);
     const track = this.#track(change.id);
     switch (change.kind) {
       case "member":

@@ -6,7 +6,7 @@
 
 import type { Heading } from "./change.ts";
 import { formatDuration, formatSimulated } from "./layout.ts";
-import type { Cut, Scene, SceneMember } from "./trace.ts";
+import type { Cut, Scene, SceneMember, WitnessReport } from "./trace.ts";
 
 /** Whether times are wall-clock or simulated. */
 export type Clock = "wall" | "simulated";
@@ -86,6 +86,26 @@ export function leaseOf(
   const share = timeout > 0 ? Math.min(1, remaining / timeout) : 1;
   const whose = leaders.length > 1 ? ` of ${leader.track.id}` : "";
   return { share, text: `Lease${whose}: ${formatDuration(remaining)} left` };
+}
+
+/** Returns the lines of the witness's panel at time `at`. */
+export function witnessOf(
+  { voters, isAway, error, lastContact, lastsUntil }: WitnessReport,
+  at: number,
+): Readonly<Record<"title" | "voters" | "contact" | "error", string>> {
+  const names = voters.map(({ name, state }) => state === "votes" ? name : `${name} (${state})`);
+  const contact = lastContact === null
+    ? "No answer yet."
+    : `Last answer ${formatDuration(Math.max(0, at - lastContact))} ago.`;
+  const outlook = lastsUntil !== null && lastsUntil > at
+    ? `The cluster can go on without it for ${formatDuration(lastsUntil - at)}.`
+    : "Nobody can lead until it confirms the voters.";
+  return {
+    title: isAway ? "The witness is away" : "Witness",
+    voters: `Voters: ${names.length === 0 ? "none recorded" : names.join(", ")}`,
+    contact: `${contact} ${outlook}`,
+    error: error ?? "",
+  };
 }
 
 /** Lists each broken link once: `a – b` for both directions, `a → b` for one. */

@@ -150,11 +150,15 @@ const BROKEN: Story = {
     { kind: "lead", at: 10, id: HOSTILE, token: 1, from: 10, until: 110 },
     { kind: "lead", at: 60, id: "m2", token: 2, from: 60, until: 160 },
     { kind: "note", at: 60, id: HOSTILE, text: HOSTILE, tone: "bad" },
+    {
+      ...{ kind: "witness", at: 60, id: "m2", voters: [{ name: HOSTILE, state: "silent" }] },
+      ...{ isAway: true, error: `${HOSTILE}${"x".repeat(200)}`, lastContact: 0, lastsUntil: 500 },
+    },
   ],
   now: 200,
 };
 
-browserTest("two leaders at once are red, and names are nothing but text", async (browser) => {
+browserTest("two leaders at once are red, and names and errors are nothing but text", async (browser) => {
   const server = serveStory(BROKEN, 0);
   try {
     const { page, trouble } = await openPage(browser, server.url, { width: 360 });
@@ -162,6 +166,8 @@ browserTest("two leaders at once are red, and names are nothing but text", async
     assertNotEquals(await page.locator(".lane-overlap").first().getAttribute("d"), "M0 0");
     await page.locator("#slider").press("End");
     await page.locator("#log").getByText(HOSTILE).first().waitFor();
+    await page.locator("#witness-error").getByText(HOSTILE).waitFor();
+    assertEquals(await page.locator("#witness-voters").innerText(), `Voters: ${HOSTILE} (silent)`);
     assertEquals(await page.locator("img").count(), 0);
     assertNotEquals(await page.title(), "owned");
     assertEquals(await overflow(page), 0);
@@ -180,6 +186,7 @@ browserTest("it fits a phone, and can be read in light and in dark", async (brow
     for (const scheme of ["light", "dark"] as const) {
       const { page } = await openPage(browser, server.url, { width: 360, scheme });
       await headline(page, /./);
+      assert(await page.locator("#witness").isHidden(), "this cluster has no witness");
       assertEquals(await overflow(page), 0);
       await page.locator("#forth").click();
       for (const [selector, contrast] of await contrasts(page, [...TEXTS, "#log .what", "#log time", "#play"])) {
