@@ -1,10 +1,10 @@
 import { assert, assertEquals, assertGreater } from "@std/assert";
 import { parse, stringify } from "yaml";
 import { PrometheusText } from "../../src/metrics/mod.ts";
+import { memoryNetwork } from "../../src/testing/mod.ts";
 import { capture, ROOT } from "../../scripts/harness/process.ts";
 import { docBlock } from "../doc_pages.ts";
 import { type Tool, toolTest } from "../tools.ts";
-import { settled } from "../witness/fleet.ts";
 import { respell, respellings, scrapes } from "./scrapes.ts";
 
 const PROMTOOL: Tool = { program: "promtool", probe: ["--version"], debian: "prometheus" };
@@ -70,17 +70,20 @@ await toolTest(PROMTOOL, "promtool finds no problems in a member's metrics", asy
 
 /** Scrapes members with a witness every 15 s of virtual time. It answers for six minutes, and then fails for one. */
 async function scrapeFleet(size: number): Promise<{ series: string; values: string }[]> {
-  await using scene = await settled(size);
-  const texts = scene.members().map((member) =>
+  await using network = memoryNetwork();
+  const witness = network.witness();
+  const peers = Array.from({ length: size }, (_, index) => `10.0.0.${index + 1}:7000`);
+  const texts = peers.map((source) => network.join({ source, peers, witness })).map((member) =>
     new PrometheusText(member, { "democracy.cluster": "jobs", "instance": member.id })
   );
+  await network.advance(5000);
   const series = new Map<string, string[]>();
   for (let scrape = 0; scrape <= 28; scrape++) {
     for (const [, name, value] of texts.map((text) => text.render()).join("").matchAll(/^(\w+\{.*\}) (\S+)$/gmu)) {
       series.set(name!, Object.assign(series.get(name!) ?? [], { [scrape]: value }));
     }
-    scene.witness.set({ away: scrape >= 24 });
-    await scene.network.advance(15_000);
+    witness.set({ away: scrape >= 24 });
+    await network.advance(15_000);
   }
   return Array.from(series, ([series, values]) => ({ series, values: Array.from(values, (v) => v ?? "_").join(" ") }));
 }
