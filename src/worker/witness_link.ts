@@ -37,7 +37,9 @@ export class WitnessLink {
 
   /** Why the last read or the last write has failed. */
   get error(): string | undefined {
-    return this.#readError ?? this.#writeError;
+    const error = this.#readError ?? this.#writeError;
+    // Some clients quote a query's parameters, and this text goes to logs and pages.
+    return this.#key === undefined ? error : error?.replaceAll(this.#key, "(hidden)");
   }
 
   /** Returns the call that carries out an effect. Every write keeps the key, also one that replaces a lost record. */
