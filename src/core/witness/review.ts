@@ -55,6 +55,8 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
 export function endOwn(self: WitnessState, boot: string): void {
   noteEnded(self.recorded, boot);
   if (lists(self.recorded.record?.sets ?? [], boot) || boot === self.context.config.boot) self.ownEnds.add(boot);
+  // A member that ends has no time to back off after earlier failures.
+  if (boot === self.context.config.boot) self.busyUntil = self.writesFrom = self.writingUntil;
   self.dueAt = self.context.now;
 }
 
