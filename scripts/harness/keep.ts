@@ -6,6 +6,7 @@
 
 import type { Effect } from "../../src/core/effect.ts";
 import type { Gossip, Message, Status } from "../../src/core/message/message.ts";
+import type { RecordStatus } from "../../src/core/message/record.ts";
 
 // Copy field by field. Generic copies are too slow for a path that runs millions of times.
 
@@ -17,7 +18,7 @@ export function keepEffect(effect: Effect): Effect {
   return { kind: "send", address, cookie, message: keepMessage(message) };
 }
 
-/** Returns a message that is safe to retain. Rumors, claims and votes are immutable and need no copy. */
+/** Returns a message that is safe to retain. Rumors, claims, votes and records are immutable and need no copy. */
 export function keepMessage(message: Message): Message {
   if (message.kind === "ping") {
     const { status, request, answer, gossip } = message;
@@ -27,14 +28,25 @@ export function keepMessage(message: Message): Message {
       request: request && { ...request },
       answer: answer && { ...answer },
       gossip: keepGossip(gossip),
+      ...keepRecordStatus(message.witness),
     };
   }
   if (message.kind === "ack") {
     const { status, answer, gossip } = message;
-    return { ...message, status: keepStatus(status), answer: answer && { ...answer }, gossip: keepGossip(gossip) };
+    return {
+      ...message,
+      status: keepStatus(status),
+      answer: answer && { ...answer },
+      gossip: keepGossip(gossip),
+      ...keepRecordStatus(message.witness),
+    };
   }
-  if (message.kind === "claims") return { kind: "claims", request: { ...message.request } };
-  if (message.kind === "votes") return { kind: "votes", answer: { ...message.answer } };
+  if (message.kind === "claims") {
+    return { kind: "claims", request: { ...message.request }, ...keepRecordStatus(message.witness) };
+  }
+  if (message.kind === "votes") {
+    return { kind: "votes", answer: { ...message.answer }, ...keepRecordStatus(message.witness) };
+  }
   return message;
 }
 
@@ -57,6 +69,10 @@ export function keepStatus(status: Status): Status {
     list,
     hasMetadata,
   };
+}
+
+function keepRecordStatus(status: RecordStatus | undefined): { readonly witness: RecordStatus } | undefined {
+  return status && { witness: { ...status } };
 }
 
 function keepGossip(gossip: Gossip | undefined): Gossip | undefined {

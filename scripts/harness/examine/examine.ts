@@ -9,6 +9,7 @@ import { checkInvariants } from "./invariants.ts";
 import { keepEffect } from "../keep.ts";
 import { spoilPool, spoilReceived, spoilTold } from "./spoil.ts";
 import { malformed } from "./well_formed.ts";
+import { checkRecordStatus, checkRequest } from "./witness_invariants.ts";
 import type { Effect } from "../../../src/core/effect.ts";
 import { candidacyIn } from "../../../src/core/election/state.ts";
 import type { Input } from "../../../src/core/input.ts";
@@ -47,10 +48,12 @@ export function takeStep<State>(
 
 function checkEffects(state: MemberState, effects: readonly Effect[]): void {
   for (const effect of effects) {
+    if (effect.kind === "witness") checkRequest(state, effect);
     if (effect.kind !== "send") continue;
     const { message } = effect;
     const field = malformed(message);
     expect(field === undefined, `a ${message.kind} has a valid ${field}`);
+    checkRecordStatus(state, message);
     if (message.kind !== "ping" && message.kind !== "ack") continue;
     checkStatus(state, message.status);
     if (message.kind === "ack" || message.request === undefined) continue;
@@ -74,7 +77,8 @@ function checkStatus(
   expect(status.id === config.id && status.address === config.address, "a status identifies its sender");
   expect(status.weight === config.weight, "a status has the member's weight");
   expect(status.highestTerm === lease.terms.seen, "a status reports the highest term");
-  const isVoting = votes(membership) && now >= lease.acceptor.quarantineUntil && lease.durability?.isFailing !== true;
+  const isVoting = (votes(membership) || config.witness !== undefined) && now >= lease.acceptor.quarantineUntil &&
+    lease.durability?.isFailing !== true;
   expect(status.voting === isVoting, "a status reports whether the member votes");
   expect(
     status.leading?.term === (candidacy?.elected ? candidacy.term : undefined),

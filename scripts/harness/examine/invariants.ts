@@ -6,6 +6,7 @@
 
 import { checkMembership } from "./membership_invariants.ts";
 import { checkLease } from "./lease_invariants.ts";
+import { checkWitness } from "./witness_invariants.ts";
 import { LIMITS } from "../../../src/base/limits.ts";
 import { mayLead } from "../../../src/core/election/eligibility.ts";
 import { candidacyIn, type ElectionState, leadIn, namedCandidacies } from "../../../src/core/election/state.ts";
@@ -24,6 +25,7 @@ export function checkInvariants(state: MemberState): void {
   try {
     checkMembership(membership);
     checkLease(state.lease);
+    if (state.witness !== undefined) checkWitness(state.witness);
     checkLeader(election);
     checkRest(election);
     checkNamed(election);

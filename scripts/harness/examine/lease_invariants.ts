@@ -22,7 +22,8 @@ export function checkLease(self: LeaseState): void {
     if (lease === undefined) continue;
     expect(lease.slot === slot && lease.candidacies.size > 0, "an unused lease is freed");
     for (const each of lease.candidacies) expect(each.lease === lease, "a lease lists the candidacies that use it");
-    expect(lease.deadline <= mostOf(self, lease), "the lease is no longer than what a quorum has granted");
+    const most = self.context.voters.recorded === undefined ? mostOf(self, lease) : mostOfAnyVoter(self);
+    expect(lease.deadline <= most, "the lease is no longer than what a quorum has granted");
   }
 }
 
@@ -70,6 +71,11 @@ function checkCandidacy(self: LeaseState, { election, term, elected, lease, gran
   expect(lease?.voters.every((voter) => granted.has(voter)) !== false, "a lease counts only voters that granted it");
   if (!elected) return expect(now >= acceptor.quarantineUntil, "a quarantined member does not stand");
   expect(lease !== undefined && now < lease.deadline && wall < lease.wallDeadline, "a leader's lease has not expired");
+}
+
+/** With a witness a lease keeps the deadline that it had under earlier voters, whose answers may be forgotten. */
+function mostOfAnyVoter({ context: { now, config, voters: { recorded } } }: LeaseState): number {
+  return recorded!.confirmedAt === undefined ? -Infinity : now + config.timeout * (1 - config.drift);
 }
 
 /** Returns the deadline that the lease's voters allow, from the lists and not from the voter set. */

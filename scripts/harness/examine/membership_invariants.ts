@@ -37,7 +37,7 @@ export function checkMembership(self: Membership): void {
     if (self.departed.get(peer.departed) === peer) count.departed += 1;
   }
   checkCounts(self, count);
-  checkVoterList(self);
+  if (self.context.config.witness === undefined) checkVoterList(self);
   const { localHealth, incarnation, context: { now, config } } = self;
   expect(localHealth >= 0 && localHealth <= WORST_HEALTH, "local health is in range");
   expect(incarnation >= 0 && incarnation < LIMITS.maxTerm, "this member's incarnation is in range");
@@ -55,8 +55,9 @@ function checkNamed(self: Membership, peer: Peer, count: Count): void {
     "a peer is configured exactly if it is listed or an outgoing voter",
   );
   const hasLeft = peer.promisedUntil > -Infinity;
+  // Only the record drops a recorded voter.
   expect(
-    !isOutgoing(self, peer) || peer.alive || hasLeft,
+    !isOutgoing(self, peer) || peer.alive || hasLeft || self.context.config.witness !== undefined,
     "an outgoing voter is alive or has just left",
   );
   expect(!isVoter(self, peer) || peer.configured, "only configured peers vote");
@@ -95,7 +96,9 @@ function checkAlive(self: Membership, peer: Peer, count: Count): void {
 }
 
 function checkCounts(self: Membership, count: Count): void {
-  const { orders: { credible, strangers, absent }, probing } = self;
+  const { orders: { credible, strangers, absent }, probing, context: { config, voters: { set } } } = self;
+  // A record may list an earlier process at this member's address.
+  const isOwnListed = config.witness === undefined ? votes(self) : set.isVoter(config.address);
   expect(
     self.byBoot.size === count.alive && self.byId.size === count.alive,
     "the boot and id indexes hold only live peers",
@@ -103,7 +106,7 @@ function checkCounts(self: Membership, count: Count): void {
   expect(self.suspects.size === count.suspects, "suspects are alive");
   expect(
     self.voterPeers.size === count.voters &&
-      count.voters === self.context.voters.set.addresses.size - (votes(self) ? 1 : 0),
+      count.voters === set.addresses.size - (isOwnListed ? 1 : 0),
     "voters are peers",
   );
   expect(self.departed.size === count.departed, "each departed boot belongs to a known peer");

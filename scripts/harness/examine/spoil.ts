@@ -17,6 +17,9 @@ const STATUS = {
   ...{ beat: NaN, incarnation: NaN, weight: NaN, highestTerm: NaN, list: NaN, id: SPOILT, address: SPOILT },
   ...{ eligible: SPOILT, idle: SPOILT, voting: SPOILT, hasMetadata: SPOILT, leading: WRECK },
 };
+const RECORD_STATUS = {
+  ...{ lineage: SPOILT, version: NaN, age: NaN, highestTerm: NaN, place: SPOILT, isLeaving: SPOILT, hasQuorum: SPOILT },
+};
 const LEAD = { term: NaN, remaining: NaN };
 const LEADER_HINT = { boot: SPOILT, term: NaN, beat: NaN, remaining: NaN };
 const GOSSIP = { leaderHint: WRECK, rumors: WRECK };
@@ -39,6 +42,7 @@ function isHeartbeat(message: Message): message is Ping | Ack {
  * may be retained.
  */
 export function spoilReceived(message: Message): void {
+  if ("witness" in message) wreck(message.witness, RECORD_STATUS);
   if (!isHeartbeat(message)) return;
   const { status, gossip } = message;
   wreck(status.leading, LEAD);
@@ -56,7 +60,8 @@ export function spoilTold(effect: Effect): void {
 }
 
 /** Poisons the objects that a step shares between heartbeats or passes around within the core. */
-export function spoilPool({ status, lead, leaderHint }: MessagePool): void {
+export function spoilPool({ status, lead, leaderHint, recordStatus }: MessagePool): void {
+  wreck(recordStatus, RECORD_STATUS);
   wreck(status, STATUS);
   wreck(lead, LEAD);
   wreck(leaderHint, LEADER_HINT);

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { LIMITS } from "../../../src/base/limits.ts";
 import type {
   Ack,
   Answer,
@@ -19,6 +20,7 @@ import type {
   VoterList,
 } from "../../../src/core/message/message.ts";
 import { parseMetadata } from "../../../src/core/message/metadata.ts";
+import { lists, type RecordedSet, type RecordStatus, type WitnessRecord } from "../../../src/core/message/record.ts";
 
 const REFUSALS: ReadonlySet<unknown> = new Set([
   ...[undefined, "quarantined", "held", "stale-term", "not-a-voter", "longer-lease", "future-term"],
@@ -29,9 +31,9 @@ const REFUSALS: ReadonlySet<unknown> = new Set([
 export function malformed(message: Message): string | undefined {
   switch (message.kind) {
     case "ping":
-      return ping(message);
+      return ping(message) ?? recordStatus(message.witness);
     case "ack":
-      return ack(message);
+      return ack(message) ?? recordStatus(message.witness);
     case "release":
       return release(message);
     case "leave":
@@ -39,9 +41,11 @@ export function malformed(message: Message): string | undefined {
     case "vouch":
       return message.age >= 0 ? boot(message.boot, "boot") : "age";
     case "claims":
-      return ask(message.request);
+      return ask(message.request) ?? recordStatus(message.witness);
     case "votes":
-      return reply(message.answer);
+      return reply(message.answer) ?? recordStatus(message.witness);
+    case "record":
+      return message.record.sets.length === 0 ? "record.sets" : malformedRecord(message.record);
     case "list-request":
       return natural(message.known, "known");
     case "list":
@@ -50,6 +54,36 @@ export function malformed(message: Message): string | undefined {
     default:
       return undefined;
   }
+}
+
+/** Returns the path of an invalid field of a record or a blank, or undefined. */
+export function malformedRecord(
+  { lineage, version, sets, notice, ended, floor, outage }: WitnessRecord,
+): string | undefined {
+  const isInOrder = sets.every(({ number }, place) => number <= version && number > (sets[place - 1]?.number ?? 0));
+  if (!isInOrder || sets.length > LIMITS.recordedSets) return "record.sets";
+  if (sets.length === 0 && !notice) return "record.notice";
+  if (!ended.every((each) => lists(sets, each))) return "record.ended";
+  if (!(outage > 0) || sets.some((set) => set.outage > outage)) return "record.outage";
+  return boot(lineage, "record.lineage") ?? natural(version - 1, "record.version") ?? natural(floor, "record.floor") ??
+    first(sets, recordedSet);
+}
+
+function recordedSet({ timeout, outage, voters }: RecordedSet): string | undefined {
+  const addresses = new Set(voters.map(({ address }) => address));
+  if (addresses.size !== voters.length || voters.length < 1 || voters.length > LIMITS.recordedVoters) {
+    return "set.voters";
+  }
+  if (!(timeout > 0 && outage > 0)) return "set.timeout or set.outage";
+  return first(voters, (voter) => boot(voter.boot, "voter.boot") ?? hash(voter.place, "voter.place"));
+}
+
+function recordStatus(status: RecordStatus | undefined): string | undefined {
+  if (status === undefined) return undefined;
+  if (!(status.age >= 0)) return "witness.age";
+  return hash(status.lineage, "witness.lineage") ?? natural(status.version, "witness.version") ??
+    natural(status.highestTerm, "witness.highestTerm") ?? hash(status.place, "witness.place") ??
+    flag(status.isLeaving, "witness.isLeaving") ?? flag(status.hasQuorum, "witness.hasQuorum");
 }
 
 function ping({ nonce, hears, status, request, answer, gossip, voters }: Ping): string | undefined {
@@ -139,6 +173,10 @@ function flag(value: boolean, name: string): string | undefined {
 
 function text(value: string, name: string): string | undefined {
   return typeof value === "string" ? undefined : name;
+}
+
+function hash(value: string, name: string): string | undefined {
+  return value === "" ? undefined : boot(value, name);
 }
 
 function boot(value: string, name: string): string | undefined {
