@@ -282,6 +282,7 @@ export class Loop {
 
   #reviewQuorumStatus(now: number, wall: number): void {
     const status = quorumStatusOf(this.#member);
+    if (status.witness?.failedWrites === 0) this.#link.forgetWrite();
     this.#warnings.quorumStatus(status, now, wall, this.#link.error);
     if (status.isSettled) this.#recountAt = now + this.#settings.timeout;
   }

@@ -42,6 +42,11 @@ export class WitnessLink {
     return this.#key === undefined ? error : error?.replaceAll(this.#key, "(hidden)");
   }
 
+  /** Forgets the error of a write that is no longer due. */
+  forgetWrite(): void {
+    this.#writeError = undefined;
+  }
+
   /** Returns the call that carries out an effect. Every write keeps the key, also one that replaces a lost record. */
   callFor({ ticket, swap }: Extract<Effect, { kind: "witness" }>): WitnessCall {
     if (swap === undefined) return { ticket };
@@ -78,7 +83,6 @@ export class WitnessLink {
     if (key !== undefined && key !== this.#key) this.#onKey?.(key);
     this.#key = key ?? this.#key;
     this.#last = { record, text };
-    if (record.lineage === last?.record.lineage && record.version > last.record.version) this.#writeError = undefined;
     return record;
   }
 }

@@ -187,3 +187,16 @@ Deno.test("the floor lifts the tokens of a later cluster whose clock is behind",
   await scene.until(() => scene.leader() && elections[0].leader());
   assertGreater(Math.min(scene.leader().leader().token, elections[0].leader().token), floor);
 });
+
+Deno.test("the error of a write is forgotten once that write is no longer due", async () => {
+  await using scene = fleet(SHORT);
+  let isRefusing = false;
+  const swap = (...call) => isRefusing ? Promise.reject(new Error("403")) : scene.witness.swap(...call);
+  const first = scene.start({ witness: { ...scene.through(() => true), swap } });
+  await scene.until(scene.leader);
+  isRefusing = true;
+  const second = scene.start();
+  await scene.until(() => first.quorum().witness.error === "403");
+  await scene.close([second]);
+  await scene.until(() => first.quorum().witness.error === null, 5 * TIMEOUT);
+});

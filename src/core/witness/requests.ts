@@ -26,6 +26,7 @@ export function considerAsking(self: WitnessState): number {
   const isFree = now >= self.busyUntil;
   if (!isFree && (now < self.writingUntil || self.unanswered > 1)) return self.busyUntil;
   const draft = now < self.writesFrom ? undefined : chooseWrite(self);
+  if (draft === undefined && now >= self.writesFrom) self.failedWrites = 0;
   self.dueSince = draft && (self.dueSince ?? now);
   const writesAt = self.dueSince === undefined ? Infinity : self.dueSince + waitToWrite(self);
   if (draft !== undefined && now >= writesAt) ask(self, draft(writerOf(self)));

@@ -14,8 +14,6 @@ import type { WitnessState } from "./state.ts";
 
 /** Timeouts without an answer after which the witness is away. */
 const AWAY = 2;
-/** Failed writes in a row that are not worth a warning. */
-const FEW_FAILURES = 2;
 
 /** Why nobody can be elected, as far as it is up to the record. */
 export type Wait =
@@ -42,8 +40,8 @@ export type Wait =
 /** Times are monotonic ms, or infinite if there is none. */
 export interface WitnessStatus {
   readonly isAway: boolean;
-  /** Whether several writes in a row have failed. */
-  readonly refusesWrites: boolean;
+  /** The tries of a write that is still due. */
+  readonly failedWrites: number;
   readonly lastContact: number;
   readonly lastsUntil: number;
   readonly version: number | undefined;
@@ -59,7 +57,7 @@ export function witnessStatusOf(self: WitnessState): WitnessStatus {
   const [wait, waitsUntil = Infinity] = self.election.leader === undefined ? waitOf(self, now < lastsUntil) : [];
   return {
     isAway: self.unanswered > 0 && now - self.unansweredSince >= AWAY * config.timeout,
-    refusesWrites: self.failedWrites > FEW_FAILURES,
+    failedWrites: self.failedWrites,
     lastContact: Math.max(self.answeredAt, confirmed),
     ...{ lastsUntil, version: record?.version, wait, waitsUntil },
   };

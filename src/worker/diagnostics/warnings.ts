@@ -17,6 +17,9 @@ import { QuorumWatch } from "./quorum_watch.ts";
 import { Outages } from "./outages.ts";
 import { TallyKeeper } from "./tally.ts";
 
+/** Failed writes in a row that are not worth a warning. */
+const FEW_FAILURES = 2;
+
 /** A warning or a voter tally. */
 export type WarningReport =
   | { readonly type: "warning"; readonly text: string }
@@ -73,7 +76,7 @@ export class Warnings {
     if (text !== undefined) this.#say(text);
     const { witness } = tally;
     if (witness?.isAway && this.#outages.isNews("witness", now)) this.#say(awayText(witness, wall));
-    const isRefused = quorumStatus.witness?.refusesWrites && !witness!.isAway;
+    const isRefused = (quorumStatus.witness?.failedWrites ?? 0) > FEW_FAILURES && !witness!.isAway;
     if (isRefused && this.#outages.isNews("witness writes", now)) {
       this.#say(`Cannot write to the witness: ${error ?? "it does not answer"}. The voters cannot change`);
     }
