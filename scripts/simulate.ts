@@ -25,7 +25,8 @@ const USAGE = `Usage: deno task simulate [--explore] [--seeds N] [--from S] [--w
 Simulates clusters with random faults in virtual time. Exits with 1 if a promise is broken.
 
   --seeds N     number of seeds to run (500)
-  --from S      first seed (0); from 1000000 on, members keep their votes on disk
+  --from S      first seed (0); from 1000000 on, members keep their votes on disk, and from 2000000 on they
+                have a witness instead
   --workers W   number of threads (1)
   --explore     runs short walks that target rare cases
   --seed S      replays one seed and prints its trace
@@ -123,6 +124,7 @@ function replay(seed: number, explore: boolean, verbose: boolean): boolean {
       `preempt ${preemptAfter !== undefined}, quarantine ${quarantine}, drift ${drift}` +
       (work === undefined ? "" : `, work ${work}, lists ${JSON.stringify(lists)}`),
   );
+  if (plan.witness !== undefined) console.log(`  witness: ${JSON.stringify(plan.witness)}`);
   for (const { name, weight, eligible, voter, configured, rate, skew } of machines) {
     const place = configured ? voter ? "" : ", does not vote" : ", not in the others' configuration";
     const role = `${eligible ? "" : ", observer"}${place}`;

@@ -6,6 +6,8 @@
 
 import { DEFAULT_ELECTION } from "../../src/core/message/message.ts";
 import { adversaryOf } from "./faults/adversary.ts";
+import { AnyPolicy } from "./faults/any_policy.ts";
+import { recovers } from "./checkers/recovery.ts";
 import { imbalanceOf, ranksAbove } from "./checkers/balance.ts";
 import { hasQuorum, makePeace, unleash } from "./faults/chaos.ts";
 import type { Core } from "./world/core.ts";
@@ -49,10 +51,12 @@ export function runSeed<MemberState>(
   spectator?: Spectator,
 ): Outcome {
   const plan = planOf(seed);
-  const world = new World(plan, core, carry, spectator);
+  const policy = new AnyPolicy(core, plan);
+  const world = new World(plan, policy.core, carry, spectator);
   const liveness = new Liveness(world);
   let failure: Outcome["failure"];
   try {
+    if (plan.witness !== undefined) world.timeline.at(plan.faultsEnd, () => policy.mood = undefined);
     if (plan.treatment === "chaos") runChaos(world, plan, liveness);
     else runCalm(world, plan);
   } catch (error) {
@@ -62,7 +66,14 @@ export function runSeed<MemberState>(
   }
   const { sent, lost, duplicated, blocked } = world.network.counts;
   const { elections, handovers, forgotten } = world.judge;
-  const faults = { ...Object.fromEntries(world.faults), datagrams: sent, lost, duplicated, blocked };
+  const faults = {
+    ...Object.fromEntries(world.faults),
+    datagrams: sent,
+    lost,
+    duplicated,
+    blocked,
+    ...world.register?.counts,
+  };
   const { worst } = liveness;
   return { seed, failure, simulated: world.now, steps: world.steps, elections, handovers, forgotten, worst, faults };
 }
@@ -77,15 +88,18 @@ function runChaos<MemberState>(world: World<MemberState>, plan: SeedPlan, livene
   world.timeline.runUntil(plan.faultsEnd);
   world.disks?.setFaulty(false);
   makePeace(world, plan, random);
-  world.timeline.runUntil(plan.faultsEnd + REUNION * plan.timeout);
+  const staysAtRest = plan.witness && recovers(world);
+  const [peace, end] = [world.now, plan.end + (world.now - plan.faultsEnd)];
+  world.timeline.runUntil(peace + REUNION * plan.timeout);
   world.judge.settled = true;
-  world.timeline.runUntil(plan.faultsEnd + AGREEMENT * plan.timeout);
-  if (hasQuorum(world) && world.candidatesIn(DEFAULT_ELECTION).length > 0) stays(world, plan.end);
-  else remainsLeaderless(world, plan.end);
+  world.timeline.runUntil(peace + AGREEMENT * plan.timeout);
+  if (hasQuorum(world) && world.candidatesIn(DEFAULT_ELECTION).length > 0) stays(world, end);
+  else remainsLeaderless(world, end);
   world.judge.complete(world.now);
   if (!hasQuorum(world)) return;
   agreesOnAll(world);
-  balances(world, plan.faultsEnd + BALANCE * plan.timeout);
+  balances(world, peace + BALANCE * plan.timeout);
+  staysAtRest?.();
 }
 
 /** Checks that every named election has an agreed leader. Retries because a rebalance may be in progress. */

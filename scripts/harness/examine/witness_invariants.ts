@@ -18,8 +18,8 @@ export function checkWitness({ recorded, election, context: { now, config, voter
   const { set, role } = voters;
   expect(baseAt <= now && (confirmedAt?.now ?? now) <= now, "the witness's answers have no future times");
   if (record === undefined) {
-    const isIdle = role === "none" && election.lease.proposer.candidacies.size === 0;
-    return expect(isIdle, "a member without a record is no voter and no candidate");
+    const isIdle = role === "none" && election.lease.proposer.leases.every((lease) => lease === undefined);
+    return expect(isIdle, "a member without a record is no voter, and has no lease");
   }
   const configurations = [...set.outgoing, set.current];
   expect(configurations.length === record.sets.length, "each recorded set is a configuration");

@@ -28,6 +28,10 @@ export type Check =
   | "balance"
   /** A member that was removed from the list leads. */
   | "delisted"
+  /** The witness's record no longer lists the set that a lease was counted with. */
+  | "dropped-set"
+  /** The witness's record does not come to rest after the faults have ended. */
+  | "recovery"
   /** A member's state or message is invalid. See `invariants.ts`. */
   | "invariant"
   | "throws"

@@ -10,6 +10,7 @@ import { Failure } from "./failure.ts";
 import { type Leadership, Ledger } from "./ledger.ts";
 import type { Machine } from "../world/machine.ts";
 import { NamedJudge } from "./named_judge.ts";
+import { RecordJudge } from "./record_judge.ts";
 import type { WorldPlan } from "../world/world_plan.ts";
 
 /** An agreed leader. `name` combines its machine's name and its token. */
@@ -46,11 +47,14 @@ export class Judge<MemberState> {
   /** Machines whose last view says that they lead. Only these can report leadership. */
   readonly #claimants = new Set<Machine<MemberState>>();
   readonly named: NamedJudge<MemberState>;
+  /** Present with a witness. */
+  readonly records: RecordJudge<MemberState> | undefined;
   readonly #ledger: Ledger<MemberState>;
 
   constructor(readonly plan: WorldPlan, readonly machines: readonly Machine<MemberState>[]) {
     this.#told = machines.map(() => undefined);
-    this.#ledger = new Ledger(Math.max(plan.drift, 2 * (plan.slew ?? 0)));
+    this.#ledger = new Ledger(Math.max(plan.drift, 2 * (plan.slew ?? 0)), plan.witness !== undefined);
+    this.records = plan.witness && new RecordJudge(this.#ledger, plan.witness.checksLemma !== false);
     this.named = new NamedJudge(plan, machines, this.#ledger);
     if (plan.base !== undefined) this.raised(plan.base, 0);
   }
@@ -67,13 +71,14 @@ export class Judge<MemberState> {
       ticks: 0,
     };
     this.named.started(machine);
-    this.#ledger.started(machine);
+    this.#ledger.started(machine, time);
     this.#ledger.noteWall(machine, time);
   }
 
   stopped(machine: Machine<MemberState>): void {
     this.#told[machine.index] = undefined;
     this.#claimants.delete(machine);
+    this.records?.stopped(machine);
   }
 
   /** Rechecks a machine after a resume or clock change, which may revive its lease. */
@@ -97,6 +102,7 @@ export class Judge<MemberState> {
   effect(machine: Machine<MemberState>, effect: Effect, time: number): void {
     const told = this.#told[machine.index];
     if (told === undefined) throw new Failure(time, "events", `${machine.plan.name} emits an effect after "closed"`);
+    if (effect.kind === "lease") this.records?.counted(machine, effect, time);
     if ("election" in effect && effect.election !== undefined) return this.named.effect(machine, effect, time);
     switch (effect.kind) {
       case "lease":
@@ -140,7 +146,8 @@ export class Judge<MemberState> {
 
   /** Checks that a member with an expired lease steps down before it does anything else. */
   demotes(machine: Machine<MemberState>, effects: readonly Effect[], time: number): void {
-    const [first] = effects;
+    // A new boot only tells the driver how to seal what follows.
+    const first = effects.find(({ kind }) => kind !== "reboot");
     if (first?.kind !== "lead" || first.leading || first.election !== undefined) {
       throw new Failure(time, "stale", `${machine.plan.name} does something else before it gives up a lapsed lease`);
     }

@@ -34,14 +34,28 @@ export class Ledger<MemberState> {
   #spread = { low: Infinity, high: -Infinity };
   readonly #drift: number;
 
+  /** A witness keeps the terms that were claimed after this time, whatever becomes of their voters. */
+  #keptAfter: number;
+  readonly #places = new Set<string>();
+
   /** `drift` bounds how far clocks drift apart. */
-  constructor(drift: number) {
+  constructor(drift: number, hasWitness = false) {
     this.#drift = drift;
+    this.#keptAfter = hasWitness ? -Infinity : Infinity;
   }
 
   /** A process starts. It must remember the terms of all earlier processes on its disk. */
-  started({ boot, storage }: Machine<MemberState>): void {
+  started({ boot, storage, place }: Machine<MemberState>, time: number): void {
     if (storage !== undefined) this.#disks.set(boot, storage);
+    if (place === undefined) return;
+    // It proves that the earlier process in its place has ended, but does not know that one's terms.
+    if (this.#places.has(place)) this.mayForget(time);
+    this.#places.add(place);
+  }
+
+  /** With a witness: voters are replaced without a word from them, so the terms claimed until now may be lost. */
+  mayForget(time: number): void {
+    this.#keptAfter = time;
   }
 
   /** Records an external term, which may be ahead of all clocks. */
@@ -99,6 +113,9 @@ export class Ledger<MemberState> {
       const detail = `${next.member} has token ${next.term} after ${before.member}'s ${before.term}${
         election === "" ? "" : ` in "${election}"`
       }`;
+      if (before.mintedAt > this.#keptAfter) {
+        throw new Failure(next.at, "token", `${detail}, although the voters handed over`);
+      }
       const voters = this.#voters(election, next);
       for (const voter of this.#voters(election, before)) {
         if (voters.has(voter)) {

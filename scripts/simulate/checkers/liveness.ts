@@ -32,7 +32,8 @@ export class Liveness<MemberState> {
     const { world } = this;
     const look = (): void => {
       for (const machine of world.machines) this.#expectHandOver(machine);
-      if (world.plan.quorum !== "none") this.#look();
+      // With a witness a vacancy may last for outages, which `recovers` checks.
+      if (world.plan.quorum !== "none" && world.plan.witness === undefined) this.#look();
       if (world.now + world.plan.interval <= end) world.timeline.after(world.plan.interval, look);
     };
     world.timeline.after(world.plan.interval, look);

@@ -8,8 +8,12 @@
 import type { Applications } from "../world/application.ts";
 import type { Machine } from "../world/machine.ts";
 import type { Random } from "../world/random.ts";
+import { Fleet } from "../world/fleet.ts";
+import { fleetFaultsOf } from "../faults/fleet_faults.ts";
 import { oneVoter } from "../faults/rollout.ts";
 import type { World } from "../world/world.ts";
+import { longestOutage } from "../world/witness_plan.ts";
+import type { WorldPlan } from "../world/world_plan.ts";
 
 /** Timeouts until removed voters stop counting. */
 const AFTERWARDS = 3;
@@ -29,6 +33,9 @@ const MOVES: readonly (readonly [Move, number])[] = [
   [raise, 2],
   [closeOne, 1],
 ];
+
+/** The moves that change fixed voters. */
+const ROLLOUTS: readonly Move[] = [restartNext, shrink, shorten];
 
 /** Delays between moves, in ms: fractions of an interval and critical points of a lease. */
 const PAUSES: readonly ((random: Random, interval: number, timeout: number) => number)[] = [
@@ -60,11 +67,18 @@ export interface Walk<MemberState> {
 }
 
 /** Picks the habits of one walk. */
-export function habitsOf(random: Random): Habits {
+export function habitsOf(plan: WorldPlan, random: Random): Habits {
   const known = random.shuffle([...MOVES]).slice(0, random.whole(2, 6));
+  const moves = known.flatMap(([move, times]) => Array.from({ length: times }, () => move));
+  const pauses = random.shuffle([...PAUSES]).slice(0, random.whole(2, 4));
+  if (plan.witness === undefined) return { moves, pauses };
+  const outage = longestOutage(plan.witness);
+  const changes = fleetFaultsOf(plan, random).map((fault): Move => ({ world, random }) =>
+    fault({ world, fleet: new Fleet(world, random), random })
+  );
   return {
-    moves: known.flatMap(([move, times]) => Array.from({ length: times }, () => move)),
-    pauses: random.shuffle([...PAUSES]).slice(0, random.whole(2, 4)),
+    moves: [...moves.filter((move) => !ROLLOUTS.includes(move)), ...changes],
+    pauses: [...pauses, (random) => random.between(0.2, 1.3) * outage],
   };
 }
 

@@ -6,6 +6,7 @@
 
 import { Applications } from "../world/application.ts";
 import type { Core } from "../world/core.ts";
+import { AnyPolicy } from "../faults/any_policy.ts";
 import { Failure } from "../checkers/failure.ts";
 import { Liveness } from "../checkers/liveness.ts";
 import { Random } from "../world/random.ts";
@@ -13,7 +14,7 @@ import type { Outcome } from "../run_seed.ts";
 import type { Carry, Spectator } from "../world/spectator.ts";
 import { World } from "../world/world.ts";
 import { habitsOf, move, pauseAfter } from "./moves.ts";
-import { walkPlanOf } from "./walk_plan.ts";
+import { type WalkPlan, walkPlanOf } from "./walk_plan.ts";
 
 /** Timeouts to run before the first move and after the last. */
 const BEFORE = 3;
@@ -26,12 +27,22 @@ export function runWalk<MemberState>(
   carry: Carry,
   spectator?: Spectator,
 ): Outcome {
-  const plan = walkPlanOf(seed);
-  const world = new World(plan, core, carry, spectator);
+  return runWalkPlan(core, walkPlanOf(seed), carry, spectator);
+}
+
+/** Runs the walk of a plan, which may differ from that of its seed. */
+export function runWalkPlan<MemberState>(
+  core: Core<MemberState>,
+  plan: WalkPlan,
+  carry: Carry,
+  spectator?: Spectator,
+): Outcome {
+  const { seed } = plan;
+  const world = new World(plan, new AnyPolicy(core, plan).core, carry, spectator);
   const liveness = new Liveness(world);
   const random = new Random(seed ^ 0x11a7e);
   const applications = plan.work === undefined ? undefined : new Applications(world, random);
-  const walk = { world, random, habits: habitsOf(random), applications };
+  const walk = { world, random, habits: habitsOf(plan, random), applications };
   const { timeline } = world;
   let failure: Outcome["failure"];
   try {
@@ -56,6 +67,6 @@ export function runWalk<MemberState>(
   return {
     ...{ seed, failure, simulated: world.now, steps: world.steps, elections, handovers, forgotten },
     worst: liveness.worst,
-    faults: { ...Object.fromEntries(world.faults), datagrams: sent, blocked },
+    faults: { ...Object.fromEntries(world.faults), datagrams: sent, blocked, ...world.register?.counts },
   };
 }

@@ -8,6 +8,8 @@ import { EPOCH, type MachinePlan } from "../world/machine.ts";
 import { Random } from "../world/random.ts";
 import type { WorldPlan } from "../world/world_plan.ts";
 import { FIRST_SEED_WITH_DISKS } from "../world/disks.ts";
+import { witnessOf } from "../faults/witness_seed.ts";
+import { FIRST_SEED_WITH_WITNESS } from "../world/witness_plan.ts";
 
 /** The parameters that a walk derives from its seed. */
 export interface WalkPlan extends WorldPlan {
@@ -21,6 +23,33 @@ const AHEAD = 21_600_000;
 
 /** Makes the plan of a walk. */
 export function walkPlanOf(seed: number): WalkPlan {
+  const plan = fixedPlanOf(seed);
+  return seed < FIRST_SEED_WITH_WITNESS ? plan : withWitness(plan);
+}
+
+/** The waits of a witness rest on the rates of clocks, so these use up the whole allowance. */
+function withWitness(plan: WalkPlan): WalkPlan {
+  const random = new Random(plan.seed ^ 0xf1ee7);
+  const drift = random.pick([0.01, 0.3]);
+  const slew = drift / (2 - drift);
+  const machines = Array.from({ length: random.pick([3, 4, 6]) }, (_, index) => {
+    const rate = 1 + random.pick([-1, 1]) * slew;
+    return { ...machineOf(index, random), rate, wallRate: rate };
+  });
+  // Outages are several timeouts long, so short timeouts keep a walk short.
+  const [timeout, moves] = [INTERVAL * random.pick([3, 4, 6]), random.pick([10, 20, 30])];
+  const tail = { kind: "heavy", low: 0.5, high: 5, share: 0.2, tail: random.pick([1, 4]) * timeout } as const;
+  return {
+    ...{ ...plan, timeout, moves, machines, drift, slew, disks: false, preemptAfter: plan.preemptAfter && timeout },
+    witness: witnessOf({ ...plan, timeout }, machines.length),
+    weather: random.chance(0.3) ? { ...plan.weather, delay: tail } : plan.weather,
+    elections: random.chance(0.3) ? ["invoices", "reports", "mails"] : [],
+    lists: undefined,
+    work: undefined,
+  };
+}
+
+function fixedPlanOf(seed: number): WalkPlan {
   const random = new Random(seed ^ 0x3a1c);
   const size = random.pick([3, 5, 5]);
   const timeout = INTERVAL * random.pick([3, 5, 5, 10]);

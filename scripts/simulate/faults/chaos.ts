@@ -5,6 +5,8 @@
  */
 
 import { Applications } from "../world/application.ts";
+import { Fleet } from "../world/fleet.ts";
+import { fleetFaultsOf, restoreFleet } from "./fleet_faults.ts";
 import type { Machine } from "../world/machine.ts";
 import type { Delay, Weather } from "../world/network.ts";
 import { Random } from "../world/random.ts";
@@ -27,6 +29,7 @@ export function unleash<MemberState>(world: World<MemberState>, plan: SeedPlan, 
   // Use a separate generator so that the rest of the seed is unaffected.
   const named = { world, plan, random: new Random(plan.seed ^ 0xe1ec7) };
   if ((plan.elections ?? []).length > 0) repeat(named, plan.machinePace, () => troubleElection(named));
+  if (plan.witness !== undefined) troubleFleet({ world, plan, random: new Random(plan.seed ^ 0xf1e) });
   if (plan.work === undefined) return;
   const own = { world, plan, random: new Random(plan.seed ^ 0xa991) };
   const applications = new Applications(world, own.random, plan.faultsEnd);
@@ -48,6 +51,7 @@ export function makePeace<MemberState>(world: World<MemberState>, plan: SeedPlan
     if (machine.alive) world.command(machine, { kind: "stall", stalled: false });
     else if (!stayDown || random.chance(0.3)) world.start(machine);
   }
+  if (plan.witness !== undefined) restoreFleet({ world, fleet: new Fleet(world, random), random });
 }
 
 /** Whether a quorum of voters is running. */
@@ -68,6 +72,12 @@ function repeat<MemberState>(scene: Scene<MemberState>, pace: number, act: () =>
   next();
 }
 
+function troubleFleet<MemberState>(scene: Scene<MemberState>): void {
+  const { world, plan, random } = scene;
+  const [fleet, faults] = [new Fleet(world, random), fleetFaultsOf(plan, random)];
+  repeat(scene, random.pick([0.5, 2, 4]) * plan.timeout, () => random.pick(faults)({ world, fleet, random }));
+}
+
 function troubleElection<MemberState>({ world, plan, random }: Scene<MemberState>): void {
   const { elections = [], timeout } = plan;
   const election = random.pick(elections);
@@ -83,9 +93,9 @@ function troubleElection<MemberState>({ world, plan, random }: Scene<MemberState
     case "withdraw": {
       if (!machine.intent.stances.has(election)) return;
       world.command(machine, { kind: "withdraw", election });
-      const { boot } = machine;
+      const { life } = machine;
       world.timeline.after(random.between(0, 2) * timeout, () => {
-        if (machine.boot === boot) world.command(machine, entryTo(plan, election));
+        if (machine.life === life) world.command(machine, entryTo(plan, election));
       });
     }
   }

@@ -10,6 +10,8 @@ import type { Delay, Weather } from "../world/network.ts";
 import { Random } from "../world/random.ts";
 import type { WorldPlan } from "../world/world_plan.ts";
 import { FIRST_SEED_WITH_DISKS } from "../world/disks.ts";
+import { witnessOf } from "./witness_seed.ts";
+import { FIRST_SEED_WITH_WITNESS } from "../world/witness_plan.ts";
 
 /** The fault profile: all faults, none, or only 20% loss. */
 export type Treatment = "chaos" | "calm" | "lossy";
@@ -46,6 +48,32 @@ const CALM = 62_000;
 
 /** Makes the plan of a seed. */
 export function planOf(seed: number): SeedPlan {
+  const plan = fixedPlanOf(seed);
+  return seed < FIRST_SEED_WITH_WITNESS ? plan : withWitness(plan);
+}
+
+/** Turns the machines into a pool with a few to spare, and leaves the choice of voters to the members. */
+function withWitness(plan: SeedPlan): SeedPlan {
+  const { seed, interval, slew, lists } = plan;
+  // Outages are several timeouts long, so long timeouts would make a seed slow.
+  const timeout = Math.min(plan.timeout, 8 * interval);
+  const random = new Random(seed ^ 0xf1ee7);
+  const machines = machinesOf(random, isCrowd(seed) ? random.whole(11, 16) : random.pick([4, 5, 6, 9]), 0, true, slew);
+  const faultsEnd = 30 * timeout;
+  return {
+    ...{ ...plan, timeout, machines, faultsEnd, end: faultsEnd + 9 * timeout },
+    witness: witnessOf({ ...plan, timeout }, machines.length),
+    preemptAfter: plan.preemptAfter && timeout,
+    work: plan.work && plan.work * timeout / plan.timeout,
+    elections: plan.elections?.slice(0, 8),
+    ...{ quorum: "majority", quarantine: timeout, rollouts: false, disks: false },
+    lists: lists && { namesSelf: true, namesVoters: false },
+    machinePace: timeout * random.pick([1, 2, 5, 10]),
+    linkPace: timeout * random.pick([1, 2, 5, 10]),
+  };
+}
+
+function fixedPlanOf(seed: number): SeedPlan {
   const random = new Random(seed);
   const treatment = treatmentOf(seed);
   const crowd = isCrowd(seed) ? crowdOf(random) : seed % 25 === 3 ? circleOf(random) : undefined;
@@ -116,6 +144,7 @@ export function isCrowd(seed: number): boolean {
 }
 
 function treatmentOf(seed: number): Treatment {
+  if (seed >= FIRST_SEED_WITH_WITNESS) return "chaos";
   if (seed % 25 === 0) return "calm";
   return seed % 25 === 1 || seed % 100 === 52 ? "lossy" : "chaos";
 }

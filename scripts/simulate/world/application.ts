@@ -126,9 +126,9 @@ export class Applications<MemberState> {
   }
 
   #at(machine: Machine<MemberState>, time: number, act: () => void): void {
-    const { boot } = machine;
+    const { life } = machine;
     this.#world.timeline.at(time, () => {
-      if (machine.alive && machine.boot === boot) act();
+      if (machine.alive && machine.life === life) act();
     });
   }
 }

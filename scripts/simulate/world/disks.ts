@@ -8,7 +8,7 @@
 import type { SavedState, Storage } from "../../../src/core/saved_state.ts";
 import { Random } from "./random.ts";
 
-/** Machines have disks in seeds and walks from this number on. */
+/** Machines have disks in seeds and walks from this number on, unless they have a witness. */
 export const FIRST_SEED_WITH_DISKS = 1_000_000;
 
 /** The disk of one machine. A disk that is lost is replaced by another object. */

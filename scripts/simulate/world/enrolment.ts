@@ -15,7 +15,7 @@ type Peers = Extract<InputEvent, { kind: "peers" }>;
 
 /** The configuration that members share. */
 export class Enrolment {
-  /** Configurations may differ until this time. Infinity during a rollout. */
+  /** Configurations may differ until this time. Infinity during a rollout, and in a fleet with a witness. */
   settlesAt = 0;
   readonly #plan: WorldPlan;
   /** Whether all listed members always vote, in which case no voter list is passed. */
@@ -23,17 +23,20 @@ export class Enrolment {
   #list: MemberList;
   /** The longest timeout that any member may have had. */
   #longest: number;
+  /** How many pods each address has had before its present one. */
+  readonly #pods = new Map<string, number>();
 
   constructor(plan: WorldPlan) {
     this.#plan = plan;
-    const named = plan.machines.filter(({ configured }) => configured);
+    const named = plan.machines.filter(({ configured }) => configured).slice(0, plan.witness?.size);
     this.isAll = plan.lists?.namesVoters !== true && named.every(({ voter }) => voter);
     this.#list = {
       named: named.map(({ address }) => address),
-      voters: plan.machines.filter(({ voter }) => voter).map(({ address }) => address),
+      voters: named.filter(({ voter }) => voter).map(({ address }) => address),
       timeout: plan.timeout,
     };
     this.#longest = plan.timeout;
+    if (plan.witness !== undefined) this.settlesAt = Infinity;
   }
 
   /** The latest configuration. */
@@ -52,6 +55,11 @@ export class Enrolment {
     return configured && !this.#list.named.includes(address);
   }
 
+  /** Makes the machine a new pod. Its next process proves nothing about earlier ones. */
+  renewPod({ address }: MachinePlan): void {
+    this.#pods.set(address, (this.#pods.get(address) ?? 0) + 1);
+  }
+
   /** Creates a member's configuration and draws all of its random values. */
   configOf({ name, address, weight, eligible }: MachinePlan, random: Random, storage?: Storage): MemberConfig {
     // A member that finds its state knows its earlier timeout without being told.
@@ -66,7 +74,15 @@ export class Enrolment {
       sealed: true,
       seed: random.bits(),
       nonceSeed: Array.from({ length: 12 }, () => random.bits()),
+      ...this.#witnessConfigOf(address, random),
     };
+  }
+
+  #witnessConfigOf(address: string, random: Random): Partial<MemberConfig> {
+    if (this.#plan.witness === undefined) return {};
+    const { timeouts, outages, founding, hasPlaces, sealed } = this.#plan.witness;
+    const place = hasPlaces ? `pod ${this.#pods.get(address) ?? 0} at ${address}` : undefined;
+    return { timeout: random.pick(timeouts), sealed, witness: { ...random.pick(outages), founding, place } };
   }
 
   /** Returns a member's peer list. */

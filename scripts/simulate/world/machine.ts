@@ -11,6 +11,8 @@ import { keepMessage } from "../../harness/keep.ts";
 import { type View, Views } from "../../harness/views.ts";
 import { takeStep } from "../../harness/examine/examine.ts";
 import { DEFAULT_ELECTION, type ElectionName } from "../../../src/core/message/message.ts";
+import type { WitnessRecord } from "../../../src/core/message/record.ts";
+import type { MemberState as RealState } from "../../../src/core/state.ts";
 import { Intent } from "../checkers/intent.ts";
 import { MachineClock } from "./machine_clock.ts";
 import type { MemberList } from "./member_list.ts";
@@ -50,6 +52,10 @@ export class Machine<MemberState> {
   readonly clock: MachineClock;
   phase: Phase = "down";
   boot = "";
+  /** Counts its processes. With a witness, a process takes a new boot after a clock jump. */
+  life = 0;
+  /** Where its process holds its port, if that proves anything. */
+  place: string | undefined;
   /** Its disk, if it has one. */
   storage: MemberConfig["storage"];
   /** Whether a close is in progress. */
@@ -101,9 +107,16 @@ export class Machine<MemberState> {
     return this.phase !== "down";
   }
 
+  /** The record that its member has adopted. Mutants have the same state shape as the real core. */
+  get record(): WitnessRecord | undefined {
+    return (this.#state as RealState | undefined)?.witness?.recorded.record;
+  }
+
   /** Starts a member with empty memory. */
   start(time: number, config: MemberConfig): void {
     this.boot = config.boot;
+    this.life++;
+    this.place = config.witness?.place;
     this.storage = config.storage;
     this.phase = "running";
     this.closing = false;
@@ -160,6 +173,7 @@ export class Machine<MemberState> {
   }
 
   show(effect: Effect): void {
+    if (effect.kind === "reboot") this.boot = effect.boot;
     this.#views.take(effect);
     if (effect.kind === "lead" || effect.kind === "lease") this.#view = this.#views.of();
   }

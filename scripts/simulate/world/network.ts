@@ -103,6 +103,16 @@ export class Network {
     this.onLink(from, to, true);
   }
 
+  /** Adds a cut to every link between `side` and the other machines. */
+  separate(side: readonly number[]): void {
+    for (let other = 0; other < this.#size; other++) {
+      for (const one of side.includes(other) ? [] : side) {
+        this.cut(one, other);
+        this.cut(other, one);
+      }
+    }
+  }
+
   /** Removes one cut. */
   mend(from: number, to: number): void {
     const link = this.#link(from, to);

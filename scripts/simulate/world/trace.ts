@@ -13,6 +13,7 @@ import {
   type ReleasedTerm,
   type Request,
 } from "../../../src/core/message/message.ts";
+import type { WitnessRecord } from "../../../src/core/message/record.ts";
 import type { Machine } from "./machine.ts";
 
 /** A message in one line. */
@@ -119,6 +120,9 @@ export function describeEffect<MemberState>(
         : undefined;
     case "dropped":
       return verbose ? `dropped: ${effect.reason}` : undefined;
+    case "witness":
+      if (!verbose) return undefined;
+      return effect.swap === undefined ? "reads the record" : `writes ${describeRecord(effect.swap.next)}`;
     case "closed":
       return "closed";
     case "send":
@@ -126,6 +130,19 @@ export function describeEffect<MemberState>(
     case "introduced":
       return undefined;
   }
+}
+
+/** A record in one line. A voter is shown as the last part of its host, and the beginning of its boot. */
+export function describeRecord(record: WitnessRecord | null | undefined): string {
+  if (!record) return record === null ? "no record" : "no answer";
+  const { lineage, version, sets, notice, ended } = record;
+  const texts = sets.map(({ number, voters }) => {
+    const names = voters.map(({ address, boot }) =>
+      `${/\d+(?=:)/u.exec(address)}/${boot.slice(0, 4)}${ended.includes(boot) ? " ended" : ""}`
+    );
+    return `set ${number} (${names.join(", ")})`;
+  });
+  return `version ${version} of ${lineage.slice(0, 4)}: ${[...texts, ...notice ? ["notice"] : []].join(", ")}`;
 }
 
 /** Describes a command of the application. */

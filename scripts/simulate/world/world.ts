@@ -9,6 +9,7 @@ import type { InputEvent } from "../../../src/core/input.ts";
 import type { Effect } from "../../../src/core/effect.ts";
 import { DEFAULT_ELECTION, type ElectionName } from "../../../src/core/message/message.ts";
 import { BrokenInvariant } from "../../../src/core/util/invariant.ts";
+import { Alarms } from "./alarms.ts";
 import type { Core } from "./core.ts";
 import { Delivery } from "./delivery.ts";
 import { Disks } from "./disks.ts";
@@ -19,16 +20,14 @@ import { Judge } from "../checkers/judge.ts";
 import { Machine, type Outgoing, type Packet } from "./machine.ts";
 import { Network } from "./network.ts";
 import { Random } from "./random.ts";
+import { Register } from "./register.ts";
 import type { Carry, Spectator } from "./spectator.ts";
 import { Timeline } from "./timeline.ts";
-import { describeCommand, describeEffect, describeMessage } from "./trace.ts";
+import { describeCommand, describeEffect, describeMessage, describeRecord } from "./trace.ts";
 import { entriesOf, entryTo, slowly, type WorldPlan } from "./world_plan.ts";
 
 /** Called after a step's effects have been applied. It may inject faults. */
 export type Adversary<MemberState> = (machine: Machine<MemberState>, effect: Effect) => void;
-
-/** Slack for rounding when a local time is turned into a true one, in ms. */
-const ROUNDING = 1e-6;
 
 /** The shortest wait after a resignation, in timeouts. */
 const RETIREMENT = 2;
@@ -43,6 +42,7 @@ export class World<MemberState> {
   readonly machines: Machine<MemberState>[];
   readonly judge: Judge<MemberState>;
   readonly disks: Disks | undefined;
+  readonly register: Register | undefined;
   readonly faults = new Map<string, number>();
   adversary: Adversary<MemberState> | undefined;
   /** Answers a member's request to move a lead. By default it has no work to wait for. */
@@ -52,6 +52,7 @@ export class World<MemberState> {
   era = 0;
   steps = 0;
   #random: Random;
+  readonly #alarms: Alarms<MemberState>;
   readonly enrolment: Enrolment;
   #byAddress = new Map<string, Machine<MemberState>>();
 
@@ -62,6 +63,7 @@ export class World<MemberState> {
     readonly spectator: Spectator = {},
   ) {
     this.#random = new Random(plan.seed ^ 0x5eed);
+    this.#alarms = new Alarms(this.timeline, this.#random, plan.lateness, (...args) => this.#tick(...args));
     this.network = new Network(plan.machines.length, plan.weather, new Random(plan.seed ^ 0x0e7), () => this.now);
     const pace = plan.pace ?? (plan.machines.length > LOOKED_AT ? plan.machines.length : 1);
     this.machines = plan.machines.map((machine, index) => new Machine(index, machine, core, pace));
@@ -69,6 +71,10 @@ export class World<MemberState> {
     this.judge = new Judge(plan, this.machines);
     if (plan.disks === true && plan.quorum !== "none") this.disks = new Disks(plan.seed, plan.machines.length);
     this.enrolment = new Enrolment(plan);
+    this.register = plan.witness && new Register(plan.seed, plan.witness, this.timeline, (before, next) => {
+      spectator.line?.(this.now, "witness", `stores ${describeRecord(next)}`);
+      this.judge.records!.stored(before, next, this.now);
+    });
     const nameOf = (index: number): string => this.machines[index]?.plan.name ?? "";
     const { linked } = spectator;
     if (linked) this.network.onLink = (from, to, cut) => linked(nameOf(from), nameOf(to), cut, this.now);
@@ -78,15 +84,16 @@ export class World<MemberState> {
     return this.timeline.now;
   }
 
-  /** The voters in the latest configuration. */
+  /** The voters in the latest configuration, or in the stored record. */
   get voters(): Machine<MemberState>[] {
-    const { voters } = this.enrolment.list;
+    const recorded = this.register?.record?.sets.at(-1)?.voters.map(({ address }) => address);
+    const voters = recorded ?? this.enrolment.list.voters;
     return this.machines.filter(({ plan }) => voters.includes(plan.address));
   }
 
   /** The number of votes that a leader needs. */
   get quorum(): number {
-    return quorumOf(this.plan.quorum, this.enrolment.list.voters.length);
+    return quorumOf(this.plan.quorum, this.voters.length);
   }
 
   /** Returns the running members that want to lead an election, and are allowed to. */
@@ -186,7 +193,7 @@ export class World<MemberState> {
     // A runtime may run its timers or read its socket first.
     if (this.#random.chance(0.5)) waiting.unshift({ kind: "tick" });
     this.#catchUp(machine, waiting);
-    if (machine.phase === "running") this.#planTick(machine);
+    if (machine.phase === "running") this.#alarms.set(machine);
   }
 
   /**
@@ -197,9 +204,9 @@ export class World<MemberState> {
     if (machine.phase !== "running" || machine.blocked) return;
     this.fault("block", machine.plan.name, `neither sends nor receives for ${duration.toFixed(0)} ms`);
     machine.blocked = true;
-    const { boot } = machine;
+    const { life } = machine;
     this.timeline.after(duration, () => {
-      if (machine.blocked && machine.boot === boot) this.#unblock(machine);
+      if (machine.blocked && machine.life === life) this.#unblock(machine);
     });
   }
 
@@ -213,12 +220,18 @@ export class World<MemberState> {
 
   /** Processes queued events until none remain or the machine stops again. */
   #catchUp(machine: Machine<MemberState>, waiting: InputEvent[]): void {
-    const { boot, spell } = machine;
+    const { life, spell } = machine;
     let next = 0;
-    while (next < waiting.length && machine.boot === boot && machine.spell === spell && !machine.blocked) {
+    while (next < waiting.length && machine.life === life && machine.spell === spell && !machine.blocked) {
       this.#handle(machine, waiting[next++]!);
     }
-    if (machine.alive && machine.boot === boot) machine.inbox.unshift(...waiting.slice(next));
+    if (machine.alive && machine.life === life) machine.inbox.unshift(...waiting.slice(next));
+  }
+
+  /** Cuts all links between `side` and the other machines. */
+  separate(side: readonly Machine<MemberState>[]): void {
+    this.network.separate(side.map(({ index }) => index));
+    this.fault("separation", "network", `cut off: ${side.map(({ plan }) => plan.name).join(" ")}`);
   }
 
   /** Sets the wall clock forward, or back. */
@@ -236,7 +249,7 @@ export class World<MemberState> {
     machine.clock.setRates(this.now, rate, wallRate);
     this.judge.changed(machine, this.now);
     this.#notice(machine);
-    this.#replanTick(machine);
+    this.#alarms.reset(machine);
   }
 
   #notice(machine: Machine<MemberState>): void {
@@ -279,16 +292,16 @@ export class World<MemberState> {
         machine.intent.standAside(event.election ?? DEFAULT_ELECTION, this.now + slowly(this.plan, aside));
       }
     }
-    const { boot } = machine;
+    const { life } = machine;
     for (const effect of effects) this.#carryOut(machine, effect);
     this.#notice(machine);
-    if (!machine.alive || machine.boot !== boot) return;
+    if (!machine.alive || machine.life !== life) return;
     if (this.adversary !== undefined) {
       for (const effect of effects) this.adversary(machine, effect);
     }
-    if (machine.phase === "running" && machine.boot === boot) this.#planTick(machine);
+    if (machine.phase === "running" && machine.life === life) this.#alarms.set(machine);
     for (const effect of effects) {
-      if (effect.kind === "relocate" && machine.boot === boot) this.relocate(machine, effect);
+      if (effect.kind === "relocate" && machine.life === life) this.relocate(machine, effect);
     }
   }
 
@@ -318,12 +331,22 @@ export class World<MemberState> {
       const text = describeEffect(effect, machine, this.now, this.spectator.verbose === true);
       if (text !== undefined) this.spectator.line(this.now, machine.plan.name, text);
     }
+    if (effect.kind === "witness") return this.#ask(machine, effect);
     machine.show(effect);
     this.judge.effect(machine, effect, this.now);
     if (effect.kind === "closed") {
       machine.stop();
       this.judge.stopped(machine);
     }
+  }
+
+  #ask(machine: Machine<MemberState>, { ticket, swap }: Extract<Effect, { kind: "witness" }>): void {
+    const { life } = machine;
+    this.register!.ask(machine.index, swap, (record) => {
+      if (!machine.alive || machine.life !== life) return;
+      if (this.spectator.verbose) this.spectator.line?.(this.now, machine.plan.name, `gets ${describeRecord(record)}`);
+      this.#receive(machine, { kind: "witness", ticket, record });
+    });
   }
 
   #send(machine: Machine<MemberState>, { address, cookie, message }: Outgoing): void {
@@ -353,33 +376,11 @@ export class World<MemberState> {
     if (receiver.alive && era === this.era) this.#receive(receiver, packet);
   }
 
-  #replanTick(machine: Machine<MemberState>): void {
-    machine.tickAt = Infinity;
-    if (machine.phase === "running") this.#planTick(machine);
-  }
-
-  /** Schedules the next tick. An early tick is rescheduled only when it fires, which keeps the queue short. */
-  #planTick(machine: Machine<MemberState>): void {
-    const due = Math.max(this.now, machine.clock.whenMonotonic(machine.wakeAt()) + ROUNDING);
-    if (due >= machine.tickAt || due === Infinity) return;
-    const late = this.plan.lateness > 0 ? this.#random.unit() ** 4 * this.plan.lateness : 0;
-    const time = due + late;
-    if (time >= machine.tickAt) return;
-    machine.tickAt = time;
-    this.timeline.at(time, () => {
-      if (machine.tickAt !== time || machine.phase !== "running") return;
-      machine.tickAt = Infinity;
-      const local = machine.clock.monotonicAt(this.now);
-      if (machine.wakeAt() > local) this.#planTick(machine);
-      else this.#tick(machine, local);
-    });
-  }
-
   #tick(machine: Machine<MemberState>, local: number): void {
-    const { boot } = machine;
+    const { life } = machine;
     this.judge.ticks(machine, this.now);
     this.#handle(machine, { kind: "tick" });
-    if (machine.phase === "running" && machine.boot === boot && machine.wakeAt() <= local) {
+    if (machine.phase === "running" && machine.life === life && machine.wakeAt() <= local) {
       throw new Failure(this.now, "busy", `${machine.plan.name}: wakeAt is not in the future after a tick`);
     }
   }

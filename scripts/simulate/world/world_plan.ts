@@ -7,6 +7,7 @@
 import type { InputEvent } from "../../../src/core/input.ts";
 import type { MachinePlan } from "./machine.ts";
 import type { Weather } from "./network.ts";
+import type { WitnessPlan } from "./witness_plan.ts";
 
 /** A cluster to simulate. */
 export interface WorldPlan {
@@ -30,6 +31,8 @@ export interface WorldPlan {
   readonly base?: number;
   /** Whether members keep their votes on disk. Defaults to false. */
   readonly disks?: boolean;
+  /** Present if a witness records the voters. */
+  readonly witness?: WitnessPlan;
   readonly weather: Weather;
   /** Datagrams buffered for a stopped machine. The rest are dropped. */
   readonly socketBuffer: number;
