@@ -197,7 +197,11 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "a leader does not ask again",
-    changes: [{ of: "ask", instead: "(real, self, all) => leadIn(self) === undefined && real(self, all)" }],
+    changes: [{
+      of: "ask",
+      in: "election/requests",
+      instead: "(real, self, all) => leadIn(self) === undefined && real(self, all)",
+    }],
   },
   {
     bug: "a leader asks only those voters whose turn it is to be pinged",
