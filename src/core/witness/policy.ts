@@ -101,7 +101,7 @@ function chooseChange(self: WitnessState, record: WitnessRecord, leads: boolean)
   if (rest.length < record.sets.length) return { keep: rest, notice: false };
   // New voters need a moment to answer. A member that reaches only the witness must not disturb them all the time.
   const mayAnnounce = now >= Math.max(self.currentSince + config.timeout, self.noticeAt + current.outage);
-  return isStuck && mayAnnounce && !keep.every((set) => hasHalf(self, set)) ? { keep, notice: true } : undefined;
+  return isStuck && mayAnnounce && !keep.every((set) => hasHalf(self, set)) ? { keep: rest, notice: true } : undefined;
 }
 
 /** Whether half of a set answers or has moved on, so that it blocks no lease once it is outgoing. */
