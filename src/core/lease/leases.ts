@@ -139,7 +139,7 @@ function countLease(self: LeaseState, lease: Lease): boolean {
   if (from === undefined) return false;
   const { record, confirmedAt } = voters.recorded ?? {};
   const set = record && currentOf(record);
-  const length = leaseLength(Math.min(config.timeout, set?.timeout ?? Infinity), config.drift);
+  const length = leaseLength(config.timeout, config.drift);
   let [deadline, wallDeadline] = [from.now + length, from.wall + length];
   if (set !== undefined) {
     if (confirmedAt === undefined) return false;
@@ -156,16 +156,21 @@ function countLease(self: LeaseState, lease: Lease): boolean {
   return true;
 }
 
-function supportedSince(
-  { proposer, context }: LeaseState,
-  lease: Lease,
-  address: string,
-  boot?: Boot,
-): SendTime | undefined {
+function supportedSince(self: LeaseState, lease: Lease, address: string, boot?: Boot): SendTime | undefined {
+  const { proposer, context } = self;
   const known = lease.voters.includes(address) ? proposer.acknowledgements.get(address) : undefined;
   if (known === undefined) return undefined;
-  if (boot !== undefined) return known.boot === boot ? known.sentAt : undefined;
+  if (boot !== undefined) return known.boot === boot ? withinSet(self, known.sentAt) : undefined;
   return context.voters.set.isOutgoing(address) && lease.kept.has(known.boot) ? proposer.newest : known.sentAt;
+}
+
+/** Backdates a request so far that its votes count for no longer than the current set's timeout. */
+export function withinSet({ context: { config, voters } }: LeaseState, sentAt: SendTime): SendTime {
+  const record = voters.recorded?.record;
+  if (record === undefined) return sentAt;
+  const backdated = leaseLength(config.timeout - currentOf(record).timeout, config.drift);
+  const more = backdated - sentAt.backdated;
+  return more > 0 ? { now: sentAt.now - more, wall: sentAt.wall - more, backdated } : sentAt;
 }
 
 /**

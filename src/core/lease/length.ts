@@ -11,6 +11,8 @@ import type { MemberConfig } from "../input.ts";
 export interface SendTime {
   readonly now: number;
   readonly wall: number;
+  /** How much earlier this is than the true time, because the request was for a shorter lease. */
+  readonly backdated: number;
 }
 
 /** Returns a lease's length in ms: that of the promise, minus the allowance for clock drift. */

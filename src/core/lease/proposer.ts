@@ -9,7 +9,7 @@ import type { RecordStatus } from "../message/record.ts";
 import { confirm, mayCount } from "../voters/recorded.ts";
 import { type Claimant, voteForSelf } from "./acceptor.ts";
 import { claimOf } from "./candidacy.ts";
-import { assignLease, reviewLeases, voidVotes } from "./leases.ts";
+import { assignLease, reviewLeases, voidVotes, withinSet } from "./leases.ts";
 import { leaseLength, type SendTime } from "./length.ts";
 import { type Acknowledgement, type Candidacy, isWithholding, type LeaseState } from "./state.ts";
 import { support } from "./support.ts";
@@ -21,7 +21,7 @@ import { support } from "./support.ts";
 export function openRequest(self: LeaseState, length: number): SendTime {
   const { proposer, context: { now, wall, config } } = self;
   const shorter = leaseLength(config.timeout - length, config.drift);
-  const sentAt = { now: now - shorter, wall: wall - shorter };
+  const sentAt = { now: now - shorter, wall: wall - shorter, backdated: shorter };
   proposer.length = length;
   proposer.newest = sentAt;
   if (config.quorum !== "none") proposer.lastAt = now;
@@ -104,7 +104,7 @@ function acknowledge(
     if (told.sequence <= known.sequence) return NONE;
     known.sequence = told.sequence;
     // A request for a shorter lease is backdated, but takes back nothing that was promised before.
-    if (told.sentAt.now >= known.sentAt.now) known.sentAt = told.sentAt;
+    if (withinSet(self, told.sentAt).now >= withinSet(self, known.sentAt).now) known.sentAt = told.sentAt;
     return NONE;
   }
   if (known !== undefined && told.sequence <= known.sequence) return undefined;

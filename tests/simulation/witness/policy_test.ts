@@ -1,3 +1,4 @@
+import { assert, assertEquals } from "@std/assert";
 import { Stage, TIMEOUT } from "./stage.ts";
 
 Deno.test("a member writes a notice for an outgoing set when the current one has lapsed", () => {
@@ -11,4 +12,18 @@ Deno.test("a member writes a notice for an outgoing set when the current one has
   stage.run(2 * TIMEOUT);
   stage.free.add(c);
   stage.takesOver(c);
+});
+
+Deno.test("a member leads among voters whose timeout is half of its own", () => {
+  const timeouts = [TIMEOUT];
+  const stage = new Stage({ witness: { timeouts }, machines: [{}, { eligible: false }, { eligible: false }] });
+  const { a, b, world } = stage;
+  world.crash(b);
+  timeouts[0] = TIMEOUT / 2;
+  world.start(b);
+  stage.run(200);
+  stage.found([a, b], { timeout: TIMEOUT / 2 });
+  stage.run(2 * TIMEOUT);
+  assert(a.believes(world.now), "a should still lead");
+  assertEquals(world.judge.elections, 1);
 });
