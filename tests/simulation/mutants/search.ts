@@ -10,13 +10,16 @@ import { runSeed } from "../../../scripts/simulate/run_seed.ts";
 import { isCrowd } from "../../../scripts/simulate/faults/seed_plan.ts";
 import { seedsFrom } from "../../../scripts/simulate/sweep.ts";
 import * as core from "../../../src/core/step.ts";
+import { playScene, SCENES } from "../witness/scenes.ts";
 
 /** Where to look for a failure. */
 export interface Search {
   /** Seeds to try before the others. */
   readonly first?: readonly number[];
   /** How many seeds to try, from 1. */
-  readonly count: number;
+  readonly count?: number;
+  /** A scene with a witness, to play instead of any seeds. */
+  readonly scene?: keyof typeof SCENES;
   /** By default each seed runs as a seed of the sweep and as a walk. */
   readonly only?: "walks" | "seeds" | "crowds";
   /** Ignores the failures of all other checks. */
@@ -30,7 +33,13 @@ export interface Finding {
   readonly text: string;
 }
 
-function search({ first = [], count, only, check }: Search): Finding | null {
+function search({ first = [], count = 0, scene, only, check }: Search): Finding | null {
+  if (scene !== undefined) {
+    // The earlier checks would keep the scene from getting as far as two leaders.
+    const checks = { checksInvariants: check === "invariant", witness: { checksLemma: check === "dropped-set" } };
+    const failure = playScene({ ...SCENES[scene], ...checks });
+    return failure === undefined ? null : { seed: 0, check: failure.check, text: failure.message };
+  }
   const runs = { walks: [runWalk], seeds: [runSeed], crowds: [runSeed], all: [runWalk, runSeed] }[only ?? "all"];
   for (const seed of [...first, ...seedsFrom(1, count)]) {
     if (only === "crowds" && !isCrowd(seed)) continue;

@@ -1,0 +1,191 @@
+/**
+ * Weakenings of the safety rules of a witness. Each names the scene that finds it.
+ *
+ * @module
+ */
+
+import type { Check } from "../../../scripts/simulate/checkers/failure.ts";
+import type { SCENES } from "../witness/scenes.ts";
+import type { Change, Mutant } from "./mutant.ts";
+
+/** A weakened rule, and how it shows. */
+export interface Weakening extends Pick<Mutant, "bug" | "changes"> {
+  readonly scene: keyof typeof SCENES;
+  /** Defaults to two leaders. */
+  readonly check?: Check;
+}
+
+/** Makes leases count with another outage than that of the current set. */
+function outageOf(outage: string): Change {
+  return { of: "countLease", swap: ["currentOf", `((record) => ({ ...currentOf(record), outage: ${outage} }))`] };
+}
+
+export const WITNESS: readonly Weakening[] = [
+  {
+    bug: "a restarted process keeps its place as a voter",
+    changes: [{ of: "configurationFor", instead: "(real, ...args) => ({ ...real(...args), boots: undefined })" }],
+    scene: "a voter that restarts on the other side",
+  },
+  {
+    bug: "a record is adopted before it is stored",
+    changes: [{
+      of: "ask",
+      in: "witness/requests",
+      instead: "(real, self, next) => { real(self, next); if (next?.version > 1) " +
+        "takeFromWitness(self.recorded, next, { sentAt: { now: -Infinity, wall: -Infinity } }, self.context); }",
+    }],
+    scene: "a move that is never stored",
+    check: "dropped-set",
+  },
+  {
+    bug: "an older version is adopted",
+    changes: [{
+      of: "isNewer",
+      in: "voters/recorded",
+      instead: "(real, { record }, { lineage, version }) => lineage === record?.lineage && version !== record.version",
+    }],
+    scene: "an answer from before a move",
+  },
+  {
+    bug: "votes count although the voter's record is newer",
+    changes: [{ of: "mayCount", without: ["version"] }],
+    scene: "a move that the leader is not told of",
+    check: "dropped-set",
+  },
+  {
+    bug: "messages of another lineage count",
+    changes: [{ of: "isKin", in: "voters/recorded", instead: "(real, { record }) => record !== undefined" }],
+    scene: "a deletion that the leader does not see",
+    check: "dropped-set",
+  },
+  {
+    bug: "a late answer changes the lineage",
+    changes: [{
+      of: "takeFromWitness",
+      instead: "(real, self, stored, ticket, at) => real(self, stored, { ...ticket, adoptions: self.adoptions }, at)",
+    }],
+    scene: "an answer from before a deletion",
+  },
+  {
+    bug: "half of the current set is enough",
+    changes: [{ of: "followRecord", swap: ["quorumOf", "((_, size) => halfOf(size))"] }],
+    scene: "two voters that are cut off from each other",
+  },
+  {
+    bug: "one vote less from an outgoing set is enough",
+    changes: [{ of: "followRecord", swap: ["halfOf", "((size) => Math.max(1, halfOf(size) - 1))"] }],
+    scene: "a move by a minority",
+  },
+  {
+    bug: "a vote counts beyond the set's timeout",
+    changes: [{ of: "withinSet", instead: "(real, self, sentAt) => sentAt" }],
+    scene: "a move from a set with a shorter timeout",
+    check: "dropped-set",
+  },
+  { bug: "leases ignore the outage", changes: [outageOf("Infinity")], scene: "a notice" },
+  {
+    bug: "the outage has no allowance for drift",
+    changes: [outageOf("currentOf(record).outage / (1 - config.drift)")],
+    scene: "a notice",
+  },
+  { bug: "a notice confirms the record", changes: [{ of: "takeFromWitness", without: ["notice"] }], scene: "a notice" },
+  {
+    bug: "a read counts from its receipt",
+    changes: [{ of: "takeFromWitness", swap: ["confirm", "((self, _, age, at) => confirm(self, at, age, at))"] }],
+    scene: "a notice while answers are slow",
+  },
+  {
+    bug: "a relayed age counts from its receipt",
+    changes: [{ of: "countAnswer", swap: ["confirm", "((self, _, age, at) => confirm(self, at, age, at))"] }],
+    scene: "a notice while only a distant voter reaches the witness",
+  },
+  {
+    bug: "a set lapses when one voter less has moved on",
+    changes: [{ of: "reviewMoves", swap: ["halfOf", "((size) => Math.max(1, halfOf(size) - 1))"] }],
+    scene: "a move by a minority",
+  },
+  {
+    bug: "a set lapses half a timeout after its voters have moved on",
+    changes: [{ of: "outvotedAt", instead: "(real, self, set) => real(self, set) - set.timeout / 2" }],
+    scene: "a move",
+    check: "dropped-set",
+  },
+  {
+    bug: "silence counts as an end",
+    changes: [{
+      of: "reviewWitness",
+      instead: "(real, self, isPacket) => { for (const { alive, boot } of self.membership.peers.values()) " +
+        "if (!alive) noteEnded(self.recorded, boot); real(self, isPacket); }",
+    }],
+    scene: "a move by a minority",
+  },
+  {
+    bug: "a voter that has ended still votes",
+    changes: [
+      {
+        of: "close",
+        in: "core/closing",
+        instead: "(real, self, how) => { real(self, how); endOwn(self.witness, self.witness.boot); }",
+      },
+      { of: "support", without: ["ended", "not-a-voter"] },
+    ],
+    scene: "a voter that closes",
+  },
+  {
+    bug: "the outage of the current set serves for all sets",
+    changes: [{
+      of: "lapsesAt",
+      instead: "(real, self, set) => real(self, { ...set, outage: self.record.sets.at(-1).outage })",
+    }],
+    scene: "a notice on sets with different outages",
+  },
+  {
+    bug: "the wait of a notice starts with the request",
+    changes: [{
+      of: "takeFromWitness",
+      instead: "(real, self, stored, ticket, at) => { real(self, stored, ticket, at); " +
+        "if (self.baseAt === at.now) self.baseAt = ticket.sentAt.now; }",
+    }],
+    scene: "a notice that is slow to arrive",
+  },
+  {
+    bug: "the wait of a notice survives a new version",
+    changes: [{
+      of: "examine",
+      instead:
+        "(real, self, stored, now) => real(self, stored, self.base?.notice && stored?.notice ? self.baseAt : now)",
+    }],
+    scene: "a notice that is removed and written again",
+  },
+  {
+    bug: "a blank stands for half an outage",
+    changes: [{ of: "blankEnds", instead: "(real, self, outage) => real(self, outage) - outage / 2" }],
+    scene: "a deletion",
+  },
+  {
+    bug: "a record has no floor",
+    changes: [{ of: "floorOf", instead: "() => 0" }],
+    scene: "a leader that closes with a token ahead of all clocks",
+    check: "token",
+  },
+  {
+    bug: "the same port in another place proves an end",
+    changes: [{ of: "placeOf", instead: '(real, config, address) => real({ place: "anywhere" }, address)' }],
+    scene: "a notice",
+  },
+  {
+    bug: "a lead moves to a lease that only kept its deadline",
+    changes: [{
+      of: "moveLead",
+      swap: ["countLease", "((self, lease) => countLease(self, lease) || lease.deadline > self.context.now)"],
+    }],
+    scene: "a lease that keeps its deadline beside a lead with other votes",
+    check: "stale",
+  },
+  {
+    bug: "a lease goes on counting a voter whose votes are void",
+    changes: [{ of: "voidVotes", instead: "() => {}" }],
+    scene: "a lease that keeps its deadline beside a lead with other votes",
+    check: "invariant",
+  },
+];
