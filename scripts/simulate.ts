@@ -8,6 +8,7 @@ import * as core from "../src/core/step.ts";
 import { carryOf } from "./simulate/world/carry.ts";
 import { runWalk } from "./simulate/explore/run_walk.ts";
 import { walkPlanOf } from "./simulate/explore/walk_plan.ts";
+import { reportFleet } from "./simulate/fleet/report.ts";
 import { runSeed } from "./simulate/run_seed.ts";
 import { simulateScale } from "./simulate/scale/scale.ts";
 import { planOf } from "./simulate/faults/seed_plan.ts";
@@ -20,6 +21,7 @@ import { DEFAULT_PORT } from "./harness/serve_page.ts";
 const USAGE = `Usage: deno task simulate [--explore] [--seeds N] [--from S] [--workers W]
        deno task simulate [--explore] --seed S [--verbose]
        deno task simulate --seed S --ui [--port P]
+       deno task simulate --fleet [--seeds N] [--from S]
        deno task simulate --scale [--help]
 
 Simulates clusters with random faults in virtual time. Exits with 1 if a promise is broken.
@@ -33,6 +35,7 @@ Simulates clusters with random faults in virtual time. Exits with 1 if a promise
   --verbose     adds every datagram to the trace
   --ui          replays the seed in the browser
   --port P      the page's port on 127.0.0.1 (${DEFAULT_PORT})
+  --fleet       measures a Deployment with a witness in each scene, once for each seed
   --scale       runs experiments with large clusters`;
 
 interface Options {
@@ -44,6 +47,7 @@ interface Options {
   ui: boolean;
   /** Whether to run random walks. */
   explore: boolean;
+  fleet: boolean;
   port: number;
 }
 
@@ -57,6 +61,7 @@ export function parseArguments(args: readonly string[]): Options {
     verbose: false,
     ui: false,
     explore: false,
+    fleet: false,
     port: DEFAULT_PORT,
   };
   for (let index = 0; index < args.length; index++) {
@@ -82,10 +87,13 @@ export function parseArguments(args: readonly string[]): Options {
   if (options.ui && options.explore) {
     throw new RangeError(`Cannot simulate: "--ui" cannot be combined with "--explore"\n${USAGE}`);
   }
+  if (options.fleet && (options.explore || options.seed !== undefined || options.workers > 1 || options.seeds === 0)) {
+    throw new RangeError(`Cannot simulate: "--fleet" takes only "--from", and "--seeds" of at least 1\n${USAGE}`);
+  }
   return options;
 }
 
-const FLAGS = { "--verbose": "verbose", "--ui": "ui", "--explore": "explore" } as const;
+const FLAGS = { "--verbose": "verbose", "--ui": "ui", "--explore": "explore", "--fleet": "fleet" } as const;
 
 function isFlag(name: string | undefined): name is keyof typeof FLAGS {
   return name !== undefined && Object.hasOwn(FLAGS, name);
@@ -200,6 +208,7 @@ async function main(args: readonly string[]): Promise<number> {
     return 2;
   }
   const { seed, verbose, ui, explore, port } = options;
+  if (options.fleet) return reportFleet([...seedsFrom(options.from, options.seeds)]) ? 0 : 1;
   if (seed === undefined) return await sweepAll(options) ? 0 : 1;
   try {
     return (ui ? await show(seed, port) : replay(seed, explore, verbose)) ? 0 : 1;

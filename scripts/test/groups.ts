@@ -30,6 +30,8 @@ export const REST: readonly Rest[] = [
     why: "runs seeds, walks or tests for each planted bug",
   },
   { path: "tests/simulation/disks_test.ts", why: "seeds and walks in which members have disks", isNightly: true },
+  { path: "tests/simulation/witness/mutants_test.ts", why: "a process for each weakened rule of the witness" },
+  { path: "tests/simulation/witness/long_sweep_test.ts", why: "a thousand more runs with a witness", isNightly: true },
   { path: "tests/sweeps/liveness_test.ts", why: "hundreds of topologies of one-way cuts" },
   { path: "tests/sweeps/named_scale_test.ts", why: "ten thousand elections", isNightly: true },
   { path: "tests/simulation/long_sweep_test.ts", why: "800 more seeds", isNightly: true },

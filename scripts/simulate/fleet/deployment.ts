@@ -1,0 +1,116 @@
+/**
+ * A Deployment at the default timing, and the time for which it has no leader. Times are in ms.
+ *
+ * @module
+ */
+
+import { DEFAULTS } from "../../../src/base/limits.ts";
+import * as core from "../../../src/core/step.ts";
+import { clusterPlan } from "../scale/cluster_plan.ts";
+import { carryOf } from "../world/carry.ts";
+import { Fleet } from "../world/fleet.ts";
+import type { Machine } from "../world/machine.ts";
+import { Random } from "../world/random.ts";
+import type { Spectator } from "../world/spectator.ts";
+import { PROMPT_SERVICE } from "../world/witness_plan.ts";
+import { World } from "../world/world.ts";
+import type { WorldPlan } from "../world/world_plan.ts";
+
+export type Pod = Machine<core.MemberState>;
+
+/** The longest time that discovery takes to tell a member of a change. */
+const DISCOVERY = 100;
+/** The longest time that a scene waits for anything. */
+const PATIENCE = 3 * DEFAULTS.outage;
+
+/** Returns the plan of a cluster of at most `machines` members with fixed voters, and with the default `drift`. */
+export function fixedPlan(machines: number, seed: number): WorldPlan {
+  return { ...clusterPlan(machines, seed), drift: DEFAULTS.drift, quorum: "majority", pace: 100 };
+}
+
+/** A world with a witness and no pods yet. */
+export class Deployment {
+  readonly world: World<core.MemberState>;
+  readonly fleet: Fleet<core.MemberState>;
+  readonly random: Random;
+  /** Since the last `measure`: the leaders that were closed. */
+  ended = 0;
+  readonly #ready = new Set<string>();
+  #vacant = 0;
+  #vacantSince: number | undefined = 0;
+
+  constructor(machines: number, seed: number, line?: Spectator["line"]) {
+    const { outage, loneOutage, timeout } = DEFAULTS;
+    const witness = {
+      ...{ size: 0, timeouts: [timeout], outages: [{ outage, loneOutage }], founding: "when-heard" as const },
+      ...{ hasPlaces: true, sealed: true, discovery: DISCOVERY, service: PROMPT_SERVICE, erases: false },
+    };
+    this.world = new World({ ...fixedPlan(machines, seed), witness }, core, carryOf(0), {
+      line,
+      noticed: () => this.#look(),
+      told: ({ boot }, effect) => {
+        if (effect.kind === "readiness" && effect.ready) this.#ready.add(boot);
+      },
+    });
+    this.random = new Random(seed ^ 0xde9);
+    this.fleet = new Fleet(this.world, this.random);
+  }
+
+  get leader(): Pod | undefined {
+    return this.world.judge.believers(this.world.now)[0];
+  }
+
+  /** The time without a leader since the last `measure`. */
+  get vacancy(): number {
+    return this.#vacant + this.world.now - (this.#vacantSince ?? this.world.now);
+  }
+
+  /** Begins to count the time without a leader, and the requests to the witness. */
+  measure(): void {
+    this.ended = this.#vacant = 0;
+    this.#vacantSince = this.leader === undefined ? this.world.now : undefined;
+    Object.assign(this.world.register!.counts, { reads: 0, writes: 0, stored: 0 });
+  }
+
+  run(ms: number): void {
+    this.world.timeline.runUntil(this.world.now + ms);
+  }
+
+  /** Runs until a condition holds. Throws if it never does. */
+  until(holds: () => boolean): void {
+    for (const end = this.world.now + PATIENCE; !holds(); this.run(10)) {
+      if (this.world.now > end) throw new Error(`The scene waits in vain for ${holds}`);
+    }
+  }
+
+  /** Starts pods at the same moment. */
+  add(count: number): Pod[] {
+    return Array.from({ length: count }, () => this.fleet.add()!);
+  }
+
+  /** Closes pods at the same moment. */
+  close(pods: readonly Pod[]): void {
+    if (pods.some((pod) => pod === this.leader)) this.ended++;
+    for (const pod of pods) this.fleet.close(pod);
+  }
+
+  /** Picks that many pods at random. */
+  some(count: number): Pod[] {
+    return this.random.shuffle(this.fleet.pods).slice(0, count);
+  }
+
+  isReady({ boot }: Pod): boolean {
+    return this.#ready.has(boot);
+  }
+
+  /** Runs until there is a leader, and for ten timeouts more. */
+  settle(): void {
+    this.until(() => this.leader !== undefined);
+    this.run(10 * DEFAULTS.timeout);
+  }
+
+  #look(): void {
+    this.#vacant = this.vacancy;
+    this.#vacantSince = this.leader === undefined ? this.world.now : undefined;
+  }
+}

@@ -1,0 +1,30 @@
+/**
+ * `deno task simulate --fleet`: what a Deployment with a witness costs, and how long it is without a leader.
+ *
+ * @module
+ */
+
+import { greatest, median } from "../../harness/statistics.ts";
+import { table } from "../../harness/table.ts";
+import { measureCrowd, type Measured, measureScene, measureSteady } from "./measure.ts";
+import { FLEET_SCENES } from "./scenes.ts";
+
+/** Measures everything once for each seed, and prints it. Returns whether all bounds are met. */
+export function reportFleet(seeds: readonly number[]): boolean {
+  console.log(`${seeds.length} seeds, each figure as median (worst)\n`);
+  const scenes = [...FLEET_SCENES.map((scene) => measureScene(scene, seeds)), measureCrowd(seeds)];
+  const steady = measureSteady(seeds);
+  for (const rows of [scenes, [steady]]) console.log(`${tableOf(rows).join("\n")}\n`);
+  const missed = [...scenes, steady].flatMap(({ name, missed }) => missed.map((text) => `MISSED: ${name}: ${text}`));
+  console.log(missed.length === 0 ? "all promises held" : missed.join("\n"));
+  return missed.length === 0;
+}
+
+function tableOf(rows: readonly Measured[]): string[] {
+  const short = (value: number): number => Number(value.toFixed(value < 10 ? 2 : 1));
+  const cellOf = (values: readonly number[]): string => `${short(median(values))} (${short(greatest(values))})`;
+  return table(
+    ["scene", ...Object.keys(rows[0]!.figures)],
+    rows.map(({ name, figures }) => [name, ...Object.values(figures).map(cellOf)]),
+  );
+}

@@ -1,0 +1,48 @@
+/**
+ * The sweeps and measurements with a witness, of which every change runs a few and the nightly run many.
+ *
+ * @module
+ */
+
+import { assertEquals, assertGreater } from "@std/assert";
+import { runWalk } from "../../../scripts/simulate/explore/run_walk.ts";
+import { measureCrowd, measureScene, measureSteady } from "../../../scripts/simulate/fleet/measure.ts";
+import { FLEET_SCENES } from "../../../scripts/simulate/fleet/scenes.ts";
+import { runSeed } from "../../../scripts/simulate/run_seed.ts";
+import { include, noTotals, replayCommand, seedsFrom } from "../../../scripts/simulate/sweep.ts";
+import { carryOf } from "../../../scripts/simulate/world/carry.ts";
+import { FIRST_SEED_WITH_WITNESS } from "../../../scripts/simulate/world/witness_plan.ts";
+import * as core from "../../../src/core/step.ts";
+
+const FAULTS = ["new pod", "deleted pod", "crash", "close", "offline", "slow witness", "lag", "erase", "stored"];
+
+/** Registers a test of `count` seeds or walks. It skips the first `from`. */
+export function testSweep(kind: "seeds" | "walks", from: number, count: number): void {
+  const first = FIRST_SEED_WITH_WITNESS + from;
+  Deno.test(`every promise holds with a witness in ${kind} ${first} to ${first + count - 1}`, () => {
+    const totals = noTotals();
+    for (const seed of seedsFrom(first, count)) {
+      const outcome = (kind === "walks" ? runWalk : runSeed)(core, seed, carryOf(seed));
+      assertEquals(outcome.failure?.text, undefined, replayCommand(seed, kind === "walks"));
+      include(totals, outcome);
+    }
+    assertGreater(totals.elections, count, "elections");
+    for (const fault of FAULTS) assertGreater(totals.faults[fault] ?? 0, 0, `events of the kind "${fault}"`);
+  });
+}
+
+/** Registers a test of each scene and cost of a Deployment, over that many seeds. */
+export function testFleet(count: number): void {
+  const seeds = [...seedsFrom(0, count)];
+  for (const scene of FLEET_SCENES) {
+    Deno.test(`a leader is missing no longer than allowed in ${count} runs: ${scene.name}`, () => {
+      assertEquals(measureScene(scene, seeds).missed, []);
+    });
+  }
+  Deno.test(`three steady members seldom read, never write and send few packets in ${count} runs`, () => {
+    assertEquals(measureSteady(seeds).missed, []);
+  });
+  Deno.test(`a hundred members that start at once settle with few writes in ${count} runs`, () => {
+    assertEquals(measureCrowd(seeds).missed, []);
+  });
+}

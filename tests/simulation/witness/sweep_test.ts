@@ -1,0 +1,16 @@
+import { assertEquals } from "@std/assert";
+import { measureScene } from "../../../scripts/simulate/fleet/measure.ts";
+import { FLEET_SCENES } from "../../../scripts/simulate/fleet/scenes.ts";
+import { testFleet, testSweep } from "./parts.ts";
+
+// Many more are in long_sweep_test.ts.
+testSweep("seeds", 0, 10);
+testSweep("walks", 0, 30);
+testFleet(1);
+
+Deno.test("a scene reports each bound that it misses", () => {
+  const scene = FLEET_SCENES.find(({ name }) => name === "Of 2, the leader dies")!;
+  for (const bounds of [{ median: 100 }, { worst: 100 }, { perLeader: 5000 }]) {
+    assertEquals(measureScene({ ...scene, bounds }, [0]).missed.length, 1, JSON.stringify(bounds));
+  }
+});
