@@ -62,6 +62,12 @@ export function stayingPeers(self: WitnessState): Peer[] {
   });
 }
 
+/** Returns this member's turn among those that stay and are within reach. They go in the order of their addresses. */
+export function turnAmongPeers(self: WitnessState): number {
+  const { address } = self.context.config;
+  return stayingPeers(self).filter((peer) => peer.address < address && reachesPeer(self, peer)).length;
+}
+
 /** Returns the set that this member would append: the current voters that stay, and then the oldest members. */
 export function chooseSet(self: WitnessState): Omit<RecordedSet, "number"> {
   const { config, membership, place, recorded: { record }, context: { config: { address, boot, timeout } } } = self;

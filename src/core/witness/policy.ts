@@ -11,7 +11,7 @@ import { isMeshed } from "../membership/state.ts";
 import { currentOf, lists, type RecordedSet, type WitnessRecord } from "../message/record.ts";
 import { blank, blankEnds, type Change, found, lapsesAt, outvotedAt, rewrite, type Writer } from "../voters/rewrite.ts";
 import { halfOf } from "../voters/voter_set.ts";
-import { chooseSet, isGoing, isSameChoice, reaches, reachesAll, reachesPeer } from "./choice.ts";
+import { chooseSet, isGoing, isSameChoice, reaches, reachesAll, reachesPeer, turnAmongPeers } from "./choice.ts";
 import { isLeaving, statusOf, type WitnessState } from "./state.ts";
 
 /** Timeouts for which a member without a witness counts as heard. It pings an absent peer twice in a timeout. */
@@ -128,7 +128,12 @@ function isAppendDue(self: WitnessState, record: WitnessRecord, isQuorate: boole
   if (!isQuorate || current.voters.some((voter) => isGoing(self, voter))) return true;
   if (now >= self.choosesAt) {
     self.choosesAt = now + timeout / 2;
-    self.betterSince = isSameChoice(chooseSet(self), current) ? undefined : self.betterSince ?? now;
+    const choice = chooseSet(self);
+    // Only one member's durations count, or members with different options would overwrite each other forever.
+    const decides = leadIn(self.election) !== undefined || turnAmongPeers(self) === 0;
+    self.betterSince = isSameChoice(decides ? choice : { ...current, voters: choice.voters }, current)
+      ? undefined
+      : self.betterSince ?? now;
   }
   return record.sets.length === 1 && now - (self.betterSince ?? now) >= timeout;
 }

@@ -8,7 +8,7 @@ import { leadIn } from "../election/state.ts";
 import type { Ticket } from "../input.ts";
 import { currentOf, isSameRecord, type WitnessRecord } from "../message/record.ts";
 import { ageOf, takeFromWitness } from "../voters/recorded.ts";
-import { reachesPeer, stayingPeers } from "./choice.ts";
+import { turnAmongPeers } from "./choice.ts";
 import { chooseWrite, owesEnd, writerOf } from "./policy.ts";
 import type { WitnessState } from "./state.ts";
 
@@ -36,9 +36,9 @@ export function considerAsking(self: WitnessState): number {
 
 /** The leader writes first, and the others in the order of their addresses. */
 function waitToWrite(self: WitnessState): number {
-  const { election, context: { config: { address, timeout } } } = self;
+  const { election, context: { config: { timeout } } } = self;
   if (leadIn(election) !== undefined || owesEnd(self)) return 0;
-  const before = stayingPeers(self).filter((peer) => peer.address < address && reachesPeer(self, peer)).length;
+  const before = turnAmongPeers(self);
   return (Math.min(before, LAST_TURN) + (election.leader === undefined ? 0 : 2)) * TURN * timeout;
 }
 

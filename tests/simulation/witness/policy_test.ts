@@ -27,3 +27,18 @@ Deno.test("a member leads among voters whose timeout is half of its own", () => 
   assert(a.believes(world.now), "a should still lead");
   assertEquals(world.judge.elections, 1);
 });
+
+Deno.test("members with different timeouts stop writing although none of them leads", () => {
+  const timeouts = [TIMEOUT];
+  const machines = [{ eligible: false }, { eligible: false }, { eligible: false }];
+  const stage = new Stage({ witness: { timeouts }, machines });
+  const { b, world, register } = stage;
+  world.crash(b);
+  timeouts[0] = TIMEOUT / 2;
+  world.start(b);
+  for (const member of world.machines) stage.free.add(member);
+  stage.run(8 * TIMEOUT);
+  const { writes } = register.counts;
+  stage.run(5 * TIMEOUT);
+  assertEquals([register.counts.writes, register.record?.sets.length], [writes, 1]);
+});
