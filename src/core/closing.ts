@@ -15,6 +15,7 @@ import { audience, nextNonce } from "./membership/state.ts";
 import type { Closing, Departure, MemberState } from "./state.ts";
 import { sample } from "./util/random.ts";
 import { endOwn, isEndUnrecorded, isVoteNeeded } from "./witness/review.ts";
+import { highestTermOf } from "./witness/state.ts";
 
 /** Leave messages sent per interval, and the number of intervals to keep sending them. */
 const LEAVES = 4;
@@ -89,7 +90,8 @@ function goOn(self: MemberState, departure: Departure): void {
   const again = departure.nextTry !== -Infinity;
   departure.nextTry = now + config.interval / LEAVES;
   if (again) repeatReleases(self.election);
+  const term = self.witness && { highestTerm: highestTermOf(self.witness) };
   for (const [address, { cookie, nonce }] of departure.pending) {
-    effects.push({ kind: "send", address, cookie, message: { kind: "leave", nonce, idle: departure.idle } });
+    effects.push({ kind: "send", address, cookie, message: { kind: "leave", nonce, idle: departure.idle, ...term } });
   }
 }

@@ -120,7 +120,7 @@ export interface WitnessConfig {
    * by way of a blank.
    */
   readonly founding: "quick" | "when-heard" | "patient";
-  /** Names the network namespace, if a new holder of a port there proves that the old one has ended. */
+  /** Names the network namespace, if a new holder of an address there proves that the old one has ended. */
   readonly place?: string;
 }
 

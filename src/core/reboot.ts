@@ -10,7 +10,7 @@ import { drawBoot, startOver } from "./membership/new_boot.ts";
 import type { MemberState } from "./state.ts";
 import { applyRecord } from "./witness/review.ts";
 
-/** Replaces the boot if it has outlived a clock jump and has a key or a witness. */
+/** Replaces the boot if it is spent and has a key or a witness. */
 export function reviewBoot(self: MemberState): void {
   const { context, membership, lease } = self;
   if (!self.isBootSpent || (context.config.hasKey !== true && self.witness === undefined)) return;
@@ -22,4 +22,9 @@ export function reviewBoot(self: MemberState): void {
   startOver(membership);
   if (self.witness !== undefined) applyRecord(self.witness, false);
   self.nextHeartbeat = context.now;
+}
+
+/** Whether the record says that this running member has ended, as after a clone of it woke. Its boot can never vote again. */
+export function isDeclaredEnded({ context: { voters, config }, closing }: MemberState): boolean {
+  return closing === undefined && voters.recorded?.ended.has(config.boot) === true;
 }

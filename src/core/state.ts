@@ -46,7 +46,7 @@ export interface MemberState {
   /** The beat of the last status sent. */
   beat: number;
   closing: Closing | undefined;
-  /** Whether the clock has jumped under this boot. See `reboot.ts`. */
+  /** Whether the clock has jumped under this boot, or the record lists it as ended. See `reboot.ts`. */
   isBootSpent: boolean;
   nextHeartbeat: number;
   /** When the last round of pings or retries was sent. */

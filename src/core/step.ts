@@ -30,7 +30,7 @@ import { cookieTo, introduce } from "./membership/sending.ts";
 import { audience, isMeshed } from "./membership/state.ts";
 import { nextRemovalDue, reviewSuspects } from "./membership/suspicion.ts";
 import { type Boot, type Cookie, DEFAULT_ELECTION, type ElectionName } from "./message/message.ts";
-import { reviewBoot } from "./reboot.ts";
+import { isDeclaredEnded, reviewBoot } from "./reboot.ts";
 import { receive } from "./receive.ts";
 import { reconfigure } from "./reconfigure.ts";
 import { speak } from "./speak.ts";
@@ -241,7 +241,7 @@ function begin(self: MemberState, { now, wall }: Input): void {
   context.pool.reset();
   context.now = Math.max(context.now, now);
   context.wall = wall;
-  self.isBootSpent ||= hasJumped(lease, context);
+  self.isBootSpent ||= hasJumped(lease, context) || isDeclaredEnded(self);
   reviewSize(context.voters, context.now);
   noteClocks(lease);
   endLapsedLeases(lease);

@@ -43,12 +43,19 @@ export function closeOnSignals(member: Departer, { signals, signal, witness }: R
   if (signal !== undefined) onAbort(member.over, onAbort(signal, () => member.end({ graceful: isRecorded, signal })));
 }
 
-/** Hands over when the process exits. Returns a function that calls that off. */
-export function departAtExit(member: Departer, { witness }: ResolvedOptions): () => void {
+/** Hands over when the process exits, unless `handOverOnExit` is off. Returns a function that calls that off. */
+export function departAtExit(member: Departer, { witness, handOverOnExit }: ResolvedOptions): () => void {
+  const nothing = (): void => {};
+  // The witness runs on this thread, which does nothing asynchronous any more.
+  const warn = (): void => void (witness !== undefined && member.isVoter() && member.warn(UNRECORDED));
+  if (!handOverOnExit) {
+    return witness === undefined
+      ? nothing
+      : atExit({ leave: warn, handOver: nothing, flush: nothing, settle: nothing });
+  }
   return atExit({
     leave: () => {
-      // The witness runs on this thread, which does nothing asynchronous any more.
-      if (witness !== undefined && member.isVoter()) member.warn(UNRECORDED);
+      warn();
       void member.end({ graceful: false });
       // Work ends with the process, which cannot wait for it.
       void member.leave();

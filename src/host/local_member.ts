@@ -130,7 +130,7 @@ export class LocalMember {
       ...{ host: this.host, over: this.#over.signal, warn, isVoter: () => this.roster.self.voter },
       ...{ handles: () => this.#handles(), end: (how) => this.#end(how), leave: () => this.#leave() },
     };
-    if (resolved.handOverOnExit) this.#callOffs.push(departAtExit(departer, resolved));
+    if (platform === undefined) this.#callOffs.push(departAtExit(departer, resolved));
     closeOnSignals(departer, resolved);
   }
 

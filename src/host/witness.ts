@@ -29,7 +29,7 @@
 export interface Witness {
   /**
    * Names the network namespace of this process, with a name that no other ever gets, such as a pod's UID. A member
-   * that binds a port there proves that its earlier holder has ended, which speeds up recovery after a restart. A name
+   * that binds an address there proves that its earlier holder has ended, which speeds up recovery after a restart. A name
    * that two machines share can cause two leaders.
    *
    * @default No proof

@@ -58,6 +58,7 @@ const KINDS = {
   "claims-with-witness": 17,
   "votes-with-witness": 18,
   record: 19,
+  "leave-with-term": 20,
 } as const;
 /** Fragment flag. */
 const CHANNEL = 1;
@@ -124,9 +125,10 @@ function writeOther(writer: ByteWriter, message: Exclude<Payload, { kind: "ping"
       } satisfies Steps<Release>);
     case "leave":
       return void ({
-        kind: writer.u8(KINDS.leave),
+        kind: writer.u8(message.highestTerm === undefined ? KINDS.leave : KINDS["leave-with-term"]),
         nonce: writer.integer(message.nonce, "nonce"),
         idle: writer.u8(message.idle ? FREE_OF_PROMISES : 0),
+        highestTerm: message.highestTerm !== undefined && writer.integer(message.highestTerm, "highestTerm"),
       } satisfies Steps<Leave>);
     case "probe":
     case "nack":
@@ -202,11 +204,7 @@ function readKind(reader: ByteReader, exact: boolean): Payload | undefined {
         terms: readTerms(reader, exact),
       };
     case KINDS.leave:
-      return {
-        kind: "leave",
-        nonce: reader.integer(),
-        idle: (readFlags(reader, FREE_OF_PROMISES, exact) & FREE_OF_PROMISES) !== 0,
-      };
+      return readLeave(reader, exact);
     case KINDS.probe:
       return { kind: "probe", target: readAddress(reader) };
     case KINDS.vouch:
@@ -248,11 +246,18 @@ function readWitnessed(kind: number, reader: ByteReader, exact: boolean): Payloa
       return { kind: "claims", request: readRequest(reader, exact), witness: readRecordStatus(reader, exact) };
     case KINDS["votes-with-witness"]:
       return { kind: "votes", answer: readAnswer(reader), witness: readRecordStatus(reader, exact) };
+    case KINDS["leave-with-term"]:
+      return { ...readLeave(reader, exact), highestTerm: reader.integer() };
     case KINDS.record:
       return { kind: "record", record: readRecord(reader, exact) };
     default:
       return undefined;
   }
+}
+
+function readLeave(reader: ByteReader, exact: boolean): Leave {
+  const nonce = reader.integer();
+  return { kind: "leave", nonce, idle: (readFlags(reader, FREE_OF_PROMISES, exact) & FREE_OF_PROMISES) !== 0 };
 }
 
 function readFragment(reader: ByteReader, exact: boolean): DataFragment {

@@ -3,6 +3,7 @@
 import process from "node:process";
 import { Democracy } from "../../mod.ts";
 
+const [way] = process.argv.slice(2);
 let text;
 const witness = {
   read: () => Promise.resolve(text),
@@ -13,9 +14,15 @@ const witness = {
     return true;
   },
 };
-const democracy = new Democracy({ cluster: "billing", source: "127.0.0.1:0", witness, interval: 50, timeout: 500 });
+const democracy = new Democracy({
+  cluster: "billing",
+  source: "127.0.0.1:0",
+  witness,
+  interval: 50,
+  timeout: 500,
+  handOverOnExit: way !== "exit alone",
+});
 await democracy.lead(() => {});
-const [way] = process.argv.slice(2);
-if (way === "exit") process.exit(0);
+if (way.startsWith("exit")) process.exit(0);
 else if (way === "close") await democracy.close();
 else process.kill(process.pid, way);

@@ -21,11 +21,13 @@ Deno.test("members find each other through the record, and the last one leads al
 });
 
 Deno.test("a voter records its end on close() and on signals, and warns if it exits without", async () => {
-  const ways = ["close", "SIGTERM", "SIGINT", "exit"];
+  const ways = ["close", "SIGTERM", "SIGINT", "exit", "exit alone"];
   const program = ["run", "-A", "--quiet", "--no-check", NPM_IMPORTS, `${ROOT}/tests/end_to_end/witness_member.ts`];
   const runs = await Promise.all(ways.map((way) => capture(Deno.execPath(), [...program, way], { timeout: 60_000 })));
   const ends = runs.map(({ stdout, code }) => [JSON.parse(stdout.trim().split("\n").at(-1)).ended.length, code]);
-  assertEquals(ends, [[1, 0], [1, 143], [1, 130], [0, 0]]);
+  assertEquals(ends, [[1, 0], [1, 143], [1, 130], [0, 0], [0, 0]]);
   assertEquals(runs.slice(0, 3).map(({ stderr }) => stderr), ["", "", ""]);
-  assertMatch(runs[3].stderr, /exits before close\(\) has resolved.*wait for one "outage"/);
+  for (const { stderr } of runs.slice(3)) {
+    assertMatch(stderr, /exits before close\(\) has resolved.*wait for one "outage"/);
+  }
 });

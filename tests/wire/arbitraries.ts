@@ -162,6 +162,9 @@ export const record = fc.tuple(boot, fc.array(recordedVoters, { maxLength: 3 }),
 
 /** Every kind of message for the core. */
 export const message: fc.Arbitrary<Message> = fc.oneof(
+  fc.record({ kind: fc.constant("leave"), nonce: integer, idle: fc.boolean(), highestTerm: integer }, {
+    noNullPrototype: true,
+  }),
   fc.record({ kind: fc.constant("record"), record } as const, { noNullPrototype: true }),
   fc.record({ kind: fc.constant("claims"), request, witness } as const, { noNullPrototype: true }),
   fc.record({ kind: fc.constant("votes"), answer, witness } as const, { noNullPrototype: true }),

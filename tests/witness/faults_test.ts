@@ -166,7 +166,7 @@ Deno.test("a voter that closes while the witness is away says what that costs", 
   const { now } = scene.network;
   await scene.close(scene.members());
   assertLess(scene.network.now - now, 2.1 * TIMEOUT);
-  assert(warned(scene, /^Cannot record the end of this voter.*unreachable.*wait for one "outage"/));
+  assert(warned(scene, /^The witness may not know of this voter's end.*unreachable.*wait for one "outage"/));
 });
 
 Deno.test("the voters follow the fleet even if no member may lead", async () => {
@@ -199,4 +199,53 @@ Deno.test("the error of a write is forgotten once that write is no longer due", 
   await scene.until(() => first.quorum().witness.error === "403");
   await scene.close([second]);
   await scene.until(() => first.quorum().witness.error === null, 5 * TIMEOUT);
+});
+
+Deno.test("members of one place with the same port on other addresses prove nothing about each other", async () => {
+  await using scene = fleet();
+  for (const host of [1, 2, 3]) {
+    scene.start({
+      source: `127.0.0.${host}:7000`,
+      witness: scene.through(() => true, "host"),
+    });
+  }
+  await scene.until(scene.leader);
+  scene.vacancy();
+  await scene.run(5 * TIMEOUT);
+  assertEquals([scene.vacancy(), (await scene.record()).version], [0, 1]);
+});
+
+Deno.test("a running member that the record lists as ended goes on as a new voter", async () => {
+  await using scene = await settled(1);
+  const record = await scene.record();
+  const [{ boot }] = record.sets[0].voters;
+  await scene.store(JSON.stringify({ ...record, version: record.version + 1, ended: [boot] }));
+  await scene.run(6 * TIMEOUT);
+  assert(scene.leader() && !(await scene.text()).includes(boot));
+});
+
+Deno.test("a founder that closes before it knows the outcome of its write still records its end", async () => {
+  await using scene = fleet();
+  let isLost = false;
+  const swap = async (...call) => {
+    const isStored = await scene.witness.swap(...call);
+    if (isLost) return isStored;
+    isLost = true;
+    throw new Error("ECONNRESET");
+  };
+  const founder = scene.start({ witness: { ...scene.through(() => true), swap } });
+  await scene.until(() => isLost);
+  await scene.run(TIMEOUT / 20);
+  await scene.close([founder]);
+  assertEquals([(await scene.record()).ended.length, scene.warnings], [1, []]);
+});
+
+Deno.test("a member that does not vote notices soon that its witness is back", async () => {
+  await using scene = await settled(3);
+  const backAt = scene.network.now + 1900;
+  const read = (...call) =>
+    scene.network.now < backAt ? Promise.reject(new Error("starting")) : scene.witness.read(...call);
+  const fourth = scene.start({ witness: { ...scene.through(() => true), read } });
+  await scene.run(6 * TIMEOUT);
+  assertEquals([fourth.quorum().witness.isAway, fourth.quorum().witness.error], [false, null]);
 });

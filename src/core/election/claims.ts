@@ -111,3 +111,13 @@ export function claimFrom(self: ElectionState, peer: Peer, candidacies: Iterable
   }
   if (claims.length > 0) flush();
 }
+
+/** Forgets the claims to members that are no longer voters. Those that live are still sent the releases. */
+export function forgetClaims(
+  { default: own, named, membership: { voterPeers }, context: { voters } }: ElectionState,
+): void {
+  for (const address of named.owed.keys()) if (!voters.set.isVoter(address)) named.owed.delete(address);
+  for (const { claimed } of [own, ...named.participations.values()]) {
+    for (const peer of claimed.keys()) if (!peer.alive && !voterPeers.items.includes(peer)) claimed.delete(peer);
+  }
+}

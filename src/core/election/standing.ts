@@ -180,8 +180,13 @@ export function waitOf(rank: number, lot: number): number {
 }
 
 /** Whether the leader that released its term named this member. */
-export function isSuccessor({ context: { config, now } }: ElectionState, { successor }: Participation): boolean {
-  return successor?.boot === config.boot && now < successor.until;
+export function isSuccessor(
+  { context: { config, now, voters } }: ElectionState,
+  { successor }: Participation,
+): boolean {
+  // A release can arrive before the first record does.
+  const knowsVoters = voters.recorded === undefined || voters.recorded.record !== undefined;
+  return successor?.boot === config.boot && now < successor.until && knowsVoters;
 }
 
 /** Returns the peers that may take over the default election. */

@@ -56,6 +56,7 @@ export function reviewVoters(self: LeaseState): boolean {
   const { proposer, context: { voters: { set, recorded } } } = self;
   if (proposer.votersVersion === set.version) return false;
   proposer.votersVersion = set.version;
+  if (recorded !== undefined) forgetFormerVoters(self);
   const floor = recorded?.record?.floor ?? 0;
   for (const candidacy of proposer.candidacies.values()) {
     // The voters that remember the terms up to the floor may be gone.
@@ -79,6 +80,17 @@ export function assignLease(self: LeaseState, candidacy: Candidacy): void {
   const holds = lease !== undefined && (lease.deadline > self.context.now || countLease(self, lease));
   if (!holds) lapse(self, candidacy, "lease-expired");
   else if (candidacy.shown !== lease) show(self, candidacy, lease);
+}
+
+/** Recorded voters change with every rollout, so a lead would collect their votes for as long as it lasts. */
+function forgetFormerVoters(self: LeaseState): void {
+  const { proposer: { acknowledgements, candidacies }, context: { voters: { set, own } } } = self;
+  for (const address of acknowledgements.keys()) {
+    if (address === own || set.isVoter(address)) continue;
+    acknowledgements.delete(address);
+    for (const { granted } of candidacies.values()) granted.delete(address);
+    voidVotes(self, address);
+  }
 }
 
 function keepsDeadlines({ context }: LeaseState): boolean {

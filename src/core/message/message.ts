@@ -292,6 +292,8 @@ export interface Leave {
   readonly nonce: number;
   /** Whether the sender has no promise in force and will make no more. */
   readonly idle: boolean;
+  /** With a witness, the highest term that it knows of. Those who drop its set store that as the floor. */
+  readonly highestTerm?: number;
 }
 
 /** Asks another member whether it hears the member at `target`. */

@@ -8,7 +8,7 @@
 export interface RecordedVoter {
   readonly address: string;
   readonly boot: string;
-  /** A hash of where it held its port, as 16 hex digits. "" if that proves nothing. */
+  /** A hash of its address and the place where it held that, as 16 hex digits. "" if that proves nothing. */
   readonly place: string;
 }
 

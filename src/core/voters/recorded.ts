@@ -91,7 +91,7 @@ function adopt(self: Recorded, record: WitnessRecord, now: number): void {
 }
 
 function examine(self: Recorded, stored: WitnessRecord | null, now: number): void {
-  self.highestTerm = Math.max(self.highestTerm, stored?.floor ?? 0);
+  raiseFloor(self, stored?.floor ?? 0);
   if (!isSameRecord(self.base, stored)) self.baseAt = now;
   self.base = isSameRecord(stored, self.record) ? self.record : stored;
 }
@@ -113,11 +113,15 @@ export function mayCount(self: Recorded, status: RecordStatus | undefined): stat
 }
 
 /** Takes note of the status of the process `boot`, which is of this member's lineage. */
-export function noteStatus(self: Recorded, boot: Boot, { version, age, highestTerm }: RecordStatus, at: Moment): void {
+export function noteStatus(self: Recorded, boot: Boot, { version, age }: RecordStatus, at: Moment): void {
   const { shown, record } = self;
   if (version > (shown.get(boot) ?? 0) && lists(record!.sets, boot)) shown.set(boot, version);
-  self.highestTerm = Math.max(self.highestTerm, highestTerm);
   if (age < ageOf(self.reportedAt, at)) self.reportedAt = { now: at.now - age, wall: at.wall - age };
+}
+
+/** Records a term that later ones, and the floor of the next write, must not be below. */
+export function raiseFloor(self: Recorded, term: number): void {
+  self.highestTerm = Math.max(self.highestTerm, term);
 }
 
 /** Records that a process will never vote again. */

@@ -13,8 +13,8 @@ import { type Heard, isTrusted, type Membership } from "../membership/state.ts";
 import type { Mutable } from "../message/blank.ts";
 import { type Message, NO_COOKIE, type WithRecordStatus } from "../message/message.ts";
 import type { RecordStatus, WitnessRecord } from "../message/record.ts";
-import { ageOf, isKin, noteEnded, noteStatus, takeFromPeer } from "../voters/recorded.ts";
-import { isLeaving, type PeerStatus, statusOf, type WitnessState } from "./state.ts";
+import { ageOf, isKin, noteEnded, noteStatus, raiseFloor, takeFromPeer } from "../voters/recorded.ts";
+import { highestTermOf, isLeaving, type PeerStatus, statusOf, type WitnessState } from "./state.ts";
 
 /** Intervals between two copies of one record to a peer. */
 const RESEND = 1 / 4;
@@ -52,7 +52,10 @@ export function dropsOtherKind(self: WitnessState | undefined, membership: Membe
 export function hear(self: WitnessState, { peer, from, message, isNews }: Heard): boolean {
   const { recorded, membership, context, context: { now } } = self;
   if (!peer.wasConfigured && !isTrusted(membership, peer)) return true;
-  if (message.kind === "leave") noteEnded(recorded, from);
+  if (message.kind === "leave") {
+    takeTerm(self, message.highestTerm ?? 0);
+    noteEnded(recorded, from);
+  }
   if (message.kind === "record") takeRecord(self, message.record);
   if (!mayHaveStatus(message)) return true;
   const status = message.witness!;
@@ -62,13 +65,13 @@ export function hear(self: WitnessState, { peer, from, message, isNews }: Heard)
   if (isBehind && known !== undefined) tell(self, peer, known);
   if (lineage !== "" && lineage !== recorded.record?.lineage) self.otherLineageAt = now;
   if (!isKin(recorded, status)) return false;
-  noteStatus(
-    recorded,
-    from,
-    isAbsurd(self.election.lease, highestTerm) ? { ...status, highestTerm: 0 } : status,
-    context,
-  );
+  takeTerm(self, highestTerm);
+  noteStatus(recorded, from, status, context);
   return true;
+}
+
+function takeTerm({ recorded, election }: WitnessState, term: number): void {
+  if (!isAbsurd(election.lease, term)) raiseFloor(recorded, term);
 }
 
 /** The witness comes first, because only it can tell a peer's record from that of another cluster with the same name. */
@@ -104,13 +107,12 @@ export function tell(self: WitnessState, peer: Peer, known: PeerStatus): void {
 
 /** Adds this member's status to the messages of a step. It is as of the step's end, so no vote in them is newer. */
 export function sayRecordStatus(self: WitnessState): void {
-  const { recorded, election: { lease: { terms } }, context, context: { effects, pool: { recordStatus: status } } } =
-    self;
+  const { recorded, context, context: { effects, pool: { recordStatus: status } } } = self;
   void ({
     lineage: status.lineage = recorded.record?.lineage ?? "",
     version: status.version = recorded.record?.version ?? 0,
     age: status.age = ageOf(recorded.confirmedAt, context),
-    highestTerm: status.highestTerm = Math.max(recorded.highestTerm, terms.seen, terms.namedSeen),
+    highestTerm: status.highestTerm = highestTermOf(self),
     place: status.place = self.place,
     isLeaving: status.isLeaving = isLeaving(self),
     hasQuorum: status.hasQuorum = self.hasQuorum,

@@ -6,7 +6,7 @@
 
 import { leadIn } from "../election/state.ts";
 import type { Ticket } from "../input.ts";
-import { currentOf, isSameRecord, type WitnessRecord } from "../message/record.ts";
+import { currentOf, isSameRecord, lists, type WitnessRecord } from "../message/record.ts";
 import { ageOf, takeFromWitness } from "../voters/recorded.ts";
 import { turnAmongPeers } from "./choice.ts";
 import { chooseWrite, owesEnd, writerOf } from "./policy.ts";
@@ -53,17 +53,17 @@ function isReadDue(self: WitnessState): boolean {
     context: { now, voters, config: { timeout } },
   } = self;
   const period = periodOf(self);
-  if (base === undefined) return true;
+  if (base === undefined || self.unanswered > 0) return true;
   const isPuzzled = self.otherLineageAt > self.askedAt;
   if (isPuzzled && now - self.askedAt >= Math.min(period, timeout)) return true;
   if (voters.role !== "none" || now - (self.vacantSince ?? now) >= timeout) {
     // A voter needs an answer of its own, also for a record from a peer: the member that got the last one may die.
     const isStale = base === record && record?.notice === false && ageOf(confirmedAt, context) >= period;
-    return self.unanswered > 0 || now - self.readAt >= period || (isStale && now - self.askedAt >= TURN * timeout);
+    return now - self.readAt >= period || (isStale && now - self.askedAt >= TURN * timeout);
   }
   // Other members read only to tell why the voters have had no answer.
   const age = Math.min(ageOf(confirmedAt, context), ageOf(reportedAt, context));
-  return now - self.askedAt >= period && (self.unanswered > 0 || age >= 2 * period);
+  return now - self.askedAt >= period && age >= 2 * period;
 }
 
 /** Reads the record, or replaces the base by `next`. */
@@ -78,6 +78,7 @@ export function ask(self: WitnessState, next?: WitnessRecord): void {
   self.busyUntil = now + Math.max(timeout, retryAfter(self, self.unanswered));
   if (next === undefined) return;
   self.writingUntil = self.busyUntil;
+  if (lists(next.sets, self.context.config.boot)) self.listedAt = now;
   self.dueSince = undefined;
   // Reads get their turn in between, because a witness that refuses all writes can still confirm the record.
   self.writesFrom = self.busyUntil + (self.failedWrites++ > 0 ? timeout : 0);

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { reviewAllOwed } from "../election/claims.ts";
+import { forgetClaims, reviewAllOwed } from "../election/claims.ts";
 import { reviewVoters } from "../lease/leases.ts";
 import { followVoters } from "../membership/recorded_voters.ts";
 import { audience } from "../membership/state.ts";
@@ -31,7 +31,7 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
   self.dueAt = now;
   if (record === undefined) return false;
   for (const voter of record.sets.flatMap(({ voters }) => voters)) {
-    // This process holds the port that the voter needs.
+    // This process holds the address that the voter needs.
     if (self.place !== "" && voter.place === self.place && voter.boot !== boot) endOwn(self, voter.boot);
   }
   if (record.notice) self.noticeAt = now;
@@ -44,6 +44,7 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
   followRecord(voters, boot);
   followVoters(membership, set, role);
   if (reviewVoters(election.lease)) reviewAllOwed(election);
+  forgetClaims(election);
   for (const peer of isNews ? audience(membership) : []) {
     const known = statusOf(self, peer);
     if (known !== undefined) tell(self, peer, known);
@@ -51,7 +52,7 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
   return true;
 }
 
-/** Ends this member, or an earlier holder of its port, as a voter. */
+/** Ends this member, or an earlier holder of its address, as a voter. */
 export function endOwn(self: WitnessState, boot: string): void {
   noteEnded(self.recorded, boot);
   if (lists(self.recorded.record?.sets ?? [], boot) || boot === self.context.config.boot) self.ownEnds.add(boot);
@@ -87,7 +88,8 @@ export function isVoteNeeded(self: WitnessState): boolean {
   });
 }
 
-/** Whether the record lists this ended member as a live voter, or a write of its own may be about to. */
+/** Whether the record lists this ended member as a live voter, or a write of its own whose outcome is unknown may. */
 export function isEndUnrecorded(self: WitnessState): boolean {
-  return owesEnd(self) || self.context.now < self.writingUntil;
+  const { recorded: { record }, context: { config: { boot } } } = self;
+  return owesEnd(self) || (self.readAt < self.listedAt && record?.ended.includes(boot) !== true);
 }

@@ -37,7 +37,7 @@ export interface WitnessState {
   /** See `RecordedVoter`. */
   readonly place: string;
   readonly statuses: WeakMap<Peer, PeerStatus>;
-  /** The ended processes whose end only this member may know: itself, and those that held its port before. */
+  /** The ended processes whose end only this member may know: itself, and those that held its address before. */
   readonly ownEnds: Set<Boot>;
   /** The boot, and the number of adoptions, that the voter set was built for. */
   boot: Boot;
@@ -60,6 +60,8 @@ export interface WitnessState {
   writesFrom: number;
   /** The newest write is in flight until then, unless it is answered. */
   writingUntil: number;
+  /** When this member last sent a write that lists it as a voter. */
+  listedAt: number;
   /** Since when a write has been due. */
   dueSince: number | undefined;
   /** When a peer last showed another lineage, and when a listed member without a witness was last heard. */
@@ -86,7 +88,7 @@ export function createWitness(election: ElectionState, config: WitnessConfig): W
     ...{ context, config, membership, election, recorded: voters.recorded!, place: placeOf(config, address) },
     ...{ statuses: new WeakMap(), ownEnds: new Set(), boot, adoptions: 0, current: "", currentSince: now },
     ...{ answeredAt: never, askedAt: never, readAt: never, busyUntil: never, unanswered: 0, unansweredSince: now },
-    ...{ failedWrites: 0, writesFrom: never, writingUntil: never, dueSince: undefined },
+    ...{ failedWrites: 0, writesFrom: never, writingUntil: never, listedAt: never, dueSince: undefined },
     ...{ otherLineageAt: never, otherKindAt: never, noticeAt: never, vacantSince: now, hasQuorum: false },
     ...{ betterSince: undefined, choosesAt: now, dueAt: Infinity },
   };
@@ -95,7 +97,7 @@ export function createWitness(election: ElectionState, config: WitnessConfig): W
 /** The hash need not be secret, only the same in all processes. */
 function placeOf({ place }: WitnessConfig, address: string): string {
   if (place === undefined) return "";
-  return cookieOf([0, 0, 0, 0], encodeURIComponent(place), address.slice(address.lastIndexOf(":") + 1) + " ");
+  return cookieOf([0, 0, 0, 0], encodeURIComponent(place), `${address} `);
 }
 
 /** Returns what the process at a peer's address has said, if anything. */
@@ -107,4 +109,9 @@ export function statusOf({ statuses }: WitnessState, peer: Peer): PeerStatus | u
 /** Whether this member should not be a voter. */
 export function isLeaving({ election, membership }: WitnessState): boolean {
   return election.closing || membership.listing.isDelisted;
+}
+
+/** Returns the highest term that this member knows of, in any election. */
+export function highestTermOf({ recorded, election: { lease: { terms } } }: WitnessState): number {
+  return Math.max(recorded.highestTerm, terms.seen, terms.namedSeen);
 }

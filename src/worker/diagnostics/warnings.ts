@@ -82,10 +82,12 @@ export class Warnings {
     }
   }
 
-  /** Warns that this voter has closed, and the witness does not know. */
+  /** Warns that this voter has closed, and the witness has not confirmed that. */
   unrecordedEnd(error: string | undefined): void {
     this.#say(
-      `Cannot record the end of this voter in the witness: ${error ?? "it does not answer"}. If most voters end like ` +
+      `The witness may not know of this voter's end: ${
+        error ?? "it has not answered in time"
+      }. If most voters end like ` +
         'this, their successors wait for one "outage". Keep the witness open until close() has resolved',
     );
   }

@@ -1,0 +1,65 @@
+import { assertEquals } from "@std/assert";
+import { quorumStatusOf } from "../../src/core/step.ts";
+import { Cluster } from "./cluster.ts";
+
+const witness = { outage: 120_000, loneOutage: 15_000, founding: "when-heard" };
+
+/** Lets the witness answer member `n` at once. */
+function answer(cluster, n, record) {
+  const { context: { now, wall }, witness: { recorded: { adoptions } } } = cluster.state(n);
+  cluster.command(n, { kind: "witness", ticket: { sentAt: { now, wall }, adoptions, isWrite: false }, record });
+}
+
+function recordOf(cluster, version, members) {
+  const voters = members.map((n) => cluster.state(n).context.config).map(({ address, boot }) => ({
+    address,
+    boot,
+    place: "",
+  }));
+  const sets = [{ number: version, timeout: 1000, outage: 120_000, voters }];
+  return { lineage: "00000000000000aa", version, sets, notice: false, ended: [], floor: 0, outage: 120_000 };
+}
+
+Deno.test("a listed member that is known only from gossip keeps a member from founding a cluster", () => {
+  const cluster = new Cluster([{}, {}, {}], { witness });
+  const waitOf = (n) => quorumStatusOf(cluster.state(n)).witness.wait;
+  cluster.cut(1, 3);
+  cluster.start();
+  for (const n of [1, 2]) answer(cluster, n, null);
+  cluster.runUntil(() => cluster.state(1).membership.byBoot.size === 2, 2000);
+  assertEquals([waitOf(1), waitOf(2)], [{ reason: "unheard", addresses: [cluster.configs[2].address] }, {
+    reason: "founding",
+  }]);
+});
+
+Deno.test("a leave tells the highest term, for the floor of the write that drops its sender", () => {
+  const cluster = new Cluster([{}, {}], { witness });
+  cluster.start();
+  answer(cluster, 1, recordOf(cluster, 1, [1, 2]));
+  cluster.run(2000);
+  const term = cluster.state(2).context.wall + 60_000;
+  cluster.onSend = (from, _, { kind }) => cluster.passes = () => from !== 2 || kind === "leave";
+  cluster.command(2, { kind: "advance-term", term, election: "reports" });
+  cluster.command(2, { kind: "close" });
+  cluster.run(5);
+  assertEquals(cluster.state(1).witness.recorded.highestTerm, term);
+});
+
+Deno.test("a leader keeps nothing of voters that the record has dropped", () => {
+  const cluster = new Cluster([{ weight: 9 }, { weight: 1 }, { weight: 2 }], { witness });
+  cluster.start();
+  answer(cluster, 1, recordOf(cluster, 1, [1, 2, 3]));
+  cluster.command(1, { kind: "enter", election: "reports", byWeight: true, rebalances: false });
+  cluster.run(3000);
+  const { lease: { proposer }, election } = cluster.state(1);
+  const sizes = () => [
+    ...[proposer.acknowledgements.size, proposer.candidacies.get("reports").granted.size],
+    ...[election.default.claimed.size, election.named.owed.size],
+  ];
+  assertEquals(sizes(), [3, 3, 2, 2]);
+  const next = recordOf(cluster, 2, [1, 2]);
+  cluster.crash(3);
+  cluster.run(3000);
+  answer(cluster, 1, next);
+  assertEquals([sizes(), cluster.leaders], [[2, 2, 1, 1], ["m1"]]);
+});
