@@ -123,7 +123,7 @@ export const FLEET_SCENES: readonly FleetScene[] = [
   row(
     "The same, and the leader dies",
     3,
-    { median: TIMEOUT },
+    { median: TIMEOUT, worst: TIMEOUT + DEFAULTS.interval },
     (it) => loseWitness(it, () => it.world.crash(it.leader!)),
   ),
   // The last read may be a sixth of an outage old, leases end early by the drift, and a blank stands for an outage.

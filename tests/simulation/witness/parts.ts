@@ -14,6 +14,7 @@ import { carryOf } from "../../../scripts/simulate/world/carry.ts";
 import { FIRST_SEED_WITH_WITNESS } from "../../../scripts/simulate/world/witness_plan.ts";
 import * as core from "../../../src/core/step.ts";
 
+const RUNS_FOR_A_MEDIAN = 5;
 const FAULTS = ["new pod", "deleted pod", "crash", "close", "offline", "slow witness", "lag", "erase", "stored"];
 
 /** Registers a test of `count` seeds or walks. It skips the first `from`. */
@@ -35,8 +36,9 @@ export function testSweep(kind: "seeds" | "walks", from: number, count: number):
 export function testFleet(count: number): void {
   const seeds = [...seedsFrom(0, count)];
   for (const scene of FLEET_SCENES) {
-    Deno.test(`a leader is missing no longer than allowed in ${count} runs: ${scene.name}`, () => {
-      assertEquals(measureScene(scene, seeds).missed, []);
+    const runs = scene.bounds.median === undefined ? count : Math.max(count, RUNS_FOR_A_MEDIAN);
+    Deno.test(`a leader is missing no longer than allowed in ${runs} runs: ${scene.name}`, () => {
+      assertEquals(measureScene(scene, [...seedsFrom(0, runs)]).missed, []);
     });
   }
   Deno.test(`three steady members seldom read, never write and send few packets in ${count} runs`, () => {

@@ -4,8 +4,8 @@ import { FLEET_SCENES } from "../../../scripts/simulate/fleet/scenes.ts";
 import { testFleet, testSweep } from "./parts.ts";
 
 // Many more are in long_sweep_test.ts.
-testSweep("seeds", 0, 10);
-testSweep("walks", 0, 30);
+testSweep("seeds", 0, 6);
+testSweep("walks", 0, 20);
 testFleet(1);
 
 Deno.test("a scene reports each bound that it misses", () => {
