@@ -6,7 +6,7 @@
 
 import { LOSS, PARTITION } from "./bench/latency/bad_network.ts";
 import { CALL, START } from "./bench/latency/calls.ts";
-import { STEADY } from "./bench/cost/steady.ts";
+import { STEADY, WITNESS } from "./bench/cost/steady.ts";
 import { type Effort, effortOf } from "./bench/effort.ts";
 import { ELECTIONS, MANY_LEADS } from "./bench/cost/elections.ts";
 import { COLD_START, CRASH, FALSE_FAILOVERS, FAST_CRASH, HAND_OVER } from "./bench/latency/failover.ts";
@@ -28,7 +28,22 @@ import { Arguments, readWanted } from "./wanted.ts";
 const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS, QUOTAS, PROCESSES];
 
 const SECTIONS: readonly Section[] = [
-  ...[CALL, START, COLD_START, HAND_OVER, CRASH, STATE, BLOCK, STOP, PARTITION, LOSS, STEADY, ELECTIONS, MANY_LEADS],
+  ...[
+    CALL,
+    START,
+    COLD_START,
+    HAND_OVER,
+    CRASH,
+    STATE,
+    BLOCK,
+    STOP,
+    PARTITION,
+    LOSS,
+    STEADY,
+    WITNESS,
+    ELECTIONS,
+    MANY_LEADS,
+  ],
   ...ON_REQUEST,
 ];
 

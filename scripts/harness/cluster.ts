@@ -18,7 +18,7 @@ const AGREEMENT = 15_000;
 export interface ClusterSettings extends
   Pick<
     JoinSettings,
-    "interval" | "timeout" | "quarantine" | "stallTimeout" | "quorum" | "sampleEvery" | "statusEvery"
+    "interval" | "timeout" | "quarantine" | "stallTimeout" | "quorum" | "sampleEvery" | "statusEvery" | "witnessFolder"
   > {
   readonly count: number;
   /** The directory for the members' state files. By default they have none. */
@@ -175,6 +175,7 @@ export class Cluster {
       peers: this.addresses,
       cluster: this.#cluster,
       state: this.settings.stateFolder && `${this.settings.stateFolder}/${member.id}`,
+      witnessFolder: this.settings.witnessFolder,
       workerUrl: this.#launch(index).workerUrl,
       ...{ interval, timeout, quarantine, stallTimeout, quorum, sampleEvery, statusEvery },
     };

@@ -10,6 +10,7 @@ import { setImmediate } from "node:timers/promises";
 import { Democracy, type NamedElection } from "../../mod.ts";
 import { BeliefLog } from "./belief.ts";
 import { MachineClock } from "./clock.ts";
+import { folderWitness } from "./folder_witness.ts";
 import { readLines } from "./lines.ts";
 import type { Answers, Command, Happening, JoinSettings, Line, MemberStatus } from "./protocol.ts";
 import { block } from "./waiting.ts";
@@ -73,9 +74,10 @@ class Member {
     return { at };
   }
 
-  async #join({ sampleEvery, statusEvery, ...options }: JoinSettings): Promise<Answers["join"]> {
+  async #join({ sampleEvery, statusEvery, witnessFolder, ...options }: JoinSettings): Promise<Answers["join"]> {
     const started = this.#clock.now();
-    const democracy = new Democracy({ ...options, broadcast: false });
+    const witness = witnessFolder === undefined ? undefined : folderWitness(witnessFolder);
+    const democracy = new Democracy({ ...options, witness, broadcast: false });
     this.#democracy = democracy;
     this.#listen(democracy);
     if (sampleEvery > 0) this.#timers.push(setInterval(() => this.#sample(), sampleEvery));

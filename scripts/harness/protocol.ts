@@ -22,6 +22,8 @@ export interface JoinSettings {
   readonly quarantine?: number | "until-idle" | undefined;
   /** The path of the state file, if any. */
   readonly state?: string | undefined;
+  /** The folder of the witness, if there is one. */
+  readonly witnessFolder?: string | undefined;
   readonly stallTimeout: number;
   /** Defaults to a majority. */
   readonly quorum?: "none";

@@ -5,8 +5,10 @@
  */
 
 import type { Cluster } from "../../harness/cluster.ts";
+import { IN_DENO, type Launch } from "../../harness/member_process.ts";
 import { sleep } from "../../harness/waiting.ts";
 import type { Usage } from "../../harness/protocol.ts";
+import type { Effort } from "../effort.ts";
 import { bounded, type Figure, type Section } from "../report/figure.ts";
 import { DEFAULT_TIMING, withProcesses } from "../../harness/stand.ts";
 
@@ -19,8 +21,11 @@ async function usages(cluster: Cluster): Promise<Usage[]> {
   return await Promise.all(cluster.members.map((member) => member.ask({ name: "usage" })));
 }
 
-async function* steady(count: number, warmUp: number, ms: number): AsyncGenerator<Figure> {
-  const [idle, before, after] = await withProcesses({ ...DEFAULT_TIMING, count, sampleEvery: 0 }, async (cluster) => {
+async function* steady(count: number, effort: Effort, witnessFolder?: string): AsyncGenerator<Figure> {
+  const [warmUp, ms] = [effort.ms(30_000, 10_000), effort.ms(20_000, 5_000)];
+  const launch = (): Launch => ({ ...IN_DENO, args: IN_DENO.args.toSpliced(-1, 0, "--allow-write") });
+  const settings = { ...DEFAULT_TIMING, count, sampleEvery: 0, witnessFolder, launch };
+  const [idle, before, after] = await withProcesses(settings, async (cluster) => {
     const idle = await usages(cluster);
     await cluster.joinAll();
     await cluster.agreed(START_LIMIT);
@@ -35,7 +40,7 @@ async function* steady(count: number, warmUp: number, ms: number): AsyncGenerato
       const base = before[index] ?? usage;
       return (read(usage) - read(base)) / (usage.at - base.at) * 1000;
     });
-  const what = (text: string): string => `${count} members: ${text}`;
+  const what = (text: string): string => `${count} members${witnessFolder ? " with a witness" : ""}: ${text}`;
   const values = (what: string, unit: string, values: number[]) => ({ what, unit, values });
   yield bounded(values(what("packets sent"), "/s", rate(({ stats }) => stats?.sent ?? 0)), {});
   yield bounded(values(what("bytes sent"), "/s", rate(({ stats }) => stats?.bytesSent ?? 0)), {});
@@ -50,8 +55,20 @@ export const STEADY: Section = {
   name: "steady",
   about: "one process for each member, 200/1000; per member and second, after 30 s of warm-up (quick: 10 s)",
   async *run(effort): AsyncGenerator<Figure> {
-    for (const count of effort.variants(COUNTS)) {
-      yield* steady(count, effort.ms(30_000, 10_000), effort.ms(20_000, 5_000));
+    for (const count of effort.variants(COUNTS)) yield* steady(count, effort);
+  },
+};
+
+/** The steady state of three members, with fixed voters and with a witness. */
+export const WITNESS: Section = {
+  name: "witness",
+  about: "as steady, for three members with fixed voters and with a witness in a folder",
+  async *run(effort): AsyncGenerator<Figure> {
+    const folder = await Deno.makeTempDir();
+    try {
+      for (const witnessFolder of [undefined, folder]) yield* steady(3, effort, witnessFolder);
+    } finally {
+      await Deno.remove(folder, { recursive: true });
     }
   },
 };
