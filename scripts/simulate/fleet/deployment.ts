@@ -36,6 +36,7 @@ export class Deployment {
   /** Since the last `measure`: the leaders that were closed. */
   ended = 0;
   readonly #ready = new Set<string>();
+  readonly #lost = new Set<Pod>();
   #vacant = 0;
   #vacantSince: number | undefined = 0;
 
@@ -56,8 +57,9 @@ export class Deployment {
     this.fleet = new Fleet(this.world, this.random);
   }
 
+  /** A leader that is cut off serves nobody, so it does not count. */
   get leader(): Pod | undefined {
-    return this.world.judge.believers(this.world.now)[0];
+    return this.world.judge.believers(this.world.now).find((pod) => !this.#lost.has(pod));
   }
 
   /** The time without a leader since the last `measure`. */
@@ -92,6 +94,16 @@ export class Deployment {
   close(pods: readonly Pod[]): void {
     if (pods.some((pod) => pod === this.leader)) this.ended++;
     for (const pod of pods) this.fleet.close(pod);
+  }
+
+  /** Cuts pods off from the others and from the witness, for good. */
+  cutOff(pods: readonly Pod[]): void {
+    this.world.separate(pods);
+    for (const pod of pods) {
+      this.world.register!.offline.add(pod.index);
+      this.#lost.add(pod);
+    }
+    this.#look();
   }
 
   /** Picks that many pods at random. */

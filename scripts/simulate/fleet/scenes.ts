@@ -5,7 +5,7 @@
  */
 
 import { DEFAULTS } from "../../../src/base/limits.ts";
-import type { Deployment, Pod } from "./deployment.ts";
+import type { Deployment } from "./deployment.ts";
 
 const { timeout: TIMEOUT, outage: OUTAGE, drift: DRIFT } = DEFAULTS;
 /** How long the orchestrator takes to start a container or a pod again. */
@@ -67,15 +67,10 @@ function loseNode(deployment: Deployment): void {
   deployment.add(1);
 }
 
-function cutOff({ world }: Deployment, pods: readonly Pod[]): void {
-  world.separate(pods);
-  for (const { index } of pods) world.register!.offline.add(index);
-}
-
 /** The pods that are cut off run on. Without force they stay listed. */
 function deleteTwo(deployment: Deployment, byForce: boolean): void {
   const pods = deployment.some(2);
-  cutOff(deployment, pods);
+  deployment.cutOff(pods);
   deployment.run(RESTART);
   for (const pod of byForce ? pods : []) deployment.fleet.delist(pod);
   deployment.add(2);
@@ -113,7 +108,7 @@ export const FLEET_SCENES: readonly FleetScene[] = [
     (it) => it.world.crash(it.fleet.pods.find((pod) => pod !== it.leader)!),
   ),
   row("Of 2, the leader dies", 2, { median: 1.5 * TIMEOUT }, (it) => it.world.crash(it.leader!)),
-  row("Of 2, the leader is cut off", 2, { median: 1.5 * TIMEOUT }, (it) => cutOff(it, [it.leader!])),
+  row("Of 2, the leader is cut off", 2, { median: 1.5 * TIMEOUT }, (it) => it.cutOff([it.leader!])),
   ...[1, 2, 3].map((size) => row(`Kill all of ${size}, from their restart`, size, { worst: 4 * TIMEOUT }, restartAll)),
   row("Lose the node of 1, from the replacement", 1, { worst: 20_000 }, loseNode),
   // The survivor needs a few timeouts to notice, and to be elected afterwards.
