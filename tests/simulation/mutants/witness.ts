@@ -170,8 +170,8 @@ export const WITNESS: readonly Weakening[] = [
   },
   {
     bug: "the same port in another place proves an end",
-    changes: [{ of: "placeOf", instead: '(real, config, address) => real({ place: "anywhere" }, address)' }],
-    scene: "a notice",
+    changes: [{ of: "placeOf", instead: '(real) => real({ place: "anywhere" }, ":7000")' }],
+    scene: "a notice on sets with different outages",
   },
   {
     bug: "a lead moves to a lease that only kept its deadline",
