@@ -21,7 +21,10 @@ const MANY_MEMBERS = 7;
  */
 export function reachesPeer({ election, membership, context: { now, config } }: WitnessState, peer: Peer): boolean {
   if (!peer.alive) return false;
-  if (leadIn(election) !== undefined) return now - peer.lastHeardBy < config.timeout / 2;
+  if (leadIn(election) !== undefined) {
+    // Half of a short timeout passes whenever a heartbeat is late.
+    return now - peer.lastHeardBy < Math.max(config.timeout / 2, 2 * config.interval);
+  }
   return isMeshed(membership) ? now - peer.lastHeardBy < config.timeout : peer.suspicion === undefined;
 }
 

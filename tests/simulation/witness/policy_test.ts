@@ -42,3 +42,18 @@ Deno.test("members with different timeouts stop writing although none of them le
   stage.run(5 * TIMEOUT);
   assertEquals([register.counts.writes, register.record?.sets.length], [writes, 1]);
 });
+
+Deno.test("a leader with a timeout of three intervals keeps its voters when a heartbeat is late", () => {
+  const stage = new Stage({ witness: { timeouts: [300] } });
+  const { a, b, c, world, register } = stage;
+  world.crash(c);
+  stage.found([a, b], { timeout: 300 });
+  stage.free.add(a);
+  stage.run(2 * TIMEOUT);
+  const { deadline } = a.view;
+  stage.until("a renews its lease", () => a.view.deadline > deadline);
+  world.pause(b, 205);
+  world.pause(a, 195);
+  stage.run(TIMEOUT);
+  assertEquals(register.counts.writes, 1);
+});
