@@ -102,7 +102,8 @@ export function takeAnswer(self: WitnessState, ticket: Ticket, stored: WitnessRe
   if (sentAt.now >= self.askedAt) {
     self.busyUntil = self.unanswered === 0 ? now : now + retryAfter(self, self.unanswered);
   }
-  if (!isWrite) return;
+  // A write that fails after a later request was sent has hung, and has had its wait already.
+  if (!isWrite || (stored === undefined && sentAt.now < self.askedAt)) return;
   self.writingUntil = -Infinity;
   if (stored !== undefined && (adoptions !== recorded.adoptions || !isSameRecord(base, stored))) self.failedWrites = 0;
   self.writesFrom = self.failedWrites === 0 ? now : now + 2 * retryAfter(self, self.failedWrites);

@@ -57,3 +57,17 @@ Deno.test("a leader with a timeout of three intervals keeps its voters when a he
   stage.run(TIMEOUT);
   assertEquals(register.counts.writes, 1);
 });
+
+Deno.test("writes that hung during an outage delay no write after it", () => {
+  const stage = new Stage({ witness: { outages: [{ outage: 60 * TIMEOUT, loneOutage: 60 * TIMEOUT }] } });
+  const { a, b, c, world, register } = stage;
+  stage.found([a, b, c], { outage: 60 * TIMEOUT });
+  stage.free.add(a);
+  stage.run(2 * TIMEOUT);
+  register.lags.set(a.index, { forth: 60 * TIMEOUT, back: 0 });
+  world.crash(c);
+  stage.run(10 * TIMEOUT);
+  register.heal();
+  stage.run(7 * TIMEOUT);
+  assertEquals(register.record!.sets.at(-1)!.voters.length, 2);
+});
