@@ -60,7 +60,7 @@ async function joinAndRun(
   // Here `election` is a named election, not the cluster name as in the leader-elector sidecar.
   const { election: name, ...others } = values;
   let leave: PreparedLeave = [];
-  const { democracy } = await startMember(others, environment, (prepared) => leave = prepared);
+  const { democracy, hasWitness } = await startMember(others, environment, (prepared) => leave = prepared);
   try {
     if (!signals.stopped.aborted) await Promise.race([democracy.ready, once(signals.stopped, "abort")]);
     if (signals.request !== undefined) return exitCodeOf(signals.request);
@@ -77,8 +77,8 @@ async function joinAndRun(
     });
   } finally {
     signals.releaseEnding();
-    // A user at a terminal should not have to wait for a graceful close.
-    await democracy.close({ graceful: signals.isReplaced });
+    // A user at a terminal should not have to wait for a graceful close, unless a witness needs the last write.
+    await democracy.close({ graceful: hasWitness || signals.isReplaced });
   }
 }
 

@@ -6,7 +6,8 @@
 
 import { Option } from "commander";
 import { secretLinesIn } from "../options/secret_text.ts";
-import { flagOf, type Setting, variableOf } from "./settings.ts";
+import type { Setting } from "./setting.ts";
+import { flagOf, variableOf } from "./settings.ts";
 import { parseAddresses, parseNames, parseSecrets } from "./values.ts";
 
 /** Converts settings to Commander options. */

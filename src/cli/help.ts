@@ -22,7 +22,7 @@ Examples:
   democracy exec --config /etc/democracy.yaml -- node scheduler.js
   democracy sidecar --config /etc/democracy.yaml --http :4040
   democracy status
-  democracy manifests --name app --image registry.example/app:1 | kubectl apply -f -
+  democracy manifests --name app --image registry.example/app:1 --witness | kubectl apply -f -
 
 You can also set each option in an environment variable, or in a YAML or JSON file named by --config: --cluster-size 3
 is DEMOCRACY_CLUSTER_SIZE=3, or "clusterSize: 3". Flags override variables, and variables override the file.`,
@@ -60,7 +60,10 @@ Examples:
   manifests: `
 Prints a ServiceAccount, a minimal Role, a headless Service, the workload and a PodDisruptionBudget, checked
 against Kubernetes' own schemas. With npm, also install the package kubernetes-models.
-A Deployment needs Kubernetes 1.21, a StatefulSet 1.23, and --sidecar 1.29.
+A Deployment needs Kubernetes 1.21, a StatefulSet 1.23, --witness 1.27, and --sidecar 1.29.
+
+With --witness the workload is an ordinary Deployment that you can scale to any size. Without it the voters are fixed:
+run three or more, and change their number only with --replicas.
 
 Network policies add up, so choose --network-policy by what the namespace already denies:
   open-namespace        nothing. Opens every TCP port to everybody, which would cancel a default-deny.
@@ -68,6 +71,7 @@ Network policies add up, so choose --network-policy by what the namespace alread
   default-deny-all      outgoing traffic too. Also lets the election out; allow DNS or the API server yourself.
 
 Examples:
+  democracy manifests --name app --image registry.example/app:1 --witness --replicas 1 --max-replicas 10
   democracy manifests --name app --image registry.example/app:1 --lease | kubectl apply -f -
   kubectl create secret generic app-secret --from-literal=secret="$(openssl rand -base64 32)"
   democracy manifests --name app --image registry.example/app:1 --secret-name app-secret --discovery dns

@@ -27,21 +27,21 @@ export async function join({ values, environment, serves }: Joining): Promise<nu
   const signal = endingSignal();
   // Bind before the member starts. Otherwise, if the address is in use, every restart could briefly elect this member.
   const door = http === undefined ? undefined : await openDoor(parseHttpAddress(String(http)));
-  let democracy: Member["democracy"] | undefined;
+  let member: Member | undefined;
   try {
-    const member = await startMember(values, environment);
-    democracy = member.democracy;
+    member = await startMember(values, environment);
+    const { democracy } = member;
     report(democracy, format, say);
-    const failed = new Promise<1>((resolve) => democracy?.once("error", () => resolve(1)));
+    const failed = new Promise<1>((resolve) => democracy.once("error", () => resolve(1)));
     await door?.serve(member, values);
     await democracy.ready;
     return await Promise.race([failed, signal.received.then(() => 0)]);
   } finally {
-    const graceful = signal.name() === "SIGTERM";
+    const graceful = member?.hasWitness === true || signal.name() === "SIGTERM";
     door?.end();
     // Close the member first, so that event subscribers see the resignation and open connections cannot delay the
     // handover.
-    await democracy?.close({ graceful });
+    await member?.democracy.close({ graceful });
     await door?.close();
     signal.release();
   }
@@ -89,7 +89,7 @@ async function openDoor(address: HttpAddress): Promise<Door> {
   };
 }
 
-async function openPage(options: Omit<Member, "interval">) {
+async function openPage(options: Pick<Member, "democracy" | "cluster" | "timeout">) {
   const { MemberPage, mountPage } = await import("../ui/mod.ts");
   const page = new MemberPage(options);
   return { mount: (app: Parameters<typeof mountPage>[0]) => mountPage(app, page), stop: () => page.stop() };

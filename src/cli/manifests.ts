@@ -10,7 +10,12 @@ import { stringify } from "yaml";
 import { codeOf } from "../base/error_code.ts";
 import { describe } from "../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../base/limits.ts";
-import { type ManifestOptions, NETWORK_POLICIES, UPDATE_STRATEGIES } from "../kubernetes/manifests/manifest_options.ts";
+import {
+  type ManifestOptions,
+  NETWORK_POLICIES,
+  UPDATE_STRATEGIES,
+  usesApi,
+} from "../kubernetes/manifests/manifest_options.ts";
 import { ALL_VOTE, CHOSEN } from "../core/voters/select.ts";
 import { flagOf, type Values } from "./settings.ts";
 import { complain, say } from "./terminal.ts";
@@ -59,10 +64,13 @@ export async function printManifests(values: Values): Promise<number> {
 }
 
 /** Returns warnings for settings that are valid but risky or incomplete. */
-function adviceOn({ replicas, secretName, networkPolicy, port, discovery, lease }: ManifestOptions): readonly string[] {
+function adviceOn(options: ManifestOptions): readonly string[] {
+  const { replicas, secretName, networkPolicy, port, discovery, witness } = options;
   const advice: string[] = [];
-  if (replicas === 1) advice.push("With 1 replica no other pod can take over: 3 survive the loss of one");
-  if (replicas === 2) advice.push("With 2 replicas both are needed for a leader: 3 survive the loss of one");
+  if (witness === undefined && replicas < 3) {
+    const risk = replicas === 1 ? "1 replica no other pod can take over" : "2 replicas both are needed for a leader";
+    advice.push(`With ${risk}: 3 survive the loss of one, and --witness suits any number`);
+  }
   if (secretName === undefined && networkPolicy === "none") {
     advice.push(
       `Nothing here protects the election from other pods that can reach UDP port ${port}: ` +
@@ -71,7 +79,7 @@ function adviceOn({ replicas, secretName, networkPolicy, port, discovery, lease 
   }
   if (networkPolicy === "default-deny-all") {
     const dns = discovery === "dns" ? ["DNS"] : [];
-    const api = discovery !== "dns" || lease !== undefined ? ["the API server"] : [];
+    const api = usesApi(options) ? ["the API server"] : [];
     advice.push(
       `The NetworkPolicy lets only the election out: another policy must let the pods reach ${
         [...dns, ...api].join(" and ")
@@ -111,7 +119,8 @@ export function manifestOptions(values: Values): ManifestOptions {
       `--sidecar must be the sidecar's image, like registry.example/democracy:1, got ${told(sidecar)}`,
     );
   }
-  const workload = choice("workload", values.workload ?? "statefulset", ["statefulset", "deployment"]);
+  const usual = values.witness ? "deployment" : "statefulset";
+  const workload = choice("workload", values.workload ?? usual, ["statefulset", "deployment"]);
   const replicas = wholeNumber("replicas", values.replicas ?? 3, MOST_REPLICAS);
   return {
     name,
@@ -119,7 +128,8 @@ export function manifestOptions(values: Values): ManifestOptions {
     sidecar,
     namespace: namespace === undefined ? undefined : named("namespace", namespace, NAMESPACE),
     replicas,
-    voters: votersOf(values.voters, replicas, workload),
+    voters: values.witness ? undefined : votersOf(values.voters, replicas, workload),
+    ...witnessOf(values, name, replicas),
     ...paceOf(values),
     port: wholeNumber("port", values.port ?? 12_345, 65_535),
     workload,
@@ -136,6 +146,43 @@ export function manifestOptions(values: Values): ManifestOptions {
   };
 }
 
+/** Validates `--witness`, and the settings that need it or conflict with it. */
+function witnessOf(
+  values: Values,
+  name: string,
+  replicas: number,
+): Pick<ManifestOptions, "witness" | "outage" | "maxReplicas" | "exec"> {
+  const { witness, outage, maxReplicas, exec } = values;
+  if (!witness) {
+    const stray = ["outage", "maxReplicas", "exec"].find((each) =>
+      values[each] !== undefined && values[each] !== false
+    );
+    if (stray !== undefined) throw new UsageError(`${flagOf(stray)} needs --witness`);
+    return { witness: undefined, outage: undefined, maxReplicas: undefined, exec: false };
+  }
+  if (values.voters !== undefined) {
+    throw new UsageError("--voters must be left out beside --witness, because the members choose their voters");
+  }
+  if (exec === true && values.sidecar !== undefined) {
+    throw new UsageError("--exec and --sidecar exclude each other, because a pod has one member");
+  }
+  const lease = witness === true ? name : named("witness", Object(witness).name, SUBDOMAIN);
+  if (values.format === "kustomize" && lease !== name && lease === values.lease) {
+    throw new UsageError(
+      "--witness must name another Lease than --lease, because kustomize would rename only the latter",
+    );
+  }
+  const least = BOUNDS.minTimeoutsPerOutage * (paceOf(values).timeout ?? DEFAULTS.timeout);
+  return {
+    witness: lease,
+    outage: ms("outage", outage, least, BOUNDS.maxOutage),
+    maxReplicas: maxReplicas === undefined
+      ? undefined
+      : wholeNumber("maxReplicas", maxReplicas, MOST_REPLICAS, replicas),
+    exec: exec === true,
+  };
+}
+
 /**
  * Validates the voter count. A subset of voters is chosen by pod ordinal. Deployment pods have no ordinals and would
  * crash-loop.
@@ -147,7 +194,7 @@ function votersOf(given: unknown, replicas: number, workload: string): number | 
     `A Deployment could never start: of ${replicas} replicas ${
       voters ?? CHOSEN
     } would vote, chosen by lowest ordinal, but ` +
-      `its pods have no ordinals; use --workload statefulset, or --voters ${replicas}, so that all vote`,
+      `its pods have no ordinals; use --witness, or use --workload statefulset, or --voters ${replicas}, so that all vote`,
   );
 }
 
@@ -172,12 +219,15 @@ function paceOf({ interval, timeout }: Values): Pick<ManifestOptions, "interval"
   );
 }
 
-function ms(setting: string, value: unknown): number | undefined {
+function ms(
+  setting: string,
+  value: unknown,
+  least: number = BOUNDS.minInterval,
+  most: number = BOUNDS.maxTimeout,
+): number | undefined {
   if (value === undefined) return undefined;
-  if (typeof value === "number" && value >= BOUNDS.minInterval && value <= BOUNDS.maxTimeout) return value;
-  throw new UsageError(
-    `${flagOf(setting)} must be from ${BOUNDS.minInterval} to ${BOUNDS.maxTimeout} ms, got ${told(value)}`,
-  );
+  if (typeof value === "number" && value >= least && value <= most) return value;
+  throw new UsageError(`${flagOf(setting)} must be from ${least} to ${most} ms, got ${told(value)}`);
 }
 
 function path(setting: string, value: unknown): string {
@@ -190,9 +240,9 @@ function named(setting: string, value: unknown, { pattern, longest, words }: Nam
   throw new UsageError(`${flagOf(setting)} must be ${words}, at most ${longest} characters, got ${told(value)}`);
 }
 
-function wholeNumber(setting: string, value: unknown, most: number): number {
-  if (typeof value === "number" && Number.isInteger(value) && value >= 1 && value <= most) return value;
-  throw new UsageError(`${flagOf(setting)} must be a whole number from 1 to ${most}, got ${told(value)}`);
+function wholeNumber(setting: string, value: unknown, most: number, least = 1): number {
+  if (typeof value === "number" && Number.isInteger(value) && value >= least && value <= most) return value;
+  throw new UsageError(`${flagOf(setting)} must be a whole number from ${least} to ${most}, got ${told(value)}`);
 }
 
 function choice<Choice extends string>(setting: string, value: unknown, choices: readonly Choice[]): Choice {

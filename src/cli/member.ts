@@ -8,6 +8,7 @@ import { Democracy } from "../api/democracy.ts";
 import type { Discovery } from "../discovery/discovery.ts";
 import { DEFAULTS } from "../base/limits.ts";
 import type { Logger } from "../base/logger.ts";
+import type { WitnessChoice } from "../kubernetes/witness_choice.ts";
 import type { Options } from "../options/options.ts";
 import { followSecretFile } from "../options/secret_file.ts";
 import { refuseEmptySecret, secretsOfFile } from "../options/secret_text.ts";
@@ -26,10 +27,13 @@ export interface Member {
   readonly interval: number;
   /** The timeout in ms. */
   readonly timeout: number;
+  /** Whether it has a witness. It must then close gracefully, or the next leader may wait for one `outage`. */
+  readonly hasWitness: boolean;
 }
 
 /** Settings that do not map directly to library options. */
-const READ_HERE: Readonly<Record<Indirect | "peers" | "secret", true>> = {
+const READ_HERE: Readonly<Record<Indirect | "peers" | "secret" | "witness", true>> = {
+  witness: true,
   peers: true,
   secret: true,
   secretFile: true,
@@ -78,6 +82,8 @@ export async function startMember(values: Values, environment: Environment, onLe
     ...pace,
     cluster,
     logger,
+    // The commands handle signals themselves.
+    signals: [],
   };
   if (!isComplete(options)) {
     throw new UsageError(
@@ -96,7 +102,7 @@ export async function startMember(values: Values, environment: Environment, onLe
     });
   }
   const { interval = DEFAULTS.interval, timeout = DEFAULTS.timeout } = options;
-  return { democracy, cluster: String(cluster), interval, timeout };
+  return { democracy, cluster: String(cluster), interval, timeout, hasWitness: options.witness !== undefined };
 }
 
 /** Whether the required options are present. The library validates the rest. */
@@ -120,7 +126,13 @@ function readSecrets({ secret, secretFile }: Values, environment: Environment): 
 }
 
 async function readPeers(values: Values, environment: Environment): Promise<Values> {
-  const { peers, service, lease } = values;
+  const { peers, service, lease, witness } = values;
+  if (witness && service === undefined) {
+    throw new UsageError(
+      "Cannot keep the record in a Lease without a Service: set --service or DEMOCRACY_SERVICE to the headless " +
+        "Service that selects the pods",
+    );
+  }
   const inPod = service === undefined && lease === undefined ? {} : await readPod(values, environment);
   if (peers === undefined) return inPod;
   const [first, ...others] = Array.isArray(peers) ? peers : [peers];
@@ -145,12 +157,16 @@ function isPodsVoters({ service, voters }: Values): boolean {
 /** Reads the pod's options. Explicit settings override its environment. */
 async function readPod(values: Values, environment: Environment): Promise<Values> {
   const { kubernetes, kubernetesLease } = await import("../kubernetes/mod.ts");
-  const { service, port, discovery, clusterSize, quorum, lease } = values;
+  const { service, port, discovery, clusterSize, quorum, lease, outage, patient } = values;
+  const witness = (values.witness ?? false) as WitnessChoice;
   const set = {
     DEMOCRACY_SERVICE: service,
     DEMOCRACY_PORT: port,
     DEMOCRACY_DISCOVERY: discovery,
-    CLUSTER_SIZE: clusterSize,
+    DEMOCRACY_OUTAGE: outage,
+    DEMOCRACY_PATIENT: patient,
+    // Beside a witness the library refuses the setting, by its own name.
+    CLUSTER_SIZE: witness ? undefined : clusterSize,
     DEMOCRACY_VOTERS: isPodsVoters(values) ? String(values.voters) : undefined,
   };
   // The settings already include the secret, and a flag may override its variable.
@@ -158,6 +174,6 @@ async function readPod(values: Values, environment: Environment): Promise<Values
   for (const [name, value] of Object.entries(set)) if (value !== undefined) variables[name] = String(value);
   const pod = service === undefined
     ? {}
-    : kubernetes({ environment: variables, ...(quorum === "none" ? { quorum } : {}) });
+    : kubernetes({ environment: variables, witness, ...(quorum === "none" ? { quorum } : {}) });
   return lease === undefined ? pod : { ...pod, fencing: kubernetesLease({ name: String(lease), environment }) };
 }

@@ -12,14 +12,14 @@ import complete from "@bomb.sh/tab/commander";
 import { Argument, Command, CommanderError } from "commander";
 import { optionsOf } from "./flags.ts";
 import { HELP } from "./help.ts";
+import { MANIFEST_SETTINGS } from "./manifest_settings.ts";
 import { misspeltVariables, readSettings } from "./read_settings.ts";
+import type { Setting } from "./setting.ts";
 import {
   CORDON_SETTINGS,
   type Environment,
   EXEC_SETTINGS,
-  MANIFEST_SETTINGS,
   MEMBER_SETTINGS,
-  type Setting,
   SIDECAR_SETTINGS,
   STATUS_SETTINGS,
   type Values,

@@ -8,7 +8,8 @@ import { closestTo } from "../base/closest.ts";
 import { describe } from "../base/errors.ts";
 import { isServiceLink, settingIn, verbatimIn } from "../options/variables.ts";
 import { readConfig } from "./config_file.ts";
-import { ALL_SETTINGS, type Environment, flagOf, type Setting, type Values, variableOf } from "./settings.ts";
+import type { Setting } from "./setting.ts";
+import { ALL_SETTINGS, type Environment, flagOf, type Values, variableOf } from "./settings.ts";
 import { UsageError } from "./usage_error.ts";
 import { parsePath, parseText, type Warn, wordOf } from "./values.ts";
 

@@ -4,8 +4,9 @@
  * @module
  */
 
-import { NETWORK_POLICIES, UPDATE_STRATEGIES } from "../kubernetes/manifests/manifest_options.ts";
 import type { Options } from "../options/options.ts";
+import { MANIFEST_SETTINGS } from "./manifest_settings.ts";
+import { EVENT_FORMATS, MANIFEST_FORMATS, type Setting } from "./setting.ts";
 import {
   parseAddress,
   parseAddresses,
@@ -15,7 +16,6 @@ import {
   parseDuration,
   parseIdentity,
   parseJson,
-  parseLease,
   parseName,
   parseNames,
   parseNumber,
@@ -25,28 +25,8 @@ import {
   parseQuorum,
   parseSecrets,
   parseToken,
-  type Warn,
+  parseWitness,
 } from "./values.ts";
-
-/** One setting of a command. */
-export interface Setting<Name extends string = string> {
-  /** The key in the configuration file. The flag and variable names derive from it. */
-  readonly name: Name;
-  /** The value placeholder in the help. Square brackets mean that the bare flag is `true`. */
-  readonly value: string;
-  readonly help: string;
-  /** The allowed values, if they are a fixed set. */
-  readonly choices?: readonly string[];
-  /** Parses a string or a value from the file. The library validates the result. Defaults to `parseText`. */
-  readonly parse?: (value: unknown, label: string, warn: Warn) => unknown;
-  /** Whether the variable counts even if it is `""`. Running members may share that value. */
-  readonly isVerbatim?: true;
-  /** Whether a value is meant for another command's setting of this name. Commands share variables and the file. */
-  readonly isForOther?: (value: unknown) => boolean;
-}
-
-const EVENT_FORMATS = ["text", "json"];
-const MANIFEST_FORMATS = ["yaml", "kustomize"];
 
 /** Options that cannot be written as text, or that apply only to an application's own process. */
 type Unspoken = "fencing" | "handOverOnExit" | "logger" | "signal" | "signals" | "workerUrl";
@@ -100,6 +80,25 @@ export const MEMBER_SETTINGS = [
     value: "<number>",
     help: "number of voters; default: the number of members",
     parse: parseNumber,
+  },
+  {
+    name: "witness",
+    value: "[where]",
+    help:
+      "records the voters, so that any number of members can elect; in a pod: kubernetes or kubernetes:NAME, a Lease",
+    parse: parseWitness,
+  },
+  {
+    name: "outage",
+    value: "<duration>",
+    help: "how long the cluster outlives its witness, and waits when most voters vanish; default 2m, or 15s alone",
+    parse: parseDuration,
+  },
+  {
+    name: "patient",
+    value: "[boolean]",
+    help: "whether to wait one outage if the witness has no record; default: only while a listed pod is silent",
+    parse: parseBoolean,
   },
   {
     name: "check",
@@ -274,79 +273,6 @@ export const STATUS_SETTINGS: readonly Setting[] = [
 export const CORDON_SETTINGS: readonly Setting[] = [
   ...STATUS_SETTINGS.filter(({ name }) => name === "http"),
   { name: "resignToken", value: "<token>", help: "the sidecar's bearer token; required", parse: parseToken },
-];
-
-/** Settings of `democracy manifests`. */
-export const MANIFEST_SETTINGS: readonly Setting[] = [
-  { name: "name", value: "<name>", help: "name of every object; required" },
-  { name: "image", value: "<image>", help: "image of the application; required" },
-  {
-    name: "sidecar",
-    value: "<image>",
-    help: "image of a sidecar that joins the election on behalf of the application; needs Kubernetes 1.29",
-  },
-  { name: "namespace", value: "<name>", help: "namespace of every object; default: chosen when you apply them" },
-  { name: "replicas", value: "<number>", help: "number of pods; default 3", parse: parseNumber },
-  {
-    name: "voters",
-    value: "<number>",
-    help: "number of pods that vote; default: all up to 9, otherwise 7",
-    parse: parseNumber,
-    isForOther: (value) => [value].flat().every((each) => typeof each === "string" && each.includes(":")),
-  },
-  { name: "interval", value: "<duration>", help: "time between heartbeats; default 200ms", parse: parseDuration },
-  { name: "timeout", value: "<duration>", help: "length of a lease; default 1s", parse: parseDuration },
-  { name: "port", value: "<port>", help: "UDP port of the election; default 12345", parse: parseNumber },
-  { name: "workload", value: "<kind>", help: "default statefulset", choices: ["statefulset", "deployment"] },
-  {
-    name: "discovery",
-    value: "<way>",
-    help: "how pods find each other: EndpointSlices (default), Endpoints, or DNS (no permissions)",
-    choices: ["api", "endpoints", "dns"],
-  },
-  {
-    name: "lease",
-    value: "[name]",
-    help: "lets the API server mint the tokens, on a Lease of this name; the name defaults to --name",
-    parse: parseLease,
-  },
-  {
-    name: "secretName",
-    value: "<name>",
-    help: 'existing Secret whose key "secret" encrypts the datagrams; to rotate, give one per line',
-  },
-  {
-    name: "networkPolicy",
-    value: "<kind>",
-    help: "adds a NetworkPolicy for the UDP port that suits the namespace's own policies; default none",
-    choices: NETWORK_POLICIES,
-  },
-  {
-    name: "updateStrategy",
-    value: "<kind>",
-    help: "default rolling; with on-delete you evict a StatefulSet's pods yourself, which always keeps the quorum",
-    choices: UPDATE_STRATEGIES,
-  },
-  {
-    name: "probePort",
-    value: "<port>",
-    help: "TCP port on which every pod answers probes; default 4040",
-    parse: parseNumber,
-  },
-  { name: "probePath", value: "<path>", help: "path that returns 200 while the process is healthy; default /healthz" },
-  {
-    name: "readyPath",
-    value: "<path>",
-    help: "path that returns 200 while the member has joined and may vote; default /readyz",
-  },
-  {
-    name: "format",
-    value: "<format>",
-    help: "default yaml; kustomize writes a base into the folder that --output names",
-    choices: MANIFEST_FORMATS,
-    isForOther: (value) => EVENT_FORMATS.some((format) => format === value),
-  },
-  { name: "output", value: "<folder>", help: "where to write files, with --format kustomize", parse: parsePath },
 ];
 
 /** The settings of all commands. */

@@ -5,10 +5,11 @@
  */
 
 import { describe } from "../base/errors.ts";
+import { type WitnessChoice, witnessIn } from "../kubernetes/witness_choice.ts";
 import { DURATION, millisecondsIn } from "../options/duration_text.ts";
 import { secretOfLine, secretsIn } from "../options/secret_text.ts";
 import { pathAsMeant } from "../options/text_file.ts";
-import { adviceOnTyping, cleaned, numberIn, withoutLineEnd } from "../options/typed_text.ts";
+import { adviceOnTyping, booleanIn, cleaned, numberIn, withoutLineEnd } from "../options/typed_text.ts";
 import { UsageError } from "./usage_error.ts";
 
 /** Reports a value that is accepted but looks mistyped. */
@@ -42,10 +43,9 @@ export function parseNumber(value: unknown, label: string): number {
 /** Parses `true`, `false` and their common synonyms. A bare flag is true. */
 export function parseBoolean(value: unknown, label: string): boolean {
   if (typeof value === "boolean") return value;
-  const text = typeof value === "string" ? cleaned(value).toLowerCase() : "";
-  if (["true", "yes", "on", "1"].includes(text)) return true;
-  if (["false", "no", "off", "0"].includes(text)) return false;
-  throw wrong(label, "true or false", value);
+  const read = typeof value === "string" ? booleanIn(value) : undefined;
+  if (read === undefined) throw wrong(label, "true or false", value);
+  return read;
 }
 
 function asTyped(value: unknown, label: string): string {
@@ -168,4 +168,13 @@ export function parseLease(value: unknown, label: string): string | boolean {
   const word = wordOf(value);
   if (word === "true" || word === "false") return word === "true";
   return typeof value === "boolean" ? value : parseText(value, label);
+}
+
+/** Parses the choice of a witness. Errors quote nothing that may hold a password. */
+export function parseWitness(value: unknown, label: string): WitnessChoice {
+  try {
+    return witnessIn(typeof value === "string" ? value : JSON.stringify(value), label);
+  } catch (cause) {
+    throw new UsageError((cause as Error).message, { cause });
+  }
 }

@@ -97,9 +97,14 @@ export function ordinalOf(name: string): number | undefined {
   return ordinal === undefined ? undefined : Number(ordinal);
 }
 
+/** Whether a value is a Kubernetes name. */
+export function isName(value: unknown): value is string {
+  return typeof value === "string" && value.length <= 253 && /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/u.test(value);
+}
+
 /** Validates a Kubernetes name, which is then safe to use in a URL path. Throws a TypeError if it is invalid. */
 export function checkName(label: string, value: unknown): string {
-  if (typeof value !== "string" || value.length > 253 || !/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/u.test(value)) {
+  if (!isName(value)) {
     throw new TypeError(
       `"${label}" must be a Kubernetes name of lower-case letters, digits, "-" and ".", got ${describe(value)}`,
     );

@@ -10,6 +10,7 @@ import { BOUNDS } from "../base/limits.ts";
 import { dnsPeers } from "../discovery/dns_peers.ts";
 import { describe } from "../base/errors.ts";
 import type { Fencing } from "../host/fencing.ts";
+import type { Witness } from "../host/witness.ts";
 import { ALL_VOTE, CHOSEN, CHOSEN_QUORUM } from "../core/voters/select.ts";
 import { followSecretFile } from "../options/secret_file.ts";
 import { secretFrom } from "../options/secret_source.ts";
@@ -32,6 +33,7 @@ import {
   textOf,
 } from "./environment.ts";
 import { kubernetesLease } from "./lease.ts";
+import { podWitness } from "./pod_witness.ts";
 import { endpointsPeers, kubernetesPeers } from "./service_peers.ts";
 
 /** Options for {@linkcode kubernetes}. All can be omitted if the environment is set up. */
@@ -56,7 +58,15 @@ export interface KubernetesOptions extends ApiOptions {
    */
   readonly discovery?: "api" | "endpoints" | "dns";
   /**
-   * The number of replicas. With `"api"` or `"endpoints"` discovery, the Service's `democracy.polis/cluster-size` label
+   * Lets the members choose their voters and record them in a Lease, so that any number of replicas can elect. With
+   * `true` the Lease has the Service's name. The members create it, and need `get`, `create` and `update` on that name.
+   * `clusterSize`, `voters`, `quorum` and their variables must then be left out.
+   *
+   * @default `DEMOCRACY_WITNESS` (`kubernetes`, `true` or `kubernetes:NAME`), or fixed voters
+   */
+  readonly witness?: boolean | { readonly name: string };
+  /**
+   * The number of replicas, for fixed voters. With `"api"` or `"endpoints"` discovery, the Service's `democracy.polis/cluster-size` label
    * takes precedence. Without a size, no leader is elected unless `quorum` is `"none"`.
    *
    * @default `CLUSTER_SIZE`
@@ -110,7 +120,7 @@ export interface KubernetesMember {
   readonly timeout?: number;
   /** Discovers the pods behind the Service. */
   readonly peers: Discovery;
-  /** The number of voters; undefined only with quorum `"none"`. */
+  /** The number of voters; undefined only with a witness or quorum `"none"`. */
   readonly clusterSize?: number;
   /** The voters' DNS names. Set only if DNS discovery is used and not all pods vote. */
   readonly voters?: readonly string[];
@@ -120,12 +130,19 @@ export interface KubernetesMember {
   readonly secret?: string | readonly (string | null)[];
   /** Mints the tokens. */
   readonly fencing?: Fencing;
+  /** Keeps the record of the voters in a Lease. */
+  readonly witness?: Witness;
+  /** With a witness, the value of `DEMOCRACY_OUTAGE`, in ms. */
+  readonly outage?: number;
+  /** With a witness, the value of `DEMOCRACY_PATIENT`. */
+  readonly patient?: boolean;
 }
 
 const KUBERNETES_OPTIONS = [
   "service",
   "port",
   "discovery",
+  "witness",
   "clusterSize",
   "voters",
   "lease",
@@ -136,7 +153,7 @@ const KUBERNETES_OPTIONS = [
 const PORT = 12345;
 /** Makes the quorum unreachable until the Service reports the replica count. */
 const UNTOLD = BOUNDS.maxClusterSize;
-/** With quorum "none" the size is irrelevant. */
+/** With a witness or quorum "none" the size is irrelevant. */
 const ANY = 1;
 
 /**
@@ -145,6 +162,8 @@ const ANY = 1;
  * - `POD_NAME`, `POD_IP` and `POD_NAMESPACE`, from the downward API.
  * - `CLUSTER_SIZE`, `DEMOCRACY_SERVICE`, `DEMOCRACY_CLUSTER`, `DEMOCRACY_VOTERS`, `DEMOCRACY_PORT`,
  *   `DEMOCRACY_DISCOVERY`, `DEMOCRACY_LEASE` and `DEMOCRACY_WEIGHT`.
+ * - `DEMOCRACY_WITNESS`, and with a witness `DEMOCRACY_OUTAGE`, `DEMOCRACY_PATIENT` and `POD_UID`. The UID, from the
+ *   downward API, lets a restarted container prove that its predecessor has ended.
  * - `DEMOCRACY_INTERVAL` and `DEMOCRACY_TIMEOUT`, in ms or as `500ms`, `10s` or `1m30s`.
  * - `DEMOCRACY_SECRET` or `DEMOCRACY_SECRET_FILE`, with one secret per line. The first encrypts, and all can decrypt.
  *   The member follows changes to the file until it closes, unless you override `secret`.
@@ -174,25 +193,40 @@ export function kubernetes(options: KubernetesOptions = {}): KubernetesMember {
   const port = checkPort("port", options.port ?? numberOf(variables, "DEMOCRACY_PORT") ?? PORT);
   const secret = readSecret(variables);
   const lease = options.lease ?? textOf(variables, "DEMOCRACY_LEASE");
-  const { quorum } = options;
   const service = readService(options, variables);
-  const replicas = readClusterSize(options, variables);
-  const given = options.voters ?? numberOf(variables, "DEMOCRACY_VOTERS");
-  const voters = readVoters(options, given, pod, replicas);
-  const size = voters ?? replicas;
-  const isChosen = voters !== undefined && given === undefined;
-  const agreeing = isChosen && (quorum === undefined || quorum === "majority") ? CHOSEN_QUORUM : quorum;
+  const place = { pod, service, port };
+  const recorded = podWitness(options, variables, { name: service, namespace: pod.namespace, ...apiOf(options) });
+  const electorate = recorded === undefined
+    ? fixedVotersOf(options, variables, place)
+    : { ...recorded, ...electorateOf(options, variables, { ...place, voters: undefined, size: ANY }) };
   return {
     source: podAddress(pod, port),
     id: pod.name,
     cluster: options.cluster ?? verbatimIn(variables, "DEMOCRACY_CLUSTER") ?? clusterOf(pod.namespace, service),
     ...paceOf(variables),
     ...weightOf(variables, pod),
-    ...electorateOf(options, variables, { pod, service, port, voters, size: quorum === "none" ? ANY : size }),
-    clusterSize: size ?? (quorum === "none" ? undefined : UNTOLD),
-    ...(agreeing === undefined ? {} : { quorum: agreeing }),
+    ...electorate,
     ...secret,
     ...(lease ? { fencing: kubernetesLease({ name: lease, namespace: pod.namespace, ...apiOf(options) }) } : {}),
+  };
+}
+
+function fixedVotersOf(
+  options: KubernetesOptions,
+  variables: Environment,
+  place: Omit<Place, "voters" | "size">,
+): Pick<KubernetesMember, "peers" | "voters" | "clusterSize" | "quorum"> {
+  const { quorum } = options;
+  const replicas = readClusterSize(options, variables);
+  const given = options.voters ?? numberOf(variables, "DEMOCRACY_VOTERS");
+  const voters = readVoters(options, given, place.pod, replicas);
+  const size = voters ?? replicas;
+  const isChosen = voters !== undefined && given === undefined;
+  const agreeing = isChosen && (quorum === undefined || quorum === "majority") ? CHOSEN_QUORUM : quorum;
+  return {
+    ...electorateOf(options, variables, { ...place, voters, size: quorum === "none" ? ANY : size }),
+    clusterSize: size ?? (quorum === "none" ? undefined : UNTOLD),
+    ...(agreeing === undefined ? {} : { quorum: agreeing }),
   };
 }
 
@@ -301,7 +335,7 @@ function readClusterSize(options: KubernetesOptions, variables: Environment): nu
   throw new TypeError(
     'Cannot join: "clusterSize", or CLUSTER_SIZE, must be set to the number of replicas, because counting ' +
       "the visible pods is unsafe: each side of a partition would consider itself complete and " +
-      'elect a leader of its own; or set "quorum" to "none", which allows that',
+      'elect a leader of its own; or set "witness", which needs no size, or set "quorum" to "none", which allows that',
   );
 }
 

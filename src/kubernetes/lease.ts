@@ -14,7 +14,8 @@ import { hasStatus } from "./api_error.ts";
 import { Backoff } from "../base/backoff.ts";
 import { checkName } from "./environment.ts";
 import { ELECTION, FORMER, TERM, TOKEN } from "./labels.ts";
-import { at, isObject, type JsonObject, numberAt, textAt } from "./json.ts";
+import { at, type JsonObject, numberAt, textAt } from "./json.ts";
+import { isConflict, type LeaseChange, LeaseObject, remedyFor } from "./lease_object.ts";
 
 /** Options for {@linkcode kubernetesLease}. */
 export interface KubernetesLeaseOptions extends ApiOptions {
@@ -146,8 +147,8 @@ class LeaseFencing implements Fencing {
 
   async #attempt({ id, term, election, signal }: MintRequest, contested: boolean, limit: AbortSignal): Promise<number> {
     const name = leaseNameOf(this.#name, election);
-    const path = `${await this.#folder()}/${name}`;
-    const lease = await this.#read(path, limit);
+    const object = new LeaseObject(this.#client, this.#namespace ?? await this.#client.namespace(), name);
+    const lease = await object.read(limit);
     const before = lease === undefined ? undefined : recordOf(lease);
     const highest = this.#keep(name, before?.token ?? 0);
     // An earlier write succeeded, but its response was lost.
@@ -161,10 +162,8 @@ class LeaseFencing implements Fencing {
     }
     const token = Math.max(highest + 1, term);
     if (!Number.isSafeInteger(token)) throw new SupersededError(`Cannot mint a token greater than ${highest}`);
-    const body = leaseOf({ lease, name, election, id, term, token, before });
     signal.throwIfAborted();
-    // PUT also creates a missing Lease. Unlike POST, it has the name in its path, so a Role can restrict it by name.
-    await this.#client.request({ method: "PUT", path, body, signal: limit });
+    await object.replace(lease, changeOf({ lease, election, id, term, token, before }), limit);
     this.#keep(name, token);
     return token;
   }
@@ -174,19 +173,6 @@ class LeaseFencing implements Fencing {
     const highest = Math.max(this.#highest.get(name) ?? 0, token);
     this.#highest.set(name, highest);
     return highest;
-  }
-
-  async #folder(): Promise<string> {
-    return `/apis/coordination.k8s.io/v1/namespaces/${this.#namespace ?? await this.#client.namespace()}/leases`;
-  }
-
-  async #read(path: string, signal: AbortSignal): Promise<JsonObject | undefined> {
-    try {
-      return await this.#client.request({ path, signal });
-    } catch (error) {
-      if (hasStatus(error, 404)) return undefined;
-      throw error;
-    }
   }
 }
 
@@ -210,14 +196,6 @@ export function leaseNameOf(name: string, election: string | undefined): string 
 /** Another member leads, so retrying will not help. */
 class SupersededError extends Error {}
 
-/**
- * Whether the Lease changed between the read and the write. If it was created meanwhile, the server takes the write for
- * an update that lacks its resource version.
- */
-function isConflict(error: unknown): boolean {
-  return hasStatus(error, 409) || (hasStatus(error, 422) && error.message.includes("metadata.resourceVersion"));
-}
-
 /** Whether the error is retryable: a conflict, overload, or a network or credential failure. */
 function mayPass(error: unknown, elapsed: number): boolean {
   if (error instanceof DiscoveryError || error instanceof SupersededError) return false;
@@ -228,9 +206,7 @@ function mayPass(error: unknown, elapsed: number): boolean {
 function explain(error: unknown, name: string): unknown {
   if (!hasStatus(error, 403)) return error;
   return new PermissionError(
-    `Cannot mint a token: the API server forbids it (${error.message}); bind the pods' service account to a Role with the ` +
-      `rule { apiGroups: ["coordination.k8s.io"], resources: ["leases"], resourceNames: ["${name}"], ` +
-      'verbs: ["get", "create", "update"] }, as "democracy manifests" does',
+    `Cannot mint a token: the API server forbids it (${error.message}); ${remedyFor(name)}`,
     { cause: error },
   );
 }
@@ -254,7 +230,6 @@ function wholeNumber(text: string | undefined): number {
 
 interface NextLease {
   readonly lease: JsonObject | undefined;
-  readonly name: string;
   readonly election: string | undefined;
   readonly id: string;
   readonly term: number;
@@ -262,32 +237,19 @@ interface NextLease {
   readonly before: Record | undefined;
 }
 
-/**
- * Builds the updated Lease and preserves fields written by others. The resource version makes the write a
- * compare-and-swap. The uid makes it fail if the Lease was deleted, which the server would otherwise create again.
- */
-function leaseOf({ lease, name, election, id, term, token, before }: NextLease): JsonObject {
+/** Returns the fields that record a leadership. */
+function changeOf({ lease, election, id, term, token, before }: NextLease): LeaseChange {
   const now = microTime();
-  const metadata = at(lease, "metadata");
-  const annotations = at(metadata, "annotations");
-  const spec = at(lease, "spec");
-  const hasFormer = at(annotations, FORMER.token) !== undefined;
+  const hasFormer = at(lease, "metadata", "annotations", FORMER.token) !== undefined;
   return {
-    apiVersion: "coordination.k8s.io/v1",
-    kind: "Lease",
-    metadata: {
-      ...(isObject(metadata) ? metadata : { name }),
-      annotations: {
-        ...(isObject(annotations) ? annotations : {}),
-        [TOKEN]: String(token),
-        [TERM]: String(term),
-        // Otherwise the token would fall in a rollback to the release that wrote them.
-        ...(hasFormer ? { [FORMER.token]: String(token), [FORMER.term]: String(term) } : {}),
-        ...(election === undefined ? {} : { [ELECTION]: election }),
-      },
+    annotations: {
+      [TOKEN]: String(token),
+      [TERM]: String(term),
+      // Otherwise the token would fall in a rollback to the release that wrote them.
+      ...(hasFormer ? { [FORMER.token]: String(token), [FORMER.term]: String(term) } : {}),
+      ...(election === undefined ? {} : { [ELECTION]: election }),
     },
     spec: {
-      ...(isObject(spec) ? spec : {}),
       holderIdentity: id,
       leaseTransitions: before === undefined ? 0 : Math.min(before.transitions + 1, MOST_TRANSITIONS),
       acquireTime: now,

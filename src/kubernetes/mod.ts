@@ -1,6 +1,6 @@
 /**
- * Kubernetes integration: pod identity, peer discovery and tokens minted by the API server. The main entry point does
- * not load this module.
+ * Kubernetes integration: pod identity, peer discovery, a witness in a Lease and tokens minted by the API server. The
+ * main entry point does not load this module.
  *
  * @example Configuring a pod from its environment
  * ```ts
@@ -21,6 +21,7 @@
 export { dnsPeers, type DnsPeersOptions, type DnsResolver } from "../discovery/dns_peers.ts";
 export type { Discovery, DiscoveryContext, DiscoveryUpdate } from "../discovery/discovery.ts";
 export type { Fencing, MintRequest } from "../host/fencing.ts";
+export type { Witness } from "../host/witness.ts";
 export type { Logger } from "../base/logger.ts";
 export type { ApiOptions } from "./api_client.ts";
 export type { Including } from "./endpoints.ts";

@@ -58,3 +58,10 @@ function oddityOf(text: string): string | undefined {
   if (/^\$(\{\w+\}|\(.+\)|[A-Z_]+)$/u.test(text)) return "looks like a variable or command that no shell expanded";
   return undefined;
 }
+
+/** Reads `true`, `false` or one of their common synonyms, in any case. */
+export function booleanIn(text: string): boolean | undefined {
+  const word = cleaned(text).toLowerCase();
+  if (["true", "yes", "on", "1"].includes(word)) return true;
+  return ["false", "no", "off", "0"].includes(word) ? false : undefined;
+}

@@ -1,10 +1,10 @@
 import process from "node:process";
 import { assertEquals, assertThrows } from "@std/assert";
+import { MANIFEST_SETTINGS } from "../../src/cli/manifest_settings.ts";
 import { misspeltVariables, readSettings as readAndWarn } from "../../src/cli/read_settings.ts";
 import {
   EXEC_SETTINGS,
   flagOf,
-  MANIFEST_SETTINGS,
   MEMBER_SETTINGS,
   SECRET_VARIABLES,
   SIDECAR_SETTINGS,

@@ -15,6 +15,7 @@ import { parseArguments as parseSimulate } from "../../scripts/simulate.ts";
 import { parseScale } from "../../scripts/simulate/scale/arguments.ts";
 import { isIn, modulesIn, testFiles } from "../../scripts/test/groups.ts";
 import { optionsOf } from "../../src/cli/flags.ts";
+import { MANIFEST_SETTINGS } from "../../src/cli/manifest_settings.ts";
 import * as cli from "../../src/cli/settings.ts";
 import { type Block, commandsLike, docBlock, docBlocks, docCommands, readPages } from "../doc_pages.ts";
 
@@ -88,7 +89,7 @@ const SETTINGS: Readonly<Record<string, Parameters<typeof optionsOf>[0]>> = {
   exec: [...cli.MEMBER_SETTINGS, ...cli.EXEC_SETTINGS],
   join: [...cli.MEMBER_SETTINGS, ...cli.SIDECAR_SETTINGS],
   sidecar: [...cli.MEMBER_SETTINGS, ...cli.SIDECAR_SETTINGS],
-  manifests: cli.MANIFEST_SETTINGS,
+  manifests: MANIFEST_SETTINGS,
   status: cli.STATUS_SETTINGS,
 };
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ManifestOptions } from "./manifest_options.ts";
+import { kindOf, type ManifestOptions } from "./manifest_options.ts";
 
 /** Returns a kustomization for the given resource and configuration files. */
 export function kustomization(resources: readonly string[], configurations: readonly string[]): object {
@@ -15,8 +15,9 @@ export function kustomization(resources: readonly string[], configurations: read
  * Tells kustomize that the Service and Lease names also appear in the pods' environment and in the Role. Otherwise a
  * name prefix would leave the pods pointing at a nonexistent Service.
  */
-export function nameReferences({ workload, sidecar, lease }: ManifestOptions): object {
-  const kind = workload === "deployment" ? "Deployment" : "StatefulSet";
+export function nameReferences(options: ManifestOptions): object {
+  const { sidecar, lease } = options;
+  const kind = kindOf(options);
   const containers = sidecar === undefined ? "containers" : "initContainers";
   const variables = { kind, path: `spec/template/spec/${containers}/env/value` };
   const fieldSpecs = [variables, { kind: "Role", path: "rules/resourceNames" }];

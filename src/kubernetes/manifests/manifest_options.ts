@@ -20,7 +20,15 @@ export interface ManifestOptions {
   readonly image: string;
   /** The sidecar's image, if the application does not run the election itself. */
   readonly sidecar: string | undefined;
+  /** Whether the image runs `democracy exec`. */
+  readonly exec: boolean;
+  /** The name of the Lease that records the voters. Undefined means fixed voters. */
+  readonly witness: string | undefined;
+  /** The witness's outage in ms. Undefined uses the library default. */
+  readonly outage: number | undefined;
   readonly replicas: number;
+  /** The most pods that an autoscaler may run. Undefined means no autoscaler. */
+  readonly maxReplicas: number | undefined;
   /** The number of voting pods, starting from the lowest ordinal. Undefined uses the library default. */
   readonly voters: number | undefined;
   /** The heartbeat interval in ms. Undefined uses the library default. */
@@ -48,4 +56,14 @@ export interface ManifestOptions {
   readonly probePath: string;
   /** The path that returns 200 while the member is ready. */
   readonly readyPath: string;
+}
+
+/** Returns the kind of the workload's object. */
+export function kindOf({ workload }: ManifestOptions): string {
+  return workload === "deployment" ? "Deployment" : "StatefulSet";
+}
+
+/** Whether the pods talk to the API server. */
+export function usesApi({ discovery, lease, witness }: ManifestOptions): boolean {
+  return discovery !== "dns" || lease !== undefined || witness !== undefined;
 }

@@ -7,6 +7,7 @@
 
 import { Deployment } from "kubernetes-models/apps/v1/Deployment";
 import { StatefulSet } from "kubernetes-models/apps/v1/StatefulSet";
+import { HorizontalPodAutoscaler } from "kubernetes-models/autoscaling/v2/HorizontalPodAutoscaler";
 import { Lease } from "kubernetes-models/coordination.k8s.io/v1/Lease";
 import { NetworkPolicy } from "kubernetes-models/networking.k8s.io/v1/NetworkPolicy";
 import { PodDisruptionBudget } from "kubernetes-models/policy/v1/PodDisruptionBudget";
@@ -15,7 +16,7 @@ import { RoleBinding } from "kubernetes-models/rbac.authorization.k8s.io/v1/Role
 import { Service } from "kubernetes-models/v1/Service";
 import { ServiceAccount } from "kubernetes-models/v1/ServiceAccount";
 import { CLUSTER_SIZE } from "../labels.ts";
-import type { ManifestOptions } from "./manifest_options.ts";
+import { kindOf, type ManifestOptions } from "./manifest_options.ts";
 import { isToldByService, podTemplate } from "./pod_template.ts";
 
 /** A Kubernetes object that can validate itself. */
@@ -34,6 +35,11 @@ interface Rule {
   readonly verbs: string[];
 }
 
+/** With a witness, the pods that a rollout adds or a drain evicts at once. It is rounded up, so it is at least one. */
+const AT_ONCE = "25%";
+/** The autoscaler's target, in percent of the requested CPU. */
+const CPU_TARGET = 80;
+
 /** Returns all objects in apply order. Throws if one does not match its schema. */
 export function manifests(options: ManifestOptions): readonly Manifest[] {
   const rules = rulesFor(options);
@@ -43,12 +49,8 @@ export function manifests(options: ManifestOptions): readonly Manifest[] {
     ...(options.lease === undefined ? [] : [lease(options, options.lease)]),
     headlessService(options),
     workload(options),
-    new PodDisruptionBudget({
-      metadata: metadataOf(options),
-      // Evict one voter at a time to preserve the majority. An unready pod may still vote, so the budget covers it too,
-      // as it does unless `unhealthyPodEvictionPolicy` is "AlwaysAllow".
-      spec: { maxUnavailable: 1, selector: selectorOf(options) },
-    }),
+    ...(options.maxReplicas === undefined ? [] : [autoscaler(options, options.maxReplicas)]),
+    disruptionBudget(options),
     ...(options.networkPolicy === "none" ? [] : [networkPolicy(options)]),
   ];
   for (const object of objects) object.validate();
@@ -76,7 +78,7 @@ function metadataOf(options: ManifestOptions, name = options.name): Metadata {
 }
 
 /** Returns the least-privilege rules. */
-function rulesFor({ discovery, lease, name }: ManifestOptions): readonly Rule[] {
+function rulesFor({ discovery, lease, witness, name }: ManifestOptions): readonly Rule[] {
   const follow = ["list", "watch"];
   const rules: Rule[] = [];
   if (discovery === "api") {
@@ -85,9 +87,10 @@ function rulesFor({ discovery, lease, name }: ManifestOptions): readonly Rule[] 
   if (discovery === "endpoints") {
     rules.push({ apiGroups: [""], resources: ["endpoints"], resourceNames: [name], verbs: follow });
   }
-  if (lease !== undefined) {
+  const resourceNames = [...new Set([lease, witness])].filter((each) => each !== undefined);
+  if (resourceNames.length > 0) {
     const leases = { apiGroups: ["coordination.k8s.io"], resources: ["leases"] };
-    rules.push({ ...leases, resourceNames: [lease], verbs: ["get", "create", "update"] });
+    rules.push({ ...leases, resourceNames, verbs: ["get", "create", "update"] });
   }
   return rules;
 }
@@ -118,7 +121,7 @@ function headlessService(options: ManifestOptions): Manifest {
     metadata: { ...metadata, labels: { ...metadata.labels, ...size } },
     spec: {
       clusterIP: "None",
-      // Unready pods still vote.
+      // Unready and terminating pods still vote.
       publishNotReadyAddresses: true,
       selector: labelsOf(options),
       ports: [{ name: "election", port: options.port, protocol: "UDP", targetPort: "election" }],
@@ -136,15 +139,18 @@ function settlingOf({ discovery }: ManifestOptions): number {
 
 function workload(options: ManifestOptions): Manifest {
   const template = podTemplate(options, labelsOf(options));
-  const { replicas, name } = options;
+  const { name } = options;
+  // Otherwise each apply would undo the autoscaler's choice.
+  const size = options.maxReplicas === undefined ? { replicas: options.replicas } : {};
+  const maxSurge = options.witness === undefined ? 1 : AT_ONCE;
   if (options.workload === "deployment") {
     return new Deployment({
       metadata: metadataOf(options),
       spec: {
-        replicas,
+        ...size,
         minReadySeconds: settlingOf(options),
         selector: selectorOf(options),
-        strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
+        strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge, maxUnavailable: 0 } },
         template,
       },
     });
@@ -152,7 +158,7 @@ function workload(options: ManifestOptions): Manifest {
   return new StatefulSet({
     metadata: metadataOf(options),
     spec: {
-      replicas,
+      ...size,
       minReadySeconds: settlingOf(options),
       serviceName: name,
       selector: selectorOf(options),
@@ -162,6 +168,30 @@ function workload(options: ManifestOptions): Manifest {
       template,
     },
   });
+}
+
+function autoscaler(options: ManifestOptions, maxReplicas: number): Manifest {
+  const target = { type: "Utilization", averageUtilization: CPU_TARGET };
+  return new HorizontalPodAutoscaler({
+    metadata: metadataOf(options),
+    spec: {
+      scaleTargetRef: { apiVersion: "apps/v1", kind: kindOf(options), name: options.name },
+      minReplicas: options.replicas,
+      maxReplicas,
+      metrics: [{ type: "Resource", resource: { name: "cpu", target } }],
+    },
+  });
+}
+
+/**
+ * Fixed voters are evicted one at a time to preserve the majority, and that includes unready ones, which may still vote.
+ * With a witness an evicted voter is replaced before it ends, so the budget only keeps a successor at hand.
+ */
+function disruptionBudget(options: ManifestOptions): Manifest {
+  const limit = options.witness === undefined
+    ? { maxUnavailable: 1 }
+    : { maxUnavailable: AT_ONCE, unhealthyPodEvictionPolicy: "AlwaysAllow" as const };
+  return new PodDisruptionBudget({ metadata: metadataOf(options), spec: { ...limit, selector: selectorOf(options) } });
 }
 
 /**

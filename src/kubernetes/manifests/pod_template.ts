@@ -9,11 +9,13 @@ import type { IIoK8sApiCoreV1EnvVar as Variable } from "kubernetes-models/v1/Env
 import type { IIoK8sApiCoreV1PodSpec as PodSpec } from "kubernetes-models/v1/PodSpec";
 import type { IIoK8sApiCoreV1PodTemplateSpec as PodTemplate } from "kubernetes-models/v1/PodTemplateSpec";
 import { ALL_VOTE } from "../../core/voters/select.ts";
-import type { ManifestOptions } from "./manifest_options.ts";
+import { type ManifestOptions, usesApi } from "./manifest_options.ts";
 
 /** Minimum termination grace period in seconds. A closing member may stay for two timeouts if peers need its vote. */
 const LEAST_GRACE = 30;
 const GRACE_TIMEOUTS = 4;
+/** With a witness it may stay for three timeouts, and take two more to record its end. */
+const WITNESS_GRACE_TIMEOUTS = 7;
 /** A UID that is unlikely to exist on the host. */
 const USER = 10_001;
 
@@ -32,7 +34,8 @@ const RESOURCES: Container["resources"] = {
 
 /**
  * By default, a Deployment replaces the pods of an unreachable node after five minutes, although they may still run.
- * The old and the new pods could then each form a majority. A StatefulSet waits until the old pod is gone.
+ * The old and the new pods could then each form a majority of fixed voters. A StatefulSet waits until the old
+ * pod is gone.
  */
 const STAY_ON_LOST_NODE: PodSpec["tolerations"] = ["unreachable", "not-ready"].map((state) => ({
   key: `node.kubernetes.io/${state}`,
@@ -41,8 +44,8 @@ const STAY_ON_LOST_NODE: PodSpec["tolerations"] = ["unreachable", "not-ready"].m
 }));
 
 /** Whether members read the cluster size from their Service, so that scaling restarts no pods. */
-export function isToldByService({ discovery, replicas, voters }: ManifestOptions): boolean {
-  return discovery !== "dns" && voters === undefined && replicas <= ALL_VOTE;
+export function isToldByService({ discovery, replicas, voters, witness }: ManifestOptions): boolean {
+  return witness === undefined && discovery !== "dns" && voters === undefined && replicas <= ALL_VOTE;
 }
 
 /** The template of the workload. */
@@ -52,7 +55,7 @@ export function podTemplate(options: ManifestOptions, labels: Record<string, str
     spec: {
       serviceAccountName: options.name,
       // Repeated here for tools that inspect pods without their service account.
-      ...(options.discovery === "dns" && options.lease === undefined ? { automountServiceAccountToken: false } : {}),
+      ...(usesApi(options) ? {} : { automountServiceAccountToken: false }),
       terminationGracePeriodSeconds: graceOf(options),
       securityContext: {
         runAsNonRoot: true,
@@ -68,15 +71,18 @@ export function podTemplate(options: ManifestOptions, labels: Record<string, str
         whenUnsatisfiable: "ScheduleAnyway",
         labelSelector: { matchLabels: labels },
       }],
-      ...(options.workload === "deployment" ? { tolerations: STAY_ON_LOST_NODE } : {}),
+      ...(options.workload === "deployment" && options.witness === undefined ? { tolerations: STAY_ON_LOST_NODE } : {}),
+      // The pod's own first process then reaps the orphans of the command.
+      ...(options.exec ? { shareProcessNamespace: true } : {}),
       ...containersOf(options),
       ...(options.secretName === undefined ? {} : { volumes: [secretVolume(options.secretName)] }),
     },
   };
 }
 
-function graceOf({ timeout = 0 }: ManifestOptions): number {
-  return Math.max(LEAST_GRACE, Math.ceil(GRACE_TIMEOUTS * timeout / 1000));
+function graceOf({ timeout = 0, witness }: ManifestOptions): number {
+  const timeouts = witness === undefined ? GRACE_TIMEOUTS : WITNESS_GRACE_TIMEOUTS;
+  return Math.max(LEAST_GRACE, Math.ceil(timeouts * timeout / 1000));
 }
 
 /** Mounts the secret as a file, because environment variables are more widely exposed. */
@@ -114,19 +120,15 @@ function containersOf(options: ManifestOptions): Pick<PodSpec, "containers" | "i
 
 /** Returns the container fields that a member needs. */
 function memberOf(options: ManifestOptions): Omit<Container, "name"> {
-  const { port, probePort, probePath, readyPath, secretName } = options;
-  const isWell = { httpGet: { path: probePath, port: "http" } };
+  const { port, probePort, exec, secretName } = options;
   return {
     env: variables(options),
     ports: [
       { name: "election", containerPort: port, protocol: "UDP" },
-      { name: "http", containerPort: probePort, protocol: "TCP" },
+      ...(exec ? [] : [{ name: "http", containerPort: probePort, protocol: "TCP" as const }]),
     ],
     resources: RESOURCES,
-    // Probes must not depend on leadership, or a rollout would never finish.
-    startupProbe: { ...isWell, periodSeconds: 1, failureThreshold: 60 },
-    readinessProbe: { httpGet: { path: readyPath, port: "http" }, periodSeconds: 1 },
-    livenessProbe: { ...isWell, periodSeconds: 10, failureThreshold: 3 },
+    ...(exec ? {} : probesOf(options)),
     securityContext: SECURITY,
     ...(secretName === undefined
       ? {}
@@ -134,14 +136,27 @@ function memberOf(options: ManifestOptions): Omit<Container, "name"> {
   };
 }
 
+/** Probes must not depend on leadership, or a rollout would never finish. */
+function probesOf({ probePath, readyPath }: ManifestOptions): Omit<Container, "name"> {
+  const isWell = { httpGet: { path: probePath, port: "http" } };
+  return {
+    startupProbe: { ...isWell, periodSeconds: 1, failureThreshold: 60 },
+    readinessProbe: { httpGet: { path: readyPath, port: "http" }, periodSeconds: 1 },
+    livenessProbe: { ...isWell, periodSeconds: 10, failureThreshold: 3 },
+  };
+}
+
 function variables(options: ManifestOptions): Variable[] {
-  const { name, port, replicas, voters, discovery, lease, secretName, interval, timeout } = options;
+  const { name, port, replicas, voters, discovery, lease, secretName, interval, timeout, witness, outage } = options;
   const field = (variable: string, fieldPath: string): Variable => ({
     name: variable,
     valueFrom: { fieldRef: { fieldPath } },
   });
   const given: readonly [string, string | number | undefined][] = [
-    ["CLUSTER_SIZE", isToldByService(options) ? undefined : replicas],
+    ["CLUSTER_SIZE", witness !== undefined || isToldByService(options) ? undefined : replicas],
+    // Without a name, the Lease follows the Service when kustomize renames that.
+    ["DEMOCRACY_WITNESS", witness && (witness === name ? "kubernetes" : `kubernetes:${witness}`)],
+    ["DEMOCRACY_OUTAGE", outage],
     ["DEMOCRACY_VOTERS", voters],
     ["DEMOCRACY_SERVICE", name],
     ["DEMOCRACY_PORT", port],
@@ -155,6 +170,7 @@ function variables(options: ManifestOptions): Variable[] {
     field("POD_NAME", "metadata.name"),
     field("POD_IP", "status.podIP"),
     field("POD_NAMESPACE", "metadata.namespace"),
+    ...(witness === undefined ? [] : [field("POD_UID", "metadata.uid")]),
     ...given.flatMap(([variable, value]) => value === undefined ? [] : [{ name: variable, value: String(value) }]),
   ];
 }

@@ -1,0 +1,77 @@
+/**
+ * Builds a member's `witness`, `outage` and `patient` from a pod's environment.
+ *
+ * @module
+ */
+
+import { describe } from "../base/errors.ts";
+import type { Witness } from "../host/witness.ts";
+import { booleanIn } from "../options/typed_text.ts";
+import { checkName, durationOf, type Environment, textOf } from "./environment.ts";
+import { isObject } from "./json.ts";
+import { LeaseWitness, type LeaseWitnessOptions } from "./lease_witness.ts";
+import { witnessIn } from "./witness_choice.ts";
+
+/** The options of `kubernetes()` that choose a witness or conflict with one. */
+type Given = { readonly [Name in "witness" | "clusterSize" | "voters" | "quorum"]?: unknown };
+
+/** A UUID, or the hash that a static pod has instead. */
+const UID = /^[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}$/u;
+
+/**
+ * Returns the options of a member with a witness, or undefined if none is chosen. `lease` is the default Lease. Throws a
+ * TypeError or RangeError if a setting is invalid or conflicts with the witness.
+ */
+export function podWitness(
+  given: Given,
+  variables: Environment,
+  lease: LeaseWitnessOptions,
+): { readonly witness: Witness; readonly outage?: number; readonly patient?: boolean } | undefined {
+  const choice = given.witness ?? witnessIn(textOf(variables, "DEMOCRACY_WITNESS") ?? "false", "DEMOCRACY_WITNESS");
+  if (choice === false) return undefined;
+  if (choice !== true && !(isObject(choice) && Object.keys(choice).join() === "name")) {
+    // The value may be a connection string with a password.
+    throw new TypeError('"witness" must be true, false, or the name of a Lease as in { name: "app-voters" }');
+  }
+  refuseSize(given, variables);
+  const name = choice === true ? lease.name : checkName("witness.name", choice.name);
+  const outage = durationOf(variables, "DEMOCRACY_OUTAGE");
+  const patient = patientOf(variables);
+  return {
+    witness: new LeaseWitness({ ...lease, name, place: uidOf(variables) }),
+    ...(outage === undefined ? {} : { outage }),
+    ...(patient === undefined ? {} : { patient }),
+  };
+}
+
+function refuseSize({ clusterSize, voters, quorum }: Given, variables: Environment): void {
+  const sizes = {
+    '"clusterSize"': clusterSize,
+    '"voters"': voters,
+    '"quorum"': quorum === "majority" ? undefined : quorum,
+    CLUSTER_SIZE: textOf(variables, "CLUSTER_SIZE"),
+    DEMOCRACY_VOTERS: textOf(variables, "DEMOCRACY_VOTERS"),
+  };
+  for (const [label, value] of Object.entries(sizes)) {
+    if (value === undefined) continue;
+    throw new TypeError(
+      `Cannot join: ${label} must be left out beside a witness, because the members choose their voters and a ` +
+        `majority of those elects, got ${describe(value)}`,
+    );
+  }
+}
+
+function patientOf(variables: Environment): boolean | undefined {
+  const text = textOf(variables, "DEMOCRACY_PATIENT");
+  if (text === undefined) return undefined;
+  const patient = booleanIn(text);
+  if (patient === undefined) throw new TypeError(`DEMOCRACY_PATIENT must be true or false, got ${describe(text)}`);
+  return patient;
+}
+
+/** A value that several pods share, such as a name or an unexpanded `$(POD_UID)`, would be a false proof of an end. */
+function uidOf(variables: Environment): string | undefined {
+  const uid = textOf(variables, "POD_UID");
+  if (uid === undefined || UID.test(uid)) return uid;
+  throw new TypeError(`Cannot join: POD_UID must be metadata.uid from the downward API, got ${describe(uid)}`);
+}
