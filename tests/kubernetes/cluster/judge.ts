@@ -25,6 +25,8 @@ export interface Expectation {
   readonly timeout: number;
   /** Maximum length of any gap without a leader, in ms. */
   readonly longest: number;
+  /** Counts a gap only from the first or the last start of a member in it. */
+  readonly since?: "first start" | "last start";
   /** Maximum number of leader changes. Each also needs a leader that ended. */
   readonly moves: number;
 }
@@ -82,7 +84,9 @@ export function judge(events: readonly PodEvent[], period: Period, expected: Exp
   const spans = spansOf(events).filter(({ from, to }) => to >= period.from && from <= period.to);
   const changes = spans.slice(1).map((next, index) => {
     const last = spans[index]!;
-    const gap = { from: last.to, to: next.from };
+    const starts = events.filter(({ event, at }) => event === "start" && at > last.to && at < next.from);
+    const start = expected.since && starts.at(expected.since === "first start" ? 0 : -1);
+    const gap = { from: start?.at ?? last.to, to: next.from };
     return { ...gap, last, next, ms: gap.to - gap.from, lost: timeIn(events, ["stall", "mint"], gap) };
   });
   const moves = changes.filter(({ last, next }) => last.token !== next.token);

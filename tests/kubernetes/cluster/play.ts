@@ -10,7 +10,8 @@ import { Application } from "./application.ts";
 import { Cluster, type ClusterOptions } from "./cluster.ts";
 import { judge, type Period, safetyProblems, type Verdict } from "./judge.ts";
 import { ClusterNetwork } from "./network.ts";
-import { type Scene, SCENES } from "./scenes.ts";
+import type { Scene } from "./scene.ts";
+import { SCENES } from "./scenes.ts";
 import { INTERVAL, TIMEOUT } from "./timing.ts";
 
 /** The cluster to start and the scenes to play. */

@@ -12,7 +12,7 @@ export interface PodEvent {
   readonly at: number;
   readonly pod: string;
   /** `fault` comes from the scene, which is about to kill the pod or cut it off. */
-  readonly event: "leads" | "follows" | "stall" | "mint" | "resigned" | "log" | "SIGTERM" | "fault";
+  readonly event: "start" | "leads" | "follows" | "stall" | "mint" | "resigned" | "log" | "SIGTERM" | "fault";
   /** The time at which a sample, a stall or the minting of a token began. It ended at `at`. */
   readonly since?: number;
   readonly token?: number;

@@ -21,14 +21,8 @@ export async function walkThrough(app: Application): Promise<void> {
   await app.shell(await docBlock("sh", "kubectl create secret generic app-secret --from-literal"));
   const { token } = await app.leader();
   const output = await app.shell(await docBlock("sh", "kubectl logs"));
-  for (const name of ["app-0", "app-1", "app-2"]) {
-    assertStringIncludes(output, `[pod/${name}/app] `, `the logs should include ${name}`);
-  }
-  assertMatch(
-    output,
-    /^NAME +HOLDER +AGE\napp +app-\d .*\n[1-9]/mu,
-    `the Lease should show its holder and transitions:\n${output}`,
-  );
+  assertMatch(output, /^\[pod\/app-[-\w]+\/app\] /mu, `the logs should name their pods:\n${output}`);
+  assertStringIncludes(output, '"democracy-witness":1', "the Lease should show the record");
   await app.settled();
   await app.leader(token);
 }
@@ -111,7 +105,8 @@ export async function replaceElector(app: Application): Promise<void> {
   await sidecarsAgree(app);
 }
 
-async function sidecarsAgree(app: Application): Promise<void> {
+/** Waits until the rollout is complete, and all sidecars name the same leader. */
+export async function sidecarsAgree(app: Application): Promise<void> {
   await app.settled();
   const pods = await app.pods();
   await eventually("all sidecars name the same pod as leader", async () => {

@@ -41,6 +41,7 @@ function stallReporter(democracy) {
 
 /** Creates a member and samples it. */
 export function sampled(options) {
+  tell("start");
   const log = (text) => tell("log", { text });
   const logger = { debug() {}, info: log, warn: log, error: log };
   const democracy = new Democracy({ ...options, logger, fencing: options.fencing && timed(options.fencing) });

@@ -4,9 +4,6 @@
  * @module
  */
 
-import type { Json } from "../../../scripts/kubernetes/admin_client.ts";
-import type { Application } from "./application.ts";
-import type { Cluster } from "./cluster.ts";
 import {
   applyUnderQuota,
   cutOffLeader,
@@ -23,38 +20,12 @@ import {
 import { IMAGES } from "./images.ts";
 import type { Expectation } from "./judge.ts";
 import { PAUSE } from "./node.ts";
-import {
-  applyWithPrefix,
-  changeSecret,
-  forwardToPage,
-  replaceElector,
-  rollOutByEviction,
-  walkThrough,
-} from "./recipes.ts";
-import { INTERVAL, TIMEOUT } from "./timing.ts";
+import { applyWithPrefix, changeSecret, forwardToPage, replaceElector, rollOutByEviction } from "./recipes.ts";
+import { CRASH, GRACEFUL, type Scene, UNTOUCHED } from "./scene.ts";
+import { WITNESS_SCENES } from "./witness_scenes.ts";
 
-/** A scenario to run against an application. */
-export interface Scene {
-  readonly name: string;
-  /** Options for `democracy manifests`. Defaults to API discovery with a Lease, in Node. */
-  readonly values?: Json;
-  /** Whether the default run includes this scene. */
-  readonly short?: boolean;
-  /** Whether it disrupts the cluster itself, so that no other scene may run meanwhile. */
-  readonly alone?: boolean;
-  /** Starts the application. Defaults to applying the manifests. */
-  readonly start?: (app: Application, cluster: Cluster) => Promise<void>;
-  /** Disrupts the application once it has a leader. */
-  readonly play?: (app: Application, cluster: Cluster) => Promise<void>;
-  /** If omitted, the scene ends after `start`, and only safety is judged. */
-  readonly expected?: Expectation;
-}
-
-const GRACEFUL: Expectation = { timeout: TIMEOUT, longest: TIMEOUT / 2, moves: 1 };
 /** A StatefulSet restarts its heaviest pod last. */
 const RESTART: Expectation = { ...GRACEFUL, moves: 2 };
-const CRASH: Expectation = { ...GRACEFUL, longest: TIMEOUT + 2 * INTERVAL };
-const UNTOUCHED: Expectation = { ...GRACEFUL, moves: 0 };
 
 const DNS = { discovery: "dns", lease: false };
 const DENO = { image: IMAGES.deno };
@@ -70,14 +41,14 @@ export const SCENES: readonly Scene[] = [
   { name: "rollout by eviction, with a pod down", play: rollOutByEviction, expected: RESTART },
   { name: "rollout restart, in Deno", values: DENO, play: restart, expected: RESTART },
   { name: "Deployment with surge", values: DEPLOYMENT, play: restart, expected: { ...GRACEFUL, moves: 3 } },
-  { name: "the documented commands", short: true, start: walkThrough },
-  { name: "scale 3 to 5 to 3", short: true, play: scale, expected: UNTOUCHED },
+  ...WITNESS_SCENES,
+  { name: "scale 3 to 5 to 3", play: scale, expected: UNTOUCHED },
   { name: "apply with 5 replicas, then 3", play: resize, expected: UNTOUCHED },
   { name: "the leader's pod deleted", play: deleteLeader, expected: GRACEFUL },
   { name: "the leader's pod deleted, in Deno", short: true, values: DENO, play: deleteLeader, expected: GRACEFUL },
   { name: "the leader's container killed", short: true, play: killLeader, expected: CRASH },
   { name: "the leader's container killed, in Deno", values: DENO, play: killLeader, expected: CRASH },
-  { name: "evictions against the budget", short: true, play: evictLeader, expected: GRACEFUL },
+  { name: "evictions against the budget", play: evictLeader, expected: GRACEFUL },
   { name: "restricted, with a quota", short: true, start: applyUnderQuota, play: deleteLeader, expected: GRACEFUL },
   { name: "apply from nothing", expected: UNTOUCHED },
   { name: "sidecar in place of leader-elector", short: true, values: { name: "jobs" }, start: replaceElector },
@@ -89,8 +60,10 @@ export const SCENES: readonly Scene[] = [
   { name: "the API server away for a minute", alone: true, play: stopApiServer, expected: UNTOUCHED },
 ];
 
-/** Selects `all` scenes, the `short` ones, or those whose name contains `asked`. */
+/** Selects `all` scenes, the `short` ones, or those whose name contains one of the parts of `asked` between `|`. */
 export function chosenScenes(asked: string): readonly Scene[] {
   if (asked === "all") return SCENES;
-  return SCENES.filter(({ name, short }) => asked === "short" ? short : name.includes(asked));
+  return SCENES.filter(({ name, short }) =>
+    asked === "short" ? short : asked.split("|").some((part) => name.includes(part))
+  );
 }
