@@ -1,8 +1,9 @@
 /**
- * Tools for the tests of applications. Neither uses a socket, a worker or the machine's time.
+ * Tools for the tests of applications. The first two use no socket, no worker and not the machine's time.
  *
  * - {@linkcode FakeDemocracy} is one member whose elections the test decides.
  * - {@linkcode memoryNetwork} runs real members in virtual time, with partitions, delay and loss.
+ * - {@linkcode checkWitness} holds a witness of your own against the contract.
  *
  * @example
  * ```ts
@@ -16,6 +17,7 @@
  * @module
  */
 
+export { checkWitness, type WitnessCheckOptions } from "./check_witness.ts";
 export { FakeDemocracy, type FakeOptions, type FakePeer } from "./fake_democracy.ts";
 export { type Conditions, type MemberOptions, type MemoryNetwork, memoryNetwork } from "./memory_network.ts";
 export type { MemoryWitness, WitnessConditions } from "./memory_witness.ts";

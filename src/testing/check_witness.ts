@@ -1,0 +1,197 @@
+/**
+ * The contract that every witness must keep.
+ *
+ * @module
+ */
+
+import { describe } from "../base/errors.ts";
+import { BOUNDS, LIMITS } from "../base/limits.ts";
+import type { Witness } from "../host/witness.ts";
+import { checkRange, LONGEST_SPAN } from "./ranges.ts";
+
+/** Options for {@linkcode checkWitness}. */
+export interface WitnessCheckOptions {
+  /**
+   * The key to write under. It must hold no text yet. The check also writes under this key with `-2` appended.
+   *
+   * @default "democracy-check-" and a random suffix
+   */
+  readonly key?: string;
+  /**
+   * How long one call may take, in ms of real time.
+   *
+   * @default 10_000
+   */
+  readonly timeout?: number;
+}
+
+const SECOND = "-2";
+/** The swaps that race for one text, and the number of such races. */
+const RIVALS = 5;
+const RACES = 3;
+const WRITES = 5;
+
+/** One key of the witness, and the text that it should hold. */
+class Register {
+  text: string | undefined;
+  readonly #witness: Witness;
+  readonly #key: string;
+  readonly #timeout: number;
+
+  constructor(witness: Witness, key: string, timeout: number) {
+    this.#witness = witness;
+    this.#key = key;
+    this.#timeout = timeout;
+  }
+
+  /** Like a member, takes `null` for a missing text. */
+  async read(stop = new AbortController()): Promise<unknown> {
+    return await this.#limit("read", this.#witness.read(this.#key, stop.signal), stop) ?? undefined;
+  }
+
+  async swap(expected: string | undefined, next: string, stop = new AbortController()): Promise<boolean> {
+    const isStored: unknown = await this.#limit(
+      "swap",
+      this.#witness.swap(this.#key, expected, next, stop.signal),
+      stop,
+    );
+    if (typeof isStored !== "boolean") throw new Breach(`swap() returned ${describe(isStored)}, not true or false`);
+    if (isStored) this.text = next;
+    return isStored;
+  }
+
+  async verify(stop?: AbortController): Promise<void> {
+    const text = await this.read(stop);
+    if (text !== this.text) throw new Breach(`read() returned ${shown(text)}, not ${shown(this.text)}`);
+  }
+
+  /** Swaps, and checks both the answer and what is stored afterwards. */
+  async expect(expected: string | undefined, next: string): Promise<void> {
+    const { text } = this;
+    const isStored = await this.swap(expected, next);
+    if (isStored !== (expected === text)) {
+      throw new Breach(`swap() returned ${isStored} when it expected ${shown(expected)} and ${shown(text)} was stored`);
+    }
+    await this.verify();
+  }
+
+  async race(): Promise<void> {
+    const { text } = this;
+    const swaps = Array.from({ length: RIVALS }, (_, rival) => this.swap(text, `${text ?? "rival"} ${rival}`));
+    const winners = (await Promise.all(swaps)).filter(Boolean).length;
+    if (winners !== 1) throw new Breach(`${winners} of ${RIVALS} swaps of ${shown(text)} returned true`);
+    await this.verify();
+  }
+
+  #limit<Value>(method: string, call: Promise<Value>, stop: AbortController): Promise<Value> {
+    return new Promise((resolve, reject) => {
+      const timer = setTimeout(() => {
+        reject(new Breach(`${method}() did not settle within ${this.#timeout} ms`));
+        stop.abort();
+      }, this.#timeout);
+      Promise.resolve(call).finally(() => clearTimeout(timer)).then(resolve, reject);
+    });
+  }
+}
+
+/** A wrong answer, as opposed to an error of the witness. */
+class Breach extends Error {}
+
+function shown(text: unknown): string {
+  return typeof text === "string" && text.length > 40
+    ? `${describe(text)} (${text.length} characters)`
+    : describe(text);
+}
+
+/** The clauses in order. Each goes on from the texts that the one before has left. */
+const CLAUSES: Readonly<Record<string, (one: Register, other: Register) => Promise<void>>> = {
+  "a missing key has no text": async (one) => {
+    await one.verify();
+    await one.expect("absent", "first");
+  },
+  "a text is created once": async (one) => {
+    await one.expect(undefined, "first");
+    await one.expect(undefined, "again");
+  },
+  "a swap replaces the expected text": (one) => one.expect("first", "second"),
+  "a stale swap changes nothing": async (one) => {
+    await one.expect("first", "third");
+    // Finding the new text already there is no success.
+    await one.expect("first", "second");
+  },
+  "keys are independent": (_, other) => other.verify(),
+  "concurrent swaps have one winner": async (one, other) => {
+    for (let race = 0; race < RACES; race++) await other.race();
+    await one.verify();
+  },
+  "a read sees the latest swap": async (one) => {
+    for (let write = 0; write < WRITES; write++) await one.expect(one.text, `write ${write}`);
+  },
+  "texts are kept and compared exactly": async (one) => {
+    const texts = ['{ "b": 1.0,  "a": "\\u0041 \'%_" }\n', "é e\u0301 選挙 🗳", "x".repeat(LIMITS.recordBytes), "case"];
+    for (const text of texts) await one.expect(one.text, text);
+    for (const near of ["CASE", "case ", "cas"]) await one.expect(near, "near");
+  },
+  "an aborted call throws or tells the truth": async (one) => {
+    for (const isEarly of [true, false]) await abortCalls(one, isEarly);
+  },
+};
+
+/** A witness may ignore its signal. It must not answer "no text" or "not stored" because of it. */
+async function abortCalls(one: Register, isEarly: boolean): Promise<void> {
+  const aborted = <Value>(call: (stop: AbortController) => Promise<Value>): Promise<Value | undefined> => {
+    const stop = new AbortController();
+    if (isEarly) stop.abort();
+    const outcome = call(stop).catch((error) => error instanceof Breach ? Promise.reject(error) : undefined);
+    stop.abort();
+    return outcome;
+  };
+  await aborted((stop) => one.verify(stop));
+  const { text } = one;
+  const isStored = await aborted((stop) => one.swap(text, `after ${text}`, stop));
+  if (isStored === false) throw new Breach("swap() returned false although the expected text was stored");
+  // A swap that threw may still take effect, until another one has.
+  if (isStored === undefined && !await one.swap(text, `instead of ${text}`)) one.text = `after ${text}`;
+  await one.verify();
+}
+
+/**
+ * Checks that a witness keeps its contract: missing keys, creation, swaps, stale and concurrent swaps, reads after
+ * writes, exact texts of up to 8192 bytes, and aborted calls. It makes about 90 calls, and leaves texts under two keys.
+ *
+ * It cannot show that a store keeps its writes through a crash or a failover.
+ *
+ * @param witness The witness, connected to a healthy store.
+ * @param options The key and the time limit.
+ * @returns Resolves if the witness keeps every clause.
+ * @throws {Error} If it breaks one. The message names the clause, and `cause` is the witness's own error, if any.
+ * @throws {TypeError | RangeError} If an argument is invalid.
+ *
+ * @example
+ * ```ts
+ * import { checkWitness, memoryNetwork } from "@polis/democracy/testing";
+ *
+ * await checkWitness(memoryNetwork().witness());
+ * ```
+ */
+export async function checkWitness(witness: Witness, options: WitnessCheckOptions = {}): Promise<void> {
+  const { key = `democracy-check-${crypto.randomUUID()}`, timeout = LIMITS.witnessPatience, ...rest } = options;
+  const [unknown] = Object.keys(rest);
+  if (unknown !== undefined) throw new TypeError(`Unknown option ${describe(unknown)}; expected key or timeout`);
+  if (typeof Object(witness).read !== "function" || typeof witness.swap !== "function") {
+    throw new TypeError("Cannot check the witness: it must be an object with the methods read and swap");
+  }
+  const longest = BOUNDS.maxNameBytes - SECOND.length;
+  if (typeof key !== "string" || key === "" || key.length > longest) {
+    throw new TypeError(`"key" must be a text of 1 to ${longest} characters, got ${describe(key)}`);
+  }
+  checkRange("timeout", timeout, 1, LONGEST_SPAN);
+  const [one, other] = [new Register(witness, key, timeout), new Register(witness, key + SECOND, timeout)];
+  for (const [clause, check] of Object.entries(CLAUSES)) {
+    await check(one, other).catch((error) => {
+      const broken = `The witness breaks the clause "${clause}"`;
+      if (error instanceof Breach) throw new Error(`${broken}: ${error.message}`);
+      throw new Error(`${broken}: a call threw ${error instanceof Error ? error : describe(error)}`, { cause: error });
+    });
+  }
+}
