@@ -64,6 +64,7 @@ const STEPS: readonly Step[] = [
 ];
 
 if (import.meta.main) {
+  if (!IS_CI && !Deno.env.get("DEMOCRACY_CLUSTER_SCENES")) Deno.env.set("DEMOCRACY_CLUSTER_SCENES", "nightly");
   await tellAll();
   Deno.exit(await runSteps(STEPS));
 }

@@ -21,8 +21,8 @@ export class Command {
   readonly #exit: Promise<void>;
   #gone = false;
 
-  constructor(args: readonly string[], environment: Readonly<Record<string, string>> = {}) {
-    const deno = ["run", "-A", "--quiet", "--no-check", "--import-map", IMPORT_MAP, CLI];
+  constructor(args: readonly string[], environment: Readonly<Record<string, string>> = {}, program: string = CLI) {
+    const deno = ["run", "-A", "--quiet", "--no-check", "--import-map", IMPORT_MAP, program];
     this.child = spawn(process.execPath, [...deno, ...args], {
       stdio: ["ignore", "pipe", "pipe"],
       env: { ...process.env, NO_COLOR: "1", ...environment },

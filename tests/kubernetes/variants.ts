@@ -13,12 +13,14 @@ const CHOICES: readonly (readonly Values[])[] = [
   [{}, { secretName: "app-secret" }],
 ];
 
-/** Each of these changes one object, whatever the other settings are. */
+/** These are not combined with the other settings. */
 const SINGLES: readonly Values[] = [
   { networkPolicy: "open-namespace" },
   { networkPolicy: "default-deny-ingress" },
   { networkPolicy: "default-deny-all" },
   { updateStrategy: "on-delete" },
+  { witness: true, replicas: 1, maxReplicas: 12 },
+  { witness: true, exec: true, discovery: "dns" },
 ];
 
 /** The settings of every variant. */

@@ -9,9 +9,9 @@ import { ensurePrograms, type Programs } from "../../../scripts/kubernetes/clust
 import { chosenScenes } from "./scenes.ts";
 
 const NODES = [1, 2, 3];
-/** `short`, `all` or part of a scene's name. */
+/** `short`, `all` or part of a scene's name. `nightly` is all scenes, unless this machine cannot run them. */
 const ASKED = Deno.env.get("DEMOCRACY_CLUSTER_SCENES");
-const SCENES = chosenScenes(ASKED || "short").map(({ name }) => name);
+const SCENES = chosenScenes(ASKED === "nightly" ? "all" : ASKED || "short").map(({ name }) => name);
 
 /** Runs the program in the control plane's namespace and yields its output lines. */
 async function* play(ground: Ground, task: Task): AsyncGenerator<Line> {
@@ -84,7 +84,7 @@ Deno.test("a cluster with kubelets", async (t) => {
     await playAll(ground, programs, t);
   } catch (error) {
     // Scenes that were requested explicitly must run.
-    if (!(error instanceof UnavailableError) || ASKED) throw error;
+    if (!(error instanceof UnavailableError) || (ASKED && ASKED !== "nightly")) throw error;
     console.log(`cluster: tests are skipped: ${error.message}`);
     await t.step({ name: `the scenes (skipped: ${error.message.split("\n")[0]})`, ignore: true, fn() {} });
   } finally {

@@ -27,13 +27,13 @@ planeTest("kubectl apply --dry-run=server accepts every variant of the manifests
         const apply = ["apply", "--dry-run=server", "-f", `${folder}/all.yaml`, ...connection];
         // Use an empty kubeconfig to avoid touching the user's own clusters.
         const result = await capture("kubectl", apply, { env: { KUBECONFIG: `${folder}/none` }, timeout: 60_000 });
-        const permitted = options.discovery !== "dns" || options.lease !== undefined;
+        const permitted = options.discovery !== "dns" || options.lease !== undefined || options.witness !== undefined;
         const lines = result.stdout.trim().split("\n");
         assertEquals({ ok: result.ok, stderr: result.stderr, objects: lines.length }, {
           ok: true,
           stderr: "",
           objects: (permitted ? 6 : 4) + (options.lease === undefined ? 0 : 1) +
-            (options.networkPolicy === "none" ? 0 : 1),
+            (options.networkPolicy === "none" ? 0 : 1) + (options.maxReplicas === undefined ? 0 : 1),
         });
       });
     }

@@ -1,0 +1,22 @@
+/** Runs the command with a slow witness in memory in place of the Lease, and prints its writes and the close. */
+
+import process from "node:process";
+import { sleep } from "../../scripts/harness/waiting.ts";
+import { Democracy } from "../../src/api/democracy.ts";
+import { run } from "../../src/cli/program.ts";
+import { LeaseWitness } from "../../src/kubernetes/lease_witness.ts";
+
+let text: string | undefined;
+LeaseWitness.prototype.read = () => Promise.resolve(text);
+LeaseWitness.prototype.swap = async (_, expected, next) => {
+  await sleep(50);
+  if (text !== expected) return false;
+  console.log(`ended: ${JSON.parse(text = next).ended.length}`);
+  return true;
+};
+const { close } = Democracy.prototype;
+Democracy.prototype.close = function (options) {
+  console.log(`graceful: ${options?.graceful}`);
+  return close.call(this, options);
+};
+process.exit(await run(process.argv.slice(2), process.env));

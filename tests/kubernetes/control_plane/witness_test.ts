@@ -1,0 +1,51 @@
+import { assertEquals, assertRejects } from "@std/assert";
+import { PermissionError, WitnessError } from "../../../src/base/errors.ts";
+import { kubernetes } from "../../../src/kubernetes/mod.ts";
+import { checkWitness } from "../../../src/testing/mod.ts";
+import { LEASES, makePodAccess, type Mount, planeTest } from "./plane.ts";
+
+const { signal } = new AbortController();
+
+planeTest("the witness in a Lease", async (plane, t) => {
+  const mounts: Mount[] = [];
+  const pathIn = (namespace: string): string => `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/app`;
+  const witnessIn = async (POD_NAMESPACE: string, verbs = LEASES.verbs) => {
+    const mount = await makePodAccess(plane, POD_NAMESPACE, [{ ...LEASES, verbs }]);
+    mounts.push(mount);
+    const environment = { POD_NAME: "app-0", POD_IP: "127.0.0.1", POD_NAMESPACE };
+    const api = { server: plane.url, serviceAccount: mount.folder, environment };
+    return kubernetes({ service: "app", witness: true, ...api }).witness!;
+  };
+  try {
+    await t.step(
+      "keeps the contract with rights on its name only",
+      async () => await checkWitness(await witnessIn("one")),
+    );
+    await t.step("is created once by rivals, and not revived by a swap of a deleted text", async () => {
+      const witness = await witnessIn("rivals");
+      for (let round = 0; round < 3; round++) {
+        const texts = ["a", "b", "c", "d", "e"];
+        const wins = await Promise.all(texts.map((text) => witness.swap("key", undefined, text, signal)));
+        const text = await witness.read("key", signal);
+        assertEquals(texts.filter((_, index) => wins[index]), [text]);
+        await plane.admin.call("DELETE", pathIn("rivals"));
+        assertEquals(await witness.swap("key", text, "next", signal), false);
+      }
+    });
+    await t.step("leaves client-go's Lease alone", async () => {
+      const witness = await witnessIn("taken");
+      const spec = { holderIdentity: "controller-1", leaseDurationSeconds: 15 };
+      const lease = await plane.admin.call("PUT", pathIn("taken"), { metadata: { name: "app" }, spec });
+      await assertRejects(() => witness.swap("key", undefined, "text", signal), WitnessError, '"controller-1"');
+      assertEquals(await plane.admin.call("GET", pathIn("taken")), lease);
+    });
+    for (const verb of LEASES.verbs) {
+      await t.step(`says that "${verb}" is missing`, async () => {
+        const witness = await witnessIn(`no-${verb}`, LEASES.verbs.filter((each) => each !== verb));
+        await assertRejects(() => witness.swap("key", undefined, "text", signal), PermissionError, `forbids "${verb}"`);
+      });
+    }
+  } finally {
+    await Promise.all(mounts.map((mount) => mount.remove()));
+  }
+});

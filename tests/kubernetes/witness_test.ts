@@ -1,0 +1,125 @@
+import { assertEquals, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
+import { PermissionError, WitnessError } from "../../src/base/errors.ts";
+import { annotationOf } from "../../src/kubernetes/lease_witness.ts";
+import { kubernetes, type KubernetesOptions } from "../../src/kubernetes/mod.ts";
+import { resolveOptions } from "../../src/options/options.ts";
+import { checkWitness } from "../../src/testing/mod.ts";
+import { FakeApiServer, statusOf } from "./fake/api_server.ts";
+
+const LEASES = "/apis/coordination.k8s.io/v1/namespaces/shop/leases";
+const LEASE = `${LEASES}/app`;
+const POD = { POD_NAME: "app-7d4b9-x2x9z", POD_IP: "127.0.0.1", POD_NAMESPACE: "shop", DEMOCRACY_SERVICE: "app" };
+const UID = "0b1e6f0a-5c1d-4a53-9d0e-3f6f0c8a7b21";
+const { signal } = new AbortController();
+
+function memberOf(variables: Record<string, string>, options: KubernetesOptions = {}, api?: FakeApiServer) {
+  const { server = "https://127.0.0.1:1", serviceAccount } = api?.options ?? {};
+  return kubernetes({ server, serviceAccount, environment: { ...POD, ...variables }, ...options });
+}
+
+const witnessAt = (api: FakeApiServer) => memberOf({}, { witness: true }, api).witness!;
+
+Deno.test("the Lease keeps the contract of a witness, and no read may come from a cache", async () => {
+  await using api = await FakeApiServer.start();
+  await checkWitness(witnessAt(api));
+  assertEquals(
+    new Set(api.seen.map(({ method, path, query }) => `${method} ${path}${query}`)),
+    new Set([`GET ${LEASE}`, `PUT ${LEASE}`]),
+  );
+});
+
+Deno.test("a swap keeps what others write, even between its read and its write, and gives up in the end", async () => {
+  await using api = await FakeApiServer.start();
+  const others = { name: "app", labels: { team: "a" }, annotations: { "argocd.argoproj.io/tracking-id": "x" } };
+  api.before = ({ method }) => method === "PUT" && api.get(LEASE) === undefined && api.put(LEASE, { metadata: others });
+  assertEquals(await witnessAt(api).swap("key", undefined, "text", signal), true);
+  const { labels, annotations } = api.get(LEASE)!.metadata;
+  assertEquals([labels, annotations], [others.labels, { ...others.annotations, [annotationOf("key")]: "text" }]);
+  api.before = ({ method }) => method === "PUT" && api.put(LEASE, api.get(LEASE)!);
+  await assertRejects(() => witnessAt(api).swap("key", "text", "next", signal), Error, "Another client changed");
+});
+
+Deno.test("a swap does not bring back a Lease that is deleted after its read", async () => {
+  await using api = await FakeApiServer.start();
+  await witnessAt(api).swap("key", undefined, "text", signal);
+  api.before = ({ method }) => method === "PUT" && api.delete(LEASE);
+  assertEquals([await witnessAt(api).swap("key", "text", "next", signal), api.get(LEASE)], [false, undefined]);
+});
+
+Deno.test("another program's Lease is an error, and is left alone", async () => {
+  await using api = await FakeApiServer.start();
+  for (const spec of [{ holderIdentity: "controller-1" }, { holderIdentity: "", leaseDurationSeconds: 1 }]) {
+    api.put(LEASE, { metadata: { name: "app" }, spec });
+    await assertRejects(() => witnessAt(api).read("key", signal), WitnessError, 'Lease "app" in namespace "shop" is');
+    await assertRejects(() => witnessAt(api).swap("key", undefined, "text", signal), WitnessError, "kubernetes:NAME");
+  }
+  assertEquals(api.requests("write"), []);
+});
+
+Deno.test("the witness and the tokens share a Lease, whichever comes first", async () => {
+  for (const mintsFirst of [true, false]) {
+    await using api = await FakeApiServer.start();
+    const { witness, fencing } = memberOf({ DEMOCRACY_WITNESS: "true", DEMOCRACY_LEASE: "app" }, {}, api);
+    const mint = (term: number) => fencing.mint({ id: "app-0", term, signal });
+    if (mintsFirst) await mint(10);
+    assertEquals(await witness.swap("key", undefined, "one", signal), true);
+    assertEquals(await Promise.all([mint(50), witness.swap("key", "one", "two", signal)]), [50, true]);
+    assertEquals([await mint(7), await witness.read("key", signal)], [51, "two"]);
+  }
+});
+
+Deno.test("only the API server's own 404 means that there is no record, and a 403 names the right", async () => {
+  await using api = await FakeApiServer.start();
+  api.fault = () => ({ status: 404, body: "<html>no such route</html>" });
+  await assertRejects(() => witnessAt(api).read("key", signal), Error, "HTTP 404");
+  api.fault = () => ({ status: 403, body: statusOf(403, "Forbidden") });
+  await assertRejects(() => witnessAt(api).read("key", signal), PermissionError, 'forbids "get" on the Lease "app"');
+});
+
+Deno.test("DEMOCRACY_WITNESS takes what people type, and an option overrides it", async () => {
+  await using api = await FakeApiServer.start();
+  const nameOf = async (DEMOCRACY_WITNESS: string, options?: KubernetesOptions): Promise<string | undefined> => {
+    const { witness } = memberOf({ DEMOCRACY_WITNESS }, options, api);
+    await witness?.read("key", signal);
+    return witness && api.seen.at(-1)!.path.slice(LEASES.length + 1);
+  };
+  for (const text of ["true", "TRUE", "1", "kubernetes", ' "Kubernetes" ']) assertEquals(await nameOf(text), "app");
+  for (const text of ["", "false", "0"]) assertEquals(await nameOf(text), undefined);
+  assertEquals(await nameOf("kubernetes:voters"), "voters");
+  assertEquals(await nameOf("true", { witness: false }), undefined);
+  assertEquals(await nameOf("false", { witness: { name: "other" } }), "other");
+});
+
+Deno.test("a pod with a witness needs no size with any discovery, and passes on its UID, outage and patience", () => {
+  const variables = { DEMOCRACY_WITNESS: "true", POD_UID: UID, DEMOCRACY_OUTAGE: "1m", DEMOCRACY_PATIENT: "yes" };
+  for (const discovery of ["api", "endpoints", "dns"] as const) {
+    const { witness } = resolveOptions(memberOf(variables, { discovery })).settings;
+    assertEquals([witness.place, witness.outage, witness.founding], [UID, 60_000, "patient"]);
+    const plain = resolveOptions(memberOf({}, { witness: true, discovery })).settings.witness;
+    assertEquals([plain.place, plain.founding, plain.sharesKey], [undefined, "when-heard", false]);
+  }
+});
+
+Deno.test("a size or a bad value beside a witness is an error that names it, and shows no password", () => {
+  const url = "postgres://app:hunter2@db/shop";
+  const cases = [
+    [{ CLUSTER_SIZE: "3" }, {}, "CLUSTER_SIZE must be left out"],
+    [{ DEMOCRACY_VOTERS: "3" }, {}, "DEMOCRACY_VOTERS must be left out"],
+    [{}, { clusterSize: 3 }, '"clusterSize" must be left out'],
+    [{}, { voters: 3 }, '"voters" must be left out'],
+    [{}, { quorum: "none" }, '"quorum" must be left out'],
+    [{ POD_UID: "$(POD_UID)" }, {}, "POD_UID must be metadata.uid"],
+    [{ DEMOCRACY_OUTAGE: "long" }, {}, "DEMOCRACY_OUTAGE must be"],
+    [{ DEMOCRACY_PATIENT: "very" }, {}, "DEMOCRACY_PATIENT must be"],
+    [{ DEMOCRACY_WITNESS: "lease" }, {}, 'or false, got "lease"'],
+    [{ DEMOCRACY_WITNESS: "kubernetes:../secrets" }, {}, "DEMOCRACY_WITNESS must be"],
+    [{ DEMOCRACY_WITNESS: url }, {}, "DEMOCRACY_WITNESS must be"],
+    [{}, { witness: url }, '"witness" must be true'],
+    [{}, { witness: { name: "App" } }, '"witness.name" must be'],
+  ];
+  for (const [variables, options, expected] of cases) {
+    const { message } = assertThrows(() => memberOf({ DEMOCRACY_WITNESS: "true", ...variables }, options));
+    assertStringIncludes(message, expected);
+    assertEquals(message.includes("hunter2"), false);
+  }
+});
