@@ -23,8 +23,8 @@ export interface LeaseWitnessOptions extends ApiOptions {
 }
 
 /** How often a swap is tried while other fields of the Lease keep changing, and the longest pause between, in ms. */
-const ATTEMPTS = 8;
-const PAUSE = 20;
+const SWAP_ATTEMPTS = 8;
+const SWAP_PAUSE = 20;
 
 /** Returns the annotation for a cluster's record. Its name cannot hold every cluster name, so it has a hash. */
 export function annotationOf(key: string): string {
@@ -50,7 +50,7 @@ export class LeaseWitness implements Witness {
   }
 
   async swap(key: string, expected: string | undefined, next: string, signal: AbortSignal): Promise<boolean> {
-    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    for (let attempt = 0; attempt < SWAP_ATTEMPTS; attempt++) {
       const lease = await this.#read(signal);
       if (textIn(lease, key) !== expected) return false;
       try {
@@ -65,9 +65,9 @@ export class LeaseWitness implements Witness {
         // A new label or token is a conflict too, although the text is unchanged.
         if (!isConflict(error)) throw error;
       }
-      await sleep(PAUSE * Math.random(), signal);
+      await sleep(SWAP_PAUSE * Math.random(), signal);
     }
-    throw new Error(`Another client changed the ${this.#title} during each of ${ATTEMPTS} attempts to write it`);
+    throw new Error(`Another client changed the ${this.#title} during each of ${SWAP_ATTEMPTS} attempts to write it`);
   }
 
   async #read(signal: AbortSignal): Promise<JsonObject | undefined> {
