@@ -38,7 +38,7 @@ export class LeaseObject {
   }
 
   /**
-   * Changes the Lease if it is still `before`, and otherwise throws an error for which {@linkcode isConflict} holds.
+   * Changes and returns the Lease if it is still `before`. Otherwise throws an error for which {@linkcode isConflict} holds.
    * The resource version makes the write a compare-and-swap. The uid makes it fail if the Lease was deleted, which the
    * server would otherwise create again.
    */
@@ -46,7 +46,7 @@ export class LeaseObject {
     before: JsonObject | undefined,
     { annotations, spec }: LeaseChange,
     signal: AbortSignal,
-  ): Promise<void> {
+  ): Promise<JsonObject> {
     const metadata = { name: this.#name, ...objectAt(before, "metadata") };
     const body = {
       apiVersion: "coordination.k8s.io/v1",
@@ -55,7 +55,7 @@ export class LeaseObject {
       spec: { ...objectAt(before, "spec"), ...spec },
     };
     // PUT also creates a missing Lease. Unlike POST, it has the name in its path, so a Role can restrict it by name.
-    await this.#client.request({ method: "PUT", path: this.#path, body, signal });
+    return await this.#client.request({ method: "PUT", path: this.#path, body, signal });
   }
 }
 

@@ -37,6 +37,8 @@ export class LeaseWitness implements Witness {
   readonly #lease: LeaseObject;
   readonly #name: string;
   readonly #title: string;
+  /** The Lease as last seen. It saves a swap its read, which matters to a leader whose lease is running out. */
+  #seen: JsonObject | undefined;
 
   constructor({ name, namespace, place, ...api }: LeaseWitnessOptions) {
     this.place = place;
@@ -51,10 +53,12 @@ export class LeaseWitness implements Witness {
 
   async swap(key: string, expected: string | undefined, next: string, signal: AbortSignal): Promise<boolean> {
     for (let attempt = 0; attempt < SWAP_ATTEMPTS; attempt++) {
-      const lease = await this.#read(signal);
+      // An outdated Lease only makes the write conflict. That the text differs takes a fresh read to tell.
+      const isKnown = attempt === 0 && expected !== undefined && textIn(this.#seen, key) === expected;
+      const lease = isKnown ? this.#seen : await this.#read(signal);
       if (textIn(lease, key) !== expected) return false;
       try {
-        await this.#lease.replace(lease, { annotations: { [annotationOf(key)]: next } }, signal);
+        this.#seen = await this.#lease.replace(lease, { annotations: { [annotationOf(key)]: next } }, signal);
         return true;
       } catch (error) {
         if (hasStatus(error, 403)) {
@@ -74,7 +78,7 @@ export class LeaseWitness implements Witness {
     const lease = await this.#lease.read(signal).catch((error) => {
       throw hasStatus(error, 403) ? this.#forbidden("get", error) : error;
     });
-    if (!isForeign(lease)) return lease;
+    if (!isForeign(lease)) return this.#seen = lease;
     const holder = textAt(lease, "spec", "holderIdentity");
     throw new WitnessError(
       `The ${this.#title} is another program's lock${holder ? `, held by ${describe(holder)},` : ""} and is left as ` +

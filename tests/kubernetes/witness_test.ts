@@ -39,6 +39,18 @@ Deno.test("a swap keeps what others write, even between its read and its write, 
   await assertRejects(() => witnessAt(api).swap("key", "text", "next", signal), Error, "Another client changed");
 });
 
+Deno.test("a swap of the text last seen is one request, and is right if that is outdated", async () => {
+  await using api = await FakeApiServer.start();
+  const [one, other] = [witnessAt(api), witnessAt(api)];
+  await one.swap("key", undefined, "a", signal);
+  await one.swap("key", "a", "b", signal);
+  assertEquals(api.seen.map(({ method }) => method), ["GET", "PUT", "PUT"]);
+  await other.swap("key", "b", "c", signal);
+  assertEquals(await one.swap("key", "b", "lost", signal), false);
+  await one.swap("key", "c", "d", signal);
+  assertEquals([await other.swap("key", "d", "e", signal), await one.read("key", signal)], [true, "e"]);
+});
+
 Deno.test("a swap does not bring back a Lease that is deleted after its read", async () => {
   await using api = await FakeApiServer.start();
   await witnessAt(api).swap("key", undefined, "text", signal);
