@@ -85,3 +85,12 @@ Deno.test("judge: only a long and recent stall excuses a lost lease", () => {
   };
   assertEquals([counts(3400, 4000), counts(3700, 4000), counts(500, 1500)], [[0, 2], [2, 0], [2, 0]]);
 });
+
+Deno.test("judge: a gap can count from the first or the last start in it", () => {
+  const starts = [event("b", "start", 5000), event("c", "start", 5600), event("d", "start", 7000)];
+  const events = [event("a", "start", 0), ...ENDS, ...starts, ...leads("b", 2, 6000, 9000)];
+  const gaps = [undefined, "first start", "last start"].map((since) =>
+    judge(events, { from: 1000, to: 9000 }, { timeout: 1000, longest: 500, moves: 1, since }).gaps[0].ms
+  );
+  assertEquals(gaps, [2000, 1000, 400]);
+});

@@ -26,6 +26,15 @@ function timed(fencing) {
   };
 }
 
+/** Logs how long each call takes, to explain a gap. That time still counts. */
+function logged(witness) {
+  const relay = (method) => (...args) => {
+    const since = Date.now();
+    return witness[method](...args).finally(() => tell("log", { text: `${method} took ${Date.now() - since} ms` }));
+  };
+  return { place: witness.place, read: relay("read"), swap: relay("swap") };
+}
+
 /** Returns a function that reports both threads' stalls since its last call. */
 function stallReporter(democracy) {
   let [last, workerBefore] = [Date.now(), 0];
@@ -44,7 +53,8 @@ export function sampled(options) {
   tell("start");
   const log = (text) => tell("log", { text });
   const logger = { debug() {}, info: log, warn: log, error: log };
-  const democracy = new Democracy({ ...options, logger, fencing: options.fencing && timed(options.fencing) });
+  const [fencing, witness] = [options.fencing && timed(options.fencing), options.witness && logged(options.witness)];
+  const democracy = new Democracy({ ...options, logger, fencing, witness });
   const reportStalls = stallReporter(democracy);
   let led = false;
   const look = () => {
