@@ -55,7 +55,16 @@ export interface WitnessInfo {
   /** The version of this member's record, or `null` while it has none. */
   readonly version: number | null;
   /** What the record keeps the default election waiting for, or `null`. `why` explains it. */
-  readonly waitsFor: Wait["reason"] | null;
+  readonly waitsFor:
+    | "unread"
+    | "unconfirmed"
+    | "other-kind"
+    | "founding"
+    | "unheard"
+    | "blank"
+    | "notice"
+    | "ended"
+    | null;
   /** When the wait for founding or recovery ends, or `null` if there is none or its end is not known. */
   readonly waitsUntil: number | null;
 }
