@@ -76,7 +76,8 @@ async function joinAndRun(
       tell: complain,
     });
   } finally {
-    signals.releaseEnding();
+    // A second signal must not cut off the last write to a witness.
+    if (!hasWitness) signals.releaseEnding();
     // A user at a terminal should not have to wait for a graceful close, unless a witness needs the last write.
     await democracy.close({ graceful: hasWitness || signals.isReplaced });
   }

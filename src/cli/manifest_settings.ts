@@ -33,6 +33,12 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
     parse: parseDuration,
   },
   {
+    name: "patient",
+    value: "[boolean]",
+    help: "with --witness: wait one outage whenever the Lease is missing, also at the first start",
+    parse: parseBoolean,
+  },
+  {
     name: "exec",
     value: "[boolean]",
     help: 'with --witness: the image runs "democracy exec", which answers no probes',

@@ -151,14 +151,14 @@ function witnessOf(
   values: Values,
   name: string,
   replicas: number,
-): Pick<ManifestOptions, "witness" | "outage" | "maxReplicas" | "exec"> {
+): Pick<ManifestOptions, "witness" | "outage" | "patient" | "maxReplicas" | "exec"> {
   const { witness, outage, maxReplicas, exec } = values;
   if (!witness) {
-    const stray = ["outage", "maxReplicas", "exec"].find((each) =>
+    const stray = ["outage", "patient", "maxReplicas", "exec"].find((each) =>
       values[each] !== undefined && values[each] !== false
     );
     if (stray !== undefined) throw new UsageError(`${flagOf(stray)} needs --witness`);
-    return { witness: undefined, outage: undefined, maxReplicas: undefined, exec: false };
+    return { witness: undefined, outage: undefined, patient: false, maxReplicas: undefined, exec: false };
   }
   if (values.voters !== undefined) {
     throw new UsageError("--voters must be left out beside --witness, because the members choose their voters");
@@ -176,6 +176,7 @@ function witnessOf(
   return {
     witness: lease,
     outage: ms("outage", outage, least, BOUNDS.maxOutage),
+    patient: values.patient === true,
     maxReplicas: maxReplicas === undefined
       ? undefined
       : wholeNumber("maxReplicas", maxReplicas, MOST_REPLICAS, replicas),

@@ -44,7 +44,7 @@ export interface VoterInfo {
 
 /** The witness as seen by this member. Times are in ms since the Unix epoch. */
 export interface WitnessInfo {
-  /** Whether this member's requests have been failing for two timeouts. */
+  /** Whether this member's requests have been failing for two timeouts, or its writes three times in a row. */
   readonly isAway: boolean;
   /** Why its last read or its last write has failed, otherwise `null`. */
   readonly error: string | null;
@@ -59,6 +59,8 @@ export interface WitnessInfo {
     | "unread"
     | "unconfirmed"
     | "other-kind"
+    | "other-record"
+    | "unwritten"
     | "founding"
     | "unheard"
     | "blank"
@@ -153,7 +155,9 @@ function unreachableText(tally: Tally, needed: number, size: number, now: number
     ["host names without an address", list(voters, "unresolved", since)],
     ["not known yet", unknown > 0 && !listsTooFew(tally) ? `the addresses of ${unknown}` : ""],
   ].filter(([, names]) => names !== "").map((parts) => parts.join(": "));
-  const count = `${reachable} of ${size} voters ${reachable === 1 ? "answers" : "answer"}, ${needed} are needed`;
+  const count = `${reachable} of ${size} voters ${reachable === 1 ? "answers" : "answer"}, ${needed} ${
+    needed === 1 ? "is" : "are"
+  } needed`;
   return `This member has no quorum: ${[count, ...missing].join("; ")}. ${adviceOn(tally)}`;
 }
 

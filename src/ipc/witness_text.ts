@@ -29,6 +29,11 @@ export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number
       return `Nobody can be elected: the witness has not answered yet.${cause}`;
     case "other-kind":
       return "Nobody can be elected: a member without a witness runs. Stop all members once to add or remove a witness";
+    case "other-record":
+      return "Nobody can be elected here: a peer has a record that this member's witness does not hold. If it was deleted, " +
+        'the members replace it after one "outage". To move to another store or Lease, stop all members once';
+    case "unwritten":
+      return `Nobody can be elected: the voters must change first, and the witness does not take that write.${cause}`;
     case "founding":
       return `Nobody can be elected yet: the witness has no record. This member listens for peers, and founds one.${cause}`;
     case "unheard":
@@ -38,8 +43,8 @@ export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number
         }. This member ${waits}, unless they answer; ` +
         `"patient": false skips the wait.${cause}`;
     case "blank":
-      return `Nobody can be elected yet: the witness's record is new or was lost, and a member may still lead under an ` +
-        `earlier one. The cluster ${waits}; at a first start, "patient": false avoids the wait.${cause}`;
+      return `Nobody can be elected yet: the witness's record was lost, or is new and "patient" is set, and a member may still lead under an ` +
+        `earlier one. The cluster ${waits}.${cause}`;
     case "notice":
       return `Nobody can be elected yet: most voters have vanished without a word, and may still lead elsewhere. ` +
         `Recovery takes one "outage", and ${waits}.${cause}`;
@@ -57,6 +62,11 @@ export function awayText({ error, lastsUntil }: Contact, now: number): string {
   return `Cannot use the witness: ${
     (error ?? "it does not answer").replace(/\.$/u, "")
   }. ${outlook}, and the voters cannot change`;
+}
+
+/** Warns that the witness answers only reads. */
+export function refusedWritesText({ error }: Contact): string {
+  return `Cannot write to the witness: ${error ?? "it does not answer"}. The voters cannot change`;
 }
 
 /** Formats a duration in ms. */

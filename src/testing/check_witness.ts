@@ -18,6 +18,13 @@ export interface WitnessCheckOptions {
    */
   readonly key?: string;
   /**
+   * Another client of the same store, with its own connection. The calls then alternate between the two, which reveals
+   * a cache or a lock that works only within one client.
+   *
+   * @default The witness itself
+   */
+  readonly second?: Witness;
+  /**
    * How long one call may take, in ms of real time.
    *
    * @default 10_000
@@ -34,25 +41,26 @@ const WRITES = 5;
 /** One key of the witness, and the text that it should hold. */
 class Register {
   text: string | undefined;
-  readonly #witness: Witness;
+  readonly #clients: readonly Witness[];
+  #calls = 0;
   readonly #key: string;
   readonly #timeout: number;
 
-  constructor(witness: Witness, key: string, timeout: number) {
-    this.#witness = witness;
+  constructor(clients: readonly Witness[], key: string, timeout: number) {
+    this.#clients = clients;
     this.#key = key;
     this.#timeout = timeout;
   }
 
   /** Like a member, takes `null` for a missing text. */
   async read(stop = new AbortController()): Promise<unknown> {
-    return await this.#limit("read", this.#witness.read(this.#key, stop.signal), stop) ?? undefined;
+    return await this.#limit("read", this.#nextClient().read(this.#key, stop.signal), stop) ?? undefined;
   }
 
   async swap(expected: string | undefined, next: string, stop = new AbortController()): Promise<boolean> {
     const isStored: unknown = await this.#limit(
       "swap",
-      this.#witness.swap(this.#key, expected, next, stop.signal),
+      this.#nextClient().swap(this.#key, expected, next, stop.signal),
       stop,
     );
     if (typeof isStored !== "boolean") throw new Breach(`swap() returned ${describe(isStored)}, not true or false`);
@@ -83,6 +91,10 @@ class Register {
     await this.verify();
   }
 
+  #nextClient(): Witness {
+    return this.#clients[this.#calls++ % this.#clients.length]!;
+  }
+
   #limit<Value>(method: string, call: Promise<Value>, stop: AbortController): Promise<Value> {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
@@ -106,7 +118,11 @@ function shown(text: unknown): string {
 /** The clauses in order. Each goes on from the texts that the one before has left. */
 const CLAUSES: Readonly<Record<string, (one: Register, other: Register) => Promise<void>>> = {
   "a missing key has no text": async (one) => {
-    await one.verify();
+    await one.verify().catch((error) => {
+      throw error instanceof Breach
+        ? new Breach(`${error.message}; if an earlier check left it, use another key`)
+        : error;
+    });
     await one.expect("absent", "first");
   },
   "a text is created once": async (one) => {
@@ -159,10 +175,10 @@ async function abortCalls(one: Register, isEarly: boolean): Promise<void> {
  * Checks that a witness keeps its contract: missing keys, creation, swaps, stale and concurrent swaps, reads after
  * writes, exact texts of up to 8192 bytes, and aborted calls. It makes about 90 calls, and leaves texts under two keys.
  *
- * It cannot show that a store keeps its writes through a crash or a failover.
+ * It cannot show that a store keeps its writes through a crash or a failover, nor without `second` that clients share it.
  *
  * @param witness The witness, connected to a healthy store.
- * @param options The key and the time limit.
+ * @param options The key, a second client and the time limit.
  * @returns Resolves if the witness keeps every clause.
  * @throws {Error} If it breaks one. The message names the clause, and `cause` is the witness's own error, if any.
  * @throws {TypeError | RangeError} If an argument is invalid.
@@ -175,10 +191,17 @@ async function abortCalls(one: Register, isEarly: boolean): Promise<void> {
  * ```
  */
 export async function checkWitness(witness: Witness, options: WitnessCheckOptions = {}): Promise<void> {
-  const { key = `democracy-check-${crypto.randomUUID()}`, timeout = LIMITS.witnessPatience, ...rest } = options;
+  const {
+    key = `democracy-check-${crypto.randomUUID()}`,
+    timeout = LIMITS.witnessPatience,
+    second = witness,
+    ...rest
+  } = options;
   const [unknown] = Object.keys(rest);
-  if (unknown !== undefined) throw new TypeError(`Unknown option ${describe(unknown)}; expected key or timeout`);
-  if (typeof Object(witness).read !== "function" || typeof witness.swap !== "function") {
+  if (unknown !== undefined) {
+    throw new TypeError(`Unknown option ${describe(unknown)}; expected key, second or timeout`);
+  }
+  if ([witness, second].some((each) => typeof Object(each).read !== "function" || typeof each.swap !== "function")) {
     throw new TypeError("Cannot check the witness: it must be an object with the methods read and swap");
   }
   const longest = BOUNDS.maxNameBytes - SECOND.length;
@@ -186,7 +209,10 @@ export async function checkWitness(witness: Witness, options: WitnessCheckOption
     throw new TypeError(`"key" must be a text of 1 to ${longest} characters, got ${describe(key)}`);
   }
   checkRange("timeout", timeout, 1, LONGEST_SPAN);
-  const [one, other] = [new Register(witness, key, timeout), new Register(witness, key + SECOND, timeout)];
+  const [one, other] = [
+    new Register([witness, second], key, timeout),
+    new Register([witness, second], key + SECOND, timeout),
+  ];
   for (const [clause, check] of Object.entries(CLAUSES)) {
     await check(one, other).catch((error) => {
       const broken = `The witness breaks the clause "${clause}"`;

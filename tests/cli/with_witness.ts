@@ -17,6 +17,8 @@ LeaseWitness.prototype.swap = async (_, expected, next) => {
 const { close } = Democracy.prototype;
 Democracy.prototype.close = function (options) {
   console.log(`graceful: ${options?.graceful}`);
+  // A repeated signal must not cut off the last write.
+  if (process.argv.includes("exec")) process.kill(process.pid, "SIGTERM");
   return close.call(this, options);
 };
 process.exit(await run(process.argv.slice(2), process.env));

@@ -16,7 +16,7 @@ const FIELDS = {
 
 Deno.test("--witness gives an ordinary Deployment whose pods are the same at any size, and can start", async () => {
   for (const more of [{}, { discovery: "dns" }, { discovery: "endpoints" }, { sidecar: "democracy:1" }]) {
-    const values = { witness: true, outage: 30_000, ...more };
+    const values = { witness: true, outage: 30_000, patient: true, ...more };
     const { Deployment: { spec }, Service, Lease, ServiceAccount } = await objectsOf({ ...values, replicas: 1 });
     assertEquals((await objectsOf({ ...values, replicas: 50 })).Deployment.spec.template, spec.template);
     const pod = spec.template.spec;
@@ -32,7 +32,7 @@ Deno.test("--witness gives an ordinary Deployment whose pods are the same at any
         .map(({ name, value, valueFrom }) => [name, value ?? FIELDS[valueFrom.fieldRef.fieldPath]]),
     );
     const { witness } = resolveOptions(kubernetes({ server: "https://127.0.0.1:1", environment })).settings;
-    assertEquals([witness.place, witness.outage], [FIELDS["metadata.uid"], 30_000]);
+    assertEquals([witness.place, witness.outage, witness.founding], [FIELDS["metadata.uid"], 30_000, "patient"]);
   }
 });
 

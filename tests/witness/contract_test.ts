@@ -89,3 +89,17 @@ Deno.test("checkWitness passes on the witness's error, overwrites no text, and r
   await assertRejects(() => checkWitness(used, { timeout: 0 }), RangeError, '"timeout"');
   await assertRejects(() => checkWitness(used, { keys: "a" }), TypeError, '"keys"');
 });
+
+Deno.test("a second client reveals a witness that is atomic only within one client", async () => {
+  const store = memoryNetwork().witness();
+  const cached = () => {
+    const texts = new Map();
+    return {
+      read: (key) => Promise.resolve(texts.get(key)),
+      swap: (key, expected, next) => Promise.resolve(texts.get(key) === expected && texts.set(key, next).has(key)),
+    };
+  };
+  await checkWitness(cached());
+  await checkWitness(store, { second: { read: (key) => store.read(key), swap: (...call) => store.swap(...call) } });
+  await assertRejects(() => checkWitness(cached(), { second: cached() }), Error, "a text is created once");
+});

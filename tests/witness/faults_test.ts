@@ -46,7 +46,7 @@ Deno.test("a witness that refuses all writes keeps its leader, is not flooded, a
     refusal = () => (tries++, refuse());
     await scene.run(20 * TIMEOUT);
   }
-  assertEquals([scene.vacancy(), first.quorum().witness.error], [0, "403"]);
+  assertEquals([scene.vacancy(), first.quorum().witness.error, first.quorum().witness.isAway], [0, "403", true]);
   assert(warned(scene, /^Cannot write to the witness: /));
   assertLess(tries, 60);
   refusal = undefined;

@@ -73,12 +73,14 @@ export function turnAmongPeers(self: WitnessState): number {
 
 /** Returns the set that this member would append: the current voters that stay, and then the oldest members. */
 export function chooseSet(self: WitnessState): Omit<RecordedSet, "number"> {
-  const { config, membership, place, recorded: { record }, context: { config: { address, boot, timeout } } } = self;
+  const { config, membership, place, recorded: { base, record }, context: { config: { address, boot, timeout } } } =
+    self;
   const staying = stayingPeers(self);
   const able = staying.flatMap((peer) => {
     const status = reachesPeer(self, peer) ? statusOf(self, peer) : undefined;
     const since = peer.incarnation;
-    return status === undefined
+    // A member without the record cannot vote, and one with another witness never gets it.
+    return status === undefined || (base === record && status.lineage !== record?.lineage)
       ? []
       : { since, voter: { address: peer.address, boot: peer.boot, place: status.place } };
   });

@@ -6,6 +6,7 @@
  */
 
 import { drop } from "../drop.ts";
+import { leaseLength } from "../lease/length.ts";
 import { isAbsurd } from "../lease/terms.ts";
 import type { Peer } from "../membership/peer.ts";
 import { cookieTo, send } from "../membership/sending.ts";
@@ -18,6 +19,8 @@ import { highestTermOf, isLeaving, type PeerStatus, statusOf, type WitnessState 
 
 /** Intervals between two copies of one record to a peer. */
 const RESEND = 1 / 4;
+/** Timeouts for which a peer with another record counts as heard. */
+const STILL_HEARD = 2;
 
 function mayHaveStatus(message: Message): message is Extract<Message, { kind: "ping" | "ack" | "claims" | "votes" }> {
   const { kind } = message;
@@ -64,6 +67,9 @@ export function hear(self: WitnessState, { peer, from, message, isNews }: Heard)
   const isBehind = lineage === "" || (lineage === recorded.record?.lineage && version < recorded.record.version);
   if (isBehind && known !== undefined) tell(self, peer, known);
   if (lineage !== "" && lineage !== recorded.record?.lineage) self.otherLineageAt = now;
+  const isOtherRecord = lineage !== "" &&
+    lineage !== (recorded.base === undefined ? recorded.record : recorded.base)?.lineage;
+  if (isOtherRecord && isNews) noteOtherRecord(self, status);
   if (!isKin(recorded, status)) return false;
   takeTerm(self, highestTerm);
   noteStatus(recorded, from, status, context);
@@ -74,10 +80,17 @@ function takeTerm({ recorded, election }: WitnessState, term: number): void {
   if (!isAbsurd(election.lease, term)) raiseFloor(recorded, term);
 }
 
-/** The witness comes first, because only it can tell a peer's record from that of another cluster with the same name. */
+/** The record was deleted, or the peer has another witness. In the latter case it goes on being confirmed. */
+function noteOtherRecord(self: WitnessState, { age }: RecordStatus): void {
+  const { now, config: { drift, timeout } } = self.context;
+  const left = Math.min(leaseLength(self.config.outage, drift) - age, STILL_HEARD * timeout);
+  self.otherRecordUntil = Math.max(self.otherRecordUntil, now + left);
+}
+
+/** A first record comes from a peer only while the witness is silent. Only the witness can tell that it is this cluster's. */
 function takeRecord({ recorded, election, context: { now, config } }: WitnessState, record: WitnessRecord): void {
-  const hasAsked = recorded.base !== undefined || now >= election.lease.startedAt + config.timeout;
-  if (hasAsked) takeFromPeer(recorded, record, now);
+  const isSilent = recorded.base === undefined && now >= election.lease.startedAt + config.timeout;
+  if (recorded.record !== undefined || isSilent) takeFromPeer(recorded, record, now);
 }
 
 function remember(self: WitnessState, peer: Peer, { lineage, place, isLeaving, hasQuorum }: RecordStatus): PeerStatus {

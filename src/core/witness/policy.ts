@@ -37,6 +37,11 @@ export function hearsOtherKind({ otherKindAt, context: { now, config } }: Witnes
   return now - otherKindAt < OTHER_KIND * config.timeout;
 }
 
+/** Whether a peer may lead under another record, or under none. New voters would elect a second leader beside it. */
+function hearsRival(self: WitnessState): boolean {
+  return hearsOtherKind(self) || self.context.now < self.otherRecordUntil;
+}
+
 /** Returns the listed members that this one cannot hear. They may still lead under a record that was deleted. */
 export function unheard(self: WitnessState): string[] {
   const { membership, context: { voters: { discovered = new Set<string>() } } } = self;
@@ -71,7 +76,7 @@ export function chooseWrite(self: WitnessState): Draft | undefined {
 function chooseStart(self: WitnessState): Draft | undefined {
   const { config, recorded, recorded: { base, record }, context: { now } } = self;
   if (base?.sets.length === 0) {
-    if (now < blankEnds(recorded, config.outage) || hearsOtherKind(self)) return undefined;
+    if (now < blankEnds(recorded, config.outage) || hearsRival(self)) return undefined;
     return (writer) => rewrite(recorded, { keep: [], append: chooseSet(self), notice: false }, writer);
   }
   if (record !== undefined) return (writer) => blank(recorded, writer);
@@ -88,7 +93,7 @@ function chooseChange(self: WitnessState, record: WitnessRecord, leads: boolean)
   const keep = record.sets.filter((set) => now < lapsesAt(recorded, set));
   const rest = keep.includes(current) ? keep : [...keep, current];
   const isQuorate = reachesAll(self, rest);
-  const isStuck = !isLed && !isQuorate && !hasQuorumNearby(self) && !hearsOtherKind(self);
+  const isStuck = !isLed && !isQuorate && !hasQuorumNearby(self) && !hearsRival(self);
   // The voters must follow the fleet even if no member is willing to lead the default election.
   const tends = leads || (isQuorate && now - (self.vacantSince ?? now) >= config.timeout);
   if (isStuck || (tends && isAppendDue(self, record, isQuorate))) {

@@ -97,6 +97,8 @@ export function takeAnswer(self: WitnessState, ticket: Ticket, stored: WitnessRe
     takeFromWitness(recorded, stored, ticket, context);
     self.answeredAt = now;
     self.readAt = Math.max(self.readAt, sentAt.now);
+    // Only a write and the read after it are open if the witness refuses writes alone. After more, it was away.
+    if (self.unanswered > 2 && !isWrite) [self.failedWrites, self.writesFrom] = [0, Math.max(now, self.writingUntil)];
     self.unanswered = 0;
   }
   if (sentAt.now >= self.askedAt) {

@@ -67,6 +67,8 @@ export interface WitnessState {
   /** When a peer last showed another lineage, and when a listed member without a witness was last heard. */
   otherLineageAt: number;
   otherKindAt: number;
+  /** Until then a peer may have a lease under a record that this member's witness does not hold. */
+  otherRecordUntil: number;
   /** When this member last saw a notice appear. */
   noticeAt: number;
   /** Since when no leader is known. */
@@ -89,7 +91,14 @@ export function createWitness(election: ElectionState, config: WitnessConfig): W
     ...{ statuses: new WeakMap(), ownEnds: new Set(), boot, adoptions: 0, current: "", currentSince: now },
     ...{ answeredAt: never, askedAt: never, readAt: never, busyUntil: never, unanswered: 0, unansweredSince: now },
     ...{ failedWrites: 0, writesFrom: never, writingUntil: never, listedAt: never, dueSince: undefined },
-    ...{ otherLineageAt: never, otherKindAt: never, noticeAt: never, vacantSince: now, hasQuorum: false },
+    ...{
+      otherLineageAt: never,
+      otherRecordUntil: never,
+      otherKindAt: never,
+      noticeAt: never,
+      vacantSince: now,
+      hasQuorum: false,
+    },
     ...{ betterSince: undefined, choosesAt: now, dueAt: Infinity },
   };
 }

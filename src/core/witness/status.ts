@@ -14,6 +14,8 @@ import type { WitnessState } from "./state.ts";
 
 /** Timeouts without an answer after which the witness is away. */
 const AWAY = 2;
+/** Tries of one write that are not worth a warning. */
+const FEW_FAILURES = 2;
 
 /** Why nobody can be elected, as far as it is up to the record. */
 export type Wait =
@@ -23,6 +25,10 @@ export type Wait =
       | "unread"
       /** A member without a witness runs. */
       | "other-kind"
+      /** A peer has a record that the witness does not hold. */
+      | "other-record"
+      /** The wait is over, but the witness does not take the write that ends it. */
+      | "unwritten"
       /** There is no record, and this member is about to found one. */
       | "founding"
       /** A blank stands, in place of a lost record or at a patient start. */
@@ -39,7 +45,10 @@ export type Wait =
 
 /** Times are monotonic ms, or infinite if there is none. */
 export interface WitnessStatus {
+  /** Whether it fails all requests, or all writes. */
   readonly isAway: boolean;
+  /** Whether it fails all requests. */
+  readonly isSilent: boolean;
   /** The tries of a write that is still due. */
   readonly failedWrites: number;
   readonly lastContact: number;
@@ -55,8 +64,10 @@ export function witnessStatusOf(self: WitnessState): WitnessStatus {
   const confirmed = now - Math.min(ageOf(confirmedAt, context), ageOf(reportedAt, context));
   const lastsUntil = record === undefined ? -Infinity : confirmed + leaseLength(currentOf(record).outage, config.drift);
   const [wait, waitsUntil = Infinity] = self.election.leader === undefined ? waitOf(self, now < lastsUntil) : [];
+  const isSilent = self.unanswered > 0 && now - self.unansweredSince >= AWAY * config.timeout;
   return {
-    isAway: self.unanswered > 0 && now - self.unansweredSince >= AWAY * config.timeout,
+    isAway: isSilent || self.failedWrites > FEW_FAILURES,
+    isSilent,
     failedWrites: self.failedWrites,
     lastContact: Math.max(self.answeredAt, confirmed),
     ...{ lastsUntil, version: record?.version, wait, waitsUntil },
@@ -64,11 +75,15 @@ export function witnessStatusOf(self: WitnessState): WitnessStatus {
 }
 
 function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?: number] {
-  const { config, recorded, recorded: { base, record }, context: { voters } } = self;
+  const { config, recorded, recorded: { base, record }, context: { now, voters } } = self;
   if (voters.discovered === undefined) return [];
   if (hearsOtherKind(self) && !self.hasQuorum) return [{ reason: "other-kind" }];
   if (base === undefined) return [{ reason: "unread" }];
-  if (base?.sets.length === 0) return [{ reason: "blank" }, blankEnds(recorded, config.outage)];
+  const blankEnd = base?.sets.length === 0 ? blankEnds(recorded, config.outage) : undefined;
+  if (blankEnd !== undefined && now < blankEnd) return [{ reason: "blank" }, blankEnd];
+  if (now < self.otherRecordUntil && !self.hasQuorum) return [{ reason: "other-record" }];
+  if (self.failedWrites > 1 && !self.hasQuorum) return [{ reason: "unwritten" }];
+  if (blankEnd !== undefined) return [{ reason: "blank" }, blankEnd];
   if (record === undefined) {
     const addresses = config.founding === "when-heard" ? unheard(self) : [];
     return [addresses.length > 0 ? { reason: "unheard", addresses } : { reason: "founding" }, foundsAt(self)];
@@ -76,5 +91,6 @@ function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?:
   if (self.hasQuorum) return isConfirmed ? [] : [{ reason: "unconfirmed" }];
   const blocking = record.sets.filter((set) => !reachesAll(self, [set]));
   const until = Math.max(...blocking.map((set) => lapsesAt(recorded, set)));
+  if (until <= now && self.unanswered > 1) return [{ reason: "unwritten" }];
   return Number.isFinite(until) ? [{ reason: record.notice ? "notice" : "ended" }, until] : [];
 }

@@ -26,6 +26,8 @@ export interface ManifestOptions {
   readonly witness: string | undefined;
   /** The witness's outage in ms. Undefined uses the library default. */
   readonly outage: number | undefined;
+  /** Whether the pods wait one outage whenever they find no record. */
+  readonly patient: boolean;
   readonly replicas: number;
   /** The most pods that an autoscaler may run. Undefined means no autoscaler. */
   readonly maxReplicas: number | undefined;

@@ -157,6 +157,7 @@ function variables(options: ManifestOptions): Variable[] {
     // Without a name, the Lease follows the Service when kustomize renames that.
     ["DEMOCRACY_WITNESS", witness && (witness === name ? "kubernetes" : `kubernetes:${witness}`)],
     ["DEMOCRACY_OUTAGE", outage],
+    ["DEMOCRACY_PATIENT", options.patient ? "true" : undefined],
     ["DEMOCRACY_VOTERS", voters],
     ["DEMOCRACY_SERVICE", name],
     ["DEMOCRACY_PORT", port],

@@ -9,16 +9,13 @@ import type { Mismatch } from "../../core/effect.ts";
 import type { DropReason } from "../../ipc/counters.ts";
 import type { Notice } from "../../wire/notice.ts";
 import type { Tally } from "../../ipc/quorum.ts";
-import { awayText } from "../../ipc/witness_text.ts";
+import { awayText, refusedWritesText } from "../../ipc/witness_text.ts";
 import { type Clues, hintOf, isSuspicious } from "./hints.ts";
 import { Ignored } from "./ignored.ts";
 import { mismatchText, noticeText, type Own, refusalText } from "./mismatches.ts";
 import { QuorumWatch } from "./quorum_watch.ts";
 import { Outages } from "./outages.ts";
 import { TallyKeeper } from "./tally.ts";
-
-/** Failed writes in a row that are not worth a warning. */
-const FEW_FAILURES = 2;
 
 /** A warning or a voter tally. */
 export type WarningReport =
@@ -33,6 +30,9 @@ export class Warnings {
   readonly #ignored: Ignored;
   readonly #keeper: TallyKeeper;
   readonly #say: (text: string) => void;
+  /** Counts the witness's outages, so that each gets its warning. */
+  #absences = 0;
+  #wasAway = false;
 
   constructor(own: Own & { readonly timeout: number }, now: number, report: (report: WarningReport) => void) {
     this.#own = own;
@@ -74,12 +74,11 @@ export class Warnings {
     const tally = this.#keeper.look(quorumStatus, now, wall, error);
     const text = this.#quorum.look(tally, now, wall);
     if (text !== undefined) this.#say(text);
-    const { witness } = tally;
-    if (witness?.isAway && this.#outages.isNews("witness", now)) this.#say(awayText(witness, wall));
-    const isRefused = (quorumStatus.witness?.failedWrites ?? 0) > FEW_FAILURES && !witness!.isAway;
-    if (isRefused && this.#outages.isNews("witness writes", now)) {
-      this.#say(`Cannot write to the witness: ${error ?? "it does not answer"}. The voters cannot change`);
-    }
+    const { isAway = false, isSilent = false } = quorumStatus.witness ?? {};
+    if (isAway && !this.#wasAway) this.#absences += 1;
+    this.#wasAway = isAway;
+    if (!isAway || !this.#outages.isNews(`witness ${this.#absences} ${isSilent}`, now)) return;
+    this.#say(isSilent ? awayText(tally.witness!, wall) : refusedWritesText(tally.witness!));
   }
 
   /** Warns that this voter has closed, and the witness has not confirmed that. */

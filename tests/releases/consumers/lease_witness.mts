@@ -15,6 +15,6 @@ for (const witness of [true, { name: "voters" }]) {
   assert.ok(lease);
 }
 
-const check: WitnessCheckOptions = { key: "check", timeout: 60_000 };
-await checkWitness(memoryNetwork().witness(), check);
+const check: WitnessCheckOptions = { key: "check", timeout: 60_000, second: memoryNetwork().witness() };
+await checkWitness(check.second!, check);
 console.log("done");

@@ -4,7 +4,7 @@ import { FLEET_SCENES } from "../../../scripts/simulate/fleet/scenes.ts";
 import { testFleet, testSweep } from "./parts.ts";
 
 // Many more are in long_sweep_test.ts.
-testSweep("seeds", 0, 6);
+testSweep("seeds", 0, 8);
 testSweep("walks", 0, 20);
 testFleet(1);
 

@@ -1,0 +1,58 @@
+/** Clusters that must go without a leader, and what they say about it. */
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { fleet, settled, TIMEOUT } from "./fleet.ts";
+
+const SHORT = { outage: 6 * TIMEOUT };
+
+for (const start of ["empty", "patient", "silent at first", "used before"]) {
+  Deno.test(`a newcomer whose witness is another one, ${start}, does not lead beside the running members`, async () => {
+    await using scene = fleet(SHORT);
+    const other = scene.network.witness();
+    if (start === "used before") {
+      const former = scene.start({ witness: other });
+      await scene.until(scene.leader);
+      await scene.close([former]);
+    }
+    const [old] = scene.add(1);
+    await scene.until(scene.leader);
+    other.set({ away: start === "silent at first" });
+    const fresh = scene.start({ witness: other, weight: -1, patient: start === "patient" || undefined });
+    await scene.run(2 * TIMEOUT);
+    other.set({ away: false });
+    await scene.run(15 * TIMEOUT);
+    assert(old.isLeader());
+    if (start !== "silent at first") {
+      assertEquals([fresh.isReady(), fresh.quorum().witness.waitsFor], [false, "other-record"]);
+      assert(scene.warnings.some((text) => /another store or Lease, stop all members once/.test(text)));
+    }
+    await scene.close([old]);
+    await scene.until(() => fresh.isLeader(), 15 * TIMEOUT);
+  });
+}
+
+Deno.test("voters that need a write to go on say so, and go on soon after the witness is back", async () => {
+  await using scene = await settled(1);
+  const [first] = scene.members();
+  const [second] = scene.add(2);
+  await scene.until(() => second.quorum().reachable === 3);
+  scene.witness.set({ away: true });
+  await scene.run(TIMEOUT / 2);
+  await scene.kill([first]);
+  await scene.run(20 * TIMEOUT);
+  assertMatch(second.quorum().why, /the voters must change first.*unreachable/);
+  assertEquals(second.quorum().witness.waitsUntil, null);
+  scene.warnings.length = 0;
+  scene.witness.set({ away: false });
+  await scene.until(scene.leader, 6 * TIMEOUT);
+  assertEquals(scene.warnings, []);
+});
+
+Deno.test("each outage of the witness gets a warning", async () => {
+  await using scene = await settled(1);
+  for (const away of [true, false, true, false]) {
+    scene.witness.set({ away });
+    await scene.run(7 * TIMEOUT);
+  }
+  assertEquals(scene.warnings.map((text) => text.split(":")[0]), Array(2).fill("Cannot use the witness"));
+});
