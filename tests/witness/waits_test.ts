@@ -56,3 +56,13 @@ Deno.test("each outage of the witness gets a warning", async () => {
   }
   assertEquals(scene.warnings.map((text) => text.split(":")[0]), Array(2).fill("Cannot use the witness"));
 });
+
+Deno.test("a member that heard of the record before it read it replaces a leader that dies soon after", async () => {
+  await using scene = fleet({ patient: false });
+  const leader = scene.start({ weight: 2 });
+  await scene.run(TIMEOUT / 2);
+  const follower = scene.start({ weight: 1 });
+  await scene.until(() => leader.isLeader() && follower.leader());
+  await scene.kill([leader]);
+  await scene.until(scene.leader, 1.5 * TIMEOUT);
+});

@@ -81,9 +81,10 @@ function takeTerm({ recorded, election }: WitnessState, term: number): void {
 }
 
 /** The record was deleted, or the peer has another witness. In the latter case it goes on being confirmed. */
-function noteOtherRecord(self: WitnessState, { age }: RecordStatus): void {
+function noteOtherRecord(self: WitnessState, { lineage, age }: RecordStatus): void {
   const { now, config: { drift, timeout } } = self.context;
   const left = Math.min(leaseLength(self.config.outage, drift) - age, STILL_HEARD * timeout);
+  self.otherLineage = lineage;
   self.otherRecordUntil = Math.max(self.otherRecordUntil, now + left);
 }
 

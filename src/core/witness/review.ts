@@ -34,6 +34,8 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
     // This process holds the address that the voter needs.
     if (self.place !== "" && voter.place === self.place && voter.boot !== boot) endOwn(self, voter.boot);
   }
+  // The peer was only ahead, as a founder is.
+  if (record.lineage === self.otherLineage) self.otherRecordUntil = -Infinity;
   if (record.notice) self.noticeAt = now;
   if (self.current !== keyOf(currentOf(record))) {
     self.current = keyOf(currentOf(record));

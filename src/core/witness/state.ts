@@ -69,6 +69,8 @@ export interface WitnessState {
   otherKindAt: number;
   /** Until then a peer may have a lease under a record that this member's witness does not hold. */
   otherRecordUntil: number;
+  /** The lineage of that record. */
+  otherLineage: string;
   /** When this member last saw a notice appear. */
   noticeAt: number;
   /** Since when no leader is known. */
@@ -94,6 +96,7 @@ export function createWitness(election: ElectionState, config: WitnessConfig): W
     ...{
       otherLineageAt: never,
       otherRecordUntil: never,
+      otherLineage: "",
       otherKindAt: never,
       noticeAt: never,
       vacantSince: now,
