@@ -26,6 +26,7 @@ const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
   testing: [],
   ui: [],
   view: [],
+  witness: [],
 };
 
 function layerOf(path: string): number {

@@ -57,6 +57,19 @@ export interface Ticket {
   readonly isWrite: boolean;
 }
 
+/** What the host has proved about other members, which it names by their places. */
+export interface Ends {
+  /** They will never vote again, but a lease of theirs may still be in use, as by the command of `exec`. */
+  readonly ended: readonly string[];
+  /** They will never vote again, and nothing uses their leases. */
+  readonly gone: readonly string[];
+  /**
+   * Whether no other member ran, or had a lease in use, at a moment after all of `gone` had gone. Only a member that has
+   * not started yet may be told so.
+   */
+  readonly isAlone: boolean;
+}
+
 /** An event for the core to process. */
 export type InputEvent =
   /** Time has passed. Due at `wakeAt(state)` at the latest; earlier or extra ticks do no harm. */

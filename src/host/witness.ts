@@ -36,6 +36,12 @@ export interface Witness {
    */
   readonly place?: string;
   /**
+   * The default for the option `patient`. Set it if the store can lose a text by itself.
+   *
+   * @default false
+   */
+  readonly patient?: boolean;
+  /**
    * Reads a text.
    *
    * @param key The member's `cluster`.

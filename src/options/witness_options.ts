@@ -57,7 +57,7 @@ export function readWitness(given: Given): Witness | undefined {
 /** Reads `outage` and `patient`. `timeout` is in ms and `maxPacketSize` in bytes. */
 export function readWitnessSettings(
   given: Given,
-  { place }: Witness,
+  { place, patient }: Witness,
   { timeout, maxPacketSize }: { readonly timeout: number; readonly maxPacketSize: number },
 ): WitnessSettings {
   if (maxPacketSize < BOUNDS.minWitnessPacketSize) {
@@ -68,14 +68,15 @@ export function readWitnessSettings(
   return {
     outage: outage ?? Math.max(DEFAULTS.outage, OUTAGE_TIMEOUTS * timeout),
     loneOutage: outage ?? Math.max(DEFAULTS.loneOutage, LONE_OUTAGE_TIMEOUTS * timeout),
-    founding: foundingOf(given),
+    founding: foundingOf(given, patient === true),
     place: place === undefined ? undefined : checkText("witness.place", place, BOUNDS.maxNameBytes),
     sharesKey: given.peers === undefined && given.secret === undefined,
   };
 }
 
-function foundingOf({ patient, peers = [] }: Given): WitnessConfig["founding"] {
+function foundingOf({ patient, peers = [] }: Given, losesRecords: boolean): WitnessConfig["founding"] {
   if (patient !== undefined) return checkBoolean("patient", patient) ? "patient" : "quick";
+  if (losesRecords) return "patient";
   // A fixed list also names members that do not run.
   return Array.isArray(peers) || peers instanceof StaticPeers ? "quick" : "when-heard";
 }

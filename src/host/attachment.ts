@@ -1,0 +1,39 @@
+/**
+ * The seam through which this package's own witnesses learn of the member that uses them.
+ *
+ * @module
+ */
+
+import type { Ends } from "../core/input.ts";
+import type { Witness } from "./witness.ts";
+
+/** One member's use of a witness. */
+export interface Attachment {
+  /** The record's key. */
+  readonly key: string;
+  /** Stands for this member in `Ends`, and in the record's text while it is a voter: 16 random hex digits. */
+  readonly place: string;
+  /** The longest lease that this member can have, in ms. */
+  readonly timeout: number;
+  /** Aborts once the member has closed or failed. It will never vote again by then, and has no lease. */
+  readonly signal: AbortSignal;
+  warn(message: string): void;
+  /** Takes what the host has proved about other members. A false proof can cause two leaders. */
+  onEnds(ends: Ends): void;
+}
+
+/** The member neither votes nor reads before this resolves. If it rejects, so does `ready`. */
+export type Attach = (attachment: Attachment) => Promise<void>;
+
+// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
+const ATTACH = Symbol.for("@polis/democracy/attach");
+
+/** Returns a witness that calls `attach` for each member that uses it. */
+export function withAttach(witness: Witness, attach: Attach): Witness {
+  return Object.assign(witness, { [ATTACH]: attach });
+}
+
+/** Returns what {@linkcode withAttach} gave the witness, if anything. */
+export function attachOf(witness: Witness): Attach | undefined {
+  return Reflect.get(witness, ATTACH);
+}
