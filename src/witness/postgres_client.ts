@@ -1,0 +1,130 @@
+/**
+ * Runs one statement through `pg` or postgres.js.
+ *
+ * @module
+ */
+
+import { onAbort } from "../base/abort.ts";
+import { clientError, hasMethods, replyText } from "./clients.ts";
+
+/** What {@linkcode PostgresClient} needs of a `Pool` or `Client` of the package `pg`. */
+export interface PgClient {
+  /** Runs a statement. */
+  query(config: { text: string; values: string[] }): Promise<unknown>;
+  /** Connects, or takes a connection from the pool. */
+  connect(): Promise<unknown>;
+}
+
+/** What {@linkcode PostgresClient} needs of an instance of the package `postgres`. */
+export interface PostgresJsClient {
+  /** Runs a statement. */
+  unsafe(text: string, values: string[]): { raw(): PromiseLike<unknown> };
+  /** Never called. The `sql` of a transaction lacks it. */
+  end(): Promise<void>;
+}
+
+/** A `Pool` or `Client` of the package `pg`, or an instance of the package `postgres`. */
+export type PostgresClient = PgClient | PostgresJsClient;
+
+/** The columns of one row. All are texts. */
+export type Row = readonly (string | undefined)[];
+
+/** Runs a statement as a transaction of its own, and returns its first row, if any. */
+export type Query = (text: string, values: string[], signal: AbortSignal) => Promise<Row | undefined>;
+
+interface Connection {
+  query(config: object): Promise<{ readonly rows: unknown }>;
+  getTransactionStatus?(): string | null;
+  readonly connection?: { on(event: "readyForQuery", listener: (message: { status: string }) => void): unknown };
+}
+
+interface PooledConnection extends Connection {
+  on(event: "error", listener: () => void): unknown;
+  removeListener(event: "error", listener: () => void): unknown;
+  release(isBroken: boolean): void;
+}
+
+/** Bypasses the application's type parsers. */
+const UNPARSED = { getTypeParser: () => (value: unknown): unknown => value };
+
+const transactionStatus = new WeakMap<Connection, string>();
+
+/** Returns the way to run statements through `client`, or throws a TypeError. */
+export function queryThrough(client: PostgresClient): Query {
+  if (hasMethods(client, "unsafe")) {
+    if (hasMethods(client, "begin", "end")) return throughPostgresJs(client as PostgresJsClient);
+    throw new TypeError("postgres() takes the instance itself, not the sql of a transaction or a reserved connection");
+  }
+  if (hasMethods(client, "query", "connect")) {
+    if ("totalCount" in client) return throughPool(client as PgClient);
+    if (hasMethods(client, "escapeLiteral")) {
+      return (text, values) => outsideTransaction(client as Connection, text, values);
+    }
+  }
+  throw clientError("postgres", 'a Pool or Client of the package "pg", or an instance of "postgres"', client);
+}
+
+function firstRow(rows: unknown): Row | undefined {
+  const [row] = rows as readonly unknown[];
+  if (row === undefined) return undefined;
+  if (!Array.isArray(row)) throw new TypeError("the client has transformed a row; give the witness one that does not");
+  return row.map((value) => value === null ? undefined : replyText(value));
+}
+
+/** `unsafe` only means that the statement is no template. It is not prepared, and `raw` bypasses the transforms. */
+function throughPostgresJs(sql: PostgresJsClient): Query {
+  return async (text, values) => firstRow(await sql.unsafe(text, values).raw());
+}
+
+/** Unlike `pool.query`, this sends nothing after an abort, and frees the place of a connection that hangs. */
+function throughPool(pool: PgClient): Query {
+  return async (text, values, signal) => {
+    const connection = await pool.connect() as PooledConnection;
+    if (signal.aborted) {
+      connection.release(false);
+      throw signal.reason;
+    }
+    let isReleased = false;
+    const release = (isBroken: boolean): void => {
+      if (!isReleased) connection.release(isBroken);
+      isReleased = true;
+    };
+    const discard = (): void => release(true);
+    // Without a listener, a lost connection would end the process.
+    connection.on("error", discard);
+    const stopWatching = onAbort(signal, discard);
+    try {
+      const row = await outsideTransaction(connection, text, values);
+      connection.removeListener("error", discard);
+      release(false);
+      return row;
+    } finally {
+      stopWatching();
+      // As `pool.query` does after an error. A connection to a replica thus gives way to a new one.
+      discard();
+    }
+  };
+}
+
+/** Checks afterwards too, because the application's BEGIN may have been ahead in the client's queue. */
+async function outsideTransaction(connection: Connection, text: string, values: string[]): Promise<Row | undefined> {
+  refuseTransaction(connection);
+  const { rows } = await connection.query({ text, values, rowMode: "array", types: UNPARSED });
+  refuseTransaction(connection);
+  return firstRow(rows);
+}
+
+function refuseTransaction(connection: Connection): void {
+  const status = connection.getTransactionStatus?.() ?? watchedStatus(connection);
+  if (status !== "T" && status !== "E") return;
+  throw new Error("the Postgres connection is inside a transaction, whose rollback would undo a write; pass a Pool");
+}
+
+/** Older versions of `pg` do not keep the status that the server sends after each statement. */
+function watchedStatus(connection: Connection): string | undefined {
+  if (!transactionStatus.has(connection)) {
+    transactionStatus.set(connection, "I");
+    connection.connection?.on("readyForQuery", ({ status }) => transactionStatus.set(connection, status));
+  }
+  return transactionStatus.get(connection);
+}

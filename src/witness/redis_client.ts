@@ -1,0 +1,74 @@
+/**
+ * Runs one script through ioredis or node-redis.
+ *
+ * @module
+ */
+
+import { clientError, hasMethods, replyText } from "./clients.ts";
+
+/** What {@linkcode RedisClient} needs of a `Redis` or `Cluster` of the package `ioredis`. */
+export interface IoredisClient {
+  /** The state of the connection. */
+  readonly status: string;
+  /** Runs a script. */
+  eval(script: string, keyCount: number, ...keysAndValues: string[]): Promise<unknown>;
+}
+
+/** What {@linkcode RedisClient} needs of a client, pool, cluster or sentinel of the package `redis`. */
+export interface NodeRedisClient {
+  /** Whether `connect()` has been called. */
+  readonly isOpen: boolean;
+  /** Whether commands can be sent. */
+  readonly isReady?: boolean;
+  /** Runs a script. */
+  eval(script: string, options: { keys: string[]; arguments: string[] }): Promise<unknown>;
+}
+
+/** A client of the package `ioredis`, or of `redis` from version 4 on. */
+export type RedisClient = IoredisClient | NodeRedisClient;
+
+/**
+ * Runs a script that returns a list of texts. Clients send EVAL to the key's primary and never cache its reply, whatever
+ * they do with reads.
+ */
+export type Evaluate = (script: string, key: string, values: string[], signal: AbortSignal) => Promise<string[]>;
+
+/** How long a call waits for the client to connect, and how often it looks, in ms. */
+const CONNECTING = { patience: 5000, interval: 20 };
+
+/** With "wait", the first command makes ioredis connect. With "end", it rejects the command. */
+const SENDING_STATES = ["ready", "wait", "end"];
+
+/** Returns the way to run scripts through `client`, or throws a TypeError. */
+export function evaluateThrough(client: RedisClient): Evaluate {
+  if (hasMethods(client, "eval", "defineCommand") && "status" in client) {
+    return async (script, key, values, signal) => {
+      await connected(() => SENDING_STATES.includes(client.status), signal);
+      return replyTexts(await client.eval(script, 1, key, ...values));
+    };
+  }
+  if (hasMethods(client, "eval") && "isOpen" in client) {
+    // In the legacy mode of version 4, the client's own methods take callbacks.
+    const modern: NodeRedisClient = Object(client).options?.legacyMode ? Object(client).v4 : client;
+    return async (script, key, values, signal) => {
+      await connected(() => !client.isOpen || client.isReady !== false, signal);
+      if (!client.isOpen) throw new Error("the Redis client is closed, or its connect() has not been called");
+      return replyTexts(await modern.eval(script, { keys: [key], arguments: values }));
+    };
+  }
+  throw clientError("redis", 'a client of the package "ioredis", or of "redis" from version 4 on', client);
+}
+
+/** Keeps a command out of the client's offline queue, which would send it long after its call was aborted. */
+async function connected(isConnected: () => boolean, signal: AbortSignal): Promise<void> {
+  for (let waited = 0; !isConnected(); waited += CONNECTING.interval) {
+    if (waited >= CONNECTING.patience) throw new Error("the Redis client is not connected");
+    await new Promise((resolve) => setTimeout(resolve, CONNECTING.interval));
+    signal.throwIfAborted();
+  }
+}
+
+function replyTexts(reply: unknown): string[] {
+  if (!Array.isArray(reply)) throw new TypeError("the Redis client did not return the script's reply");
+  return reply.map(replyText);
+}
