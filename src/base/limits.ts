@@ -12,6 +12,8 @@ export const DEFAULTS = {
   stallTimeout: 10_000,
   maxPacketSize: 1200,
   cluster: "democracy",
+  /** The UDP port of a member whose options name none. */
+  port: 12345,
   broadcast: "democracy",
   /** chrony slews a clock by up to 1/12 either way, and 1 - 11/13 is 0.154. The rest covers the oscillators. */
   drift: 0.155,

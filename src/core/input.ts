@@ -95,6 +95,7 @@ export type InputEvent =
   }
   /** The witness has answered with what it stores now: `null` for no record. Undefined if the request has failed. */
   | { readonly kind: "witness"; readonly ticket: Ticket; readonly record: WitnessRecord | null | undefined }
+  | ({ readonly kind: "ends" } & Ends)
   /** The last discovery result may be stale, or is current again. */
   | { readonly kind: "stale"; readonly isStale: boolean }
   /** The application changes the configuration. */
@@ -135,6 +136,8 @@ export interface WitnessConfig {
   readonly founding: "quick" | "when-heard" | "patient";
   /** Names the network namespace, if a new holder of an address there proves that the old one has ended. */
   readonly place?: string;
+  /** This member's place in `Ends`, which serves if there is no `place`. */
+  readonly ownPlace?: string;
 }
 
 /** A member's configuration, validated by `src/options/options.ts`. */

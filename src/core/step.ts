@@ -37,6 +37,7 @@ import { speak } from "./speak.ts";
 import type { MemberState } from "./state.ts";
 import { empty } from "./util/small_set.ts";
 import { reviewSize } from "./voters/change.ts";
+import { takeEnds } from "./witness/ends.ts";
 import { takeAnswer } from "./witness/requests.ts";
 import { applyRecord, reviewWitness } from "./witness/review.ts";
 import { type WitnessStatus, witnessStatusOf } from "./witness/status.ts";
@@ -97,6 +98,9 @@ function obey(self: MemberState, input: Input): void {
       break;
     case "witness":
       hearWitness(self, input);
+      break;
+    case "ends":
+      takeEnds(self.witness!, input);
       break;
     case "stale":
       if (self.witness === undefined) setStale(membership, input.isStale);

@@ -12,14 +12,15 @@ import { isOffline, localHosts } from "../transport/interfaces.ts";
 import { isLocalhost } from "../transport/name_files.ts";
 import { systemNames } from "../transport/names.ts";
 import { canBind, routeFrom } from "../transport/routes.ts";
+import { chooseSource } from "./choose_source.ts";
 import { isLoopback } from "./own_addresses.ts";
 import type { Resolve } from "./static_peers.ts";
 
 /** The candidates for this member's address. */
 export interface SourceSearch {
-  /** The host name in `source`. Without one, the member is one of `peers`. */
+  /** The host name in `source`. Without one, the member is one of `peers`, and without those it chooses. */
   readonly name: Address | undefined;
-  /** The distinct entries of `peers`; undefined if it is a discovery. */
+  /** The distinct entries of `peers`; undefined if it is a discovery, or left out. */
   readonly peers: readonly Address[] | undefined;
 }
 
@@ -72,6 +73,7 @@ const SEARCH_PAUSE = { first: 100, longest: 1000 } as const;
  */
 export async function findSource(search: SourceSearch, options: FindOptions): Promise<string> {
   const { signal, warn, patience = SEARCH_PATIENCE, network = THIS_MACHINE } = options;
+  if (search.name === undefined && search.peers === undefined) return chooseSource(warn);
   const deadline = performance.now() + patience;
   const backoff = new Backoff(SEARCH_PAUSE.first, SEARCH_PAUSE.longest);
   while (true) {

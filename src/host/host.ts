@@ -9,6 +9,8 @@ import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 import { soon } from "../base/soon.ts";
 import { errorFromData, PermissionError, WorkerError } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
+import type { Ends } from "../core/input.ts";
+import { findSource, type SourceSearch } from "../discovery/find_source.ts";
 import { Counters } from "../ipc/counters.ts";
 import { LeaseClock } from "../ipc/lease_clock.ts";
 import { LeaseView, SharedLeases } from "../ipc/lease_view.ts";
@@ -22,6 +24,8 @@ import type { Platform } from "./platform.ts";
 import { spawn, type Thread } from "../ipc/port.ts";
 import type { LeaveListener } from "../ipc/prepared_leave.ts";
 import { isLatched, type LoopCommand, type LoopReport } from "../ipc/protocol.ts";
+import { randomBoot } from "../ipc/random_boot.ts";
+import { type Attach, attachOf } from "./attachment.ts";
 import type { Witness } from "./witness.ts";
 import { WitnessRelay } from "./witness_relay.ts";
 
@@ -35,8 +39,9 @@ export interface HostStart {
   /** Whether leadership takes effect only after its token is minted. */
   readonly fenced: boolean;
   readonly witness?: Witness;
-  /** Finds the address to bind, if the settings have none. */
-  readonly findSource?: (signal: AbortSignal) => Promise<string>;
+  /** How to find the address to bind, if the settings have none. */
+  readonly search?: SourceSearch;
+  readonly warn: (text: string) => void;
   /** Replaces the machine in tests of applications. */
   readonly platform: Platform | undefined;
 }
@@ -70,8 +75,9 @@ export class Host {
   readonly #thread: Thread<LoopCommand, LoopReport>;
   readonly #stamps: ReturnType<typeof setInterval> | undefined;
   readonly #relay: WitnessRelay | undefined;
-  /** Aborts a pending search for this member's address. */
-  #search: AbortController | undefined;
+  /** Aborts once the loop has ended, or will never start. */
+  readonly #ended = new AbortController();
+  #isStarted = false;
   #bound = false;
   #over = false;
   #closing: Promise<void> | undefined;
@@ -79,7 +85,7 @@ export class Host {
 
   /** Starts a loop. Failures are reported through `onDeath`, never before the constructor returns. */
   constructor(settings: Settings, start: HostStart, handlers: HostHandlers) {
-    const { workerUrl, fenced, platform, findSource, witness } = start;
+    const { workerUrl, fenced, platform, search, witness } = start;
     this.clock = platform?.clock ?? SYSTEM_CLOCK;
     this.view = new LeaseView(this.leases, undefined, new LeaseClock(this.clock));
     this.#settings = settings;
@@ -89,19 +95,28 @@ export class Host {
     if (watched) this.#stamps = this.#stamp();
     this.#thread = watched ? this.#spawn(workerUrl) : platform?.start() ?? startLocal();
     this.#thread.receive((report) => this.#receive(report));
-    if (findSource === undefined) this.#start(settings, fenced);
-    else this.#startOnceFound(findSource, fenced);
+    const attach = witness && platform === undefined ? attachOf(witness) : undefined;
+    if (search === undefined && attach === undefined) this.#start(settings, fenced);
+    else this.#prepare(start, attach).then((whole) => this.#start(whole, fenced), (error) => this.#die(error));
   }
 
-  #startOnceFound(findSource: (signal: AbortSignal) => Promise<string>, fenced: boolean): void {
-    this.#search = new AbortController();
-    findSource(this.#search.signal).then((source) => {
-      this.#search = undefined;
-      this.#start({ ...this.#settings, source, advertise: this.#settings.advertise || source }, fenced);
-    }, (error) => this.#die(error));
+  /** Finds this member's address, and makes it known to its witness. */
+  async #prepare({ search, warn }: HostStart, attach: Attach | undefined): Promise<Settings> {
+    const { signal } = this.#ended;
+    const { cluster: key, timeout, advertise, witness } = this.#settings;
+    const source = search === undefined ? this.#settings.source : await findSource(search, { signal, warn });
+    const settings = { ...this.#settings, source, advertise: advertise || source };
+    if (attach === undefined) return settings;
+    signal.throwIfAborted();
+    const place = randomBoot();
+    const onEnds = (ends: Ends): void =>
+      this.post({ type: "ends", ...ends, isAlone: ends.isAlone && !this.#isStarted });
+    await attach({ key, place, timeout, signal, warn, onEnds });
+    return { ...settings, witness: { ...witness!, ownPlace: place } };
   }
 
   #start(settings: Settings, fenced: boolean): void {
+    this.#isStarted = true;
     this.post({
       type: "start",
       // Until the record has a key, this member seals with the one that it would store there.
@@ -156,7 +171,7 @@ export class Host {
   async #close(graceful: boolean): Promise<void> {
     this.view.silence(true);
     if (this.#over) return;
-    if (this.#search !== undefined) return await this.#end();
+    if (!this.#isStarted) return await this.#end();
     await new Promise<void>((resolve) => {
       // Set a time limit, because a hung worker never answers.
       const { timeout, witness } = this.#settings;
@@ -199,10 +214,11 @@ export class Host {
 
   #end(): Promise<void> {
     this.#over = true;
-    this.#search?.abort();
     this.#relay?.stop();
     clearInterval(this.#stamps);
-    return this.#thread.terminate();
+    if (!this.#isStarted) this.#ended.abort();
+    // The abort frees the votes for this member, so its loop must have stopped.
+    return this.#thread.terminate().then(() => this.#ended.abort());
   }
 
   #stamp(): ReturnType<typeof setInterval> {

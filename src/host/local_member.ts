@@ -8,7 +8,6 @@ import { WatchedPromise } from "../base/watched_promise.ts";
 import type { MemberInfo } from "../core/effect.ts";
 import { metadataField, parseMetadata } from "../core/message/metadata.ts";
 import { deliver, type Listener } from "./delivery.ts";
-import { findSource } from "../discovery/find_source.ts";
 import { Following } from "../discovery/following.ts";
 import { ClosedError, closedError } from "../base/errors.ts";
 import { emit, type LifecycleEvents } from "./events/events.ts";
@@ -99,8 +98,7 @@ export class LocalMember {
     this.roster = new Roster({ id, source, weight, eligible, voter: !witness, ...metadataField(settings.metadata) });
     this.ready = new WatchedPromise((resolve, reject) => this.#settle = { resolve, reject });
     const warn = (text: string): void => logger.warn(text);
-    const find = search && ((signal: AbortSignal) => findSource(search, { signal, warn }));
-    this.host = new Host(settings, { workerUrl, fenced: fencing !== undefined, platform, witness, findSource: find }, {
+    this.host = new Host(settings, { workerUrl, fenced: fencing !== undefined, platform, witness, search, warn }, {
       onReport: (news) => this.#hear(news),
       onLeave: leaveListenerOf(options),
       onDeath: (error) => this.#die(error),

@@ -5,7 +5,7 @@
  */
 
 import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
-import type { Kept, Ranking, Resignation, Ticket } from "../core/input.ts";
+import type { Ends, Kept, Ranking, Resignation, Ticket } from "../core/input.ts";
 import { type ErrorData, errorToData } from "../base/errors.ts";
 import type { Tally } from "./quorum.ts";
 import type { Settings } from "../options/settings.ts";
@@ -87,6 +87,7 @@ export type LoopCommand =
   /** Answers `mint` with the minted token, which is at least the term. */
   | { readonly type: "minted"; readonly term: number; readonly token: number; readonly election?: string }
   | ({ readonly type: "witness" } & WitnessResult)
+  | ({ readonly type: "ends" } & Ends)
   | ({ readonly type: "send" } & EncodedMessage)
   | { readonly type: "subscribe" | "unsubscribe"; readonly channel: string }
   /** See the core's input. */

@@ -63,6 +63,7 @@ export interface WitnessInfo {
     | "unwritten"
     | "founding"
     | "unheard"
+    | "unreachable"
     | "blank"
     | "notice"
     | "ended"

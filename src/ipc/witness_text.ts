@@ -42,12 +42,18 @@ export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number
           wait.addresses.slice(0, NAMED_ADDRESSES).join(", ")
         }. This member ${waits}, unless they answer; ` +
         `"patient": false skips the wait.${cause}`;
+    case "unreachable":
+      return `This member cannot reach the voters, which run and elect a leader without it: ${
+        wait.addresses.join(", ")
+      }. It can take over through the witness, but that takes up to two times "outage". Open the members' UDP ports ` +
+        'to each other for a failover within a "timeout", and for leader(), messages and shards on all members. If an ' +
+        `address is wrong, set "source".${cause}`;
     case "blank":
-      return `Nobody can be elected yet: the witness's record was lost, or is new and "patient" is set, and a member may still lead under an ` +
-        `earlier one. The cluster ${waits}.${cause}`;
+      return `Nobody can be elected yet: the witness's record was lost, or is new, and a member may still lead under an ` +
+        `earlier one. The cluster ${waits}. At a first start, "patient": false skips this wait.${cause}`;
     case "notice":
-      return `Nobody can be elected yet: most voters have vanished without a word, and may still lead elsewhere. ` +
-        `Recovery takes one "outage", and ${waits}.${cause}`;
+      return `Nobody can be elected here yet: most voters are silent, and may still lead elsewhere. ` +
+        `Unless they run, recovery takes one "outage", and ${waits}.${cause}`;
     case "ended":
       return `Nobody can be elected yet: the voters have ended, and their last votes run out. The cluster ${waits}.${cause}`;
     case "unconfirmed":

@@ -25,6 +25,14 @@ export interface OwnAddresses {
   readonly search?: SourceSearch;
 }
 
+const STAND_IN: Address = { kind: "ipv4", host: "127.0.0.1", port: 0 };
+
+/** The addresses of a member that will choose its own. */
+export const TO_BE_CHOSEN: OwnAddresses = {
+  ...{ source: STAND_IN, advertise: STAND_IN },
+  search: { name: undefined, peers: undefined },
+};
+
 type AddressOptions = { readonly [Name in "source" | "advertise" | "peers"]?: unknown };
 
 /** Reads `source` and `advertise` and checks that they are consistent. */

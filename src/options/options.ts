@@ -12,7 +12,7 @@ import type { Fencing } from "../host/fencing.ts";
 import type { Logger } from "../base/logger.ts";
 import { checkBoolean, checkKnown, wrongType } from "./checks.ts";
 import { readWaits, type Waits } from "./election_options.ts";
-import { readElectorate, readOwnAddresses } from "./electorate.ts";
+import { readElectorate, readOwnAddresses, TO_BE_CHOSEN } from "./electorate.ts";
 import {
   defaultSignals,
   readDurations,
@@ -28,7 +28,7 @@ import {
 } from "./fields.ts";
 import { readMetadata } from "./metadata.ts";
 import type { Settings } from "./settings.ts";
-import { readWitness, readWitnessSettings } from "./witness_options.ts";
+import { choosesSource, readWitness, readWitnessSettings } from "./witness_options.ts";
 import type { Witness } from "../host/witness.ts";
 
 /** A member's configuration. Durations are in ms and sizes in bytes. Only `peers` is required. */
@@ -38,6 +38,7 @@ export interface Options {
    * Port 0 lets the system choose one. A host name is resolved once, at the start.
    *
    * @default The one entry of `peers` that is this machine. If none or several are, `ready` rejects with a SourceError.
+   * With a `witness` and no `peers`, this machine's private address and port 12345, or a free port if that is in use.
    */
   source?: string;
   /**
@@ -65,7 +66,7 @@ export interface Options {
    * With `witness`: whether a member that finds no record waits one `outage` before it founds a cluster. Only that is
    * safe if the record can be lost while the member is cut off from the running ones.
    *
-   * @default It waits only while a `Discovery` lists a member that it cannot hear
+   * @default `true` for Redis. Otherwise it waits only while a `Discovery` lists a member that it cannot hear
    */
   patient?: boolean;
   /**
@@ -275,7 +276,7 @@ export interface WitnessOptions extends Omit<Options, "peers" | "witness"> {
   /** See {@linkcode Options.witness}. */
   witness: Witness;
   /**
-   * See {@linkcode Options.peers}. Without it, `cluster` and `source` are required, and datagrams are sealed with a key
+   * See {@linkcode Options.peers}. Without it, `cluster` is required, and datagrams are sealed with a key
    * from the record unless `secret` is set.
    */
   peers?: Options["peers"];
@@ -364,7 +365,7 @@ export function resolveOptions(options: Options | WitnessOptions): ResolvedOptio
   const given: { readonly [Name in keyof Options]?: unknown } = { ...options };
   const witness = readWitness(given);
   const listed = witness !== undefined && given.peers === undefined ? { ...given, peers: [] } : given;
-  const own = readOwnAddresses(listed);
+  const own = choosesSource(given) ? TO_BE_CHOSEN : readOwnAddresses(listed);
   const { discovery, clusterSize, quorum, fixedVoters } = readElectorate(listed, own);
   const messaging = readMessaging(given);
   const settings: Settings = {

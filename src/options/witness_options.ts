@@ -14,6 +14,8 @@ import { checkBoolean, checkNumber, checkText, outOfRange, wrongType } from "./c
 export interface WitnessSettings extends WitnessConfig {
   /** Whether datagrams are sealed with the key in the record, because there are neither `peers` nor a `secret`. */
   readonly sharesKey: boolean;
+  /** Whether the member chooses its own address, and so takes a free port if the usual one is in use. */
+  readonly choosesSource: boolean;
 }
 
 type Given = Readonly<Record<string, unknown>>;
@@ -71,7 +73,13 @@ export function readWitnessSettings(
     founding: foundingOf(given, patient === true),
     place: place === undefined ? undefined : checkText("witness.place", place, BOUNDS.maxNameBytes),
     sharesKey: given.peers === undefined && given.secret === undefined,
+    choosesSource: choosesSource(given),
   };
+}
+
+/** Whether nothing in the options says what this member's address is. */
+export function choosesSource({ witness, peers, source, advertise }: Given): boolean {
+  return witness !== undefined && peers === undefined && source === undefined && advertise === undefined;
 }
 
 function foundingOf({ patient, peers = [] }: Given, losesRecords: boolean): WitnessConfig["founding"] {

@@ -18,13 +18,22 @@ export function localHosts(): ReadonlySet<string> {
 
 /** Whether the result of {@linkcode localHosts} has only loopback and link-local addresses, as early in a boot. */
 export function isOffline(hosts: ReadonlySet<string>): boolean {
-  return hosts.size > 0 && [...hosts].every((host) => /^(?:127\.|169\.254\.|::1$|fe80:)/u.test(host));
+  return hosts.size > 0 && [...hosts].every(isLocalOnly);
+}
+
+/** Whether a canonical IP address is a loopback or link-local one. */
+export function isLocalOnly(host: string): boolean {
+  return /^(?:127\.|169\.254\.|::1$|fe80:)/u.test(host);
 }
 
 /** The same addresses with their subnets. */
 export function localInterfaces(): NetworkInterfaceInfo[] {
-  if (!mayAsk()) return [];
-  return Object.values(builtin("node:os").networkInterfaces()).flatMap((addresses) => addresses ?? []);
+  return Object.values(namedInterfaces()).flatMap((addresses) => addresses ?? []);
+}
+
+/** The same by the names of their interfaces. */
+export function namedInterfaces(): Readonly<Record<string, NetworkInterfaceInfo[] | undefined>> {
+  return mayAsk() ? builtin("node:os").networkInterfaces() : {};
 }
 
 /** Checks the permission first, so Deno does not prompt the user for something they never requested. */

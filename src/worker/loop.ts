@@ -177,6 +177,8 @@ export class Loop {
         return this.#port.post({ type: "done", request: command.request });
       case "witness":
         return this.#link.take(command, (event) => this.#run(event), (error) => this.fail(error));
+      case "ends":
+        return this.#run({ ...command, kind: "ends" });
       case "minted":
         return this.#admit(command);
       case "send":

@@ -5,6 +5,7 @@
  */
 
 import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
+import { AddressInUseError } from "../base/errors.ts";
 import type { Bind, DatagramHandlers } from "../transport/datagram.ts";
 import { type Command, Loop, type LoopPort, type Start } from "./loop.ts";
 import { failure } from "../ipc/protocol.ts";
@@ -31,13 +32,18 @@ export function serve(port: LoopPort, bind: Bind, clock: Clock = SYSTEM_CLOCK): 
 
 async function open(start: Start, port: LoopPort, bind: Bind, clock: Clock, stop: AbortSignal): Promise<Loop> {
   let loop: Loop | undefined;
-  const { source, maxPacketSize } = start.settings;
+  const { source, maxPacketSize, witness } = start.settings;
   const handlers: DatagramHandlers = {
     onDatagram: (bytes, from) => loop?.receive(bytes, from),
     onError: (error) => loop?.fail(error),
     onWarning: (text) => port.post({ type: "warning", text }),
   };
-  const socket = await bind(source, handlers, maxPacketSize, stop);
+  const anyPort = source.replace(/\d+$/u, "0");
+  const socket = await bind(source, handlers, maxPacketSize, stop).catch((error: unknown) => {
+    if (witness?.choosesSource !== true || !(error instanceof AddressInUseError)) throw error;
+    start = { ...start, settings: { ...start.settings, source: anyPort, advertise: anyPort } };
+    return bind(anyPort, handlers, maxPacketSize, stop);
+  });
   try {
     return loop = new Loop(start, port, socket, clock);
   } catch (error) {

@@ -40,6 +40,8 @@ function isJoined(self: ElectionState): boolean {
   const { leader, lease, membership, context: { config, now, voters } } = self;
   if (voters.proposal.size === Infinity) return false;
   if (config.quorum === "none") return true;
+  // Without a list, members need not reach each other. This one will take over through the witness.
+  if (voters.recorded?.isCutOff === true && voters.discovered?.size === 0) return true;
   const isPatient = now - lease.startedAt < MOST_TIMEOUTS_UNCOUNTED * config.timeout;
   // With a witness, a cluster that is short of voters makes this member one. The others may be stopped next.
   const isShort = voters.recorded !== undefined && voters.set.current.size < LIMITS.fewVoters;

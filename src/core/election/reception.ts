@@ -97,7 +97,8 @@ function takeLeading(self: ElectionState, peer: Peer, status: Status, term: numb
   followLeader(self, peer, status);
 }
 
-function takeLeave(self: ElectionState, peer: Peer, from: Boot): void {
+/** Frees all votes for a process that has left. */
+export function takeLeave(self: ElectionState, peer: Peer, from: Boot): void {
   keepVotes(self.lease, peer.address, from);
   endSupport(self.lease, from);
   if (peer.boot === from) recordOf(self, peer).awaitsAnswer = false;

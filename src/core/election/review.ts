@@ -90,6 +90,7 @@ export function nextDue(self: ElectionState): number {
   return sooner(sooner(due, leader?.until, now), standsAt, now);
 }
 
-function sooner(due: number, at: number | undefined, now: number): number {
+/** Returns `at` if it lies between `now` and `due`, and otherwise `due`. */
+export function sooner(due: number, at: number | undefined, now: number): number {
   return at !== undefined && at > now && at < due ? at : due;
 }

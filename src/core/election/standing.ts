@@ -14,7 +14,7 @@ import { gossipIntervals } from "../membership/swim.ts";
 import { currentOf } from "../message/record.ts";
 import { nextRandom } from "../util/random.ts";
 import { isDelisted } from "../voters/change.ts";
-import { ageOf } from "../voters/recorded.ts";
+import { reportedAge } from "../voters/recorded.ts";
 import { stand } from "./candidacy.ts";
 import { isEligible } from "./eligibility.ts";
 import type { Participation } from "./participation.ts";
@@ -141,8 +141,8 @@ export function reachesQuorum(self: ElectionState): boolean {
 /** Whether the witness, if there is one, has answered this member or a peer recently enough for a lease. */
 function isConfirmed({ context, context: { config, voters: { recorded } } }: ElectionState): boolean {
   if (recorded?.record === undefined) return true;
-  const age = Math.min(ageOf(recorded.confirmedAt, context), ageOf(recorded.reportedAt, context));
-  return age + config.interval < leaseLength(currentOf(recorded.record).outage, config.drift);
+  return reportedAge(recorded, context) + config.interval <
+    leaseLength(currentOf(recorded.record).outage, config.drift);
 }
 
 /** Returns how many members may stand before this one. */

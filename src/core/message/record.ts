@@ -8,7 +8,7 @@
 export interface RecordedVoter {
   readonly address: string;
   readonly boot: string;
-  /** A hash of its address and the place where it held that, as 16 hex digits. "" if that proves nothing. */
+  /** What a proof of its end refers to, as 16 hex digits, or "". See `WitnessConfig`. */
   readonly place: string;
 }
 

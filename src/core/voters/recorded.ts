@@ -34,6 +34,10 @@ export interface Recorded {
   readonly ended: Set<Boot>;
   /** By `keyOf` a set: since when half of it is known to have adopted a later set, or to have ended. */
   readonly movedAt: Map<string, number>;
+  /** If this member started alone: the places of those that had gone before. No running member ever got their votes. */
+  predecessors: ReadonlySet<string> | undefined;
+  /** Whether a member that hears a quorum has written the record since this one last heard a quorum. */
+  isCutOff: boolean;
   /** The highest term in a peer's status or a record. */
   highestTerm: number;
 }
@@ -44,12 +48,18 @@ export function createRecorded(): Recorded {
     ...{ record: undefined, adoptions: 0, base: undefined, baseAt: -Infinity },
     ...{ confirmedAt: undefined, reportedAt: undefined },
     ...{ shown: new Map(), ended: new Set(), movedAt: new Map(), highestTerm: 0 },
+    ...{ predecessors: undefined, isCutOff: false },
   };
 }
 
 /** Returns the ms since then. The monotonic clock may have stood still while the machine slept. */
 export function ageOf(then: Moment | undefined, at: Moment): number {
   return then === undefined ? Infinity : Math.max(at.now - then.now, at.wall - then.wall);
+}
+
+/** Returns the ms since the witness last confirmed the record, to this member or a peer. No lease may rest on it. */
+export function reportedAge({ confirmedAt, reportedAt }: Recorded, at: Moment): number {
+  return Math.min(ageOf(confirmedAt, at), ageOf(reportedAt, at));
 }
 
 /** Takes a record from a peer. Only a member that has none accepts one of another lineage. */
@@ -131,4 +141,14 @@ export function noteEnded({ ended, record }: Recorded, boot: Boot): void {
     if (ended.size <= LIMITS.endedProcesses) break;
     if (!lists(record?.sets ?? [], oldest)) ended.delete(oldest);
   }
+}
+
+/** Records that no other member ran at some moment before this one started, and who had gone by then. */
+export function noteAlone(self: Recorded, gone: readonly string[]): void {
+  self.predecessors = new Set(gone);
+}
+
+/** Records whether the voters run beyond this member's reach. */
+export function setCutOff(self: Recorded, isCutOff: boolean): void {
+  self.isCutOff = isCutOff;
 }

@@ -23,6 +23,7 @@ export interface Change {
 /** What every write takes from its writer. */
 export interface Writer {
   readonly now: number;
+  /** The highest term that it knows of, also from records. */
   readonly highestTerm: number;
   /** The longest outage in its options, in ms. */
   readonly outage: number;
@@ -43,8 +44,16 @@ export function reviewMoves(self: Recorded, own: Boot, now: number): void {
 }
 
 /** Returns when the last vote has run out that half of a set gave while it was current. Infinity if they still vote. */
-export function outvotedAt({ movedAt }: Recorded, set: RecordedSet): number {
+export function outvotedAt(self: Recorded, set: RecordedSet): number {
+  const { movedAt } = self;
+  if (isOfPredecessors(self, set)) return -Infinity;
   return movedAt.size === 0 ? Infinity : (movedAt.get(keyOf(set)) ?? Infinity) + set.timeout;
+}
+
+/** Whether half of a set had gone before this member was alone. Whoever has a lease since then has none of their votes. */
+function isOfPredecessors({ predecessors }: Recorded, { voters }: RecordedSet): boolean {
+  if (predecessors === undefined || predecessors.size === 0) return false;
+  return voters.filter(({ place }) => predecessors.has(place)).length >= halfOf(voters.length);
 }
 
 /** Returns when a set of this member's record lapses. The wait of a notice holds only for a write on that version. */
@@ -73,7 +82,7 @@ export function rewrite(self: Recorded, { keep, append, notice }: Change, writer
   const sets = [...old.filter((set) => keep.includes(set)), ...append ? [{ ...append, number: version }] : []];
   return {
     ...{ lineage: base!.lineage, version, sets, notice, ended: [...ended].filter((boot) => lists(sets, boot)) },
-    ...{ floor: floorOf(self, writer), outage: longestOutage(sets, writer) },
+    ...{ floor: writer.highestTerm, outage: longestOutage(sets, writer) },
   };
 }
 
@@ -93,13 +102,9 @@ export function blank(self: Recorded, writer: Writer): WitnessRecord {
     sets: [],
     notice: true,
     ended: [],
-    floor: floorOf(self, writer),
+    floor: writer.highestTerm,
     outage,
   };
-}
-
-function floorOf(self: Recorded, writer: Writer): number {
-  return Math.max(self.highestTerm, writer.highestTerm);
 }
 
 function longestOutage(sets: readonly RecordedSet[], writer: Writer): number {

@@ -12,7 +12,7 @@ import { currentOf, lists, type RecordedSet, type WitnessRecord } from "../messa
 import { blank, blankEnds, type Change, found, lapsesAt, outvotedAt, rewrite, type Writer } from "../voters/rewrite.ts";
 import { halfOf } from "../voters/voter_set.ts";
 import { chooseSet, isGoing, isSameChoice, reaches, reachesAll, reachesPeer, turnAmongPeers } from "./choice.ts";
-import { isLeaving, statusOf, type WitnessState } from "./state.ts";
+import { highestTermOf, isLeaving, statusOf, type WitnessState } from "./state.ts";
 
 /** Timeouts for which a member without a witness counts as heard. It pings an absent peer twice in a timeout. */
 const OTHER_KIND = 3;
@@ -21,9 +21,9 @@ const OTHER_KIND = 3;
 export type Draft = (writer: Writer) => WitnessRecord;
 
 /** Returns what a write takes from this member now. */
-export function writerOf({ context: { now }, config, membership, election: { lease } }: WitnessState): Writer {
-  const highestTerm = Math.max(lease.terms.seen, lease.terms.namedSeen);
-  return { now, highestTerm, outage: config.outage, lineage: drawBoot(membership) };
+export function writerOf(self: WitnessState): Writer {
+  const { context: { now }, config, membership } = self;
+  return { now, highestTerm: highestTermOf(self), outage: config.outage, lineage: drawBoot(membership) };
 }
 
 /** Whether the record lists a voter whose end only this member may know. */
@@ -52,11 +52,16 @@ export function unheard(self: WitnessState): string[] {
   });
 }
 
+/** A new member listens first, so that it chooses among all that run. One that started alone knows that none does. */
+export function listensUntil({ recorded, election: { lease }, context: { config } }: WitnessState): number {
+  return lease.startedAt + (recorded.predecessors === undefined ? config.timeout : 0);
+}
+
 /** Returns when this member founds a cluster if there is still no record, and it hears of none. */
 export function foundsAt(self: WitnessState): number {
-  const { config, recorded: { baseAt }, election: { lease: { startedAt } }, context: { config: { timeout } } } = self;
+  const { config, recorded: { baseAt }, context: { config: { timeout } } } = self;
   const isInDoubt = config.founding === "when-heard" && unheard(self).length > 0;
-  return Math.max(startedAt + timeout, self.otherLineageAt + timeout, isInDoubt ? baseAt + config.outage : -Infinity);
+  return Math.max(listensUntil(self), self.otherLineageAt + timeout, isInDoubt ? baseAt + config.outage : -Infinity);
 }
 
 /** Returns the write that is due, if any. */
@@ -64,8 +69,7 @@ export function chooseWrite(self: WitnessState): Draft | undefined {
   const { recorded, recorded: { base, record, ended }, election, context: { now, config } } = self;
   if (owesEnd(self)) return (writer) => rewrite(recorded, { keep: record!.sets, notice: record!.notice }, writer);
   const leads = leadIn(election) !== undefined;
-  // A new member listens first, so that it chooses among all that run.
-  const isNew = now < election.lease.startedAt + config.timeout;
+  const isNew = now < listensUntil(self);
   if (base === undefined || ended.has(config.boot) || (!leads && (isNew || isLeaving(self)))) return undefined;
   if (base !== record) return chooseStart(self);
   const change = chooseChange(self, record!, leads);

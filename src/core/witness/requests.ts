@@ -7,7 +7,7 @@
 import { leadIn } from "../election/state.ts";
 import type { Ticket } from "../input.ts";
 import { currentOf, isSameRecord, lists, type WitnessRecord } from "../message/record.ts";
-import { ageOf, takeFromWitness } from "../voters/recorded.ts";
+import { ageOf, reportedAge, takeFromWitness } from "../voters/recorded.ts";
 import { turnAmongPeers } from "./choice.ts";
 import { chooseWrite, owesEnd, writerOf } from "./policy.ts";
 import type { WitnessState } from "./state.ts";
@@ -42,16 +42,14 @@ function waitToWrite(self: WitnessState): number {
   return (Math.min(before, LAST_TURN) + (election.leader === undefined ? 0 : 2)) * TURN * timeout;
 }
 
-function periodOf({ config, recorded: { record } }: WitnessState): number {
+/** Returns the ms between two reads of a voter. */
+export function periodOf({ config, recorded: { record } }: WitnessState): number {
   return (record === undefined ? config.loneOutage : currentOf(record).outage) / READS_PER_OUTAGE;
 }
 
 function isReadDue(self: WitnessState): boolean {
-  const {
-    recorded: { base, record, confirmedAt, reportedAt },
-    context,
-    context: { now, voters, config: { timeout } },
-  } = self;
+  const { recorded, recorded: { base, record, confirmedAt }, context, context: { now, voters, config: { timeout } } } =
+    self;
   const period = periodOf(self);
   if (base === undefined || self.unanswered > 0) return true;
   const isPuzzled = self.otherLineageAt > self.askedAt;
@@ -62,8 +60,7 @@ function isReadDue(self: WitnessState): boolean {
     return now - self.readAt >= period || (isStale && now - self.askedAt >= TURN * timeout);
   }
   // Other members read only to tell why the voters have had no answer.
-  const age = Math.min(ageOf(confirmedAt, context), ageOf(reportedAt, context));
-  return now - self.askedAt >= period && age >= 2 * period;
+  return now - self.askedAt >= period && reportedAge(recorded, context) >= 2 * period;
 }
 
 /** Reads the record, or replaces the base by `next`. */

@@ -5,16 +5,18 @@
  */
 
 import { forgetClaims, reviewAllOwed } from "../election/claims.ts";
+import { sooner } from "../election/review.ts";
 import { reviewVoters } from "../lease/leases.ts";
 import { followVoters } from "../membership/recorded_voters.ts";
 import { audience } from "../membership/state.ts";
-import { currentOf, keyOf, lists } from "../message/record.ts";
+import { currentOf, keyOf, lists, type WitnessRecord } from "../message/record.ts";
 import { followRecord } from "../voters/change.ts";
-import { noteEnded } from "../voters/recorded.ts";
+import { noteEnded, setCutOff } from "../voters/recorded.ts";
 import { lapsesAt, reviewMoves } from "../voters/rewrite.ts";
 import { reachesAll, stayingPeers } from "./choice.ts";
+import { endProvedVoters } from "./ends.ts";
 import { tell } from "./exchange.ts";
-import { owesEnd } from "./policy.ts";
+import { listensUntil, owesEnd } from "./policy.ts";
 import { considerAsking } from "./requests.ts";
 import { statusOf, type WitnessState } from "./state.ts";
 
@@ -34,6 +36,7 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
     // This process holds the address that the voter needs.
     if (self.place !== "" && voter.place === self.place && voter.boot !== boot) endOwn(self, voter.boot);
   }
+  endProvedVoters(self);
   // The peer was only ahead, as a founder is.
   if (record.lineage === self.otherLineage) self.otherRecordUntil = -Infinity;
   if (record.notice) self.noticeAt = now;
@@ -41,7 +44,7 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
     self.current = keyOf(currentOf(record));
     self.currentSince = self.choosesAt = now;
     self.betterSince = undefined;
-  }
+  } else if (isTendedAfar(self, record)) setCutOff(recorded, true);
   const { set, role } = voters;
   followRecord(voters, boot);
   followVoters(membership, set, role);
@@ -52,6 +55,13 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
     if (known !== undefined) tell(self, peer, known);
   }
   return true;
+}
+
+/** Whether a new version with the same voters shows that they run. Otherwise it would add a notice or an end. */
+function isTendedAfar({ recorded, currentSince, hasQuorum, context }: WitnessState, record: WitnessRecord): boolean {
+  const hasTried = context.now - currentSince >= context.config.timeout;
+  return hasTried && !hasQuorum && !record.notice &&
+    !currentOf(record).voters.some(({ boot }) => recorded.ended.has(boot));
 }
 
 /** Ends this member, or an earlier holder of its address, as a voter. */
@@ -72,11 +82,9 @@ export function reviewWitness(self: WitnessState, isPacket: boolean): void {
   self.vacantSince = isLed ? undefined : self.vacantSince ?? now;
   reviewMoves(recorded, config.boot, now);
   self.hasQuorum = isLed || (record !== undefined && reachesAll(self, record.sets));
-  let due = Infinity;
-  const wakeAt = (at: number): void => void (due = at > now && at < due ? at : due);
-  wakeAt(considerAsking(self));
-  wakeAt(election.lease.startedAt + config.timeout);
-  if (record !== undefined) { for (const set of record.sets) wakeAt(lapsesAt(recorded, set)); }
+  if (self.hasQuorum) setCutOff(recorded, false);
+  let due = sooner(sooner(Infinity, considerAsking(self), now), listensUntil(self), now);
+  if (record !== undefined) { for (const set of record.sets) due = sooner(due, lapsesAt(recorded, set), now); }
   self.dueAt = due;
 }
 

@@ -39,6 +39,8 @@ export interface WitnessState {
   readonly statuses: WeakMap<Peer, PeerStatus>;
   /** The ended processes whose end only this member may know: itself, and those that held its address before. */
   readonly ownEnds: Set<Boot>;
+  /** The places whose end the host has proved, the oldest first. */
+  readonly endedPlaces: Set<string>;
   /** The boot, and the number of adoptions, that the voter set was built for. */
   boot: Boot;
   adoptions: number;
@@ -90,7 +92,8 @@ export function createWitness(election: ElectionState, config: WitnessConfig): W
   const never = -Infinity;
   return {
     ...{ context, config, membership, election, recorded: voters.recorded!, place: placeOf(config, address) },
-    ...{ statuses: new WeakMap(), ownEnds: new Set(), boot, adoptions: 0, current: "", currentSince: now },
+    ...{ statuses: new WeakMap(), ownEnds: new Set(), endedPlaces: new Set() },
+    ...{ boot, adoptions: 0, current: "", currentSince: now },
     ...{ answeredAt: never, askedAt: never, readAt: never, busyUntil: never, unanswered: 0, unansweredSince: now },
     ...{ failedWrites: 0, writesFrom: never, writingUntil: never, listedAt: never, dueSince: undefined },
     ...{
@@ -107,8 +110,8 @@ export function createWitness(election: ElectionState, config: WitnessConfig): W
 }
 
 /** The hash need not be secret, only the same in all processes. */
-function placeOf({ place }: WitnessConfig, address: string): string {
-  if (place === undefined) return "";
+function placeOf({ place, ownPlace = "" }: WitnessConfig, address: string): string {
+  if (place === undefined) return ownPlace;
   return cookieOf([0, 0, 0, 0], encodeURIComponent(place), `${address} `);
 }
 

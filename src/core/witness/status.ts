@@ -6,10 +6,11 @@
 
 import { leaseLength } from "../lease/length.ts";
 import { currentOf } from "../message/record.ts";
-import { ageOf } from "../voters/recorded.ts";
+import { reportedAge } from "../voters/recorded.ts";
 import { blankEnds, lapsesAt } from "../voters/rewrite.ts";
-import { reachesAll } from "./choice.ts";
+import { reaches, reachesAll } from "./choice.ts";
 import { foundsAt, hearsOtherKind, unheard } from "./policy.ts";
+import { periodOf } from "./requests.ts";
 import type { WitnessState } from "./state.ts";
 
 /** Timeouts without an answer after which the witness is away. */
@@ -41,7 +42,9 @@ export type Wait =
       | "unconfirmed";
   }
   /** There is no record, and these listed members are silent. */
-  | { readonly reason: "unheard"; readonly addresses: readonly string[] };
+  | { readonly reason: "unheard"; readonly addresses: readonly string[] }
+  /** These voters run and tend the record, but this member does not reach them. */
+  | { readonly reason: "unreachable"; readonly addresses: readonly string[] };
 
 /** Times are monotonic ms, or infinite if there is none. */
 export interface WitnessStatus {
@@ -60,8 +63,8 @@ export interface WitnessStatus {
 
 /** Returns the state of the witness as this member sees it. */
 export function witnessStatusOf(self: WitnessState): WitnessStatus {
-  const { recorded: { record, confirmedAt, reportedAt }, context, context: { now, config } } = self;
-  const confirmed = now - Math.min(ageOf(confirmedAt, context), ageOf(reportedAt, context));
+  const { recorded, recorded: { record }, context, context: { now, config } } = self;
+  const confirmed = now - reportedAge(recorded, context);
   const lastsUntil = record === undefined ? -Infinity : confirmed + leaseLength(currentOf(record).outage, config.drift);
   const [wait, waitsUntil = Infinity] = self.election.leader === undefined ? waitOf(self, now < lastsUntil) : [];
   const isSilent = self.unanswered > 0 && now - self.unansweredSince >= AWAY * config.timeout;
@@ -91,6 +94,12 @@ function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?:
   if (self.hasQuorum) return isConfirmed ? [] : [{ reason: "unconfirmed" }];
   const blocking = record.sets.filter((set) => !reachesAll(self, [set]));
   const until = Math.max(...blocking.map((set) => lapsesAt(recorded, set)));
+  // Running voters remove a notice after their next read.
+  const isOver = record.notice ? now - recorded.baseAt > 2 * periodOf(self) : Number.isFinite(until);
+  if (recorded.isCutOff && !isOver && self.unanswered <= 1) {
+    const silent = blocking.flatMap(({ voters }) => voters).filter((voter) => !reaches(self, voter));
+    return [{ reason: "unreachable", addresses: [...new Set(silent.map(({ address }) => address))] }];
+  }
   if (until <= now && self.unanswered > 1) return [{ reason: "unwritten" }];
   return Number.isFinite(until) ? [{ reason: record.notice ? "notice" : "ended" }, until] : [];
 }

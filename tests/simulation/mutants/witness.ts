@@ -164,7 +164,7 @@ export const WITNESS: readonly Weakening[] = [
   },
   {
     bug: "a record has no floor",
-    changes: [{ of: "floorOf", instead: "() => 0" }],
+    changes: [{ of: "writerOf", instead: "(real, self) => ({ ...real(self), highestTerm: 0 })" }],
     scene: "a leader that closes with a token ahead of all clocks",
     check: "token",
   },
