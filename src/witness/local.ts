@@ -1,0 +1,80 @@
+/**
+ * A witness for the processes of one machine.
+ *
+ * @module
+ */
+
+import { BOUNDS } from "../base/limits.ts";
+import { withAttach } from "../host/attachment.ts";
+import type { Witness } from "../host/witness.ts";
+import { checkKnown, checkText, wrongType } from "../options/checks.ts";
+import type { WitnessOptions } from "../options/options.ts";
+import { attach } from "./local/attach.ts";
+import { checkDirectory, explained, Folder } from "./local/folder.ts";
+import { isInContainer } from "./local/machine.ts";
+import { readText, swapText } from "./local/versions.ts";
+
+/** Options for {@linkcode local}. */
+export interface LocalOptions {
+  /**
+   * Where the records are kept. It is created if it is missing. It must be on a local disk, and no other user may own
+   * it or write to it. All members of a cluster must use the same one.
+   *
+   * @default ".local/state/democracy" in the user's home directory
+   */
+  readonly directory?: string;
+}
+
+/**
+ * Returns the options with which one user's processes on this machine elect a leader. They need no address, port, size
+ * or server. If the directory cannot be used, `ready` rejects with a `WitnessError`, or with a `PermissionError` if
+ * Deno withholds a permission.
+ *
+ * @param name The cluster's name, at most 128 bytes.
+ * @param options Where the record is kept.
+ * @returns Options for `new Democracy()`. Spread them to add others.
+ * @throws {TypeError | RangeError} If the name or an option is invalid.
+ *
+ * @example
+ * ```ts no-run
+ * import { Democracy } from "@polis/democracy";
+ * import { local } from "@polis/democracy/witness";
+ *
+ * await using democracy = new Democracy(local("billing"));
+ * await democracy.lead(({ token }) => console.log(`Leading under token ${token}`));
+ * ```
+ */
+export function local(name: string, options: LocalOptions = {}): WitnessOptions {
+  const cluster = checkText("name", name, BOUNDS.maxNameBytes);
+  if (typeof options !== "object" || options === null || Array.isArray(options)) {
+    throw wrongType("options", 'an object, such as { directory: "/var/lib/app" }', options);
+  }
+  checkKnown(options, ["directory"]);
+  return { cluster, source: "127.0.0.1:0", witness: localWitness({ directory: options.directory, isOutlived: false }) };
+}
+
+/** Returns the witness of {@linkcode local}. `isOutlived` says that a member's lease may be in use after its end. */
+export function localWitness(options: LocalOptions & { readonly isOutlived: boolean }): Witness {
+  const directory = checkDirectory(options.directory);
+  const within = <Result>(key: string, use: (folder: Folder) => Promise<Result>): Promise<Result> =>
+    explained(() => use(new Folder(directory, key)));
+  const witness: Witness = {
+    read: (key, signal) =>
+      within(key, async (folder) => await folder.exists() ? await readText(folder.path, signal) : undefined),
+    swap: (key, expected, next, signal) =>
+      within(key, async (folder) => {
+        await folder.create();
+        return await swapText(folder.path, expected, next, signal);
+      }),
+  };
+  return withAttach(witness, (attachment) => {
+    if (directory === undefined && isInContainer()) {
+      attachment.warn(
+        "local() runs in a container, so only the processes of this container take part, and every other container " +
+          'elects its own leader. Use postgres(), redis() or kubernetes() across containers, or set "directory" if ' +
+          "this is what you want",
+      );
+    }
+    return within(attachment.key, (folder) => attach(folder, attachment, options.isOutlived));
+  });
+}

@@ -1,0 +1,95 @@
+/**
+ * Finds, creates and guards the folder that holds one cluster's files.
+ *
+ * @module
+ */
+
+import { mkdir, stat } from "node:fs/promises";
+import { homedir } from "node:os";
+import { dirname, isAbsolute, join, resolve } from "node:path";
+import process from "node:process";
+import { codeOf } from "../../base/error_code.ts";
+import { PermissionError, WitnessError } from "../../base/errors.ts";
+import { checkText, wrongType } from "../../options/checks.ts";
+import { cleaned } from "../../options/typed_text.ts";
+import { syncFolder, unlessMissing } from "./files.ts";
+import { digestOf } from "./machine.ts";
+
+const DEFAULT_DIRECTORY = "~/.local/state/democracy";
+const IN_HOME = /^~(?:[/\\]|$)/u;
+/** Linux's PATH_MAX. */
+const DIRECTORY_BYTES = 4096;
+const PRIVATE_FOLDER = 0o700;
+const WRITABLE_BY_OTHERS = 0o022;
+
+/** Validates the option `directory`, and makes it independent of later changes of the working directory. */
+export function checkDirectory(value: unknown): string | undefined {
+  if (value === undefined) return undefined;
+  const path = checkText("directory", value, DIRECTORY_BYTES);
+  if (cleaned(path) !== path) throw wrongType("directory", "a path without quotes or white space around it", path);
+  return IN_HOME.test(path) ? path : resolve(path);
+}
+
+/** Runs `use`, and turns the failures of the file system and of Deno's permissions into this library's errors. */
+export async function explained<Result>(use: () => Promise<Result>): Promise<Result> {
+  try {
+    return await use();
+  } catch (cause) {
+    const { name, message } = Object(cause);
+    if (name === "NotCapable") {
+      const flags = "--allow-read and --allow-write for its directory, and --allow-sys=homedir,uid,hostname";
+      throw new PermissionError(`local() needs ${flags}: ${message}`, { cause });
+    }
+    if (cause instanceof WitnessError || name === "AbortError" || codeOf(cause) === undefined) throw cause;
+    throw new WitnessError(`local() cannot use its directory: ${message}. Repair it, or set "directory"`, { cause });
+  }
+}
+
+/** The folder of one key. It is checked at every use, because it may have been deleted and made again by anyone. */
+export class Folder {
+  readonly path: string;
+
+  /** `directory` comes from {@linkcode checkDirectory}. */
+  constructor(directory: string | undefined, key: string) {
+    // The words are for people. The digest keeps keys apart, also where the file system ignores case.
+    const words = key.toLowerCase().match(/[a-z\d]+/gu)?.join("-").slice(0, 12) ?? "cluster";
+    this.path = join(expanded(directory ?? DEFAULT_DIRECTORY), `${words}-${digestOf(key)}`);
+  }
+
+  /** Throws a WitnessError if another user controls the folder or its directory. */
+  async exists(): Promise<boolean> {
+    return await isPrivate(dirname(this.path)) && await isPrivate(this.path);
+  }
+
+  /** Creates the folder if it is missing. Throws like {@linkcode exists}. */
+  async create(): Promise<void> {
+    if (await this.exists()) return;
+    await mkdir(this.path, { recursive: true, mode: PRIVATE_FOLDER });
+    await this.exists();
+    await syncFolder(dirname(this.path));
+  }
+}
+
+function expanded(directory: string): string {
+  if (!IN_HOME.test(directory)) return directory;
+  const home = homedir();
+  if (isAbsolute(home)) return join(home, directory.slice(1));
+  throw new WitnessError(`local() found no home directory, only ${JSON.stringify(home)}. Set "directory"`);
+}
+
+/** Returns false if the path is missing, and throws if it is anything but this user's own directory. */
+async function isPrivate(path: string): Promise<boolean> {
+  const status = await unlessMissing(stat(path));
+  if (status === undefined) return false;
+  const refuse = (why: string): never => {
+    throw new WitnessError(`local() refuses ${JSON.stringify(path)}, because ${why}, or set another "directory"`);
+  };
+  if (!status.isDirectory()) refuse("it is not a directory. Remove it");
+  if (process.platform === "win32") return true;
+  const user = process.geteuid?.();
+  if (status.uid !== user) refuse(`user ${status.uid} owns it, and this is user ${user}. Run as its owner`);
+  if ((status.mode & WRITABLE_BY_OTHERS) !== 0) {
+    refuse(`other users can write to it (mode ${(status.mode & 0o7777).toString(8)}). Give it mode 700`);
+  }
+  return true;
+}

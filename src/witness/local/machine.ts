@@ -1,0 +1,81 @@
+/**
+ * Optional facts about this machine. Asking for them never makes Deno prompt the user.
+ *
+ * @module
+ */
+
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { hostname } from "node:os";
+import process from "node:process";
+import { codeOf } from "../../base/error_code.ts";
+
+/** Digests of what tells one kernel from another. Each is empty if it is unknown. */
+export interface Machine {
+  /** Linux's boot id, which the containers of a machine share. */
+  readonly bootId: string;
+  readonly hostName: string;
+}
+
+interface Permission {
+  readonly name: "env" | "net" | "read" | "run" | "sys" | "write";
+  readonly kind?: string;
+  readonly path?: string;
+  readonly variable?: string;
+}
+
+const BOOT_ID = "/proc/sys/kernel/random/boot_id";
+/** Docker and Podman leave these files. */
+const CONTAINER_FILES = ["/.dockerenv", "/run/.containerenv"];
+/** Set by systemd-nspawn and LXC, Kubernetes, ECS, Cloud Run, Heroku and Fly.io. */
+const CONTAINER_VARIABLES = [
+  "container",
+  "KUBERNETES_SERVICE_HOST",
+  "ECS_CONTAINER_METADATA_URI_V4",
+  "K_SERVICE",
+  "DYNO",
+  "FLY_MACHINE_ID",
+];
+
+/** Whether the runtime grants a permission without asking. Only Deno withholds any. */
+export function isGranted(permission: Permission): boolean {
+  const { permissions } = Object(Reflect.get(globalThis, "Deno"));
+  return permissions === undefined || permissions.querySync(permission).state === "granted";
+}
+
+function optional<Fact>(permission: Permission, find: () => Fact): Fact | undefined {
+  try {
+    return isGranted(permission) ? find() : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns 16 hex digits that stand for a text in a file's name. */
+export function digestOf(text: string): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, 16);
+}
+
+/** Describes the machine that this process runs on. */
+export function thisMachine(): Machine {
+  const bootId = optional({ name: "read", path: BOOT_ID }, () => readFileSync(BOOT_ID, "utf8").trim());
+  const hostName = optional({ name: "sys", kind: "hostname" }, hostname);
+  return { bootId: bootId ? digestOf(bootId) : "", hostName: hostName ? digestOf(hostName) : "" };
+}
+
+/** Whether there is a sign of a container. */
+export function isInContainer(): boolean {
+  return CONTAINER_FILES.some((path) => optional({ name: "read", path }, () => existsSync(path))) ||
+    CONTAINER_VARIABLES.some((variable) => optional({ name: "env", variable }, () => process.env[variable]));
+}
+
+/** Whether this process's namespace is known to have no process with that pid. */
+export function isPidFree(pid: number): boolean {
+  if (!isGranted({ name: "run" })) return false;
+  try {
+    process.kill(pid, 0);
+    return false;
+  } catch (error) {
+    return codeOf(error) === "ESRCH";
+  }
+}

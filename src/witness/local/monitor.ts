@@ -1,0 +1,135 @@
+/**
+ * Follows the other members for as long as one member runs.
+ *
+ * @module
+ */
+
+import { clearInterval, setInterval } from "node:timers";
+import { onAbort } from "../../base/abort.ts";
+import type { Attachment } from "../../host/attachment.ts";
+import { type Entry, listEntries, type Member } from "./entries.ts";
+import { endsOf, isListedAsEnded, isWatchable } from "./proof.ts";
+import type { Registration } from "./registration.ts";
+import { mergeUnprovable, removeEntries, removeStrays } from "./sweep.ts";
+import { readText } from "./versions.ts";
+import { watch } from "./watch.ts";
+
+/** The connections that a member holds, besides those to the members in the record. */
+const MOST_WATCHED = 64;
+
+/** Reports each end once, and keeps the folder tidy. */
+export class Monitor {
+  readonly #folder: string;
+  readonly #self: Member;
+  readonly #registration: Registration;
+  readonly #attachment: Attachment;
+  /** By place, oldest first. */
+  readonly #watches = new Map<string, AbortController>();
+  /** When each end was proved, by place, in ms of `performance.now()`. */
+  readonly #provedAt = new Map<string, number>();
+  #isScanning = false;
+  #isScanDue = false;
+  #isSweepDue = false;
+
+  constructor(folder: string, self: Member, registration: Registration, attachment: Attachment) {
+    this.#folder = folder;
+    this.#self = self;
+    this.#registration = registration;
+    this.#attachment = attachment;
+  }
+
+  /** Runs until the member ends. The ends of `proved` have been reported. */
+  start(proved: readonly Entry[]): void {
+    for (const { place } of proved) this.#provedAt.set(place, performance.now());
+    this.#registration.onConnection = () => void this.#prompt();
+    const timer = setInterval(() => {
+      this.#isSweepDue = true;
+      void this.#prompt();
+    }, this.#self.timeout);
+    timer.unref();
+    onAbort(this.#attachment.signal, () => {
+      clearInterval(timer);
+      for (const stop of this.#watches.values()) stop.abort();
+    });
+    void this.#prompt();
+  }
+
+  /** Scans once more, after any scan that is under way. */
+  async #prompt(): Promise<void> {
+    this.#isScanDue = true;
+    if (this.#isScanning) return;
+    this.#isScanning = true;
+    while (this.#isScanDue && !this.#attachment.signal.aborted) {
+      this.#isScanDue = false;
+      // The timer tries again, and the member reports a broken folder when it next reads.
+      await this.#scan().catch(() => {});
+    }
+    this.#isScanning = false;
+  }
+
+  async #scan(): Promise<void> {
+    const isSweep = this.#isSweepDue;
+    this.#isSweepDue = false;
+    const entries = await listEntries(this.#folder);
+    const others = entries.filter(({ place }) => place !== this.#self.place);
+    // The folder was deleted. Without an entry, every later member could believe that it is alone.
+    if (isSweep && others.length === entries.length) await this.#registration.register();
+    this.#forgetAllBut(new Set(others.map(({ place }) => place)));
+    for (const entry of others) if (isListedAsEnded(entry, this.#self)) this.#report(entry);
+    const running = others.filter(({ place }) => !this.#provedAt.has(place));
+    await this.#watchAll(running.filter((entry) => isWatchable(entry, this.#self)), isSweep);
+    if (isSweep) await this.#sweep(others);
+  }
+
+  #forgetAllBut(places: ReadonlySet<string>): void {
+    for (const place of this.#watches.keys()) if (!places.has(place)) this.#unwatch(place);
+    for (const place of this.#provedAt.keys()) if (!places.has(place)) this.#provedAt.delete(place);
+  }
+
+  /** If there are too many, the members in the record are watched, and the rest take turns. */
+  async #watchAll(entries: readonly Entry[], isNextTurn: boolean): Promise<void> {
+    const record = entries.length > MOST_WATCHED ? await this.#record() : "";
+    const rest = entries.filter(({ place }) => !record.includes(place));
+    const waiting = rest.filter(({ place }) => !this.#watches.has(place));
+    const held = [...this.#watches.keys()].filter((place) => !record.includes(place));
+    const kept = isNextTurn && rest.length > MOST_WATCHED ? MOST_WATCHED - 1 : MOST_WATCHED;
+    while (held.length > kept) this.#unwatch(held.shift()!);
+    while (held.length + waiting.length > MOST_WATCHED) waiting.splice(Math.floor(Math.random() * waiting.length), 1);
+    for (const entry of [...entries.filter(({ place }) => record.includes(place)), ...waiting]) this.#watch(entry);
+  }
+
+  #watch(entry: Entry): void {
+    if (this.#watches.has(entry.place) || this.#provedAt.has(entry.place) || this.#attachment.signal.aborted) return;
+    const stop = new AbortController();
+    this.#watches.set(entry.place, stop);
+    void watch(this.#folder, entry, stop.signal).then((hasEnded) => hasEnded && this.#report(entry));
+  }
+
+  #unwatch(place: string): void {
+    this.#watches.get(place)?.abort();
+    this.#watches.delete(place);
+  }
+
+  #report(entry: Entry): void {
+    if (this.#provedAt.has(entry.place) || this.#attachment.signal.aborted) return;
+    this.#unwatch(entry.place);
+    this.#provedAt.set(entry.place, performance.now());
+    this.#attachment.onEnds(endsOf([entry], false));
+  }
+
+  /** An entry stays for its `timeout` after the proof. Its lease is over then, and the others have had their proof. */
+  async #sweep(others: readonly Entry[]): Promise<void> {
+    const now = performance.now();
+    const expired = others.filter(({ place, timeout }) => now - (this.#provedAt.get(place) ?? Infinity) >= timeout);
+    const unprovable = others.filter((entry) => !this.#provedAt.has(entry.place) && !isWatchable(entry, this.#self));
+    if (expired.length + unprovable.length === 0) return;
+    const record = await this.#record();
+    await removeEntries(this.#folder, expired, record);
+    await mergeUnprovable(this.#folder, unprovable, record);
+    if (expired.some(({ place }) => !record.includes(place))) await removeStrays(this.#folder);
+  }
+
+  async #record(): Promise<string> {
+    return await readText(this.#folder, this.#attachment.signal) ?? "";
+  }
+}

@@ -1,0 +1,72 @@
+/**
+ * A member's own entry and socket.
+ *
+ * @module
+ */
+
+import { writeFileSync } from "node:fs";
+import type { Server, Socket } from "node:net";
+import { join } from "node:path";
+import { closedName, entryName, type Member, socketName } from "./entries.ts";
+import { PRIVATE_FILE, touch } from "./files.ts";
+import type { Folder } from "./folder.ts";
+import { listenAt } from "./sockets.ts";
+
+/** A member that is turned away connects again now and then. */
+const MOST_INCOMING = 256;
+
+/** Shows a member to the others. Nothing may close its socket while it can vote or lead. */
+export class Registration {
+  /** Called when another member connects. */
+  onConnection: () => void = () => {};
+  readonly #folder: Folder;
+  readonly #member: Member;
+  /** More than one only after the folder was deleted. */
+  readonly #servers: Server[] = [];
+  readonly #incoming = new Set<Socket>();
+  #hasEntry = false;
+  #isClosed = false;
+
+  constructor(folder: Folder, member: Member) {
+    this.#folder = folder;
+    this.#member = member;
+  }
+
+  /** Creates the socket and the entry. If there is no socket, resolves with the reason. */
+  async register(): Promise<string | undefined> {
+    await this.#folder.create();
+    // The socket comes first, because an entry without one would stay for good if this process were killed now.
+    const failure = await this.#listen().then(() => undefined, (error) => String(Object(error).message));
+    try {
+      await touch(join(this.#folder.path, entryName(this.#member)));
+      this.#hasEntry = true;
+    } finally {
+      if (this.#isClosed) this.close();
+    }
+    return failure;
+  }
+
+  /** Tells the others that the member has ended. It is synchronous, because the process may exit next. */
+  close(): void {
+    this.#isClosed = true;
+    const path = join(this.#folder.path, closedName(this.#member.place));
+    try {
+      if (this.#hasEntry) writeFileSync(path, "", { mode: PRIVATE_FILE });
+    } catch {
+      // The socket tells the same, if there is one.
+    }
+    for (const server of this.#servers.splice(0)) server.close();
+    for (const socket of this.#incoming) socket.destroy();
+  }
+
+  async #listen(): Promise<void> {
+    const name = socketName(this.#member.place);
+    this.#servers.push(await listenAt(this.#folder.path, name, (socket) => this.#accept(socket)));
+  }
+
+  #accept(socket: Socket): void {
+    if (this.#isClosed || this.#incoming.size >= MOST_INCOMING) socket.destroy();
+    else this.#incoming.add(socket.once("close", () => this.#incoming.delete(socket)));
+    this.onConnection();
+  }
+}

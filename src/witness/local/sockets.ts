@@ -1,0 +1,96 @@
+/**
+ * Unix sockets in a cluster's folder. The kernel closes one when its process ends, and not while it is paused.
+ *
+ * @module
+ */
+
+import { Buffer } from "node:buffer";
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { chmod, mkdtemp, rename, rmdir, symlink } from "node:fs/promises";
+import { connect, createServer, type Server, type Socket } from "node:net";
+import { join } from "node:path";
+import process from "node:process";
+import { clearTimeout, setTimeout } from "node:timers";
+import { codeOf } from "../../base/error_code.ts";
+import { PRIVATE_FILE, remove } from "./files.ts";
+import { isGranted } from "./machine.ts";
+
+/** What `sun_path` holds on macOS, which has the shortest. Node cuts a longer path off without an error. */
+const SOCKET_PATH_BYTES = 103;
+/** In ms. */
+const CONNECT_PATIENCE = 1000;
+
+/** An open connection, a refusal, or any other failure. */
+export type Answer = Socket | "refused" | "unknown";
+
+/** Listens at `name`, which exists only once it accepts connections and stays after the server has closed. */
+export async function listenAt(folder: string, name: string, accept: (socket: Socket) => void): Promise<Server> {
+  // The runtime removes the name that it has bound when the server closes.
+  const bound = `${randomBytes(8).toString("hex")}.new`;
+  const server = createServer((socket) => accept(inBackground(socket))).on("error", () => {});
+  try {
+    // Without `exclusive`, the primary of node:cluster would hold the socket.
+    await withAddress(folder, bound, (path) => once(server.listen({ path, exclusive: true }), "listening"));
+    await chmod(join(folder, bound), PRIVATE_FILE);
+    await rename(join(folder, bound), join(folder, name));
+    return server.unref();
+  } catch (error) {
+    server.close();
+    throw error;
+  }
+}
+
+/** Connects to a socket. The caller must destroy the connection. */
+export function connectTo(folder: string, name: string): Promise<Answer> {
+  return withAddress(folder, name, (path) =>
+    new Promise<Answer>((resolve) => {
+      const socket = connect({ path });
+      const settle = (answer: Answer): void => {
+        clearTimeout(timer);
+        if (answer !== socket) socket.destroy();
+        resolve(answer);
+      };
+      const timer = setTimeout(() => settle("unknown"), CONNECT_PATIENCE);
+      socket.on("error", (error) => settle(codeOf(error) === "ECONNREFUSED" ? "refused" : "unknown"));
+      socket.once("connect", () => settle(inBackground(socket)));
+    })).catch(() => "unknown");
+}
+
+/** Connects to a socket and hangs up. */
+export async function probe(folder: string, name: string): Promise<"accepted" | "refused" | "unknown"> {
+  const answer = await connectTo(folder, name);
+  if (typeof answer === "string") return answer;
+  answer.destroy();
+  return "accepted";
+}
+
+/** Nothing is ever sent, but only a socket that reads learns that the other side has closed. */
+function inBackground(socket: Socket): Socket {
+  socket.on("error", () => {}).on("end", () => socket.destroy()).resume().unref();
+  return socket;
+}
+
+/** Calls `use` with a path to the socket that fits an address. A long one goes through a temporary symbolic link. */
+async function withAddress<Result>(
+  folder: string,
+  name: string,
+  use: (path: string) => Promise<Result>,
+): Promise<Result> {
+  if (process.platform === "win32") throw new Error("Windows has no Unix sockets for Node");
+  if (!isGranted({ name: "net" })) throw new Error("Deno needs --allow-net without a list for Unix sockets");
+  const path = join(folder, name);
+  if (Buffer.byteLength(path) <= SOCKET_PATH_BYTES) return await use(path);
+  if (!isGranted({ name: "read" }) || !isGranted({ name: "write" })) {
+    throw new Error("Deno needs --allow-read and --allow-write without a list for so long a directory");
+  }
+  // TMPDIR may be long itself.
+  const temporary = await mkdtemp("/tmp/democracy-");
+  const shortcut = join(temporary, "to");
+  try {
+    await symlink(folder, shortcut);
+    return await use(join(shortcut, name));
+  } finally {
+    await remove(shortcut).then(() => rmdir(temporary)).catch(() => {});
+  }
+}

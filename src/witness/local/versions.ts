@@ -1,0 +1,122 @@
+/**
+ * Compare-and-swap on files, without a lock.
+ *
+ * Each text is a file named by its version. A writer links its draft to the next version's name, which fails if another
+ * writer was first. Pruning frees old names, so two rules keep a paused process from taking one for current:
+ *
+ * 1. Versions are pruned from the oldest on. So if version n + 1 is missing, and n is there afterwards, n was the latest.
+ * 2. A writer makes its draft before it finds the latest version, and pruning removes all drafts before any version. So
+ *    when the name that a writer wants is free again, its draft is gone.
+ *
+ * @module
+ */
+
+import { randomUUID } from "node:crypto";
+import { link, open, readFile, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { codeOf } from "../../base/error_code.ts";
+import { WitnessError } from "../../base/errors.ts";
+import { namesIn, PRIVATE_FILE, remove, syncFolder, touch, unlessMissing } from "./files.ts";
+
+const VERSION_NAME = /^record\.([1-9]\d{0,14})$/u;
+const DRAFT_PREFIX = "draft.";
+/** Version 0, the missing text, has no file to remove. This file says that it has been pruned. */
+const PRUNED = "pruned";
+/** A listing misses the latest version only if a write overtakes it, so this many misses mean damage. */
+const EMPTY_LISTINGS = 20;
+
+interface Latest {
+  readonly version: number;
+  readonly text: string | undefined;
+}
+
+/** Returns the folder's text, if it has one. Creates nothing. */
+export async function readText(folder: string, signal: AbortSignal): Promise<string | undefined> {
+  return (await findLatest(folder, signal)).text;
+}
+
+/** Stores `next` durably if the folder's text is `expected`, and returns whether it was. */
+export async function swapText(
+  folder: string,
+  expected: string | undefined,
+  next: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  // Each further round means that another writer has succeeded.
+  while (await readText(folder, signal) === expected) {
+    const draft = join(folder, DRAFT_PREFIX + randomUUID());
+    try {
+      await writeDraft(draft, next);
+      const { version, text } = await findLatest(folder, signal);
+      if (text !== expected) return false;
+      if (!await linkOnce(draft, pathOf(folder, version + 1))) continue;
+      await syncFolder(folder);
+      // The text is stored, and the next writer prunes what is left.
+      await prune(folder, version + 1).catch(() => {});
+      return true;
+    } finally {
+      await remove(draft).catch(() => {});
+    }
+  }
+  return false;
+}
+
+function pathOf(folder: string, version: number): string {
+  return join(folder, `record.${version}`);
+}
+
+/** Returns the versions among a folder's names, oldest first. */
+function versionsIn(names: readonly string[]): number[] {
+  return names.flatMap((name) => VERSION_NAME.exec(name)?.[1] ?? []).map(Number).sort((a, b) => a - b);
+}
+
+async function isThere(path: string): Promise<boolean> {
+  return await unlessMissing(stat(path)) !== undefined;
+}
+
+async function findLatest(folder: string, signal: AbortSignal): Promise<Latest> {
+  for (let empty = 0; empty < EMPTY_LISTINGS;) {
+    signal.throwIfAborted();
+    const version = versionsIn(await namesIn(folder)).at(-1) ?? 0;
+    if (await isThere(pathOf(folder, version + 1))) continue;
+    if (version === 0) {
+      if (!await isThere(join(folder, PRUNED))) return { version, text: undefined };
+      empty++;
+    } else {
+      const text = await unlessMissing(readFile(pathOf(folder, version), "utf8"));
+      if (text !== undefined) return { version, text };
+    }
+  }
+  throw new WitnessError(
+    `The record in ${JSON.stringify(folder)} is missing. Stop all members, delete that folder, and start them again`,
+  );
+}
+
+async function writeDraft(path: string, text: string): Promise<void> {
+  const handle = await open(path, "wx", PRIVATE_FILE);
+  try {
+    await handle.writeFile(text);
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}
+
+/** Returns false if the name is taken or the draft has been pruned. */
+async function linkOnce(draft: string, path: string): Promise<boolean> {
+  try {
+    await link(draft, path);
+    return true;
+  } catch (error) {
+    if (codeOf(error) === "EEXIST" || codeOf(error) === "ENOENT") return false;
+    throw error;
+  }
+}
+
+/** Stops at the first failure, because both rules rest on the order. */
+async function prune(folder: string, latest: number): Promise<void> {
+  const names = await namesIn(folder);
+  for (const name of names) if (name.startsWith(DRAFT_PREFIX)) await remove(join(folder, name));
+  if (!names.includes(PRUNED)) await touch(join(folder, PRUNED));
+  for (const version of versionsIn(names)) if (version < latest) await remove(pathOf(folder, version));
+}
