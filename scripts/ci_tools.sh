@@ -12,6 +12,7 @@ declare -A debian=(
   [haproxy]=haproxy [promtool]=prometheus [docker-compose]=docker-compose [nft]=nftables [ip]=iproute2
   [containerd]=containerd [runc]=runc [/usr/lib/cni/bridge]=containernetworking-plugins [buildah]=buildah
   [chromium]=chromium [redis-server]=redis-server [etcd]=etcd-server [initdb]=postgresql
+  [pgbouncer]=pgbouncer
 )
 declare -A conda=([nomad]=nomad=1.11 [actionlint]=actionlint)
 

@@ -16,18 +16,16 @@ interface EnvPermissions {
   readonly permissions?: { querySync(what: { name: "env"; variable: string }): { readonly state: string } };
 }
 
-/** Returns a variable, unless reading it would make Deno ask for permission. */
-function permittedVariable(variable: string): string | undefined {
+/** Whether Deno would read the variable without asking for permission. Other runtimes never ask. */
+function mayRead(variable: string): boolean {
   const permissions = (globalThis as { Deno?: EnvPermissions }).Deno?.permissions;
-  const state = permissions?.querySync({ name: "env", variable }).state ?? "granted";
-  return state === "granted" ? env[variable] : undefined;
+  return permissions === undefined || permissions.querySync({ name: "env", variable }).state === "granted";
 }
 
 /** Warns if this process runs under PM2 with too short a `kill_timeout`. PM2 passes its settings as variables. */
 export function warnOfKillTimeout({ timeout, warn }: Pick<Attachment, "timeout" | "warn">): void {
-  if (permittedVariable("pm_id") === undefined) return;
-  const allowed = Number(permittedVariable("kill_timeout")) || Number(permittedVariable("PM2_KILL_TIMEOUT")) ||
-    PM2_KILL_TIMEOUT;
+  if (!["pm_id", "kill_timeout", "PM2_KILL_TIMEOUT"].every(mayRead) || env.pm_id === undefined) return;
+  const allowed = Number(env.kill_timeout) || Number(env.PM2_KILL_TIMEOUT) || PM2_KILL_TIMEOUT;
   const needed = Math.ceil(TIMEOUTS_TO_CLOSE * timeout);
   if (allowed >= needed) return;
   warn(

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { sleep } from "../base/sleep.ts";
 import { clientError, hasMethods, replyText } from "./clients.ts";
 
 /** What {@linkcode RedisClient} needs of a `Redis` or `Cluster` of the package `ioredis`. */
@@ -48,8 +49,7 @@ export function evaluateThrough(client: RedisClient): Evaluate {
     };
   }
   if (hasMethods(client, "eval") && "isOpen" in client) {
-    // In the legacy mode of version 4, the client's own methods take callbacks.
-    const modern: NodeRedisClient = Object(client).options?.legacyMode ? Object(client).v4 : client;
+    const modern = modernized(client);
     return async (script, key, values, signal) => {
       await connected(() => !client.isOpen || client.isReady !== false, signal);
       if (!client.isOpen) throw new Error("the Redis client is closed, or its connect() has not been called");
@@ -59,11 +59,24 @@ export function evaluateThrough(client: RedisClient): Evaluate {
   throw clientError("redis", 'a client of the package "ioredis", or of "redis" from version 4 on', client);
 }
 
+/** Evens out the ways in which version 4 differs. */
+function modernized(client: NodeRedisClient): Pick<NodeRedisClient, "eval"> {
+  const old = Object(client);
+  // In legacy mode, the client's own methods take callbacks.
+  if (old.options?.legacyMode) return old.v4;
+  if (!hasMethods(client, "getSlotMaster") || hasMethods(client, "withTypeMapping")) return client;
+  // A cluster's own `eval` overlooks the key, and picks any node.
+  return {
+    eval: (script, { keys, arguments: values }) =>
+      old.sendCommand(keys[0], false, ["EVAL", script, `${keys.length}`, ...keys, ...values]),
+  };
+}
+
 /** Keeps a command out of the client's offline queue, which would send it long after its call was aborted. */
 async function connected(isConnected: () => boolean, signal: AbortSignal): Promise<void> {
   for (let waited = 0; !isConnected(); waited += CONNECTING.interval) {
     if (waited >= CONNECTING.patience) throw new Error("the Redis client is not connected");
-    await new Promise((resolve) => setTimeout(resolve, CONNECTING.interval));
+    await sleep(CONNECTING.interval, signal);
     signal.throwIfAborted();
   }
 }

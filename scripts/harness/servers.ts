@@ -1,0 +1,224 @@
+/**
+ * Throw-away Postgres, PgBouncer and Redis servers. They ask for no password, and are removed with their data.
+ *
+ * @module
+ */
+
+import { freeAddresses } from "./addresses.ts";
+import { readLines } from "./lines.ts";
+import { capture, mustRun } from "./process.ts";
+
+/** Postgres and PgBouncer refuse to run as root. */
+const NOBODY = 65_534;
+/** How long a server may take to accept connections, in ms. */
+const STARTING = 60_000;
+
+/** The program that each kind of server needs, and the Debian package that has it. */
+export const SERVER_TOOLS = {
+  postgres: { program: "initdb", probe: ["--version"], debian: "postgresql" },
+  pgbouncer: { program: "pgbouncer", probe: ["--version"], debian: "pgbouncer" },
+  redis: { program: "redis-server", probe: ["--version"], debian: "redis-server" },
+} as const;
+
+/** Returns why one of these servers cannot be started, or undefined if all can. */
+export async function missingServer(...kinds: readonly (keyof typeof SERVER_TOOLS)[]): Promise<string | undefined> {
+  for (const { program, probe, debian } of kinds.map((kind) => SERVER_TOOLS[kind])) {
+    if (!(await capture(program, probe)).ok) return `${program} is not installed; it is in Debian's package ${debian}`;
+  }
+  return undefined;
+}
+
+/** Where and how a server runs. */
+export interface ServerOptions {
+  /** The IPv4 address to listen on. The default is 127.0.0.1. */
+  readonly host?: string;
+  /** The default is a free one. */
+  readonly port?: number;
+  /** A command prefix that enters a network namespace. */
+  readonly enter?: readonly string[];
+  /** Settings by the server's own names. */
+  readonly settings?: Readonly<Record<string, string>>;
+}
+
+interface Site {
+  readonly host: string;
+  readonly port: number;
+  readonly folder: string;
+}
+
+interface Recipe {
+  readonly url: string;
+  readonly command: readonly string[];
+  /** Matches the log line after which it accepts connections. */
+  readonly ready: RegExp;
+  /** Ends the server and its children at once, without saving anything. */
+  readonly crash: Deno.Signal;
+}
+
+/** A server. Disposing of it stops it and removes its data. */
+export class Server implements AsyncDisposable {
+  readonly host: string;
+  readonly port: number;
+  /** Holds its data. */
+  readonly folder: string;
+  readonly url: string;
+  readonly #recipe: Recipe;
+  #running: { readonly child: Deno.ChildProcess; readonly ended: Promise<unknown> } | undefined;
+
+  constructor({ host, port, folder }: Site, recipe: Recipe) {
+    this.host = host;
+    this.port = port;
+    this.folder = folder;
+    this.url = recipe.url;
+    this.#recipe = recipe;
+  }
+
+  /** Starts it again after `stop`, with the same port and data. Resolves once it accepts connections. */
+  async start(): Promise<void> {
+    const [program = "", ...args] = this.#recipe.command;
+    const env = { LC_ALL: "C" };
+    const options = { args, env, cwd: this.folder, stdin: "null", stdout: "piped", stderr: "piped" } as const;
+    const child = new Deno.Command(program, options).spawn();
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    let log = "";
+    const read = async (stream: AsyncIterable<Uint8Array>): Promise<void> => {
+      for await (const line of readLines(stream)) {
+        log = `${log}${line}\n`.slice(-2000);
+        if (this.#recipe.ready.test(line)) resolve(true);
+      }
+    };
+    const ended = Promise.all([child.status, read(child.stdout), read(child.stderr)]).then(() => resolve(false));
+    this.#running = { child, ended };
+    const limit = setTimeout(() => resolve(false), STARTING);
+    const isReady = await promise;
+    clearTimeout(limit);
+    if (isReady) return;
+    await this.stop();
+    throw new Error(`"${this.#recipe.command.join(" ")}" did not start:\n${log}`);
+  }
+
+  /** Ends it as a crash would. */
+  async stop(): Promise<void> {
+    const running = this.#running;
+    this.#running = undefined;
+    try {
+      running?.child.kill(this.#recipe.crash);
+    } catch {
+      // The process has already exited.
+    }
+    await running?.ended;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop();
+    await Deno.remove(this.folder, { recursive: true });
+  }
+}
+
+function unprivileged(...command: readonly string[]): string[] {
+  const drop = ["setpriv", `--reuid=${NOBODY}`, `--regid=${NOBODY}`, "--clear-groups"];
+  return [...Deno.uid() === 0 ? drop : [], ...command];
+}
+
+/** Returns a port of this process's lane that is free for TCP too. */
+export async function freePort(): Promise<number> {
+  for (;;) {
+    const port = Number((await freeAddresses(1))[0]?.split(":")[1]);
+    try {
+      Deno.listen({ hostname: "127.0.0.1", port }).close();
+      return port;
+    } catch (error) {
+      if (!(error instanceof Deno.errors.AddrInUse)) throw error;
+    }
+  }
+}
+
+async function launch(options: ServerOptions, prepare: (site: Site) => Recipe | Promise<Recipe>): Promise<Server> {
+  const { host = "127.0.0.1", port = await freePort(), enter = [] } = options;
+  const site = { host, port, folder: await Deno.makeTempDir({ prefix: "democracy_server_" }) };
+  try {
+    if (Deno.uid() === 0) await Deno.chown(site.folder, NOBODY, NOBODY);
+    const recipe = await prepare(site);
+    const server = new Server(site, { ...recipe, command: [...enter, ...recipe.command] });
+    await server.start();
+    return server;
+  } catch (error) {
+    await Deno.remove(site.folder, { recursive: true });
+    throw error;
+  }
+}
+
+/** Starts Postgres, with the superuser and database `postgres`. */
+export function startPostgres(options: ServerOptions = {}): Promise<Server> {
+  return launch(options, async ({ host, port, folder }) => {
+    const flags = ["-U", "postgres", "--auth=trust", "--no-sync", "--encoding=UTF8", "--locale=C"];
+    const [program = "", ...args] = unprivileged("initdb", "-D", folder, ...flags);
+    await mustRun(program, args, { cwd: folder });
+    await Deno.writeTextFile(`${folder}/pg_hba.conf`, "host all all samenet trust\n");
+    const settings = { listen_addresses: host, port, unix_socket_directories: "", ...options.settings };
+    const given = Object.entries(settings).flatMap(([name, value]) => ["-c", `${name}=${value}`]);
+    return {
+      url: `postgres://postgres@${host}:${port}/postgres`,
+      command: unprivileged("postgres", "-D", folder, ...given),
+      ready: /ready to accept (read.only )?connections/u,
+      crash: "SIGQUIT",
+    };
+  });
+}
+
+/** Restarts Postgres as a read-only standby that has no primary to follow. */
+export async function demotePostgres(server: Server): Promise<void> {
+  await server.stop();
+  await Deno.writeTextFile(`${server.folder}/standby.signal`, "");
+  await server.start();
+}
+
+/** Starts PgBouncer in transaction mode, in front of all databases of `postgres`. */
+export function startPgBouncer(postgres: Server, options: ServerOptions = {}): Promise<Server> {
+  return launch(options, async ({ host, port, folder }) => {
+    const listening = { listen_addr: host, listen_port: port, unix_socket_dir: "" };
+    const settings = { ...listening, auth_type: "any", pool_mode: "transaction", ...options.settings };
+    const lines = [
+      ...["[databases]", `* = host=${postgres.host} port=${postgres.port} user=postgres`, "[pgbouncer]"],
+      ...Object.entries(settings).map(([name, value]) => `${name} = ${value}`),
+    ];
+    await Deno.writeTextFile(`${folder}/pgbouncer.ini`, `${lines.join("\n")}\n`);
+    return {
+      url: `postgres://postgres@${host}:${port}/postgres`,
+      command: unprivileged("pgbouncer", `${folder}/pgbouncer.ini`),
+      ready: /process up/u,
+      crash: "SIGKILL",
+    };
+  });
+}
+
+/** The settings with which Redis keeps every write through a crash. */
+export const DURABLE_REDIS: Readonly<Record<string, string>> = { appendonly: "yes", appendfsync: "always" };
+
+/** Starts Redis. It saves nothing unless the settings say so. */
+export function startRedis(options: ServerOptions = {}): Promise<Server> {
+  return launch(options, ({ host, port, folder }) => {
+    const settings = { bind: host, port, dir: folder, save: "", "protected-mode": "no", ...options.settings };
+    const given = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, ...String(value).split(" ")]);
+    return {
+      url: `redis://${host}:${port}`,
+      command: ["redis-server", ...given],
+      ready: /Ready to accept connections/u,
+      crash: "SIGKILL",
+    };
+  });
+}
+
+/** Starts a Redis Sentinel that knows `primary` by the name "primary". */
+export function startSentinel(primary: Server): Promise<Server> {
+  return launch({}, async ({ host, port, folder }) => {
+    const lines = [`bind ${host}`, `port ${port}`, `sentinel monitor primary ${primary.host} ${primary.port} 1`];
+    await Deno.writeTextFile(`${folder}/sentinel.conf`, `${lines.join("\n")}\n`);
+    return {
+      url: `redis://${host}:${port}`,
+      command: ["redis-server", `${folder}/sentinel.conf`, "--sentinel"],
+      ready: /\+monitor master/u,
+      crash: "SIGKILL",
+    };
+  });
+}

@@ -1,0 +1,57 @@
+import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
+import { capture } from "../../scripts/harness/process.ts";
+import { Calls } from "../../src/witness/calls.ts";
+import { postgres } from "../../src/witness/postgres.ts";
+import { redis } from "../../src/witness/redis.ts";
+import { abandon, NEVER } from "./support.ts";
+
+Deno.test("stores: what is no client gets a TypeError that quotes no URL", () => {
+  const url = "postgres://app:hunter2@db/app";
+  const otherLibrary = { query() {}, connect() {}, eval() {} };
+  const values = [url, new URL(url), { url }, [url], Promise.resolve(), undefined, null, 5, class {}, otherLibrary];
+  for (const adapter of [postgres, redis]) {
+    const messageFor = (value: unknown): string => assertThrows(() => adapter(value as never), TypeError).message;
+    for (const message of values.map(messageFor)) {
+      assert(message.startsWith(`${adapter.name}() takes a `) && !message.includes("hunter2"), message);
+    }
+    assertMatch(messageFor(url), /create the client from it/u);
+    assertMatch(messageFor(Promise.resolve()), /await it/u);
+  }
+});
+
+Deno.test("stores: a client that loses calls gets ever fewer, and all again once it answers", async () => {
+  let now = 0;
+  const calls = new Calls("Redis", () => now);
+  const sent: number[] = [];
+  const lose = (): Promise<never> => new Promise(() => sent.push(now / 1000));
+  for (; now < 700_000; now += 10_000) await abandon((signal) => calls.run(signal, lose));
+  assertEquals(sent, [0, 10, 20, 30, 50, 90, 170, 330, 650]);
+  await assertRejects(() => calls.run(NEVER, lose), Error, "Redis has not answered 9 earlier calls");
+  now += 640_000;
+  for (const value of [1, 2]) assertEquals(await calls.run(NEVER, () => Promise.resolve(value)), value);
+});
+
+Deno.test("stores: a call whose signal has aborted is not started", async () => {
+  let started = 0;
+  const call = () => Promise.resolve(++started);
+  await assertRejects(() => new Calls("Redis").run(AbortSignal.abort(new Error("closed")), call), Error, "closed");
+  assertEquals(started, 0);
+});
+
+Deno.test("stores: both warn of PM2's kill_timeout, if they may read it", async () => {
+  const cases: [Record<string, string>, string[], RegExp][] = [
+    [{ pm_id: "0" }, ["--allow-env"], /^(PM2 kills this process 1600 ms .* "outage".* at least 6000.*\n){2}$/u],
+    [{ pm_id: "0", kill_timeout: "5999" }, ["--allow-env"], /^PM2 kills this process 5999 ms/u],
+    [{ pm_id: "0", kill_timeout: "6000" }, ["--allow-env"], /^$/u],
+    [{ pm_id: "0", PM2_KILL_TIMEOUT: "6000" }, ["--allow-env"], /^$/u],
+    [{}, ["--allow-env"], /^$/u],
+    [{ pm_id: "0" }, [], /^$/u],
+    [{ pm_id: "0", kill_timeout: "6000" }, ["--allow-env=pm_id"], /^$/u],
+  ];
+  for (const [env, flags, expected] of cases) {
+    const args = ["run", "--quiet", "--no-prompt", ...flags, "tests/stores/print_warnings.ts"];
+    const { ok, stdout, stderr } = await capture(Deno.execPath(), args, { env });
+    assert(ok, stderr);
+    assertMatch(stdout, expected);
+  }
+});

@@ -1,0 +1,54 @@
+// deno-lint-ignore-file no-import-prefix
+/**
+ * The Postgres clients under test. Type-checking this file shows that their own types fit `postgres()`.
+ *
+ * @module
+ */
+
+// @ts-types="npm:@types/pg@^8"
+import pg from "npm:pg@^8";
+// @ts-types="npm:@types/pg@^8"
+import oldPg from "npm:pg@8.11.3";
+import postgres3 from "npm:postgres@^3";
+import postgres4 from "npm:postgres@^4";
+import type { PostgresClient } from "../../src/witness/postgres.ts";
+
+export { oldPg, pg, postgres3, postgres4 };
+
+/** A client that is ended on disposal. */
+export type Ending<Client> = Client & AsyncDisposable;
+
+/** Makes `await using` end the client. */
+export function ending<Client extends { end(): Promise<void> }>(client: Client): Ending<Client> {
+  return Object.assign(client, { [Symbol.asyncDispose]: () => client.end() });
+}
+
+/** Opens a pool that survives the loss of an idle connection. */
+export function openPool(url: string, config: pg.PoolConfig = {}, driver = pg): Ending<pg.Pool> {
+  return ending(new driver.Pool({ connectionString: url, ...config }).on("error", () => {}));
+}
+
+/** Opens a single connection. */
+export async function openClient(url: string, driver = pg): Promise<Ending<pg.Client>> {
+  const client = new driver.Client(url).on("error", () => {});
+  await client.connect();
+  return ending(client);
+}
+
+const shout = (value: unknown): string => String(value).toUpperCase();
+const transform = { column: { from: shout }, value: { from: shout } };
+
+/** Opens each kind of client. */
+export const POSTGRES_CLIENTS: Record<
+  string,
+  (url: string) => Ending<PostgresClient> | Promise<Ending<PostgresClient>>
+> = {
+  "pg Pool": (url) => openPool(url),
+  "pg Client": (url) => openClient(url),
+  "pg 8.11 Pool": (url) => openPool(url, {}, oldPg),
+  "pg Pool with type parsers": (url) => openPool(url, { types: { getTypeParser: () => shout } }),
+  "postgres 3": (url) => ending(postgres3(url)),
+  "postgres 4": (url) => ending(postgres4(url)),
+  "postgres 3 with transforms": (url) => ending(postgres3(url, { transform })),
+  "postgres 4 with transforms": (url) => ending(postgres4(url, { transform })),
+};

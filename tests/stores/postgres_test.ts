@@ -1,0 +1,205 @@
+import { assert, assertEquals, assertMatch, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
+import { demotePostgres, type Server, startPgBouncer, startPostgres } from "../../scripts/harness/servers.ts";
+import { checkWitness } from "../../src/testing/check_witness.ts";
+import { postgres, type PostgresClient } from "../../src/witness/postgres.ts";
+import { ending, oldPg, openClient, openPool, pg, postgres3, postgres4, POSTGRES_CLIENTS } from "./postgres_clients.ts";
+import { abandon, eventually, NEVER, serverTest } from "./support.ts";
+
+const TABLE = "public.democracy_witness";
+/** One client of each library. */
+const LIBRARIES = ["pg Pool", "postgres 3", "postgres 4"].map((name) => POSTGRES_CLIENTS[name]!);
+
+async function administer(url: string, text: string): Promise<unknown[]> {
+  await using client = await openClient(url);
+  return (await client.query({ text, rowMode: "array" })).rows?.flat();
+}
+
+function asRole(url: string, role: string): string {
+  return url.replace("postgres@", `${encodeURIComponent(role)}@`);
+}
+
+async function checkClients(url: string, { step }: Deno.TestContext): Promise<void> {
+  for (const [name, open] of Object.entries(POSTGRES_CLIENTS)) {
+    await step(`${name} keeps the contract`, async () => {
+      await using one = await open(url);
+      await using other = await open(url);
+      await checkWitness(postgres(one), { second: postgres(other) });
+    });
+  }
+}
+
+/** Each runs on the same server, from which the table has been dropped. */
+const CASES: Record<string, (server: Server) => Promise<void>> = {
+  async "many members create the table at once"({ url }) {
+    await using pool = openPool(url, { max: 8 });
+    await using sql = ending(postgres3(url, { max: 8, onnotice() {} }));
+    for (let round = 0; round < 5; round++) {
+      const swaps = Array.from({ length: 16 }, (_, n) => postgres(n % 2 ? pool : sql).swap("k", undefined, "v", NEVER));
+      assertEquals((await Promise.all(swaps)).filter(Boolean).length, 1);
+      await pool.query(`DROP TABLE ${TABLE}`);
+    }
+  },
+
+  async "keys and texts stay text"({ url }) {
+    const text = `'); DROP TABLE ${TABLE}; -- $1 \\`;
+    for (const [index, open] of LIBRARIES.entries()) {
+      await using client = await open(url);
+      assert(await postgres(client).swap(text + index, undefined, text, NEVER));
+      assertEquals(await postgres(client).read(text + index, NEVER), text);
+    }
+    assertEquals(await administer(url, `SELECT value FROM ${TABLE}`), [text, text, text]);
+  },
+
+  async "the search_path does not matter"({ url }) {
+    await administer(url, "CREATE SCHEMA tenant");
+    await using tenant = openPool(url, { options: "-c search_path=tenant" });
+    await using plain = openPool(url);
+    await checkWitness(postgres(tenant), { second: postgres(plain) });
+  },
+
+  async "a race has one winner and no error at any isolation level"({ url }) {
+    for (const level of ["serializable", "repeatable\\ read"]) {
+      await using pool = openPool(url, { options: `-c default_transaction_isolation=${level}` });
+      await using holder = await openClient(url);
+      const witness = postgres(pool);
+      await checkWitness(witness);
+      await witness.swap(level, undefined, "first", NEVER);
+      await holder.query(`BEGIN; UPDATE ${TABLE} SET value = 'rival'`);
+      const swap = witness.swap(level, "first", "second", NEVER);
+      await eventually(async () =>
+        assertEquals((await pool.query("SELECT FROM pg_locks WHERE NOT granted")).rowCount, 1)
+      );
+      await holder.query("COMMIT");
+      assertEquals(await swap, false);
+    }
+  },
+
+  async "a swap survives a crash although synchronous_commit is off"(server) {
+    await using pool = openPool(server.url, { max: 1, options: "-c synchronous_commit=off" });
+    const witness = postgres(pool);
+    for (const [expected, next] of [[undefined, "inserted"], ["inserted", "updated"]] as const) {
+      assert(await witness.swap("k", expected, next, NEVER));
+      assertEquals((await pool.query("SHOW synchronous_commit")).rows, [{ synchronous_commit: "off" }]);
+      await server.stop();
+      await server.start();
+      assertEquals(await eventually(() => witness.read("k", NEVER)), next);
+    }
+  },
+
+  async "a role without privileges is told the statements, and they suffice"({ url }) {
+    const setbacks = [
+      `DROP TABLE ${TABLE}`,
+      "",
+      "REVOKE USAGE ON SCHEMA public FROM PUBLIC",
+      "DROP SCHEMA public CASCADE",
+    ];
+    await using owner = openPool(url);
+    for (const [index, setback] of setbacks.entries()) {
+      await postgres(owner).read("k", NEVER);
+      await administer(url, `CREATE ROLE "App ${index}" LOGIN; ${setback}`);
+      await using client = await LIBRARIES[index % LIBRARIES.length]!(asRole(url, `App ${index}`));
+      const { message } = await assertRejects(() => postgres(client).read("k", NEVER), Error, `role "App ${index}"`);
+      assertEquals(message.includes("CREATE TABLE"), setback !== "", message);
+      await administer(url, message.split("Run as an administrator: ")[1]!);
+      await checkWitness(postgres(client));
+    }
+  },
+
+  async "a Client is refused inside a transaction, and leaves it intact"({ url }) {
+    for (const driver of [pg, oldPg]) {
+      await using client = await openClient(url, driver);
+      const witness = postgres(client);
+      await witness.read("k", NEVER);
+      // The swap is queued behind a BEGIN that has not been answered yet.
+      const begun = client.query("BEGIN");
+      await assertRejects(() => witness.swap("k", undefined, "undone", NEVER), Error, "inside a transaction");
+      await begun;
+      await assertRejects(() => witness.read("k", NEVER), Error, "inside a transaction");
+      await client.query("SELECT 1");
+      await client.query("ROLLBACK");
+      assertEquals(await witness.read("k", NEVER), undefined);
+    }
+  },
+
+  async "the sql of a transaction or a reserved connection is refused"({ url }) {
+    for (const sql of [postgres3(url), postgres4(url)]) {
+      const refuse = (part: unknown) => assertThrows(() => postgres(part as PostgresClient), TypeError, "transaction");
+      await sql.begin((transaction: unknown) => void refuse(transaction));
+      const reserved = await sql.reserve();
+      refuse(reserved);
+      reserved.release();
+      await sql.end();
+    }
+  },
+
+  async "calls do not pile up in an exhausted pool, and an aborted swap is never sent"({ url }) {
+    await using pool = openPool(url, { max: 1 });
+    const witness = postgres(pool);
+    await witness.read("k", NEVER);
+    const held = await pool.connect();
+    const errors = [];
+    for (let call = 0; call < 50; call++) errors.push(await abandon((stop) => witness.swap("k", undefined, "v", stop)));
+    const { waitingCount } = pool;
+    held.release();
+    assertEquals([waitingCount, errors[0]?.name], [4, "AbortError"]);
+    assertStringIncludes(`${errors.at(-1)}`, "all connections are busy");
+    assertEquals(await eventually(() => witness.read("k", NEVER)), undefined);
+    assertEquals([pool.totalCount, pool.idleCount], [1, 1]);
+  },
+
+  async "an aborted call gives its place in the pool back"({ url }) {
+    await using pool = openPool(url, { max: 1 });
+    await using holder = await openClient(url);
+    await postgres(pool).read("k", NEVER);
+    await holder.query(`BEGIN; LOCK ${TABLE}`);
+    assertEquals((await abandon((stop) => postgres(pool).read("k", stop)))?.name, "AbortError");
+    assertEquals((await pool.query("SELECT 1")).rowCount, 1);
+  },
+
+  async "a connection that is lost during a call fails only that call"({ url }) {
+    await using pool = openPool(url);
+    await using holder = await openClient(url);
+    await postgres(pool).read("k", NEVER);
+    await holder.query(`BEGIN; LOCK ${TABLE}`);
+    const failed = assertRejects(() => postgres(pool).read("k", NEVER), Error, "terminat");
+    const terminate = "SELECT pg_terminate_backend(pid) FROM pg_locks WHERE NOT granted";
+    await eventually(async () => assertEquals((await holder.query(terminate)).rowCount, 1));
+    await failed;
+    await holder.query("ROLLBACK");
+    assertEquals(await postgres(pool).read("k", NEVER), undefined);
+  },
+
+  async "a replica is refused, with or without the table"(server) {
+    await administer(server.url, "CREATE DATABASE bare");
+    await using pool = openPool(server.url);
+    await postgres(pool).swap("k", undefined, "v", NEVER);
+    await demotePostgres(server);
+    for (const url of [server.url, server.url.replace(/postgres$/u, "bare")]) {
+      for (const open of LIBRARIES) {
+        await using client = await open(url);
+        const witness = postgres(client);
+        for (const call of [() => witness.read("k", NEVER), () => witness.swap("k", "other", "w", NEVER)]) {
+          assertMatch((await assertRejects(call, Error)).message, /replica.*connect the witness to the primary/u);
+        }
+      }
+    }
+  },
+};
+
+await serverTest(["postgres"], "postgres(): on a real server", async (t) => {
+  // Only a synchronous commit reaches the log within this delay.
+  await using server = await startPostgres({ settings: { fsync: "off", wal_writer_delay: "10s" } });
+  await checkClients(server.url, t);
+  for (const [name, check] of Object.entries(CASES)) {
+    await administer(server.url, `DROP TABLE IF EXISTS ${TABLE}`);
+    await t.step(name, () => check(server));
+  }
+});
+
+await serverTest(["postgres", "pgbouncer"], "postgres(): behind PgBouncer in transaction mode", async (t) => {
+  await using server = await startPostgres({ settings: { fsync: "off" } });
+  // No state of a session outlives a transaction.
+  const settings = { default_pool_size: "2", server_round_robin: "1", server_reset_query_always: "1" };
+  await using bouncer = await startPgBouncer(server, { settings });
+  await checkClients(bouncer.url, t);
+});

@@ -1,0 +1,16 @@
+/**
+ * A program that prints what both witnesses warn of when a member begins to use them.
+ *
+ * @module
+ */
+
+import { attachOf } from "../../src/host/attachment.ts";
+import { postgres } from "../../src/witness/postgres.ts";
+import { redis } from "../../src/witness/redis.ts";
+
+const refuse = (): Promise<never> => Promise.reject(new Error("There is no server"));
+const pool = { query: refuse, connect: refuse, totalCount: 0 };
+for (const witness of [postgres(pool), redis({ isOpen: false, eval: refuse })]) {
+  const { signal } = new AbortController();
+  await attachOf(witness)!({ key: "k", place: "", timeout: 1000, signal, warn: console.log, onEnds() {} });
+}

@@ -1,0 +1,174 @@
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { DURABLE_REDIS, freePort, startRedis, startSentinel } from "../../scripts/harness/servers.ts";
+import { until } from "../../scripts/harness/waiting.ts";
+import { checkWitness } from "../../src/testing/check_witness.ts";
+import { redis } from "../../src/witness/redis.ts";
+import {
+  CLUSTER_CLIENTS,
+  connect,
+  io,
+  ioredis6,
+  redis6,
+  REDIS_CLIENTS,
+  SENTINEL_CLIENTS,
+  TUNED_CLIENTS,
+} from "./redis_clients.ts";
+import { abandon, attach, eventually, NEVER, serverTest } from "./support.ts";
+
+async function command(url: string, name: string, ...args: (string | number)[]): Promise<unknown> {
+  await using client = await io(new ioredis6.Redis(url));
+  return await client.call(name, ...args);
+}
+
+async function checkClients(url: string, clients: typeof REDIS_CLIENTS, { step }: Deno.TestContext): Promise<void> {
+  for (const [name, open] of Object.entries(clients)) {
+    await step(name, async () => {
+      await using one = await open(url);
+      await using other = await open(url);
+      await checkWitness(redis(one), { second: redis(other) });
+    });
+  }
+}
+
+await serverTest(["redis"], "redis(): every client keeps the contract", async (t) => {
+  await using server = await startRedis();
+  await checkClients(server.url, { ...REDIS_CLIENTS, ...TUNED_CLIENTS }, t);
+});
+
+await serverTest(["redis"], "redis(): a client of Redis Cluster that reads from replicas keeps it too", async (t) => {
+  const settings = { "cluster-enabled": "yes", "cluster-announce-ip": "127.0.0.1", "repl-diskless-sync-delay": "0" };
+  // By default, the port of the cluster's bus is 10000 higher, among the ephemeral ones.
+  const [bus, otherBus] = [await freePort(), await freePort()];
+  await using primary = await startRedis({ settings: { ...settings, "cluster-port": `${bus}` } });
+  await using replica = await startRedis({ settings: { ...settings, "cluster-port": `${otherBus}` } });
+  await command(primary.url, "CLUSTER", "ADDSLOTSRANGE", 0, 16383);
+  await command(replica.url, "CLUSTER", "MEET", primary.host, primary.port, bus);
+  const id = String(await command(primary.url, "CLUSTER", "MYID"));
+  await eventually(() => command(replica.url, "CLUSTER", "REPLICATE", id));
+  await eventually(async () => {
+    await command(primary.url, "INCR", "traffic");
+    assertMatch(String(await command(primary.url, "CLUSTER", "SLOTS")), new RegExp(`,${replica.port},`));
+    assertMatch(String(await command(replica.url, "CLUSTER", "INFO")), /cluster_state:ok/u);
+  });
+  await checkClients(primary.url, CLUSTER_CLIENTS, t);
+});
+
+await serverTest(
+  ["redis"],
+  "redis(): the key has a namespace after the client's prefix, and never expires",
+  async () => {
+    await using server = await startRedis();
+    await using one = await io(new ioredis6.Redis(server.url, { keyPrefix: "app:" }));
+    await using other = await connect(redis6.createClient({ url: server.url, keyPrefix: "app:" }));
+    const text = "') redis.call('FLUSHALL') --";
+    assert(await redis(one).swap(text, undefined, "", NEVER));
+    assertEquals(await redis(other).swap(text, undefined, text, NEVER), false);
+    assert(await redis(other).swap(text, "", text, NEVER));
+    assertEquals(await command(server.url, "KEYS", "*"), [`app:democracy:${text}`]);
+    assertEquals(await command(server.url, "TTL", `app:democracy:${text}`), -1);
+    assertEquals([await redis(one).read(text, NEVER), redis(one).patient], [text, true]);
+  },
+);
+
+await serverTest(["redis"], "redis(): a client of Sentinel keeps the contract", async (t) => {
+  await using server = await startRedis();
+  await using sentinel = await startSentinel(server);
+  await checkClients(sentinel.url, SENTINEL_CLIENTS, t);
+});
+
+await serverTest(["redis"], "redis(): a replica is refused, also if it is writable or hides INFO", async () => {
+  await using gone = await startRedis();
+  await gone.stop();
+  const replicaof = `${gone.host} ${gone.port}`;
+  const variants: Record<string, string>[] = [{}, { "replica-read-only": "no" }, { "rename-command": "INFO hidden" }];
+  for (const variant of variants) {
+    await using replica = await startRedis({ settings: { replicaof, ...variant } });
+    await using one = await io(new ioredis6.Redis(replica.url, { enableReadyCheck: false }));
+    await using other = await connect(redis6.createClient({ url: replica.url }));
+    for (const witness of [redis(one), redis(other)]) {
+      await assertRejects(() => witness.read("k", NEVER), Error, "is a replica");
+      await assertRejects(() => witness.swap("k", "other", "v", NEVER), Error, "is a replica");
+    }
+  }
+});
+
+await serverTest(["redis"], "redis(): a primary without its min-replicas-to-write is refused", async () => {
+  await using server = await startRedis({ settings: { "min-replicas-to-write": "1" } });
+  await using client = await io(new ioredis6.Redis(server.url));
+  await assertRejects(() => redis(client).read("k", NEVER), Error, "NOREPLICAS");
+});
+
+await serverTest(["redis"], "redis(): a full server still answers reads", async () => {
+  await using server = await startRedis();
+  await using client = await io(new ioredis6.Redis(server.url));
+  await redis(client).swap("k", undefined, "v", NEVER);
+  await client.config("SET", "maxmemory", "1");
+  assertEquals(await redis(client).read("k", NEVER), "v");
+});
+
+await serverTest(["redis"], "redis(): the documented commands suffice, and fewer give an error", async () => {
+  await using server = await startRedis();
+  await command(server.url, "ACL", "SETUSER", "app", "on", ">pw", "~democracy:*", "+eval", "+get", "+set", "+persist");
+  await using client = await connect(redis6.createClient({ url: server.url, username: "app", password: "pw" }));
+  const witness = redis(client);
+  const warnings = await attach(witness);
+  await checkWitness(witness);
+  assertEquals(warnings, []);
+  await command(server.url, "ACL", "SETUSER", "app", "-set");
+  await assertRejects(() => witness.swap("k", undefined, "v", NEVER), Error);
+  await command(server.url, "ACL", "SETUSER", "app", "-eval");
+  await assertRejects(() => witness.read("k", NEVER), Error, "NOPERM");
+});
+
+await serverTest(["redis"], "redis(): warns once of eviction and of missing persistence", async () => {
+  const evicting = { maxmemory: "100mb", "maxmemory-policy": "allkeys-lru" };
+  const cases: [Record<string, string>, string[]][] = [
+    [evicting, ["allkeys-lru", "append-only"]],
+    [{ save: "60 1" }, ["append-only"]],
+    [{ ...DURABLE_REDIS, ...evicting }, ["allkeys-lru"]],
+    [{ ...DURABLE_REDIS, ...evicting, maxmemory: "0" }, []],
+    [{ ...DURABLE_REDIS, ...evicting, "maxmemory-policy": "volatile-lru" }, []],
+  ];
+  for (const [settings, expected] of cases) {
+    await using server = await startRedis({ settings });
+    const client = redis6.createClient({ url: server.url });
+    const witness = redis(client);
+    const warnings = await attach(witness);
+    await assertRejects(() => witness.read("billing", NEVER), Error, "connect() has not been called");
+    await using _ = await connect(client);
+    // Replies come in order, so the check that a read starts has ended before the next read does.
+    for (let read = 0; read < 4; read++) await witness.read("billing", NEVER);
+    assertEquals(warnings.map((warning) => /allkeys-lru|append-only/u.exec(warning)?.[0]), expected);
+  }
+});
+
+await serverTest(["redis"], "redis(): calls that are aborted during an outage are never sent", async ({ step }) => {
+  await using server = await startRedis();
+  for (const [name, open] of Object.entries(REDIS_CLIENTS)) {
+    await step(name, async () => {
+      await using client = await open(server.url);
+      const witness = redis(client);
+      await witness.read("k", NEVER);
+      await server.stop();
+      await until("the client notices", () => "status" in client ? client.status !== "ready" : !client.isReady);
+      for (let call = 0; call < 20; call++) {
+        assertEquals((await abandon((stop) => witness.swap("k", undefined, "late", stop)))?.name, "AbortError");
+      }
+      await server.start();
+      assertEquals(await eventually(() => witness.read("k", NEVER)), undefined);
+    });
+  }
+});
+
+await serverTest(["redis"], "redis(): calls do not pile up on a connection that hangs", async () => {
+  await using server = await startRedis();
+  await using client = await io(new ioredis6.Redis(server.url));
+  await client.ping();
+  const witness = redis(client);
+  const blocked = client.blpop("gate", 0);
+  for (let call = 0; call < 50; call++) assert(await abandon((stop) => witness.read("k", stop)));
+  await command(server.url, "LPUSH", "gate", "open");
+  await blocked;
+  assertMatch(await client.info("commandstats"), /cmdstat_eval:calls=4,/u);
+  assertEquals(await witness.read("k", NEVER), undefined);
+});

@@ -1,0 +1,53 @@
+/**
+ * What the tests of the stores share.
+ *
+ * @module
+ */
+
+import { missingServer } from "../../scripts/harness/servers.ts";
+import { sleep } from "../../scripts/harness/waiting.ts";
+import { attachOf } from "../../src/host/attachment.ts";
+import type { Witness } from "../../src/host/witness.ts";
+
+/** A signal that never aborts. */
+export const NEVER: AbortSignal = new AbortController().signal;
+
+/** Registers a test that needs servers, or skips it with the reason. */
+export async function serverTest(
+  kinds: Parameters<typeof missingServer>,
+  name: string,
+  fn: (t: Deno.TestContext) => Promise<void>,
+): Promise<void> {
+  const why = await missingServer(...kinds);
+  // The drivers close their sockets and timers some time after they say so.
+  const lenient = { sanitizeOps: false, sanitizeResources: false };
+  Deno.test({ name: why === undefined ? name : `${name} (skipped: ${why})`, ignore: !!why, fn, ...lenient });
+}
+
+/** Attaches as a member would, and returns the list to which its warnings are added. */
+export async function attach(witness: Witness, key = "billing"): Promise<string[]> {
+  const warnings: string[] = [];
+  const warn = (message: string): void => void warnings.push(message);
+  await attachOf(witness)!({ key, place: "0123456789abcdef", timeout: 1000, signal: NEVER, warn, onEnds() {} });
+  return warnings;
+}
+
+/** Repeats `attempt` until it resolves. After 30 s, rejects with its last error. */
+export async function eventually<Value>(attempt: () => Promise<Value>): Promise<Value> {
+  for (const end = performance.now() + 30_000;; await sleep(20)) {
+    try {
+      return await attempt();
+    } catch (error) {
+      if (performance.now() > end) throw error;
+    }
+  }
+}
+
+/** Starts a call, and aborts it a moment later. Resolves to its error, or to undefined if it succeeded. */
+export async function abandon(call: (signal: AbortSignal) => Promise<unknown>): Promise<Error | undefined> {
+  const stop = new AbortController();
+  const outcome = call(stop.signal).then(() => undefined, (error: Error) => error);
+  await sleep(1);
+  stop.abort();
+  return await outcome;
+}
