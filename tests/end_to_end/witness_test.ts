@@ -1,9 +1,10 @@
 /** Members with a witness in real workers and processes. */
 
-import { assertEquals, assertMatch } from "@std/assert";
+import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { Democracy } from "../../mod.ts";
 import { capture, NPM_IMPORTS, ROOT } from "../../scripts/harness/process.ts";
 import { until } from "../../scripts/harness/waiting.ts";
+import { withAttach } from "../../src/host/attachment.ts";
 
 Deno.test("members find each other through the record, and the last one leads alone", async () => {
   let text;
@@ -18,6 +19,28 @@ Deno.test("members find each other through the record, and the last one leads al
   await first.close();
   await until("the second leads alone", () => second.isLeader() && second.quorum().needed === 1);
   assertEquals(JSON.parse(text).sets.at(-1).voters.map(({ address }) => address), [second.source]);
+});
+
+Deno.test("a member waits for its witness to attach it, and only a word before its start shows that it is alone", async () => {
+  const join = (attach) => {
+    let text;
+    const store = { read: () => text, swap: (_, expected, next) => text === expected && (text = next) === next };
+    const timing = { timeout: 600_000, interval: 100, broadcast: false };
+    return new Democracy({ cluster: "billing", source: "127.0.0.1:0", witness: withAttach(store, attach), ...timing });
+  };
+  const alone = { ended: [], gone: [], isAlone: true };
+  let attachment;
+  await using late = join((given) => Promise.resolve(attachment = given));
+  await late.ready;
+  attachment.onEnds(alone);
+  await using first = join(({ onEnds }) => Promise.resolve(onEnds(alone)));
+  await until("the first leads", () => first.isLeader());
+  await until("the late one has read", () => late.quorum().witness.waitsFor === "founding");
+  assertEquals([late.isLeader(), attachment.signal.aborted], [false, false]);
+  await late.close();
+  assertEquals(attachment.signal.aborted, true);
+  await using refused = join(() => Promise.reject(new RangeError("not here")));
+  await assertRejects(() => refused.ready, RangeError, "not here");
 });
 
 Deno.test("a voter records its end on close() and on signals, and warns if it exits without", async () => {

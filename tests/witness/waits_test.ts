@@ -66,3 +66,13 @@ Deno.test("a member that heard of the record before it read it replaces a leader
   await scene.kill([leader]);
   await scene.until(scene.leader, 1.5 * TIMEOUT);
 });
+
+Deno.test("a witness that can lose its record makes a member patient, which names the option that skips the wait", async () => {
+  for (const patient of [undefined, false]) {
+    await using scene = fleet({ discovery: false, patient });
+    scene.start({ witness: { ...scene.through(() => true), patient: true } });
+    await scene.until(scene.leader);
+    assertEquals(scene.vacancy() > 120_000, patient === undefined);
+    assertEquals(scene.warnings.some((text) => text.includes('"patient": false skips')), patient === undefined);
+  }
+});

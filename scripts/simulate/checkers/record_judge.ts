@@ -35,6 +35,11 @@ export class RecordJudge<MemberState> {
     this.#leases.delete(machine);
   }
 
+  /** The host will prove an end. Those that it tells may not know that process's terms. */
+  proved(time: number): void {
+    this.#ledger.mayForget(time);
+  }
+
   /** Checks a lease that has just been counted. */
   counted(machine: Machine<MemberState>, lease: Lease, time: number): void {
     const counted = { lease, record: machine.record! };

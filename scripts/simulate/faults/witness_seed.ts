@@ -6,7 +6,13 @@
 
 import { BOUNDS } from "../../../src/base/limits.ts";
 import { Random } from "../world/random.ts";
-import { FIRST_SEED_WITH_WITNESS, type Mood, PROMPT_SERVICE, type WitnessPlan } from "../world/witness_plan.ts";
+import {
+  FIRST_SEED_WITH_PROOFS,
+  FIRST_SEED_WITH_WITNESS,
+  type Mood,
+  PROMPT_SERVICE,
+  type WitnessPlan,
+} from "../world/witness_plan.ts";
 import type { WorldPlan } from "../world/world_plan.ts";
 
 /** Returns the witness for a cluster of at most that many machines, or undefined if the seed has none. */
@@ -32,6 +38,7 @@ export function witnessOf(
     service: { ...PROMPT_SERVICE, usual: interval / 10 },
     erases,
     mood: seed % 2 === 0 ? undefined : moodOf(random, erases),
+    ...seed >= FIRST_SEED_WITH_PROOFS && { hasPlaces: false, proofDelay: random.pick([0.01, 0.5, 3]) * timeout },
   };
 }
 

@@ -80,9 +80,10 @@ export class Enrolment {
 
   #witnessConfigOf(address: string, random: Random): Partial<MemberConfig> {
     if (this.#plan.witness === undefined) return {};
-    const { timeouts, outages, founding, hasPlaces, sealed } = this.#plan.witness;
+    const { timeouts, outages, founding, hasPlaces, proofDelay, sealed } = this.#plan.witness;
     const place = hasPlaces ? `pod ${this.#pods.get(address) ?? 0} at ${address}` : undefined;
-    return { timeout: random.pick(timeouts), sealed, witness: { ...random.pick(outages), founding, place } };
+    const ownPlace = proofDelay === undefined ? undefined : random.boot();
+    return { timeout: random.pick(timeouts), sealed, witness: { ...random.pick(outages), founding, place, ownPlace } };
   }
 
   /** Returns a member's peer list. */

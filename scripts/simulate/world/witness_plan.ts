@@ -9,6 +9,9 @@ import type { WitnessConfig } from "../../../src/core/input.ts";
 /** Seeds and walks have a witness from this number on. */
 export const FIRST_SEED_WITH_WITNESS = 2_000_000;
 
+/** From this one on, the host proves ends too. */
+export const FIRST_SEED_WITH_PROOFS = 3_000_000;
+
 /** How requests and answers travel. */
 export interface Service {
   /** The share of requests that is lost, and the share of answers. */
@@ -43,6 +46,8 @@ export interface WitnessPlan {
   readonly founding: WitnessConfig["founding"];
   /** Whether a restart in the same pod proves the end of the earlier process. */
   readonly hasPlaces: boolean;
+  /** Present if the host proves the end of every process instead: the longest time that a proof takes. */
+  readonly proofDelay?: number;
   /** Whether members have a secret. Without one they trust only those that discovery lists. */
   readonly sealed: boolean;
   /** The longest time that discovery takes to tell a member of a change. */

@@ -17,6 +17,7 @@ import { Enrolment } from "./enrolment.ts";
 import { Failure } from "../checkers/failure.ts";
 import { quorumOf } from "../../../src/core/voters/voter_set.ts";
 import { Judge } from "../checkers/judge.ts";
+import { HostProofs } from "./host_proofs.ts";
 import { Machine, type Outgoing, type Packet } from "./machine.ts";
 import { Network } from "./network.ts";
 import { Random } from "./random.ts";
@@ -53,6 +54,7 @@ export class World<MemberState> {
   steps = 0;
   #random: Random;
   readonly #alarms: Alarms<MemberState>;
+  readonly #proofs: HostProofs<MemberState> | undefined;
   readonly enrolment: Enrolment;
   #byAddress = new Map<string, Machine<MemberState>>();
 
@@ -75,6 +77,8 @@ export class World<MemberState> {
       spectator.line?.(this.now, "witness", `stores ${describeRecord(next)}`);
       this.judge.records!.stored(before, next, this.now);
     });
+    const delay = plan.witness?.proofDelay;
+    if (delay !== undefined) this.#proofs = new HostProofs(plan.seed, delay, this.timeline, this.#receive.bind(this));
     const nameOf = (index: number): string => this.machines[index]?.plan.name ?? "";
     const { linked } = spectator;
     if (linked) this.network.onLink = (from, to, cut) => linked(nameOf(from), nameOf(to), cut, this.now);
@@ -115,11 +119,13 @@ export class World<MemberState> {
   start(machine: Machine<MemberState>): void {
     const { plan } = machine;
     if (machine.alive || this.enrolment.isRemoved(plan)) return;
-    machine.start(this.now, this.enrolment.configOf(plan, this.#random, this.disks?.mount(machine.index)));
+    const config = this.enrolment.configOf(plan, this.#random, this.disks?.mount(machine.index));
+    machine.start(this.now, config);
     machine.settlesAt = this.now + slowly(this.plan, this.plan.timeout);
     machine.list = this.enrolment.list;
     this.spectator.line?.(this.now, plan.name, "starts");
     this.judge.started(machine, this.now);
+    this.#proofs?.started(machine, config);
     this.#handle(machine, this.enrolment.peersOf(plan));
     const { base } = this.plan;
     if (base !== undefined && machine.phase === "running") this.#handle(machine, { kind: "advance-term", term: base });
@@ -139,9 +145,15 @@ export class World<MemberState> {
     if (!machine.alive) return;
     this.fault("crash", machine.plan.name, "crashes");
     if (machine.phase === "suspended") machine.clock.resume(this.now);
+    this.#stop(machine);
+    this.#notice(machine);
+  }
+
+  #stop(machine: Machine<MemberState>): void {
     machine.stop();
     this.judge.stopped(machine);
-    this.#notice(machine);
+    if (this.#proofs !== undefined) this.judge.records!.proved(this.now);
+    this.#proofs?.stopped(machine);
   }
 
   /** Delivers an application command, such as close. */
@@ -334,10 +346,7 @@ export class World<MemberState> {
     if (effect.kind === "witness") return this.#ask(machine, effect);
     machine.show(effect);
     this.judge.effect(machine, effect, this.now);
-    if (effect.kind === "closed") {
-      machine.stop();
-      this.judge.stopped(machine);
-    }
+    if (effect.kind === "closed") this.#stop(machine);
   }
 
   #ask(machine: Machine<MemberState>, { ticket, swap }: Extract<Effect, { kind: "witness" }>): void {

@@ -29,8 +29,10 @@ export function considerAsking(self: WitnessState): number {
   if (draft === undefined && now >= self.writesFrom) self.failedWrites = 0;
   self.dueSince = draft && (self.dueSince ?? now);
   const writesAt = self.dueSince === undefined ? Infinity : self.dueSince + waitToWrite(self);
-  if (draft !== undefined && now >= writesAt) ask(self, draft(writerOf(self)));
-  else if (isFree && isReadDue(self)) ask(self);
+  // Members that are cut off cannot take turns, but a read shows whether another has written.
+  const readsFirst = self.recorded.isCutOff && self.answeredAt < (self.dueSince ?? -Infinity);
+  if (draft !== undefined && now >= writesAt && !readsFirst) ask(self, draft(writerOf(self)));
+  else if (isFree && (readsFirst || isReadDue(self))) ask(self);
   return Math.min(writesAt, now < self.busyUntil ? self.busyUntil : Infinity);
 }
 

@@ -44,7 +44,11 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
     self.current = keyOf(currentOf(record));
     self.currentSince = self.choosesAt = now;
     self.betterSince = undefined;
-  } else if (isTendedAfar(self, record)) setCutOff(recorded, true);
+  } else if (isTendedAfar(self, record)) {
+    setCutOff(recorded, true);
+    // A notice may have come and gone between two reads.
+    self.noticeAt = now;
+  }
   const { set, role } = voters;
   followRecord(voters, boot);
   followVoters(membership, set, role);

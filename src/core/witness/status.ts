@@ -95,7 +95,7 @@ function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?:
   const blocking = record.sets.filter((set) => !reachesAll(self, [set]));
   const until = Math.max(...blocking.map((set) => lapsesAt(recorded, set)));
   // Running voters remove a notice after their next read.
-  const isOver = record.notice ? now - recorded.baseAt > 2 * periodOf(self) : Number.isFinite(until);
+  const isOver = record.notice ? self.readAt - recorded.baseAt > 2 * periodOf(self) : Number.isFinite(until);
   if (recorded.isCutOff && !isOver && self.unanswered <= 1) {
     const silent = blocking.flatMap(({ voters }) => voters).filter((voter) => !reaches(self, voter));
     return [{ reason: "unreachable", addresses: [...new Set(silent.map(({ address }) => address))] }];

@@ -10,7 +10,7 @@ import { runSeed } from "../../../scripts/simulate/run_seed.ts";
 import { isCrowd } from "../../../scripts/simulate/faults/seed_plan.ts";
 import { seedsFrom } from "../../../scripts/simulate/sweep.ts";
 import * as core from "../../../src/core/step.ts";
-import { playScene, SCENES } from "../witness/scenes.ts";
+import { playScene, type Scene, SCENES } from "../witness/scenes.ts";
 
 /** Where to look for a failure. */
 export interface Search {
@@ -36,8 +36,9 @@ export interface Finding {
 function search({ first = [], count = 0, scene, only, check }: Search): Finding | null {
   if (scene !== undefined) {
     // The earlier checks would keep the scene from getting as far as two leaders.
-    const checks = { checksInvariants: check === "invariant", witness: { checksLemma: check === "dropped-set" } };
-    const failure = playScene({ ...SCENES[scene], ...checks });
+    const setting: Scene = SCENES[scene];
+    const witness = { ...setting.witness, checksLemma: check === "dropped-set" };
+    const failure = playScene({ ...setting, checksInvariants: check === "invariant", witness });
     return failure === undefined ? null : { seed: 0, check: failure.check, text: failure.message };
   }
   const runs = { walks: [runWalk], seeds: [runSeed], crowds: [runSeed], all: [runWalk, runSeed] }[only ?? "all"];

@@ -174,6 +174,19 @@ export const WITNESS: readonly Weakening[] = [
     scene: "a notice on sets with different outages",
   },
   {
+    bug: "voters that are gone need no wait although other members run",
+    changes: [{ of: "takeEnds", instead: "(real, self, ends) => real(self, { ...ends, isAlone: true })" }],
+    scene: "a leader whose only voter is gone",
+  },
+  {
+    bug: "a member that started alone waits for no voter that has gone since",
+    changes: [{
+      of: "takeEnds",
+      instead: "(real, self, ends) => real(self, { ...ends, isAlone: ends.isAlone || !!self.recorded.predecessors })",
+    }],
+    scene: "a member that started alone, and the voters after it",
+  },
+  {
     bug: "a lead moves to a lease that only kept its deadline",
     changes: [{
       of: "moveLead",

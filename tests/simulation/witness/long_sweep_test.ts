@@ -1,7 +1,10 @@
+import { FIRST_SEED_WITH_PROOFS } from "../../../scripts/simulate/world/witness_plan.ts";
 import { testFleet, testSweep } from "./parts.ts";
 
 for (let part = 0; part < 4; part++) {
   testSweep("seeds", 8 + 50 * part, 50);
   testSweep("walks", 20 + 200 * part, 200);
 }
+testSweep("seeds", 0, 50, FIRST_SEED_WITH_PROOFS);
+testSweep("walks", 20, 200, FIRST_SEED_WITH_PROOFS);
 testFleet(20);

@@ -17,9 +17,9 @@ import * as core from "../../../src/core/step.ts";
 const RUNS_FOR_A_MEDIAN = 5;
 const FAULTS = ["new pod", "deleted pod", "crash", "close", "offline", "slow witness", "lag", "erase", "stored"];
 
-/** Registers a test of `count` seeds or walks. It skips the first `from`. */
-export function testSweep(kind: "seeds" | "walks", from: number, count: number): void {
-  const first = FIRST_SEED_WITH_WITNESS + from;
+/** Registers a test of `count` seeds or walks. It skips the first `from` after `base`. */
+export function testSweep(kind: "seeds" | "walks", from: number, count: number, base = FIRST_SEED_WITH_WITNESS): void {
+  const first = base + from;
   Deno.test(`every promise holds with a witness in ${kind} ${first} to ${first + count - 1}`, () => {
     const totals = noTotals();
     for (const seed of seedsFrom(first, count)) {

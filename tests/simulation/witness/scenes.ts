@@ -8,6 +8,8 @@
 import { Failure } from "../../../scripts/simulate/checkers/failure.ts";
 import { EPOCH } from "../../../scripts/simulate/world/machine.ts";
 import type { Effect } from "../../../src/core/effect.ts";
+import { found } from "../../../src/core/voters/rewrite.ts";
+import { writerOf } from "../../../src/core/witness/policy.ts";
 import { type Member, OUTAGE, type Setting, Stage, TIMEOUT } from "./stage.ts";
 
 /** A scene and its setting. */
@@ -36,6 +38,22 @@ function moveOn(stage: Stage, timeout: number): void {
   stage.append(b, [b]);
   stage.usurp(b);
   stage.takesOver(b);
+}
+
+/** `a` leads on the vote of `b` alone, and `c` learns that `b` is gone. */
+function outliveVoter(stage: Stage): void {
+  const { a, b, c, world } = stage;
+  world.separate([c]);
+  stage.run(2 * TIMEOUT);
+  stage.write(b, (self) => found(self.recorded, stage.setOf(self, [b]), writerOf(self)));
+  stage.until("a leads", () => a.believes(world.now));
+  stage.run(300);
+  const gone = [stage.register.record!.sets[0]!.voters[0]!.place];
+  stage.exile(a);
+  world.crash(b);
+  world.command(c, { kind: "ends", ended: [], gone, isAlone: false });
+  stage.usurp(c);
+  stage.takesOver(c);
 }
 
 function slowDown({ world }: Stage, from: Member, to: Member, ms: number): void {
@@ -216,6 +234,22 @@ export const SCENES = {
       world.crash(b);
       world.start(b);
       stage.run(2 * TIMEOUT);
+    },
+  },
+  "a leader whose only voter is gone": {
+    machines: [{}, { eligible: false }],
+    witness: { hasPlaces: false, proofDelay: 1e9 },
+    play: outliveVoter,
+  },
+  "a member that started alone, and the voters after it": {
+    machines: [{}, { eligible: false }],
+    witness: { hasPlaces: false, proofDelay: 1e9 },
+    play(stage) {
+      const { a, b, c, world } = stage;
+      for (const member of [a, b, c]) world.crash(member);
+      for (const member of [c, a, b]) world.start(member);
+      stage.run(200);
+      outliveVoter(stage);
     },
   },
   "a voter that closes": {

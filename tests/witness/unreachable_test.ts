@@ -1,0 +1,72 @@
+/** Instances that reach the witness but not each other, as on Cloud Run or behind a closed port. */
+
+import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
+import { fleet } from "./fleet.ts";
+
+const INSTANCES = 20;
+
+/** The instances start one after another, so that they read at different moments. */
+async function apart(size, seed, options) {
+  const scene = fleet({ seed, discovery: false, loss: 1, ...options });
+  const swaps = { count: 0 };
+  const witness = scene.through((call) => (swaps.count += call === "swap", true));
+  for (let started = 0; started < size; started++) {
+    scene.start({ witness });
+    await scene.run(137 * seed % 900);
+  }
+  await scene.until(scene.leader);
+  await scene.run(30_000 + 1900 * seed);
+  scene.vacancy();
+  return Object.assign(scene, { swaps });
+}
+
+Deno.test(`one of ${INSTANCES} instances that cannot reach each other leads, with less than a write a second`, async () => {
+  await using scene = await apart(INSTANCES, 1);
+  const leader = scene.leader();
+  scene.swaps.count = 0;
+  await scene.run(120_000);
+  assertEquals([scene.vacancy(), scene.leader()], [0, leader]);
+  assertLess(scene.swaps.count, 120);
+});
+
+for (const [size, seeds] of [[2, 8], [INSTANCES, 2]]) {
+  for (const [how, bound] of [["kill", 35_000], ["close", 5000]]) {
+    Deno.test(`after a ${how}, another of ${size} that cannot reach each other leads within ${bound} ms`, async () => {
+      for (let seed = 1; seed <= seeds; seed++) {
+        await using scene = await apart(size, seed);
+        await scene[how]([scene.leader()]);
+        await scene.until(scene.leader);
+        assertLessOrEqual(scene.vacancy(), bound, `seed ${seed}`);
+      }
+    });
+  }
+}
+
+Deno.test("an instance that cannot reach the leader says so once, is ready, and joins when the port opens", async () => {
+  await using scene = await apart(2, 1);
+  const [leader, [other]] = [scene.leader(), scene.followers()];
+  const { length } = scene.warnings;
+  for (let second = 0; second < 60; second++) {
+    await scene.run(1000);
+    assertEquals(other.quorum().witness.waitsFor, "unreachable");
+  }
+  assertEquals(scene.warnings.length, length);
+  assertMatch(scene.warnings.at(-1), new RegExp(`cannot reach the voters.*${leader.source}.*Open the members' UDP`));
+  assert(other.isReady());
+  scene.network.set({ loss: 0 });
+  await scene.run(5000);
+  assertEquals([other.leader().id, other.quorum().witness.waitsFor, await scene.sizes()], [leader.id, null, [2]]);
+});
+
+Deno.test("when the leader that it could not reach dies, an instance says how long it waits", async () => {
+  await using scene = await apart(2, 1);
+  const [other] = scene.followers();
+  await scene.kill([scene.leader()]);
+  await scene.until(() => other.quorum().witness.waitsFor === "notice", 25_000);
+});
+
+Deno.test("a listed member that cannot reach the voters is not ready, so that a rollout stops", async () => {
+  await using scene = await apart(2, 1, { discovery: true, patient: false });
+  const [other] = scene.followers();
+  assertEquals([other.quorum().witness.waitsFor, other.isReady()], ["unreachable", false]);
+});
