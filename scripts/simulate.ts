@@ -28,7 +28,7 @@ Simulates clusters with random faults in virtual time. Exits with 1 if a promise
 
   --seeds N     number of seeds to run (500)
   --from S      first seed (0); from 1000000 on, members keep their votes on disk, and from 2000000 on they
-                have a witness instead
+                have a witness instead; from 3000000 on, the host also proves their ends
   --workers W   number of threads (1)
   --explore     runs short walks that target rare cases
   --seed S      replays one seed and prints its trace

@@ -44,23 +44,23 @@ export async function docBlock(language: string, beginning: string): Promise<str
 
 /** The README's first example with only its addresses replaced. */
 export interface FirstSteps {
-  /** The source of `invoices.mjs`. */
+  /** The source of `voter.mjs`. */
   readonly program: string;
-  /** The argument to `node invoices.mjs` in each terminal. */
+  /** The argument to `node voter.mjs` in each terminal. */
   readonly args: readonly string[];
 }
 
-/** Returns the README's first program and its arguments. */
+/** Returns the program for three fixed voters, and its arguments. */
 export async function firstSteps(addresses: readonly string[]): Promise<FirstSteps> {
   const text = await docBlock(
     "ts",
     'import process from "node:process";\nimport { setTimeout as sleep } from "node:timers/promises";',
   );
-  const commands = (await docBlock("sh", "node invoices.mjs")).trimEnd().split("\n");
+  const commands = (await docBlock("sh", "node voter.mjs")).trimEnd().split("\n");
   const peers = /^ {2}peers: (\[.*\]),/m.exec(text)?.[1];
   if (peers === undefined) throw new Error(`The first program names no peers:\n${text}`);
   const shown: string[] = JSON.parse(peers);
-  const args = commands.map((command) => command.replace("node invoices.mjs ", ""));
+  const args = commands.map((command) => command.replace("node voter.mjs ", ""));
   if (String(args) !== String(shown)) throw new Error(`The commands are for ${args}, and the peers are ${shown}`);
   if (shown.length !== addresses.length) throw new Error(`Not ${addresses.length} peers: ${peers}`);
   return { program: text.replace(peers, JSON.stringify(addresses)), args: addresses };

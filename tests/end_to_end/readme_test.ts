@@ -1,14 +1,18 @@
 import { assert, assertEquals, assertGreater, assertMatch } from "@std/assert";
 import { fileURLToPath } from "node:url";
-import { firstSteps } from "../doc_pages.ts";
+import { docBlock, firstSteps } from "../doc_pages.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { freeAddresses } from "../../scripts/harness/addresses.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 
 const IMPORT_MAP = fileURLToPath(new URL("../npm_only.import_map.json", import.meta.url));
+/** The programs get another home directory, but keep Deno's cache. */
+const { denoDir: DENO_DIR } = JSON.parse(
+  new TextDecoder().decode(new Deno.Command(Deno.execPath(), { args: ["info", "--json"] }).outputSync().stdout),
+);
 
 /**
- * Runs the README's first program in a separate process, with the documented permissions for local sources.
+ * Runs a documented program in a separate process, with the documented permissions for local sources.
  */
 class Program {
   stdout = "";
@@ -17,11 +21,11 @@ class Program {
   readonly #child: Deno.ChildProcess;
   #gone = false;
 
-  constructor(file: string, address: string) {
-    const permissions = ["--no-prompt", "--allow-net", "--allow-read"];
+  constructor(file: string, address: string, home?: string) {
+    const permissions = home === undefined ? ["--no-prompt", "--allow-net", "--allow-read"] : ["-A"];
     this.#child = new Deno.Command(Deno.execPath(), {
       args: ["run", ...permissions, "--quiet", "--no-check", "--import-map", IMPORT_MAP, file, address],
-      env: { NO_COLOR: "1" },
+      env: { NO_COLOR: "1", ...home && { HOME: home, DENO_DIR } },
       stdin: "null",
       stdout: "piped",
       stderr: "piped",
@@ -62,8 +66,8 @@ async function withPrograms(
   const programs: Program[] = [];
   try {
     const { program, args } = await firstSteps(addresses);
-    await Deno.writeTextFile(`${folder}/invoices.mjs`, program);
-    for (const address of args) programs.push(new Program(`${folder}/invoices.mjs`, address));
+    await Deno.writeTextFile(`${folder}/voter.mjs`, program);
+    for (const address of args) programs.push(new Program(`${folder}/voter.mjs`, address));
     await test(programs, addresses, folder);
   } finally {
     await Promise.all(programs.map((program) => program.kill()));
@@ -71,7 +75,37 @@ async function withPrograms(
   }
 }
 
-Deno.test("the README's first program runs as written: one of three works, then another", async () => {
+Deno.test("the README's first program runs as written: the first of three works, and then each of the others", async () => {
+  using folder = temporaryFolder();
+  const file = `${folder.cwd}/invoices.mjs`;
+  await Deno.writeTextFile(
+    file,
+    await docBlock(
+      "ts",
+      'import { setTimeout as sleep } from "node:timers/promises";\nimport { Democracy } from "@polis/democracy";\nimport { local }',
+    ),
+  );
+  const programs = [new Program(file, "", folder.cwd)];
+  try {
+    await until("the first works alone", () => programs[0]!.tokens.length > 0, 60_000);
+    programs.push(new Program(file, "", folder.cwd), new Program(file, "", folder.cwd));
+    await until("all have started", () => programs.every(({ stdout }) => stdout.startsWith("I am here")), 60_000);
+    let token = 0;
+    for (const rest = new Set(programs); rest.size > 0;) {
+      const working = (): Program | undefined => [...rest].find(({ tokens }) => tokens.at(-1)! > token);
+      await until(`one of ${rest.size} works`, () => working() !== undefined, 60_000);
+      const leader = working()!;
+      await leader.kill();
+      rest.delete(leader);
+      token = leader.tokens.at(-1)!;
+      assertEquals(programs.filter(({ tokens }) => tokens.includes(token)), [leader]);
+    }
+  } finally {
+    await Promise.all(programs.map((program) => program.kill()));
+  }
+});
+
+Deno.test("the program for three voters runs as written: one of three works, then another", async () => {
   await withPrograms(async (programs, addresses) => {
     const working = (others: readonly Program[]): Program[] => others.filter(({ tokens }) => tokens.length >= 2);
     await until("one of the three has sent two invoices", () => working(programs).length > 0, 60_000);
@@ -114,10 +148,10 @@ Deno.test("the README's first program runs as written: one of three works, then 
   });
 });
 
-Deno.test("the README's first program exits with an error if its address is in use", async () => {
+Deno.test("the program for three voters exits with an error if its address is in use", async () => {
   await withPrograms(async (programs, addresses, folder) => {
     await until("one of the three works", () => programs.some(({ tokens }) => tokens.length > 0), 60_000);
-    const second = new Program(`${folder}/invoices.mjs`, addresses[0] ?? "");
+    const second = new Program(`${folder}/voter.mjs`, addresses[0] ?? "");
     const { code } = await second.ended;
     assertEquals([code, second.stdout], [1, ""], second.stderr);
     assertEquals(second.stderr.match(/^democracy: .*/gm), null, "only the runtime should print the error");

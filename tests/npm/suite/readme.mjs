@@ -2,27 +2,20 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFile, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { it } from "node:test";
 import { fileURLToPath } from "node:url";
-import { freeAddresses, until } from "./support.mjs";
+import { until } from "./support.mjs";
 
 const README = new URL("./node_modules/@polis/democracy/README.md", import.meta.url);
-
-/** Returns the first code block with only its peer addresses replaced. */
-async function firstProgram(addresses) {
-  const [, text] = /^```ts ignore\n(.*?)^```$/msu.exec(await readFile(README, "utf8"));
-  const own = text.replace(/^ {2}peers: \[.*\],/m, `  peers: ${JSON.stringify(addresses)},`);
-  for (const address of addresses) assert.ok(own.includes(address), `${address} is not in the program:\n${own}`);
-  return own;
-}
 
 class Program {
   stdout = "";
   stderr = "";
 
-  constructor(file, address) {
-    this.child = spawn(process.execPath, [file, address], { stdio: ["ignore", "pipe", "pipe"] });
+  constructor(file, HOME) {
+    this.child = spawn(process.execPath, [file], { env: { ...process.env, HOME }, stdio: ["ignore", "pipe", "pipe"] });
     this.child.stdout.on("data", (chunk) => this.stdout += chunk);
     this.child.stderr.on("data", (chunk) => this.stderr += chunk);
     this.ended = once(this.child, "close");
@@ -42,12 +35,12 @@ class Program {
 }
 
 it("the README's first program: one of three works, and another after it", async () => {
-  const addresses = await freeAddresses(3);
+  const home = await mkdtemp(`${tmpdir()}/democracy-`);
   const programs = [];
   try {
     const file = fileURLToPath(new URL("./invoices.mjs", import.meta.url));
-    await writeFile(file, await firstProgram(addresses));
-    for (const address of addresses) programs.push(new Program(file, address));
+    await writeFile(file, /^```ts ignore\n(.*?)^```$/msu.exec(await readFile(README, "utf8"))[1]);
+    while (programs.length < 3) programs.push(new Program(file, home));
     const first = await until(() => programs.find(({ tokens }) => tokens.length >= 2), "one of the three to work");
     const token = first.tokens.at(-1);
     const rest = programs.filter((program) => program !== first);
@@ -55,9 +48,12 @@ it("the README's first program: one of three works, and another after it", async
     await first.kill();
     const before = Math.max(...programs.flatMap(({ tokens }) => tokens));
     await until(() => rest.find(({ tokens }) => tokens.filter((each) => each > before).length >= 2), "another to work");
-    // On a busy machine a member may respond late and log a warning about it.
-    for (const { stderr } of rest) assert.equal(stderr.replaceAll(/^democracy: Peers reported .*\n/gm, ""), "");
+    // On a busy machine a member may respond late and log a warning about it. The tests may run in a container.
+    for (const { stderr } of rest) {
+      assert.equal(stderr.replaceAll(/^democracy: (Peers reported|local\(\) runs in a container).*\n/gm, ""), "");
+    }
   } finally {
     await Promise.all(programs.map((program) => program.kill()));
+    await rm(home, { recursive: true });
   }
 });
