@@ -7,8 +7,8 @@
 import { onAbort } from "../base/abort.ts";
 import { LIMITS } from "../base/limits.ts";
 
-/** The number of aborted calls that a client may hold before further calls are refused. */
-const MOST_ABANDONED = 4;
+/** A call is overdue after this many ms, or once it is aborted. With that many overdue, further calls are refused. */
+const OVERDUE = { after: 1000, most: 4 };
 
 /**
  * The calls to one client. Most clients cannot take a command back, so an aborted one stays in their queue until the
@@ -17,7 +17,8 @@ const MOST_ABANDONED = 4;
 export class Calls {
   readonly #store: string;
   readonly #now: () => number;
-  readonly #abandoned = new Set<Promise<unknown>>();
+  /** The unanswered calls, and from when each is overdue. */
+  readonly #open = new Map<Promise<unknown>, number>();
   #lastStart = 0;
 
   constructor(store: string, now: () => number = () => performance.now()) {
@@ -31,24 +32,29 @@ export class Calls {
       signal.throwIfAborted();
       this.#admit();
       const running = call();
+      this.#open.set(running, this.#now() + OVERDUE.after);
       const stopWatching = onAbort(signal, () => {
-        this.#abandoned.add(running);
+        this.#open.set(running, -Infinity);
         reject(signal.reason);
       });
       running.finally(() => {
         stopWatching();
-        this.#abandoned.delete(running);
+        this.#open.delete(running);
       }).then((value) => {
-        this.#abandoned.clear();
+        for (const lost of this.#overdue()) this.#open.delete(lost);
         resolve(value);
       }, reject);
     });
   }
 
+  #overdue(): Promise<unknown>[] {
+    return [...this.#open].filter(([, from]) => from <= this.#now()).map(([call]) => call);
+  }
+
   /** A client can also lose a call for good, so further ones get through at doubling intervals. */
   #admit(): void {
-    const { size } = this.#abandoned;
-    const pause = size < MOST_ABANDONED ? 0 : LIMITS.witnessPatience * 2 ** (size - MOST_ABANDONED + 1);
+    const size = this.#overdue().length;
+    const pause = size < OVERDUE.most ? 0 : LIMITS.witnessPatience * 2 ** (size - OVERDUE.most + 1);
     if (this.#now() - this.#lastStart < pause) {
       throw new Error(
         `${this.#store} has not answered ${size} earlier calls: it is unreachable, or all connections are busy`,

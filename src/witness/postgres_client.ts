@@ -9,7 +9,12 @@ import { clientError, hasMethods, replyText } from "./clients.ts";
 
 /** What {@linkcode PostgresClient} needs of a `Pool` or `Client` of the package `pg`. */
 export interface PgClient {
-  /** Runs a statement. */
+  /**
+   * Runs a statement.
+   *
+   * @param config The statement and its parameters.
+   * @returns The result.
+   */
   query(config: { text: string; values: string[] }): Promise<unknown>;
   /** Connects, or takes a connection from the pool. */
   connect(): Promise<unknown>;
@@ -17,7 +22,13 @@ export interface PgClient {
 
 /** What {@linkcode PostgresClient} needs of an instance of the package `postgres`. */
 export interface PostgresJsClient {
-  /** Runs a statement. */
+  /**
+   * Runs a statement without preparing it.
+   *
+   * @param text The statement.
+   * @param values Its parameters.
+   * @returns The pending query.
+   */
   unsafe(text: string, values: string[]): { raw(): PromiseLike<unknown> };
   /** Never called. The `sql` of a transaction lacks it. */
   end(): Promise<void>;

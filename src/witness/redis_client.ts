@@ -11,7 +11,14 @@ import { clientError, hasMethods, replyText } from "./clients.ts";
 export interface IoredisClient {
   /** The state of the connection. */
   readonly status: string;
-  /** Runs a script. */
+  /**
+   * Runs a script.
+   *
+   * @param script The Lua source.
+   * @param keyCount The number of keys.
+   * @param keysAndValues The keys, and then the other arguments.
+   * @returns The reply.
+   */
   eval(script: string, keyCount: number, ...keysAndValues: string[]): Promise<unknown>;
 }
 
@@ -21,7 +28,13 @@ export interface NodeRedisClient {
   readonly isOpen: boolean;
   /** Whether commands can be sent. */
   readonly isReady?: boolean;
-  /** Runs a script. */
+  /**
+   * Runs a script.
+   *
+   * @param script The Lua source.
+   * @param options The keys and the other arguments.
+   * @returns The reply.
+   */
   eval(script: string, options: { keys: string[]; arguments: string[] }): Promise<unknown>;
 }
 

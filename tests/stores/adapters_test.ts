@@ -31,6 +31,18 @@ Deno.test("stores: a client that loses calls gets ever fewer, and all again once
   for (const value of [1, 2]) assertEquals(await calls.run(NEVER, () => Promise.resolve(value)), value);
 });
 
+Deno.test("stores: calls may overlap, but four overdue ones stop the next", async () => {
+  let now = 0;
+  const calls = new Calls("Postgres", () => now);
+  const answer = Promise.withResolvers<string>();
+  const burst = Array.from({ length: 10 }, () => calls.run(NEVER, async () => await answer.promise));
+  now = 1000;
+  await assertRejects(() => calls.run(NEVER, () => answer.promise), Error, "has not answered 10 earlier calls");
+  answer.resolve("late");
+  assertEquals(await Promise.all(burst), Array(10).fill("late"));
+  assertEquals(await calls.run(NEVER, () => answer.promise), "late");
+});
+
 Deno.test("stores: a call whose signal has aborted is not started", async () => {
   let started = 0;
   const call = () => Promise.resolve(++started);
