@@ -1,0 +1,3 @@
+import { registerScenes } from "./stores/scenes.ts";
+
+await registerScenes(true);
