@@ -122,7 +122,7 @@ const CASES: Record<string, (server: Server) => Promise<void>> = {
   },
 
   async "the sql of a transaction or a reserved connection is refused"({ url }) {
-    for (const sql of [postgres3(url), postgres4(url)]) {
+    for (const sql of [postgres3(url), postgres4(url)] as postgres3.Sql[]) {
       const refuse = (part: unknown) => assertThrows(() => postgres(part as PostgresClient), TypeError, "transaction");
       await sql.begin((transaction: unknown) => void refuse(transaction));
       const reserved = await sql.reserve();

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { missingServer } from "../../scripts/harness/servers.ts";
+import { missingServer, type SERVER_TOOLS } from "../../scripts/harness/servers.ts";
 import { sleep } from "../../scripts/harness/waiting.ts";
 import { attachOf } from "../../src/host/attachment.ts";
 import type { Witness } from "../../src/host/witness.ts";
@@ -14,7 +14,7 @@ export const NEVER: AbortSignal = new AbortController().signal;
 
 /** Registers a test that needs servers, or skips it with the reason. */
 export async function serverTest(
-  kinds: Parameters<typeof missingServer>,
+  kinds: readonly (keyof typeof SERVER_TOOLS)[],
   name: string,
   fn: (t: Deno.TestContext) => Promise<void>,
 ): Promise<void> {

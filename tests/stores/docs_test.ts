@@ -1,0 +1,35 @@
+import { assert, assertMatch } from "@std/assert";
+import { capture, NPM_IMPORTS } from "../../scripts/harness/process.ts";
+import { DURABLE_REDIS, startPostgres, startRedis } from "../../scripts/harness/servers.ts";
+import { checkWitness } from "../../src/testing/check_witness.ts";
+import { postgres } from "../../src/witness/postgres.ts";
+import { docBlock } from "../doc_pages.ts";
+import { openPool } from "./postgres_clients.ts";
+import { serverTest } from "./support.ts";
+
+/** Runs an example, which must lead and then end by itself. It stays on loopback, and skips the patient wait. */
+async function assertLeads(example: string, env: Record<string, string>): Promise<void> {
+  const program = example.replace('"pg"', '"npm:pg@^8"').replace('"ioredis"', '"npm:ioredis@^6"')
+    .replace('cluster: "billing"', 'source: "127.0.0.1:0", patient: false, $&');
+  const { ok, stdout, stderr } = await capture(Deno.execPath(), ["eval", "--quiet", NPM_IMPORTS, program], {
+    env,
+    timeout: 60_000,
+  });
+  assert(ok, stderr);
+  assertMatch(stdout, /Leading under token \d+/u);
+}
+
+await serverTest(["postgres"], "docs/stores.md: the statements suffice, and the Postgres program leads", async () => {
+  await using server = await startPostgres({ settings: { fsync: "off" } });
+  const url = server.url.replace("postgres@", "app@");
+  await using administrator = openPool(server.url);
+  await administrator.query(`CREATE ROLE app LOGIN; ${await docBlock("sql", "CREATE TABLE IF NOT EXISTS public.")}`);
+  await using pool = openPool(url);
+  await checkWitness(postgres(pool));
+  await assertLeads(await docBlock("js", 'import pg from "pg";\nimport { Democracy }'), { DATABASE_URL: url });
+});
+
+await serverTest(["redis"], "docs/stores.md: the Redis program leads", async () => {
+  await using server = await startRedis({ settings: DURABLE_REDIS });
+  await assertLeads(await docBlock("js", 'import { Redis } from "ioredis";'), { REDIS_URL: server.url });
+});
