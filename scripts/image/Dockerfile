@@ -6,6 +6,7 @@
 # The application's folder has a package.json with the library among its dependencies, a package-lock.json, and main.mjs.
 # To use a packed tarball, put it into the build context. The application depends on it with "file:", and the sidecar
 # takes --build-arg 'PACKAGE=./*.tgz'.
+# A sidecar with a witness in Postgres or Redis needs a driver: --build-arg DRIVER=pg, or DRIVER=ioredis.
 # Digests pin the base images: --build-arg NODE_DIGEST=sha256:... --build-arg RUNTIME_DIGEST=sha256:...
 
 ARG NODE=docker.io/library/node:22-slim
@@ -15,9 +16,10 @@ ARG RUNTIME_DIGEST
 
 FROM ${NODE}${NODE_DIGEST:+@$NODE_DIGEST} AS sidecar-packages
 ARG PACKAGE=@polis/democracy
+ARG DRIVER
 WORKDIR /context
 COPY . .
-RUN npm install --prefix /democracy --omit=dev --omit=peer --ignore-scripts --no-audit --no-fund --no-update-notifier $PACKAGE
+RUN npm install --prefix /democracy --omit=dev --omit=peer --ignore-scripts --no-audit --no-fund --no-update-notifier $PACKAGE $DRIVER
 
 FROM ${NODE}${NODE_DIGEST:+@$NODE_DIGEST} AS application-packages
 WORKDIR /app

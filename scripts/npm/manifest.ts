@@ -52,8 +52,17 @@ export const BUILT: readonly string[] = [
 /** The module that adds `process.getBuiltinModule`, without its extension. */
 export const POLYFILL = "get-builtin-module";
 
-/** Optional peer dependencies and their tested versions. See src/kubernetes/manifests/mod.ts for the rationale. */
-export const OPTIONAL_PEERS: Packages = { "kubernetes-models": "^4.5 || ^5" };
+/**
+ * Optional peer dependencies. See src/kubernetes/manifests/mod.ts for the first, and src/cli/witness/drivers.ts for the
+ * others. A driver has no range, because npm would refuse this package in a project whose own driver is outside it.
+ */
+export const OPTIONAL_PEERS: Packages = {
+  "kubernetes-models": "^4.5 || ^5",
+  ioredis: "*",
+  pg: "*",
+  postgres: "*",
+  redis: "*",
+};
 
 /** The environment variable that gives the repository URL in a checkout without a remote. */
 export const REPOSITORY_VARIABLE = "DEMOCRACY_REPOSITORY";

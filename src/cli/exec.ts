@@ -15,6 +15,7 @@ import { SignalRelay } from "./exec/signal_relay.ts";
 import { exitCodeOf } from "./exec/signals.ts";
 import { type Pace, timingOf } from "./exec/timing.ts";
 import { startMember } from "./member.ts";
+import { refuseLogin } from "./passwords.ts";
 import type { Environment, Values } from "./settings.ts";
 import { complain } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
@@ -23,6 +24,7 @@ import { UsageError } from "./usage_error.ts";
 export async function exec(command: readonly string[], values: Values, environment: Environment): Promise<number> {
   if (process.platform === "win32") throw new UsageError("Cannot run a command: Windows has no process groups");
   if (command[0] === "") throw new UsageError('Cannot run a command without a name, got ""');
+  refuseLogin(command[0], "The command");
   if (values.preempt !== undefined && values.preempt !== false) {
     throw new UsageError(
       "Cannot run a command with preempt: the lead would be handed over while the command still runs",
@@ -60,7 +62,7 @@ async function joinAndRun(
   // Here `election` is a named election, not the cluster name as in the leader-elector sidecar.
   const { election: name, ...others } = values;
   let leave: PreparedLeave = [];
-  const { democracy, hasWitness } = await startMember(others, environment, (prepared) => leave = prepared);
+  const { democracy, hasWitness, close } = await startMember(others, environment, (prepared) => leave = prepared);
   try {
     if (!signals.stopped.aborted) await Promise.race([democracy.ready, once(signals.stopped, "abort")]);
     if (signals.request !== undefined) return exitCodeOf(signals.request);
@@ -78,8 +80,8 @@ async function joinAndRun(
   } finally {
     // A second signal must not cut off the last write to a witness.
     if (!hasWitness) signals.releaseEnding();
-    // A user at a terminal should not have to wait for a graceful close, unless a witness needs the last write.
-    await democracy.close({ graceful: hasWitness || signals.isReplaced });
+    // A user at a terminal should not have to wait for a graceful close.
+    await close({ graceful: signals.isReplaced });
   }
 }
 

@@ -18,6 +18,7 @@ Examples:
 export const HELP = {
   program: `
 Examples:
+  democracy exec --witness local:billing -- node scheduler.js
   democracy join --source 10.0.0.7:12345 --peers ${PEERS}
   democracy exec --config /etc/democracy.yaml -- node scheduler.js
   democracy sidecar --config /etc/democracy.yaml --http :4040
@@ -30,6 +31,7 @@ is DEMOCRACY_CLUSTER_SIZE=3, or "clusterSize: 3". Flags override variables, and 
 Examples:
   democracy join --source 10.0.0.7:12345 --peers ${PEERS}
   democracy join --peers alpha:12345,beta:12345,gamma:12345
+  democracy join --witness local:billing
   democracy join --config member.yaml --format json | jq 'select(.type == "elected")'`,
   exec: `
 The command gets the fencing token as DEMOCRACY_TOKEN. When the lead is lost the command's process group gets SIGTERM and,
@@ -41,6 +43,7 @@ So exec suits a service that must run on one machine at a time, not a job that m
 
 Examples:
   democracy exec --source 10.0.0.7:12345 --peers ${PEERS} -- ./consumer.sh --all
+  DEMOCRACY_WITNESS="$DATABASE_URL" democracy exec --cluster billing -- node scheduler.js
   democracy exec --config member.yaml --interval 1s --timeout 10s --grace 3s -- node scheduler.js`,
   sidecar: `
 Endpoints: / (like the leader-elector sidecar), /leader, /elections, /elections/NAME/leader, /healthz, /readyz, /members, /state, /events, /sse, /metrics, and
@@ -48,13 +51,17 @@ POST /resign, /cordon and /uncordon with --resign-token, and a status page at /u
 
 Examples:
   democracy sidecar --source 10.0.0.7:12345 --peers ${PEERS}
+  democracy sidecar --witness redis://cache:6379 --cluster billing
   democracy sidecar --election=jobs --id=pod-1 --http=:4040 --ttl=10s --service=jobs`,
   status: `
 Exits with 0 if a leader is known, 3 if none is, and 69 if no member answers.
+With --witness: 0 if voters are recorded, 3 if none are, 65 if the record is damaged, and 69 if it cannot be fetched.
 
 Examples:
   democracy status
-  democracy status 10.0.0.7:4040 --json`,
+  democracy status 10.0.0.7:4040 --json
+  democracy status --witness local:billing
+  DEMOCRACY_WITNESS="$DATABASE_URL" democracy status --witness --cluster billing`,
   cordon: cordonHelp("cordon"),
   uncordon: cordonHelp("uncordon"),
   manifests: `

@@ -37,11 +37,11 @@ export async function join({ values, environment, serves }: Joining): Promise<nu
     await democracy.ready;
     return await Promise.race([failed, signal.received.then(() => 0)]);
   } finally {
-    const graceful = member?.hasWitness === true || signal.name() === "SIGTERM";
+    const graceful = signal.name() === "SIGTERM";
     door?.end();
     // Close the member first, so that event subscribers see the resignation and open connections cannot delay the
     // handover.
-    await member?.democracy.close({ graceful });
+    await member?.close({ graceful });
     await door?.close();
     signal.release();
   }

@@ -6,7 +6,8 @@
 
 import { NETWORK_POLICIES, UPDATE_STRATEGIES } from "../kubernetes/manifests/manifest_options.ts";
 import { EVENT_FORMATS, MANIFEST_FORMATS, type Setting } from "./setting.ts";
-import { parseBoolean, parseDuration, parseLease, parseNumber, parsePath, parseWitness } from "./values.ts";
+import { PACE_SETTINGS, witnessSettings } from "./shared_settings.ts";
+import { parseBoolean, parseLease, parseNumber, parsePath } from "./values.ts";
 
 /** Settings of `democracy manifests`. */
 export const MANIFEST_SETTINGS: readonly Setting[] = [
@@ -18,26 +19,12 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
     help: "image of a sidecar that joins the election on behalf of the application; needs Kubernetes 1.29",
   },
   { name: "namespace", value: "<name>", help: "namespace of every object; default: chosen when you apply them" },
-  {
-    name: "witness",
-    value: "[where]",
-    help:
+  ...witnessSettings({
+    witness:
       "lets any number of pods elect, with a Lease that records the voters; kubernetes:NAME names it, default --name",
-    parse: parseWitness,
-  },
-  {
-    name: "outage",
-    value: "<duration>",
-    help:
-      "with --witness: how long the pods outlive the API server, and wait when most vanish; default 2m, or 15s alone",
-    parse: parseDuration,
-  },
-  {
-    name: "patient",
-    value: "[boolean]",
-    help: "with --witness: wait one outage whenever the Lease is missing, also at the first start",
-    parse: parseBoolean,
-  },
+    outage: "with --witness: how long the pods outlive the API server, and wait when most vanish",
+    patient: "with --witness: wait one outage whenever the Lease is missing, also at the first start",
+  }),
   {
     name: "exec",
     value: "[boolean]",
@@ -58,8 +45,7 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
     parse: parseNumber,
     isForOther: (value) => [value].flat().every((each) => typeof each === "string" && each.includes(":")),
   },
-  { name: "interval", value: "<duration>", help: "time between heartbeats; default 200ms", parse: parseDuration },
-  { name: "timeout", value: "<duration>", help: "length of a lease; default 1s", parse: parseDuration },
+  ...PACE_SETTINGS,
   { name: "port", value: "<port>", help: "UDP port of the election; default 12345", parse: parseNumber },
   {
     name: "workload",

@@ -20,6 +20,7 @@ import { ALL_VOTE, CHOSEN } from "../core/voters/select.ts";
 import { flagOf, type Values } from "./settings.ts";
 import { complain, say } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
+import { isStore } from "./witness/choice.ts";
 
 /** A Kubernetes naming rule. */
 interface NameRule {
@@ -159,6 +160,12 @@ function witnessOf(
     );
     if (stray !== undefined) throw new UsageError(`${flagOf(stray)} needs --witness`);
     return { witness: undefined, outage: undefined, patient: false, maxReplicas: undefined, exec: false };
+  }
+  if (isStore(witness)) {
+    throw new UsageError(
+      `--witness must be kubernetes or kubernetes:NAME here, got a ${witness.kind} witness: the manifests can keep the ` +
+        "record only in a Lease",
+    );
   }
   if (values.voters !== undefined) {
     throw new UsageError("--voters must be left out beside --witness, because the members choose their voters");

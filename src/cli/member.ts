@@ -5,17 +5,16 @@
  */
 
 import { Democracy } from "../api/democracy.ts";
-import type { Discovery } from "../discovery/discovery.ts";
 import { DEFAULTS } from "../base/limits.ts";
 import type { Logger } from "../base/logger.ts";
-import type { WitnessChoice } from "../kubernetes/witness_choice.ts";
 import type { Options } from "../options/options.ts";
 import { followSecretFile } from "../options/secret_file.ts";
 import { refuseEmptySecret, secretsOfFile } from "../options/secret_text.ts";
 import { type LeaveListener, withLeaveListener } from "../ipc/prepared_leave.ts";
 import { CheckedDemocracy } from "./check/checked_democracy.ts";
 import { readCheck } from "./check/health_check.ts";
-import { type Environment, type Indirect, MEMBER_SETTINGS, type Values, withoutSecrets } from "./settings.ts";
+import { isPodsVoters, readPlace } from "./place.ts";
+import { type Environment, type Indirect, MEMBER_SETTINGS, type Values } from "./settings.ts";
 import { complain, complainOf } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
 
@@ -27,13 +26,18 @@ export interface Member {
   readonly interval: number;
   /** The timeout in ms. */
   readonly timeout: number;
-  /** Whether it has a witness. It must then close gracefully, or the next leader may wait for one `outage`. */
   readonly hasWitness: boolean;
+  /**
+   * Closes the member, and after its last write the witness's client. With a witness the close is always graceful, or
+   * the next leader might wait for one `outage`.
+   */
+  close(how: { readonly graceful: boolean }): Promise<void>;
 }
 
 /** Settings that do not map directly to library options. */
 const READ_HERE: Readonly<Record<Indirect | "peers" | "secret" | "witness", true>> = {
   witness: true,
+  witnessDirectory: true,
   peers: true,
   secret: true,
   secretFile: true,
@@ -71,8 +75,15 @@ export async function startMember(values: Values, environment: Environment, onLe
       .map(({ name }) => [name, values[name]]),
   );
   const pace = readPace(values);
-  const found = await readPeers(values, environment);
-  const cluster = values.cluster ?? values.election ?? found.cluster ?? DEFAULTS.cluster;
+  const { options: found, store } = await readPlace(values, environment);
+  const named = values.cluster ?? values.election ?? found.cluster;
+  if (named === undefined && store !== undefined && found.peers === undefined) {
+    throw new UsageError(
+      'Cannot join without a name for the cluster: set --cluster, DEMOCRACY_CLUSTER, or "cluster" in the ' +
+        "configuration. Without --peers, two applications that share the store would otherwise form one cluster",
+    );
+  }
+  const cluster = named ?? DEFAULTS.cluster;
   // In a pod, `voters` is a count and has already been read with the pod's environment.
   if (isPodsVoters(values)) delete given.voters;
   const options = {
@@ -88,7 +99,7 @@ export async function startMember(values: Values, environment: Environment, onLe
   if (!isComplete(options)) {
     throw new UsageError(
       'Cannot join without peers: set --peers alpha:12345,beta:12345,gamma:12345, DEMOCRACY_PEERS, or "peers" in the ' +
-        "configuration; in Kubernetes, --service is enough",
+        "configuration; in Kubernetes, --service is enough; --witness local:NAME, postgres://... or redis://... needs none",
     );
   }
   const joining = withLeaveListener(options, onLeave);
@@ -102,12 +113,15 @@ export async function startMember(values: Values, environment: Environment, onLe
     });
   }
   const { interval = DEFAULTS.interval, timeout = DEFAULTS.timeout } = options;
-  return { democracy, cluster: String(cluster), interval, timeout, hasWitness: options.witness !== undefined };
+  const hasWitness = options.witness !== undefined;
+  const close: Member["close"] = ({ graceful }) =>
+    democracy.close({ graceful: graceful || hasWitness }).finally(() => store?.close());
+  return { democracy, cluster: String(cluster), interval, timeout, hasWitness, close };
 }
 
 /** Whether the required options are present. The library validates the rest. */
 function isComplete(options: object): options is Options {
-  return "peers" in options;
+  return "peers" in options || "witness" in options;
 }
 
 /** Derives timings from `ttl`, the leader-elector sidecar's name for the lease duration. */
@@ -123,57 +137,4 @@ function readSecrets({ secret, secretFile }: Values, environment: Environment): 
     throw new UsageError("Cannot join with both secret and secretFile: put all secrets into the file, one per line");
   }
   return { secret: secretsOfFile(String(secretFile)) };
-}
-
-async function readPeers(values: Values, environment: Environment): Promise<Values> {
-  const { peers, service, lease, witness } = values;
-  if (witness && service === undefined) {
-    throw new UsageError(
-      "Cannot keep the record in a Lease without a Service: set --service or DEMOCRACY_SERVICE to the headless " +
-        "Service that selects the pods",
-    );
-  }
-  const inPod = service === undefined && lease === undefined ? {} : await readPod(values, environment);
-  if (peers === undefined) return inPod;
-  const [first, ...others] = Array.isArray(peers) ? peers : [peers];
-  if (typeof first !== "string" || !first.startsWith("dns:")) return { ...inPod, peers };
-  if (others.length > 0) throw new UsageError('A "dns:..." entry must be the only entry in "peers"');
-  return { ...inPod, peers: await dnsDiscovery(first) };
-}
-
-async function dnsDiscovery(text: string): Promise<Discovery> {
-  const [, host, digits] = /^dns:([^:]+)(?::(\d{1,5}))?$/u.exec(text) ?? [];
-  if (host === undefined) {
-    throw new UsageError(`A "dns:..." entry must look like dns:app.default.svc:12345, got ${JSON.stringify(text)}`);
-  }
-  const { dnsPeers } = await import("../discovery/dns_peers.ts");
-  return dnsPeers({ host, ...(digits === undefined ? {} : { port: Number(digits) }) });
-}
-
-function isPodsVoters({ service, voters }: Values): boolean {
-  return service !== undefined && Array.isArray(voters) && voters.length === 1 && /^\d+$/u.test(String(voters[0]));
-}
-
-/** Reads the pod's options. Explicit settings override its environment. */
-async function readPod(values: Values, environment: Environment): Promise<Values> {
-  const { kubernetes, kubernetesLease } = await import("../kubernetes/mod.ts");
-  const { service, port, discovery, clusterSize, quorum, lease, outage, patient } = values;
-  const witness = (values.witness ?? false) as WitnessChoice;
-  const set = {
-    DEMOCRACY_SERVICE: service,
-    DEMOCRACY_PORT: port,
-    DEMOCRACY_DISCOVERY: discovery,
-    DEMOCRACY_OUTAGE: outage,
-    DEMOCRACY_PATIENT: patient,
-    // Beside a witness the library refuses the setting, by its own name.
-    CLUSTER_SIZE: witness ? undefined : clusterSize,
-    DEMOCRACY_VOTERS: isPodsVoters(values) ? String(values.voters) : undefined,
-  };
-  // The settings already include the secret, and a flag may override its variable.
-  const variables: Record<string, string | undefined> = { ...withoutSecrets(environment) };
-  for (const [name, value] of Object.entries(set)) if (value !== undefined) variables[name] = String(value);
-  const pod = service === undefined
-    ? {}
-    : kubernetes({ environment: variables, witness, ...(quorum === "none" ? { quorum } : {}) });
-  return lease === undefined ? pod : { ...pod, fencing: kubernetesLease({ name: String(lease), environment }) };
 }

@@ -13,13 +13,17 @@ import { Argument, Command, CommanderError } from "commander";
 import { optionsOf } from "./flags.ts";
 import { HELP } from "./help.ts";
 import { MANIFEST_SETTINGS } from "./manifest_settings.ts";
+import { withoutLogins } from "./passwords.ts";
 import { misspeltVariables, readSettings } from "./read_settings.ts";
 import type { Setting } from "./setting.ts";
 import {
+  ASKING_SETTINGS,
   CORDON_SETTINGS,
   type Environment,
   EXEC_SETTINGS,
+  flagOf,
   MEMBER_SETTINGS,
+  RECORD_SETTINGS,
   SIDECAR_SETTINGS,
   STATUS_SETTINGS,
   type Values,
@@ -37,7 +41,7 @@ type Start = (work: () => Promise<number>) => void;
 /** Runs the command given by `args` and resolves with the exit code. */
 export async function run(args: readonly string[], environment: Environment): Promise<number> {
   let code: Promise<number> | undefined;
-  const program = build(environment, (work) => code = work());
+  const program = build(args, environment, (work) => code = work());
   try {
     await program.parseAsync([...args], { from: "user" });
     return await code ?? 0;
@@ -52,11 +56,12 @@ function readAll(settings: readonly Setting[], flags: Values, environment: Envir
   return readSettings(settings, flags, environment, complain);
 }
 
-function build(environment: Environment, start: Start): Command {
+function build(args: readonly string[], environment: Environment, start: Start): Command {
   const program = new Command("democracy")
     .description("Leader election among processes, without a lock server")
     .version(VERSION, "--version", "prints the version")
     .enablePositionalOptions()
+    .configureOutput({ outputError: (message, write) => write(withoutLogins(message, args)) })
     .exitOverride()
     .showHelpAfterError('Try "democracy --help".')
     .addHelpText("after", HELP.program);
@@ -110,13 +115,17 @@ function addExec(program: Command, environment: Environment, start: Start): void
 }
 
 function addStatus(program: Command, environment: Environment, start: Start): void {
-  const command = add(program, "status", "asks a running member who leads")
+  const command = add(program, "status", "asks a running member who leads, or a witness who votes")
     .addArgument(new Argument("[address]", "its --http address; default 127.0.0.1:4040"));
   for (const option of optionsOf(STATUS_SETTINGS)) command.addOption(option);
   command.action((address: string | undefined, flags) =>
     start(async () => {
+      // Only the flag counts here. The variable and the file are a member's too, and `status` then asks that member.
+      if (flags.witness !== undefined) return await readRecord({ ...flags, http: address ?? flags.http }, environment);
+      const stray = RECORD_SETTINGS.find(({ name }) => flags[name] !== undefined);
+      if (stray !== undefined) throw new UsageError(`${flagOf(stray.name)} needs --witness`);
       const { http, json } = readAll(
-        STATUS_SETTINGS,
+        ASKING_SETTINGS,
         { ...flags, http: address ?? flags.http },
         environment,
       );
@@ -124,6 +133,23 @@ function addStatus(program: Command, environment: Environment, start: Start): vo
       return status(http, json === true);
     })
   );
+}
+
+async function readRecord(flags: Values, environment: Environment): Promise<number> {
+  if (flags.http !== undefined) throw new UsageError("--witness asks no member, so the address must be left out");
+  const isBare = flags.witness === true;
+  const values = readAll(
+    STATUS_SETTINGS,
+    isBare ? { ...flags, witness: undefined } : flags,
+    environment,
+  );
+  if (!values.witness) {
+    throw new UsageError(
+      '--witness must name a witness, unless DEMOCRACY_WITNESS or "witness" in the configuration does',
+    );
+  }
+  const { recordStatus } = await import("./record_status.ts");
+  return recordStatus(values, environment);
 }
 
 function addCordon(program: Command, environment: Environment, start: Start): void {

@@ -8,10 +8,14 @@ import { closestTo } from "../base/closest.ts";
 import { describe } from "../base/errors.ts";
 import { isServiceLink, settingIn, verbatimIn } from "../options/variables.ts";
 import { readConfig } from "./config_file.ts";
+import { refuseLogin } from "./passwords.ts";
 import type { Setting } from "./setting.ts";
 import { ALL_SETTINGS, type Environment, flagOf, type Values, variableOf } from "./settings.ts";
 import { UsageError } from "./usage_error.ts";
 import { parsePath, parseText, type Warn, wordOf } from "./values.ts";
+
+/** Settings that are free text, or whose own errors quote no login. */
+const MAY_HOLD_LOGIN = ["witness", "check", "metadata", "resignToken", "elections", "channels", "broadcast"];
 
 /** Returns warnings for variables that look like misspelled settings. */
 export function misspeltVariables(environment: Environment): readonly string[] {
@@ -38,7 +42,9 @@ export function readSettings(
   environment: Environment,
   warn: Warn,
 ): Values {
-  const path = parsePath(flags.config ?? settingIn(environment, "DEMOCRACY_CONFIG") ?? "", "--config", warn);
+  const config = flags.config ?? settingIn(environment, "DEMOCRACY_CONFIG") ?? "";
+  refuseLogin(config, "--config");
+  const path = parsePath(config, "--config", warn);
   const file = path === "" ? {} : readConfig(path, ALL_SETTINGS.map(({ name }) => name));
   const values: Record<string, unknown> = {};
   for (const { name, choices, isForOther, isVerbatim, parse = parseText } of settings) {
@@ -50,6 +56,7 @@ export function readSettings(
     const source = [{ label: flagOf(name), value: flags[name] }, ...shared].find(({ value }) => value !== undefined);
     if (source === undefined) continue;
     const { label, value } = source;
+    if (!isVerbatim && !MAY_HOLD_LOGIN.includes(name)) refuseLogin(value, label);
     const read = parse(choices === undefined ? value : wordOf(value), label, warn);
     if (choices?.some((choice) => choice === read) === false) {
       throw new UsageError(`${label} must be one of ${choices.join(", ")}, got ${describe(value)}`);

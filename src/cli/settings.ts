@@ -7,6 +7,7 @@
 import type { Options } from "../options/options.ts";
 import { MANIFEST_SETTINGS } from "./manifest_settings.ts";
 import { EVENT_FORMATS, MANIFEST_FORMATS, type Setting } from "./setting.ts";
+import { PACE_SETTINGS, witnessSettings } from "./shared_settings.ts";
 import {
   parseAddress,
   parseAddresses,
@@ -25,8 +26,8 @@ import {
   parseQuorum,
   parseSecrets,
   parseToken,
-  parseWitness,
 } from "./values.ts";
+import { parseWitness } from "./witness/choice.ts";
 
 /** Options that cannot be written as text, or that apply only to an application's own process. */
 type Unspoken = "fencing" | "handOverOnExit" | "logger" | "signal" | "signals" | "workerUrl";
@@ -42,11 +43,16 @@ export type Indirect =
   | "port"
   | "discovery"
   | "lease"
+  | "witnessDirectory"
   | `check${"" | "Interval" | "Timeout"}`;
 
 /** Settings of a member. */
 export const MEMBER_SETTINGS = [
-  { name: "source", value: "<address>", help: "host:port to bind; default: the peer that is this machine" },
+  {
+    name: "source",
+    value: "<address>",
+    help: "host:port to bind; default: the peer that is this machine, or without peers its private address",
+  },
   {
     name: "peers",
     value: "<list>",
@@ -72,8 +78,7 @@ export const MEMBER_SETTINGS = [
     isVerbatim: true,
   },
   { name: "weight", value: "<number>", help: "the highest weight wins; random unless set", parse: parseNumber },
-  { name: "interval", value: "<duration>", help: "time between heartbeats; default 200ms", parse: parseDuration },
-  { name: "timeout", value: "<duration>", help: "length of a lease; default 1s", parse: parseDuration },
+  ...PACE_SETTINGS,
   { name: "quorum", value: "<quorum>", help: "majority (default), none, or a number", parse: parseQuorum },
   {
     name: "clusterSize",
@@ -81,24 +86,18 @@ export const MEMBER_SETTINGS = [
     help: "number of voters; default: the number of members",
     parse: parseNumber,
   },
+  ...witnessSettings({
+    witness: "records the voters, so that any number of members can elect: local:NAME, postgres://..., redis://..., " +
+      "or in a pod kubernetes[:NAME]. Other users can see flags, so put a password in the variable or a file",
+    outage: "how long the cluster outlives its witness, and waits when most voters vanish",
+    patient:
+      "whether to wait one outage if the witness has no record; default: with Redis, or while a listed pod is silent",
+  }),
   {
-    name: "witness",
-    value: "[where]",
-    help:
-      "records the voters, so that any number of members can elect; in a pod: kubernetes or kubernetes:NAME, a Lease",
-    parse: parseWitness,
-  },
-  {
-    name: "outage",
-    value: "<duration>",
-    help: "how long the cluster outlives its witness, and waits when most voters vanish; default 2m, or 15s alone",
-    parse: parseDuration,
-  },
-  {
-    name: "patient",
-    value: "[boolean]",
-    help: "whether to wait one outage if the witness has no record; default: only while a listed pod is silent",
-    parse: parseBoolean,
+    name: "witnessDirectory",
+    value: "<folder>",
+    help: "where --witness local:NAME keeps its record; default ~/.local/state/democracy",
+    parse: parsePath,
   },
   {
     name: "check",
@@ -258,20 +257,39 @@ export const EXEC_SETTINGS: readonly Setting[] = [
   },
 ];
 
-/** Settings of `democracy status`. */
-export const STATUS_SETTINGS: readonly Setting[] = [
+/** Settings with which `democracy status` asks a member. */
+export const ASKING_SETTINGS: readonly Setting[] = [
   {
     name: "http",
     value: "<address>",
     help: "the member's HTTP address; the same as the argument",
     parse: parseAddress,
   },
-  { name: "json", value: "[boolean]", help: "prints the member's response as JSON", parse: parseBoolean },
+  {
+    name: "json",
+    value: "[boolean]",
+    help: "prints the member's response, or the record, as JSON",
+    parse: parseBoolean,
+  },
 ];
+
+/** Additional settings of `democracy status --witness`. */
+export const RECORD_SETTINGS: readonly Setting[] = [
+  {
+    name: "witness",
+    value: "[where]",
+    help: "prints the voters in this witness's record, and asks no member; alone, it takes the variable or the file",
+    parse: parseWitness,
+  },
+  ...MEMBER_SETTINGS.filter(({ name }) => ["witnessDirectory", "cluster", "service"].includes(name)),
+];
+
+/** Settings of `democracy status`. */
+export const STATUS_SETTINGS: readonly Setting[] = [...ASKING_SETTINGS, ...RECORD_SETTINGS];
 
 /** Settings of `democracy cordon` and `democracy uncordon`. */
 export const CORDON_SETTINGS: readonly Setting[] = [
-  ...STATUS_SETTINGS.filter(({ name }) => name === "http"),
+  ...ASKING_SETTINGS.filter(({ name }) => name === "http"),
   { name: "resignToken", value: "<token>", help: "the sidecar's bearer token; required", parse: parseToken },
 ];
 
@@ -280,21 +298,34 @@ export const ALL_SETTINGS: readonly Setting[] = [
   ...MEMBER_SETTINGS,
   ...SIDECAR_SETTINGS,
   ...EXEC_SETTINGS,
-  ...STATUS_SETTINGS,
+  ...ASKING_SETTINGS,
   ...MANIFEST_SETTINGS,
 ];
 
 /** Secret environment variables that a child command must not inherit. */
-export const SECRET_VARIABLES: readonly string[] = ALL_SETTINGS
-  .filter(({ name, parse }) => parse === parseToken || parse === parseSecrets || name === "secretFile")
-  .map(({ name }) => variableOf(name));
+export const SECRET_VARIABLES: readonly string[] = [
+  ...new Set(
+    ALL_SETTINGS
+      .filter(({ name, parse }) =>
+        parse === parseToken || parse === parseSecrets || ["secretFile", "witness"].includes(name)
+      )
+      .map(({ name }) => variableOf(name)),
+  ),
+];
+
+/** Finds a witness's URL in a copy of this program's command line. npm and sudo put one into a variable. */
+const WITNESS_IN_COMMAND = /(?:--witness|DEMOCRACY_WITNESS)[\s="'\\]+\w+:\/\//u;
 
 /** Environment variables. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Returns the environment for a command that this program runs. */
 export function withoutSecrets(environment: Environment): Environment {
-  return Object.fromEntries(Object.entries(environment).filter(([name]) => !SECRET_VARIABLES.includes(name)));
+  return Object.fromEntries(
+    Object.entries(environment).filter(([name, value = ""]) =>
+      !SECRET_VARIABLES.includes(name) && !WITNESS_IN_COMMAND.test(value)
+    ),
+  );
 }
 
 /** Setting values by name. */

@@ -5,7 +5,6 @@
  */
 
 import { describe } from "../base/errors.ts";
-import { type WitnessChoice, witnessIn } from "../kubernetes/witness_choice.ts";
 import { DURATION, millisecondsIn } from "../options/duration_text.ts";
 import { secretOfLine, secretsIn } from "../options/secret_text.ts";
 import { pathAsMeant } from "../options/text_file.ts";
@@ -168,13 +167,4 @@ export function parseLease(value: unknown, label: string): string | boolean {
   const word = wordOf(value);
   if (word === "true" || word === "false") return word === "true";
   return typeof value === "boolean" ? value : parseText(value, label);
-}
-
-/** Parses the choice of a witness. Errors quote nothing that may hold a password. */
-export function parseWitness(value: unknown, label: string): WitnessChoice {
-  try {
-    return witnessIn(typeof value === "string" ? value : JSON.stringify(value), label);
-  } catch (cause) {
-    throw new UsageError((cause as Error).message, { cause });
-  }
 }

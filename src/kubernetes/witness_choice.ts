@@ -1,5 +1,5 @@
 /**
- * Reads the choice of a witness as people type it, in `DEMOCRACY_WITNESS` or after `--witness`.
+ * Reads the choice of a Lease as the witness, as people type it in `DEMOCRACY_WITNESS` or after `--witness`.
  *
  * @module
  */
@@ -9,19 +9,36 @@ import { booleanIn, cleaned } from "../options/typed_text.ts";
 import { isName } from "./environment.ts";
 
 /** No witness, a Lease with the Service's name, or a Lease with this name. */
-export type WitnessChoice = boolean | { readonly name: string };
+export type LeaseChoice = boolean | { readonly name: string };
 
-/** Parses the choice. Throws a TypeError that begins with `label` if the text is none. */
-export function witnessIn(text: string, label: string): WitnessChoice {
+/** Parses the choice. Returns undefined if the text is none. */
+export function leaseChoiceIn(text: string): LeaseChoice | undefined {
   const word = cleaned(text);
   const isOn = word.toLowerCase() === "kubernetes" || booleanIn(word);
   if (isOn !== undefined) return isOn;
   const [, name] = /^kubernetes:(.*)$/iu.exec(word) ?? [];
-  if (isName(name)) return { name };
-  // Anything but a plain word may be a connection string with a password.
-  const got = /^[a-z]{0,16}$/iu.test(word) ? `, got ${describe(word)}` : "";
+  return isName(name) ? { name } : undefined;
+}
+
+/** Returns the end of an error message. Anything but a plain word may be a connection string with a password. */
+export function plainWordOf(text: string): string {
+  return /^[a-z]{0,16}$/iu.test(text) ? `, got ${describe(text)}` : "";
+}
+
+/** Parses the choice for `kubernetes()`. Throws a TypeError that begins with `label` if the text is none. */
+export function witnessIn(text: string, label: string): LeaseChoice {
+  const choice = leaseChoiceIn(text);
+  if (choice !== undefined) return choice;
+  const word = cleaned(text);
+  const store = /^(?:local|postgres|redis)(?=(?:ql|s)?:)/iu.exec(word)?.[0].toLowerCase();
+  if (store !== undefined) {
+    throw new TypeError(
+      `${label} names a ${store} witness, but kubernetes() can keep the record only in a Lease; set it to ` +
+        `kubernetes, or use ${store}() of "@polis/democracy/witness" instead of kubernetes()`,
+    );
+  }
   throw new TypeError(
     `${label} must be kubernetes or true for a Lease with the Service's name, kubernetes:NAME for a Lease whose name ` +
-      `has lower-case letters, digits, "-" and ".", or false${got}`,
+      `has lower-case letters, digits, "-" and ".", or false${plainWordOf(word)}`,
   );
 }

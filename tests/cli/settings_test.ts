@@ -142,7 +142,12 @@ Deno.test("an unreadable file is not quoted, and causes no warning", async () =>
 });
 
 Deno.test("the secret variables are the redacted settings and the file name", () => {
-  assertEquals(SECRET_VARIABLES, ["DEMOCRACY_SECRET", "DEMOCRACY_SECRET_FILE", "DEMOCRACY_RESIGN_TOKEN"]);
+  assertEquals(SECRET_VARIABLES, [
+    "DEMOCRACY_WITNESS",
+    "DEMOCRACY_SECRET",
+    "DEMOCRACY_SECRET_FILE",
+    "DEMOCRACY_RESIGN_TOKEN",
+  ]);
 });
 
 Deno.test("the flag and the variable follow from the name", () => {

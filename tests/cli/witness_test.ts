@@ -26,8 +26,8 @@ Deno.test("--witness takes what people type, and its error shows no password", (
   assertEquals(read({ witness: true, outage: "1m", patient: true }), { witness: true, outage: 60_000, patient: true });
   assertEquals(read({ witness: "kubernetes:voters" }), { witness: { name: "voters" } });
   assertEquals(read({ witness: "off" }, { DEMOCRACY_WITNESS: "true" }), { witness: false });
-  for (const witness of ["redis://:hunter2@cache", "host=db password=hunter2", { url: "redis://:hunter2@cache" }]) {
-    const { message } = assertThrows(() => read({ witness }), UsageError, "--witness must be kubernetes");
+  for (const witness of ["reds://:hunter2@cache", "host=db password=hunter2", { url: "redis://:hunter2@cache" }]) {
+    const { message } = assertThrows(() => read({ witness }), UsageError, "--witness must be local:NAME");
     assertEquals(message.includes("hunter2"), false);
   }
 });

@@ -70,6 +70,15 @@ describe("package", () => {
     assert.ok(!loaded.has("./mod.js"), `view.js should not load mod.js, and loads ${[...loaded]}`);
   });
 
+  it("has an entry for witnesses that imports no driver", async () => {
+    const loaded = new Set(["./witness.js"]);
+    for (const name of loaded) {
+      for (const each of await importsOf(`dist/${name}`)) if (!each.startsWith("node:")) loaded.add(each);
+    }
+    assert.deepEqual([...loaded].filter((name) => !name.startsWith("./")), []);
+    assert.deepEqual(Object.keys(await import("@polis/democracy/witness")), ["local", "postgres", "redis"]);
+  });
+
   const can = process.features.require_module === true;
   for (const entry of entries) {
     const specifier = `@polis/democracy${entry.slice(1)}`;
@@ -91,8 +100,9 @@ describe("package", () => {
     assert.equal(manifest.engines.node, ">=20");
     const programs = ["@hono/node-server", "@opentelemetry/api", "commander", "hono", "yaml"];
     assert.deepEqual(Object.keys(manifest.dependencies).sort(), programs);
-    assert.deepEqual(manifest.peerDependencies, { "kubernetes-models": "^4.5 || ^5" });
-    assert.deepEqual(manifest.peerDependenciesMeta, { "kubernetes-models": { optional: true } });
+    const peers = { "kubernetes-models": "^4.5 || ^5", ioredis: "*", pg: "*", postgres: "*", redis: "*" };
+    assert.deepEqual(manifest.peerDependencies, peers);
+    for (const name of Object.keys(peers)) assert.deepEqual(manifest.peerDependenciesMeta[name], { optional: true });
     assert.deepEqual(Object.keys(manifest.devDependencies), ["@types/node"]);
     assert.equal(manifest.license, "MIT");
     assert.equal(manifest.type, "module");

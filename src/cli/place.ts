@@ -1,0 +1,82 @@
+/**
+ * Reads the settings that say where a member finds its peers and its witness.
+ *
+ * @module
+ */
+
+import type { Discovery } from "../discovery/discovery.ts";
+import type { LeaseChoice } from "../kubernetes/witness_choice.ts";
+import { type Environment, type Values, withoutSecrets } from "./settings.ts";
+import { UsageError } from "./usage_error.ts";
+import { isStore } from "./witness/choice.ts";
+import type { OpenStore } from "./witness/open_store.ts";
+
+/** Returns the options that follow from those settings, and the store that the caller must close, if any. */
+export async function readPlace(
+  values: Values,
+  environment: Environment,
+): Promise<{ readonly options: Values; readonly store?: OpenStore }> {
+  const { witness, witnessDirectory } = values;
+  if (witnessDirectory !== undefined && Object(witness).kind !== "local") {
+    throw new UsageError("--witness-directory needs --witness local:NAME");
+  }
+  if (!isStore(witness)) return { options: await readPeers(values, environment) };
+  const { openStore } = await import("./witness/open_store.ts");
+  const store = await openStore(witness, values);
+  return { options: { ...await readPeers(values, environment), ...store.options }, store };
+}
+
+async function readPeers(values: Values, environment: Environment): Promise<Values> {
+  const { peers, service, lease, witness } = values;
+  if (witness && !isStore(witness) && service === undefined) {
+    throw new UsageError(
+      "Cannot keep the record in a Lease without a Service: set --service or DEMOCRACY_SERVICE to the headless " +
+        "Service that selects the pods",
+    );
+  }
+  const inPod = service === undefined && lease === undefined ? {} : await readPod(values, environment);
+  if (peers === undefined) return inPod;
+  const [first, ...others] = Array.isArray(peers) ? peers : [peers];
+  if (typeof first !== "string" || !first.startsWith("dns:")) return { ...inPod, peers };
+  if (others.length > 0) throw new UsageError('A "dns:..." entry must be the only entry in "peers"');
+  return { ...inPod, peers: await dnsDiscovery(first) };
+}
+
+async function dnsDiscovery(text: string): Promise<Discovery> {
+  const [, host, digits] = /^dns:([^:]+)(?::(\d{1,5}))?$/u.exec(text) ?? [];
+  if (host === undefined) {
+    throw new UsageError(`A "dns:..." entry must look like dns:app.default.svc:12345, got ${JSON.stringify(text)}`);
+  }
+  const { dnsPeers } = await import("../discovery/dns_peers.ts");
+  return dnsPeers({ host, ...(digits === undefined ? {} : { port: Number(digits) }) });
+}
+
+/** Whether `voters` is a pod's count, and no list of addresses. */
+export function isPodsVoters({ service, voters }: Values): boolean {
+  return service !== undefined && Array.isArray(voters) && voters.length === 1 && /^\d+$/u.test(String(voters[0]));
+}
+
+/** Reads the pod's options. Explicit settings override its environment. */
+async function readPod(values: Values, environment: Environment): Promise<Values> {
+  const { kubernetes, kubernetesLease } = await import("../kubernetes/mod.ts");
+  const { service, port, discovery, clusterSize, quorum, lease, outage, patient } = values;
+  // A store takes the Lease's place afterwards, and needs no size either.
+  const witness = isStore(values.witness) || (values.witness ?? false) as LeaseChoice;
+  const set = {
+    DEMOCRACY_SERVICE: service,
+    DEMOCRACY_PORT: port,
+    DEMOCRACY_DISCOVERY: discovery,
+    DEMOCRACY_OUTAGE: outage,
+    DEMOCRACY_PATIENT: patient,
+    // Beside a witness the library refuses the setting, by its own name.
+    CLUSTER_SIZE: witness ? undefined : clusterSize,
+    DEMOCRACY_VOTERS: isPodsVoters(values) ? String(values.voters) : undefined,
+  };
+  // The settings already include the secret, and a flag may override its variable.
+  const variables: Record<string, string | undefined> = { ...withoutSecrets(environment) };
+  for (const [name, value] of Object.entries(set)) if (value !== undefined) variables[name] = String(value);
+  const pod = service === undefined
+    ? {}
+    : kubernetes({ environment: variables, witness, ...(quorum === "none" ? { quorum } : {}) });
+  return lease === undefined ? pod : { ...pod, fencing: kubernetesLease({ name: String(lease), environment }) };
+}

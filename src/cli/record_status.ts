@@ -1,0 +1,91 @@
+/**
+ * `democracy status --witness`: prints the record of the voters, without joining.
+ *
+ * @module
+ */
+
+import { DEFAULTS } from "../base/limits.ts";
+import type { RecordedSet, WitnessRecord } from "../core/message/record.ts";
+import type { Witness } from "../host/witness.ts";
+import { parseRecord } from "../wire/record_text.ts";
+import { readPlace } from "./place.ts";
+import type { Environment, Values } from "./settings.ts";
+import { UNAVAILABLE } from "./sidecar_client.ts";
+import { complain, say } from "./terminal.ts";
+
+/** The exit code when no voters are recorded. */
+const VOTERLESS = 3;
+/** The exit code for a record that cannot be read: `EX_DATAERR` of sysexits.h. */
+const UNREADABLE = 65;
+/** How long the witness has to answer, in ms. */
+const READING_TIME = 5000;
+
+/** A voter as it is shown. */
+interface ShownVoter {
+  readonly source: string;
+  readonly boot: string;
+  readonly ended: boolean;
+}
+
+/** What is shown of a record. It is built field by field, so that it can never have the key. */
+interface Shown {
+  readonly cluster: string;
+  /** Null if there is no record. */
+  readonly version: number | null;
+  readonly notice: boolean;
+  readonly voters: readonly ShownVoter[];
+  /** Former voters that still count. */
+  readonly outgoing: readonly ShownVoter[];
+}
+
+/** Reads and prints the record; resolves with the exit code. */
+export async function recordStatus(values: Values, environment: Environment): Promise<number> {
+  const { options, store } = await readPlace(values, environment);
+  const cluster = String(values.cluster ?? options.cluster ?? DEFAULTS.cluster);
+  const signal = AbortSignal.timeout(READING_TIME);
+  let text: string | undefined;
+  try {
+    text = await (store?.peek(cluster, signal) ?? (options.witness as Witness).read(cluster, signal));
+  } catch (error) {
+    const why = signal.aborted ? `no answer within ${READING_TIME} ms` : Object(error).message;
+    complain(`Cannot read the witness: ${why}`);
+    return UNAVAILABLE;
+  } finally {
+    await store?.close();
+  }
+  let shown: Shown;
+  try {
+    shown = shownOf(cluster, text === undefined ? undefined : parseRecord(text, cluster).record);
+  } catch (error) {
+    complain(Object(error).message);
+    return UNREADABLE;
+  }
+  say(...values.json === true ? [JSON.stringify(shown)] : linesOf(shown));
+  return shown.voters.length === 0 ? VOTERLESS : 0;
+}
+
+function shownOf(cluster: string, record: WitnessRecord | undefined): Shown {
+  const { version, notice = false, sets = [], ended = [] }: Partial<WitnessRecord> = record ?? {};
+  const votersOf = (some: readonly RecordedSet[]): ShownVoter[] => {
+    const addresses = new Map(some.flatMap(({ voters }) => voters.map(({ boot, address }) => [boot, address])));
+    return [...addresses].map(([boot, source]) => ({ source, boot, ended: ended.includes(boot) }));
+  };
+  const voters = votersOf(sets.slice(-1));
+  const outgoing = votersOf(sets.slice(0, -1)).filter(({ boot }) => !voters.some((voter) => voter.boot === boot));
+  return { cluster, version: version ?? null, notice, voters, outgoing };
+}
+
+function linesOf({ cluster, version, notice, voters, outgoing }: Shown): string[] {
+  const name = JSON.stringify(cluster);
+  if (version === null) return [`no record for the cluster ${name}: no member has written one, or it has another name`];
+  const title = `version ${version} of the record for the cluster ${name}`;
+  if (voters.length === 0) return [`${title} is blank: a running member becomes a voter after one outage`];
+  const line = (role: string) => ({ source, boot, ended }: ShownVoter): string =>
+    `  ${role}  ${source}  boot ${boot}${ended ? "  ended" : ""}`;
+  return [
+    title,
+    ...voters.map(line("voter")),
+    ...outgoing.map(line("outgoing")),
+    ...notice ? ["notice: most voters are silent, and are replaced after one outage unless they return"] : [],
+  ];
+}

@@ -1,0 +1,26 @@
+/**
+ * Settings that a member and `democracy manifests` read alike.
+ *
+ * @module
+ */
+
+import type { Setting } from "./setting.ts";
+import { parseBoolean, parseDuration } from "./values.ts";
+import { parseWitness } from "./witness/choice.ts";
+
+type WitnessName = "witness" | "outage" | "patient";
+
+/** `interval` and `timeout`. */
+export const PACE_SETTINGS: readonly Setting<"interval" | "timeout">[] = [
+  { name: "interval", value: "<duration>", help: "time between heartbeats; default 200ms", parse: parseDuration },
+  { name: "timeout", value: "<duration>", help: "length of a lease; default 1s", parse: parseDuration },
+];
+
+/** Returns `witness`, `outage` and `patient` with a command's own help. */
+export function witnessSettings(help: Readonly<Record<WitnessName, string>>): readonly Setting<WitnessName>[] {
+  return [
+    { name: "witness", value: "[where]", help: help.witness, parse: parseWitness },
+    { name: "outage", value: "<duration>", help: `${help.outage}; default 2m, or 15s alone`, parse: parseDuration },
+    { name: "patient", value: "[boolean]", help: help.patient, parse: parseBoolean },
+  ];
+}

@@ -1,0 +1,44 @@
+/**
+ * Reads the value of `--witness`.
+ *
+ * @module
+ */
+
+import { type LeaseChoice, leaseChoiceIn, plainWordOf } from "../../kubernetes/witness_choice.ts";
+import { cleaned } from "../../options/typed_text.ts";
+import { UsageError } from "../usage_error.ts";
+import { isStoreUrl, type StoreUrl, storeUrlIn } from "./store_url.ts";
+
+/** A directory on this machine, for the cluster with this name. */
+export interface LocalChoice {
+  readonly kind: "local";
+  readonly name: string;
+}
+
+/** Where the record is kept. */
+export type WitnessChoice = LeaseChoice | LocalChoice | StoreUrl;
+
+/** Parses the choice. Errors quote nothing that may hold a password. */
+export function parseWitness(value: unknown, label: string): WitnessChoice {
+  const text = cleaned(typeof value === "string" ? value : JSON.stringify(value));
+  if (isStoreUrl(text)) return storeUrlIn(text, label);
+  const [, name] = /^local:(.*)$/isu.exec(text) ?? [];
+  if (name !== undefined) {
+    if (/^[^\s:@=/]+$/u.test(name)) return { kind: "local", name };
+    throw new UsageError(
+      `${label} must be local:NAME, with a name that has no white space and none of / : @ =; ` +
+        "--witness-directory sets the directory",
+    );
+  }
+  const lease = leaseChoiceIn(text);
+  if (lease !== undefined) return lease;
+  throw new UsageError(
+    `${label} must be local:NAME, a URL that begins with postgres://, postgresql://, redis:// or rediss://, ` +
+      `kubernetes, kubernetes:NAME with lower-case letters, digits, "-" and ".", or false${plainWordOf(text)}`,
+  );
+}
+
+/** Whether the parsed setting names a witness other than a Lease. */
+export function isStore(witness: unknown): witness is LocalChoice | StoreUrl {
+  return typeof witness === "object" && witness !== null && "kind" in witness;
+}

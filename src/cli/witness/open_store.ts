@@ -1,0 +1,54 @@
+/**
+ * Opens the witness that the settings name, unless it is a Lease.
+ *
+ * @module
+ */
+
+import { describe } from "../../base/errors.ts";
+import type { Witness } from "../../host/witness.ts";
+import { localWitness } from "../../witness/local.ts";
+import type { Values } from "../settings.ts";
+import { UsageError } from "../usage_error.ts";
+import type { LocalChoice } from "./choice.ts";
+import { loadDriver } from "./drivers.ts";
+import { StoreConnection } from "./store_connection.ts";
+import type { StoreUrl } from "./store_url.ts";
+
+/** A witness that the command owns. It has not touched its store yet. */
+export interface OpenStore {
+  /** The options that it gives a member. Other settings override them. */
+  readonly options: { readonly witness: Witness; readonly cluster?: string; readonly source?: string };
+  /** Reads without creating anything. */
+  readonly peek: Witness["read"];
+  /** Closes the client, if there is one. */
+  close(): Promise<void>;
+}
+
+/** Throws a UsageError if a setting conflicts with the choice, or a driver is missing. */
+export async function openStore(choice: LocalChoice | StoreUrl, values: Values): Promise<OpenStore> {
+  if (choice.kind === "local") return openLocal(choice, values);
+  const witness = new StoreConnection(choice, await loadDriver(choice.kind));
+  return { options: { witness }, peek: (key, signal) => witness.peek(key, signal), close: () => witness.close() };
+}
+
+function openLocal({ name }: LocalChoice, { cluster, election, service, peers, witnessDirectory }: Values): OpenStore {
+  const other = cluster ?? election ?? name;
+  if (other !== name) {
+    throw new UsageError(
+      `--witness local:${name} names the cluster, so ${cluster === undefined ? "--election" : "--cluster"} must be ` +
+        `left out or the same, got ${describe(other)}`,
+    );
+  }
+  if (service !== undefined) {
+    throw new UsageError(
+      "--witness local:NAME serves one machine, so --service must be left out; pods can use a Lease",
+    );
+  }
+  // The command of `exec`, and the application of a sidecar, go on using a lease after their member is killed.
+  const witness = localWitness({ directory: witnessDirectory as string | undefined, isOutlived: true });
+  return {
+    options: { witness, cluster: name, ...(peers === undefined ? { source: "127.0.0.1:0" } : {}) },
+    peek: witness.read,
+    close: () => Promise.resolve(),
+  };
+}

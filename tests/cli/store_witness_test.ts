@@ -1,0 +1,152 @@
+/** The commands and their clients against real servers that ask for a password. */
+
+import { assert, assertEquals, assertMatch, assertRejects, assertStringIncludes } from "@std/assert";
+import { freeAddresses } from "../../scripts/harness/addresses.ts";
+import { mustRun } from "../../scripts/harness/process.ts";
+import { DURABLE_REDIS, missingServer, type Server, startPostgres, startRedis } from "../../scripts/harness/servers.ts";
+import { parseWitness } from "../../src/cli/witness/choice.ts";
+import { loadDriver } from "../../src/cli/witness/drivers.ts";
+import { StoreConnection } from "../../src/cli/witness/store_connection.ts";
+import { attachOf, withAttach } from "../../src/host/attachment.ts";
+import { temporaryFolder } from "../repository_copy.ts";
+import { Commands, eventOf, pageOf } from "./commands.ts";
+
+const PASSWORD = "hun@ter2/#?&%41+";
+const NEVER = new AbortController().signal;
+const DRIVERS = {
+  postgres: ["pg@^8", "postgres@^3", "postgres@^4"],
+  redis: ["ioredis@^5", "ioredis@^6", "redis@^4", "redis@^5", "redis@^6"],
+};
+
+async function startGuarded(kind: string): Promise<Server> {
+  if (kind === "redis") return await startRedis({ settings: { ...DURABLE_REDIS, requirepass: PASSWORD } });
+  const server = await startPostgres();
+  await mustRun("psql", [server.url, "--quiet", "-c", `ALTER ROLE postgres PASSWORD '${PASSWORD}'`]);
+  await server.stop();
+  await Deno.writeTextFile(`${server.folder}/pg_hba.conf`, "host all all samenet scram-sha-256\n");
+  await server.start();
+  return server;
+}
+
+function urlOf({ url }: Server, password = PASSWORD): string {
+  return url.replace(/\/\/(?:(\w+)@)?/u, (_, user = "") => `//${user}:${encodeURIComponent(password)}@`);
+}
+
+/** Opens a connection as if only this driver were installed. */
+async function open(driver: string, text: string): Promise<StoreConnection & AsyncDisposable> {
+  const url = parseWitness(text, "--witness");
+  const load = (name) =>
+    driver.startsWith(`${name}@`) ? import(`npm:${driver}`) : Promise.reject(new Error(`No "${name}"`));
+  const connection = new StoreConnection(url, await loadDriver(url.kind, load));
+  return Object.assign(connection, { [Symbol.asyncDispose]: () => connection.close() });
+}
+
+async function throughRestarts(server: Server, drivers: readonly string[]): Promise<void> {
+  await using stack = new AsyncDisposableStack();
+  const witnesses = await Promise.all(drivers.map(async (driver) => stack.use(await open(driver, urlOf(server)))));
+  const each = (act) => Promise.all(witnesses.map((witness, index) => act(witness, drivers[index])));
+  const fails = (witness, driver) =>
+    assertRejects(() => witness.read(driver, NEVER), Error, `:${server.port}: `, driver);
+  await server.stop();
+  await each(fails);
+  await server.start();
+  await each(async (witness, driver) => assert(await witness.swap(driver, undefined, "text", NEVER), driver));
+  await server.stop();
+  await each(fails);
+  await server.start();
+  await each(async (witness, driver) => assertEquals(await witness.read(driver, NEVER), "text", driver));
+  for (const driver of drivers) {
+    await using wrong = await open(driver, urlOf(server, "wrong"));
+    assertMatch(
+      (await assertRejects(() => wrong.read(driver, NEVER))).message,
+      /authentication failed|WRONGPASS/u,
+      driver,
+    );
+  }
+}
+
+async function withCommands(server: Server): Promise<void> {
+  using folder = temporaryFolder();
+  const url = urlOf(server);
+  const [source] = await freeAddresses(1);
+  const variables = { DEMOCRACY_WITNESS: url, DEMOCRACY_CLUSTER: "billing", DEMOCRACY_PATIENT: "false" };
+  await using commands = new Commands({ ...variables, DEMOCRACY_SOURCE: "127.0.0.1:0", OWN_VARIABLE: "kept" });
+  await server.stop();
+  const sidecar = commands.start("sidecar", "--http", "127.0.0.1:0", "--ui", "--source", source);
+  assertEquals((await commands.run("status", "--witness")).code, 69);
+  await commands.until("the failure is told", () => sidecar.stderr.includes("ECONNREFUSED"));
+  const state = await pageOf(sidecar, "/state");
+  assertStringIncludes(state, "ECONNREFUSED");
+  await server.start();
+  await commands.until("it leads", () => eventOf(sidecar, "elected"));
+
+  // The last write needs a new connection.
+  await server.stop();
+  await server.start();
+  sidecar.signal("SIGTERM");
+  assertEquals((await sidecar.ended).code, 0, sidecar.stderr);
+  const { voters } = JSON.parse((await commands.run("status", "--witness", "--json")).stdout);
+  assertEquals(voters.map((voter) => [voter.source, voter.ended]), [[source, true]]);
+
+  const checked = `${folder.cwd}/checked`;
+  const flags = ["--witness", url, "--check", `env > ${checked}.new && mv ${checked}.new ${checked}`];
+  // The command's parent is the guard.
+  const ran = await commands.run("exec", ...flags, "--", "sh", "-c", `env; cat ${checked} /proc/$PPID/environ; exit 7`);
+  assertEquals(ran.code, 7, ran.stderr);
+  assertMatch(ran.stdout, /OWN_VARIABLE=kept.*OWN_VARIABLE=kept/su);
+  assert(!/ter2/u.test(commands.output + state), "the password should show nowhere");
+}
+
+for (const [kind, drivers] of Object.entries(DRIVERS)) {
+  const why = await missingServer(kind);
+  const name = `--witness ${kind}://${why === undefined ? "" : ` (skipped: ${why})`}`;
+  // The drivers close their sockets and timers some time after they say so.
+  Deno.test({ name, ignore: why !== undefined, sanitizeOps: false, sanitizeResources: false }, async ({ step }) => {
+    await using server = await startGuarded(kind);
+    await step("status finds no record, and creates nothing", async () => {
+      await using commands = new Commands({});
+      assertEquals((await commands.run("status", "--witness", urlOf(server))).code, 3, commands.output);
+      if (kind !== "postgres") return;
+      // This fails if the table exists.
+      await mustRun("psql", [
+        urlOf(server),
+        "--quiet",
+        "-c",
+        "CREATE TABLE democracy_witness (); DROP TABLE democracy_witness",
+      ]);
+    });
+    await step("each driver logs in, reports a failure and connects again", () => throughRestarts(server, drivers));
+    await step(
+      "a member outlasts the store's absence, records its end and shows no password",
+      () => withCommands(server),
+    );
+  });
+}
+
+Deno.test("a server that accepts and never answers holds up neither a call nor the close", {
+  sanitizeOps: false,
+  sanitizeResources: false,
+}, async () => {
+  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  for (const [kind, drivers] of Object.entries(DRIVERS)) {
+    for (const driver of drivers) {
+      await using witness = await open(driver, `${kind}://app@127.0.0.1:${listener.addr.port}`);
+      const stop = new AbortController();
+      const failure = assertRejects(() => witness.read("billing", stop.signal), Error, "given up");
+      using _silent = await listener.accept();
+      stop.abort(new Error("given up"));
+      await failure;
+    }
+  }
+});
+
+Deno.test("a warning about the server comes once, however often the client is replaced", async () => {
+  const fail = () => Promise.reject(new Error("away"));
+  const warning = ({ warn }) => Promise.resolve(warn("no append-only file"));
+  const connect = () => ({ witness: withAttach({ read: fail, swap: fail }, warning), close() {} });
+  const witness = new StoreConnection(parseWitness("redis://cache", "--witness"), connect);
+  const warnings = [];
+  await attachOf(witness)({ warn: (message) => warnings.push(message) });
+  for (const _ of [1, 2]) await assertRejects(() => witness.read("billing", NEVER));
+  assertEquals([warnings, witness.patient], [["no append-only file"], true]);
+});

@@ -1,0 +1,161 @@
+/** What `--witness` accepts, and where its password must never show. */
+
+import { assert, assertEquals, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
+import { runCli } from "../../scripts/harness/command.ts";
+import { MANIFEST_SETTINGS } from "../../src/cli/manifest_settings.ts";
+import { manifestOptions } from "../../src/cli/manifests.ts";
+import { startMember } from "../../src/cli/member.ts";
+import { readPlace } from "../../src/cli/place.ts";
+import { readSettings } from "../../src/cli/read_settings.ts";
+import { MEMBER_SETTINGS, SIDECAR_SETTINGS, withoutSecrets } from "../../src/cli/settings.ts";
+import { UsageError } from "../../src/cli/usage_error.ts";
+import { parseWitness } from "../../src/cli/witness/choice.ts";
+import { loadDriver } from "../../src/cli/witness/drivers.ts";
+import { StoreConnection } from "../../src/cli/witness/store_connection.ts";
+import { kubernetes } from "../../src/kubernetes/kubernetes.ts";
+import { temporaryFolder } from "../repository_copy.ts";
+
+const STORE_URL = "postgres://app:hunter2@127.0.0.1:1/shop";
+const POD = { POD_NAME: "app-0", POD_IP: "127.0.0.1", POD_NAMESPACE: "shop", DEMOCRACY_SERVICE: "app" };
+const parse = (text) => parseWitness(text, "--witness");
+const read = (flags, environment = {}) =>
+  readSettings([...MEMBER_SETTINGS, ...SIDECAR_SETTINGS], flags, environment, () => {});
+
+function assertHidden(text: string): void {
+  assert(!/hun|ter2/u.test(text), `the password shows in: ${text}`);
+}
+
+Deno.test("a store's URL comes from a flag, a variable or the file, as people type it", () => {
+  const login = { user: "app", password: "hunter2" };
+  const witness = {
+    kind: "postgres",
+    isTls: false,
+    ...login,
+    host: "127.0.0.1",
+    port: 1,
+    database: "shop",
+    parameters: {},
+  };
+  using folder = temporaryFolder();
+  Deno.writeTextFileSync(`${folder.cwd}/config`, `witness: ${STORE_URL}\n`);
+  assertEquals(read({ config: `${folder.cwd}/config` }), { witness });
+  assertEquals(read({}, { DEMOCRACY_WITNESS: `"${STORE_URL}" \r` }), { witness });
+  for (
+    const text of [STORE_URL.replace("postgres", "PostgreSQL"), "postgres://127.0.0.1:1/shop?user=app&password=hunter2"]
+  ) {
+    assertEquals(read({ witness: text }), { witness });
+  }
+  assertEquals(parse(" Local:Billing\r"), { kind: "local", name: "Billing" });
+  const { isTls, host, database, user } = parse("rediss://:x@[::1]/2");
+  assertEquals([isTls, host, database, user], [true, "[::1]", "2", ""]);
+  assertEquals(parse("postgres://app:x@/shop?host=/run/postgresql").parameters, { host: "/run/postgresql" });
+});
+
+Deno.test("a password means the same with and without percent-encoding", () => {
+  for (const password of ["a@b", "a:b", "a b", "a+b", "100%", "a%zz", "pä$$", "[a]", "a=b"]) {
+    for (const typed of [password, encodeURIComponent(password)]) {
+      for (const text of [`redis://:${typed}@cache`, `postgres://db/shop?password=${typed}&sslmode=require`]) {
+        assertEquals(parse(text).password, password, text);
+      }
+    }
+  }
+});
+
+Deno.test("a malformed URL is refused without being quoted", () => {
+  const passwords = [
+    "hun/ter2",
+    "hun?ter2",
+    "hun#ter2",
+    "12/hunter2",
+    "12?hun=ter2",
+    "12#hunter2",
+    "a@hun/ter2",
+    "hun\nter2",
+  ];
+  const urls = [
+    ...passwords.flatMap((password) => [`postgres://app:${password}@db/shop`, `redis://:${password}@cache`]),
+    ...["postgre://", "postgres:/", "postgres//", "jdbc:postgresql://", "local:", "kubernetes:", ""]
+      .map((scheme) => `${scheme}app:hunter2@db`),
+    ...["postgres://app:hunter2", "postgres://app:hunter2@db:99999", "redis://:hunter2@cache/zero", "local:"],
+    ...["postgres://db?password=hun&ter2", "postgres://db?password=hun&ter2=x", "redis://cache?pasword=hunter2"],
+    `postgres://app:${"hunter2@".repeat(100_000)}`,
+  ];
+  for (const url of urls) assertHidden(assertThrows(() => parse(url), UsageError, "--witness must", url).message);
+});
+
+Deno.test("a URL in the wrong setting is refused without being quoted", () => {
+  for (const name of ["peers", "source", "http", "timeout", "format", "witnessDirectory", "service", "config"]) {
+    assertHidden(assertThrows(() => read({ [name]: STORE_URL }), UsageError, "belongs in --witness").message);
+  }
+});
+
+Deno.test("Commander's errors hide a URL too", async () => {
+  const mistakes = [
+    [STORE_URL],
+    ["join", `--witnes=${STORE_URL.replace("://", ":/")}`],
+    ["join", "--format", STORE_URL],
+    ["status", STORE_URL],
+    ["exec", "--witness", "local:billing", STORE_URL],
+  ];
+  for (const { code, stdout, stderr } of await Promise.all(mistakes.map((args) => runCli(args)))) {
+    assertEquals(code, 2, stderr);
+    assertHidden(stdout + stderr);
+  }
+});
+
+Deno.test("a driver's error names the server, and loses the password", async () => {
+  const fail = () => Promise.reject(new Error("cannot use hun ter2, or hun%20ter2"));
+  const connect = () => ({ witness: { read: fail, swap: fail }, close() {} });
+  const connection = new StoreConnection(parse("redis://:hun ter2@cache:7"), connect);
+  const error = await assertRejects(() => connection.read("billing", new AbortController().signal));
+  assertEquals([error.message, error.cause], ["Redis at cache:7: cannot use ***, or ***", undefined]);
+});
+
+Deno.test("children get neither the witness nor a copy of the command line, but keep their own variables", () => {
+  const own = { DATABASE_URL: STORE_URL, npm_package_name: "app" };
+  const copies = {
+    npm_lifecycle_script: `democracy exec --witness '${STORE_URL}'`,
+    SUDO_COMMAND: `x --witness=${STORE_URL}`,
+  };
+  assertEquals(withoutSecrets({ ...own, ...copies, DEMOCRACY_WITNESS: STORE_URL }), own);
+});
+
+Deno.test("a missing driver is named, and a broken one is not taken for missing", async () => {
+  const absent = (name) => Promise.reject(new Error(`Cannot find package '${name}'`));
+  const { message } = await assertRejects(() => loadDriver("redis", absent), UsageError, '"ioredis" or "redis"');
+  assertStringIncludes(message, "deno add npm:ioredis");
+  await assertRejects(() => loadDriver("postgres", () => absent("pg-pool")), Error, 'Cannot load the npm package "pg"');
+});
+
+Deno.test("settings that conflict with a store are refused in the command line's words", async () => {
+  const conflicts = [
+    [{ witness: STORE_URL }, "set --cluster"],
+    [{ witness: "local:billing", cluster: "other" }, "--cluster must be left out or the same"],
+    [{ witness: "local:billing", service: "app" }, "--service must be left out"],
+    [{ witness: STORE_URL, witnessDirectory: "/tmp" }, "--witness-directory needs --witness local:NAME"],
+  ];
+  for (const [flags, message] of conflicts) {
+    await assertRejects(() => startMember(read(flags), {}), UsageError, message);
+  }
+});
+
+Deno.test("in a pod, a store takes the place of the Lease", async () => {
+  const pod = {
+    ...POD,
+    KUBERNETES_SERVICE_HOST: "127.0.0.1",
+    KUBERNETES_SERVICE_PORT: "1",
+    DEMOCRACY_WITNESS: STORE_URL,
+  };
+  const { options } = await readPlace(read({}, pod), pod);
+  assert(options.witness instanceof StoreConnection && options.peers !== undefined);
+  assertEquals([options.cluster, options.source, options.clusterSize], ["shop/app", "127.0.0.1:12345", undefined]);
+});
+
+Deno.test("kubernetes() and manifests say that they need a Lease", () => {
+  for (const witness of [STORE_URL, "rediss://:hunter2@cache", "local:billing"]) {
+    const environment = { ...POD, DEMOCRACY_WITNESS: witness };
+    assertHidden(assertThrows(() => kubernetes({ environment }), TypeError, "only in a Lease").message);
+    const values = readSettings(MANIFEST_SETTINGS, { name: "app", image: "app:1", witness }, {}, () => {});
+    assertHidden(assertThrows(() => manifestOptions(values), UsageError, "only in a Lease").message);
+  }
+});
