@@ -9,6 +9,7 @@
 import { buildNpm, OUTPUT } from "./build_npm.ts";
 import { writeExamples } from "../tests/examples.ts";
 import { capture, print, ROOT, type RunOptions, show } from "./harness/process.ts";
+import { missingServer, startPostgres, startRedis } from "./harness/servers.ts";
 import { INLINED, rangesOf, readConfig } from "./npm/manifest.ts";
 import { lintPackage } from "./npm/lint.ts";
 import { INSTALL, NPM, type Runtime, runtimes, type WantedRuntimes } from "./npm/runtimes.ts";
@@ -30,6 +31,7 @@ const SUITE = [
   "cli.mjs",
   "proxy.mjs",
   "manifests.mjs",
+  "witness.mjs",
   "readme.mjs",
   "threads.mjs",
   "examples.mjs",
@@ -41,6 +43,9 @@ const SUITE_ONCE = ["endings_deno.mjs"];
 /** Tests that keep the processors busy and do not depend on the runtime. They run once, and alone. */
 const ONCE = ["types.mjs", "commonjs.mjs", "image.mjs"];
 const JEST = ["jest@30", "jest29@npm:jest@29", "kubernetes-models@4"];
+
+/** A driver for each store. The command prefers the first pair, so each pair has its own project. */
+const DRIVERS = [["pg", "ioredis"], ["postgres", "redis"]];
 
 /** Tests with bundlers and third-party packages. They take minutes, so they do not run for every change. */
 const LONG = ["bundlers.mjs", "third_party.mjs"];
@@ -85,8 +90,21 @@ async function consumer(tarball: string): Promise<string> {
   await Promise.all([
     installInto(folder, [tarball, "typescript@^5", "@types/node@^20"]),
     ...[4, 5].map((major) => installInto(`${folder}/operator${major}`, [tarball, `kubernetes-models@${major}`])),
+    ...DRIVERS.map((pair) => installInto(`${folder}/with_${pair[0]}`, [tarball, ...pair])),
   ]);
   return folder;
+}
+
+/** Starts the servers for `witness.mjs`, and tells it their URLs, or why one is missing. */
+async function startStores(folder: string): Promise<AsyncDisposable> {
+  await using servers = new AsyncDisposableStack();
+  const stores: Record<string, object> = {};
+  for (const [kind, start] of [["postgres", startPostgres], ["redis", startRedis]] as const) {
+    const skip = await missingServer(kind);
+    stores[kind] = skip === undefined ? { url: servers.use(await start()).url } : { skip };
+  }
+  await Deno.writeTextFile(`${folder}/stores.json`, JSON.stringify(stores));
+  return servers.move();
 }
 
 /** Source locations for tests that combine the package with the sources. */
@@ -172,6 +190,7 @@ export async function testNpm(wanted: WantedRuntimes): Promise<Tally> {
   const tarball = await buildNpm();
   const folder = await consumer(tarball);
   try {
+    await using _stores = await startStores(folder);
     const tallies: Tally[] = [];
     if (wanted.here) {
       const withJest = installInto(`${folder}/commonjs`, [tarball, ...JEST], "commonjs");

@@ -1,3 +1,4 @@
+import { readdirSync } from "node:fs";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { capture } from "../../scripts/harness/process.ts";
 import { jsrFiles, stageJsr } from "../../scripts/release/jsr.ts";
@@ -32,6 +33,8 @@ interface Stranger extends AsyncDisposable {
     env?: Record<string, string>,
     program?: string[],
   ): Promise<{ code: number; stdout: string; stderr: string }>;
+  /** The drivers for Postgres and Redis that Deno has fetched. */
+  drivers(): string[];
 }
 
 /** Creates a directory outside this repository with a program and an empty module cache. */
@@ -54,6 +57,9 @@ async function stranger(specifier: string): Promise<Stranger> {
       const text = new TextDecoder();
       return { code, stdout: text.decode(stdout), stderr: text.decode(stderr) };
     },
+    drivers: () =>
+      readdirSync(`${folder}/cache/npm`).flatMap((registry) => readdirSync(`${folder}/cache/npm/${registry}`))
+        .filter((each) => ["ioredis", "pg", "postgres", "redis"].includes(each)),
     [Symbol.asyncDispose]: () => Deno.remove(folder, { recursive: true }),
   };
 }
@@ -95,6 +101,12 @@ Deno.test("registry: a stranger runs the command line from JSR", async () => {
   const exec = await cli("exec", ...alone, "--", "sh", "-c", "echo led with $DEMOCRACY_TOKEN; exit 7");
   assertEquals(exec.code, 7, exec.stderr);
   assertStringIncludes(exec.stdout, "led with 1");
+
+  assertEquals((await cli("status", "--witness", "local:billing", "--witness-directory", "none")).code, 3);
+  assertEquals(outsider.drivers(), [], "no driver should be fetched before it is needed");
+  const status = await cli("status", "--witness", "postgres://app@127.0.0.1:1/shop");
+  assertStringIncludes(status.stderr, "Postgres at 127.0.0.1:1: connect ECONNREFUSED");
+  assertEquals(outsider.drivers(), ["pg"]);
 });
 
 Deno.test("registry: the types of the package check where it is imported", async () => {

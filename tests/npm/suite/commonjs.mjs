@@ -61,6 +61,14 @@ test("the entry for Kubernetes throws the library's errors", async () => {
   await expect(lease.mint(request)).rejects.toBeInstanceOf(DemocracyError);
 }, 60_000);
 
+test("a member leads with local(), and a missing driver is named", async () => {
+  const directory = require("node:fs").mkdtempSync("witness-");
+  const democracy = new Democracy({ ...require("@polis/democracy/witness").local("billing", { directory }), logger });
+  expect(await democracy.lead(() => "led")).toBe("led");
+  await democracy.close();
+  expect(await require("@polis/democracy/cli").main(["status", "--witness", "redis://127.0.0.1:1"])).toBe(2);
+}, 60_000);
+
 test("the command runs, and loads its parts on demand", async () => {
   const { main } = require("@polis/democracy/cli");
   expect(await main(["--version"])).toBe(0);
@@ -76,7 +84,7 @@ for (const jest of ["jest29", "jest"]) {
     await writeFile(join(cwd, "entries.test.js"), JEST_TESTS);
     await writeFile(join(cwd, "fake_timers.test.js"), WITH_FAKE_TIMERS);
     const { stderr } = await run(`node_modules/${jest}/bin/jest.js`);
-    assert.match(stderr, /^Tests: +8 passed, 8 total$/m);
+    assert.match(stderr, /^Tests: +9 passed, 9 total$/m);
   });
 }
 

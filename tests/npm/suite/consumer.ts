@@ -2,6 +2,7 @@
 import Default, { Democracy, type Election } from "@polis/democracy";
 import { FakeDemocracy, memoryNetwork } from "@polis/democracy/testing";
 import { attach, type View } from "@polis/democracy/view";
+import { local } from "@polis/democracy/witness";
 
 const democracy: Democracy = new Default({
   source: "10.0.0.7:12345",
@@ -17,6 +18,7 @@ const democracy: Democracy = new Default({
 
 export const members: Democracy[] = [new FakeDemocracy(), ...memoryNetwork().cluster(3)];
 export const elections: Election[] = [democracy, new FakeDemocracy()];
+export const neighbour: Democracy = new Democracy({ ...local("billing"), weight: 2 });
 export const views: View[] = [democracy, attach(democracy.share())];
 export const leads: boolean = democracy.isLeader();
 export const token: number | null = democracy.token;

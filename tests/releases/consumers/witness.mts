@@ -6,6 +6,7 @@ import { memoryNetwork, type MemoryWitness, type WitnessConditions } from "@poli
 const texts = new Map<string, string>([["taken", "not a record"]]);
 const own: Witness = {
   place: "pod-uid",
+  patient: false,
   read: (key) => Promise.resolve(texts.get(key)),
   swap: (key, expected, next) => Promise.resolve(texts.get(key) === expected && texts.set(key, next).has(key)),
 };
