@@ -46,9 +46,13 @@ function checkFootprint({ output }: Run): void {
 function checkPeers({ args, output, read }: Run): void {
   const { contenders, scenes } = parsePeersArguments(args.filter((arg) => arg !== "--peers"));
   const rows: Row[] = JSON.parse(read("bench_peers/peers.json"));
-  // Only some systems can resign.
-  const measures = scenes.filter((scene) => scene !== "resign").map((scene) => scene === "steady" ? "cpu" : scene);
-  for (const label of contenders.map(labelOf).filter((label) => !output.includes(`${label}, 3 members: skipped: `))) {
+  for (const contender of contenders) {
+    const label = labelOf(contender);
+    // Only some systems can resign, and only some have a store.
+    const measures = scenes.filter((scene) => scene !== "resign")
+      .filter((scene) => scene !== "outage" || contender.store !== undefined)
+      .map((scene) => scene === "steady" ? "cpu" : scene === "outage" ? "leaderless" : scene);
+    if (measures.length === 0 || output.includes(`${label}, 3 members: skipped: `)) continue;
     const row = rows.find(({ contender }) => labelOf(contender) === label);
     assertEquals(measures.filter((name) => !row?.outcome[name].length), [], `${label} should have these samples`);
     assertMatch(output, new RegExp(`^${label} +3 `, "mu"), `the table should have ${label}`);

@@ -1,14 +1,16 @@
-import { assert, assertEquals, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { effortOf } from "../../scripts/bench/effort.ts";
 import { parsePeersArguments } from "../../scripts/bench/peers/arguments.ts";
 import { labelOf } from "../../scripts/bench/peers/contender.ts";
 import { Election } from "../../scripts/bench/peers/election.ts";
+import { coverage, playOutage } from "../../scripts/bench/peers/outage.ts";
 import { emptyOutcome, type Outcome, type Row } from "../../scripts/bench/peers/outcome.ts";
 import { tableOf } from "../../scripts/bench/peers/report.ts";
 import { play, SCENES } from "../../scripts/bench/peers/scenes.ts";
 import { measureSteady, settle } from "../../scripts/bench/peers/steady.ts";
 import { targetsOf } from "../../scripts/bench/peers/targets.ts";
 import { spentBetween } from "../../scripts/bench/peers/usage.ts";
+import { missingServer } from "../../scripts/harness/servers.ts";
 
 function rowOf(name: string, samples: Partial<Outcome> = {}, members = 3): Row {
   const [contender] = parsePeersArguments(["--only", name]).contenders;
@@ -31,12 +33,13 @@ Deno.test("bench --peers: arguments are read, and wrong ones refused with their 
 Deno.test("bench --peers: the table reports medians, maxima, and wrong or unreplaced leaders", () => {
   const [, , one = "", other = ""] = tableOf([
     rowOf("Node 200/", { crash: [800, 950, 900], pause: [0, 12, 0] }),
-    rowOf("Postgres", { pause: [NaN] }),
+    rowOf("Postgres", { pause: [NaN], leaderless: [30_100, 30_200, 30_400], overlap: [0, 7] }),
   ]);
   assert(one.startsWith("this library, Node 200/1000"), `the row starts with name and timing: ${one}`);
   assert(one.includes("900 (max 950)"), `median and greatest of the crashes: ${one}`);
   assert(one.includes("1 of 3, up to 12 ms"), `how often it was wrong, and how long: ${one}`);
   assert(other.includes("never replaced"), `a leader that was stopped and never replaced: ${other}`);
+  assertMatch(other, /30200 \(max 30400\) +1 of 2, up to 7 ms/u);
 });
 
 Deno.test("bench --peers: CPU is compared window by window, with the peer of the same size", () => {
@@ -55,6 +58,23 @@ Deno.test("bench --peers: CPU is compared window by window, with the peer of the
     ["10 members: CPU against memberlist", [2], false],
   ]);
   assertEquals(targetsOf([rowOf("Deno", { cpu: [2] })]), [], "a ratio needs its peer");
+});
+
+Deno.test("bench --peers: of the witnesses, only local() has a target, for a crash", () => {
+  const samples = { crash: [10, 51, 52], stop: [9], sent: [11] };
+  const targets = targetsOf(["local witness", "redis witness"].map((name) => rowOf(name, samples)));
+  assertEquals(targets.map(({ what, target, met }) => [what, target, met]), [
+    ["this library, local witness, 3 members: SIGKILL to another leader", "median <= 50 ms", false],
+  ]);
+});
+
+Deno.test("bench --peers: gaps and overlaps are summed within the watched time", () => {
+  const leading = (...times: number[]) => times.map((at, index) => ({ at, leads: index % 2 === 0 }));
+  assertEquals(coverage([leading(0), []], 100, 200), { leaderless: 0, overlap: 0 });
+  assertEquals(coverage([leading(0, 50), leading(250)], 100, 200), { leaderless: 100, overlap: 0 });
+  assertEquals(coverage([leading(0, 150), leading(150)], 100, 200), { leaderless: 0, overlap: 0 });
+  assertEquals(coverage([leading(0, 110, 190), leading(140, 300)], 100, 200), { leaderless: 30, overlap: 10 });
+  assertEquals(coverage([leading(0), leading(120, 125), leading(122, 127)], 100, 200), { leaderless: 0, overlap: 7 });
 });
 
 Deno.test("bench --peers: usage is read by thread, and a thread that ends takes nothing away", () => {
@@ -82,5 +102,17 @@ Deno.test(
       [true, true, true],
       "packets of each member",
     );
+  },
+);
+
+const missing = await missingServer("postgres");
+
+Deno.test(
+  `bench --peers: an advisory lock ends with its server, and is taken again${missing ? ` (skipped: ${missing})` : ""}`,
+  { ignore: missing !== undefined },
+  async () => {
+    const row = rowOf("advisory");
+    await playOutage(row, effortOf(["--smoke"]));
+    assertEquals(row.outcome.leaderless.map((ms) => ms > 0), [true], "a sample with a gap");
   },
 );

@@ -9,20 +9,21 @@ import { Arguments } from "../../wanted.ts";
 import { type Effort, effortOf } from "../effort.ts";
 import { type Contender, labelOf } from "./contender.ts";
 import { CONTENDERS } from "./contenders.ts";
-import { type Scene, SCENES } from "./scenes.ts";
+import { SCENES } from "./scenes.ts";
 
-const ALL_SCENES = [...SCENES, "steady"] as const;
+const ALL_SCENES = [...SCENES, "outage", "steady"] as const;
 
 /** The help text. */
 export const PEERS_USAGE =
   `Usage: deno task bench --peers [--quick] [--smoke] [--only TEXT]... [--scene NAME]... [--members N]... [--jobs N]
 
-Runs each system with one process per member, and takes ten samples of each scene, in about half an hour. The systems take
-turns, except in the steady state, which they run side by side. That scene needs Linux, and root to count all packets.
+Runs each system with one process per member, and takes ten samples of each scene, in about 45 minutes. The systems take
+turns, except in two scenes that they play side by side. In "outage", which has three samples, a system's store is away
+for 30 s. "steady" needs Linux, and root to count all packets.
 A system is skipped if its program is missing: redis-server, etcd, initdb (Postgres) or go. Node is the one on PATH.
 Writes tmp/bench_peers/peers.json. Exits with 1 if a system fails or a target is missed.
 
-  --quick       three samples, and a short warm-up
+  --quick       three samples, one of "outage", and a short warm-up
   --smoke       ${SMOKE_HELP}
   --only TEXT   only systems whose name and timing contain this, such as "raft" or "Node 200/"
   --scene NAME  only this scene: ${ALL_SCENES.join(", ")}
@@ -34,7 +35,7 @@ export interface PeersArguments {
   readonly help: boolean;
   readonly effort: Effort;
   readonly contenders: readonly Contender[];
-  readonly scenes: readonly (Scene | "steady")[];
+  readonly scenes: readonly (typeof ALL_SCENES)[number][];
   /** Undefined if each scene uses its default sizes. */
   readonly sizes: readonly number[] | undefined;
   readonly jobs: number;

@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { Server } from "../../harness/servers.ts";
+
 /** A program and its arguments. */
 export interface Program {
   readonly program: string;
@@ -16,9 +18,19 @@ export interface Stand {
   readonly ports: readonly number[];
   /** A folder that is removed afterwards. */
   readonly folder: string;
-  /** Starts a server on the members' network. It is stopped afterwards. */
-  serve(program: Program): Promise<void>;
+  /** The port of its store on loopback, if it has one. */
+  readonly storePort: number | undefined;
 }
+
+/**
+ * Starts a server. `enter` is the command prefix that puts it on the members' network.
+ *
+ * @throws {UnavailableError} If its program is not installed.
+ */
+export type Store = (enter: readonly string[]) => Promise<Server>;
+
+/** Returns a member's command. `round` counts the cold starts, each of which is that of a new cluster. */
+export type Launch = (index: number, round: number) => Program;
 
 /** A leader election system. */
 export interface Contender {
@@ -30,12 +42,14 @@ export interface Contender {
   readonly timeout: number;
   /** A note on its results. */
   readonly remark?: string;
+  /** The server that its members need. */
+  readonly store?: Store;
   /**
-   * Sets up the members' dependencies. Returns a function that maps a member's index to its command.
+   * Sets up the members' other dependencies.
    *
    * @throws {UnavailableError} If this machine lacks a prerequisite.
    */
-  prepare(stand: Stand): Promise<(index: number) => Program>;
+  prepare(stand: Stand): Promise<Launch>;
 }
 
 /** Returns a contender's name and timing, which identify it. */

@@ -5,8 +5,9 @@
  */
 
 import { freeAddresses } from "../../harness/addresses.ts";
+import type { Server } from "../../harness/servers.ts";
 import { sleep, until } from "../../harness/waiting.ts";
-import type { Contender, Program } from "./contender.ts";
+import type { Contender, Launch } from "./contender.ts";
 import { Place } from "./place.ts";
 import { type Answer, Rival } from "./rival.ts";
 
@@ -14,37 +15,32 @@ import { type Answer, Rival } from "./rival.ts";
 export const AGREEMENT = 60_000;
 /** How long a member must be the only leader to count as agreement, in ms. */
 const CALM = 200;
-/** Time allowed for a server to start and to stop, in ms. */
-const SERVER = { start: 1000, stop: 5000 };
 
-function startServer({ program, args }: Program): AsyncDisposable {
-  const server = new Deno.Command(program, { args: [...args], stdin: "null", stdout: "null", stderr: "null" }).spawn();
-  return {
-    async [Symbol.asyncDispose]() {
-      const limit = setTimeout(() => server.kill("SIGKILL"), SERVER.stop);
-      await server[Symbol.asyncDispose]();
-      clearTimeout(limit);
-    },
-  };
-}
-
-/** The members of a contender, and the servers they need. */
+/** The members of a contender, and the server they need. */
 export class Election {
   readonly rivals: Rival[] = [];
   readonly place: Place;
+  readonly store: Server | undefined;
   readonly #size: number;
-  readonly #launch: (index: number) => Program;
+  readonly #launch: Launch;
   readonly #resources: AsyncDisposableStack;
+  #round = 0;
 
-  private constructor(size: number, launch: (index: number) => Program, place: Place, resources: AsyncDisposableStack) {
+  private constructor(
+    size: number,
+    launch: Launch,
+    { place, store }: Pick<Election, "place" | "store">,
+    resources: AsyncDisposableStack,
+  ) {
     this.#size = size;
     this.#launch = launch;
     this.place = place;
+    this.store = store;
     this.#resources = resources;
   }
 
   /**
-   * Sets up the network and the servers, without starting a member.
+   * Sets up the network and the store, without starting a member.
    *
    * @throws {UnavailableError} If this machine lacks a prerequisite.
    */
@@ -53,20 +49,16 @@ export class Election {
     const place = resources.adopt(await Place.make(), (place) => place.remove());
     const folder = await Deno.makeTempDir({ prefix: "democracy_peers_" });
     resources.defer(() => Deno.remove(folder, { recursive: true }));
-    const launch = await contender.prepare({
-      ports: (await freeAddresses(size)).map((address) => Number(address.split(":")[1])),
-      folder,
-      async serve(program) {
-        resources.use(startServer(place.within(program)));
-        await sleep(SERVER.start);
-      },
-    });
-    return new Election(size, launch, place, resources.move());
+    const store = resources.use(await contender.store?.(place.enter));
+    const ports = (await freeAddresses(size)).map((address) => Number(address.split(":")[1]));
+    const launch = await contender.prepare({ ports, folder, storePort: store?.port });
+    return new Election(size, launch, { place, store }, resources.move());
   }
 
-  /** Starts all members at once, and waits up to `patience` ms in all. */
+  /** Starts all members of a new cluster at once, and waits up to `patience` ms in all. */
   async startAll(patience = AGREEMENT): Promise<void> {
     const end = Date.now() + patience;
+    this.#round++;
     for (let index = 0; index < this.#size; index++) this.#spawn(index);
     for (const rival of this.rivals) await rival.started(Math.max(0, end - Date.now()));
   }
@@ -75,6 +67,17 @@ export class Election {
   async restart(rival: Rival): Promise<void> {
     await rival.end();
     await this.#spawn(this.rivals.indexOf(rival)).started();
+  }
+
+  /** Waits until members that choose their voters have all that they want, so that a fault meets a whole cluster. */
+  async whole(): Promise<void> {
+    const end = performance.now() + AGREEMENT;
+    for (const rival of this.rivals.filter((rival) => rival.offers("isWhole"))) {
+      while (!await rival.isWhole()) {
+        if (performance.now() > end) throw new Error(`The cluster lacked a voter for ${AGREEMENT} ms`);
+        await sleep(CALM);
+      }
+    }
   }
 
   /** Waits for a single stable leader. */
@@ -118,6 +121,6 @@ export class Election {
   }
 
   #spawn(index: number): Rival {
-    return this.rivals[index] = new Rival(this.place.within(this.#launch(index)));
+    return this.rivals[index] = new Rival(this.place.within(this.#launch(index, this.#round)));
   }
 }

@@ -18,6 +18,10 @@ export interface Outcome {
   readonly resign: number[];
   /** How long two members both report leading after a replaced leader resumes. NaN if it was not replaced. */
   readonly pause: number[];
+  /** How long no member reports leading, from the store's crash until one leads alone after its return. */
+  readonly leaderless: number[];
+  /** How long several members report leading in that time. */
+  readonly overlap: number[];
   /** Mean CPU of the followers in each window, in ms/s. */
   readonly cpu: number[];
   readonly leaderCpu: number[];
@@ -40,7 +44,7 @@ export interface Row {
 /** Returns an outcome without samples. */
 export function emptyOutcome(): Outcome {
   return {
-    ...{ start: [], crash: [], stop: [], resign: [], pause: [] },
+    ...{ start: [], crash: [], stop: [], resign: [], pause: [], leaderless: [], overlap: [] },
     ...{ cpu: [], leaderCpu: [], memory: [], packets: [], sent: [], leaderSent: [] },
   };
 }

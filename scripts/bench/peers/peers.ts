@@ -15,8 +15,9 @@ import { parsePeersArguments, PEERS_USAGE, type PeersArguments } from "./argumen
 import { labelOf } from "./contender.ts";
 import { Election } from "./election.ts";
 import { emptyOutcome, type Row } from "./outcome.ts";
+import { playOutage } from "./outage.ts";
 import { tableOf } from "./report.ts";
-import { play } from "./scenes.ts";
+import { play, SCENES } from "./scenes.ts";
 import { measureSteady, settle } from "./steady.ts";
 import { targetsOf } from "./targets.ts";
 import { UnavailableError } from "../unavailable.ts";
@@ -48,6 +49,7 @@ class Comparison {
       const rows = contenders.filter(({ interval }) => !steadyOnly || interval >= LARGE_INTERVAL)
         .map((contender) => ({ contender, members, outcome: emptyOutcome() }));
       if (!steadyOnly) await this.#inTurns(rows);
+      if (!steadyOnly && scenes.includes("outage")) await this.#outages(rows);
       if (scenes.includes("steady")) await this.#sideBySide(rows);
       all.push(...rows);
     }
@@ -55,7 +57,7 @@ class Comparison {
   }
 
   async #inTurns(rows: readonly Row[]): Promise<void> {
-    const scenes = this.#wanted.scenes.filter((scene) => scene !== "steady");
+    const scenes = SCENES.filter((scene) => this.#wanted.scenes.includes(scene));
     if (scenes.length === 0) return;
     // The machine's load varies, so each system gets several turns.
     const turns = this.#effort.variants([rows, rows], [rows]).flat().values();
@@ -63,6 +65,15 @@ class Comparison {
     await Promise.all(Array.from({ length: this.#wanted.jobs }, async () => {
       for (const row of turns) await this.#attempt(row, "played", () => play(row, scenes, samples));
     }));
+  }
+
+  /** The systems play side by side, because they mostly wait. */
+  async #outages(rows: readonly Row[]): Promise<void> {
+    const sample = async (row: Row): Promise<void> => {
+      for (let taken = 0; taken < this.#effort.samples(3, 1); taken++) await playOutage(row, this.#effort);
+    };
+    const stored = rows.filter(({ contender }) => contender.store !== undefined);
+    await Promise.all(stored.map((row) => this.#attempt(row, "played the outage", () => sample(row))));
   }
 
   async #sideBySide(rows: readonly Row[]): Promise<void> {
@@ -105,7 +116,10 @@ export async function benchPeers(args: readonly string[]): Promise<number> {
   await removeLeftovers();
   const comparison = new Comparison(wanted);
   const rows = await comparison.run();
-  if (rows.length === 0) return 1;
+  if (rows.length === 0) {
+    console.log(`Nothing was measured. "outage" needs a system with a store, and "resign" one that can resign.`);
+    return 1;
+  }
   const out = `${wanted.effort.out}/bench_peers`;
   await Deno.mkdir(out, { recursive: true });
   await Deno.writeTextFile(`${out}/peers.json`, `${JSON.stringify(rows, undefined, 2)}\n`);

@@ -32,10 +32,15 @@ export class Place {
     return place;
   }
 
+  /** The command prefix that runs a program on this network. */
+  get enter(): readonly string[] {
+    return this.#name === undefined ? [] : ["ip", "netns", "exec", this.#name];
+  }
+
   /** Wraps a command to run on this network. */
-  within({ program, args }: Program): Program {
-    if (this.#name === undefined) return { program, args };
-    return { program: "ip", args: ["netns", "exec", this.#name, program, ...args] };
+  within(command: Program): Program {
+    const [program = "", ...args] = [...this.enter, command.program, ...command.args];
+    return { program, args };
   }
 
   /** Returns the packets sent so far, or undefined on the shared host network. `pid` is any process on this network. */

@@ -11,6 +11,7 @@ import type { Row } from "./outcome.ts";
 
 const HEAD = [
   ...["system, interval/timeout", "members", "cold start", "crash", "stop", "resign", "wrong after SIGSTOP"],
+  ...["store away: no leader", "two leaders"],
   ...["CPU ms/s", "leader's", "MiB", "mean packets/s", "follower's", "leader's"],
 ];
 
@@ -34,7 +35,8 @@ export function tableOf(rows: readonly Row[]): string[] {
   const cells = rows.map(({ contender, members, outcome }) => [
     ...[labelOf(contender), String(members), middle(outcome.start)],
     ...[outcome.crash, outcome.stop, outcome.resign].map(spread),
-    ...[wrong(outcome.pause), middle(outcome.cpu, 2), middle(outcome.leaderCpu, 2), middle(outcome.memory)],
+    ...[wrong(outcome.pause), spread(outcome.leaderless), wrong(outcome.overlap)],
+    ...[middle(outcome.cpu, 2), middle(outcome.leaderCpu, 2), middle(outcome.memory)],
     ...[outcome.packets, outcome.sent, outcome.leaderSent].map((values) => middle(values, 1)),
   ]);
   return table(HEAD, cells);

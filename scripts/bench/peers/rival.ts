@@ -87,7 +87,7 @@ export class Rival {
   }
 
   /** Whether its system supports an optional command. */
-  offers(command: "resign" | "status"): boolean {
+  offers(command: "resign" | "status" | "isWhole"): boolean {
     return this.#offers?.includes(command) === true;
   }
 
@@ -99,6 +99,11 @@ export class Rival {
   /** Asks for its view of the cluster. */
   async status(): Promise<Status> {
     return await this.#conversation.ask({ name: "status" }, PATIENCE) as Status;
+  }
+
+  /** Asks whether it is ready, and knows at least three voters, all of which vote. */
+  async isWhole(): Promise<boolean> {
+    return await this.#conversation.ask({ name: "isWhole" }, PATIENCE) as boolean;
   }
 
   /** Sends a signal and returns the time in Unix ms. */

@@ -19,7 +19,8 @@ export type Scene = (typeof SCENES)[number];
 const PAUSE = 1000;
 
 /** Waits until a restarted member takes part fully, and then for a random point in the interval. */
-async function calmLeader(election: Election, { interval, timeout }: Contender): Promise<Rival> {
+export async function calmLeader(election: Election, { interval, timeout }: Contender): Promise<Rival> {
+  await election.whole();
   await sleep(timeout + Math.random() * interval);
   return await election.agreed();
 }

@@ -14,6 +14,7 @@ import { memoryOf, meter } from "./usage.ts";
 /** Starts the members, waits for a leader, and stops their polling. */
 export async function settle(election: Election): Promise<void> {
   await election.startAll();
+  await election.whole();
   await election.agreed();
   await Promise.all(election.rivals.map((rival) => rival.rest()));
 }

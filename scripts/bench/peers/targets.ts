@@ -6,7 +6,7 @@
 
 import { DEFAULT_TIMING } from "../../harness/stand.ts";
 import { bounded, type Figure } from "../report/figure.ts";
-import { DEMOCRACY, MEMBERLIST, OURS } from "./contenders.ts";
+import { DEMOCRACY, LOCAL, MEMBERLIST, OURS, WITNESSED } from "./contenders.ts";
 import type { Row } from "./outcome.ts";
 
 /** By cluster size: a follower's CPU as a multiple of a peer's, and its packets per second. */
@@ -16,10 +16,14 @@ const COSTS = [
 ];
 /** In ms. */
 const HAND_OVER = 5;
+/** In ms. The host proves the end of the leader, so nobody waits for its lease. */
+const LOCAL_FAILOVER = 50;
 
 function* figuresOf({ contender, members, outcome }: Row, rows: readonly Row[]): Generator<Figure> {
   const figure = (what: string, unit: string, values: number[], median: number): Figure =>
     bounded({ what: `${contender.name}, ${members} members: ${what}`, unit, values }, { median });
+  if (contender === LOCAL) yield figure("SIGKILL to another leader", "ms", outcome.crash, LOCAL_FAILOVER);
+  if (WITNESSED.includes(contender)) return;
   const cost = COSTS.find((cost) => cost.members === members);
   if (cost !== undefined) {
     const theirs = rows.find((row) => row.contender === cost.peer && row.members === members)?.outcome.cpu ?? [];

@@ -5,10 +5,13 @@ export function join({ index, port, timeout }, load) {
   const election = client.election("leader", timeout / 1000);
   let [leading, ended, current] = [false, false, undefined];
   const stand = () => {
-    current = election.campaign(String(index));
-    current.on("elected", () => leading = true);
-    current.on("error", () => {
-      leading = false;
+    const own = current = election.campaign(String(index));
+    let hasFailed = false;
+    own.on("elected", () => leading ||= !hasFailed);
+    own.on("error", () => {
+      // A campaign can report one failure twice, and only one may follow it.
+      if (hasFailed) return;
+      [hasFailed, leading] = [true, false];
       if (!ended) setTimeout(stand, 100);
     });
   };

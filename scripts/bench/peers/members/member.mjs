@@ -1,7 +1,7 @@
 /**
  * Runs one member of any system: `member.mjs KIND SETTINGS`. It polls for leadership every millisecond and prints each
  * change as a JSON line. It reads commands from stdin: `rest` stops polling, and `stop` shuts down gracefully.
- * Some systems also offer `resign` and `status`.
+ * Some systems also offer `resign`, `status` and `isWhole`.
  */
 
 import { createRequire } from "node:module";
@@ -39,7 +39,7 @@ tell({ ready: true, offers: Object.keys(member) });
 
 createInterface({ input: process.stdin }).on("line", async (line) => {
   const { seq, name } = JSON.parse(line);
-  if (name === "status") return tell({ reply: seq, answer: member.status() });
+  if (name === "status" || name === "isWhole") return tell({ reply: seq, answer: member[name]() });
   const at = Date.now();
   if (name === "rest") clearInterval(asking);
   else await member[name]();

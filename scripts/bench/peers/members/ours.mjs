@@ -1,4 +1,4 @@
-/** This library. `module` is the URL of `mod.ts`, or of the package's entry. */
+/** This library with fixed voters. `module` is the URL of `mod.ts`, or of the package's entry. */
 export async function join({ index, ports, interval, timeout, module }) {
   const { Democracy } = await import(module);
   const democracy = new Democracy({
@@ -8,6 +8,11 @@ export async function join({ index, ports, interval, timeout, module }) {
     cluster: "peers",
     ...{ interval, timeout },
   });
+  return await commandsOf(democracy);
+}
+
+/** Resolves with what member.mjs asks of a member, once it is ready. */
+export async function commandsOf(democracy) {
   let removed = 0;
   democracy.on("removed", () => removed++);
   await democracy.ready;
