@@ -12,6 +12,7 @@ import { ELECTIONS, MANY_LEADS } from "./bench/cost/elections.ts";
 import { COLD_START, CRASH, FALSE_FAILOVERS, FAST_CRASH, HAND_OVER } from "./bench/latency/failover.ts";
 import { cells, COLUMNS, type Figure, type Section, unjudged } from "./bench/report/figure.ts";
 import { benchFootprint } from "./bench/cost/footprint.ts";
+import { LONE } from "./bench/latency/lone.ts";
 import { median, percentile } from "./harness/statistics.ts";
 import { BLOCK, STOP } from "./bench/latency/pauses.ts";
 import { benchPeers } from "./bench/peers/peers.ts";
@@ -31,6 +32,7 @@ const SECTIONS: readonly Section[] = [
   ...[
     CALL,
     START,
+    LONE,
     COLD_START,
     HAND_OVER,
     CRASH,
