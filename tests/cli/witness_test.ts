@@ -75,3 +75,10 @@ Deno.test("with a witness, the commands close gracefully on any signal and await
   assertMatch(join.stdout, /graceful: true\n.*ended: 1\n/su);
   assertMatch(exec.stdout, /finished\ngraceful: true\nended: 1\n/u);
 });
+
+Deno.test("status --witness kubernetes reads the pod's Lease, and writes nothing", async () => {
+  const program = fileURLToPath(new URL("with_witness.ts", import.meta.url));
+  const command = new Command(["status", "--witness", "kubernetes", "--service", "app", "--json"], POD, program);
+  assertEquals((await command.ended).code, 3, command.stderr);
+  assertEquals(JSON.parse(command.stdout).cluster, "shop/app");
+});
