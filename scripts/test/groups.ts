@@ -52,7 +52,9 @@ export const REST: readonly Rest[] = [
   { path: "tests/end_to_end/fuzz_test.ts", why: "400 000 datagrams over real sockets", isNightly: true },
   { path: "tests/scripts/bench_peers_test.ts", why: "processes that are killed and stopped", isNightly: true },
   { path: "tests/scripts/bench_scale_test.ts", why: "measures clusters of real processes", isNightly: true },
-  { path: "tests/netns", why: "a minute and a half of real faults", need: NAMESPACES },
+  { path: "tests/netns", why: "two minutes of real faults", need: NAMESPACES },
+  { path: "tests/netns/stores_long_test.ts", why: "more faults of Postgres and Redis", isNightly: true },
+  { path: "tests/stores/types_long_test.ts", why: "the types of each version of the clients", isNightly: true },
   {
     path: "tests/kubernetes/control_plane",
     why: "a real API server, which may have to be built first",
