@@ -8,9 +8,9 @@ import { writeSync } from "node:fs";
 import process from "node:process";
 import { setImmediate } from "node:timers/promises";
 import { Democracy, type NamedElection } from "../../mod.ts";
+import { localWitness } from "../../src/witness/local.ts";
 import { BeliefLog } from "./belief.ts";
 import { MachineClock } from "./clock.ts";
-import { folderWitness } from "./folder_witness.ts";
 import { readLines } from "./lines.ts";
 import type { Answers, Command, Happening, JoinSettings, Line, MemberStatus } from "./protocol.ts";
 import { block } from "./waiting.ts";
@@ -76,7 +76,9 @@ class Member {
 
   async #join({ sampleEvery, statusEvery, witnessFolder, ...options }: JoinSettings): Promise<Answers["join"]> {
     const started = this.#clock.now();
-    const witness = witnessFolder === undefined ? undefined : folderWitness(witnessFolder);
+    const witness = witnessFolder === undefined
+      ? undefined
+      : localWitness({ directory: witnessFolder, isOutlived: false });
     const democracy = new Democracy({ ...options, witness, broadcast: false });
     this.#democracy = democracy;
     this.#listen(democracy);

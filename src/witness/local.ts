@@ -36,12 +36,13 @@ export interface LocalOptions {
  * @throws {TypeError | RangeError} If the name or an option is invalid.
  *
  * @example
- * ```ts no-run
+ * ```ts
  * import { Democracy } from "@polis/democracy";
- * import { local } from "@polis/democracy/witness";
+ * import { local } from "./local.ts";
  *
- * await using democracy = new Democracy(local("billing"));
- * await democracy.lead(({ token }) => console.log(`Leading under token ${token}`));
+ * function join(): Democracy {
+ *   return new Democracy({ ...local("billing"), timeout: 2000 });
+ * }
  * ```
  */
 export function local(name: string, options: LocalOptions = {}): WitnessOptions {

@@ -23,7 +23,7 @@ async function usages(cluster: Cluster): Promise<Usage[]> {
 
 async function* steady(count: number, effort: Effort, witnessFolder?: string): AsyncGenerator<Figure> {
   const [warmUp, ms] = [effort.ms(30_000, 10_000), effort.ms(20_000, 5_000)];
-  const launch = (): Launch => ({ ...IN_DENO, args: IN_DENO.args.toSpliced(-1, 0, "--allow-write") });
+  const launch = (): Launch => ({ ...IN_DENO, args: IN_DENO.args.toSpliced(-1, 0, "--allow-write", "--allow-sys=uid,hostname") });
   const settings = { ...DEFAULT_TIMING, count, sampleEvery: 0, witnessFolder, launch };
   const [idle, before, after] = await withProcesses(settings, async (cluster) => {
     const idle = await usages(cluster);
@@ -62,7 +62,7 @@ export const STEADY: Section = {
 /** The steady state of three members, with fixed voters and with a witness. */
 export const WITNESS: Section = {
   name: "witness",
-  about: "as steady, for three members with fixed voters and with a witness in a folder",
+  about: "as steady, for three members with fixed voters and with the witness of local()",
   async *run(effort): AsyncGenerator<Figure> {
     const folder = await Deno.makeTempDir();
     try {

@@ -1,0 +1,36 @@
+// Registers like a member, and logs what is proved. SIGUSR2 uses up its descriptors, or frees them again.
+import { closeSync, openSync } from "node:fs";
+import process from "node:process";
+import { isMainThread, Worker } from "node:worker_threads";
+import { log, settings } from "./log.mjs";
+import { local } from "./package/witness.js";
+
+const held = [];
+function toggleDescriptors() {
+  if (held.length > 0) {
+    for (const descriptor of held.splice(0)) closeSync(descriptor);
+    return log("freed");
+  }
+  log("exhausting");
+  try {
+    while (true) held.push(openSync("/dev/null"));
+  } catch {
+    // None is left.
+  }
+}
+
+if (settings.isInThread && isMainThread) {
+  new Worker(new URL(import.meta.url));
+} else {
+  await local("test", { directory: settings.directory }).witness[Symbol.for("@polis/democracy/attach")]({
+    key: "test",
+    place: settings.name,
+    timeout: 600_000,
+    signal: new AbortController().signal,
+    warn: (message) => log("warning", { message }),
+    onEnds: (ends) => log("ends", { ends }),
+  });
+  if (isMainThread) process.on("SIGUSR2", toggleDescriptors);
+  setInterval(() => {}, 1000);
+  log("ready");
+}

@@ -1,0 +1,30 @@
+/** The scenes of `processes_test.ts` in Deno and Bun, and those that take half a minute. */
+
+import { assertLess } from "@std/assert";
+import { fetchRuntime } from "../../scripts/npm/runtimes.ts";
+import { BRISK, killLeader, pm2Scene, testMembers } from "./member_scenes.ts";
+import { testProofs } from "./proof_scenes.ts";
+import { DENO, install, NODE, type Runner } from "./stage.ts";
+
+const installed = await install("pm2@^6");
+const bun = await fetchRuntime("Bun", "1", installed);
+const runners: Runner[] = bun === undefined ? [DENO] : [DENO, { name: "Bun", command: [bun.program] }];
+
+for (const runner of runners) {
+  testMembers(installed, runner);
+  await testProofs(installed, runner);
+}
+
+Deno.test("nobody waits for the lease of a killed leader", async () => {
+  // New members take up to two timeouts to become voters, so the lease cannot be endless here.
+  const options = { ...BRISK, timeout: 12_000 };
+  const gaps = [NODE, ...runners].flatMap((runner) => [2, 3].map((n) => killLeader(installed, runner, n, options)));
+  await Promise.allSettled(gaps);
+  assertLess(Math.max(...await Promise.all(gaps)), options.timeout / 2);
+});
+
+Deno.test("Node: PM2 starts, reloads, scales and kills members", () => pm2Scene(installed, "node"));
+
+Deno.test("Bun: PM2 starts, reloads, scales and kills members", { ignore: bun === undefined }, () => {
+  return pm2Scene(installed, bun!.program);
+});

@@ -1,0 +1,132 @@
+/** The record of `local()`, its directory and its options. */
+
+import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { readdirSync } from "node:fs";
+import { Democracy, WitnessError } from "../../mod.ts";
+import { checkWitness } from "../../src/testing/mod.ts";
+import { local, type LocalOptions } from "../../src/witness/local.ts";
+import { Folder } from "../../src/witness/local/folder.ts";
+import { inDirectory } from "./directory.ts";
+
+const { signal } = new AbortController();
+const SILENT = { debug() {}, info() {}, warn() {}, error() {} };
+
+function namesUnder(path: string): string[] {
+  return readdirSync(path, { recursive: true, encoding: "utf8" });
+}
+
+async function assertRefused(directory: string, why: string): Promise<void> {
+  const options = local("test", { directory });
+  await using democracy = new Democracy({ ...options, logger: SILENT });
+  await assertRejects(() => democracy.ready, WitnessError, why);
+  await assertRejects(() => options.witness.read("test", signal), WitnessError, why);
+  await assertRejects(() => options.witness.swap("test", undefined, "text", signal), WitnessError, why);
+}
+
+Deno.test(
+  "two clients of one directory keep the contract",
+  inDirectory(async (directory) => {
+    await checkWitness(local("one", { directory }).witness, { second: local("two", { directory }).witness });
+  }),
+);
+
+Deno.test(
+  "a read creates nothing",
+  inDirectory(async (home) => {
+    for (const directory of [home, `${home}/missing`]) {
+      assertEquals(await local("test", { directory }).witness.read("test", signal), undefined);
+    }
+    assertEquals(namesUnder(home), []);
+  }),
+);
+
+Deno.test(
+  "every key has a folder of its own inside the directory",
+  inDirectory(async (home) => {
+    const { witness } = local("test", { directory: `${home}/state` });
+    const keys = ["../x", "..", ".", "/x", "a/b", "a-b", "A-B", "a\\b", "CON", "é", "e\u0301", "é".repeat(64), " "];
+    for (const key of keys) assert(await witness.swap(key, undefined, key, signal));
+    for (const key of keys) assertEquals(await witness.read(key, signal), key);
+    assertEquals(readdirSync(home), ["state"]);
+    assertEquals(new Set(readdirSync(`${home}/state`).map((name) => name.toLowerCase())).size, keys.length);
+  }),
+);
+
+Deno.test(
+  "one result serves several members, and their files are private",
+  inDirectory(async (home) => {
+    const options = { ...local("test", { directory: `${home}/a/b` }), signals: [], logger: SILENT };
+    await using one = new Democracy(options);
+    await one.lead(() => {});
+    await using other = new Democracy({ ...options, cluster: "other" });
+    await other.lead(() => {});
+    assertEquals(readdirSync(`${home}/a/b`).length, 2);
+    for (const name of namesUnder(home)) {
+      const { mode, isDirectory } = Deno.statSync(`${home}/${name}`);
+      assertEquals(mode! & 0o777, isDirectory ? 0o700 : 0o600, name);
+    }
+  }),
+);
+
+Deno.test(
+  "a directory or folder that others can write to is refused",
+  inDirectory(async (directory) => {
+    for (const mode of [0o770, 0o702, 0o1777]) {
+      Deno.chmodSync(directory, mode);
+      await assertRefused(directory, `other users can write to it (mode ${mode.toString(8)})`);
+    }
+    assertEquals(namesUnder(directory), []);
+    Deno.chmodSync(directory, 0o755);
+    const folder = new Folder(directory, "test");
+    await folder.create();
+    Deno.chmodSync(folder.path, 0o777);
+    await assertRefused(directory, "other users can write to it");
+    assertEquals(namesUnder(folder.path), []);
+  }),
+);
+
+const isRoot = Deno.uid() === 0;
+Deno.test(
+  `another user's directory is refused${isRoot ? "" : " (skipped: only root can give one away)"}`,
+  { ignore: !isRoot },
+  inDirectory(async (directory) => {
+    Deno.chownSync(directory, 12345, null);
+    await assertRefused(directory, "user 12345 owns it");
+  }),
+);
+
+Deno.test(
+  "a file in the directory's place is refused",
+  inDirectory(async (home) => {
+    Deno.writeTextFileSync(`${home}/file`, "");
+    await assertRefused(`${home}/file`, "it is not a directory");
+    await assertRefused(`${home}/file/below`, "cannot use its directory");
+  }),
+);
+
+Deno.test(
+  "a folder that has lost only its record is not taken for a new one",
+  inDirectory(async (directory) => {
+    const { witness } = local("test", { directory });
+    assert(await witness.swap("test", undefined, "first", signal));
+    Deno.removeSync(`${new Folder(directory, "test").path}/record.1`);
+    await assertRejects(() => witness.read("test", signal), WitnessError, "delete that folder");
+  }),
+);
+
+Deno.test("a bad name or option is refused at once", () => {
+  assertThrows(() => local(undefined as unknown as string), TypeError, '"name" must be a string');
+  assertThrows(() => local(""), TypeError, "must not be empty");
+  assertThrows(() => local("é".repeat(65)), RangeError, "at most 128 bytes");
+  const refusals: [unknown, string][] = [
+    ["/var/lib/app", "an object, such as"],
+    [null, "an object, such as"],
+    [{ directroy: "/x" }, 'did you mean "directory"'],
+    [{ directory: "" }, "must not be empty"],
+    [{ directory: 7 }, "a string"],
+    [{ directory: "/x\0" }, "control"],
+    [{ directory: '"/x"' }, "without quotes"],
+    [{ directory: "/x " }, "white space"],
+  ];
+  for (const [options, why] of refusals) assertThrows(() => local("test", options as LocalOptions), TypeError, why);
+});
