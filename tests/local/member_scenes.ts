@@ -6,6 +6,8 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { capture } from "../../scripts/harness/process.ts";
+import { sleep } from "../../scripts/harness/waiting.ts";
+import { local } from "../../src/witness/local.ts";
 import { type Logged, type Runner, Stage } from "./stage.ts";
 
 /** No test lasts for an outage, so only a proof can replace most voters. */
@@ -24,6 +26,10 @@ async function started(stage: Stage, { command }: Runner, count: number): Promis
 export async function killLeader(installed: string, runner: Runner, count: number, options = BRISK): Promise<number> {
   await using stage = new Stage(installed, options);
   await started(stage, runner, count);
+  // Votes of the former voters count until their set is dropped.
+  const { witness } = local("test", { directory: stage.directory });
+  const limit = AbortSignal.timeout(60_000);
+  while (JSON.parse((await witness.read("test", limit))!).sets.length > 1) await sleep(20);
   const first = await stage.leader();
   Deno.kill(first.pid, "SIGKILL");
   const next = await stage.event("leads", ({ token }) => token > first.token);

@@ -47,6 +47,12 @@ Deno.test("the default directory is in the home, and only it gets a warning in a
   assert(await new Folder(`${stage.home}/.local/state/democracy`, "test").exists());
 });
 
+Deno.test("a member is not alone if another registers while it probes", async () => {
+  await using stage = new Stage(installed);
+  stage.start(NODE.command, "overtaken.mjs", { name: "a".repeat(16) });
+  assertEquals((await stage.event("ends")).ends, { ended: [], gone: [], isAlone: false });
+});
+
 Deno.test("a call that is paused at any step blocks nobody, and is not fooled by pruned versions", async () => {
   await using stage = new Stage(installed);
   const { success } = await stage.start(NODE.command, "pauses.mjs").ended;

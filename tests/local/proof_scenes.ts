@@ -59,11 +59,13 @@ const PROOF_SCENES: Readonly<Record<string, Scene>> = {
     await assertProvedOnlyBy(stage, () => Deno.kill(pid, "SIGKILL"));
   },
 
-  async "a member in a worker thread is outlived"(installed, { command }) {
-    await using stage = new Stage(installed);
-    const { pid } = await attached(stage, command, FIRST, { isInThread: true });
-    await attached(stage, command, SECOND);
-    await assertProvedOnlyBy(stage, () => Deno.kill(pid, "SIGKILL"), "ended");
+  async "a member in a worker thread is outlived"(installed, { name, command }) {
+    for (const thread of name === "Node" ? ["node"] : ["node", "web"]) {
+      await using stage = new Stage(installed);
+      const { pid } = await attached(stage, command, FIRST, { thread });
+      await attached(stage, command, SECOND);
+      await assertProvedOnlyBy(stage, () => Deno.kill(pid, "SIGKILL"), "ended");
+    }
   },
 
   async "a directory that is too long for a socket's address gives proofs too"(installed, { command }) {

@@ -17,7 +17,7 @@ for (const runner of runners) {
 
 Deno.test("nobody waits for the lease of a killed leader", async () => {
   // New members take up to two timeouts to become voters, so the lease cannot be endless here.
-  const options = { ...BRISK, timeout: 12_000 };
+  const options = { ...BRISK, timeout: 10_000 };
   const gaps = [NODE, ...runners].flatMap((runner) => [2, 3].map((n) => killLeader(installed, runner, n, options)));
   await Promise.allSettled(gaps);
   assertLess(Math.max(...await Promise.all(gaps)), options.timeout / 2);

@@ -1,7 +1,7 @@
 /** The record of `local()`, its directory and its options. */
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
-import { readdirSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { Democracy, WitnessError } from "../../mod.ts";
 import { checkWitness } from "../../src/testing/mod.ts";
 import { local, type LocalOptions } from "../../src/witness/local.ts";
@@ -62,8 +62,8 @@ Deno.test(
     await other.lead(() => {});
     assertEquals(readdirSync(`${home}/a/b`).length, 2);
     for (const name of namesUnder(home)) {
-      const { mode, isDirectory } = Deno.statSync(`${home}/${name}`);
-      assertEquals(mode! & 0o777, isDirectory ? 0o700 : 0o600, name);
+      const status = statSync(`${home}/${name}`, { throwIfNoEntry: false });
+      if (status !== undefined) assertEquals(status.mode & 0o777, status.isDirectory() ? 0o700 : 0o600, name);
     }
   }),
 );

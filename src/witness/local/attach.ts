@@ -24,8 +24,9 @@ const PROBES_AT_ONCE = 32;
 export async function attach(folder: Folder, attachment: Attachment, isOutlived: boolean): Promise<void> {
   const { place, timeout, signal } = attachment;
   if (signal.aborted) return;
-  // The views of a member in a worker thread live on in other threads.
-  const self: Member = { place, timeout, pid: process.pid, isOutlived: isOutlived || !isMainThread, ...thisMachine() };
+  // The views of a member in a worker thread live on in other threads. Deno takes a Web Worker for the main thread.
+  const isInWorker = !isMainThread || "WorkerGlobalScope" in globalThis;
+  const self: Member = { place, timeout, pid: process.pid, isOutlived: isOutlived || isInWorker, ...thisMachine() };
   const registration = new Registration(folder, self);
   onAbort(signal, () => registration.close());
   const obstacle = await registration.register() ??

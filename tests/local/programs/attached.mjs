@@ -19,8 +19,12 @@ function toggleDescriptors() {
   }
 }
 
-if (settings.isInThread && isMainThread) {
-  new Worker(new URL(import.meta.url));
+const isMain = isMainThread && !import.meta.url.endsWith("?worker");
+if (settings.thread !== undefined && isMain) {
+  const Thread = settings.thread === "web" ? globalThis.Worker : Worker;
+  new Thread(new URL(settings.thread === "web" && "Deno" in globalThis ? "?worker" : "", import.meta.url), {
+    type: "module",
+  });
 } else {
   await local("test", { directory: settings.directory }).witness[Symbol.for("@polis/democracy/attach")]({
     key: "test",
@@ -30,7 +34,7 @@ if (settings.isInThread && isMainThread) {
     warn: (message) => log("warning", { message }),
     onEnds: (ends) => log("ends", { ends }),
   });
-  if (isMainThread) process.on("SIGUSR2", toggleDescriptors);
+  if (isMain) process.on("SIGUSR2", toggleDescriptors);
   setInterval(() => {}, 1000);
   log("ready");
 }
