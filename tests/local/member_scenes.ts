@@ -47,6 +47,7 @@ const MEMBER_SCENES: Readonly<Record<string, Scene>> = {
     const members = await started(stage, runner, 3);
     const { token } = await stage.leader();
     for (const { pid } of members) Deno.kill(pid, "SIGKILL");
+    await stage.until("all have ended", () => !members.some(isRunning));
     stage.start(runner.command, "member.mjs", { options: ENDLESS });
     await stage.event("leads", (event) => event.token > token && members.every(({ run }) => run !== event.run));
     stage.assertSafe();

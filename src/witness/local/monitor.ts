@@ -71,6 +71,7 @@ export class Monitor {
     const isSweep = this.#isSweepDue;
     this.#isSweepDue = false;
     const entries = await listEntries(this.#folder);
+    if (this.#attachment.signal.aborted) return;
     const others = entries.filter(({ place }) => place !== this.#self.place);
     // The folder was deleted. Without an entry, every later member could believe that it is alone.
     if (isSweep && others.length === entries.length) await this.#registration.register();
