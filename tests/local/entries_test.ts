@@ -154,6 +154,16 @@ clusterTest("outside Linux, a refusal needs a pid that is free or this process's
   }
 });
 
+Deno.test(
+  "a long directory gives proofs with all of Deno's permissions too",
+  inDirectory(async (directory) => {
+    const cluster = new Cluster(`${directory}/${"long".repeat(50)}`);
+    const [gone, alive] = [await cluster.killed(), await cluster.plant()];
+    const { ends } = await cluster.join().finally(() => cluster.close());
+    assertEquals(ends[0], { ...NOT_ALONE, gone: [gone] }, `${alive.place} should not be among them`);
+  }),
+);
+
 clusterTest("a closed connection is no proof", async (cluster) => {
   let connections = 0;
   const other = await cluster.plant({}, (socket) => void (++connections < 6 && socket.destroy()));

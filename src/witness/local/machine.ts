@@ -5,7 +5,7 @@
  */
 
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
 import process from "node:process";
 import { codeOf } from "../../base/error_code.ts";
@@ -24,6 +24,8 @@ interface Permission {
   readonly variable?: string;
 }
 
+/** Where Linux has a symbolic link for each open file. */
+export const DESCRIPTOR_LINKS = "/proc/self/fd";
 const BOOT_ID = "/proc/sys/kernel/random/boot_id";
 /** Docker and Podman leave these files. */
 const CONTAINER_FILES = ["/.dockerenv", "/run/.containerenv"];
@@ -61,6 +63,11 @@ export function thisMachine(): Machine {
   const bootId = optional({ name: "read", path: BOOT_ID }, () => readFileSync(BOOT_ID, "utf8").trim());
   const hostName = optional({ name: "sys", kind: "hostname" }, hostname);
   return { bootId: bootId ? digestOf(bootId) : "", hostName: hostName ? digestOf(hostName) : "" };
+}
+
+/** Whether this process can use {@linkcode DESCRIPTOR_LINKS}. Deno allows that only with `--allow-all`. */
+export function hasDescriptorLinks(): boolean {
+  return optional({ name: "read", path: DESCRIPTOR_LINKS }, () => readlinkSync(`${DESCRIPTOR_LINKS}/2`)) !== undefined;
 }
 
 /** Whether there is a sign of a container. */

@@ -7,14 +7,14 @@
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { chmod, mkdtemp, rename, rmdir, symlink } from "node:fs/promises";
+import { chmod, mkdtemp, open, rename, rmdir, symlink } from "node:fs/promises";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
 import { clearTimeout, setTimeout } from "node:timers";
 import { codeOf } from "../../base/error_code.ts";
 import { PRIVATE_FILE, remove } from "./files.ts";
-import { isGranted } from "./machine.ts";
+import { DESCRIPTOR_LINKS, hasDescriptorLinks, isGranted } from "./machine.ts";
 
 /** What `sun_path` holds on macOS, which has the shortest. Node cuts a longer path off without an error. */
 const SOCKET_PATH_BYTES = 103;
@@ -71,7 +71,7 @@ function inBackground(socket: Socket): Socket {
   return socket;
 }
 
-/** Calls `use` with a path to the socket that fits an address. A long one goes through a temporary symbolic link. */
+/** Calls `use` with a path to the socket that fits an address. A long one goes through a link to the folder. */
 async function withAddress<Result>(
   folder: string,
   name: string,
@@ -81,6 +81,11 @@ async function withAddress<Result>(
   if (!isGranted({ name: "net" })) throw new Error("Deno needs --allow-net without a list for Unix sockets");
   const path = join(folder, name);
   if (Buffer.byteLength(path) <= SOCKET_PATH_BYTES) return await use(path);
+  // Unlike a link in /tmp, this one goes with a killed process.
+  if (hasDescriptorLinks()) {
+    const handle = await open(folder, "r");
+    return await use(join(DESCRIPTOR_LINKS, String(handle.fd), name)).finally(() => handle.close());
+  }
   if (!isGranted({ name: "read" }) || !isGranted({ name: "write" })) {
     throw new Error("Deno needs --allow-read and --allow-write without a list for so long a directory");
   }
