@@ -54,6 +54,7 @@ export const REST: readonly Rest[] = [
   { path: "tests/scripts/bench_scale_test.ts", why: "measures clusters of real processes", isNightly: true },
   { path: "tests/netns", why: "two minutes of real faults", need: NAMESPACES },
   { path: "tests/netns/stores_long_test.ts", why: "more faults of Postgres and Redis", isNightly: true },
+  { path: "tests/local/runtimes_long_test.ts", why: "local() in Deno and Bun, and under PM2", isNightly: true },
   { path: "tests/stores/types_long_test.ts", why: "the types of each version of the clients", isNightly: true },
   {
     path: "tests/kubernetes/control_plane",

@@ -34,9 +34,11 @@ export interface Departer {
 export function closeOnSignals(member: Departer, { signals, signal, witness }: ResolvedOptions): void {
   const isRecorded = witness !== undefined;
   if (signals.length > 0) {
-    const close = (name: NodeJS.Signals, isInsistent: boolean): Promise<void> => {
+    const close = async (name: NodeJS.Signals, isInsistent: boolean): Promise<"exit" | void> => {
       if (isInsistent) { for (const { running } of member.handles()) running.abandon(); }
-      return member.end({ graceful: name === REPLACED || (isRecorded && !isInsistent) });
+      await member.end({ graceful: name === REPLACED || (isRecorded && !isInsistent) });
+      // Deno's --watch fakes this signal before each restart, and a real one would end the watcher.
+      if (isRecorded && name === REPLACED && "Deno" in globalThis) return "exit";
     };
     onAbort(member.over, closeOn(signals, close));
   }
@@ -47,7 +49,9 @@ export function closeOnSignals(member: Departer, { signals, signal, witness }: R
 export function departAtExit(member: Departer, { witness, handOverOnExit }: ResolvedOptions): () => void {
   const nothing = (): void => {};
   // The witness runs on this thread, which does nothing asynchronous any more.
-  const warn = (): void => void (witness !== undefined && member.isVoter() && member.warn(UNRECORDED));
+  const warn = (): void => {
+    if (witness !== undefined && !member.host.provesEnds && member.isVoter()) member.warn(UNRECORDED);
+  };
   if (!handOverOnExit) {
     return witness === undefined
       ? nothing

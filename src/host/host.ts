@@ -67,6 +67,8 @@ export class Host {
   readonly view: LeaseView;
   readonly leases: SharedLeases = new SharedLeases();
   readonly counters: Counters = new Counters();
+  /** Whether the witness proves the ends of members, so that nothing is lost if this one cannot record its own. */
+  provesEnds = false;
   readonly #backlog = new Backlog();
   readonly #latch = new Latch();
   readonly #lastRun = new Stamp();
@@ -109,8 +111,10 @@ export class Host {
     if (attach === undefined) return settings;
     signal.throwIfAborted();
     const place = randomBoot();
-    const onEnds = (ends: Ends): void =>
+    const onEnds = (ends: Ends): void => {
+      this.provesEnds = true;
       this.post({ type: "ends", ...ends, isAlone: ends.isAlone && !this.#isStarted });
+    };
     await attach({ key, place, timeout, signal, warn, onEnds });
     return { ...settings, witness: { ...witness!, ownPlace: place } };
   }

@@ -9,8 +9,11 @@ import process from "node:process";
 import { setTimeout } from "node:timers";
 import { builtin } from "../base/builtin.ts";
 
-/** `isInsistent` means that a user has pressed Ctrl-C again, and no longer wants to wait. */
-type Close = (name: NodeJS.Signals, isInsistent: boolean) => Promise<void>;
+/**
+ * `isInsistent` means that a user has pressed Ctrl-C again, and no longer wants to wait. It resolves with `"exit"` if
+ * the process should exit with the signal's code instead of dying by it.
+ */
+type Close = (name: NodeJS.Signals, isInsistent: boolean) => Promise<"exit" | void>;
 
 /** How long to wait for a re-raised signal to end the process before exiting explicitly, in ms. */
 const PATIENCE = 100;
@@ -45,7 +48,8 @@ function listen(name: NodeJS.Signals, closes: Set<Close>): void {
     firstAt ??= performance.now();
     const isInsistent = name === "SIGINT" && performance.now() - firstAt >= INSISTENCE;
     const isHandled = others.hasJustLeft || hasOwnListener(name);
-    void Promise.all([...closes].map((close) => close(name, isInsistent))).then(() => isHandled || end(name));
+    const closed = Promise.all([...closes].map((close) => close(name, isInsistent)));
+    void closed.then((wishes) => isHandled || end(name, wishes.includes("exit")));
   }, { [OURS]: true });
   process.on(name, handler);
   callOffs.set(name, () => {
@@ -103,11 +107,11 @@ function exitHooks(): number {
   return emitters.reduce((sum, emitter) => sum + (Number(emitter?.count) || 0), 0);
 }
 
-function end(name: NodeJS.Signals): void {
+function end(name: NodeJS.Signals, exits: boolean): void {
   // The application has begun to listen since, or another copy of this library is still closing.
   if (process.listenerCount(name) > exitHooks()) return;
   const exit = (): never => process.exit(128 + (builtin("node:os").constants.signals[name] ?? 0));
-  if (process.pid === PROCESS_ONE) return exit();
+  if (exits || process.pid === PROCESS_ONE) return exit();
   try {
     process.kill(process.pid, name);
   } catch {

@@ -6,6 +6,7 @@
 
 import { resolve } from "node:path";
 import { builtin } from "../base/builtin.ts";
+import { isOnMainThread } from "../base/main_thread.ts";
 import { describe } from "../base/errors.ts";
 import type { Fencing } from "../host/fencing.ts";
 import { checkMessageName } from "../base/message_name.ts";
@@ -252,5 +253,5 @@ function isFencing(value: unknown): value is Fencing {
 
 /** Returns the signals that close a member with a witness. One that ends without a word may cost an `outage`. */
 export function defaultSignals(): readonly NodeJS.Signals[] {
-  return builtin("node:worker_threads").isMainThread ? ["SIGTERM", "SIGINT"] : [];
+  return isOnMainThread() ? ["SIGTERM", "SIGINT"] : [];
 }

@@ -68,9 +68,8 @@ const MEMBER_SCENES: Readonly<Record<string, Scene>> = {
     stage.assertSafe();
   },
 
-  async "a process that --watch restarts leads at once"(installed, { name, command }) {
-    // Deno's watcher dies of the SIGTERM that a member raises again after it has closed.
-    await using stage = new Stage(installed, name === "Deno" ? { ...ENDLESS, signals: [] } : ENDLESS);
+  async "a process that --watch restarts leads at once"(installed, { command }) {
+    await using stage = new Stage(installed, ENDLESS);
     const file = `${stage.home}/watched.mjs`;
     const save = (count: number): void => Deno.writeTextFileSync(file, `import "${installed}/member.mjs"; // ${count}`);
     save(0);

@@ -23,7 +23,10 @@ async function usages(cluster: Cluster): Promise<Usage[]> {
 
 async function* steady(count: number, effort: Effort, witnessFolder?: string): AsyncGenerator<Figure> {
   const [warmUp, ms] = [effort.ms(30_000, 10_000), effort.ms(20_000, 5_000)];
-  const launch = (): Launch => ({ ...IN_DENO, args: IN_DENO.args.toSpliced(-1, 0, "--allow-write", "--allow-sys=uid,hostname") });
+  const launch = (): Launch => ({
+    ...IN_DENO,
+    args: IN_DENO.args.toSpliced(-1, 0, "--allow-write", "--allow-sys=uid,hostname"),
+  });
   const settings = { ...DEFAULT_TIMING, count, sampleEvery: 0, witnessFolder, launch };
   const [idle, before, after] = await withProcesses(settings, async (cluster) => {
     const idle = await usages(cluster);

@@ -5,8 +5,8 @@
  */
 
 import process from "node:process";
-import { isMainThread } from "node:worker_threads";
 import { onAbort } from "../../base/abort.ts";
+import { isOnMainThread } from "../../base/main_thread.ts";
 import type { Attachment } from "../../host/attachment.ts";
 import { type Entry, listEntries, type Member, socketName } from "./entries.ts";
 import type { Folder } from "./folder.ts";
@@ -24,8 +24,8 @@ const PROBES_AT_ONCE = 32;
 export async function attach(folder: Folder, attachment: Attachment, isOutlived: boolean): Promise<void> {
   const { place, timeout, signal } = attachment;
   if (signal.aborted) return;
-  // The views of a member in a worker thread live on in other threads. Deno takes a Web Worker for the main thread.
-  const isInWorker = !isMainThread || "WorkerGlobalScope" in globalThis;
+  // The views of a member in a worker thread live on in other threads.
+  const isInWorker = !isOnMainThread();
   const self: Member = { place, timeout, pid: process.pid, isOutlived: isOutlived || isInWorker, ...thisMachine() };
   const registration = new Registration(folder, self);
   onAbort(signal, () => registration.close());
