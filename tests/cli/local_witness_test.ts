@@ -1,10 +1,10 @@
-/** The commands with `--witness local:NAME`. */
+/** The commands with `--witness local:NAME`. `tests/npm/suite/witness.mjs` kills the leader of `exec`. */
 
 import { existsSync } from "node:fs";
 import { assert, assertEquals, assertGreaterOrEqual, assertMatch, assertStringIncludes } from "@std/assert";
 import { freeAddresses } from "../../scripts/harness/addresses.ts";
 import { sleep } from "../../scripts/harness/waiting.ts";
-import { formatRecord } from "../../src/wire/record_text.ts";
+import { formatRecord, parseRecord } from "../../src/wire/record_text.ts";
 import { local } from "../../src/witness/local.ts";
 import { commandsLike } from "../doc_pages.ts";
 import { temporaryFolder } from "../repository_copy.ts";
@@ -16,45 +16,32 @@ function commandsIn(directory: string, others = {}): Commands {
   return new Commands({ DEMOCRACY_WITNESS: "local:billing", DEMOCRACY_WITNESS_DIRECTORY: directory, ...others });
 }
 
-/** Waits until the record has `count` voters that run, and no former ones. */
-async function untilVoters(commands: Commands, count: number): Promise<void> {
-  for (const end = performance.now() + 60_000; performance.now() < end; await sleep(200)) {
-    const { voters, outgoing } = JSON.parse((await commands.run("status", "--witness", "--json")).stdout);
-    if (outgoing.length === 0 && voters.filter(({ ended }) => !ended).length === count) return;
+/** Waits until three members are the only set of voters. Before that, a successor has to wait anyway. */
+async function untilSettled(commands: Commands, directory: string): Promise<void> {
+  const { witness } = local("billing", { directory });
+  for (const end = performance.now() + 60_000; performance.now() < end; await sleep(50)) {
+    const text = await witness.read("billing", new AbortController().signal);
+    const sets = text === undefined ? [] : parseRecord(text, "billing").record.sets;
+    if (sets.length === 1 && sets[0].voters.length === 3) return;
   }
-  throw new Error(`The record never had ${count} voters:\n${commands.output}`);
+  throw new Error(`The record never settled:\n${commands.output}`);
 }
-
-Deno.test("exec: after SIGKILL of the leader, two commands never overlap", UNIX, async () => {
-  using folder = temporaryFolder();
-  // The command outlives its member by the whole grace period, which is far longer than a proof of the end takes.
-  await using commands = commandsIn(`${folder.cwd}/witness`, { DEMOCRACY_TIMEOUT: "2s", DEMOCRACY_GRACE: "900ms" });
-  const log = `${folder.cwd}/log`;
-  const script = 'trap "" TERM; echo runs; while :; do echo "$DEMOCRACY_TOKEN" >> "$0"; sleep 0.02; done';
-  const members = [1, 2, 3].map(() => commands.start("exec", "--", "sh", "-c", script, log));
-  await untilVoters(commands, 3);
-  const tokens = () => existsSync(log) ? Deno.readTextFileSync(log).split("\n").slice(0, -1).map(Number) : [];
-  const last = await commands.until("a command runs", () => tokens().at(-1));
-  const leader = members.find(({ stderr }) => stderr.includes(`Leading with token ${last}:`))!;
-  await leader.kill();
-  await commands.until("the next command runs", () => tokens().at(-1)! > last);
-  await leader.ended;
-  const written = tokens();
-  assertEquals(written, written.toSorted((a, b) => a - b), "the old command wrote after the new one had begun");
-});
 
 Deno.test("sidecar: the successor of a killed leader waits for its lease", UNIX, async () => {
   using folder = temporaryFolder();
   await using commands = commandsIn(folder.cwd, { DEMOCRACY_TIMEOUT: "2s", DEMOCRACY_HTTP: "127.0.0.1:0" });
-  const leader = commands.start("sidecar");
-  await commands.until("the first one leads", () => eventOf(leader, "elected"));
-  const heir = commands.start("sidecar");
-  await untilVoters(commands, 2);
+  const members = [1, 2, 3].map(() => commands.start("sidecar"));
+  await untilSettled(commands, folder.cwd);
+  const leader = await commands.until("one leads", () => members.find((each) => eventOf(each, "elected")));
   const asked = Date.now();
   const { leading, remaining } = JSON.parse(await pageOf(leader, "/state"));
   assert(leading, commands.output);
   await leader.kill();
-  const { at } = await commands.until("the other leads", () => eventOf(heir, "elected"));
+  const heirs = members.filter((each) => each !== leader);
+  const { at } = await commands.until(
+    "another leads",
+    () => heirs.map((each) => eventOf(each, "elected")).find(Boolean),
+  );
   assertGreaterOrEqual(Date.parse(at), asked + remaining);
 });
 

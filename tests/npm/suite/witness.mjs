@@ -1,22 +1,29 @@
 /** `--witness` in the installed command, with each driver and without any. */
 
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { once } from "node:events";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { local } from "@polis/democracy/witness";
+import { until } from "./support.mjs";
 
 /** For each store, the `url` of a running server, or the reason to `skip`. */
 const STORES = JSON.parse(readFileSync(new URL("./stores.json", import.meta.url), "utf8"));
 
-/** Runs the program installed in the given subdirectory. */
+/** The program installed in the given subdirectory. */
+function programIn(folder) {
+  return fileURLToPath(new URL(`./${folder}/node_modules/.bin/democracy`, import.meta.url));
+}
+
 function run(folder, ...args) {
-  const program = fileURLToPath(new URL(`./${folder}/node_modules/.bin/democracy`, import.meta.url));
   return new Promise((resolve) => {
-    execFile(process.execPath, [program, ...args], { timeout: 60_000 }, (error, stdout, stderr) => {
+    execFile(process.execPath, [programIn(folder), ...args], { timeout: 60_000 }, (error, stdout, stderr) => {
       resolve({ code: error === null ? 0 : error.code, stdout, stderr });
     });
   });
@@ -37,6 +44,50 @@ test("local: needs no driver", async () => {
   try {
     await assertLeads(".", ["--witness", "local:billing", "--witness-directory", directory]);
   } finally {
+    rmSync(directory, { recursive: true });
+  }
+});
+
+/** Waits until three members are the only set of voters. Before that, a successor has to wait anyway. */
+async function untilSettled(directory) {
+  const { witness } = local("billing", { directory });
+  for (const end = performance.now() + 60_000; performance.now() < end; await sleep(50)) {
+    const { sets = [] } = JSON.parse(await witness.read("billing", new AbortController().signal) ?? "{}");
+    if (sets.length === 1 && sets[0].voters.length === 3) return;
+  }
+  assert.fail("the record should settle on three voters");
+}
+
+// In Deno this would prove nothing: a child inherits the member's socket, so the member's end shows only with its own.
+test("after SIGKILL of the leader of exec with local:, two commands never overlap", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "democracy_local_"));
+  const log = join(directory, "log");
+  // The command outlives its member by the whole grace period, which is far longer than a proof of the end takes.
+  const script = 'trap "" TERM; while :; do echo "$DEMOCRACY_TOKEN" >> "$0"; sleep 0.02; done';
+  const flags = ["--witness", "local:billing", "--witness-directory", directory, "--timeout", "2s", "--grace", "900ms"];
+  const members = [1, 2, 3].map(() => {
+    const child = spawn(process.execPath, [programIn("."), "exec", ...flags, "--", "sh", "-c", script, log]);
+    // The command shares the member's output, so "close" comes after both have ended.
+    const member = { child, said: "", closed: once(child, "close") };
+    for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => member.said += chunk);
+    return member;
+  });
+  const tokens = () => existsSync(log) ? readFileSync(log, "utf8").split("\n").slice(0, -1).map(Number) : [];
+  try {
+    await untilSettled(directory);
+    const last = await until(() => tokens().at(-1), "a command to run");
+    const leader = await until(() => members.find(({ said }) => said.includes(`token ${last}:`)), "its member");
+    leader.child.kill("SIGKILL");
+    await until(() => tokens().some((token) => token > last), "the next command to run");
+    await leader.closed;
+    const written = tokens();
+    assert.ok(
+      written.every((token, at) => at === 0 || token >= written[at - 1]),
+      "the old command outlasted the lease",
+    );
+  } finally {
+    for (const { child } of members) child.kill("SIGKILL");
+    await Promise.all(members.map(({ closed }) => closed));
     rmSync(directory, { recursive: true });
   }
 });
