@@ -76,3 +76,19 @@ Deno.test("a witness that can lose its record makes a member patient, which name
     assertEquals(scene.warnings.some((text) => text.includes('"patient": false skips')), patient === undefined);
   }
 });
+
+Deno.test("patient: false skips the wait that a patient first start has begun, but not that for a lost record", async () => {
+  await using fresh = fleet({ discovery: false });
+  const first = fresh.start({ patient: true });
+  await fresh.run(3 * TIMEOUT);
+  await fresh.close([first]);
+  fresh.start({ patient: false });
+  await fresh.until(fresh.leader, 2 * TIMEOUT);
+
+  await using used = await settled(1, { discovery: false, patient: false, ...SHORT });
+  used.witness.clear();
+  await used.run(2 * TIMEOUT);
+  const newcomer = used.start();
+  await used.run(2 * TIMEOUT);
+  assertEquals(newcomer.quorum().witness.waitsFor, "blank");
+});

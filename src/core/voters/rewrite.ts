@@ -86,9 +86,14 @@ export function rewrite(self: Recorded, { keep, append, notice }: Change, writer
   };
 }
 
+/** Whether the witness has no record, or only the blank of a patient start, whose writer knew of no term. */
+export function knowsNoCluster({ base, record }: Recorded): boolean {
+  return record === undefined && (base === null || (base?.sets.length === 0 && base.floor === 0));
+}
+
 /** Returns the first record of a new cluster. It is safe only if no member of an earlier one runs. */
 export function found(self: Recorded, set: Omit<RecordedSet, "number">, writer: Writer): WitnessRecord {
-  expect(self.base === null && self.record === undefined, "a member that knows of a record founds none");
+  expect(knowsNoCluster(self), "a member that knows of a record founds none");
   const sets = [{ ...set, number: 1 }];
   return { ...blank(self, writer), sets, notice: false, outage: longestOutage(sets, writer) };
 }

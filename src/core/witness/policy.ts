@@ -9,7 +9,17 @@ import { leadIn } from "../election/state.ts";
 import { drawBoot } from "../membership/new_boot.ts";
 import { isMeshed } from "../membership/state.ts";
 import { currentOf, lists, type RecordedSet, type WitnessRecord } from "../message/record.ts";
-import { blank, blankEnds, type Change, found, lapsesAt, outvotedAt, rewrite, type Writer } from "../voters/rewrite.ts";
+import {
+  blank,
+  blankEnds,
+  type Change,
+  found,
+  knowsNoCluster,
+  lapsesAt,
+  outvotedAt,
+  rewrite,
+  type Writer,
+} from "../voters/rewrite.ts";
 import { halfOf } from "../voters/voter_set.ts";
 import { chooseSet, isGoing, isSameChoice, reaches, reachesAll, reachesPeer, turnAmongPeers } from "./choice.ts";
 import { highestTermOf, isLeaving, statusOf, type WitnessState } from "./state.ts";
@@ -76,10 +86,15 @@ export function chooseWrite(self: WitnessState): Draft | undefined {
   return change && ((writer) => rewrite(recorded, change, writer));
 }
 
+/** Whether the witness holds a blank that this member has to wait for. */
+export function awaitsBlank({ config, recorded }: WitnessState): boolean {
+  return recorded.base?.sets.length === 0 && !(config.founding === "quick" && knowsNoCluster(recorded));
+}
+
 /** Handles a witness that does not hold this member's record. */
 function chooseStart(self: WitnessState): Draft | undefined {
-  const { config, recorded, recorded: { base, record }, context: { now } } = self;
-  if (base?.sets.length === 0) {
+  const { config, recorded, recorded: { record }, context: { now } } = self;
+  if (awaitsBlank(self)) {
     if (now < blankEnds(recorded, config.outage) || hearsRival(self)) return undefined;
     return (writer) => rewrite(recorded, { keep: [], append: chooseSet(self), notice: false }, writer);
   }

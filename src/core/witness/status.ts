@@ -9,7 +9,7 @@ import { currentOf } from "../message/record.ts";
 import { reportedAge } from "../voters/recorded.ts";
 import { blankEnds, lapsesAt } from "../voters/rewrite.ts";
 import { reaches, reachesAll } from "./choice.ts";
-import { foundsAt, hearsOtherKind, unheard } from "./policy.ts";
+import { awaitsBlank, foundsAt, hearsOtherKind, unheard } from "./policy.ts";
 import { periodOf } from "./requests.ts";
 import type { WitnessState } from "./state.ts";
 
@@ -82,7 +82,7 @@ function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?:
   if (voters.discovered === undefined) return [];
   if (hearsOtherKind(self) && !self.hasQuorum) return [{ reason: "other-kind" }];
   if (base === undefined) return [{ reason: "unread" }];
-  const blankEnd = base?.sets.length === 0 ? blankEnds(recorded, config.outage) : undefined;
+  const blankEnd = awaitsBlank(self) ? blankEnds(recorded, config.outage) : undefined;
   if (blankEnd !== undefined && now < blankEnd) return [{ reason: "blank" }, blankEnd];
   if (now < self.otherRecordUntil && !self.hasQuorum) return [{ reason: "other-record" }];
   if (self.failedWrites > 1 && !self.hasQuorum) return [{ reason: "unwritten" }];
