@@ -33,8 +33,8 @@ export function witnessIn(text: string, label: string): LeaseChoice {
   const store = /^(?:local|postgres|redis)(?=(?:ql|s)?:)/iu.exec(word)?.[0].toLowerCase();
   if (store !== undefined) {
     throw new TypeError(
-      `${label} names a ${store} witness, but kubernetes() can keep the record only in a Lease; set it to ` +
-        `kubernetes, or use ${store}() of "@polis/democracy/witness" instead of kubernetes()`,
+      `${label} must be kubernetes or kubernetes:NAME, got a ${store} witness: kubernetes() can keep the record ` +
+        `only in a Lease. Otherwise use ${store}() of "@polis/democracy/witness" instead of kubernetes()`,
     );
   }
   throw new TypeError(
