@@ -22,8 +22,11 @@ export interface Attachment {
   onEnds(ends: Ends): void;
 }
 
-/** The member neither votes nor reads before this resolves. If it rejects, so does `ready`. */
-export type Attach = (attachment: Attachment) => Promise<void>;
+/**
+ * The member neither votes nor reads before this resolves, with `"provable"` if the others will get a proof of its end.
+ * If it rejects, so does `ready`.
+ */
+export type Attach = (attachment: Attachment) => Promise<"provable" | void>;
 
 // Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
 const ATTACH = Symbol.for("@polis/democracy/attach");

@@ -50,7 +50,7 @@ export function departAtExit(member: Departer, { witness, handOverOnExit }: Reso
   const nothing = (): void => {};
   // The witness runs on this thread, which does nothing asynchronous any more.
   const warn = (): void => {
-    if (witness !== undefined && !member.host.provesEnds && member.isVoter()) member.warn(UNRECORDED);
+    if (witness !== undefined && !member.host.isEndProvable && member.isVoter()) member.warn(UNRECORDED);
   };
   if (!handOverOnExit) {
     return witness === undefined

@@ -67,8 +67,8 @@ export class Host {
   readonly view: LeaseView;
   readonly leases: SharedLeases = new SharedLeases();
   readonly counters: Counters = new Counters();
-  /** Whether the witness proves the ends of members, so that nothing is lost if this one cannot record its own. */
-  provesEnds = false;
+  /** Whether the host will prove this member's end, so that nothing is lost if it cannot record that. */
+  isEndProvable = false;
   readonly #backlog = new Backlog();
   readonly #latch = new Latch();
   readonly #lastRun = new Stamp();
@@ -111,11 +111,9 @@ export class Host {
     if (attach === undefined) return settings;
     signal.throwIfAborted();
     const place = randomBoot();
-    const onEnds = (ends: Ends): void => {
-      this.provesEnds = true;
+    const onEnds = (ends: Ends): void =>
       this.post({ type: "ends", ...ends, isAlone: ends.isAlone && !this.#isStarted });
-    };
-    await attach({ key, place, timeout, signal, warn, onEnds });
+    this.isEndProvable = await attach({ key, place, timeout, signal, warn, onEnds }) === "provable";
     return { ...settings, witness: { ...witness!, ownPlace: place } };
   }
 

@@ -1,7 +1,7 @@
 /** Instances that reach the witness but not each other, as on Cloud Run or behind a closed port. */
 
 import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
-import { fleet } from "./fleet.ts";
+import { fleet, settled } from "./fleet.ts";
 
 const INSTANCES = 20;
 
@@ -69,4 +69,34 @@ Deno.test("a listed member that cannot reach the voters is not ready, so that a 
   await using scene = await apart(2, 1, { discovery: true, patient: false });
   const [other] = scene.followers();
   assertEquals([other.quorum().witness.waitsFor, other.isReady()], ["unreachable", false]);
+});
+
+Deno.test("workers that reach only those of their own instance fail over within 35 s", async () => {
+  for (const wait of [30_000, 100_000, 200_000]) {
+    await using scene = fleet({ discovery: false });
+    const instance = (host) => [1, 2].map((port) => scene.start({ source: `${host}:${port}` }));
+    const first = instance("10.1.0.1");
+    await scene.until(scene.leader);
+    await scene.run(5000);
+    scene.network.partition(first, instance("10.1.0.2"));
+    scene.vacancy();
+    await scene.run(wait);
+    assertEquals(scene.vacancy(), 0);
+    await scene.kill(first);
+    await scene.until(scene.leader);
+    assertLessOrEqual(scene.vacancy(), 35_000);
+  }
+});
+
+Deno.test("a survivor's own write does not make it believe that dead voters run", async () => {
+  for (const delay of [20, 220, 520, 820]) {
+    await using scene = await settled(2, { discovery: false, outage: 20_000 });
+    const [old, survivor] = [scene.members(), scene.start()];
+    await scene.until(() => old[0].quorum().voters.length === 3);
+    await scene.run(delay);
+    await scene.kill(old);
+    await scene.until(() => scene.leader() || survivor.quorum().witness.waitsFor === "unreachable");
+    assert(survivor.isLeader());
+    assertLess(scene.vacancy(), 25_000);
+  }
 });

@@ -97,7 +97,14 @@ export function chooseSet(self: WitnessState): Omit<RecordedSet, "number"> {
   const voters = able.slice(0, members >= MANY_MEMBERS ? LIMITS.recordedVoters : LIMITS.fewVoters).map(({ voter }) =>
     voter
   );
-  return { voters, timeout, outage: voters.length === 1 ? config.loneOutage : config.outage };
+  return { voters, timeout, outage: isLone(self, voters) ? config.loneOutage : config.outage };
+}
+
+/** Voters on one host vanish together. They count as one while notices show that a member elsewhere cannot reach them. */
+function isLone({ config, noticeAt, context: { now } }: WitnessState, voters: readonly RecordedVoter[]): boolean {
+  if (voters.length === 1) return true;
+  const hosts = new Set(voters.map(({ address }) => address.slice(0, address.lastIndexOf(":"))));
+  return hosts.size === 1 && now - noticeAt < config.outage;
 }
 
 /** Whether a choice is the same as a recorded set. */

@@ -9,7 +9,7 @@ import { sooner } from "../election/review.ts";
 import { reviewVoters } from "../lease/leases.ts";
 import { followVoters } from "../membership/recorded_voters.ts";
 import { audience } from "../membership/state.ts";
-import { currentOf, keyOf, lists, type WitnessRecord } from "../message/record.ts";
+import { currentOf, isSameRecord, keyOf, lists, type WitnessRecord } from "../message/record.ts";
 import { followRecord } from "../voters/change.ts";
 import { noteEnded, setCutOff } from "../voters/recorded.ts";
 import { lapsesAt, reviewMoves } from "../voters/rewrite.ts";
@@ -40,11 +40,12 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
   // The peer was only ahead, as a founder is.
   if (record.lineage === self.otherLineage) self.otherRecordUntil = -Infinity;
   if (record.notice) self.noticeAt = now;
-  if (self.current !== keyOf(currentOf(record))) {
-    self.current = keyOf(currentOf(record));
+  const before = self.applied;
+  self.applied = record;
+  if (before === undefined || keyOf(currentOf(before)) !== keyOf(currentOf(record))) {
     self.currentSince = self.choosesAt = now;
     self.betterSince = undefined;
-  } else if (isTendedAfar(self, record)) {
+  } else if (isTendedAfar(self, before, record)) {
     setCutOff(recorded, true);
     // A notice may have come and gone between two reads.
     self.noticeAt = now;
@@ -61,11 +62,14 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
   return true;
 }
 
-/** Whether a new version with the same voters shows that they run. Otherwise it would add a notice or an end. */
-function isTendedAfar({ recorded, currentSince, hasQuorum, context }: WitnessState, record: WitnessRecord): boolean {
-  const hasTried = context.now - currentSince >= context.config.timeout;
-  return hasTried && !hasQuorum && !record.notice &&
-    !currentOf(record).voters.some(({ boot }) => recorded.ended.has(boot));
+/** Whether a new version shows that the voters run. Only a member that hears a quorum writes just to remove a notice. */
+function isTendedAfar(
+  { currentSince, hasQuorum, context }: WitnessState,
+  before: WitnessRecord,
+  record: WitnessRecord,
+): boolean {
+  if (hasQuorum || before === record || context.now - currentSince < context.config.timeout) return false;
+  return isSameRecord({ ...before, version: record.version, notice: false }, record);
 }
 
 /** Ends this member, or an earlier holder of its address, as a voter. */

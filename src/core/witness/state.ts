@@ -12,6 +12,7 @@ import { cookieOf } from "../membership/cookie.ts";
 import type { Peer } from "../membership/peer.ts";
 import type { Membership } from "../membership/state.ts";
 import type { Boot } from "../message/message.ts";
+import type { WitnessRecord } from "../message/record.ts";
 import type { Recorded } from "../voters/recorded.ts";
 
 /** What one process last said about the record. */
@@ -44,8 +45,8 @@ export interface WitnessState {
   /** The boot, and the number of adoptions, that the voter set was built for. */
   boot: Boot;
   adoptions: number;
-  /** The current set as a `keyOf`, and since when this member has known it. */
-  current: string;
+  /** The record that it was built from, and since when this member has known its current set. */
+  applied: WitnessRecord | undefined;
   currentSince: number;
   /** When the witness last answered, and when the newest request was sent. */
   answeredAt: number;
@@ -93,7 +94,7 @@ export function createWitness(election: ElectionState, config: WitnessConfig): W
   return {
     ...{ context, config, membership, election, recorded: voters.recorded!, place: placeOf(config, address) },
     ...{ statuses: new WeakMap(), ownEnds: new Set(), endedPlaces: new Set() },
-    ...{ boot, adoptions: 0, current: "", currentSince: now },
+    ...{ boot, adoptions: 0, applied: undefined, currentSince: now },
     ...{ answeredAt: never, askedAt: never, readAt: never, busyUntil: never, unanswered: 0, unansweredSince: now },
     ...{ failedWrites: 0, writesFrom: never, writingUntil: never, listedAt: never, dueSince: undefined },
     ...{

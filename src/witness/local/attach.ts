@@ -7,7 +7,7 @@
 import process from "node:process";
 import { onAbort } from "../../base/abort.ts";
 import { isOnMainThread } from "../../base/main_thread.ts";
-import type { Attachment } from "../../host/attachment.ts";
+import type { Attach, Attachment } from "../../host/attachment.ts";
 import { type Entry, listEntries, type Member, socketName } from "./entries.ts";
 import type { Folder } from "./folder.ts";
 import { thisMachine } from "./machine.ts";
@@ -21,7 +21,7 @@ import { readText } from "./versions.ts";
 const PROBES_AT_ONCE = 32;
 
 /** Resolves once the member is registered and has been told of the ends so far. Later ends follow until it closes. */
-export async function attach(folder: Folder, attachment: Attachment, isOutlived: boolean): Promise<void> {
+export async function attach(folder: Folder, attachment: Attachment, isOutlived: boolean): ReturnType<Attach> {
   const { place, timeout, signal } = attachment;
   if (signal.aborted) return;
   // The views of a member in a worker thread live on in other threads.
@@ -33,8 +33,8 @@ export async function attach(folder: Folder, attachment: Attachment, isOutlived:
     (self.bootId + self.hostName === "" ? "the host name is unknown; Deno needs --allow-sys=hostname" : undefined);
   if (obstacle !== undefined) {
     attachment.warn(
-      `local() cannot prove the end of this process (${obstacle}). If it is killed, the next leader waits for one ` +
-        '"timeout", or for one "outage" if most members are killed',
+      `local() cannot prove the end of this process (${obstacle}). If it ends without close(), the next leader waits for one ` +
+        '"timeout", or for one "outage" if most members do',
     );
   }
 
@@ -51,6 +51,7 @@ export async function attach(folder: Folder, attachment: Attachment, isOutlived:
   const unprovable = others.filter((entry) => !places.has(entry.place) && !isWatchable(entry, self));
   await sweepAtStart(folder.path, self, isLast ? proved : [], unprovable, signal).catch(() => {});
   new Monitor(folder.path, self, registration, attachment).start(proved);
+  if (obstacle === undefined) return "provable";
 }
 
 async function provedAmong(folder: string, entries: readonly Entry[], self: Member): Promise<Entry[]> {
