@@ -34,11 +34,11 @@ export interface Departer {
 export function closeOnSignals(member: Departer, { signals, signal, witness }: ResolvedOptions): void {
   const isRecorded = witness !== undefined;
   if (signals.length > 0) {
-    const close = async (name: NodeJS.Signals, isInsistent: boolean): Promise<"exit" | void> => {
+    const close = async (name: NodeJS.Signals, isInsistent: boolean): Promise<boolean> => {
       if (isInsistent) { for (const { running } of member.handles()) running.abandon(); }
       await member.end({ graceful: name === REPLACED || (isRecorded && !isInsistent) });
-      // Deno's --watch fakes this signal before each restart, and a real one would end the watcher.
-      if (isRecorded && name === REPLACED && "Deno" in globalThis) return "exit";
+      // Without a witness, released programs rely on dying by the signal.
+      return isRecorded;
     };
     onAbort(member.over, closeOn(signals, close));
   }

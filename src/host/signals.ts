@@ -10,10 +10,10 @@ import { setTimeout } from "node:timers";
 import { builtin } from "../base/builtin.ts";
 
 /**
- * `isInsistent` means that a user has pressed Ctrl-C again, and no longer wants to wait. It resolves with `"exit"` if
- * the process should exit with the signal's code instead of dying by it.
+ * `isInsistent` means that a user has pressed Ctrl-C again, and no longer wants to wait. It resolves with whether
+ * the process may exit with the signal's code instead of dying by it.
  */
-type Close = (name: NodeJS.Signals, isInsistent: boolean) => Promise<"exit" | void>;
+type Close = (name: NodeJS.Signals, isInsistent: boolean) => Promise<boolean>;
 
 /** How long to wait for a re-raised signal to end the process before exiting explicitly, in ms. */
 const PATIENCE = 100;
@@ -49,7 +49,7 @@ function listen(name: NodeJS.Signals, closes: Set<Close>): void {
     const isInsistent = name === "SIGINT" && performance.now() - firstAt >= INSISTENCE;
     const isHandled = others.hasJustLeft || hasOwnListener(name);
     const closed = Promise.all([...closes].map((close) => close(name, isInsistent)));
-    void closed.then((wishes) => isHandled || end(name, wishes.includes("exit")));
+    void closed.then((mayExit) => isHandled || end(name, mayExit.includes(true)));
   }, { [OURS]: true });
   process.on(name, handler);
   callOffs.set(name, () => {
@@ -107,11 +107,13 @@ function exitHooks(): number {
   return emitters.reduce((sum, emitter) => sum + (Number(emitter?.count) || 0), 0);
 }
 
-function end(name: NodeJS.Signals, exits: boolean): void {
+function end(name: NodeJS.Signals, mayExit: boolean): void {
   // The application has begun to listen since, or another copy of this library is still closing.
   if (process.listenerCount(name) > exitHooks()) return;
   const exit = (): never => process.exit(128 + (builtin("node:os").constants.signals[name] ?? 0));
-  if (exits || process.pid === PROCESS_ONE) return exit();
+  // Deno's --watch fakes a SIGTERM before each restart, and a real one would end the watcher.
+  const mayBeWatched = name === "SIGTERM" && "Deno" in globalThis;
+  if ((mayExit && mayBeWatched) || process.pid === PROCESS_ONE) return exit();
   try {
     process.kill(process.pid, name);
   } catch {
