@@ -16,7 +16,7 @@ import { exitCodeOf } from "./exec/signals.ts";
 import { type Pace, timingOf } from "./exec/timing.ts";
 import { startMember } from "./member.ts";
 import { refuseLogin } from "./passwords.ts";
-import type { Environment, Values } from "./settings.ts";
+import { type Environment, type Values, withoutSecrets } from "./settings.ts";
 import { complain } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
 
@@ -70,6 +70,7 @@ async function joinAndRun(
     const election = name === undefined ? democracy : democracy.election(String(name), { rebalance: false });
     return await execute({
       ...job,
+      environment: withoutSecrets(process.env, values.witness),
       election,
       source: democracy.source,
       leave: () => leave,

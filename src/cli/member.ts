@@ -13,7 +13,7 @@ import { refuseEmptySecret, secretsOfFile } from "../options/secret_text.ts";
 import { type LeaveListener, withLeaveListener } from "../ipc/prepared_leave.ts";
 import { CheckedDemocracy } from "./check/checked_democracy.ts";
 import { readCheck } from "./check/health_check.ts";
-import { isPodsVoters, readPlace } from "./place.ts";
+import { clusterOf, isPodsVoters, readPlace } from "./place.ts";
 import { type Environment, type Indirect, MEMBER_SETTINGS, type Values } from "./settings.ts";
 import { complain, complainOf } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
@@ -76,14 +76,7 @@ export async function startMember(values: Values, environment: Environment, onLe
   );
   const pace = readPace(values);
   const { options: found, store } = await readPlace(values, environment);
-  const named = values.cluster ?? values.election ?? found.cluster;
-  if (named === undefined && store !== undefined && found.peers === undefined) {
-    throw new UsageError(
-      'Cannot join without a name for the cluster: set --cluster, DEMOCRACY_CLUSTER, or "cluster" in the ' +
-        "configuration. Without --peers, two applications that share the store would otherwise form one cluster",
-    );
-  }
-  const cluster = named ?? DEFAULTS.cluster;
+  const cluster = clusterOf(values, found);
   // In a pod, `voters` is a count and has already been read with the pod's environment.
   if (isPodsVoters(values)) delete given.voters;
   const options = {
@@ -116,7 +109,7 @@ export async function startMember(values: Values, environment: Environment, onLe
   const hasWitness = options.witness !== undefined;
   const close: Member["close"] = ({ graceful }) =>
     democracy.close({ graceful: graceful || hasWitness }).finally(() => store?.close());
-  return { democracy, cluster: String(cluster), interval, timeout, hasWitness, close };
+  return { democracy, cluster, interval, timeout, hasWitness, close };
 }
 
 /** Whether the required options are present. The library validates the rest. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { DEFAULTS } from "../base/limits.ts";
 import type { Discovery } from "../discovery/discovery.ts";
 import type { LeaseChoice } from "../kubernetes/witness_choice.ts";
 import { type Environment, type Values, withoutSecrets } from "./settings.ts";
@@ -24,6 +25,18 @@ export async function readPlace(
   const { openStore } = await import("./witness/open_store.ts");
   const store = await openStore(witness, values);
   return { options: { ...await readPeers(values, environment), ...store.options }, store };
+}
+
+/** Returns the cluster's name, given the options from {@linkcode readPlace}. A store's record has no default name. */
+export function clusterOf({ cluster, election, witness }: Values, found: Values): string {
+  const name = cluster ?? election ?? found.cluster;
+  if (name === undefined && isStore(witness)) {
+    throw new UsageError(
+      'Cannot use Postgres or Redis without a name for the cluster: set --cluster, DEMOCRACY_CLUSTER, or "cluster" in ' +
+        "the configuration. Two applications that share the store would otherwise share one record",
+    );
+  }
+  return String(name ?? DEFAULTS.cluster);
 }
 
 async function readPeers(values: Values, environment: Environment): Promise<Values> {

@@ -4,11 +4,10 @@
  * @module
  */
 
-import { DEFAULTS } from "../base/limits.ts";
 import type { RecordedSet, WitnessRecord } from "../core/message/record.ts";
 import type { Witness } from "../host/witness.ts";
 import { parseRecord } from "../wire/record_text.ts";
-import { readPlace } from "./place.ts";
+import { clusterOf, readPlace } from "./place.ts";
 import type { Environment, Values } from "./settings.ts";
 import { UNAVAILABLE } from "./sidecar_client.ts";
 import { complain, say } from "./terminal.ts";
@@ -39,9 +38,11 @@ interface Shown {
 }
 
 /** Reads and prints the record; resolves with the exit code. */
-export async function recordStatus(values: Values, environment: Environment): Promise<number> {
+export async function recordStatus(given: Values, environment: Environment): Promise<number> {
+  // `local:NAME` names the cluster, so `election` can only be the named election of an `exec`.
+  const values: Values = Object(given.witness).kind === "local" ? { ...given, election: undefined } : given;
   const { options, store } = await readPlace(values, environment);
-  const cluster = String(values.cluster ?? options.cluster ?? DEFAULTS.cluster);
+  const cluster = clusterOf(values, options);
   const signal = AbortSignal.timeout(READING_TIME);
   let text: string | undefined;
   try {

@@ -27,7 +27,8 @@ import {
   parseSecrets,
   parseToken,
 } from "./values.ts";
-import { parseWitness } from "./witness/choice.ts";
+import { isStore, parseWitness } from "./witness/choice.ts";
+import { isCommandWith } from "./witness/store_url.ts";
 
 /** Options that cannot be written as text, or that apply only to an application's own process. */
 type Unspoken = "fencing" | "handOverOnExit" | "logger" | "signal" | "signals" | "workerUrl";
@@ -110,7 +111,7 @@ export const MEMBER_SETTINGS = [
   {
     name: "cluster",
     value: "<name>",
-    help: "name of the cluster; default democracy",
+    help: "name of the cluster; default democracy, but required with Postgres or Redis",
     parse: parseIdentity,
     isVerbatim: true,
   },
@@ -281,7 +282,7 @@ export const RECORD_SETTINGS: readonly Setting[] = [
     help: "prints the voters in this witness's record, and asks no member; alone, it takes the variable or the file",
     parse: parseWitness,
   },
-  ...MEMBER_SETTINGS.filter(({ name }) => ["witnessDirectory", "cluster", "service"].includes(name)),
+  ...MEMBER_SETTINGS.filter(({ name }) => ["witnessDirectory", "cluster", "election", "service"].includes(name)),
 ];
 
 /** Settings of `democracy status`. */
@@ -313,17 +314,15 @@ export const SECRET_VARIABLES: readonly string[] = [
   ),
 ];
 
-/** Finds a witness's URL in a copy of this program's command line. npm and sudo put one into a variable. */
-const WITNESS_IN_COMMAND = /(?:--witness|DEMOCRACY_WITNESS)[\s="'\\]+\w+:\/\//u;
-
 /** Environment variables. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Returns the environment for a command that this program runs. */
-export function withoutSecrets(environment: Environment): Environment {
+/** Returns the environment for a command that this program runs. `witness` is the parsed setting. */
+export function withoutSecrets(environment: Environment, witness?: unknown): Environment {
   return Object.fromEntries(
     Object.entries(environment).filter(([name, value = ""]) =>
-      !SECRET_VARIABLES.includes(name) && !WITNESS_IN_COMMAND.test(value)
+      !SECRET_VARIABLES.includes(name) &&
+      !(isStore(witness) && witness.kind !== "local" && isCommandWith(value, witness))
     ),
   );
 }

@@ -54,8 +54,14 @@ export function local(name: string, options: LocalOptions = {}): WitnessOptions 
   return { cluster, source: "127.0.0.1:0", witness: localWitness({ directory: options.directory, isOutlived: false }) };
 }
 
-/** Returns the witness of {@linkcode local}. `isOutlived` says that a member's lease may be in use after its end. */
-export function localWitness(options: LocalOptions & { readonly isOutlived: boolean }): Witness {
+/**
+ * Returns the witness of {@linkcode local}. `isOutlived` says that a member's lease may be in use after its end.
+ * `directoryLabel` is the user's name for the option.
+ */
+export function localWitness(
+  options: LocalOptions & { readonly isOutlived: boolean; readonly directoryLabel?: string },
+): Witness {
+  const { directoryLabel = '"directory"' } = options;
   const directory = checkDirectory(options.directory);
   const within = <Result>(key: string, use: (folder: Folder) => Promise<Result>): Promise<Result> =>
     explained(() => use(new Folder(directory, key)));
@@ -72,8 +78,8 @@ export function localWitness(options: LocalOptions & { readonly isOutlived: bool
     if (directory === undefined && isInContainer()) {
       attachment.warn(
         "local() runs in a container, so only the processes of this container take part, and every other container " +
-          'elects its own leader. Use postgres(), redis() or kubernetes() across containers, or set "directory" if ' +
-          "this is what you want",
+          "elects its own leader. Use Postgres, Redis or a Kubernetes Lease across containers, or set " +
+          `${directoryLabel} if this is what you want`,
       );
     }
     return within(attachment.key, (folder) => attach(folder, attachment, options.isOutlived));

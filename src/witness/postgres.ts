@@ -14,7 +14,7 @@ import { type PostgresClient, type Query, queryThrough, type Row } from "./postg
 export type { PgClient, PostgresClient, PostgresJsClient } from "./postgres_client.ts";
 
 /** With its schema, because members whose `search_path` differs would otherwise find different records. */
-const WITNESS_TABLE = "public.democracy_witness";
+export const WITNESS_TABLE = "public.democracy_witness";
 
 /** Makes this one commit wait for the disk, even where the default is not to. */
 const DURABLY = "RETURNING CASE current_setting('synchronous_commit') " +
@@ -26,6 +26,8 @@ const SQL = {
   insert: `INSERT INTO ${WITNESS_TABLE} (key, value) VALUES ($1, $2) ON CONFLICT (key) DO NOTHING ${DURABLY}`,
   update: `UPDATE ${WITNESS_TABLE} SET value = $2 WHERE key = $1 AND value = $3 ${DURABLY}`,
   role: "SELECT quote_ident(current_user), has_schema_privilege(to_regnamespace('public')::oid, 'USAGE')::text",
+  granted: `SELECT bool_and(has_table_privilege(to_regclass('${WITNESS_TABLE}')::oid, privilege))::text ` +
+    "FROM unnest(ARRAY['SELECT', 'INSERT', 'UPDATE']) AS privilege",
 };
 
 /** https://www.postgresql.org/docs/current/errcodes-appendix.html */
@@ -117,6 +119,8 @@ async function explained(cause: unknown, query: Query, signal: AbortSignal, isMi
   }
   if (code !== SQLSTATE.noPrivilege && code !== SQLSTATE.noSchema) return cause;
   const [role, mayUseSchema] = await query(SQL.role, [], signal) ?? [];
+  // Row-level security and triggers refuse with the same code, and no GRANT cures that.
+  if (!isMissing && mayUseSchema === "true" && (await query(SQL.granted, [], signal))?.[0] === "true") return cause;
   const statements = [
     ...mayUseSchema === undefined ? ["CREATE SCHEMA public"] : [],
     ...mayUseSchema === "true" ? [] : [`GRANT USAGE ON SCHEMA public TO ${role}`],

@@ -41,6 +41,7 @@ class Trial {
       },
       source: "127.0.0.1:0",
       command: ["sh", "-c", `cd "$0"; exec >log 2>/dev/null; ${script}`, this.#folder],
+      environment: process.env,
       timing: { grace, patience, margin: 10, period: 20 },
       signals: this.signals,
       leave: () => [],

@@ -120,3 +120,10 @@ Deno.test("status asks a member unless it has the flag, whatever the variable sa
   assertEquals([asking.code, both.code, stray.code], [69, 2, 2], commands.output);
   assertStringIncludes(stray.stderr, "--cluster needs --witness");
 });
+
+Deno.test("in a container, the warning names the flag for the directory", async () => {
+  using home = temporaryFolder();
+  await using commands = new Commands({ HOME: home.cwd, container: "lxc" });
+  const member = commands.start("join", "--witness", "local:billing");
+  await commands.until("it warns", () => member.stderr.includes("or set --witness-directory if"));
+});

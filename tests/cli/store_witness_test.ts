@@ -65,12 +65,26 @@ async function throughRestarts(server: Server, drivers: readonly string[]): Prom
   }
 }
 
+async function inOneDatabase(server: Server): Promise<void> {
+  await mustRun("psql", [urlOf(server), "--quiet", "-c", 'CREATE DATABASE "my shop"']);
+  const base = urlOf(server).replace(/\/postgres$/u, "");
+  await using writer = await open("pg@^8", `${base}/my%20shop`);
+  assert(await writer.swap("k", undefined, "text", NEVER));
+  for (const rest of ["?dbname=my shop", "/postgres?database=my%20shop", "/my%20shop?schema=public&pgbouncer=true"]) {
+    for (const driver of DRIVERS.postgres) {
+      await using reader = await open(driver, base + rest);
+      assertEquals(await reader.read("k", NEVER), "text", `${driver} ${rest}`);
+    }
+  }
+}
+
 async function withCommands(server: Server): Promise<void> {
   using folder = temporaryFolder();
   const url = urlOf(server);
   const [source] = await freeAddresses(1);
   const variables = { DEMOCRACY_WITNESS: url, DEMOCRACY_CLUSTER: "billing", DEMOCRACY_PATIENT: "false" };
-  await using commands = new Commands({ ...variables, DEMOCRACY_SOURCE: "127.0.0.1:0", OWN_VARIABLE: "kept" });
+  const own = { ...variables, DEMOCRACY_SOURCE: "127.0.0.1:0", OWN_VARIABLE: "kept" };
+  await using commands = new Commands(own);
   await server.stop();
   const sidecar = commands.start("sidecar", "--http", "127.0.0.1:0", "--ui", "--source", source);
   assertEquals((await commands.run("status", "--witness")).code, 69);
@@ -91,10 +105,13 @@ async function withCommands(server: Server): Promise<void> {
   const checked = `${folder.cwd}/checked`;
   const flags = ["--witness", url, "--check", `env > ${checked}.new && mv ${checked}.new ${checked}`];
   // The command's parent is the guard.
-  const ran = await commands.run("exec", ...flags, "--", "sh", "-c", `env; cat ${checked} /proc/$PPID/environ; exit 7`);
+  const script = `env; cat ${checked} /proc/$PPID/environ; exit 7`;
+  await using npm = new Commands({ ...own, npm_lifecycle_script: `democracy exec --witness '${url}'` });
+  const ran = await npm.run("exec", ...flags, "--", "sh", "-c", script, url);
+  assertMatch(ran.stderr, /running sh .*:\*\*\*@/u);
   assertEquals(ran.code, 7, ran.stderr);
   assertMatch(ran.stdout, /OWN_VARIABLE=kept.*OWN_VARIABLE=kept/su);
-  assert(!/ter2/u.test(commands.output + state), "the password should show nowhere");
+  assert(!/ter2/u.test(commands.output + npm.output + state), "the password should show nowhere");
 }
 
 for (const [kind, drivers] of Object.entries(DRIVERS)) {
@@ -104,8 +121,9 @@ for (const [kind, drivers] of Object.entries(DRIVERS)) {
   Deno.test({ name, ignore: why !== undefined, sanitizeOps: false, sanitizeResources: false }, async ({ step }) => {
     await using server = await startGuarded(kind);
     await step("status finds no record, and creates nothing", async () => {
-      await using commands = new Commands({});
+      await using commands = new Commands({ DEMOCRACY_ELECTION: "billing" });
       assertEquals((await commands.run("status", "--witness", urlOf(server))).code, 3, commands.output);
+      assertStringIncludes(commands.output, 'no record for the cluster "billing"');
       if (kind !== "postgres") return;
       // This fails if the table exists.
       await mustRun("psql", [
@@ -115,6 +133,7 @@ for (const [kind, drivers] of Object.entries(DRIVERS)) {
         "CREATE TABLE democracy_witness (); DROP TABLE democracy_witness",
       ]);
     });
+    if (kind === "postgres") await step("all drivers use the database that a URL names", () => inOneDatabase(server));
     await step("each driver logs in, reports a failure and connects again", () => throughRestarts(server, drivers));
     await step(
       "a member outlasts the store's absence, records its end and shows no password",
@@ -149,4 +168,27 @@ Deno.test("a warning about the server comes once, however often the client is re
   await attachOf(witness)({ warn: (message) => warnings.push(message) });
   for (const _ of [1, 2]) await assertRejects(() => witness.read("billing", NEVER));
   assertEquals([warnings, witness.patient], [["no append-only file"], true]);
+});
+
+Deno.test("a call gets a new client while an earlier one is overdue, and the earlier one may still answer", async () => {
+  let now = 0;
+  const links = [];
+  const connect = () => {
+    const link = { ...Promise.withResolvers(), isClosed: false };
+    links.push(link);
+    return { witness: { read: () => link.promise }, close: () => link.isClosed = true };
+  };
+  const witness = new StoreConnection(parseWitness("redis://cache", "--witness"), connect, () => now);
+  await attachOf(witness)({ timeout: 200 });
+  const [first, second, third, fourth] = [0, 99, 100, 200].map((time) => (now = time, witness.read("k", NEVER)));
+  const closed = () => links.map(({ isClosed }) => isClosed);
+  assertEquals(closed(), [false, false, false]);
+  links[2].resolve("new");
+  assertEquals(await fourth, "new");
+  links[0].resolve("late");
+  assertEquals([await first, await second, closed()], ["late", "late", [true, false, false]]);
+  await witness.close();
+  assertEquals(closed(), [true, true, true]);
+  links[1].reject(new Error("closed"));
+  await assertRejects(() => third);
 });

@@ -2,11 +2,14 @@
 
 import { assert, assertEquals, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
 import { runCli } from "../../scripts/harness/command.ts";
+import { readCheck } from "../../src/cli/check/health_check.ts";
 import { MANIFEST_SETTINGS } from "../../src/cli/manifest_settings.ts";
 import { manifestOptions } from "../../src/cli/manifests.ts";
 import { startMember } from "../../src/cli/member.ts";
+import { withoutPasswords } from "../../src/cli/passwords.ts";
 import { readPlace } from "../../src/cli/place.ts";
 import { readSettings } from "../../src/cli/read_settings.ts";
+import { recordStatus } from "../../src/cli/record_status.ts";
 import { MEMBER_SETTINGS, SIDECAR_SETTINGS, withoutSecrets } from "../../src/cli/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 import { parseWitness } from "../../src/cli/witness/choice.ts";
@@ -103,21 +106,62 @@ Deno.test("Commander's errors hide a URL too", async () => {
   }
 });
 
-Deno.test("a driver's error names the server, and loses the password", async () => {
-  const fail = () => Promise.reject(new Error("cannot use hun ter2, or hun%20ter2"));
-  const connect = () => ({ witness: { read: fail, swap: fail }, close() {} });
-  const connection = new StoreConnection(parse("redis://:hun ter2@cache:7"), connect);
-  const error = await assertRejects(() => connection.read("billing", new AbortController().signal));
-  assertEquals([error.message, error.cause], ["Redis at cache:7: cannot use ***, or ***", undefined]);
+Deno.test("a driver's error names the server, and loses the password only where it is one", async () => {
+  const grant = 'user "democracy": GRANT SELECT ON public.democracy_witness TO democracy';
+  const messages = [
+    [grant, grant],
+    ["cannot use redis://democracy:democracy@cache", "cannot use redis://democracy:***@cache"],
+    ["unknown command `AUTH`, with args beginning with: `democracy`, ", "unknown command `AUTH`"],
+  ];
+  for (const [message, shown] of messages) {
+    const fail = () => Promise.reject(new Error(message));
+    const connect = () => ({ witness: { read: fail, swap: fail }, close() {} });
+    const connection = new StoreConnection(parse("redis://:democracy@cache:7"), connect);
+    const error = await assertRejects(() => connection.read("billing", new AbortController().signal));
+    assertEquals([error.message, error.cause], [`Redis at cache:7: ${shown}`, undefined]);
+  }
+});
+
+Deno.test("a printed command or check loses the passwords of its URLs, and nothing else", () => {
+  for (const password of ["hunter2", "hun@ter2", "hun/ter2", "hun ter2", "hun:ter2"]) {
+    assertEquals(withoutPasswords(`--url=amqp://a@b:${password}@db:1/x`), "--url=amqp://a@b:***@db:1/x");
+  }
+  assertEquals(withoutPasswords("a://:x@b c://d?password=e&f=g"), "a://:***@b c://d?password=***&f=g");
+  const plain = "curl http://db:80/@scope http://[::1]:80/@scope ssh://git@db http://db:80 && mail a@b";
+  assertEquals(withoutPasswords(plain), plain);
+  for (const check of ["redis://cache?password=hunter2", "postgres://app:hun/ter2@db"]) {
+    assertHidden(assertThrows(() => readCheck({ check }, {}), UsageError).message);
+  }
+});
+
+Deno.test("a URL that the drivers would read differently is refused for that reason", () => {
+  const refusals = {
+    "must name one host": ["a,b/shop", "a:1,b:2/shop", "[::1]:1,[::2]:2", "a%2Cb", "/shop?host=a,b", "a?port=1,2"],
+    "hostaddr or service": ["db?hostaddr=127.0.0.1", "/?service=shop"],
+    "a ? or # in its name": ["db/a%3Fb", "db?dbname=a%23b"],
+  };
+  for (const [why, rests] of Object.entries(refusals)) {
+    for (const rest of rests) assertThrows(() => parse(`postgres://app:hunter2@${rest}`), UsageError, why, rest);
+  }
+  assertEquals(parse("postgres://app:a,b@db").password, "a,b");
+});
+
+Deno.test("status needs the cluster's name as a member does", async () => {
+  await assertRejects(() => recordStatus(read({ witness: STORE_URL }), {}), UsageError, "set --cluster");
 });
 
 Deno.test("children get neither the witness nor a copy of the command line, but keep their own variables", () => {
-  const own = { DATABASE_URL: STORE_URL, npm_package_name: "app" };
+  const own = {
+    DATABASE_URL: STORE_URL,
+    ARGS: "--witness https://app:hunter2@127.0.0.1",
+    OTHER: "--witness postgres://app:other@127.0.0.1:1/shop",
+  };
   const copies = {
     npm_lifecycle_script: `democracy exec --witness '${STORE_URL}'`,
     SUDO_COMMAND: `x --witness=${STORE_URL}`,
   };
-  assertEquals(withoutSecrets({ ...own, ...copies, DEMOCRACY_WITNESS: STORE_URL }), own);
+  assertEquals(withoutSecrets({ ...own, ...copies, DEMOCRACY_WITNESS: STORE_URL }, parse(STORE_URL)), own);
+  assertEquals(withoutSecrets({ ...own, ...copies }), { ...own, ...copies });
 });
 
 Deno.test("a missing driver is named, and a broken one is not taken for missing", async () => {
@@ -130,6 +174,7 @@ Deno.test("a missing driver is named, and a broken one is not taken for missing"
 Deno.test("settings that conflict with a store are refused in the command line's words", async () => {
   const conflicts = [
     [{ witness: STORE_URL }, "set --cluster"],
+    [{ witness: STORE_URL, peers: "127.0.0.1:1" }, "set --cluster"],
     [{ witness: "local:billing", cluster: "other" }, "--cluster must be left out or the same"],
     [{ witness: "local:billing", service: "app" }, "--service must be left out"],
     [{ witness: STORE_URL, witnessDirectory: "/tmp" }, "--witness-directory needs --witness local:NAME"],

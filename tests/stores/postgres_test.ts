@@ -105,6 +105,17 @@ const CASES: Record<string, (server: Server) => Promise<void>> = {
     }
   },
 
+  async "row-level security is reported in the server's words"({ url }) {
+    await using owner = openPool(url);
+    await postgres(owner).read("k", NEVER);
+    await owner.query(`CREATE ROLE fenced LOGIN; GRANT USAGE ON SCHEMA public TO fenced;
+      GRANT SELECT, INSERT, UPDATE ON ${TABLE} TO fenced; ALTER TABLE ${TABLE} ENABLE ROW LEVEL SECURITY`);
+    for (const open of LIBRARIES) {
+      await using client = await open(asRole(url, "fenced"));
+      await assertRejects(() => postgres(client).swap("k", undefined, "v", NEVER), Error, "row-level security");
+    }
+  },
+
   async "a Client is refused inside a transaction, and leaves it intact"({ url }) {
     for (const driver of [pg, oldPg]) {
       await using client = await openClient(url, driver);

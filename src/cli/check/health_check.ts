@@ -7,7 +7,8 @@
 import { onAbort } from "../../base/abort.ts";
 import { BOUNDS } from "../../base/limits.ts";
 import { checkNumber } from "../../options/checks.ts";
-import type { Environment, Values } from "../settings.ts";
+import { withoutPasswords } from "../passwords.ts";
+import { type Environment, type Values, withoutSecrets } from "../settings.ts";
 import { UsageError } from "../usage_error.ts";
 import { type Probe, probeOf } from "./probe.ts";
 
@@ -29,7 +30,7 @@ export function readCheck(values: Values, environment: Environment): HealthCheck
   const bounds = { min: 10, max: BOUNDS.maxTimeout, unit: "ms" } as const;
   const interval = checkNumber("checkInterval", checkInterval ?? 1000, bounds);
   const timeout = checkNumber("checkTimeout", checkTimeout ?? 5000, bounds);
-  const probe = probeOf(String(check), environment);
+  const probe = probeOf(String(check), withoutSecrets(environment, values.witness));
   return { interval, run: (stop) => failureOf(probe, timeout, stop) };
 }
 
@@ -44,7 +45,7 @@ async function failureOf(probe: Probe, timeout: number, stop: AbortSignal): Prom
     if (limit.signal.aborted) return `no result within ${timeout} ms`;
     if (!(error instanceof Error)) return String(error);
     // `fetch` keeps the reason in the cause.
-    return (error.cause instanceof Error && error.cause.message) || error.message;
+    return withoutPasswords((error.cause instanceof Error && error.cause.message) || error.message);
   } finally {
     clearTimeout(timer);
     callOff();

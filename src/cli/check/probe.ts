@@ -12,7 +12,8 @@ import { canonicalHost } from "../../base/address.ts";
 import { isLoopback } from "../../discovery/own_addresses.ts";
 import { describe } from "../../base/errors.ts";
 import { directStatus } from "../direct_request.ts";
-import { type Environment, withoutSecrets } from "../settings.ts";
+import { withoutPasswords } from "../passwords.ts";
+import type { Environment } from "../settings.ts";
 import { UsageError } from "../usage_error.ts";
 
 /** Resolves if the check passes, and rejects with the reason if not. Ends soon after `signal` aborts. */
@@ -26,7 +27,9 @@ export function probeOf(target: string, environment: Environment): Probe {
     throw new UsageError('The URL of "check" must have no user or password; use a command such as curl for that');
   }
   if (/^https?:/iu.test(target) && URL.canParse(target)) return requestProbe(new URL(target), environment);
-  throw new UsageError(`The URL of "check" must be a valid http: or https: URL, got ${describe(target)}`);
+  throw new UsageError(
+    `The URL of "check" must be a valid http: or https: URL, got ${describe(withoutPasswords(target))}`,
+  );
 }
 
 function requestProbe(url: URL, environment: Environment): Probe {
@@ -57,7 +60,7 @@ async function fetchStatus(url: URL, signal: AbortSignal): Promise<number> {
 
 async function runCheck(command: string, environment: Environment, signal: AbortSignal): Promise<void> {
   const hasGroups = process.platform !== "win32";
-  const child = spawn(command, { shell: true, detached: hasGroups, stdio: "ignore", env: withoutSecrets(environment) });
+  const child = spawn(command, { shell: true, detached: hasGroups, stdio: "ignore", env: environment });
   const kill = (): void => {
     try {
       if (child.pid !== undefined) process.kill(hasGroups ? -child.pid : child.pid, "SIGKILL");

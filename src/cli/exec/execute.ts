@@ -19,6 +19,8 @@ import type { ResignReason } from "../../core/effect.ts";
 import type { Election } from "../../api/election.ts";
 import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
 import type { CheckedDemocracy } from "../check/checked_democracy.ts";
+import { withoutPasswords } from "../passwords.ts";
+import type { Environment } from "../settings.ts";
 import type { SignalRelay } from "./signal_relay.ts";
 import { exitCodeOf } from "./signals.ts";
 import { type Lease, leftOf, type Timing } from "./timing.ts";
@@ -31,6 +33,8 @@ export interface Execution {
   readonly source: string;
   /** The program and its arguments. */
   readonly command: readonly string[];
+  /** The variables that the command inherits. */
+  readonly environment: Environment;
   readonly timing: Timing;
   readonly signals: SignalRelay;
   /** Returns the newest leave that the member has prepared. */
@@ -99,13 +103,13 @@ class Run {
   }
 
   async #runLeading(token: number, lost: AbortSignal): Promise<Outcome> {
-    const { command, signals, timing, tell } = this.#execution;
+    const { command, environment, signals, timing, tell } = this.#execution;
     // After an immediate handover, the previous leader may still be killing its command.
     await sleep(timing.margin, undefined, { signal: lost }).catch(() => {});
     if (lost.aborted) return { kind: "lost" };
-    tell(`Leading with token ${token}: running ${command.join(" ")}`);
+    tell(`Leading with token ${token}: running ${command.map(withoutPasswords).join(" ")}`);
     const given = this.#renewals(token, lost);
-    const guarded = new GuardedCommand({ member: process.pid, command, timing }, given);
+    const guarded = new GuardedCommand({ member: process.pid, command, timing }, environment, given);
     this.#guarded = signals.recipient = guarded;
     const end = (): void => isHandOver(lost) ? void guarded.terminate() : guarded.kill();
     lost.addEventListener("abort", end);

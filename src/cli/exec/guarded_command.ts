@@ -8,7 +8,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import process from "node:process";
 import { clearTimeout, setTimeout } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { withoutSecrets } from "../settings.ts";
+import type { Environment } from "../settings.ts";
 import { Group } from "./group.ts";
 import { guardEntry } from "./guard_entry.ts";
 import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";
@@ -53,10 +53,10 @@ export class GuardedCommand {
   #buried = false;
 
   /** Starts the guard; the command waits for {@linkcode GuardedCommand.arm}. */
-  constructor(assignment: Assignment, lease: () => Renewal) {
+  constructor(assignment: Assignment, environment: Environment, lease: () => Renewal) {
     this.#lease = lease;
     this.#grace = assignment.timing.grace;
-    this.#child = startGuard(assignment);
+    this.#child = startGuard(assignment, environment);
     this.#child.on("message", (report: GuardReport) => this.#hear(report));
     const gone = new Promise<void>((resolve) => {
       this.#child.once("exit", () => resolve());
@@ -176,11 +176,11 @@ export class GuardedCommand {
   }
 }
 
-function startGuard(assignment: Assignment): ChildProcess {
+function startGuard(assignment: Assignment, environment: Environment): ChildProcess {
   return spawn(process.execPath, [...scriptArguments(guardEntry()), JSON.stringify(assignment)], {
     detached: true,
     stdio: ["inherit", "inherit", "inherit", "ipc"],
     // The command inherits the guard's environment, and may read it.
-    env: withoutSecrets(process.env),
+    env: environment,
   });
 }

@@ -6,7 +6,7 @@
 
 import { isIP } from "node:net";
 import type { Witness } from "../../host/witness.ts";
-import { postgres } from "../../witness/postgres.ts";
+import { postgres, WITNESS_TABLE } from "../../witness/postgres.ts";
 import {
   type PgClient,
   type PostgresClient,
@@ -48,7 +48,8 @@ function ignore(): void {}
 export function throughPg(pg: { Pool: new (options: object) => PgClient & Emitter & { end(): unknown } }): Connect {
   return (url) => {
     const pool = new pg.Pool({
-      connectionString: connectionStringOf(url),
+      // Beside the parameter, it would take a socket's directory for a part of the database's name.
+      connectionString: connectionStringOf(url.parameters.host === undefined ? url : { ...url, host: "localhost" }),
       max: POOL.size,
       connectionTimeoutMillis: POOL.connecting * 1000,
       idleTimeoutMillis: POOL.idle * 1000,
@@ -69,6 +70,8 @@ export function throughPostgres(
     const sql = open(connectionStringOf({ ...url, host: url.host || (host ? "localhost" : ""), parameters }), {
       ...(host === undefined ? {} : { host }),
       ...(port === undefined ? {} : { port: Number(port) }),
+      // Version 3 does not decode the path.
+      database: url.database,
       max: POOL.size,
       connect_timeout: POOL.connecting,
       idle_timeout: POOL.idle,
@@ -81,7 +84,7 @@ export function throughPostgres(
 }
 
 function postgresLink(client: PostgresClient, close: () => unknown): Link {
-  const findTable = "SELECT to_regclass('public.democracy_witness')::text";
+  const findTable = `SELECT to_regclass('${WITNESS_TABLE}')::text`;
   return {
     witness: postgres(client),
     lacksTable: async (signal) => (await queryThrough(client)(findTable, [], signal))?.[0] === undefined,

@@ -45,7 +45,11 @@ function openLocal({ name }: LocalChoice, { cluster, election, service, peers, w
     );
   }
   // The command of `exec`, and the application of a sidecar, go on using a lease after their member is killed.
-  const witness = localWitness({ directory: witnessDirectory as string | undefined, isOutlived: true });
+  const witness = localWitness({
+    directory: witnessDirectory as string | undefined,
+    isOutlived: true,
+    directoryLabel: "--witness-directory",
+  });
   return {
     options: { witness, cluster: name, ...(peers === undefined ? { source: "127.0.0.1:0" } : {}) },
     peek: witness.read,

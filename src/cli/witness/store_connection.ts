@@ -6,32 +6,43 @@
 
 import { onAbort } from "../../base/abort.ts";
 import { codeOf } from "../../base/error_code.ts";
+import { DEFAULTS } from "../../base/limits.ts";
 import { sleep } from "../../base/sleep.ts";
 import { type Attachment, attachOf, withAttach } from "../../host/attachment.ts";
 import type { Witness } from "../../host/witness.ts";
+import { withoutPasswords } from "../passwords.ts";
 import type { Connect, Link } from "./links.ts";
-import { type StoreUrl, titleOf, withoutPassword } from "./store_url.ts";
+import { type StoreUrl, titleOf } from "./store_url.ts";
 
 /** How long a client has to say goodbye to its server, in ms. */
 const CLOSING_TIME = 250;
+/** A call is overdue after this share of the member's `timeout`. The member repeats it after a whole one. */
+const OVERDUE_SHARE = 1 / 2;
+/** Redis quotes the arguments of a command that it does not know, which may be AUTH or HELLO. */
+const QUOTED_ARGUMENTS = /, with args beginning with:.*/su;
 
 /**
- * Connects at the first call, and again after every failed or aborted one. That one rule covers a store that is down at
- * the start, a restart, a connection that hangs, and a name that has moved to a new primary. Errors name the server,
- * and never the password.
+ * Connects at the first call, and again after every failed, aborted or overdue one. That one rule covers a store that is
+ * down at the start, a restart, a connection that hangs, and a name that has moved to a new primary. Errors name the
+ * server, and never the password.
  */
 export class StoreConnection implements Witness {
   /** As for `redis()`, which does not exist before the first call. */
   readonly patient: boolean;
   readonly #url: StoreUrl;
   readonly #connect: Connect;
+  readonly #now: () => number;
+  /** The open links, each with its unanswered calls. */
+  readonly #calls = new Map<Link, Set<{ readonly start: number }>>();
+  /** The link for new calls. */
   #link: Link | undefined;
   #attachment: Attachment | undefined;
 
-  constructor(url: StoreUrl, connect: Connect) {
+  constructor(url: StoreUrl, connect: Connect, now: () => number = () => performance.now()) {
     this.patient = url.kind === "redis";
     this.#url = url;
     this.#connect = connect;
+    this.#now = now;
     withAttach(this, (attachment) => {
       // Each new client would repeat the warnings.
       const said = new Set<string>();
@@ -60,25 +71,39 @@ export class StoreConnection implements Witness {
     );
   }
 
-  /** Closes the client. Never rejects, and does not wait for a server that hangs. */
+  /** Closes the clients. Never rejects, and does not wait for a server that hangs. */
   async close(): Promise<void> {
     const over = new AbortController();
-    await Promise.race([this.#drop(this.#link), sleep(CLOSING_TIME, over.signal)]);
+    const closed = Promise.all([...this.#calls.keys()].map((link) => this.#drop(link)));
+    await Promise.race([closed, sleep(CLOSING_TIME, over.signal)]);
     over.abort();
   }
 
   async #call<Result>(signal: AbortSignal, call: (link: Link) => Promise<Result>): Promise<Result> {
     signal.throwIfAborted();
     if (this.#link?.isLost?.()) void this.#drop(this.#link);
+    // The server may only be slow, so the former link stays open for its calls.
+    if (this.#link !== undefined && this.#isOverdue(this.#link)) this.#link = undefined;
+    const pending = { start: this.#now() };
     let link: Link | undefined;
     try {
       const opened = link = this.#link ??= this.#open();
-      return await unlessAborted(signal, Promise.resolve(opened.ready).then(() => call(opened)));
+      const calls = this.#calls.get(opened) ?? new Set();
+      this.#calls.set(opened, calls.add(pending));
+      const result = await unlessAborted(signal, Promise.resolve(opened.ready).then(() => call(opened)));
+      calls.delete(pending);
+      if (opened !== this.#link && calls.size === 0) void this.#drop(opened);
+      return result;
     } catch (error) {
-      void this.#drop(link);
+      if (link !== undefined) void this.#drop(link);
       // Without a cause, because a driver's error can carry the command that sent the password.
-      throw new Error(`${titleOf(this.#url)}: ${withoutPassword(failureOf(error), this.#url)}`);
+      throw new Error(`${titleOf(this.#url)}: ${withoutPasswords(failureOf(error).replace(QUOTED_ARGUMENTS, ""))}`);
     }
+  }
+
+  #isOverdue(link: Link): boolean {
+    const limit = this.#now() - OVERDUE_SHARE * (this.#attachment?.timeout ?? DEFAULTS.timeout);
+    return [...this.#calls.get(link) ?? []].some(({ start }) => start <= limit);
   }
 
   #open(): Link {
@@ -88,11 +113,11 @@ export class StoreConnection implements Witness {
     return { ...link, ready };
   }
 
-  async #drop(link: Link | undefined): Promise<void> {
-    if (link !== this.#link) return;
-    this.#link = undefined;
+  async #drop(link: Link): Promise<void> {
+    if (link === this.#link) this.#link = undefined;
+    if (!this.#calls.delete(link)) return;
     try {
-      await link?.close();
+      await link.close();
     } catch {
       // It has already ended.
     }

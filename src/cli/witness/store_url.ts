@@ -24,14 +24,19 @@ export interface StoreUrl {
 
 const STORE_SCHEME = /^(postgres(?:ql)?|rediss?):\/\//iu;
 const URL_PARTS = /^(?:([^/?]*)@)?(\[[\da-f:.]+\]|[\p{L}\d._%-]*)(?::(\d{0,5}))?(?:\/([^?@]*))?(?:\?(.*))?$/iu;
+const SEVERAL_HOSTS = /^(?:[^/?]*@)?[^/?@,]*,[^/?@]*(?:[/?][^@]*)?$/u;
+const STORE_IN_COMMAND = /(?:--witness|DEMOCRACY_WITNESS)[\s="'\\]+(?:postgres(?:ql)?|rediss?):\/\//iu;
 const LONGEST_STORE_URL = 8192;
 const ENCODE = "in a user name or password, write / as %2F, ? as %3F, # as %23 and & as %26";
 
 /** Common parameters. Any other text after `password=...&` may be the rest of the password. */
 const PARAMETERS = {
-  postgres: /^(?:ssl\w*|host|port|user|options|application_name|connect_timeout|channel_binding)$/u,
+  postgres: /^(?:ssl\w*|host|port|user|db|dbname|database|options|application_name|connect_timeout|channel_binding)$/u,
   redis: /^(?:user|username|db|family)$/u,
 };
+
+/** Prisma's own parameters. The package `postgres` would send them to the server, which refuses them. */
+const PRISMA_PARAMETER = /^(?:schema|pgbouncer|connection_limit|pool_timeout|socket_timeout|statement_cache_size)$/u;
 
 /** Whether the text begins like the URL of a store. */
 export function isStoreUrl(text: string): boolean {
@@ -50,13 +55,22 @@ export function storeUrlIn(text: string, label: string): StoreUrl {
     throw new UsageError(`${label} must look like ${shape}, but ${why}; ${ENCODE}`);
   };
   if (/[#\p{Cc}]/u.test(text)) refuse("it has a # or a control character");
-  const [, login = "", host = "", digits = "", path = "", query = ""] =
-    URL_PARTS.exec(text.slice(`${scheme}://`.length)) ?? refuse("its host or port is malformed");
+  const address = text.slice(`${scheme}://`.length);
+  const oneHost = `${label} must name one host, the primary: a list of hosts or ports is not supported`;
+  if (SEVERAL_HOSTS.test(address)) throw new UsageError(oneHost);
+  const [, login = "", host = "", digits = "", path = "", query = ""] = URL_PARTS.exec(address) ??
+    refuse("its host or port is malformed");
   const port = digits === "" ? undefined : Number(digits);
   if (port === 0 || Number(port) > 65_535) refuse("its port is not from 1 to 65535");
   const [name = "", ...rest] = login.split(":");
-  const { user, username, password, db, ...parameters } = parametersIn(query, kind, refuse);
-  const database = db ?? decoded(path);
+  // The drivers disagree on which of these names they read, so none reaches them.
+  const { user, username, password, db, dbname, database: named, ...parameters } = parametersIn(query, kind, refuse);
+  const database = dbname ?? named ?? db ?? decoded(path);
+  if ([decoded(host), parameters.host, parameters.port].join("").includes(",")) throw new UsageError(oneHost);
+  if ("hostaddr" in parameters || "service" in parameters) {
+    throw new UsageError(`${label} must name its server by host and port: the drivers do not read hostaddr or service`);
+  }
+  if (/[?#]/u.test(database)) refuse("its database has a ? or # in its name");
   if (kind === "redis" && !/^\d{0,5}$/u.test(database)) refuse("its database is not a number");
   return {
     kind,
@@ -76,11 +90,12 @@ function parametersIn(query: string, kind: StoreUrl["kind"], refuse: (why: strin
     const [, name = "", value = ""] = /^(\w+)=(.*)$/u.exec(pair) ?? refuse("a parameter is not NAME=VALUE");
     const isCredential = /^(?:user|username|password|sslpassword)$/u.test(name);
     if (value.includes("@") && !isCredential) refuse("it has an @ after the host");
+    if (kind === "postgres" && PRISMA_PARAMETER.test(name)) continue;
     if (!isCredential && !PARAMETERS[kind].test(name)) {
       if (kind === "redis") refuse("it has a parameter other than user, password, db and family");
       if (parameters.has("password")) refuse("an unknown parameter follows the password, which should come last");
     }
-    parameters.set(name, decoded(value));
+    if (value !== "") parameters.set(name, decoded(value));
   }
   return Object.fromEntries(parameters);
 }
@@ -100,9 +115,14 @@ export function titleOf({ kind, host, port, parameters }: StoreUrl): string {
   return `${kind === "redis" ? "Redis" : "Postgres"} at ${server}`;
 }
 
-/** Masks the URL's passwords in a driver's or server's message. */
-export function withoutPassword(message: string, { password, parameters: { sslpassword = "" } }: StoreUrl): string {
-  return [password, sslpassword].filter((each) => each !== "")
-    .flatMap((each) => [encodeURIComponent(each), each])
-    .reduce((text, each) => text.replaceAll(each, "***"), message);
+/** Whether the text is a command line that gives this URL's password to `--witness`. npm and sudo keep such a copy. */
+export function isCommandWith(text: string, { host, password, parameters: { sslpassword = "" } }: StoreUrl): boolean {
+  const start = text.search(STORE_IN_COMMAND);
+  if (start === -1) return false;
+  const unquoted = (part: string): string => part.replace(/["'\\]/gu, "");
+  const typed = text.slice(start);
+  const spellings = [typed, typed.replace(/(?:%[\da-f]{2})+/giu, decoded)].map(unquoted);
+  const has = (part: string): boolean => spellings.some((each) => each.includes(unquoted(part)));
+  const secrets = [password, sslpassword].filter((each) => each !== "");
+  return has(host) && secrets.some((each) => has(`:${each}@`) || has(`password=${each}`));
 }

@@ -66,7 +66,8 @@ test("a member leads with local(), and a missing driver is named", async () => {
   const democracy = new Democracy({ ...require("@polis/democracy/witness").local("billing", { directory }), logger });
   expect(await democracy.lead(() => "led")).toBe("led");
   await democracy.close();
-  expect(await require("@polis/democracy/cli").main(["status", "--witness", "redis://127.0.0.1:1"])).toBe(2);
+  const status = ["status", "--witness", "redis://127.0.0.1:1", "--cluster", "billing"];
+  expect(await require("@polis/democracy/cli").main(status)).toBe(2);
 }, 60_000);
 
 test("the command runs, and loads its parts on demand", async () => {
