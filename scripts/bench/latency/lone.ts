@@ -54,9 +54,7 @@ async function sampleOf(runtime: keyof typeof COMMANDS): Promise<Start[]> {
   const entries = await entriesFor(runtime);
   const folder = await Deno.makeTempDir({ prefix: "democracy_lone_" });
   const run = (closes: boolean, count: number): Promise<Start[]> => {
-    // Deno's watcher dies of the SIGTERM that a member raises again after it has closed.
-    const signals = runtime === "Deno" && count > 1 ? [] : undefined;
-    const settings = JSON.stringify({ ...entries, directory: `${folder}/records`, signals, closes });
+    const settings = JSON.stringify({ ...entries, directory: `${folder}/records`, closes });
     const source = `import { probe } from "${import.meta.resolve("./lone_probe.mjs")}";\nawait probe(${settings});\n`;
     return startsOf(COMMANDS[runtime], `${folder}/main.mjs`, source, count);
   };
