@@ -104,7 +104,7 @@ Deno.test("registry: a stranger runs the command line from JSR", async () => {
 
   assertEquals((await cli("status", "--witness", "local:billing", "--witness-directory", "none")).code, 3);
   assertEquals(outsider.drivers(), [], "no driver should be fetched before it is needed");
-  const status = await cli("status", "--witness", "postgres://app@127.0.0.1:1/shop");
+  const status = await cli("status", "--witness", "postgres://app@127.0.0.1:1/shop", "--cluster", "billing");
   assertStringIncludes(status.stderr, "Postgres at 127.0.0.1:1: connect ECONNREFUSED");
   assertEquals(outsider.drivers(), ["pg"]);
 });
