@@ -19,6 +19,7 @@ const DEPENDENCIES = ["@logtape/logtape", "devalue"];
  * run a process, so they may read its environment.
  */
 const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
+  jobs: ["croner"],
   kubernetes: ["kubernetes-models"],
   metrics: ["@opentelemetry/api"],
   sidecar: ["hono", "@hono/node-server"],
@@ -66,6 +67,7 @@ const ROOM = /^(?:scripts\/(?:bench|demo|kubernetes|simulate|test|tidy)(?=\/|\.t
 const ABOUT: Readonly<Record<string, readonly string[]>> = {
   "scripts/test": ["scripts/kubernetes"],
   "tests/docs": ["scripts/bench", "scripts/demo", "scripts/simulate", "scripts/test", "tests/npm"],
+  "tests/jobs": ["tests/witness"],
   "tests/kubernetes": ["scripts/kubernetes"],
   "tests/releases": ["tests/kubernetes"],
   "tests/simulation": ["scripts/simulate"],

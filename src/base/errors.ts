@@ -18,6 +18,7 @@ export type DemocracyErrorCode =
   | "discovery"
   | "state"
   | "witness"
+  | "job"
   | "hand-over";
 
 /**
@@ -46,6 +47,20 @@ export class DemocracyError extends Error {
     super(message, options);
     this.code = code;
     this.name = "DemocracyError";
+  }
+}
+
+/** A job has failed three times, or its record cannot be read or added. */
+export class JobError extends DemocracyError {
+  /**
+   * Creates the error.
+   *
+   * @param message The error message.
+   * @param options Standard error options, such as `cause`.
+   */
+  constructor(message: string, options?: ErrorOptions) {
+    super("job", message, options);
+    this.name = "JobError";
   }
 }
 

@@ -14,6 +14,8 @@ export const DEFAULTS = {
   cluster: "democracy",
   /** The UDP port of a member whose options name none. */
   port: 12345,
+  /** How long a running job may delay a close, in ms. Most platforms kill a process after 30 s. */
+  jobPatience: 25_000,
   broadcast: "democracy",
   /** chrony slews a clock by up to 1/12 either way, and 1 - 11/13 is 0.154. The rest covers the oscillators. */
   drift: 0.155,
@@ -53,6 +55,9 @@ export const BOUNDS = {
   maxNameBytes: 128,
   /** Maximum size of an election name on the wire. */
   maxElectionBytes: 64,
+  /** Leaves room for the prefix of a job's election. */
+  maxJobBytes: 60,
+  maxPatternBytes: 100,
   /** A member's metadata, as JSON in UTF-8. */
   maxMetadataBytes: 512,
   maxChannels: 256,
@@ -148,6 +153,10 @@ export const LIMITS = {
   recordingEnd: 2,
   /** The witness's record: its size as text, its sets, and the voters of a set. */
   recordBytes: 8192,
+  /** Jobs that one cluster can record. All must fit into the annotations of a Lease. */
+  jobs: 200,
+  /** Firings that a schedule makes up. */
+  missedFirings: 1000,
   recordedSets: 3,
   recordedVoters: 5,
   /** The voters that a small cluster chooses. */

@@ -66,6 +66,8 @@ export interface HandleOptions {
   readonly patience: number;
   /** A shard counts as owned until its work has ended. Any other lead is hidden as soon as its work is aborted. */
   readonly isShard?: boolean;
+  /** Set for a job, whose running work is never rebalanced: how long it may go on in a hand-over before its abort, in ms. */
+  readonly respite?: number;
 }
 
 /** A member's handle in one election. */
@@ -80,6 +82,7 @@ export class ElectionHandle {
   readonly #owner: HandleOwner;
   readonly #target: EventTarget;
   readonly #isShard: boolean;
+  readonly #respite: number | undefined;
   readonly #minting: Minting | undefined;
   /** The leadership for which `elected` has been emitted but `resigned` has not. */
   #office: LifecycleEvents["elected"] | undefined;
@@ -100,6 +103,7 @@ export class ElectionHandle {
     this.#owner = owner;
     this.#target = target;
     this.#isShard = isShard;
+    this.#respite = options.respite;
     this.#minting = minter && new Minting(minter, { id: self.id, election }, {
       onToken: (term, token) => owner.post({ type: "minted", term, token, ...this.#scope }),
       onFailure: (term, error, aside) => {
@@ -185,7 +189,7 @@ export class ElectionHandle {
 
   /** Handles the loop's request to move the lead to member `to`, or to any member. */
   relocate(to: string | undefined): void {
-    if (to !== undefined && this.#handOvers > 0) return;
+    if (to !== undefined && (this.#handOvers > 0 || (this.#respite !== undefined && this.work.isRunning))) return;
     // If the successor is gone, the lead stays, and the loop asks again when there is another.
     this.giveAway(to === undefined ? {} : { reason: "outweighed", to }).catch(() => {});
   }
@@ -216,8 +220,13 @@ export class ElectionHandle {
   }
 
   #endWork(reason: ResignReason): Promise<void> | undefined {
-    if (!this.#isShard) this.view.silence(true);
-    this.work.end(reason);
+    const abort = (): void => {
+      if (!this.#isShard) this.view.silence(true);
+      this.work.end(reason);
+    };
+    const finished = this.#respite ? this.running.ended({ ms: this.#respite, abort }) : undefined;
+    if (finished !== undefined) return finished.then(abort);
+    abort();
     const ended = this.running.ended();
     if (ended === undefined) this.view.silence(true);
     return ended?.then(() => this.view.silence(true));

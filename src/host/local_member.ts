@@ -132,6 +132,11 @@ export class LocalMember {
     closeOnSignals(departer, resolved);
   }
 
+  /** Aborts with a reason when this member has closed or failed. */
+  get over(): AbortSignal {
+    return this.#over.signal;
+  }
+
   /** Throws unless the member can begin to stand in all of these named elections. */
   checkMayEnter(elections: readonly string[]): void {
     this.#wantMember("stand for election");

@@ -9,7 +9,7 @@ import { ClosedError, describe } from "../base/errors.ts";
 import { LeaseClock } from "../ipc/lease_clock.ts";
 import { LeaseView } from "../ipc/lease_view.ts";
 import { refreshed } from "./roster.ts";
-import { awaitable, ElectionHandle, type HandleOwner } from "./election_handle.ts";
+import { awaitable, ElectionHandle, type HandleOptions, type HandleOwner } from "./election_handle.ts";
 import { LIMITS } from "../base/limits.ts";
 import type { ElectionTerms } from "../options/election_options.ts";
 import type { Host } from "./host.ts";
@@ -77,7 +77,11 @@ export class NamedHandles {
   }
 
   /** Stands in an election whose name is free. `target` receives its events. */
-  enter(election: string, terms: ElectionTerms & { readonly isShard?: boolean }, target: EventTarget): NamedHandle {
+  enter(
+    election: string,
+    terms: ElectionTerms & Pick<HandleOptions, "isShard" | "respite">,
+    target: EventTarget,
+  ): NamedHandle {
     const owner = this.#owner;
     const { byWeight, rebalances } = terms;
     const post = (command: LoopCommand): void => {

@@ -7,6 +7,7 @@
 import type { Clock } from "../base/clock.ts";
 import type { Thread } from "../ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
+import type { Witness } from "./witness.ts";
 
 /** A replacement for the real clock and loop. */
 export interface Platform {
@@ -15,6 +16,8 @@ export interface Platform {
   readonly timers?: Pick<Clock, "after">;
   /** Wraps the promise of a hand-over that has to wait for work. */
   readonly watch?: (handOver: Promise<void>) => Promise<void>;
+  /** The time and the store of jobs, if `clock` stands still. `onWait` is called when one waits for its lead. */
+  readonly jobs?: { readonly clock: Clock; readonly store: Witness; onWait(election: string): void };
   /** Starts the member's loop on this thread. */
   start(): Thread<LoopCommand, LoopReport>;
 }

@@ -42,6 +42,12 @@ export interface Witness {
    */
   readonly patient?: boolean;
   /**
+   * Another store for the records of jobs.
+   *
+   * @default This one, under keys that begin with the `cluster` and `/jobs`
+   */
+  readonly jobs?: Witness;
+  /**
    * Reads a text.
    *
    * @param key The member's `cluster`.

@@ -22,7 +22,10 @@ import type { WitnessInfo } from "../ipc/quorum.ts";
 import { randomBoot } from "../ipc/random_boot.ts";
 import { FakeLoop, REAL_TIMERS, STOPPED_CLOCK } from "./fake_loop.ts";
 import { readWitnessChanges } from "./fake_witness.ts";
+import { MemoryWitness } from "./memory_witness.ts";
+import { checkRange, LONGEST_SPAN } from "./ranges.ts";
 import { turn } from "./turn.ts";
+import { VirtualClock } from "./virtual_clock.ts";
 
 /** The options of a member that apply to a fake. `id` defaults to `"self"`, `weight` to 1. A `witness` is never called. */
 export type FakeOptions = Partial<
@@ -74,6 +77,7 @@ const FAKE_PORT = 12_345;
 export class FakeDemocracy extends Democracy {
   /** Returns the loop after it has carried out the application's pending commands. */
   readonly #loop: () => FakeLoop;
+  readonly #clock: VirtualClock;
   #added = 0;
 
   /**
@@ -85,6 +89,11 @@ export class FakeDemocracy extends Democracy {
   constructor(options: FakeOptions = {}) {
     const [near, far] = localPorts<LoopCommand, LoopReport>();
     let loop: FakeLoop;
+    const clock = new VirtualClock(1);
+    const onWait = (election: string): void => {
+      near.flush();
+      loop.fill(election);
+    };
     far.receive((command) => {
       if (command.type === "start") loop = new FakeLoop(command, far);
       else loop.obey(command);
@@ -92,8 +101,10 @@ export class FakeDemocracy extends Democracy {
     super(onPlatform({ id: "self", source: `127.0.0.1:${FAKE_PORT}`, weight: 1, ...options, peers: [], settle: 0 }, {
       clock: STOPPED_CLOCK,
       timers: REAL_TIMERS,
+      jobs: { clock, store: new MemoryWitness(clock), onWait },
       start: () => ({ ...near, terminate: () => Promise.resolve() }),
     }));
+    this.#clock = clock;
     this.#loop = (): FakeLoop => {
       near.flush();
       return loop;
@@ -224,6 +235,17 @@ export class FakeDemocracy extends Democracy {
    */
   override spread(names: Iterable<string>, handlers: SpreadHandlers, options: SpreadOptions = {}): Spread {
     return super.spread(names, handlers, { ...options, settle: 0 });
+  }
+
+  /**
+   * Lets time pass for this member's jobs, and for nothing else. Their clock starts at 2100-01-01T00:00:00Z.
+   *
+   * @param ms The virtual ms, at most 2 ** 31 - 1.
+   * @returns A promise that resolves once the firings in that time have begun, and work that waits for nothing has ended.
+   * @throws {TypeError | RangeError} If `ms` is no number in that range.
+   */
+  async advance(ms: number): Promise<void> {
+    await this.#clock.run(checkRange("ms", ms, 0, LONGEST_SPAN), () => false);
   }
 
   async #act<Result>(action: string, act: (loop: FakeLoop) => Result): Promise<Result> {

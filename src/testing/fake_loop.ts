@@ -131,6 +131,13 @@ export class FakeLoop {
     return token;
   }
 
+  /** Elects the member itself if nobody leads, and it may. */
+  fill(election: string): void {
+    const { id } = this.#self;
+    if (this.#isClosed || this.#leaders.has(election) || this.#obstacle(election, id) !== undefined) return;
+    this.elect(election, id);
+  }
+
   /** Leaves an election without a leader. */
   vacate(election: Name, reason: ResignReason): void {
     const leader = this.#leaders.get(election);

@@ -34,6 +34,12 @@ export interface Patience {
   warn(message: string): void;
 }
 
+/** How long work may go on before it is aborted. */
+export interface Respite {
+  readonly ms: number;
+  abort(): void;
+}
+
 /** The running work of one election. */
 export class RunningWork {
   readonly #patience: Patience;
@@ -87,10 +93,10 @@ export class RunningWork {
     }
   }
 
-  /** Waits until the work has ended, for `patience` at most. Returns undefined if there is nothing to wait for. */
-  ended(): Promise<void> | undefined {
+  /** Waits until the work has ended, for `patience` at most after any respite. Returns undefined if none runs. */
+  ended(respite?: Respite): Promise<void> | undefined {
     if (this.#tasks.size === 0) return undefined;
-    this.#ending ??= this.#wait();
+    this.#ending ??= this.#wait(respite);
     this.#review();
     return this.#ending;
   }
@@ -100,9 +106,11 @@ export class RunningWork {
     for (const task of this.#tasks) this.#forget(task);
   }
 
-  async #wait(): Promise<void> {
+  async #wait(respite: Respite | undefined): Promise<void> {
     const { patience, timers, warn } = this.#patience;
-    const hasEnded = await endsWithin(this.#until(() => this.#tasks.size === 0), patience, timers);
+    const idle = this.#until(() => this.#tasks.size === 0);
+    if (respite !== undefined && !await endsWithin(idle, respite.ms, timers)) respite.abort();
+    const hasEnded = await endsWithin(idle, patience, timers);
     this.#ending = undefined;
     if (hasEnded) return;
     this.abandon();

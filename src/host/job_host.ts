@@ -1,0 +1,59 @@
+/**
+ * The seam through which `@polis/democracy/jobs` uses a member.
+ *
+ * @module
+ */
+
+import type { Clock } from "../base/clock.ts";
+import type { Settings } from "../options/settings.ts";
+import type { LocalMember } from "./local_member.ts";
+import type { NamedHandle } from "./named_handles.ts";
+import type { Platform } from "./platform.ts";
+import type { Witness } from "./witness.ts";
+
+/** What jobs need of their member. */
+export interface JobHost {
+  readonly settings: Pick<Settings, "id" | "cluster" | "timeout" | "drift">;
+  readonly clock: Clock;
+  /** The default store for job records. */
+  readonly store: Witness | undefined;
+  /** Aborts with a reason once the member has closed or failed. */
+  readonly over: AbortSignal;
+  /** Whatever the jobs keep for this member, by name. */
+  readonly jobs: Map<string, unknown>;
+  isLeaving(): boolean;
+  /** Whether the voters run beyond this member's reach, so that it can win no election. */
+  isCutOff(): boolean;
+  /** Stands in an election whose work may finish for `patience` ms before a hand-over aborts it. */
+  enter(election: string, patience: number, target: EventTarget): NamedHandle;
+  /** Called before each wait for a lead. */
+  readonly onWait: ((election: string) => void) | undefined;
+  warn(message: string, error?: unknown): void;
+}
+
+// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
+const JOB_HOST = Symbol.for("@polis/democracy/job-host");
+
+/** Makes `member` the host of the jobs that are given `democracy`. */
+export function hostJobs(democracy: object, member: LocalMember, witness?: Witness, platform?: Platform): void {
+  const { settings, waits, over, host, named } = member;
+  const { clock = host.clock, store = witness?.jobs ?? witness, onWait } = platform?.jobs ?? {};
+  const value: JobHost = {
+    ...{ settings, clock, store, over, onWait, jobs: new Map() },
+    isLeaving: () => member.isLeaving(),
+    isCutOff: () => member.quorum().witness?.waitsFor === "unreachable",
+    enter(election, patience, target): NamedHandle {
+      // A fake's hand-overs take real time.
+      const respite = platform?.jobs === undefined ? patience : Math.min(patience, waits.patience);
+      member.checkMayEnter([election]);
+      return named.enter(election, { byWeight: false, rebalances: true, ...waits, respite }, target);
+    },
+    warn: (message, error) => error === undefined ? member.advise(message) : member.warn(message, error),
+  };
+  Object.defineProperty(democracy, JOB_HOST, { value });
+}
+
+/** Returns the host behind a `Democracy`, or undefined for anything else. */
+export function jobHostOf(democracy: unknown): JobHost | undefined {
+  return Object(democracy)[JOB_HOST];
+}

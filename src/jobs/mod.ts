@@ -1,0 +1,13 @@
+/**
+ * Jobs that run on one member of a cluster: once, or on a schedule. A store records what has run.
+ *
+ * @module
+ */
+
+export { JobError } from "../base/errors.ts";
+export type { JobOptions } from "./options.ts";
+export type { RunInfo } from "./record.ts";
+export { runOnce, type RunOnceOptions } from "./run_once.ts";
+export { type FiringContext, type Schedule, schedule, type ScheduleOptions } from "./schedule.ts";
+export { jobsOf, type JobStatus } from "./status.ts";
+export type { JobContext } from "./tenure.ts";

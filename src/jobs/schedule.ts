@@ -1,0 +1,124 @@
+/**
+ * A cron job for a cluster.
+ *
+ * @module
+ */
+
+import type { Democracy } from "../api/democracy.ts";
+import { ClosedError, describe } from "../base/errors.ts";
+import { Firings } from "./firings.ts";
+import { Job } from "./job.ts";
+import { invalid, type JobOptions, readJob } from "./options.ts";
+import { Scheduler } from "./scheduler.ts";
+import { declaredBy } from "./status.ts";
+import type { JobContext } from "./tenure.ts";
+
+/** What a scheduled job's work is given. */
+export interface FiringContext extends JobContext {
+  /** When this firing was due. It is the same on every member, and in every attempt. */
+  readonly at: Date;
+}
+
+/** Options for {@linkcode schedule}. */
+export interface ScheduleOptions extends JobOptions {
+  /**
+   * The time zone of the pattern, such as `"Europe/Berlin"`.
+   *
+   * @default "UTC"
+   */
+  readonly timezone?: string;
+  /**
+   * Which missed firings are made up: none that is more than 10 s late, the last one, or all of the last 1000.
+   *
+   * @default "last"
+   */
+  readonly catchUp?: "none" | "last" | "all";
+  /**
+   * Whether a firing is run again if its runner dies or loses its lease, in up to three attempts. Otherwise it is skipped.
+   *
+   * @default true
+   */
+  readonly rerun?: boolean;
+  /**
+   * Takes what the work throws on this member, and the time for which it was due.
+   *
+   * @default The member logs a warning
+   */
+  readonly onError?: (error: unknown, at: Date) => unknown;
+}
+
+/** One member's part in a schedule. */
+export interface Schedule {
+  /**
+   * Looks ahead.
+   *
+   * @returns The next firing, whichever member runs it, or `null` if there is none or this member has stopped.
+   */
+  next(): Date | null;
+  /**
+   * Stops this member's part. The others go on.
+   *
+   * @returns A promise that resolves once a run on this member has finished, or has had its `patience`.
+   */
+  stop(): Promise<void>;
+}
+
+/**
+ * Runs each firing of a cron pattern on one member, and one after the other. A firing runs again only if its runner dies
+ * or loses its lease before the outcome is recorded.
+ *
+ * @param democracy The member. The schedule ends when it closes.
+ * @param name Stands for this job, at most 60 bytes.
+ * @param pattern A cron pattern of five fields, or six with seconds first, as croner reads it.
+ * @param work The work. If it throws, that is reported and the schedule goes on.
+ * @param options The time zone, what to make up, and where the record is kept.
+ * @returns The schedule.
+ * @throws {TypeError | RangeError} If an argument is invalid, there is no store, or this member has a job with the name.
+ * @throws {ClosedError} If the member is closed.
+ *
+ * @example
+ * ```ts
+ * import { schedule } from "@polis/democracy/jobs";
+ * import { FakeDemocracy } from "@polis/democracy/testing";
+ *
+ * await using democracy = new FakeDemocracy();
+ * schedule(democracy, "report", "0 3 * * *", ({ at }) => console.log(`The report of ${at.toISOString()}`));
+ * await democracy.advance(86_400_000);
+ * ```
+ */
+export function schedule(
+  democracy: Democracy,
+  name: string,
+  pattern: string,
+  work: (context: FiringContext) => unknown,
+  options: ScheduleOptions = {},
+): Schedule {
+  const terms = readJob(democracy, name, work, options, ["timezone", "catchUp", "rerun", "onError"]);
+  const { host } = terms;
+  const warn = (error: unknown, at: Date): void =>
+    host.warn(`The job ${describe(name)} has failed for ${at.toISOString()}`, error);
+  const { timezone, catchUp = "last", rerun = true, onError = warn } = options;
+  const firings = new Firings(pattern, timezone);
+  if (!["none", "last", "all"].includes(catchUp)) throw invalid("catchUp", '"none", "last" or "all"', catchUp);
+  if (typeof rerun !== "boolean") throw invalid("rerun", "true or false", rerun);
+  if (typeof onError !== "function") throw invalid("onError", "a function", onError);
+  const declared = declaredBy(host);
+  if (declared.get(name)?.isActive()) throw invalid("name", "one that no other job of this member has", name);
+  const job = new Job(terms);
+  job.enter();
+  const report = (error: unknown, at: Date): void =>
+    void new Promise((resolve) => resolve(onError(error, at))).catch((failure) => warn(failure, at));
+  const scheduler = new Scheduler(job, { firings, catchUp, rerun, work, onError: report });
+  const entry = { status: () => scheduler.status(), isActive: () => !job.signal.aborted };
+  declared.set(name, entry);
+  return {
+    next(): Date | null {
+      const { next } = scheduler.status();
+      return next === null || job.isEnding() ? null : new Date(next);
+    },
+    stop(): Promise<void> {
+      if (declared.get(name) === entry) declared.delete(name);
+      return job.stop(new ClosedError(`The job ${describe(name)} was stopped`));
+    },
+  };
+}

@@ -1,0 +1,59 @@
+/**
+ * What a member knows of its jobs. The sidecar and the metrics load this, so it must not load the pattern parser.
+ *
+ * @module
+ */
+
+import type { Democracy } from "../api/democracy.ts";
+import { type JobHost, jobHostOf } from "../host/job_host.ts";
+import type { JobRecord, RunInfo } from "./record.ts";
+
+/** The state of one job. Times are in ms since the Unix epoch. */
+export interface JobStatus {
+  /** The job's name. */
+  readonly name: string;
+  /** Its pattern, or `null` for `runOnce`. */
+  readonly pattern: string | null;
+  /** The pattern's time zone, or `null` for `runOnce`. */
+  readonly timezone: string | null;
+  /** Its next firing, or `null` if there is none. */
+  readonly next: number | null;
+  /** The oldest firing that should have begun and has not, or `null`. */
+  readonly overdueSince: number | null;
+  /** The number of runs in a row that have failed or were lost. */
+  readonly failures: number;
+  /** Its latest run on any member, or `null` if there has been none. */
+  readonly last: RunInfo | null;
+}
+
+/** A job in its member's list. */
+export interface Declared {
+  status(): JobStatus;
+  /** Whether it still takes its name. */
+  isActive(): boolean;
+  /** The outcome of a `runOnce`. */
+  readonly result?: Promise<void>;
+}
+
+/** Returns a member's jobs by name. */
+export function declaredBy(host: JobHost): Map<string, Declared> {
+  return host.jobs as Map<string, Declared>;
+}
+
+/** Returns the status of a job without a schedule. */
+export function statusFrom(name: string, record: JobRecord | undefined): JobStatus {
+  const { failures = 0, last = null } = record ?? {};
+  return { name, pattern: null, timezone: null, next: null, overdueSince: null, failures, last };
+}
+
+/**
+ * Lists the jobs that a member has declared. What other members have run shows within a few seconds.
+ *
+ * @param democracy The member.
+ * @returns Its jobs, sorted by name.
+ */
+export function jobsOf(democracy: Democracy): JobStatus[] {
+  const host = jobHostOf(democracy);
+  const jobs = host === undefined ? [] : [...declaredBy(host).values()];
+  return jobs.map((job) => job.status()).sort((one, other) => one.name < other.name ? -1 : 1);
+}
