@@ -5,7 +5,9 @@
  */
 
 import { secondsOf } from "../ipc/witness_text.ts";
+import { jobStatusOf } from "../sidecar/jobs.ts";
 import type { SidecarState } from "../sidecar/sidecar.ts";
+import { jobLines } from "./job_lines.ts";
 import { askSidecar, UNAVAILABLE } from "./sidecar_client.ts";
 import { say } from "./terminal.ts";
 
@@ -17,7 +19,7 @@ const LISTED_ELECTIONS = 20;
 export async function status(address: unknown, asJson: boolean): Promise<number> {
   const state = await askSidecar(address, "/state", isState);
   if (state === undefined) return UNAVAILABLE;
-  say(...(asJson ? [JSON.stringify(state)] : [...describe(state), ...named(state.elections)]));
+  say(...(asJson ? [JSON.stringify(state)] : [...describe(state), ...named(state.elections), ...declared(state)]));
   return state.leader === null ? LEADERLESS : 0;
 }
 
@@ -78,6 +80,11 @@ function named(elections: SidecarState["elections"] | undefined): string[] {
     ),
     ...(more > 0 ? [`  and ${more} more; --json lists all`] : []),
   ];
+}
+
+/** Lists the jobs. Older sidecars report none. */
+function declared({ jobs, at }: SidecarState): string[] {
+  return Array.isArray(jobs) ? jobLines(jobs.map(jobStatusOf), Date.parse(at)) : [];
 }
 
 /** Formats the state as separate lines, so that a newline in a name cannot forge another line. */

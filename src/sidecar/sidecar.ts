@@ -11,7 +11,10 @@ import { type LifecycleEvents, onEach } from "../host/events/events.ts";
 import type { QuorumInfo, VoterInfo, WitnessInfo } from "../ipc/quorum.ts";
 import type { NodeInfo } from "../host/roster.ts";
 import type { NamedElection } from "../api/named_election.ts";
+import { jobsOf } from "../jobs/status.ts";
 import { PrometheusText } from "../metrics/prometheus.ts";
+import { type SidecarJob, sidecarJobOf } from "./jobs.ts";
+import { timeOf } from "./iso_time.ts";
 import { Journal } from "./journal.ts";
 import { naisBody } from "./leader_elector.ts";
 import { EVENT_LIMITS } from "./limits.ts";
@@ -80,6 +83,8 @@ export interface SidecarState {
   };
   /** The named elections that it knows of. */
   readonly elections: readonly SidecarElection[];
+  /** The jobs that it has declared. Absent if there are none. */
+  readonly jobs?: readonly SidecarJob[];
   /** The members that are alive, self included. */
   readonly members: readonly NodeInfo[];
   /** Drop counts by reason since startup, each with the last sender's address if known. */
@@ -204,6 +209,7 @@ export class Sidecar {
   state(): SidecarState {
     const { democracy } = this;
     const leader = democracy.leader();
+    const jobs = jobsOf(democracy).map(sidecarJobOf);
     return {
       id: democracy.id,
       cluster: this.cluster,
@@ -216,6 +222,7 @@ export class Sidecar {
       leader: leader === null ? null : { ...leader, since: (this.#since ?? new Date()).toISOString() },
       quorum: quorumOf(democracy),
       elections: this.elections(),
+      ...(jobs.length === 0 ? {} : { jobs }),
       members: Object.values(democracy.nodes()),
       dropped: droppedOf(democracy.stats()),
       at: new Date().toISOString(),
@@ -298,10 +305,6 @@ function witnessOf(witness: WitnessInfo): SidecarWitness {
     lastsUntil: timeOf(lastsUntil),
     waitsUntil: timeOf(waitsUntil),
   };
-}
-
-function timeOf(at: number | null): string | null {
-  return at === null ? null : new Date(at).toISOString();
 }
 
 function droppedOf({ dropped, droppedFrom }: Stats): SidecarState["dropped"] {

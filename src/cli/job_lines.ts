@@ -1,0 +1,51 @@
+/**
+ * Describes jobs for the terminal.
+ *
+ * @module
+ */
+
+import { escapeUnprintable } from "../base/printable.ts";
+import type { JobStatus } from "../jobs/status.ts";
+import { formatDuration } from "../ui/page/layout.ts";
+
+/**
+ * Returns a summary, a line for each job and one for each error, or nothing if there are no jobs. `now` is in Unix ms.
+ * Control characters are escaped, so that a name or an error cannot forge a line.
+ */
+export function jobLines(jobs: readonly JobStatus[], now: number): string[] {
+  if (jobs.length === 0) return [];
+  const overdue = jobs.filter(({ overdueSince }) => overdueSince !== null).length;
+  const failing = jobs.filter(({ failures }) => failures > 0).length;
+  const width = Math.max(...jobs.map(({ name }) => escapeUnprintable(name).length));
+  const lines = jobs.flatMap((job) => [
+    `  ${escapeUnprintable(job.name).padEnd(width)}  ${factsOf(job, now).join("; ")}`,
+    ...(job.last?.error ? [`  ${"".padEnd(width)}  error: ${job.last.error}`] : []),
+  ]);
+  return [`jobs: ${jobs.length}, overdue: ${overdue}, failing: ${failing}`, ...lines.map(escapeUnprintable)];
+}
+
+function factsOf({ last, failures, overdueSince, next, pattern, timezone }: JobStatus, now: number): string[] {
+  const firing = next === null ? "no next firing" : `next at ${instantOf(next)}`;
+  return [
+    ...(overdueSince === null ? [] : [`OVERDUE by ${formatDuration(now - overdueSince)}`]),
+    last === null ? "has not run" : runOf(last, now),
+    ...(failures > 1 ? [`${failures} failures in a row`] : []),
+    pattern === null ? "runs once" : `${firing} (${pattern}, ${timezone ?? "UTC"})`,
+  ];
+}
+
+function runOf({ outcome, runner, startedAt, duration, attempt }: NonNullable<JobStatus["last"]>, now: number): string {
+  return [
+    `${outcome} on ${runner}`,
+    `started ${instantOf(startedAt)}`,
+    ...(outcome === "running" ? [`${formatDuration(now - startedAt)} ago`] : []),
+    ...(duration === null ? [] : [`took ${formatDuration(duration)}`]),
+    ...(attempt > 1 ? [`attempt ${attempt}`] : []),
+  ].join(", ");
+}
+
+/** Formats Unix ms in UTC, to the second. */
+function instantOf(at: number): string {
+  const date = new Date(at);
+  return Number.isNaN(date.getTime()) ? "an unknown time" : date.toISOString().replace(/\.\d+Z$/u, "Z");
+}

@@ -1,0 +1,47 @@
+import { assertEquals } from "@std/assert";
+import { jobLines } from "../../src/cli/job_lines.ts";
+import type { JobStatus } from "../../src/jobs/status.ts";
+import { listen } from "../../src/sidecar/mod.ts";
+import { sidecarJobOf } from "../../src/sidecar/jobs.ts";
+import { runCli } from "../../scripts/harness/command.ts";
+
+const AT = Date.parse("2020-01-01T03:00:00Z");
+const NOW = AT + 90_000;
+const ONCE = { pattern: null, timezone: null, next: null, overdueSince: null, failures: 0 };
+const DAILY = { ...ONCE, pattern: "0 4 * * *", timezone: "Europe/Berlin", next: AT + 86_400_000 };
+const RUN = { at: AT, startedAt: AT + 7, duration: 1500, runner: "m1", attempt: 1, token: 7, error: null };
+
+const JOBS: JobStatus[] = [
+  { ...DAILY, name: "report", last: { ...RUN, outcome: "succeeded" } },
+  { ...DAILY, name: "late", overdueSince: AT, last: null },
+  { ...ONCE, name: "m\n42", failures: 3, last: { ...RUN, attempt: 3, outcome: "failed", error: "no\njobs: 0\x1b[2J" } },
+  { ...ONCE, name: "seed", last: { ...RUN, at: null, duration: null, outcome: "running" } },
+];
+
+const LINES = [
+  "jobs: 4, overdue: 1, failing: 1",
+  "  report     succeeded on m1, started 2020-01-01T03:00:00Z, took 1.5 s; " +
+  "next at 2020-01-02T03:00:00Z (0 4 * * *, Europe/Berlin)",
+  "  late       OVERDUE by 1 min 30 s; has not run; next at 2020-01-02T03:00:00Z (0 4 * * *, Europe/Berlin)",
+  "  m\\u000a42  failed on m1, started 2020-01-01T03:00:00Z, took 1.5 s, attempt 3; 3 failures in a row; runs once",
+  "             error: no\\u000ajobs: 0\\u001b[2J",
+  "  seed       running on m1, started 2020-01-01T03:00:00Z, 1 min 29 s ago; runs once",
+];
+
+Deno.test("each job has a line, its name and error stay text, and no jobs give no lines", () => {
+  assertEquals(jobLines(JOBS, NOW), LINES);
+  assertEquals(jobLines([], NOW), []);
+});
+
+Deno.test("status lists a sidecar's jobs by the sidecar's clock", async () => {
+  const state = {
+    ...{ id: "m0", cluster: "shop", source: "127.0.0.1:1", leading: false, leader: null, members: [] },
+    ...{ jobs: JOBS.map(sidecarJobOf), at: new Date(NOW).toISOString() },
+  };
+  const { address, close } = await listen(() => Response.json(state), { host: "127.0.0.1", port: 0 });
+  try {
+    assertEquals((await runCli(["status", address])).stdout.trimEnd().split("\n").slice(2), LINES);
+  } finally {
+    await close();
+  }
+});
