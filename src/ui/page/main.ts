@@ -8,6 +8,7 @@ import type { Heading, Story } from "./change.ts";
 import { Elections } from "./elections.ts";
 import { byId, html, page, setAttribute, setText } from "./dom.ts";
 import { follow, load, request, ServerClock } from "./feed.ts";
+import { Jobs } from "./jobs.ts";
 import { Lanes } from "./lanes.ts";
 import type { Span } from "./layout.ts";
 import { Log } from "./log.ts";
@@ -51,6 +52,7 @@ class View {
   readonly #roster: Roster;
   readonly #log = new Log();
   readonly #elections = new Elections();
+  readonly #jobs = new Jobs();
   #said = "";
 
   constructor(clock: Clock, act?: Act) {
@@ -89,6 +91,7 @@ class View {
     this.lanes.show(trace, { span, now, clock, live, cursor, exclusive: heading.exclusive });
     this.#log.show(trace.notes, at, clock);
     this.#elections.show(trace.elections, trace.electionChanges, clock);
+    this.#jobs.show(trace.jobs, at);
     this.#announce(announcementOf(scene));
     return title;
   }

@@ -154,6 +154,13 @@ const BROKEN: Story = {
       ...{ kind: "witness", at: 60, id: "m2", voters: [{ name: HOSTILE, state: "silent" }] },
       ...{ isAway: true, error: `${HOSTILE}${"x".repeat(200)}`, lastContact: 0, lastsUntil: 500 },
     },
+    {
+      ...{ kind: "jobs", at: 60, id: "m2" },
+      jobs: [{
+        ...{ name: HOSTILE, pattern: HOSTILE, timezone: "UTC", next: 500, overdueSince: null, failures: 1 },
+        last: { startedAt: 0, duration: 5, runner: HOSTILE, attempt: 1, outcome: "failed", error: HOSTILE },
+      }],
+    },
   ],
   now: 200,
 };
@@ -168,6 +175,8 @@ browserTest("two leaders at once are red, and names and errors are nothing but t
     await page.locator("#log").getByText(HOSTILE).first().waitFor();
     await page.locator("#witness-error").getByText(HOSTILE).waitFor();
     assertEquals(await page.locator("#witness-voters").innerText(), `Voters: ${HOSTILE} (silent)`);
+    const [name, , , runner, duration, outcome] = await page.locator("#jobs-rows [data-tone=bad] > *").allInnerTexts();
+    assertEquals([name, runner, duration, outcome], [HOSTILE, HOSTILE, "5 ms", `failed: ${HOSTILE}`]);
     assertEquals(await page.locator("img").count(), 0);
     assertNotEquals(await page.title(), "owned");
     assertEquals(await overflow(page), 0);
@@ -187,6 +196,7 @@ browserTest("it fits a phone, and can be read in light and in dark", async (brow
       const { page } = await openPage(browser, server.url, { width: 360, scheme });
       await headline(page, /./);
       assert(await page.locator("#witness").isHidden(), "this cluster has no witness");
+      assert(await page.locator("#jobs").isHidden(), "and no jobs");
       assertEquals(await overflow(page), 0);
       await page.locator("#forth").click();
       for (const [selector, contrast] of await contrasts(page, [...TEXTS, "#log .what", "#log time", "#play"])) {
