@@ -6,8 +6,10 @@
  */
 
 import type { Democracy } from "../api/democracy.ts";
+import { jobHostOf } from "../host/job_host.ts";
 import type { DurationStats } from "../ipc/durations.ts";
 import type { QuorumInfo, VoterInfo, WitnessInfo } from "../ipc/quorum.ts";
+import { jobsOf, type JobStatus } from "../jobs/status.ts";
 
 /** The attributes of a data point, using OpenTelemetry names. */
 export type Attributes = Readonly<Record<string, string>>;
@@ -54,6 +56,7 @@ export interface DurationsMetric extends Description {
 const REASON = "democracy.reason";
 const STATE = "democracy.state";
 const ELECTION_NAME = "democracy.election";
+const JOB_NAME = "democracy.job";
 const LEADER = "democracy.leader";
 /** Caps cardinality, because each election is a separate time series. */
 const MOST_ELECTIONS = 100;
@@ -131,6 +134,44 @@ export const WITNESS_NUMBERS: readonly NumberMetric[] = [
     unit: "s",
     description: "Time left of a wait for founding or recovery, by reason; 0 if there is none, or its end is not known",
     read: ifWitnessed(({ waitsFor, waitsUntil }) => byReason([[waitsFor ?? "none", secondsUntil(waitsUntil)]])),
+  },
+];
+
+/** Reads a value of each job, or null where it has none. The limit on recorded names caps the cardinality. */
+function byJob(read: (job: JobStatus, now: number) => number | null): NumberMetric["read"] {
+  return ({ democracy }) =>
+    jobsOf(democracy).flatMap((job) => {
+      // In a test, the member's clock is virtual.
+      const value = read(job, jobHostOf(democracy)?.clock.wall() ?? Date.now());
+      return value === null ? [] : [{ attributes: { [JOB_NAME]: job.name }, value }];
+    });
+}
+
+/** The numeric metrics that only a member with jobs has. */
+export const JOB_NUMBERS: readonly NumberMetric[] = [
+  {
+    name: "democracy.job.overdue",
+    kind: "gauge",
+    unit: "s",
+    description: "Time since that job should have started, if it has not; else 0",
+    read: byJob(({ overdueSince: at }, now) => at === null ? 0 : Math.max(0, now - at) / 1000),
+  },
+  {
+    name: "democracy.job.failures",
+    kind: "gauge",
+    unit: "{run}",
+    description: "Runs of that job that have failed in a row; 0 after a success",
+    read: byJob(({ failures }) => failures),
+  },
+  {
+    name: "democracy.job.duration",
+    kind: "gauge",
+    unit: "s",
+    description: "Duration of that job's last run, or of the current one so far; absent or 0 if it is not known",
+    read: byJob(({ last }, now) => {
+      const ms = last?.outcome === "running" ? Math.max(0, now - last.startedAt) : last?.duration ?? null;
+      return ms === null ? null : ms / 1000;
+    }),
   },
 ];
 
@@ -236,6 +277,7 @@ export const NUMBERS: readonly NumberMetric[] = [
     },
   },
   ...WITNESS_NUMBERS,
+  ...JOB_NUMBERS,
 ];
 
 /** The duration histograms. */

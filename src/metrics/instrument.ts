@@ -35,7 +35,7 @@ export interface InstrumentOptions {
 
 /**
  * Reports a member's metrics to OpenTelemetry: leader changes by reason, leadership, token, lease, members, heartbeat
- * round trips, timer lateness, datagrams and the witness. Call it after setting up the SDK.
+ * round trips, timer lateness, datagrams, the witness and jobs. Call it after setting up the SDK.
  *
  * @param democracy The member to observe.
  * @param options The meter provider and common attributes.

@@ -182,3 +182,37 @@ tests:
           - exp_labels: { severity: warning, democracy_cluster: jobs }
             exp_annotations: { summary: "jobs: the witness fails for 2 of the members" }
       - { eval_time: 6m, alertname: DemocracyWitnessAway }
+
+  - name: a job is late for a moment, later for minutes, and runs
+    interval: 15s
+    input_series:
+      - series: 'democracy_job_overdue_seconds{democracy_cluster="shop", democracy_job="report", instance="a"}'
+        values: "0 15+15x4 0x5 15+15x15 0x8"
+      - series: 'democracy_job_overdue_seconds{democracy_cluster="shop", democracy_job="report", instance="b"}'
+        values: "0 15+15x4 0x5 15+15x15 0x8"
+      - series: 'democracy_job_overdue_seconds{democracy_cluster="shop", democracy_job="mail", instance="a"}'
+        values: "0x36"
+    alert_rule_test:
+      - { eval_time: 1m15s, alertname: DemocracyJobOverdue }
+      - eval_time: 6m
+        alertname: DemocracyJobOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, democracy_cluster: shop, democracy_job: report }
+            exp_annotations: { summary: "shop: the job report is overdue" }
+      - { eval_time: 8m, alertname: DemocracyJobOverdue }
+
+  - name: a job fails twice and recovers, and later keeps failing
+    interval: 1m
+    input_series:
+      - series: 'democracy_job_failures{democracy_cluster="shop", democracy_job="report", instance="a"}'
+        values: "0 1 2 0 1 2 3 4 0"
+      - series: 'democracy_job_failures{democracy_cluster="shop", democracy_job="report", instance="b"}'
+        values: "0 1 2 0 1 2 2 4 0"
+    alert_rule_test:
+      - { eval_time: 2m, alertname: DemocracyJobFailing }
+      - eval_time: 6m
+        alertname: DemocracyJobFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, democracy_cluster: shop, democracy_job: report }
+            exp_annotations: { summary: "shop: the job report has failed 3 times in a row" }
+      - { eval_time: 8m, alertname: DemocracyJobFailing }

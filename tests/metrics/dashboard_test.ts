@@ -2,8 +2,10 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { stringify } from "yaml";
+import { runOnce } from "../../src/jobs/mod.ts";
 import { DURATIONS, NUMBERS } from "../../src/metrics/catalogue.ts";
 import { prometheusName, PrometheusText } from "../../src/metrics/prometheus.ts";
+import { memoryNetwork } from "../../src/testing/mod.ts";
 import { agreed, withCluster } from "../../scripts/harness/members.ts";
 import { capture, ROOT } from "../../scripts/harness/process.ts";
 import { until } from "../../scripts/harness/waiting.ts";
@@ -60,6 +62,7 @@ Deno.test("the dashboard queries only labels that exist", async () => {
   await withCluster({}, async (members) => {
     const leader = await agreed(members);
     leader.election("invoices");
+    await runOnce(leader, "report", () => {}, { store: memoryNetwork().witness() });
     const text = new PrometheusText(leader, { "democracy.cluster": "jobs" });
     await until("it has been elected", () => text.render().includes('democracy_reason="elected"'));
     const rendered = text.render();

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertGreater, assertLess } from "@std/assert";
 import { DataPointType, MeterProvider } from "@opentelemetry/sdk-metrics";
-import { DURATIONS, NUMBERS, WITNESS_NUMBERS } from "../../src/metrics/catalogue.ts";
+import { DURATIONS, JOB_NUMBERS, NUMBERS, WITNESS_NUMBERS } from "../../src/metrics/catalogue.ts";
 import { instrument } from "../../src/metrics/instrument.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 import { Collector } from "./collector.ts";
@@ -23,7 +23,11 @@ Deno.test("OpenTelemetry's SDK collects every metric, histograms with exact coun
     const after = member.stats().workerLateness;
     for (const metric of NUMBERS) {
       const { name, unit } = metric;
-      assertEquals(metrics.get(name)?.descriptor.unit, WITNESS_NUMBERS.includes(metric) ? undefined : unit, name);
+      assertEquals(
+        metrics.get(name)?.descriptor.unit,
+        [...WITNESS_NUMBERS, ...JOB_NUMBERS].includes(metric) ? undefined : unit,
+        name,
+      );
     }
     const leading = metrics.get("democracy.leading");
     assertEquals(leading?.dataPoints.map(({ value, attributes }) => [value, attributes]), [

@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertGreater, assertLessOrEqual, assertMatch, assertStringIncludes } from "@std/assert";
-import { DURATIONS, NUMBERS, WITNESS_NUMBERS } from "../../src/metrics/catalogue.ts";
+import { DURATIONS, JOB_NUMBERS, NUMBERS, WITNESS_NUMBERS } from "../../src/metrics/catalogue.ts";
 import { prometheusName, PrometheusText } from "../../src/metrics/prometheus.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { agreed, withCluster } from "../../scripts/harness/members.ts";
@@ -33,7 +33,9 @@ Deno.test("a cluster's metrics are correct, and in Prometheus text format", asyn
       const text = texts[index]?.render() ?? "";
       const values = samples(text);
       assertEquals(text.match(/democracy_(witness|voters)/gu), null, "only a member with a witness has these");
-      for (const metric of [...NUMBERS.filter((each) => !WITNESS_NUMBERS.includes(each)), ...DURATIONS]) {
+      assertEquals(text.match(/democracy_job/gu), null, "only a member with jobs has these");
+      const absent = [...WITNESS_NUMBERS, ...JOB_NUMBERS];
+      for (const metric of [...NUMBERS.filter((each) => !absent.includes(each)), ...DURATIONS]) {
         const type = metric.kind === "sum" ? "gauge" : metric.kind;
         assertStringIncludes(text, `# HELP ${prometheusName(metric)} ${metric.description}\n`);
         assertStringIncludes(text, `# TYPE ${prometheusName(metric)} ${type}\n`);

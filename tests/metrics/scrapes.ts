@@ -6,6 +6,7 @@
 
 import { PrometheusExporter, PrometheusSerializer } from "@opentelemetry/exporter-prometheus";
 import { MeterProvider } from "@opentelemetry/sdk-metrics";
+import { runOnce } from "../../src/jobs/mod.ts";
 import { instrument, PrometheusText } from "../../src/metrics/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { agreed, withCluster } from "../../scripts/harness/members.ts";
@@ -31,6 +32,7 @@ async function scrape(): Promise<Scrapes> {
     const text = new PrometheusText(leader, attributes);
     instrument(leader, { meterProvider, attributes });
     leader.election("invoices");
+    await runOnce(leader, 'report "daily"', () => {});
     const samples = (): number[] => {
       const { roundTrips, workerLateness, mainLateness } = leader.stats();
       return [roundTrips, workerLateness, mainLateness].map(({ counts }) => counts.reduce((sum, count) => sum + count));

@@ -1,0 +1,51 @@
+import { assert, assertEquals } from "@std/assert";
+import { MeterProvider } from "@opentelemetry/sdk-metrics";
+import { schedule } from "../../src/jobs/mod.ts";
+import { instrument, PrometheusText } from "../../src/metrics/mod.ts";
+import { memoryNetwork } from "../../src/testing/mod.ts";
+import { quiet } from "../../scripts/harness/members.ts";
+import { capture, ROOT } from "../../scripts/harness/process.ts";
+import { Collector } from "./collector.ts";
+
+const NAME = 'a\\"} 1 {x="é';
+const LABEL = '{democracy_job="a\\\\\\"} 1 {x=\\"é"}';
+
+Deno.test("the metrics follow a job that fails, recovers, is overdue and stops, and its name stays text", async () => {
+  await using network = memoryNetwork();
+  const store = network.witness();
+  const member = network.join({ source: "10.0.0.1:7000", peers: [], logger: quiet });
+  const text = new PrometheusText(member);
+  const reader = new Collector();
+  instrument(member, { meterProvider: new MeterProvider({ readers: [reader] }) });
+  const valueOf = (name: string): number => {
+    const start = `democracy_job_${name}${LABEL} `;
+    return Number(text.render().split("\n").find((line) => line.startsWith(start))?.slice(start.length));
+  };
+  let [fails, runs] = [true, 0];
+  const job = schedule(member, NAME, "* * * * *", () => (runs++, fails && Promise.reject(new Error("no"))), { store });
+  assertEquals([valueOf("failures"), valueOf("overdue_seconds"), valueOf("duration_seconds")], [0, 0, NaN]);
+  await network.advance(200_000);
+  assert(runs >= 3);
+  assertEquals([valueOf("failures"), valueOf("overdue_seconds")], [runs, 0]);
+  fails = false;
+  await network.advance(60_000);
+  assertEquals(valueOf("failures"), 0);
+  store.set({ away: true });
+  await network.advance(300_000);
+  const overdue = valueOf("overdue_seconds");
+  assert(overdue >= 240 && overdue <= 300, `${overdue}`);
+  const observed = async (): Promise<unknown> =>
+    (await reader.read()).get("democracy.job.overdue")?.dataPoints.map(({ attributes, value }) => [attributes, value]);
+  assertEquals(await observed(), [[{ "democracy.job": NAME }, overdue]]);
+  await job.stop();
+  assertEquals([await observed(), valueOf("overdue_seconds")], [[[{ "democracy.job": NAME }, 0]], NaN]);
+});
+
+Deno.test("the metrics, the sidecar and the page do not load the parser of patterns", async () => {
+  for (const entry of ["metrics", "sidecar", "ui", "jobs"]) {
+    const { ok, stdout } = await capture(Deno.execPath(), ["info", "--json", `${ROOT}/src/${entry}/mod.ts`]);
+    assert(ok);
+    const { modules } = JSON.parse(stdout) as { modules: { specifier: string }[] };
+    assertEquals(modules.some(({ specifier }) => specifier.includes("croner")), entry === "jobs", entry);
+  }
+});
