@@ -66,6 +66,12 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
     parse: parseLease,
   },
   {
+    name: "jobsLease",
+    value: "[name]",
+    help: "lets the pods record jobs in this Lease; default NAME.jobs, which --witness implies",
+    parse: parseLease,
+  },
+  {
     name: "secretName",
     value: "<name>",
     help: 'existing Secret whose key "secret" encrypts the datagrams; to rotate, give one per line',

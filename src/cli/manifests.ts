@@ -16,6 +16,8 @@ import {
   UPDATE_STRATEGIES,
   usesApi,
 } from "../kubernetes/manifests/manifest_options.ts";
+import { jobsLeaseOf } from "../kubernetes/jobs_lease.ts";
+import { LONGEST_NAME } from "../kubernetes/limits.ts";
 import { ALL_VOTE, CHOSEN } from "../core/voters/select.ts";
 import { flagOf, type Values } from "./settings.ts";
 import { complain, say } from "./terminal.ts";
@@ -42,7 +44,7 @@ const OBJECT: NameRule = {
 const NAMESPACE: NameRule = { pattern: /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/u, longest: 63, words: LETTERS };
 const SUBDOMAIN: NameRule = {
   pattern: /^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$/u,
-  longest: 253,
+  longest: LONGEST_NAME,
   words: `${LETTERS}, optionally separated by dots`,
 };
 
@@ -98,11 +100,16 @@ export async function manifestYaml(options: ManifestOptions): Promise<string> {
 
 /** Writes a kustomize base. Renaming its objects also updates their names in the pods' environment. */
 async function writeKustomization(options: ManifestOptions, folder: string): Promise<void> {
-  const { kustomization, nameReferences } = await load();
-  const files = {
-    "kustomization.yaml": stringify(kustomization(["resources.yaml"], ["references.yaml"])),
-    "references.yaml": stringify(nameReferences(options)),
+  const { kustomization, localLease, nameReferences } = await load();
+  const { jobsLease, namespace } = options;
+  const resources = {
     "resources.yaml": await manifestYaml(options),
+    ...(jobsLease === undefined ? {} : { "jobs-lease.yaml": stringify(localLease(jobsLease, namespace)) }),
+  };
+  const files = {
+    "kustomization.yaml": stringify(kustomization(Object.keys(resources), ["references.yaml"])),
+    "references.yaml": stringify(nameReferences(options)),
+    ...resources,
   };
   await mkdir(folder, { recursive: true });
   for (const [name, text] of Object.entries(files)) await writeFile(`${folder}/${name}`, text);
@@ -123,7 +130,7 @@ export function manifestOptions(values: Values): ManifestOptions {
   const usual = values.witness ? "deployment" : "statefulset";
   const workload = choice("workload", values.workload ?? usual, ["statefulset", "deployment"]);
   const replicas = wholeNumber("replicas", values.replicas ?? 3, MOST_REPLICAS);
-  return {
+  const options: Omit<ManifestOptions, "jobsLease"> = {
     name,
     image,
     sidecar,
@@ -145,6 +152,18 @@ export function manifestOptions(values: Values): ManifestOptions {
     probePath: path("probePath", values.probePath ?? "/healthz"),
     readyPath: path("readyPath", values.readyPath ?? "/readyz"),
   };
+  return { ...options, jobsLease: jobsLeaseFor(values.jobsLease, options) };
+}
+
+/** Validates `--jobs-lease`. */
+function jobsLeaseFor(
+  given: unknown,
+  { name, witness, lease }: Omit<ManifestOptions, "jobsLease">,
+): string | undefined {
+  if (!given && witness === undefined) return undefined;
+  const jobs = !given || given === true ? jobsLeaseOf(witness ?? name) : named("jobsLease", given, SUBDOMAIN);
+  if (jobs !== witness && jobs !== lease) return jobs;
+  throw new UsageError(`--jobs-lease must name another Lease than --witness and --lease, got ${told(jobs)}`);
 }
 
 /** Validates `--witness`, and the settings that need it or conflict with it. */

@@ -60,7 +60,8 @@ export interface KubernetesOptions extends ApiOptions {
   /**
    * Lets the members choose their voters and record them in a Lease, so that any number of replicas can elect. With
    * `true` the Lease has the Service's name. The members create it, and need `get`, `create` and `update` on that name.
-   * `clusterSize`, `voters`, `quorum` and their variables must then be left out.
+   * `clusterSize`, `voters`, `quorum` and their variables must then be left out. Jobs are recorded in a second Lease,
+   * which needs the same rights. Its name is `DEMOCRACY_JOBS_LEASE`, or that of the first followed by `.jobs`.
    *
    * @default `DEMOCRACY_WITNESS` (`kubernetes`, `true` or `kubernetes:NAME`), or fixed voters
    */
@@ -130,7 +131,7 @@ export interface KubernetesMember {
   readonly secret?: string | readonly (string | null)[];
   /** Mints the tokens. */
   readonly fencing?: Fencing;
-  /** Keeps the record of the voters in a Lease. */
+  /** Keeps the record of the voters in a Lease, and that of the jobs in another. */
   readonly witness?: Witness;
   /** With a witness, the value of `DEMOCRACY_OUTAGE`, in ms. */
   readonly outage?: number;
@@ -162,8 +163,8 @@ const ANY = 1;
  * - `POD_NAME`, `POD_IP` and `POD_NAMESPACE`, from the downward API.
  * - `CLUSTER_SIZE`, `DEMOCRACY_SERVICE`, `DEMOCRACY_CLUSTER`, `DEMOCRACY_VOTERS`, `DEMOCRACY_PORT`,
  *   `DEMOCRACY_DISCOVERY`, `DEMOCRACY_LEASE` and `DEMOCRACY_WEIGHT`.
- * - `DEMOCRACY_WITNESS`, and with a witness `DEMOCRACY_OUTAGE`, `DEMOCRACY_PATIENT` and `POD_UID`. The UID, from the
- *   downward API, lets a restarted container prove that its predecessor has ended.
+ * - `DEMOCRACY_WITNESS`, and with a witness `DEMOCRACY_OUTAGE`, `DEMOCRACY_PATIENT`, `DEMOCRACY_JOBS_LEASE` and
+ *   `POD_UID`. The UID, from the downward API, lets a restarted container prove that its predecessor has ended.
  * - `DEMOCRACY_INTERVAL` and `DEMOCRACY_TIMEOUT`, in ms or as `500ms`, `10s` or `1m30s`.
  * - `DEMOCRACY_SECRET` or `DEMOCRACY_SECRET_FILE`, with one secret per line. The first encrypts, and all can decrypt.
  *   The member follows changes to the file until it closes, unless you override `secret`.

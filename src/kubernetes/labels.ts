@@ -15,7 +15,7 @@ export const TERM: string = `${PREFIX}/term`;
 export const FORMER = { token: "democracy/token", term: "democracy/term" } as const;
 /** Lease annotation: the name of a named election. */
 export const ELECTION: string = `${PREFIX}/election`;
-/** Lease annotation, followed by a hash of the cluster's name: the witness's record. */
+/** Lease annotation, followed by a hash of a key: the record of a cluster's voters, or of a job. */
 export const RECORD: string = `${PREFIX}/record-`;
 /**
  * Service label: the desired replica count. Kubernetes copies it to the EndpointSlices, so all running members see a

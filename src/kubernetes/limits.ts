@@ -1,5 +1,5 @@
 /**
- * Resource limits for the API client. Durations are in ms and sizes in bytes.
+ * Resource limits for the API client and its Leases. Durations are in ms and sizes in bytes.
  *
  * @module
  */
@@ -24,4 +24,18 @@ export const API_LIMITS = {
   longestRetryAfter: 30_000,
   /** Maximum length of a server error message, in characters. */
   messageText: 500,
+} as const;
+
+/** The most characters in the name of a Lease. */
+export const LONGEST_NAME = 253;
+
+/** The bounds of the jobs' Lease. */
+export const STORE_LIMITS = {
+  /** What Kubernetes allows for the names and values of all annotations of one object. */
+  annotationBytes: 262_144,
+  /** Delay after a write that conflicts with another member's. */
+  retry: 20,
+  longestRetry: 1000,
+  /** Conflicts after which a swap gives up, unless its signal has aborted by then. That takes about 20 s. */
+  attempts: 32,
 } as const;

@@ -29,3 +29,4 @@ export { type Environment, podAddress, type PodIdentity, podIdentity } from "./e
 export { kubernetes, type KubernetesMember, type KubernetesOptions } from "./kubernetes.ts";
 export { kubernetesLease, type KubernetesLeaseOptions } from "./lease.ts";
 export { endpointsPeers, kubernetesPeers, type ServicePeersOptions } from "./service_peers.ts";
+export { kubernetesStore, type KubernetesStoreOptions } from "./store.ts";

@@ -8,6 +8,7 @@ import { describe } from "../base/errors.ts";
 import type { Witness } from "../host/witness.ts";
 import { booleanIn } from "../options/typed_text.ts";
 import { checkName, durationOf, type Environment, textOf } from "./environment.ts";
+import { jobsLeaseIn, jobsLeaseOf } from "./jobs_lease.ts";
 import { isObject } from "./json.ts";
 import { LeaseWitness, type LeaseWitnessOptions } from "./lease_witness.ts";
 import { witnessIn } from "./witness_choice.ts";
@@ -25,7 +26,7 @@ const UID = /^[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}$/u;
 export function podWitness(
   given: Given,
   variables: Environment,
-  lease: LeaseWitnessOptions,
+  lease: Omit<LeaseWitnessOptions, "jobs">,
 ): { readonly witness: Witness; readonly outage?: number; readonly patient?: boolean } | undefined {
   const choice = given.witness ?? witnessIn(textOf(variables, "DEMOCRACY_WITNESS") ?? "false", "DEMOCRACY_WITNESS");
   if (choice === false) return undefined;
@@ -35,10 +36,14 @@ export function podWitness(
   }
   refuseSize(given, variables);
   const name = choice === true ? lease.name : checkName("witness.name", choice.name);
+  const jobs = jobsLeaseIn(variables) ?? jobsLeaseOf(name);
+  if (jobs === name) {
+    throw new TypeError(`Cannot join: DEMOCRACY_JOBS_LEASE must name another Lease than the voters', got "${jobs}"`);
+  }
   const outage = durationOf(variables, "DEMOCRACY_OUTAGE");
   const patient = patientOf(variables);
   return {
-    witness: new LeaseWitness({ ...lease, name, place: uidOf(variables) }),
+    witness: new LeaseWitness({ ...lease, name, jobs, place: uidOf(variables) }),
     ...(outage === undefined ? {} : { outage }),
     ...(patient === undefined ? {} : { patient }),
   };

@@ -4,7 +4,7 @@ import process from "node:process";
 import { sleep } from "../../scripts/harness/waiting.ts";
 import { Democracy } from "../../src/api/democracy.ts";
 import { run } from "../../src/cli/program.ts";
-import { LeaseWitness } from "../../src/kubernetes/lease_witness.ts";
+import { LeaseWitness } from "../../src/kubernetes/record_lease.ts";
 
 let text: string | undefined;
 LeaseWitness.prototype.read = () => Promise.resolve(text);

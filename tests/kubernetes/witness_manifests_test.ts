@@ -36,8 +36,12 @@ Deno.test("--witness gives an ordinary Deployment whose pods are the same at any
   }
 });
 
-Deno.test("the Role names the witness's Lease once, and the pods are told another name", async () => {
-  const cases = [[true, false, ["app"]], [true, true, ["app"]], [{ name: "voters" }, true, ["app", "voters"]]];
+Deno.test("the Role names the witness's Lease once and the jobs' Lease, and the pods are told another name", async () => {
+  const cases = [[true, false, ["app", "app.jobs"]], [true, true, ["app", "app.jobs"]], [{ name: "voters" }, true, [
+    "app",
+    "voters",
+    "voters.jobs",
+  ]]];
   for (const [witness, lease, resourceNames] of cases) {
     const { Role, Deployment } = await objectsOf({ witness, lease, discovery: "dns" });
     const leases = { apiGroups: ["coordination.k8s.io"], resources: ["leases"], verbs: ["get", "create", "update"] };
@@ -59,7 +63,7 @@ Deno.test("an autoscaler owns the number of replicas, and the budget and grace p
     ]);
     const { maxUnavailable, unhealthyPodEvictionPolicy } = objects.PodDisruptionBudget.spec;
     assertEquals([maxUnavailable, unhealthyPodEvictionPolicy], ["25%", "AlwaysAllow"]);
-    assertEquals(objects[kind].spec.template.spec.terminationGracePeriodSeconds, 70);
+    assertEquals(objects[kind].spec.template.spec.terminationGracePeriodSeconds, 90);
   }
 });
 
@@ -81,6 +85,8 @@ Deno.test("settings that need a witness or conflict with one are refused", () =>
     [{ witness: true, outage: 5000, timeout: 2000 }, "--outage must be from 6000"],
     [{ witness: true, maxReplicas: 2 }, "--max-replicas must be a whole number from 3"],
     [{ witness: true, exec: true, sidecar: "democracy:1" }, "exclude each other"],
+    [{ witness: true, jobsLease: "app" }, "--jobs-lease must name another Lease"],
+    [{ jobsLease: "../secrets" }, "--jobs-lease must be"],
     [{ witness: { name: "a..b" } }, "--witness must be"],
     [{ witness: { name: "jobs" }, lease: "jobs", format: "kustomize" }, "another Lease than --lease"],
   ];

@@ -24,6 +24,8 @@ export interface ManifestOptions {
   readonly exec: boolean;
   /** The name of the Lease that records the voters. Undefined means fixed voters. */
   readonly witness: string | undefined;
+  /** The name of the Lease that records the jobs. It is always set beside a witness. */
+  readonly jobsLease: string | undefined;
   /** The witness's outage in ms. Undefined uses the library default. */
   readonly outage: number | undefined;
   /** Whether the pods wait one outage whenever they find no record. */
@@ -66,6 +68,6 @@ export function kindOf({ workload }: ManifestOptions): string {
 }
 
 /** Whether the pods talk to the API server. */
-export function usesApi({ discovery, lease, witness }: ManifestOptions): boolean {
-  return discovery !== "dns" || lease !== undefined || witness !== undefined;
+export function usesApi({ discovery, lease, jobsLease }: ManifestOptions): boolean {
+  return discovery !== "dns" || lease !== undefined || jobsLease !== undefined;
 }

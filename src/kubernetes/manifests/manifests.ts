@@ -78,7 +78,7 @@ function metadataOf(options: ManifestOptions, name = options.name): Metadata {
 }
 
 /** Returns the least-privilege rules. */
-function rulesFor({ discovery, lease, witness, name }: ManifestOptions): readonly Rule[] {
+function rulesFor({ discovery, lease, witness, jobsLease, name }: ManifestOptions): readonly Rule[] {
   const follow = ["list", "watch"];
   const rules: Rule[] = [];
   if (discovery === "api") {
@@ -87,7 +87,7 @@ function rulesFor({ discovery, lease, witness, name }: ManifestOptions): readonl
   if (discovery === "endpoints") {
     rules.push({ apiGroups: [""], resources: ["endpoints"], resourceNames: [name], verbs: follow });
   }
-  const resourceNames = [...new Set([lease, witness])].filter((each) => each !== undefined);
+  const resourceNames = [...new Set([lease, witness, jobsLease])].filter((each) => each !== undefined);
   if (resourceNames.length > 0) {
     const leases = { apiGroups: ["coordination.k8s.io"], resources: ["leases"] };
     rules.push({ ...leases, resourceNames, verbs: ["get", "create", "update"] });

@@ -8,14 +8,17 @@ import type { IIoK8sApiCoreV1Container as Container } from "kubernetes-models/v1
 import type { IIoK8sApiCoreV1EnvVar as Variable } from "kubernetes-models/v1/EnvVar";
 import type { IIoK8sApiCoreV1PodSpec as PodSpec } from "kubernetes-models/v1/PodSpec";
 import type { IIoK8sApiCoreV1PodTemplateSpec as PodTemplate } from "kubernetes-models/v1/PodTemplateSpec";
+import { DEFAULTS } from "../../base/limits.ts";
 import { ALL_VOTE } from "../../core/voters/select.ts";
 import { type ManifestOptions, usesApi } from "./manifest_options.ts";
 
-/** Minimum termination grace period in seconds. A closing member may stay for two timeouts if peers need its vote. */
-const LEAST_GRACE = 30;
-const GRACE_TIMEOUTS = 4;
-/** With a witness it may stay for three timeouts, and take two more to record its end. */
-const WITNESS_GRACE_TIMEOUTS = 7;
+/** The seconds of the grace period that a running job may take by default, and five to spare. */
+const JOB_GRACE = DEFAULTS.jobPatience / 1000 + 5;
+/**
+ * The timeouts that closing takes after that: one of patience with the leader's work, three while peers need the
+ * member's vote, and two to record its end.
+ */
+const GRACE_TIMEOUTS = 6;
 /** A UID that is unlikely to exist on the host. */
 const USER = 10_001;
 
@@ -80,9 +83,8 @@ export function podTemplate(options: ManifestOptions, labels: Record<string, str
   };
 }
 
-function graceOf({ timeout = 0, witness }: ManifestOptions): number {
-  const timeouts = witness === undefined ? GRACE_TIMEOUTS : WITNESS_GRACE_TIMEOUTS;
-  return Math.max(LEAST_GRACE, Math.ceil(timeouts * timeout / 1000));
+function graceOf({ timeout = DEFAULTS.timeout }: ManifestOptions): number {
+  return JOB_GRACE + Math.ceil(GRACE_TIMEOUTS * timeout / 1000);
 }
 
 /** Mounts the secret as a file, because environment variables are more widely exposed. */
@@ -156,6 +158,7 @@ function variables(options: ManifestOptions): Variable[] {
     ["CLUSTER_SIZE", witness !== undefined || isToldByService(options) ? undefined : replicas],
     // Without a name, the Lease follows the Service when kustomize renames that.
     ["DEMOCRACY_WITNESS", witness && (witness === name ? "kubernetes" : `kubernetes:${witness}`)],
+    ["DEMOCRACY_JOBS_LEASE", options.jobsLease],
     ["DEMOCRACY_OUTAGE", outage],
     ["DEMOCRACY_PATIENT", options.patient ? "true" : undefined],
     ["DEMOCRACY_VOTERS", voters],

@@ -123,7 +123,7 @@ export async function cutOffLeader(
 export async function loseNode(app: Application, cluster: Cluster): Promise<void> {
   await cutOffLeader(app, cluster, async (pod) => {
     await eventually(`${pod} is Terminating`, async () => (await app.pod(pod)).isTerminating);
-    await sleep(40_000);
+    await sleep(40_000 + 6 * TIMEOUT);
     assert((await app.pod(pod)).isTerminating, `${pod} should stay Terminating beyond its grace period`);
   });
 }

@@ -1,0 +1,25 @@
+/**
+ * Chooses the Lease that records the jobs.
+ *
+ * @module
+ */
+
+import { createHash } from "node:crypto";
+import { checkName, type Environment, textOf } from "./environment.ts";
+import { LONGEST_NAME } from "./limits.ts";
+
+/** A Service's name has no dot, so no other application's default Lease ends like this. */
+const JOBS_SUFFIX = ".jobs";
+
+/** Returns the default name of the jobs' Lease, given that of the voters' Lease or the Service. */
+export function jobsLeaseOf(name: string): string {
+  if (name.length + JOBS_SUFFIX.length <= LONGEST_NAME) return `${name}${JOBS_SUFFIX}`;
+  const end = `${createHash("sha256").update(name).digest("hex").slice(0, 16)}${JOBS_SUFFIX}`;
+  return `${name.slice(0, LONGEST_NAME - end.length)}${end}`;
+}
+
+/** Returns the name in `DEMOCRACY_JOBS_LEASE`, if any. Throws a TypeError if it is invalid. */
+export function jobsLeaseIn(variables: Environment): string | undefined {
+  const name = textOf(variables, "DEMOCRACY_JOBS_LEASE");
+  return name === undefined ? undefined : checkName("DEMOCRACY_JOBS_LEASE", name);
+}

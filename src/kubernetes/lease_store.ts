@@ -1,0 +1,143 @@
+/**
+ * A store for many keys in one Lease.
+ *
+ * Every write replaces the whole Lease, so writes to different keys conflict, and jobs tend to fire in the same second.
+ * The store therefore serves its calls in batches, with one read and at most one write for each. Only members then
+ * compete, however many jobs each runs, and every conflict means that another member's batch got through.
+ *
+ * @module
+ */
+
+import { Buffer } from "node:buffer";
+import { onAbort } from "../base/abort.ts";
+import { Backoff } from "../base/backoff.ts";
+import { WitnessError } from "../base/errors.ts";
+import { sleep } from "../base/sleep.ts";
+import type { Witness } from "../host/witness.ts";
+import type { ApiClient } from "./api_client.ts";
+import type { JsonObject } from "./json.ts";
+import { STORE_LIMITS } from "./limits.ts";
+import { annotationBytesOf, annotationOf, RecordLease, textIn } from "./record_lease.ts";
+
+/** A read, or a swap if it has `next`. */
+interface Call {
+  readonly key: string;
+  readonly expected?: string;
+  readonly next?: string;
+  readonly signal: AbortSignal;
+  conflicts: number;
+  /** Ends the call with the text that the key had when the call took effect. */
+  readonly resolve: (found: string | undefined) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** The record of the jobs. It sends no request before its first call, and creates the Lease with its first swap. */
+export class LeaseStore implements Witness {
+  readonly #lease: RecordLease;
+  /** The calls that have not ended, oldest first. */
+  readonly #calls = new Set<Call>();
+  #isServing = false;
+
+  constructor(client: ApiClient, namespace: string, name: string) {
+    this.#lease = new RecordLease(client, { name, namespace, setting: "DEMOCRACY_JOBS_LEASE=NAME" });
+  }
+
+  read(key: string, signal: AbortSignal): Promise<string | undefined> {
+    return this.#call({ key, signal });
+  }
+
+  async swap(key: string, expected: string | undefined, next: string, signal: AbortSignal): Promise<boolean> {
+    return await this.#call({ key, expected, next, signal }) === expected;
+  }
+
+  #call(request: Pick<Call, "key" | "expected" | "next" | "signal">): Promise<string | undefined> {
+    const { signal } = request;
+    return new Promise((resolve, reject) => {
+      signal.throwIfAborted();
+      const ending = <Value>(settle: (value: Value) => void) => (value: Value): void => {
+        this.#calls.delete(call);
+        callOff();
+        settle(value);
+      };
+      const call: Call = { ...request, conflicts: 0, resolve: ending(resolve), reject: ending(reject) };
+      const callOff = onAbort(signal, () => call.reject(signal.reason));
+      this.#calls.add(call);
+      if (this.#isServing) return;
+      this.#isServing = true;
+      queueMicrotask(() => void this.#serve());
+    });
+  }
+
+  async #serve(): Promise<void> {
+    const backoff = new Backoff(STORE_LIMITS.retry, STORE_LIMITS.longestRetry);
+    while (this.#calls.size > 0) {
+      // A later call must wait for the next batch: a read that began before it may miss a write that it has to see.
+      const batch = [...this.#calls];
+      const unneeded = new AbortController();
+      const abortIfUnneeded = (): void => {
+        if (!batch.some((call) => this.#calls.has(call))) unneeded.abort();
+      };
+      const callOffs = batch.map(({ signal }) => onAbort(signal, abortIfUnneeded));
+      try {
+        if (await this.#attempt(batch, unneeded.signal)) backoff.reset();
+        else await sleep(backoff.next(), unneeded.signal);
+      } catch (error) {
+        for (const call of batch) call.reject(error);
+      } finally {
+        for (const callOff of callOffs) callOff();
+      }
+    }
+    this.#isServing = false;
+  }
+
+  /** Serves a batch. Returns false if its write met a conflict, and its swaps have to be tried again. */
+  async #attempt(batch: readonly Call[], signal: AbortSignal): Promise<boolean> {
+    const lease = await this.#lease.read(signal);
+    const swaps = this.#answer(batch.filter((call) => this.#calls.has(call)), lease);
+    if (swaps.size === 0) return true;
+    const texts = Array.from(swaps, ([call, next]) => [call.key, next] as const);
+    const isWritten = await this.#lease.write(lease, texts, signal) !== undefined;
+    for (const call of swaps.keys()) {
+      if (isWritten) call.resolve(call.expected);
+      else if (++call.conflicts >= STORE_LIMITS.attempts) {
+        const { title } = this.#lease;
+        call.reject(new Error(`Others changed the ${title} during each of ${call.conflicts} attempts to write it`));
+      }
+    }
+    return isWritten;
+  }
+
+  /** Ends the calls that need no write. Returns the swaps to write, with their texts: the first one for each key. */
+  #answer(batch: readonly Call[], lease: JsonObject | undefined): Map<Call, string> {
+    const swaps = new Map<Call, string>();
+    const keys = new Set<string>();
+    let bytes = annotationBytesOf(lease);
+    for (const call of batch) {
+      const { key, expected, next } = call;
+      const found = textIn(lease, key);
+      if (next === undefined || found !== expected) call.resolve(found);
+      else if (!keys.has(key)) {
+        const growth = bytesOf(key, next) - bytesOf(key, found);
+        // The server would refuse the whole batch.
+        if (bytes + growth > STORE_LIMITS.annotationBytes) call.reject(this.#full());
+        else {
+          bytes += growth;
+          keys.add(key);
+          swaps.set(call, next);
+        }
+      }
+    }
+    return swaps;
+  }
+
+  #full(): WitnessError {
+    return new WitnessError(
+      `The ${this.#lease.title} is full: Kubernetes allows ${STORE_LIMITS.annotationBytes} bytes of annotations. ` +
+        "That suffices for the jobs of one cluster, so give each cluster its own with DEMOCRACY_JOBS_LEASE=NAME",
+    );
+  }
+}
+
+function bytesOf(key: string, text: string | undefined): number {
+  return text === undefined ? 0 : Buffer.byteLength(annotationOf(key) + text);
+}

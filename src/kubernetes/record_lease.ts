@@ -1,0 +1,102 @@
+/**
+ * A Lease whose annotations hold texts by key. Nobody holds or renews it for them.
+ *
+ * @module
+ */
+
+import { Buffer } from "node:buffer";
+import { createHash } from "node:crypto";
+import { describe, PermissionError, WitnessError } from "../base/errors.ts";
+import type { ApiClient } from "./api_client.ts";
+import { type ApiError, hasStatus } from "./api_error.ts";
+import { at, isObject, type JsonObject, textAt } from "./json.ts";
+import { FORMER, RECORD, TOKEN } from "./labels.ts";
+import { isConflict, LeaseObject, remedyFor } from "./lease_object.ts";
+
+/** Which Lease it is. */
+export interface RecordLeaseOptions {
+  readonly name: string;
+  readonly namespace: string;
+  /** The setting that chooses another Lease, for error messages. */
+  readonly setting: string;
+}
+
+/** Reads and writes the texts of one Lease, and explains a missing right or a Lease that is in other use. */
+export class RecordLease {
+  /** Names the Lease in messages. */
+  readonly title: string;
+  readonly #lease: LeaseObject;
+  readonly #name: string;
+  readonly #setting: string;
+
+  constructor(client: ApiClient, { name, namespace, setting }: RecordLeaseOptions) {
+    this.title = `Lease "${name}" in namespace "${namespace}"`;
+    this.#lease = new LeaseObject(client, namespace, name);
+    this.#name = name;
+    this.#setting = setting;
+  }
+
+  /** Returns the Lease, if it exists. */
+  async read(signal: AbortSignal): Promise<JsonObject | undefined> {
+    const lease = await this.#lease.read(signal).catch((error) => {
+      throw hasStatus(error, 403) ? this.#forbidden("get", error) : error;
+    });
+    if (!isForeign(lease)) return lease;
+    const holder = textAt(lease, "spec", "holderIdentity");
+    throw new WitnessError(
+      `The ${this.title} is another program's lock${holder ? `, held by ${describe(holder)},` : ""} and is left as ` +
+        `it is. Delete it if that program is gone, or choose another Lease with ${this.#setting}`,
+    );
+  }
+
+  /** Stores texts by key and returns the Lease, or returns undefined if anything in it has changed since `before`. */
+  async write(
+    before: JsonObject | undefined,
+    texts: Iterable<readonly [key: string, text: string]>,
+    signal: AbortSignal,
+  ): Promise<JsonObject | undefined> {
+    const annotations = Object.fromEntries(Array.from(texts, ([key, text]) => [annotationOf(key), text]));
+    try {
+      return await this.#lease.replace(before, { annotations }, signal);
+    } catch (error) {
+      if (isConflict(error)) return undefined;
+      if (!hasStatus(error, 403)) throw error;
+      // A PUT that creates needs both rights, and the server checks "update" first.
+      const creates = before === undefined && !error.message.includes("cannot update");
+      throw this.#forbidden(creates ? "create" : "update", error);
+    }
+  }
+
+  #forbidden(verb: string, cause: ApiError): PermissionError {
+    // The server's words come last, because a warning may show only the start.
+    const what = `The API server forbids "${verb}" on the ${this.title}`;
+    return new PermissionError(`${what}; ${remedyFor(this.#name)} (${cause.message.trim()})`, { cause });
+  }
+}
+
+/** Returns the annotation for a key. Its name cannot hold every key, so it has a hash. */
+export function annotationOf(key: string): string {
+  return `${RECORD}${createHash("sha256").update(key).digest("hex").slice(0, 16)}`;
+}
+
+/** Returns the text that a Lease has for a key. */
+export function textIn(lease: JsonObject | undefined, key: string): string | undefined {
+  return textAt(lease, "metadata", "annotations", annotationOf(key));
+}
+
+/** Returns the size of a Lease's annotations as the API server counts it: names and values, in bytes. */
+export function annotationBytesOf(lease: JsonObject | undefined): number {
+  return Buffer.byteLength(Object.entries(annotationsOf(lease)).flat().join(""));
+}
+
+function annotationsOf(lease: JsonObject | undefined): JsonObject {
+  const annotations = at(lease, "metadata", "annotations");
+  return isObject(annotations) ? annotations : {};
+}
+
+/** Whether a Lease is a lock without a record or token. When client-go releases a lock, the duration stays. */
+function isForeign(lease: JsonObject | undefined): boolean {
+  const names = Object.keys(annotationsOf(lease));
+  if (names.some((name) => name.startsWith(RECORD) || name === TOKEN || name === FORMER.token)) return false;
+  return Boolean(textAt(lease, "spec", "holderIdentity") || at(lease, "spec", "leaseDurationSeconds"));
+}

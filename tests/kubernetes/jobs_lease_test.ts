@@ -1,0 +1,126 @@
+import { assert, assertEquals, assertLess, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
+import { PermissionError, WitnessError } from "../../src/base/errors.ts";
+import { LIMITS } from "../../src/base/limits.ts";
+import type { Witness } from "../../src/host/witness.ts";
+import { jobsLeaseOf } from "../../src/kubernetes/jobs_lease.ts";
+import { STORE_LIMITS } from "../../src/kubernetes/limits.ts";
+import { kubernetes, kubernetesStore } from "../../src/kubernetes/mod.ts";
+import { annotationBytesOf, annotationOf } from "../../src/kubernetes/record_lease.ts";
+import { checkWitness } from "../../src/testing/mod.ts";
+import { FakeApiServer, statusOf } from "./fake/api_server.ts";
+import { largestRecord } from "./largest_record.ts";
+
+const LEASES = "/apis/coordination.k8s.io/v1/namespaces/shop/leases";
+const JOBS = `${LEASES}/app.jobs`;
+const POD = { POD_NAME: "app-0", POD_IP: "127.0.0.1", POD_NAMESPACE: "shop", DEMOCRACY_SERVICE: "app" };
+const NOWHERE = { server: "https://127.0.0.1:1" };
+const { signal } = new AbortController();
+
+function witnessAt({ options: { server, serviceAccount } }: FakeApiServer, variables = {}): Witness {
+  return kubernetes({ server, serviceAccount, environment: { DEMOCRACY_WITNESS: "true", ...POD, ...variables } })
+    .witness!;
+}
+
+const storeAt = (api: FakeApiServer): Witness => witnessAt(api).jobs!;
+
+Deno.test("the jobs' Lease keeps the contract of a witness, across two clients", async () => {
+  await using api = await FakeApiServer.start();
+  await checkWitness(storeAt(api), { second: kubernetesStore({ ...api.options, environment: POD }) });
+  assertEquals(new Set(api.seen.map(({ path, query }) => `${path}${query}`)), new Set([JOBS]));
+});
+
+Deno.test("only a job's write creates its Lease, and a Role without it keeps the voters' record working", async () => {
+  await using api = await FakeApiServer.start();
+  const witness = witnessAt(api);
+  assertEquals(await witness.jobs!.read("key", signal), undefined);
+  api.fault = ({ path }) => path === JOBS ? { status: 403, body: statusOf(403, "Forbidden") } : undefined;
+  const { message } = await assertRejects(() => witness.jobs!.swap("key", undefined, "a", signal), PermissionError);
+  assertStringIncludes(message, 'resourceNames: ["app.jobs"], verbs: ["get", "create", "update"]');
+  assertEquals([await witness.swap("key", undefined, "voters", signal), api.get(JOBS)], [true, undefined]);
+  api.fault = () => undefined;
+  assertEquals(await witness.jobs!.swap("key", undefined, "a", signal), true);
+  assertEquals([await witness.read("key", signal), await witness.jobs!.read("key", signal)], ["voters", "a"]);
+});
+
+Deno.test("ten members write all the jobs that a cluster may have at once, and the Lease has room for the largest", async () => {
+  await using api = await FakeApiServer.start();
+  const stores = Array.from({ length: 10 }, () => storeAt(api));
+  const names = Array.from({ length: LIMITS.jobs }, (_, index) => `job-${index}`);
+  const swaps = names.map((name, index) => stores[index % 10]!.swap(name, undefined, largestRecord(name), signal));
+  swaps.push(stores[0]!.swap("names", undefined, "x".repeat(LIMITS.recordBytes), signal));
+  assertEquals(new Set(await Promise.all(swaps)), new Set([true]));
+  assertEquals(await Promise.all(names.map((name) => stores[0]!.read(name, signal))), names.map(largestRecord));
+  assertLess(annotationBytesOf(api.get(JOBS)), STORE_LIMITS.annotationBytes);
+  // A member's write conflicts at most once with that of each other member.
+  assertLess(api.requests("write").length, 56);
+});
+
+Deno.test("of two swaps of one key in a batch one wins, and a read never joins an earlier request", async () => {
+  await using api = await FakeApiServer.start();
+  const store = storeAt(api);
+  const swaps = ["a", "b"].map((text) => store.swap("key", undefined, text, signal));
+  assertEquals(await Promise.all(swaps), [true, false]);
+  const before = api.requests("get").length;
+  const later = Promise.withResolvers<string | undefined>();
+  api.before = () => {
+    api.before = () => {};
+    later.resolve(store.read("key", signal));
+  };
+  assertEquals([await store.read("key", signal), await later.promise], ["a", "a"]);
+  assertEquals(api.requests("get").length - before, 2);
+});
+
+Deno.test("an aborted call leaves its batch, and a request ends once nobody waits for it", async () => {
+  await using api = await FakeApiServer.start();
+  const store = storeAt(api);
+  const [one, other] = [new AbortController(), new AbortController()];
+  api.before = () => one.abort(new Error("too late"));
+  const kept = store.swap("kept", undefined, "a", signal);
+  await assertRejects(() => store.swap("dropped", undefined, "b", one.signal), Error, "too late");
+  assertEquals([await kept, await store.read("dropped", signal)], [true, undefined]);
+  api.before = () => other.abort(new Error("hung"));
+  api.fault = () => "hang";
+  await assertRejects(() => store.read("kept", other.signal), Error, "hung");
+  api.fault = () => undefined;
+  // The hung request would hold this read up for longer than its signal lasts.
+  assertEquals(await store.read("kept", AbortSignal.timeout(8000)), "a");
+  await assertRejects(() => store.read("kept", other.signal), Error, "hung");
+});
+
+Deno.test("a full Lease refuses only the swaps that do not fit", async () => {
+  await using api = await FakeApiServer.start();
+  const room = annotationOf("small").length + 2;
+  const annotations = { x: "x".repeat(STORE_LIMITS.annotationBytes - 1 - room) };
+  api.put(JOBS, { metadata: { name: "app.jobs", annotations } });
+  const store = storeAt(api);
+  const [large, small] = [store.swap("large", undefined, "éa", signal), store.swap("small", undefined, "é", signal)];
+  await assertRejects(() => large, WitnessError, "is full");
+  assertEquals([await small, annotationBytesOf(api.get(JOBS))], [true, STORE_LIMITS.annotationBytes]);
+});
+
+Deno.test("the jobs' Lease is named after the voters', within the limit, unless a variable names it", async () => {
+  await using api = await FakeApiServer.start();
+  const nameOf = async (variables: Record<string, string>): Promise<string> => {
+    await witnessAt(api, variables).jobs!.read("key", signal);
+    return api.seen.at(-1)!.path.slice(LEASES.length + 1);
+  };
+  assertEquals(await nameOf({ DEMOCRACY_WITNESS: "kubernetes:voters" }), "voters.jobs");
+  assertEquals(await nameOf({ DEMOCRACY_JOBS_LEASE: ' "cron" ' }), "cron");
+  const long = [248, 249, 253].flatMap((length) => ["a", "a.", "a-"].map((part) => "b".padStart(length, part)));
+  const names = long.map(jobsLeaseOf);
+  assertEquals(new Set(names).size, long.length);
+  for (const name of names) assert(name.length <= 253 && /^\w+([.-]\w+)*\.jobs$/u.test(name), name);
+  assertThrows(() => witnessAt(api, { DEMOCRACY_JOBS_LEASE: "app" }), TypeError, "another Lease");
+  assertThrows(() => witnessAt(api, { DEMOCRACY_JOBS_LEASE: "../x" }), TypeError, '"DEMOCRACY_JOBS_LEASE" must be');
+});
+
+Deno.test("kubernetesStore says what is missing or wrong", () => {
+  const cases = [
+    [{ environment: {} }, "DEMOCRACY_JOBS_LEASE or DEMOCRACY_SERVICE"],
+    [{ environment: {}, name: "jobs" }, "POD_NAMESPACE"],
+    [{ environment: POD, name: "../secrets" }, '"name" must be'],
+    [{ environment: POD, namespace: "a/b" }, '"namespace" must be'],
+    [{ environment: POD, lease: "jobs" }, 'Unknown option "lease"'],
+  ] as const;
+  for (const [options, text] of cases) assertThrows(() => kubernetesStore({ ...NOWHERE, ...options }), TypeError, text);
+});

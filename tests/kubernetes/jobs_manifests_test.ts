@@ -1,0 +1,52 @@
+import { assert, assertEquals, assertGreater } from "@std/assert";
+import { parseAllDocuments, stringify } from "yaml";
+import { printManifests } from "../../src/cli/manifests.ts";
+import { capture } from "../../scripts/harness/process.ts";
+import { type Tool, toolTest } from "../tools.ts";
+import { FINE, type Objects, objectsOf, workloadOf } from "./manifest_objects.ts";
+
+const KUBECTL: Tool = { program: "kubectl", probe: ["kustomize", "--help"], debian: "kubernetes-client" };
+
+/** Returns the Leases that the Role names, and the one in which the pods record jobs. */
+function leasesOf(objects: Objects): unknown {
+  const [{ env }] = workloadOf(objects).spec.template.spec.containers;
+  const rules = objects.Role?.rules as { resourceNames?: string[] }[];
+  return [rules.at(-1)?.resourceNames, env.find(({ name }) => name === "DEMOCRACY_JOBS_LEASE")?.value];
+}
+
+Deno.test("--jobs-lease gives fixed voters a token and the rights on the jobs' Lease, but not the Lease", async () => {
+  for (const [jobsLease, name] of [[true, "app.jobs"], ["cron", "cron"]]) {
+    const objects = await objectsOf({ discovery: "dns", jobsLease });
+    assertEquals(leasesOf(objects), [[name], name]);
+    const { automountServiceAccountToken } = workloadOf(objects).spec.template.spec;
+    assertEquals([objects.Lease, automountServiceAccountToken], [undefined, undefined]);
+  }
+  assertEquals(leasesOf(await objectsOf({ witness: true, jobsLease: "cron" })), [["app", "cron"], "cron"]);
+});
+
+Deno.test("the grace period covers a job's patience, the member's, and five timeouts", async () => {
+  for (const timeout of [600, 1000, 10_000, 60_000]) {
+    for (const witness of [true, false]) {
+      const { terminationGracePeriodSeconds } = workloadOf(await objectsOf({ witness, timeout })).spec.template.spec;
+      assertGreater(terminationGracePeriodSeconds * 1000, 25_000 + timeout + 5 * timeout);
+    }
+  }
+});
+
+await toolTest(KUBECTL, "kustomize renames the jobs' Lease in the Role and the pods, and outputs none", async () => {
+  const folder = await Deno.makeTempDir({ prefix: "democracy_base_" });
+  try {
+    const values = { ...FINE, witness: true, secretName: "app", format: "kustomize" };
+    await printManifests({ ...values, output: `${folder}/eu/base` });
+    await Deno.writeTextFile(`${folder}/eu/kustomization.yaml`, stringify({ resources: ["base"], namePrefix: "eu-" }));
+    const overlay = { resources: ["eu"], nameSuffix: "-v2", namespace: "shop" };
+    await Deno.writeTextFile(`${folder}/kustomization.yaml`, stringify(overlay));
+    const { ok, stdout, stderr } = await capture("kubectl", ["kustomize", folder], { timeout: 60_000 });
+    assert(ok, stderr);
+    const documents = parseAllDocuments(stdout).map((each) => each.toJS());
+    const objects: Objects = Object.fromEntries(documents.map((each) => [each.kind, each]));
+    assertEquals([leasesOf(objects), objects.Lease], [[["eu-app-v2", "eu-app.jobs-v2"], "eu-app.jobs-v2"], undefined]);
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
+});
