@@ -1,7 +1,11 @@
 import { assert, assertEquals, assertLess, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
+import { Democracy } from "../../mod.ts";
+import { QUICK, quiet } from "../../scripts/harness/members.ts";
+import { until } from "../../scripts/harness/waiting.ts";
 import { PermissionError, WitnessError } from "../../src/base/errors.ts";
 import { LIMITS } from "../../src/base/limits.ts";
 import type { Witness } from "../../src/host/witness.ts";
+import { runOnce } from "../../src/jobs/mod.ts";
 import { jobsLeaseOf } from "../../src/kubernetes/jobs_lease.ts";
 import { STORE_LIMITS } from "../../src/kubernetes/limits.ts";
 import { kubernetes, kubernetesStore } from "../../src/kubernetes/mod.ts";
@@ -40,6 +44,26 @@ Deno.test("only a job's write creates its Lease, and a Role without it keeps the
   api.fault = () => undefined;
   assertEquals(await witness.jobs!.swap("key", undefined, "a", signal), true);
   assertEquals([await witness.read("key", signal), await witness.jobs!.read("key", signal)], ["voters", "a"]);
+});
+
+Deno.test("with a Role that lacks the jobs' Lease, a member leads, and its job warns and waits for the right", async () => {
+  await using api = await FakeApiServer.start();
+  const refusal = statusOf(403, "Forbidden", "is forbidden ".repeat(30));
+  api.fault = ({ path }) => path === JOBS ? { status: 403, body: refusal } : undefined;
+  const warnings: string[] = [];
+  await using member = new Democracy({
+    ...{ ...QUICK, source: "127.0.0.1:0", peers: [], cluster: "shop/app", broadcast: false, signals: [] },
+    ...{ witness: witnessAt(api), logger: { ...quiet, warn: (text: string) => void warnings.push(text) } },
+  });
+  let runs = 0;
+  const done = runOnce(member, "migrate", () => runs++);
+  const rule = 'resourceNames: ["app.jobs"], verbs: ["get", "create", "update"]';
+  await until("it leads and names the rule", () => member.isLeader() && warnings.some((text) => text.includes(rule)));
+  assertEquals(runs, 0);
+  api.fault = () => undefined;
+  await done;
+  const record = await storeAt(api).read("shop/app/jobs/migrate", signal);
+  assertEquals([runs, JSON.parse(record!).last.outcome], [1, "succeeded"]);
 });
 
 Deno.test("ten members write all the jobs that a cluster may have at once, and the Lease has room for the largest", async () => {
