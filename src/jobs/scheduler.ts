@@ -17,7 +17,9 @@ import type { Version } from "./store.ts";
 import type { JobContext, Tenure } from "./tenure.ts";
 
 /** The shortest and the longest time between two looks at the record, in ms. The wall clock may be set meanwhile. */
-const RECORD_LOOK = { soonest: 5000, latest: 60_000 } as const;
+const RECORD_LOOK = { soonest: 5000, latest: 600_000 } as const;
+/** How often the missed firings are counted while they are made up, in ms. */
+const RECOUNT = 60_000;
 
 /** A schedule's validated arguments. */
 export interface ScheduleTerms {
@@ -134,7 +136,7 @@ export class Scheduler {
   }
 
   #backlogAfter(since: number, now: number): number {
-    if (Math.abs(now - this.#backlog.countedAt) >= RECORD_LOOK.latest) {
+    if (Math.abs(now - this.#backlog.countedAt) >= RECOUNT) {
       const limit = this.#terms.firings.limit(since, now, LIMITS.missedFirings);
       this.#backlog = { since: limit > since ? limit : 0, countedAt: now };
       if (limit > since) {

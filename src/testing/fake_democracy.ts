@@ -78,6 +78,8 @@ export class FakeDemocracy extends Democracy {
   /** Returns the loop after it has carried out the application's pending commands. */
   readonly #loop: () => FakeLoop;
   readonly #clock: VirtualClock;
+  /** The elections of its jobs. */
+  readonly #jobs: ReadonlySet<string>;
   #added = 0;
 
   /**
@@ -90,7 +92,9 @@ export class FakeDemocracy extends Democracy {
     const [near, far] = localPorts<LoopCommand, LoopReport>();
     let loop: FakeLoop;
     const clock = new VirtualClock(1);
+    const jobs = new Set<string>();
     const onWait = (election: string): void => {
+      jobs.add(election);
       near.flush();
       loop.fill(election);
     };
@@ -105,6 +109,7 @@ export class FakeDemocracy extends Democracy {
       start: () => ({ ...near, terminate: () => Promise.resolve() }),
     }));
     this.#clock = clock;
+    this.#jobs = jobs;
     this.#loop = (): FakeLoop => {
       near.flush();
       return loop;
@@ -245,7 +250,9 @@ export class FakeDemocracy extends Democracy {
    * @throws {TypeError | RangeError} If `ms` is no number in that range.
    */
   async advance(ms: number): Promise<void> {
-    await this.#clock.run(checkRange("ms", ms, 0, LONGEST_SPAN), () => false);
+    checkRange("ms", ms, 0, LONGEST_SPAN);
+    for (const election of this.#jobs) this.#loop().fill(election);
+    await this.#clock.run(ms, () => false);
   }
 
   async #act<Result>(action: string, act: (loop: FakeLoop) => Result): Promise<Result> {

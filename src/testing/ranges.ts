@@ -13,5 +13,5 @@ export const LONGEST_SPAN = 2 ** 31 - 1;
 export function checkRange(name: string, value: unknown, least: number, most: number): number {
   if (typeof value === "number" && value >= least && value <= most) return value;
   const Kind = typeof value === "number" ? RangeError : TypeError;
-  throw new Kind(`In a memory network "${name}" must be a number from ${least} to ${most}, got ${describe(value)}`);
+  throw new Kind(`In a test "${name}" must be a number from ${least} to ${most}, got ${describe(value)}`);
 }

@@ -58,6 +58,13 @@ class Program {
   }
 }
 
+function firstProgram(): Promise<string> {
+  return docBlock(
+    "ts",
+    'import { setTimeout as sleep } from "node:timers/promises";\nimport { Democracy } from "@polis/democracy";\nimport { local }',
+  );
+}
+
 async function withPrograms(
   test: (programs: Program[], addresses: string[], folder: string) => Promise<void>,
 ): Promise<void> {
@@ -80,10 +87,7 @@ Deno.test("the README's first program runs as written: the first of three works,
   const file = `${folder.cwd}/invoices.mjs`;
   await Deno.writeTextFile(
     file,
-    await docBlock(
-      "ts",
-      'import { setTimeout as sleep } from "node:timers/promises";\nimport { Democracy } from "@polis/democracy";\nimport { local }',
-    ),
+    await firstProgram(),
   );
   const programs = [new Program(file, "", folder.cwd)];
   try {
@@ -100,6 +104,22 @@ Deno.test("the README's first program runs as written: the first of three works,
       token = leader.tokens.at(-1)!;
       assertEquals(programs.filter(({ tokens }) => tokens.includes(token)), [leader]);
     }
+  } finally {
+    await Promise.all(programs.map((program) => program.kill()));
+  }
+});
+
+Deno.test("the README's jobs run as written: one of two migrates, and each report is made once", async () => {
+  using folder = temporaryFolder();
+  const [head] = (await firstProgram()).split("// Runs each time");
+  const file = `${folder.cwd}/jobs.mjs`;
+  await Deno.writeTextFile(file, head + await docBlock("js", "import { runOnce, schedule }"));
+  const programs = [new Program(file, "", folder.cwd), new Program(file, "", folder.cwd)];
+  const said = (start: string): string[] =>
+    programs.flatMap(({ stdout }) => stdout.split("\n")).filter((line) => line.startsWith(start));
+  try {
+    await until("two reports", () => said("I am here").length === 2 && said("I report").length >= 2, 60_000);
+    assertEquals([said("I migrate").length, new Set(said("I report")).size], [1, said("I report").length]);
   } finally {
     await Promise.all(programs.map((program) => program.kill()));
   }

@@ -1,0 +1,46 @@
+import { assert, assertEquals, assertGreater, assertGreaterOrEqual } from "@std/assert";
+import { nextRandom } from "../../src/core/util/random.ts";
+import { schedule } from "../../src/jobs/mod.ts";
+import { cluster, logged, SECOND, skew } from "./scene.ts";
+
+const FIRINGS = 1000;
+const PERIOD = 2 * SECOND;
+
+Deno.test(`${FIRINGS} firings under kills, deploys, partitions, outages and clocks 2 s apart`, async () => {
+  await using scene = await cluster(3, { outage: 20 * SECOND, interval: 300, seed: 7 });
+  scene.jobs.set({ delay: 5 });
+  const [random, runs] = [{ word: 7 }, []];
+  const pick = (list) => list[Math.floor(nextRandom(random) * list.length)];
+  const declare = (member) => {
+    skew(member, pick([-SECOND, 0, SECOND]));
+    const work = (context) => logged(scene, runs, member, pick([10, 900, 1500]))(context);
+    schedule(member, "tick", "*/2 * * * * *", work, { catchUp: "all" });
+  };
+  const victim = () => scene.members().find((member) => member === runs.at(-1)?.member) ?? pick(scene.members());
+  const faults = [
+    async () => (await scene.kill([victim()]), declare(scene.start())),
+    async () => (declare(scene.start()), await scene.run(2 * SECOND), await scene.close([victim()])),
+    async () => (scene.network.partition([victim()]), await scene.run(4 * SECOND), scene.network.heal()),
+    async () => (scene.jobs.set({ away: true }), await scene.run(5 * SECOND), scene.jobs.set({ away: false })),
+  ];
+  scene.members().forEach(declare);
+  const firings = () => [...new Set(runs.map(({ at }) => at))];
+  while (firings().length < FIRINGS) {
+    await scene.run((8 + 10 * nextRandom(random)) * SECOND);
+    await pick(faults)();
+  }
+  await scene.run(20 * SECOND);
+
+  assertEquals(firings(), firings().map((_, place) => runs[0].at + place * PERIOD), "none is missed");
+  let reruns = 0;
+  for (const [place, run] of runs.slice(1).entries()) {
+    const before = runs[place];
+    assertGreaterOrEqual(run.from, before.to, "none overlaps");
+    assertGreaterOrEqual(run.token, before.token);
+    if (run.at !== before.at) continue;
+    reruns += 1;
+    assert(before.signal.aborted && run.attempt > before.attempt, `the runner before ${run.at} kept its lease`);
+  }
+  assertGreater(reruns, 10);
+  assertGreater(new Set(runs.map(({ member }) => member)).size, 20);
+});

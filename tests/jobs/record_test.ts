@@ -1,0 +1,92 @@
+import { assert, assertEquals, assertLess, assertMatch, assertRejects, assertThrows } from "@std/assert";
+import { readJobs } from "../../src/jobs/listing.ts";
+import { JobError, runOnce, schedule } from "../../src/jobs/mod.ts";
+import { formatJob, formatNames, parseJob, parseNames, recordedError } from "../../src/jobs/record.ts";
+import { FakeDemocracy } from "../../src/testing/mod.ts";
+import FORMAT_1 from "./job_records_1.json" with { type: "json" };
+
+const never = () => assert(false, "the work should not run");
+
+function storeWith(texts) {
+  const swap = (key, expected, next) => Promise.resolve(texts[key] === expected && (texts[key] = next) === next);
+  return { texts, read: (key) => Promise.resolve(texts[key]), swap };
+}
+
+Deno.test("records of format 1 open whole, and are written back as they were", async () => {
+  const { "billing/jobs": names, ...jobs } = FORMAT_1;
+  assertEquals(formatNames(parseNames(names, "")), names);
+  for (const text of Object.values(jobs)) assertEquals(formatJob(parseJob(`\uFEFF${text}\n`, "")), text);
+  const listed = await readJobs(storeWith(FORMAT_1), "billing", AbortSignal.any([]));
+  assertEquals(listed.map(({ name, pattern, failures, last }) => [name, pattern, failures, last.outcome]), [
+    ["backfill", null, 0, "running"],
+    ["migration-42", null, 0, "succeeded"],
+    ["report", "0 3 * * *", 2, "failed"],
+  ]);
+});
+
+Deno.test("a record that cannot be read, or is of the other kind, is left as it is and stops the job", async () => {
+  const { "billing/jobs/report": scheduled, "billing/jobs/migration-42": done } = FORMAT_1;
+  const flaws = [
+    [done.slice(0, 40), /not JSON/],
+    ['{"owner":"someone"}', /not Democracy's/],
+    [done.replace('job":1', 'job":2'), /newer version/],
+    [done.replace("succeeded", "fine"), /"last" is invalid/],
+  ];
+  for (const [kind, other] of [["once", [scheduled, /a schedule has/]], ["schedule", [done, /runOnce has/]]]) {
+    for (const [text, reason] of [...flaws, other]) {
+      const said = [];
+      await using fake = new FakeDemocracy({
+        logger: { debug() {}, info() {}, warn: (line) => said.push(line), error() {} },
+      });
+      const store = storeWith({ "democracy/jobs/a": text });
+      if (kind === "once") {
+        said.push((await assertRejects(() => runOnce(fake, "a", never, { store }), JobError)).message);
+      } else schedule(fake, "a", "* * * * *", never, { store });
+      await fake.advance(200_000);
+      assertEquals([said.length, store.texts], [1, { "democracy/jobs/a": text }]);
+      assertMatch(said[0], reason);
+    }
+  }
+});
+
+Deno.test("at the limit a new name is refused, and every success stays", async () => {
+  for (const [pad, room] of [[0, 200], [60, 129]]) {
+    await using fake = new FakeDemocracy();
+    const names = Array.from({ length: room }, (_, index) => String(index).padEnd(pad, "x"));
+    await Promise.all(names.map((name) => runOnce(fake, name, () => {})));
+    await assertRejects(() => runOnce(fake, "y".repeat(60), never), JobError, `has ${room} jobs`);
+    await Promise.all(names.map((name) => runOnce(fake, name, never)));
+  }
+});
+
+Deno.test("whatever is thrown is recorded as a short, printable text", () => {
+  assertEquals([new Error("a"), "b", undefined, { message: 5 }].map(recordedError), ["a", "b", "undefined", "5"]);
+  for (
+    const thrown of [new Error("\u001b[31m\n".repeat(999)), "😀".repeat(999), '"'.repeat(999), Object.create(null)]
+  ) {
+    const text = recordedError(thrown);
+    assertLess(new TextEncoder().encode(JSON.stringify(text)).length, 301);
+    assert(text !== "" && !/\p{Cc}/u.test(text) && text.isWellFormed(), text);
+  }
+});
+
+Deno.test("an invalid argument throws at once, and declares nothing", async () => {
+  await using fake = new FakeDemocracy();
+  const wrong = [
+    [() => runOnce({}, "a", never), '"democracy"'],
+    ...["", " a", "a\nb", 5, "é".repeat(31)].map((name) => [() => runOnce(fake, name, never), '"name"']),
+    [() => runOnce(fake, "a"), '"work"'],
+    [() => runOnce(fake, "a", never, { timezone: "UTC" }), '"timezone"'],
+    [() => runOnce(fake, "a", never, { store: "postgres://a:secret@b" }), "got string"],
+    ...["5s", -1, NaN].map((patience) => [() => runOnce(fake, "a", never, { patience }), '"patience"']),
+    ...[{ catchUp: true }, { rerun: "no" }, { onError: 1 }].map((options) => [
+      () => schedule(fake, "a", "* * * * *", never, options),
+      `"${Object.keys(options)}"`,
+    ]),
+    [() => schedule(fake, "a", "often", never), '"pattern"'],
+  ];
+  for (const [call, text] of wrong) assertThrows(call, Error, text);
+  schedule(fake, "a", "* * * * *", never);
+  assertThrows(() => schedule(fake, "a", "* * * * *", never), TypeError, "no other job");
+  assertThrows(() => runOnce(fake, "a", never), TypeError, "no schedule");
+});
