@@ -154,12 +154,13 @@ Deno.test("a leader refutes a departure forged with the secret, and reports it",
           }
         }
       };
-      // Retry, because a message from the leader at the same moment clears the rumor before any member probes it.
-      for (let round = 0; round < 20 && !isContradicted(); round++) {
+      for (let round = 0; round < 10; round++) {
         for (const member of members) if (member !== leader) await tell(member);
         await sleep(SLOW.interval);
       }
-      assert(isContradicted(), "the leader reports the rumor that it has left");
+      // The leader's ping mostly clears the rumor before a follower can pass it on.
+      await tell(leader);
+      await until("the leader reports the rumor that it has left", isContradicted);
       await sleep(2 * SLOW.timeout);
       assertEquals(events, []);
       assert(leader.isLeader());
