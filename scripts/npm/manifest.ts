@@ -27,7 +27,14 @@ export const TYPES = "types";
 export const LICENSES = "THIRD_PARTY_LICENSES";
 
 /** The packages that npm installs with this one. Only the companions import them. */
-export const DEPENDENCIES: readonly string[] = ["@hono/node-server", "@opentelemetry/api", "commander", "hono", "yaml"];
+export const DEPENDENCIES: readonly string[] = [
+  "@hono/node-server",
+  "@opentelemetry/api",
+  "commander",
+  "croner",
+  "hono",
+  "yaml",
+];
 
 /**
  * Packages inlined into the bundles. Loading all of LogTape would cost every process 15 ms and 6 MB, and
@@ -151,7 +158,7 @@ export function manifestOf(config: Config, repository: string | undefined) {
     name,
     version,
     description: "Leader election among processes over UDP, with leases and fencing tokens, without a lock server",
-    keywords: ["leader", "election", "lease", "fencing", "cluster", "udp", "distributed"],
+    keywords: ["leader", "election", "lease", "fencing", "cluster", "udp", "distributed", "cron"],
     license,
     ...place,
     type: "module",

@@ -40,6 +40,19 @@ test("members in memory elect and exchange a message", async () => {
   await network.close();
 });
 
+test("jobs run on a fake member, and fail with the library's errors", async () => {
+  const { JobError, runOnce, schedule } = require("@polis/democracy/jobs");
+  const fake = new FakeDemocracy({ logger });
+  const work = jest.fn();
+  schedule(fake, "report", "0 3 * * *", work, { timezone: "Europe/Rome" });
+  await fake.advance(86_400_000);
+  expect(work.mock.calls.map(([{ at }]) => at.getUTCHours())).toEqual([2]);
+  await runOnce(fake, "migration", work);
+  expect(work).toHaveBeenCalledTimes(2);
+  expect(new JobError("failed")).toBeInstanceOf(DemocracyError);
+  await fake.close();
+});
+
 test.each(["worker", "none"])("a real member leads, and errors keep their class, with isolation %s", async (isolation) => {
   const options = { peers: [], timeout: 30_000, quarantine: "until-idle", isolation, logger };
   const state = require("node:fs").mkdtempSync("state-") + "/state";
@@ -85,7 +98,7 @@ for (const jest of ["jest29", "jest"]) {
     await writeFile(join(cwd, "entries.test.js"), JEST_TESTS);
     await writeFile(join(cwd, "fake_timers.test.js"), WITH_FAKE_TIMERS);
     const { stderr } = await run(`node_modules/${jest}/bin/jest.js`);
-    assert.match(stderr, /^Tests: +9 passed, 9 total$/m);
+    assert.match(stderr, /^Tests: +11 passed, 11 total$/m);
   });
 }
 

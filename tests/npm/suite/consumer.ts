@@ -1,5 +1,6 @@
 // Typical application code. It is compiled but never run.
 import Default, { Democracy, type Election } from "@polis/democracy";
+import { jobsOf, type JobStatus, runOnce, schedule } from "@polis/democracy/jobs";
 import { FakeDemocracy, memoryNetwork } from "@polis/democracy/testing";
 import { attach, type View } from "@polis/democracy/view";
 import { local } from "@polis/democracy/witness";
@@ -41,6 +42,11 @@ await democracy.ready;
 await democracy.lead(async ({ token, signal }) => {
   await Promise.resolve([token.toFixed(), signal.aborted]);
 });
+await runOnce(democracy, "migration", ({ token, attempt, signal }) => [token + attempt, signal.aborted]);
+export const next: Date | null = schedule(democracy, "report", "0 3 * * *", ({ at }) => at.getTime()).next();
+export const jobs: JobStatus[] = jobsOf(democracy);
+// @ts-expect-error there is no such way to catch up
+schedule(democracy, "report", "0 3 * * *", () => {}, { catchUp: "some" });
 for (const node of Object.values(democracy.nodes())) [node.id.length, node.source.length, node.weight.toFixed()];
 democracy.subscribe("news");
 democracy.publish("news", { any: "thing" });

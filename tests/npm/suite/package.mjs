@@ -79,6 +79,16 @@ describe("package", () => {
     assert.deepEqual(Object.keys(await import("@polis/democracy/witness")), ["local", "postgres", "redis"]);
   });
 
+  it("loads croner only through the entry for jobs", async () => {
+    for (const entry of entries) {
+      const loaded = new Set([manifest.exports[entry].default.replace("./dist", ".")]);
+      for (const name of loaded) {
+        if (name.startsWith("./")) (await importsOf(`dist/${name}`)).forEach((each) => loaded.add(each));
+      }
+      assert.equal(loaded.has("croner"), entry === "./jobs", entry);
+    }
+  });
+
   const can = process.features.require_module === true;
   for (const entry of entries) {
     const specifier = `@polis/democracy${entry.slice(1)}`;
@@ -98,7 +108,7 @@ describe("package", () => {
 
   it("names the Nodes it runs on, and npm packages only as its dependencies", () => {
     assert.equal(manifest.engines.node, ">=20");
-    const programs = ["@hono/node-server", "@opentelemetry/api", "commander", "hono", "yaml"];
+    const programs = ["@hono/node-server", "@opentelemetry/api", "commander", "croner", "hono", "yaml"];
     assert.deepEqual(Object.keys(manifest.dependencies).sort(), programs);
     const peers = { "kubernetes-models": "^4.5 || ^5", ioredis: "*", pg: "*", postgres: "*", redis: "*" };
     assert.deepEqual(manifest.peerDependencies, peers);
