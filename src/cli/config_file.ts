@@ -77,7 +77,7 @@ function problemOf(name: string, value: unknown, names: readonly string[]): stri
   if (value === null) return `(${name}) has no value; remove it, or quote a value that begins with # or &`;
   // A line that is indented by mistake becomes part of the value above it, which later errors and logs would quote.
   const swallowed = [value].flat().some((each) =>
-    typeof each === "string" && /\s(?:(?:secret|resignToken)\s*:|witness\s*:\s*\w+:\/\/)/u.test(each)
+    typeof each === "string" && /\s(?:(?:secret|resignToken)\s*:|(?:witness|store)\s*:\s*\w+:\/\/)/u.test(each)
   );
   return swallowed ? `(${name}) runs on into the next line; check the indentation` : undefined;
 }

@@ -1,5 +1,5 @@
 /**
- * `democracy exec`: runs a command while this member leads.
+ * `democracy exec`: runs a command while this member leads, or as a job.
  *
  * @module
  */
@@ -9,18 +9,31 @@ import process from "node:process";
 import { BOUNDS, DEFAULTS } from "../base/limits.ts";
 import type { PreparedLeave } from "../ipc/prepared_leave.ts";
 import { CheckedDemocracy } from "./check/checked_democracy.ts";
+import { openDoor } from "./door.ts";
 import { execute, type Execution } from "./exec/execute.ts";
 import { yieldToInit } from "./exec/init.ts";
 import { SignalRelay } from "./exec/signal_relay.ts";
 import { exitCodeOf } from "./exec/signals.ts";
 import { type Pace, timingOf } from "./exec/timing.ts";
-import { startMember } from "./member.ts";
+import { type Member, startMember } from "./member.ts";
 import { refuseLogin } from "./passwords.ts";
 import { type Environment, type Values, withoutSecrets } from "./settings.ts";
 import { complain } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
 
-/** Runs the command while leading; resolves with its exit code. */
+/** What a service and a job both need to run their command. */
+type Launch = Pick<Execution, "command" | "timing" | "signals" | "environment" | "leave" | "tell">;
+
+/** A way to run the command, and what it asks of the member. */
+interface Mode {
+  /** The member's settings. */
+  readonly values: Values;
+  run(member: Member, launch: Launch): Promise<number>;
+  /** Called after the member has closed. */
+  close?(): Promise<void>;
+}
+
+/** Runs the command while leading, or as a job; resolves with the exit code. */
 export async function exec(command: readonly string[], values: Values, environment: Environment): Promise<number> {
   if (process.platform === "win32") throw new UsageError("Cannot run a command: Windows has no process groups");
   if (command[0] === "") throw new UsageError('Cannot run a command without a name, got ""');
@@ -43,46 +56,67 @@ export async function exec(command: readonly string[], values: Values, environme
   const signals = new SignalRelay(pace.timeout);
   signals.listen();
   try {
-    return await joinAndRun({ command, timing: { ...timing, patience }, signals }, {
-      ...values,
-      stallTimeout,
-      patience,
-    }, environment);
+    const mode = values.job === undefined ? serviceOf(values) : await jobOf(values, environment);
+    const settings = { ...mode.values, stallTimeout, patience };
+    const launch = { command, timing: { ...timing, patience }, signals };
+    return await joinAndRun({ ...mode, values: settings }, launch, environment).finally(mode.close);
   } finally {
     signals.release();
   }
 }
 
+/** Here `election` is a named election, not the cluster name as in the leader-elector sidecar. */
+function serviceOf({ election: name, ...values }: Values): Mode {
+  return {
+    values,
+    async run({ democracy }, launch): Promise<number> {
+      const { signals } = launch;
+      await Promise.race([democracy.ready, once(signals.stopped, "abort")]);
+      if (signals.request !== undefined) return exitCodeOf(signals.request);
+      return await execute({
+        ...launch,
+        // Rebalancing would kill the command.
+        election: name === undefined ? democracy : democracy.election(String(name), { rebalance: false }),
+        source: democracy.source,
+        once: values.once === true,
+        checked: democracy instanceof CheckedDemocracy ? democracy : undefined,
+      });
+    },
+  };
+}
+
+async function jobOf(given: Values, environment: Environment): Promise<Mode> {
+  const [{ executeJob, planOf }, { openJobStore }] = await Promise.all([
+    import("./exec/job.ts"),
+    import("./witness/job_store.ts"),
+  ]);
+  const plan = planOf(given);
+  const { store, values, close } = await openJobStore(given, environment);
+  return { values, close, run: ({ democracy }, launch) => executeJob({ ...launch, democracy, plan, store }) };
+}
+
 async function joinAndRun(
-  job: Pick<Execution, "command" | "timing" | "signals">,
-  values: Values,
+  { values, run }: Mode,
+  given: Pick<Launch, "command" | "timing" | "signals">,
   environment: Environment,
 ): Promise<number> {
-  const { signals } = job;
-  // Here `election` is a named election, not the cluster name as in the leader-elector sidecar.
-  const { election: name, ...others } = values;
+  const { signals } = given;
+  const door = values.http === undefined ? undefined : await openDoor(values.http);
   let leave: PreparedLeave = [];
-  const { democracy, hasWitness, close } = await startMember(others, environment, (prepared) => leave = prepared);
+  let member: Member | undefined;
   try {
-    if (!signals.stopped.aborted) await Promise.race([democracy.ready, once(signals.stopped, "abort")]);
+    member = await startMember(values, environment, (prepared) => leave = prepared);
+    await door?.serve(member, values);
     if (signals.request !== undefined) return exitCodeOf(signals.request);
-    // Rebalancing would kill the command.
-    const election = name === undefined ? democracy : democracy.election(String(name), { rebalance: false });
-    return await execute({
-      ...job,
-      environment: withoutSecrets(process.env, values.witness),
-      election,
-      source: democracy.source,
-      leave: () => leave,
-      once: values.once === true,
-      checked: democracy instanceof CheckedDemocracy ? democracy : undefined,
-      tell: complain,
-    });
+    const inherited = withoutSecrets(process.env, values.witness, values.store);
+    return await run(member, { ...given, environment: inherited, leave: () => leave, tell: complain });
   } finally {
     // A second signal must not cut off the last write to a witness.
-    if (!hasWitness) signals.releaseEnding();
+    if (member?.hasWitness !== true) signals.releaseEnding();
+    door?.end();
     // A user at a terminal should not have to wait for a graceful close.
-    await close({ graceful: signals.isReplaced });
+    await member?.close({ graceful: signals.isReplaced });
+    await door?.close();
   }
 }
 

@@ -39,12 +39,18 @@ after the grace period, SIGKILL, before the lease could pass to another member. 
 Exits with the command's exit code, 128 plus the number of the signal that ended it, or 75 if the lead is lost with --once.
 
 Every member runs the command when its turn comes, also with --once: when the command exits, the next member starts it.
-So exec suits a service that must run on one machine at a time, not a job that must run only once.
+That suits a service. For a command that must run only once in the cluster, use --job.
+
+With --job, every member exits with 0 once the command has succeeded on one, or with 70 after three failed attempts.
+With --schedule too, it runs on one member at each firing, and a failure does not stop the schedule. The command also gets
+DEMOCRACY_ATTEMPT, and with a schedule DEMOCRACY_DUE_AT. After SIGTERM or Ctrl-C it has --patience to finish.
 
 Examples:
   democracy exec --source 10.0.0.7:12345 --peers ${PEERS} -- ./consumer.sh --all
   DEMOCRACY_WITNESS="$DATABASE_URL" democracy exec --cluster billing -- node scheduler.js
-  democracy exec --config member.yaml --interval 1s --timeout 10s --grace 3s -- node scheduler.js`,
+  democracy exec --config member.yaml --interval 1s --timeout 10s --grace 3s -- node scheduler.js
+  democracy exec --witness local:billing --job migration-42 -- ./migrate.sh
+  democracy exec --witness local:billing --job report --schedule "0 3 * * *" --timezone Europe/Rome -- ./report.sh`,
   sidecar: `
 Endpoints: / (like the leader-elector sidecar), /leader, /elections, /elections/NAME/leader, /healthz, /readyz, /members, /state, /events, /sse, /metrics, and
 POST /resign, /cordon and /uncordon with --resign-token, and a status page at /ui/ with --ui.
@@ -55,7 +61,7 @@ Examples:
   democracy sidecar --election=jobs --id=pod-1 --http=:4040 --ttl=10s --service=jobs`,
   status: `
 Exits with 0 if a leader is known, 3 if none is, and 69 if no member answers.
-With --witness: 0 if voters are recorded, 3 if none are, 65 if the record is damaged, and 69 if it cannot be fetched.
+With --witness: 0 if voters are recorded, or only jobs; 3 if not, 65 if a record is damaged, and 69 if it cannot be fetched.
 
 Examples:
   democracy status

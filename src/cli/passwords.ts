@@ -24,7 +24,7 @@ function hasLogin(text: string): boolean {
 /** Throws a UsageError if the value is a URL with a login, which a later error or log would quote. */
 export function refuseLogin(value: unknown, label: string): void {
   if (![value].flat().some((each) => typeof each === "string" && hasLogin(each))) return;
-  throw new UsageError(`${label} must not be a URL with a login; the URL of a store belongs in --witness`);
+  throw new UsageError(`${label} must not be a URL with a login; the URL of a store belongs in --witness or --store`);
 }
 
 /** Masks the arguments in one of Commander's messages that may be a URL, or a piece of one that a space has cut off. */

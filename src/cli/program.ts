@@ -10,6 +10,7 @@
 
 import complete from "@bomb.sh/tab/commander";
 import { Argument, Command, CommanderError } from "commander";
+import { readExecSettings } from "./exec_settings.ts";
 import { optionsOf } from "./flags.ts";
 import { HELP } from "./help.ts";
 import { MANIFEST_SETTINGS } from "./manifest_settings.ts";
@@ -100,14 +101,14 @@ function addJoining(program: Command, environment: Environment, start: Start): v
 }
 
 function addExec(program: Command, environment: Environment, start: Start): void {
-  const command = add(program, "exec", "runs a command only while this member leads")
+  const command = add(program, "exec", "runs a command only while this member leads, or once, or on a schedule")
     .addArgument(new Argument("<command...>", "the command and its arguments; put them after --"))
     .passThroughOptions();
-  const settings = [...MEMBER_SETTINGS, ...EXEC_SETTINGS];
-  for (const option of optionsOf(settings)) command.addOption(option);
+  for (const option of optionsOf([...MEMBER_SETTINGS, ...EXEC_SETTINGS])) command.addOption(option);
   command.action((words: string[], flags) =>
     start(async () => {
-      const values = readAll(settings, flags, environment);
+      misspeltVariables(environment).forEach(complain);
+      const values = readExecSettings(flags, environment, complain);
       const { exec } = await import("./exec.ts");
       return exec(words, values, environment);
     })
@@ -115,7 +116,7 @@ function addExec(program: Command, environment: Environment, start: Start): void
 }
 
 function addStatus(program: Command, environment: Environment, start: Start): void {
-  const command = add(program, "status", "asks a running member who leads, or a witness who votes")
+  const command = add(program, "status", "asks a running member who leads, or a witness who votes and what has run")
     .addArgument(new Argument("[address]", "its --http address; default 127.0.0.1:4040"));
   for (const option of optionsOf(STATUS_SETTINGS)) command.addOption(option);
   command.action((address: string | undefined, flags) =>

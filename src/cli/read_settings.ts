@@ -15,7 +15,7 @@ import { UsageError } from "./usage_error.ts";
 import { parsePath, parseText, type Warn, wordOf } from "./values.ts";
 
 /** Settings that are free text, or whose own errors quote no login. */
-const MAY_HOLD_LOGIN = ["witness", "check", "metadata", "resignToken", "elections", "channels", "broadcast"];
+const MAY_HOLD_LOGIN = ["witness", "store", "check", "metadata", "resignToken", "elections", "channels", "broadcast"];
 
 /** Returns warnings for variables that look like misspelled settings. */
 export function misspeltVariables(environment: Environment): readonly string[] {

@@ -1,22 +1,27 @@
 /**
- * `democracy status --witness`: prints the record of the voters, without joining.
+ * `democracy status --witness`: prints the records of the voters and the jobs, without joining.
  *
  * @module
  */
 
+import { JobError } from "../base/errors.ts";
 import type { RecordedSet, WitnessRecord } from "../core/message/record.ts";
 import type { Witness } from "../host/witness.ts";
+import { readJobs } from "../jobs/listing.ts";
+import type { JobStatus } from "../jobs/status.ts";
+import { sidecarJobOf } from "../sidecar/jobs.ts";
 import { parseRecord } from "../wire/record_text.ts";
+import { jobLines } from "./job_lines.ts";
 import { clusterOf, readPlace } from "./place.ts";
 import type { Environment, Values } from "./settings.ts";
 import { UNAVAILABLE } from "./sidecar_client.ts";
 import { complain, say } from "./terminal.ts";
 
-/** The exit code when no voters are recorded. */
+/** The exit code when no voters are recorded, unless the store holds only jobs. */
 const VOTERLESS = 3;
 /** The exit code for a record that cannot be read: `EX_DATAERR` of sysexits.h. */
 const UNREADABLE = 65;
-/** How long the witness has to answer, in ms. */
+/** How long the witness has to answer each read, in ms. */
 const READING_TIME = 5000;
 
 /** A voter as it is shown. */
@@ -43,14 +48,17 @@ export async function recordStatus(given: Values, environment: Environment): Pro
   const values: Values = Object(given.witness).kind === "local" ? { ...given, election: undefined } : given;
   const { options, store } = await readPlace(values, environment);
   const cluster = clusterOf(values, options);
-  const signal = AbortSignal.timeout(READING_TIME);
+  const witness = options.witness as Witness;
+  const reader = readerOf(store === undefined ? witness : { ...witness, read: store.peek });
+  const { signal } = new AbortController();
   let text: string | undefined;
+  let jobs: JobStatus[];
   try {
-    text = await (store?.peek(cluster, signal) ?? (options.witness as Witness).read(cluster, signal));
+    text = await reader.read(cluster, signal);
+    jobs = await readJobs(reader, cluster, signal);
   } catch (error) {
-    const why = signal.aborted ? `no answer within ${READING_TIME} ms` : Object(error).message;
-    complain(`Cannot read the witness: ${why}`);
-    return UNAVAILABLE;
+    complain(error instanceof JobError ? error.message : `Cannot read the witness: ${Object(error).message}`);
+    return error instanceof JobError ? UNREADABLE : UNAVAILABLE;
   } finally {
     await store?.close();
   }
@@ -61,8 +69,24 @@ export async function recordStatus(given: Values, environment: Environment): Pro
     complain(Object(error).message);
     return UNREADABLE;
   }
-  say(...values.json === true ? [JSON.stringify(shown)] : linesOf(shown));
-  return shown.voters.length === 0 ? VOTERLESS : 0;
+  const hasOnlyJobs = shown.version === null && jobs.length > 0;
+  if (values.json === true) say(JSON.stringify({ ...shown, jobs: jobs.map(sidecarJobOf) }));
+  else say(...hasOnlyJobs ? [] : linesOf(shown), ...jobLines(jobs, Date.now()));
+  return shown.voters.length === 0 && !hasOnlyJobs ? VOTERLESS : 0;
+}
+
+/** Returns the witness with a time limit on each read. */
+function readerOf(witness: Witness): Witness {
+  return {
+    ...witness,
+    jobs: witness.jobs && readerOf(witness.jobs),
+    read(key): Promise<string | undefined> {
+      const signal = AbortSignal.timeout(READING_TIME);
+      return witness.read(key, signal).catch((error) => {
+        throw signal.aborted ? new Error(`no answer within ${READING_TIME} ms`) : error;
+      });
+    },
+  };
 }
 
 function shownOf(cluster: string, record: WitnessRecord | undefined): Shown {

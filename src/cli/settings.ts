@@ -5,6 +5,7 @@
  */
 
 import type { Options } from "../options/options.ts";
+import { JOB_SETTINGS } from "./job_settings.ts";
 import { MANIFEST_SETTINGS } from "./manifest_settings.ts";
 import { EVENT_FORMATS, MANIFEST_FORMATS, type Setting } from "./setting.ts";
 import { PACE_SETTINGS, witnessSettings } from "./shared_settings.ts";
@@ -180,7 +181,7 @@ export const MEMBER_SETTINGS = [
   {
     name: "patience",
     value: "<duration>",
-    help: "how long a hand-over waits for running work; default: the timeout",
+    help: "how long a hand-over waits for running work; default: the timeout, or 25s for the job of exec",
     parse: parseDuration,
   },
   { name: "isolation", value: "<where>", help: "where the election runs; default worker", choices: ["worker", "none"] },
@@ -242,6 +243,17 @@ export const SIDECAR_SETTINGS: readonly Setting[] = [
   },
 ];
 
+/** The settings with which `democracy exec` serves HTTP. */
+export const WATCH_SETTINGS: readonly Setting[] = [
+  {
+    name: "http",
+    value: "<address>",
+    help: "serves the sidecar's /state, /metrics and probes there; without --job only the flag counts",
+    parse: parseAddress,
+  },
+  ...SIDECAR_SETTINGS.filter(({ name }) => ["httpHosts", "ui"].includes(name)),
+];
+
 /** Settings of `democracy exec`. */
 export const EXEC_SETTINGS: readonly Setting[] = [
   {
@@ -256,6 +268,8 @@ export const EXEC_SETTINGS: readonly Setting[] = [
     help: "exit with 75 when the lead is lost, instead of waiting again; other members still run the command",
     parse: parseBoolean,
   },
+  ...JOB_SETTINGS,
+  ...WATCH_SETTINGS,
 ];
 
 /** Settings with which `democracy status` asks a member. */
@@ -279,7 +293,7 @@ export const RECORD_SETTINGS: readonly Setting[] = [
   {
     name: "witness",
     value: "[where]",
-    help: "prints the voters in this witness's record, and asks no member; alone, it takes the variable or the file",
+    help: "prints the voters and jobs in this store, and asks no member; alone, it takes the variable or the file",
     parse: parseWitness,
   },
   ...MEMBER_SETTINGS.filter(({ name }) => ["witnessDirectory", "cluster", "election", "service"].includes(name)),
@@ -308,7 +322,7 @@ export const SECRET_VARIABLES: readonly string[] = [
   ...new Set(
     ALL_SETTINGS
       .filter(({ name, parse }) =>
-        parse === parseToken || parse === parseSecrets || ["secretFile", "witness"].includes(name)
+        parse === parseToken || parse === parseSecrets || ["secretFile", "witness", "store"].includes(name)
       )
       .map(({ name }) => variableOf(name)),
   ),
@@ -317,12 +331,12 @@ export const SECRET_VARIABLES: readonly string[] = [
 /** Environment variables. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Returns the environment for a command that this program runs. `witness` is the parsed setting. */
-export function withoutSecrets(environment: Environment, witness?: unknown): Environment {
+/** Returns the environment for a command that this program runs. `stores` are parsed settings. */
+export function withoutSecrets(environment: Environment, ...stores: readonly unknown[]): Environment {
   return Object.fromEntries(
     Object.entries(environment).filter(([name, value = ""]) =>
       !SECRET_VARIABLES.includes(name) &&
-      !(isStore(witness) && witness.kind !== "local" && isCommandWith(value, witness))
+      !stores.some((store) => isStore(store) && store.kind !== "local" && isCommandWith(value, store))
     ),
   );
 }

@@ -101,7 +101,7 @@ Deno.test("status --witness tells a missing, blank, full and damaged record apar
   assertEquals(runs.map(({ code }) => code), [0, 0, 3, 65], commands.output);
   const shown = (digit: string, ended = false) => ({ source: voter(digit).address, boot: voter(digit).boot, ended });
   assertEquals(JSON.parse(runs[1].stdout), {
-    ...{ cluster: "full", version: 7, notice: true },
+    ...{ cluster: "full", version: 7, notice: true, jobs: [] },
     ...{ voters: [shown("2"), shown("3")], outgoing: [shown("1", true)] },
   });
   assertMatch(runs[0].stdout, /voter {2}10\.0\.0\.3:1 .*\n {2}outgoing {2}10\.0\.0\.1:1 .* ended\nnotice: /u);

@@ -147,6 +147,7 @@ Deno.test("the secret variables are the redacted settings and the file name", ()
     "DEMOCRACY_SECRET",
     "DEMOCRACY_SECRET_FILE",
     "DEMOCRACY_RESIGN_TOKEN",
+    "DEMOCRACY_STORE",
   ]);
 });
 

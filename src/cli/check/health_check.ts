@@ -30,7 +30,7 @@ export function readCheck(values: Values, environment: Environment): HealthCheck
   const bounds = { min: 10, max: BOUNDS.maxTimeout, unit: "ms" } as const;
   const interval = checkNumber("checkInterval", checkInterval ?? 1000, bounds);
   const timeout = checkNumber("checkTimeout", checkTimeout ?? 5000, bounds);
-  const probe = probeOf(String(check), withoutSecrets(environment, values.witness));
+  const probe = probeOf(String(check), withoutSecrets(environment, values.witness, values.store));
   return { interval, run: (stop) => failureOf(probe, timeout, stop) };
 }
 

@@ -24,24 +24,32 @@ export interface OpenStore {
   close(): Promise<void>;
 }
 
-/** Throws a UsageError if a setting conflicts with the choice, or a driver is missing. */
-export async function openStore(choice: LocalChoice | StoreUrl, values: Values): Promise<OpenStore> {
-  if (choice.kind === "local") return openLocal(choice, values);
+/** Throws a UsageError if a setting conflicts with the choice, or a driver is missing. `flag` gave the choice. */
+export async function openStore(
+  choice: LocalChoice | StoreUrl,
+  values: Values,
+  flag = "--witness",
+): Promise<OpenStore> {
+  if (choice.kind === "local") return openLocal(choice, values, flag);
   const witness = new StoreConnection(choice, await loadDriver(choice.kind));
   return { options: { witness }, peek: (key, signal) => witness.peek(key, signal), close: () => witness.close() };
 }
 
-function openLocal({ name }: LocalChoice, { cluster, election, service, peers, witnessDirectory }: Values): OpenStore {
+function openLocal(
+  { name }: LocalChoice,
+  { cluster, election, service, peers, witnessDirectory }: Values,
+  flag: string,
+): OpenStore {
   const other = cluster ?? election ?? name;
   if (other !== name) {
     throw new UsageError(
-      `--witness local:${name} names the cluster, so ${cluster === undefined ? "--election" : "--cluster"} must be ` +
+      `${flag} local:${name} names the cluster, so ${cluster === undefined ? "--election" : "--cluster"} must be ` +
         `left out or the same, got ${describe(other)}`,
     );
   }
   if (service !== undefined) {
     throw new UsageError(
-      "--witness local:NAME serves one machine, so --service must be left out; pods can use a Lease",
+      `${flag} local:NAME serves one machine, so --service must be left out; pods can use a Lease`,
     );
   }
   // The command of `exec`, and the application of a sidecar, go on using a lease after their member is killed.

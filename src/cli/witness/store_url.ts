@@ -25,7 +25,7 @@ export interface StoreUrl {
 const STORE_SCHEME = /^(postgres(?:ql)?|rediss?):\/\//iu;
 const URL_PARTS = /^(?:([^/?]*)@)?(\[[\da-f:.]+\]|[\p{L}\d._%-]*)(?::(\d{0,5}))?(?:\/([^?@]*))?(?:\?(.*))?$/iu;
 const SEVERAL_HOSTS = /^(?:[^/?]*@)?[^/?@,]*,[^/?@]*(?:[/?][^@]*)?$/u;
-const STORE_IN_COMMAND = /(?:--witness|DEMOCRACY_WITNESS)[\s="'\\]+(?:postgres(?:ql)?|rediss?):\/\//iu;
+const STORE_IN_COMMAND = /(?:--|DEMOCRACY_)(?:witness|store)[\s="'\\]+(?:postgres(?:ql)?|rediss?):\/\//iu;
 const LONGEST_STORE_URL = 8192;
 const ENCODE = "in a user name or password, write / as %2F, ? as %3F, # as %23 and & as %26";
 
@@ -115,7 +115,7 @@ export function titleOf({ kind, host, port, parameters }: StoreUrl): string {
   return `${kind === "redis" ? "Redis" : "Postgres"} at ${server}`;
 }
 
-/** Whether the text is a command line that gives this URL's password to `--witness`. npm and sudo keep such a copy. */
+/** Whether the text is a command line that gives this URL's password to a setting. npm and sudo keep such a copy. */
 export function isCommandWith(text: string, { host, password, parameters: { sslpassword = "" } }: StoreUrl): boolean {
   const start = text.search(STORE_IN_COMMAND);
   if (start === -1) return false;

@@ -1,0 +1,63 @@
+/**
+ * The HTTP server of a command that runs a member. Bind it before the member starts. Otherwise, if the address is in
+ * use, every restart could briefly elect this member.
+ *
+ * @module
+ */
+
+import { canonicalHost } from "../base/address.ts";
+import { parseHttpAddress } from "../sidecar/http_address.ts";
+import type { Answer, Listening } from "../sidecar/listen.ts";
+import type { Member } from "./member.ts";
+import type { Values } from "./settings.ts";
+import { complain } from "./terminal.ts";
+
+/** An HTTP server that is bound but responds with 503 until the member exists. */
+export interface Door {
+  serve(member: Member, values: Values): Promise<void>;
+  /** Marks the member as shutting down. The server still answers requests. */
+  end(): void;
+  close(): Promise<void>;
+}
+
+/** Binds the address, given as `--http` takes it. */
+export async function openDoor(http: unknown): Promise<Door> {
+  const address = parseHttpAddress(String(http));
+  const { createApp, listen, Sidecar } = await import("../sidecar/mod.ts");
+  let answer: Answer = () => new Response("starting\n", { status: 503 });
+  const listening: Listening = await listen((request, client) => answer(request, client), address);
+  const endings: (() => void)[] = [];
+  let served: InstanceType<typeof Sidecar> | undefined;
+  return {
+    end: () => served?.end(),
+    async serve({ democracy, cluster, timeout }, { resignToken, ui, httpHosts, elections }): Promise<void> {
+      const sidecar = served = new Sidecar({
+        democracy,
+        cluster,
+        timeout,
+        elections: Array.isArray(elections) ? elections : [],
+      });
+      endings.push(() => sidecar.stop());
+      const page = ui === true ? await openPage({ democracy, cluster, timeout }) : undefined;
+      if (page !== undefined) endings.push(page.stop);
+      const app = createApp(sidecar, {
+        hosts: [address.host, ...Array.isArray(httpHosts) ? httpHosts : []].filter((host) => !canonicalHost(host)),
+        ...(typeof resignToken === "string" && resignToken !== "" ? { resignToken } : {}),
+        ...(page === undefined ? {} : { extend: page.mount }),
+      });
+      answer = (request, client) => app.fetch(request, { client });
+      complain(`serving http://${listening.address}`);
+      if (page !== undefined) complain(`a status page is at http://${listening.address}/ui/`);
+    },
+    close(): Promise<void> {
+      for (const end of endings) end();
+      return listening.close();
+    },
+  };
+}
+
+async function openPage(options: Pick<Member, "democracy" | "cluster" | "timeout">) {
+  const { MemberPage, mountPage } = await import("../ui/mod.ts");
+  const page = new MemberPage(options);
+  return { mount: (app: Parameters<typeof mountPage>[0]) => mountPage(app, page), stop: () => page.stop() };
+}

@@ -1,0 +1,116 @@
+/**
+ * Runs the command of `democracy exec --job`, once or on a schedule.
+ *
+ * @module
+ */
+
+import type { Democracy } from "../../api/democracy.ts";
+import { describe, JobError } from "../../base/errors.ts";
+import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
+import type { Witness } from "../../host/witness.ts";
+import { Firings } from "../../jobs/firings.ts";
+import { runOnce } from "../../jobs/run_once.ts";
+import { schedule, type ScheduleOptions } from "../../jobs/schedule.ts";
+import { checkNumber, checkText } from "../../options/checks.ts";
+import type { Values } from "../settings.ts";
+import { JobCommand, type JobCommandOptions, timeOf } from "./job_command.ts";
+import type { SignalRelay } from "./signal_relay.ts";
+import { exitCodeOf } from "./signals.ts";
+
+/** Exit code for a job that has failed for good: `EX_SOFTWARE` from sysexits.h. */
+const JOB_FAILED = 70;
+/** A signal this soon after the first is a copy, in ms. `npx` forwards a Ctrl-C that the terminal has also sent here. */
+const ECHO_TIME = 250;
+
+/** A job's validated settings. */
+export interface JobPlan {
+  readonly name: string;
+  /** Undefined for a job that runs once. */
+  readonly pattern: string | undefined;
+  readonly patience: number;
+  readonly options: Pick<ScheduleOptions, "timezone" | "catchUp" | "rerun">;
+}
+
+/** A job, its command and its member. */
+export interface JobExecution extends JobCommandOptions {
+  readonly plan: JobPlan;
+  readonly democracy: Democracy;
+  /** Undefined if the member's witness serves. */
+  readonly store: Witness | undefined;
+  readonly signals: SignalRelay;
+}
+
+/** Validates a job before there is a member. Throws a TypeError or a RangeError. */
+export function planOf({ job, schedule, timezone, catchUp, rerun, patience }: Values): JobPlan {
+  return {
+    name: checkText("job", job, BOUNDS.maxJobBytes),
+    pattern: schedule === undefined ? undefined : new Firings(schedule, timezone).pattern,
+    patience: checkNumber("patience", patience ?? DEFAULTS.jobPatience, { min: 0, max: BOUNDS.maxTimeout, unit: "ms" }),
+    options: { timezone, catchUp, rerun } as JobPlan["options"],
+  };
+}
+
+/** Resolves with the exit code once the job is settled, or a signal has closed the member. */
+export async function executeJob(execution: JobExecution): Promise<number> {
+  const command = new JobCommand(execution);
+  const stopped = closeOnSignal(execution, command);
+  try {
+    const { pattern } = execution.plan;
+    if (pattern !== undefined) return await Promise.race([stopped.code, runOnSchedule(execution, pattern, command)]);
+    await runToSuccess(execution, command);
+    return 0;
+  } catch (error) {
+    if (!(error instanceof JobError)) return await (stopped.hasBegun() ? stopped.code : Promise.reject(error));
+    execution.tell(error.message);
+    return JOB_FAILED;
+  } finally {
+    execution.signals.recipient = undefined;
+  }
+}
+
+async function runToSuccess({ democracy, plan, store, tell }: JobExecution, command: JobCommand): Promise<void> {
+  const { name, patience } = plan;
+  const result = runOnce(democracy, name, (context) => command.run(context), { store, patience });
+  democracy.ready.then(() => tell(`Waiting for the job ${describe(name)} as ${democracy.id}`), () => {});
+  await result;
+  tell(`The job ${describe(name)} has succeeded`);
+}
+
+/** Never resolves. Rejects if the member fails. */
+async function runOnSchedule(execution: JobExecution, pattern: string, command: JobCommand): Promise<never> {
+  const { democracy, plan: { name, patience, options }, store, tell } = execution;
+  const failed = new Promise<Error>((resolve) => democracy.once("error", resolve));
+  await democracy.ready;
+  const next = schedule(democracy, name, pattern, (context) => command.run(context), { ...options, store, patience })
+    .next();
+  const outlook = next === null ? "it will never fire again" : `its next firing is at ${timeOf(next)}`;
+  tell(`Scheduled the job ${describe(name)} as ${democracy.id}; ${outlook}`);
+  throw await failed;
+}
+
+/**
+ * Closes the member at the first request to stop, which leaves a run its patience, and stops the run at the second.
+ * `code` resolves with the exit code once the member has closed.
+ */
+function closeOnSignal(
+  { democracy, plan, signals, tell }: JobExecution,
+  command: JobCommand,
+): { readonly code: Promise<number>; hasBegun(): boolean } {
+  let firstAt: number | undefined;
+  const code = new Promise<number>((resolve, reject) => {
+    const receive = (name: NodeJS.Signals, { ends }: { readonly ends: boolean }): void => {
+      if (!ends) return command.guarded?.signal(name, { ends });
+      if (firstAt === undefined) {
+        firstAt = performance.now();
+        if (command.isRunning) tell(`Waiting up to ${plan.patience} ms for the command; a second signal stops it`);
+        const graceful = signals.isReplaced ? { graceful: true } : {};
+        democracy.close(graceful).then(() => resolve(exitCodeOf(name)), reject);
+      } else if (command.isRunning && performance.now() - firstAt >= ECHO_TIME) {
+        tell("Stopping the command");
+        command.stop();
+      }
+    };
+    signals.recipient = { signal: receive };
+  });
+  return { code, hasBegun: () => firstAt !== undefined };
+}

@@ -1,0 +1,88 @@
+/**
+ * A job's work: one run of the command under a guard.
+ *
+ * @module
+ */
+
+import process from "node:process";
+import { sleep } from "../../base/sleep.ts";
+import type { JobContext } from "../../jobs/tenure.ts";
+import { withoutPasswords } from "../passwords.ts";
+import type { Execution } from "./execute.ts";
+import { GuardedCommand, type Outcome } from "./guarded_command.ts";
+import { renewalsOf, supervise, whyUnstarted } from "./supervise.ts";
+
+/** The command and its settings. */
+export type JobCommandOptions = Pick<Execution, "command" | "environment" | "timing" | "leave" | "tell">;
+
+/** Formats a firing for the command and the log. Firings fall on whole seconds, and some parsers refuse a fraction. */
+export function timeOf(at: Date): string {
+  return at.toISOString().replace(".000Z", "Z");
+}
+
+/** The runs of a job's command on this member. They never overlap. */
+export class JobCommand {
+  /** The guard of the current run, if any. */
+  guarded: GuardedCommand | undefined;
+  /** Whether a run has begun and not ended. */
+  isRunning = false;
+  readonly #options: JobCommandOptions;
+  #isStopped = false;
+  #token: number | undefined;
+
+  constructor(options: JobCommandOptions) {
+    this.#options = options;
+  }
+
+  /** Runs the command. Rejects unless it exits with 0 of its own accord. */
+  async run(context: JobContext & { readonly at?: Date }): Promise<void> {
+    const { command, timing, tell } = this.#options;
+    const { token, signal, attempt, at } = context;
+    this.isRunning = true;
+    try {
+      // After an immediate handover, the previous leader may still be killing its command.
+      if (token !== this.#token) await sleep(timing.margin, signal);
+      this.#token = token;
+      const run = `attempt ${attempt}${at === undefined ? "" : ` for ${timeOf(at)}`}`;
+      const isCalledOff = signal.aborted || this.#isStopped;
+      if (!isCalledOff) tell(`Running ${run} with token ${token}: ${command.map(withoutPasswords).join(" ")}`);
+      const outcome: Outcome = isCalledOff ? { kind: "lost" } : await this.#guard(context);
+      if (outcome.kind === "failed") throw new Error(whyUnstarted(command, outcome));
+      if (outcome.kind === "lost") throw new Error(await this.#whyStopped(context));
+      if (outcome.code === null) throw new Error(`The command was ended by ${outcome.signal}`);
+      if (outcome.code !== 0) throw new Error(`The command exited with ${outcome.code}`);
+    } finally {
+      this.isRunning = false;
+    }
+  }
+
+  /** Stops the current run, and lets no later one start the command. */
+  stop(): void {
+    this.#isStopped = true;
+    void this.guarded?.terminate();
+  }
+
+  async #guard({ token, signal, attempt, at, remaining }: JobContext & { readonly at?: Date }): Promise<Outcome> {
+    const { command, environment, timing, leave, tell } = this.#options;
+    const variables = { ...environment, DEMOCRACY_ATTEMPT: String(attempt), DEMOCRACY_DUE_AT: at && timeOf(at) };
+    if (at === undefined) delete variables.DEMOCRACY_DUE_AT;
+    const renewals = renewalsOf({ token, signal, remaining }, leave);
+    const guarded = this.guarded = new GuardedCommand({ member: process.pid, command, timing }, variables, renewals);
+    const outcome = await supervise(guarded, { signal, renewals }, timing, tell);
+    this.guarded = undefined;
+    return outcome;
+  }
+
+  /**
+   * The guard stops a command before the lease ends, but the run counts as lost only if it does end. So this waits until
+   * it has either ended or been renewed.
+   */
+  async #whyStopped({ signal, remaining }: JobContext): Promise<string> {
+    const { timing: { grace, margin, period }, tell } = this.#options;
+    if (this.#isStopped) return "The command was stopped by a second signal";
+    while (!signal.aborted && remaining() > 0 && remaining() <= grace + margin) await sleep(period, signal);
+    // A lost run is not reported as a failure.
+    if (signal.aborted || remaining() <= 0) tell("Stopped the command, because its lease or --patience has run out");
+    return "The command was stopped, because its lease nearly ran out or its guard died";
+  }
+}

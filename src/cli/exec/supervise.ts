@@ -1,0 +1,77 @@
+/**
+ * The member's duties while a command runs under its guard.
+ *
+ * @module
+ */
+
+import process from "node:process";
+import { clearTimeout, setTimeout } from "node:timers";
+import { onAbort } from "../../base/abort.ts";
+import type { ResignReason } from "../../core/effect.ts";
+import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
+import type { GuardedCommand, Outcome, Renewal } from "./guarded_command.ts";
+import { type Lease, leftOf, type Timing } from "./timing.ts";
+
+/** After these the member keeps its lease until the work has ended. After any other, another member may lead at once. */
+const HAND_OVERS: readonly ResignReason[] = ["requested", "closed"];
+const WHY: Readonly<Record<string, string>> = {
+  ENOENT: "there is no such program at that path or in PATH",
+  EACCES: "it is not executable",
+};
+
+/** Returns the source of the answers to the guard. `signal` aborts when the lead ends, and `remaining` returns ms. */
+export function renewalsOf(
+  { token, signal, remaining }: { readonly token: number; readonly signal: AbortSignal; remaining(): number },
+  leave: () => PreparedLeave,
+): () => Renewal {
+  let last: Lease = { until: -Infinity, wallUntil: -Infinity };
+  return () => {
+    const [now, wall] = [performance.now(), Date.now()];
+    // A member that hands over reports no lease, but keeps the last one while the command ends.
+    if (!isHandOver(signal)) {
+      const reported = remaining();
+      last = { until: now + reported, wallUntil: wall + reported };
+    }
+    const left = Math.max(0, leftOf(last, now, wall));
+    return { remaining: left, token: left > 0 ? token : 0, leave: leave() };
+  };
+}
+
+function isHandOver({ aborted, reason }: AbortSignal): boolean {
+  return aborted && reason instanceof Error && HAND_OVERS.some((each) => reason.message.endsWith(`: ${each}`));
+}
+
+/** Lets the command start, stops it when `signal` aborts, and resolves once its process group is gone. */
+export async function supervise(
+  guarded: GuardedCommand,
+  { signal, renewals }: { readonly signal: AbortSignal; readonly renewals: () => Renewal },
+  timing: Timing,
+  tell: (message: string) => void,
+): Promise<Outcome> {
+  const callOff = onAbort(signal, () => isHandOver(signal) ? void guarded.terminate() : guarded.kill());
+  // A member that crashes hands over on its way out, which leaves no time for a grace period.
+  const kill = (): void => guarded.kill();
+  process.prependListener("exit", kill);
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  // A fallback in case the guard has been stopped.
+  const watch = (): void => {
+    const left = renewals().remaining - timing.margin / 2;
+    if (left <= 0) guarded.kill();
+    else timer = setTimeout(watch, Math.min(left, timing.period));
+  };
+  watch();
+  guarded.arm();
+  const outcome = await guarded.outcome;
+  clearTimeout(timer);
+  process.off("exit", kill);
+  callOff();
+  if (guarded.hasKilledChildren) {
+    tell("Killed the processes that the command left running; --patience gives them longer");
+  }
+  return outcome;
+}
+
+/** Says why a command did not start. */
+export function whyUnstarted([program]: readonly string[], failure: Extract<Outcome, { kind: "failed" }>): string {
+  return `Cannot run ${JSON.stringify(program)}: ${WHY[failure.code ?? ""] ?? failure.message}`;
+}

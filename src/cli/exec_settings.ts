@@ -1,0 +1,50 @@
+/**
+ * Reads the settings of `democracy exec`. Variables and the file may serve a job and a service alike, so a setting that
+ * does not apply is an error only as a flag.
+ *
+ * @module
+ */
+
+import { JOB_SETTINGS, SCHEDULE_SETTINGS } from "./job_settings.ts";
+import { readSettings } from "./read_settings.ts";
+import type { Setting } from "./setting.ts";
+import { type Environment, EXEC_SETTINGS, flagOf, MEMBER_SETTINGS, type Values, WATCH_SETTINGS } from "./settings.ts";
+import { UsageError } from "./usage_error.ts";
+import type { Warn } from "./values.ts";
+
+/** Settings that do not apply, and the end of the error for such a flag. */
+type Exclusion = readonly [names: readonly string[], why: string];
+
+/** Returns the settings that apply. Throws a UsageError if a value is invalid, or flags conflict. */
+export function readExecSettings(flags: Values, environment: Environment, warn: Warn): Values {
+  const deciding = JOB_SETTINGS.filter(({ name }) => name === "job" || name === "schedule");
+  const { job, schedule } = readSettings(deciding, flags, environment, () => {});
+  if (job === undefined && schedule !== undefined) {
+    throw new UsageError("--schedule needs --job NAME, under which the firings are recorded");
+  }
+  const exclusions: Exclusion[] = [];
+  if (job === undefined) {
+    exclusions.push([namesOf(JOB_SETTINGS), "needs --job NAME"]);
+    // The variable and the file may hold the address of a sidecar on this machine.
+    if (flags.http === undefined) exclusions.push([namesOf(WATCH_SETTINGS), "needs --http"]);
+  } else {
+    exclusions.push([["once"], "must be left out beside --job, which runs the command once in the whole cluster"]);
+    exclusions.push([["election"], "must be left out beside --job, which has an election of its own"]);
+    if (schedule === undefined) exclusions.push([namesOf(SCHEDULE_SETTINGS), "needs --schedule PATTERN"]);
+  }
+  for (const exclusion of exclusions) refuse(flags, exclusion);
+  const excluded = exclusions.flatMap(([names]) => names);
+  const settings = [...MEMBER_SETTINGS, ...EXEC_SETTINGS].filter(({ name }) => !excluded.includes(name));
+  const values = readSettings(settings, flags, environment, warn);
+  if (values.http === undefined) refuse(flags, [namesOf(WATCH_SETTINGS), "needs --http"]);
+  return values;
+}
+
+function namesOf(settings: readonly Setting[]): string[] {
+  return settings.map(({ name }) => name);
+}
+
+function refuse(flags: Values, [names, why]: Exclusion): void {
+  const stray = names.find((name) => flags[name] !== undefined);
+  if (stray !== undefined) throw new UsageError(`${flagOf(stray)} ${why}`);
+}

@@ -1,0 +1,48 @@
+/**
+ * The settings with which `democracy exec` runs a job.
+ *
+ * @module
+ */
+
+import type { Setting } from "./setting.ts";
+import { parseBoolean } from "./values.ts";
+import { parseWitness } from "./witness/choice.ts";
+
+/** Settings that only a job with a schedule reads. */
+export const SCHEDULE_SETTINGS: readonly Setting[] = [
+  { name: "timezone", value: "<zone>", help: "time zone of --schedule, such as Europe/Rome; default UTC" },
+  {
+    name: "catchUp",
+    value: "<which>",
+    help: "which missed firings of --schedule are made up; default last",
+    choices: ["none", "last", "all"],
+  },
+  {
+    name: "rerun",
+    value: "[boolean]",
+    help: "false: skips a firing of --schedule whose runner died, instead of running it again",
+    parse: parseBoolean,
+  },
+];
+
+/** All settings of a job. */
+export const JOB_SETTINGS: readonly Setting[] = [
+  {
+    name: "job",
+    value: "<name>",
+    help: "runs the command once in the cluster, and exits with 0 on every member when it has succeeded",
+  },
+  {
+    name: "schedule",
+    value: "<pattern>",
+    help: 'runs --job on one member at each firing of a cron pattern, such as "0 3 * * *"',
+  },
+  ...SCHEDULE_SETTINGS,
+  {
+    name: "store",
+    value: "<where>",
+    help: "records what --job has run; takes the values of --witness, and defaults to it. Other users can see flags, " +
+      "so put a password in the variable or a file",
+    parse: parseWitness,
+  },
+];

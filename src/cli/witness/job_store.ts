@@ -1,0 +1,67 @@
+/**
+ * Opens the store that `--store` names, for the records of jobs.
+ *
+ * @module
+ */
+
+import { parseAddress } from "../../base/address.ts";
+import type { Witness } from "../../host/witness.ts";
+import { clusterOf, readPlace } from "../place.ts";
+import type { Environment, Values } from "../settings.ts";
+import { UsageError } from "../usage_error.ts";
+import { isStore } from "./choice.ts";
+import { openStore } from "./open_store.ts";
+
+/** Where a job is recorded. */
+export interface JobStore {
+  /** Undefined if the member's witness serves. */
+  readonly store?: Witness;
+  /** The member's settings, with the cluster's name if the store gives one. */
+  readonly values: Values;
+  close?(): Promise<void>;
+}
+
+/** Throws a UsageError if the settings name no store, or one that the other members cannot share. */
+export async function openJobStore(values: Values, environment: Environment): Promise<JobStore> {
+  const { store, witness, service } = values;
+  if (!store && witness) return { values };
+  if (!store) {
+    throw new UsageError(
+      "Cannot run a job without a store that records what has run: pass --witness local:NAME for one machine, or " +
+        "--witness with a postgres:// or redis:// URL. With fixed voters, pass the same value to --store",
+    );
+  }
+  if (!isStore(store)) return { store: await leaseOf(values, environment), values };
+  if (store.kind === "local") refuseSeveralMachines(values);
+  const { options, close } = await openStore(store, values, "--store");
+  const isNamedElsewhere = options.cluster === undefined && (service !== undefined || Object(witness).kind === "local");
+  return {
+    store: options.witness,
+    values: isNamedElsewhere ? values : {
+      ...values,
+      cluster: clusterOf({ ...values, witness: store }, options),
+      ...store.kind === "local" && Object(witness).kind !== "local" ? { witnessDirectory: undefined } : {},
+    },
+    close,
+  };
+}
+
+async function leaseOf({ store, service, port, discovery }: Values, environment: Environment): Promise<Witness> {
+  // Only the Lease is wanted, not a member that has it as its witness and would refuse a size.
+  const sizeless = { ...environment, CLUSTER_SIZE: undefined, DEMOCRACY_VOTERS: undefined };
+  const { options } = await readPlace({ witness: store, service, port, discovery }, sizeless);
+  return options.witness as Witness;
+}
+
+/** Each machine would have its own record, and run the job again. Containers may share a directory that is named. */
+function refuseSeveralMachines({ peers = [], witnessDirectory }: Values): void {
+  if (witnessDirectory !== undefined || !Array.isArray(peers)) return;
+  const isListed = !peers.some((peer) => peer.startsWith("dns:"));
+  const hosts = isListed ? peers.map((peer) => parseAddress(peer, { label: "peer" }).host) : [];
+  const others = new Set(hosts.filter((host) => !/^(?:127\.[\d.]+|::1|localhost)$/u.test(host)));
+  if (isListed && others.size <= 1) return;
+  throw new UsageError(
+    "--store local:NAME serves one machine, but the peers are on several, and each would run the job; use Postgres " +
+      "or Redis. If they are containers that share a volume, name it with --witness-directory",
+  );
+}

@@ -1,0 +1,102 @@
+/** What `exec --job` refuses before it joins, and how it treats the store's password. */
+
+import { assert, assertEquals, assertInstanceOf, assertRejects, assertThrows } from "@std/assert";
+import { exec } from "../../src/cli/exec.ts";
+import { readExecSettings } from "../../src/cli/exec_settings.ts";
+import { type Environment, type Values, withoutSecrets } from "../../src/cli/settings.ts";
+import { UsageError } from "../../src/cli/usage_error.ts";
+import { openJobStore } from "../../src/cli/witness/job_store.ts";
+import { LeaseStore } from "../../src/kubernetes/lease_store.ts";
+
+const UNIX = { ignore: Deno.build.os === "windows" };
+const STORE_URL = "postgres://app:hunter2@127.0.0.1:1/shop";
+
+const read = (flags: Values, environment: Environment = {}): Values => readExecSettings(flags, environment, () => {});
+
+Deno.test("flags that make no sense together are refused by name", () => {
+  const cases: [Values, string][] = [
+    [{ schedule: "@daily" }, "--schedule needs --job"],
+    [{ store: "local:a" }, "--store needs --job"],
+    [{ timezone: "UTC" }, "--timezone needs --job"],
+    [{ job: "a", timezone: "UTC" }, "--timezone needs --schedule"],
+    [{ job: "a", catchUp: "all" }, "--catch-up needs --schedule"],
+    [{ job: "a", rerun: "false" }, "--rerun needs --schedule"],
+    [{ job: "a", once: true }, "--once must be left out"],
+    [{ job: "a", election: "b" }, "--election must be left out"],
+    [{ job: "a", ui: true }, "--ui needs --http"],
+    [{ ui: true }, "--ui needs --http"],
+  ];
+  for (const [flags, message] of cases) assertThrows(() => read(flags), UsageError, message);
+  assertThrows(() => read({}, { DEMOCRACY_SCHEDULE: "@daily" }), UsageError, "--schedule needs --job");
+});
+
+Deno.test("variables may serve a job, a service and a sidecar alike", () => {
+  const shared = {
+    DEMOCRACY_STORE: "local:a",
+    DEMOCRACY_HTTP: ":4040",
+    DEMOCRACY_ELECTION: "b",
+    DEMOCRACY_RERUN: "no",
+  };
+  assertEquals(read({}, shared), { election: "b" });
+  assertEquals(read({ job: "a" }, shared), { job: "a", store: { kind: "local", name: "a" }, http: ":4040" });
+});
+
+Deno.test("the values of an env file are read as they are meant", () => {
+  assertEquals(
+    read({}, { DEMOCRACY_JOB: '"report"\r', DEMOCRACY_SCHEDULE: " '0 3 * * *' ", DEMOCRACY_CATCH_UP: "All" }),
+    { job: "report", schedule: "0 3 * * *", catchUp: "all" },
+  );
+});
+
+Deno.test("an invalid name, pattern, time zone or patience is refused before a store is looked for", UNIX, async () => {
+  const cases: [Values, string][] = [
+    [{ job: "" }, "must not be empty"],
+    [{ job: "n".repeat(61) }, "60"],
+    [{ job: "a", schedule: "61 * * * *" }, "61 * * * *"],
+    [{ job: "a", schedule: "" }, "pattern"],
+    [{ job: "a", schedule: "@daily", timezone: "Europe/Atlantis" }, "Europe/Atlantis"],
+    [{ job: "a", patience: "1000h" }, "patience"],
+    [{ job: "a" }, "pass --witness local:NAME"],
+  ];
+  for (const [flags, message] of cases) await assertRejects(() => exec(["true"], read(flags), {}), Error, message);
+});
+
+Deno.test("a store that the members cannot share, or without a cluster's name, is refused", async () => {
+  const cases: [Values, string][] = [
+    [{ store: "false", witness: "false" }, "without a store"],
+    [{ store: "local:a", peers: "alpha:1,beta:1" }, "the peers are on several"],
+    [{ store: "local:a", peers: "dns:app:1" }, "the peers are on several"],
+    [{ store: "local:a", service: "app" }, "--store local:NAME serves one machine"],
+    [{ store: "local:a", cluster: "b" }, "--store local:a names the cluster"],
+    [{ store: "kubernetes" }, "without a Service"],
+    [{ store: STORE_URL }, "without a name for the cluster"],
+  ];
+  for (const [flags, message] of cases) {
+    await assertRejects(() => openJobStore(read({ job: "a", ...flags }), {}), UsageError, message);
+  }
+});
+
+Deno.test("a pod with fixed voters can record its jobs in a Lease", async () => {
+  const pod = { POD_NAME: "app-0", POD_IP: "127.0.0.1", POD_NAMESPACE: "shop", CLUSTER_SIZE: "3" };
+  const server = { KUBERNETES_SERVICE_HOST: "127.0.0.1", KUBERNETES_SERVICE_PORT: "1" };
+  const given = read({ job: "a", store: "kubernetes", service: "app" });
+  const { store, values } = await openJobStore(given, { ...pod, ...server });
+  assertInstanceOf(store?.jobs, LeaseStore);
+  assertEquals(values, given);
+});
+
+Deno.test("neither the command nor an error gets the password of --store", () => {
+  const { store } = read({ job: "a", store: STORE_URL });
+  const environment = {
+    DEMOCRACY_STORE: STORE_URL,
+    SUDO_COMMAND: `democracy exec --store ${STORE_URL}`,
+    OTHER: "kept",
+  };
+  assertEquals(withoutSecrets(environment, undefined, store), { OTHER: "kept" });
+  for (
+    const flags of [{ store: `${STORE_URL}#` }, { store: STORE_URL.replace("postgres", "pg") }, { job: STORE_URL }]
+  ) {
+    const { message } = assertThrows(() => read({ job: "a", ...flags }), UsageError);
+    assert(!message.includes("hunter2"), message);
+  }
+});

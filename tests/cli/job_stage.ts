@@ -1,0 +1,58 @@
+/** Runs `democracy exec --job` with shell scripts that share a folder. */
+
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import type { Command } from "../../scripts/harness/command.ts";
+import { temporaryFolder } from "../repository_copy.ts";
+import { Commands } from "./commands.ts";
+
+/** A lease that outlasts a busy machine. */
+const CALM = { DEMOCRACY_TIMEOUT: "3s" };
+
+/** A script's wait for {@linkcode JobStage.allow}. */
+export const UNTIL_ALLOWED = "until [ -e go ]; do sleep 0.02; done";
+
+/** Members with the witness `local:billing`, unless `variables` say otherwise. */
+export class JobStage extends Commands {
+  readonly #folder: ReturnType<typeof temporaryFolder>;
+
+  constructor(variables: Readonly<Record<string, string>> = {}) {
+    const folder = temporaryFolder();
+    super({ DEMOCRACY_WITNESS: "local:billing", DEMOCRACY_WITNESS_DIRECTORY: folder.cwd, ...CALM, ...variables });
+    this.#folder = folder;
+  }
+
+  /** The lines that the scripts have printed. */
+  get log(): string[] {
+    const path = `${this.#folder.cwd}/log`;
+    return existsSync(path) ? readFileSync(path, "utf8").split("\n").slice(0, -1) : [];
+  }
+
+  job(script: string, ...flags: string[]): Command {
+    const command = ["sh", "-c", `cd "$0"; exec >>log; ${script}`, this.#folder.cwd];
+    return this.start("exec", "--job", "work", ...flags, "--", ...command);
+  }
+
+  allow(): void {
+    writeFileSync(`${this.#folder.cwd}/go`, "");
+  }
+
+  /** Waits until all have exited, and returns their exit codes. */
+  async codes(...members: Command[]): Promise<(number | null)[]> {
+    let codes: (number | null)[] | undefined;
+    void Promise.all(members.map(({ ended }) => ended)).then((ends) => codes = ends.map(({ code }) => code));
+    return await this.until("they exit", () => codes);
+  }
+
+  /** Waits until one of the members has started its command. */
+  runnerAmong(members: readonly Command[]): Promise<Command> {
+    return this.until(
+      "one runs",
+      () => this.log.length > 0 && members.find(({ stderr }) => stderr.includes("Running")),
+    );
+  }
+
+  override async [Symbol.asyncDispose](): Promise<void> {
+    await super[Symbol.asyncDispose]();
+    this.#folder[Symbol.dispose]();
+  }
+}

@@ -1,0 +1,64 @@
+/** `exec --job` among real processes. */
+
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { jobKey } from "../../src/jobs/record.ts";
+import { local } from "../../src/witness/local.ts";
+import { temporaryFolder } from "../repository_copy.ts";
+import { Commands, pageOf } from "./commands.ts";
+import { JobStage, UNTIL_ALLOWED } from "./job_stage.ts";
+
+const UNIX = { ignore: Deno.build.os === "windows" };
+
+Deno.test("a job runs once, every member exits with 0, also a later one, and status lists it", UNIX, async () => {
+  await using stage = new JobStage();
+  const script = 'echo "$DEMOCRACY_TOKEN $DEMOCRACY_ATTEMPT ${DEMOCRACY_DUE_AT-unset}"';
+  assertEquals(await stage.codes(stage.job(script), stage.job(script), stage.job(script)), [0, 0, 0], stage.output);
+  const [later, text, json] = [
+    stage.job(script, "--eligible", "false"),
+    stage.start("status", "--witness"),
+    stage.start("status", "--witness", "--json"),
+  ];
+  assertEquals(await stage.codes(later, text, json), [0, 0, 0], stage.output);
+  assertMatch(stage.log.join(), /^\d+ 1 unset$/u);
+  assertMatch(text.stdout, /work .*succeeded/u);
+  const [{ name, last }] = JSON.parse(json.stdout).jobs;
+  assertEquals([name, last.outcome, `${last.token} 1 unset`], ["work", "succeeded", stage.log[0]]);
+});
+
+Deno.test("a schedule survives a failure, is served over HTTP, and finishes its run after SIGTERM", UNIX, async () => {
+  await using stage = new JobStage({ DEMOCRACY_HTTP: "127.0.0.1:0" });
+  const script = `echo "$DEMOCRACY_DUE_AT"; mkdir failed 2>&- && exit 7; ${UNTIL_ALLOWED}; echo finished`;
+  const member = stage.job(script, "--schedule", "* * * * * *", "--catch-up", "all", "--patience", "10m");
+  await stage.until("it fires twice", () => stage.log.length === 2);
+  assertStringIncludes(member.stderr, "exited with 7");
+  const [first, second] = stage.log;
+  assertMatch(first, /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/u);
+  assertEquals(Date.parse(second) - Date.parse(first), 1000);
+  const [{ name, last }] = JSON.parse(await pageOf(member, "/state")).jobs;
+  assertEquals([name, last.outcome, Date.parse(last.at)], ["work", "running", Date.parse(second)]);
+  assertMatch(await pageOf(member, "/metrics"), /^democracy_job.*"work"/mu);
+
+  member.signal("SIGTERM");
+  await stage.until("it waits", () => member.stderr.includes("Waiting up to"));
+  stage.allow();
+  assertEquals(await stage.codes(member), [143], stage.output);
+  assertEquals(stage.log, [first, second, "finished"]);
+  const { stdout } = await stage.run("status", "--witness", "--json");
+  assertEquals(JSON.parse(stdout).jobs[0].last.outcome, "succeeded");
+});
+
+Deno.test("status --witness reports a damaged record of a job", async () => {
+  using folder = temporaryFolder();
+  await using commands = new Commands({ DEMOCRACY_WITNESS_DIRECTORY: folder.cwd });
+  const { witness } = local("billing", { directory: folder.cwd });
+  await witness.swap(jobKey("billing"), undefined, "{", new AbortController().signal);
+  const { code, stderr } = await commands.run("status", "--witness", "local:billing");
+  assertEquals(code, 65, stderr);
+});
+
+Deno.test("without --job, exec serves HTTP too", UNIX, async () => {
+  await using stage = new JobStage();
+  const member = stage.start("exec", "--http", "127.0.0.1:0", "--", "sh", "-c", "echo on; exec sleep 600");
+  await stage.until("it runs", () => member.stdout === "on\n");
+  assert(JSON.parse(await pageOf(member, "/state")).leading);
+});
