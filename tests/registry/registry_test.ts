@@ -37,10 +37,21 @@ interface Stranger extends AsyncDisposable {
   drivers(): string[];
 }
 
+/** A program that declares both kinds of job. */
+const JOBS = `
+  import { runOnce, schedule } from "jsr:${name}/jobs";
+  import { FakeDemocracy } from "jsr:${name}/testing";
+  await using democracy = new FakeDemocracy();
+  await runOnce(democracy, "migration", ({ attempt }) => console.log("attempt", attempt));
+  schedule(democracy, "report", "0 3 * * *", ({ at }) => console.log("hour", at.getUTCHours()));
+  await democracy.advance(86_400_000);
+`;
+
 /** Creates a directory outside this repository with a program and an empty module cache. */
 async function stranger(specifier: string): Promise<Stranger> {
   const folder = await Deno.makeTempDir({ prefix: "democracy_stranger_" });
   await Deno.writeTextFile(`${folder}/main.ts`, program(specifier));
+  await Deno.writeTextFile(`${folder}/jobs.ts`, JOBS);
   return {
     async deno(args, env = {}, program = ["main.ts"]) {
       const child = new Deno.Command(Deno.execPath(), {
@@ -102,6 +113,10 @@ Deno.test("registry: a stranger runs the command line from JSR", async () => {
   assertEquals(exec.code, 7, exec.stderr);
   assertStringIncludes(exec.stdout, "led with 1");
 
+  const store = ["--store", "local:billing", "--witness-directory", "jobs"];
+  const job = await cli("exec", ...alone, ...store, "--job", "once", "--", "printenv", "DEMOCRACY_ATTEMPT");
+  assertEquals([job.code, job.stdout], [0, "1\n"], job.stderr);
+
   assertEquals((await cli("status", "--witness", "local:billing", "--witness-directory", "none")).code, 3);
   assertEquals(outsider.drivers(), [], "no driver should be fetched before it is needed");
   const status = await cli("status", "--witness", "postgres://app@127.0.0.1:1/shop", "--cluster", "billing");
@@ -109,11 +124,14 @@ Deno.test("registry: a stranger runs the command line from JSR", async () => {
   assertEquals(outsider.drivers(), ["pg"]);
 });
 
-Deno.test("registry: the types of the package check where it is imported", async () => {
+Deno.test("registry: the types of the package check where it is imported, and its jobs run", async () => {
   await using registry = await startRegistry();
   await using outsider = await stranger(`jsr:${name}`);
-  const { code, stderr } = await outsider.deno(["check", "--all"], { JSR_URL: registry.url });
+  const env = { JSR_URL: registry.url };
+  const { code, stderr } = await outsider.deno(["check", "--all"], env, ["main.ts", "jobs.ts"]);
   assertEquals(code, 0, stderr);
+  const jobs = await outsider.deno(RUN, env, ["jobs.ts"]);
+  assertEquals(jobs.stdout, "attempt 1\nhour 3\n", jobs.stderr);
 });
 
 Deno.test("registry: the package runs from a plain tree of modules over http, and loads the loop as one module", async () => {

@@ -48,6 +48,25 @@ test("local: needs no driver", async () => {
   }
 });
 
+/** Runs a job on two members, of which one must run the command, and finds it in the store. */
+async function assertRunsOnce(folder, flag, store, ...flags) {
+  const exec = () =>
+    run(folder, "exec", flag, ...store, ...flags, "--job", "once", "--", "printenv", "DEMOCRACY_ATTEMPT");
+  const runs = [await exec(), await exec()];
+  assert.deepEqual(runs.map(({ code, stdout }) => [code, stdout]), [[0, "1\n"], [0, ""]], runs[0].stderr);
+  const { stdout } = await run(folder, "status", "--witness", ...store, "--json");
+  assert.deepEqual(JSON.parse(stdout).jobs.map(({ name, last }) => [name, last.outcome]), [["once", "succeeded"]]);
+}
+
+test("exec --job runs its command once", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "democracy_local_"));
+  try {
+    await assertRunsOnce(".", "--witness", ["local:billing", "--witness-directory", directory]);
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+});
+
 /** Waits until three members are the only set of voters. Before that, a successor has to wait anyway. */
 async function untilSettled(directory) {
   const { witness } = local("billing", { directory });
@@ -96,6 +115,11 @@ for (const [kind, { url, skip = false }] of Object.entries(STORES)) {
   test(`${kind}:// works with either driver`, { skip }, async () => {
     const folders = ["with_pg", "with_postgres"];
     await Promise.all(folders.map((folder) => assertLeads(folder, ["--witness", url, "--cluster", randomUUID()])));
+  });
+
+  test(`${kind}:// is the --store of a job with fixed voters`, { skip }, async () => {
+    const alone = ["--source", "127.0.0.1:0", "--peers", "", "--quarantine", "until-idle"];
+    await assertRunsOnce("with_pg", "--store", [url, "--cluster", randomUUID()], ...alone);
   });
 }
 
