@@ -1,0 +1,12 @@
+// Shifts the wall clock. Node loads it in every thread of a process, through NODE_OPTIONS.
+const { appendFileSync } = require("node:fs");
+const process = require("node:process");
+
+const { name, offset, log } = JSON.parse(process.env.SETTINGS);
+const { now } = Date;
+
+Date.now = () => now() + offset;
+globalThis.Date = new Proxy(Date, {
+  construct: (Real, args, target) => Reflect.construct(Real, args.length === 0 ? [Date.now()] : args, target),
+});
+appendFileSync(log, `${JSON.stringify({ type: "shifted", name })}\n`);
