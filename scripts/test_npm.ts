@@ -49,7 +49,7 @@ const DRIVERS = [["pg", "ioredis"], ["postgres", "redis"]];
 
 /** Tests with bundlers and third-party packages. They take minutes, so they do not run for every change. */
 const LONG = ["bundlers.mjs", "third_party.mjs"];
-const THIRD_PARTY = ["vitest@^4", "croner@^11", "bullmq@^6", "ioredis@^5"];
+const THIRD_PARTY = ["vitest@^4", "bullmq@^6", "ioredis@^5"];
 const BUNDLERS = ["esbuild@^0.28", "rollup@^4", "@rollup/plugin-node-resolve@^16", "vite@^7", "webpack@^5", "bun@1"];
 
 /** Timeouts in ms: per test (Node treats a file as one), and per file for runtimes that report no progress. */

@@ -1,4 +1,4 @@
-// The examples of the documentation that need vitest, croner or BullMQ.
+// The examples of the documentation that need vitest or BullMQ, and the schedule.
 import assert from "node:assert/strict";
 import { execFile, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -11,12 +11,12 @@ import { assertFinishesJob } from "./recipes.mjs";
 import { importExample, until } from "./support.mjs";
 
 const { consume } = await importExample("consume.mjs");
-const { schedule } = await importExample("schedule.mjs");
+const { scheduleReport } = await importExample("schedule.mjs");
 
 const EXAMPLES = join(import.meta.dirname, "examples");
 
 /** Runs a recipe on three members, across a partition: two jobs on each leader, none elsewhere. */
-async function assertJobsFollowTheLead(start, addJob = () => {}) {
+async function assertJobsFollowTheLead(start, addJob) {
   const network = memoryNetwork();
   const members = network.cluster(3);
   let jobs = [];
@@ -54,9 +54,30 @@ it("the vitest example passes", async () => {
   assert.match(stdout, /Tests +1 passed/);
 });
 
-it("croner runs its schedule on the leader only", async () => {
-  await assertJobsFollowTheLead((member, job) => schedule(member, "* * * * * *", job));
-  await assertFinishesJob((fake, job) => schedule(fake, "* * * * * *", job));
+it("the schedule sends each day's report once, also for the days on which no member ran", async () => {
+  const DAY = 86_400_000;
+  const network = memoryNetwork();
+  const witness = network.witness();
+  const days = [];
+  // Long timeouts keep days of virtual time short.
+  const options = { cluster: "billing", witness, interval: 60_000, timeout: 300_000 };
+  const start = (host) => {
+    const member = network.join({ ...options, source: `10.0.0.${host}:7000` });
+    scheduleReport(member, (at) => void days.push(at));
+    return member;
+  };
+  try {
+    const members = [1, 2, 3].map(start);
+    await network.until(() => days.length === 1, { within: 2 * DAY });
+    await Promise.all(members.map((member) => member.close()));
+    await network.advance(2.5 * DAY);
+    [4, 5].forEach(start);
+    await network.advance(DAY);
+    assert.deepEqual(days.map((at) => (at - days[0]) / DAY), [0, 1, 2, 3]);
+    assert.equal(days[0].toLocaleTimeString("de", { timeZone: "Europe/Berlin" }), "03:00:00");
+  } finally {
+    await network.close();
+  }
 });
 
 const skip = spawnSync("redis-server", ["--version"]).status !== 0 &&
