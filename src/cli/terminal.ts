@@ -29,7 +29,8 @@ export function complainOf(error: unknown, about?: string): void {
   if (!(error instanceof Error)) return complain([about, String(error)].filter(Boolean).join(": "));
   if (known.has(error)) return;
   known.add(error);
-  complain([about, error.message].filter(Boolean).join(": "));
+  // The library's warnings already quote their cause.
+  complain(about?.endsWith(error.message) ? about : [about, error.message].filter(Boolean).join(": "));
 }
 
 /** A pending wait for a termination signal. */

@@ -1,6 +1,6 @@
 /** `exec --job` among real processes. */
 
-import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { jobKey } from "../../src/jobs/record.ts";
 import { local } from "../../src/witness/local.ts";
 import { temporaryFolder } from "../repository_copy.ts";
@@ -30,7 +30,7 @@ Deno.test("a schedule survives a failure, is served over HTTP, and finishes its 
   const script = `echo "$DEMOCRACY_DUE_AT"; mkdir failed 2>&- && exit 7; ${UNTIL_ALLOWED}; echo finished`;
   const member = stage.job(script, "--schedule", "* * * * * *", "--catch-up", "all", "--patience", "10m");
   await stage.until("it fires twice", () => stage.log.length === 2);
-  assertStringIncludes(member.stderr, "exited with 7");
+  assertEquals(member.stderr.match(/exited with 7/gu)?.length, 1, member.stderr);
   const [first, second] = stage.log;
   assertMatch(first, /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/u);
   assertEquals(Date.parse(second) - Date.parse(first), 1000);
