@@ -14,7 +14,6 @@ import type { ViewHandle } from "../ipc/view_handle.ts";
 import type { LeadWork, WhileLeadingOptions } from "../host/work/work.ts";
 import { hostJobs } from "../host/job_host.ts";
 import { LocalMember } from "../host/local_member.ts";
-import { platformOf } from "../host/platform.ts";
 import { NamedElection } from "./named_election.ts";
 import {
   checkElectionName,
@@ -66,7 +65,7 @@ export class Democracy extends TypedEvents implements Election {
     super();
     this.#member = new LocalMember(options, { target: this, hears: (name) => this.hears(name) });
     this.ready = this.#member.ready;
-    hostJobs(this, this.#member, options.witness, platformOf(options));
+    hostJobs(this, this.#member, options);
   }
 
   /** This member's id. */

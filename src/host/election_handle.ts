@@ -12,7 +12,7 @@ import { emit, type LifecycleEvents } from "./events/events.ts";
 import { type Minter, Minting } from "./minting.ts";
 import type { Requests } from "./requests.ts";
 import type { Self } from "./roster.ts";
-import { RunningWork } from "./work/running_work.ts";
+import { type Respite, RunningWork } from "./work/running_work.ts";
 import type { ViewHandle } from "../ipc/view_handle.ts";
 import { Work } from "./work/work.ts";
 
@@ -66,8 +66,8 @@ export interface HandleOptions {
   readonly patience: number;
   /** A shard counts as owned until its work has ended. Any other lead is hidden as soon as its work is aborted. */
   readonly isShard?: boolean;
-  /** Set for a job, whose running work is never rebalanced: how long it may go on in a hand-over before its abort, in ms. */
-  readonly respite?: number;
+  /** Set for a job, whose running work is never rebalanced. Its `abort` is called when it is over. */
+  readonly respite?: Respite;
 }
 
 /** A member's handle in one election. */
@@ -82,7 +82,7 @@ export class ElectionHandle {
   readonly #owner: HandleOwner;
   readonly #target: EventTarget;
   readonly #isShard: boolean;
-  readonly #respite: number | undefined;
+  readonly #respite: Respite | undefined;
   readonly #minting: Minting | undefined;
   /** The leadership for which `elected` has been emitted but `resigned` has not. */
   #office: LifecycleEvents["elected"] | undefined;
@@ -92,6 +92,7 @@ export class ElectionHandle {
   #resignation: Resignation | undefined;
   #hasQuit = false;
   #isIdle = false;
+  #isHindered = false;
   #isLastResort = false;
 
   /** Events are dispatched on `target`. */
@@ -189,7 +190,7 @@ export class ElectionHandle {
 
   /** Handles the loop's request to move the lead to member `to`, or to any member. */
   relocate(to: string | undefined): void {
-    if (to !== undefined && (this.#handOvers > 0 || (this.#respite !== undefined && this.work.isRunning))) return;
+    if (to !== undefined && (this.#handOvers > 0 || (this.#respite !== undefined && this.work.isLive))) return;
     // If the successor is gone, the lead stays, and the loop asks again when there is another.
     this.giveAway(to === undefined ? {} : { reason: "outweighed", to }).catch(() => {});
   }
@@ -224,7 +225,8 @@ export class ElectionHandle {
       if (!this.#isShard) this.view.silence(true);
       this.work.end(reason);
     };
-    const finished = this.#respite ? this.running.ended({ ms: this.#respite, abort }) : undefined;
+    const respite = this.#respite;
+    const finished = respite && this.running.ended({ ms: respite.ms, abort: () => (abort(), respite.abort()) });
     if (finished !== undefined) return finished.then(abort);
     abort();
     const ended = this.running.ended();
@@ -246,8 +248,14 @@ export class ElectionHandle {
     return requests.open((request) => post({ type: "resign", request, ...resignation, ...this.#scope }));
   }
 
+  /** Sets whether something keeps this member from using the lead, so that any other should have it. */
+  setHindered(isHindered: boolean): void {
+    this.#isHindered = isHindered;
+    this.#reviewLastResort();
+  }
+
   #reviewLastResort(): void {
-    const isLastResort = this.#isIdle || this.#minting?.failure !== undefined;
+    const isLastResort = this.#isIdle || this.#isHindered || this.#minting?.failure !== undefined;
     if (isLastResort === this.#isLastResort || this.#hasQuit) return;
     this.#isLastResort = isLastResort;
     this.#owner.post({ type: "last-resort", isLastResort, ...this.#scope });

@@ -5,11 +5,13 @@
  */
 
 import type { Clock } from "../base/clock.ts";
+import type { Options } from "../options/options.ts";
 import type { Settings } from "../options/settings.ts";
 import type { LocalMember } from "./local_member.ts";
 import type { NamedHandle } from "./named_handles.ts";
-import type { Platform } from "./platform.ts";
+import { platformOf } from "./platform.ts";
 import type { Witness } from "./witness.ts";
+import type { Respite } from "./work/running_work.ts";
 
 /** What jobs need of their member. */
 export interface JobHost {
@@ -22,10 +24,10 @@ export interface JobHost {
   /** Whatever the jobs keep for this member, by name. */
   readonly jobs: Map<string, unknown>;
   isLeaving(): boolean;
-  /** Whether the voters run beyond this member's reach, so that it can win no election. */
-  isCutOff(): boolean;
-  /** Stands in an election whose work may finish for `patience` ms before a hand-over aborts it. */
-  enter(election: string, patience: number, target: EventTarget): NamedHandle;
+  /** Whether it may lead and needs no minted token, but can win no election because the voters are beyond its reach. */
+  mayBypass(): boolean;
+  /** Stands in an election whose work gets a respite before a hand-over aborts it. */
+  enter(election: string, respite: Respite, target: EventTarget): NamedHandle;
   /** Called before each wait for a lead. */
   readonly onWait: ((election: string) => void) | undefined;
   warn(message: string, error?: unknown): void;
@@ -35,16 +37,18 @@ export interface JobHost {
 const JOB_HOST = Symbol.for("@polis/democracy/job-host");
 
 /** Makes `member` the host of the jobs that are given `democracy`. */
-export function hostJobs(democracy: object, member: LocalMember, witness?: Witness, platform?: Platform): void {
+export function hostJobs(democracy: object, member: LocalMember, options: Pick<Options, "witness" | "fencing">): void {
+  const [{ witness, fencing }, platform] = [options, platformOf(options)];
   const { settings, waits, over, host, named } = member;
   const { clock = host.clock, store = witness?.jobs ?? witness, onWait } = platform?.jobs ?? {};
   const value: JobHost = {
     ...{ settings, clock, store, over, onWait, jobs: new Map() },
     isLeaving: () => member.isLeaving(),
-    isCutOff: () => member.quorum().witness?.waitsFor === "unreachable",
-    enter(election, patience, target): NamedHandle {
+    mayBypass: () =>
+      fencing === undefined && member.roster.self.eligible && member.quorum().witness?.waitsFor === "unreachable",
+    enter(election, { ms, abort }, target): NamedHandle {
       // A fake's hand-overs take real time.
-      const respite = platform?.jobs === undefined ? patience : Math.min(patience, waits.patience);
+      const respite = { ms: platform?.jobs === undefined ? ms : Math.min(ms, waits.patience), abort };
       member.checkMayEnter([election]);
       return named.enter(election, { byWeight: false, rebalances: true, ...waits, respite }, target);
     },

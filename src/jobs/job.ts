@@ -5,6 +5,7 @@
  */
 
 import { onAbort } from "../base/abort.ts";
+import { describe } from "../base/errors.ts";
 import type { JobHost } from "../host/job_host.ts";
 import type { NamedHandle } from "../host/named_handles.ts";
 import type { JobTerms } from "./options.ts";
@@ -23,6 +24,9 @@ export class Job {
   readonly #patience: number;
   readonly #ended = new AbortController();
   readonly #callOff: () => void;
+  /** Whatever keeps this member from running the job. It then leads only while no other member can. */
+  readonly #hindrances = new Set<object>();
+  readonly #overdue = new Set<() => void>();
   #named: NamedHandle | undefined;
   /** Aborts at the next election of this member, or the next call of `wake`. */
   #news = new AbortController();
@@ -30,7 +34,7 @@ export class Job {
   constructor({ host, name, store, patience }: JobTerms) {
     this.host = host;
     this.name = name;
-    this.store = new JobStore(host, store, name);
+    this.store = new JobStore(host, store, name, (isAway) => this.#hinder(this.store, isAway));
     this.#patience = patience;
     this.#callOff = onAbort(host.over, () => this.#ended.abort(host.over.reason));
   }
@@ -51,7 +55,42 @@ export class Job {
     this.signal.throwIfAborted();
     const target = new EventTarget();
     target.addEventListener("elected", () => this.wake());
-    return this.#named = this.host.enter(JOB_PREFIX + this.name, this.#patience, target);
+    const respite = { ms: this.#patience, abort: () => this.#overdue.forEach((abort) => abort()) };
+    return this.#named = this.host.enter(JOB_PREFIX + this.name, respite, target);
+  }
+
+  /** Calls `abort` when a hand-over has run out of patience. Returns a function that calls that off. */
+  onOverdue(abort: () => void): () => void {
+    this.#overdue.add(abort);
+    return () => void this.#overdue.delete(abort);
+  }
+
+  /** Calls the application's work. If it outlives its signal, this member cannot begin the next run. */
+  async watch(signal: AbortSignal, work: () => unknown): Promise<void> {
+    const { clock, over, warn, settings: { timeout } } = this.host;
+    const callOffs: (() => void)[] = [];
+    const onStuck = (): void => {
+      if (this.isEnding()) return;
+      warn(
+        `The job ${describe(this.name)} is still running after its signal aborted, and may overlap with its next run`,
+      );
+      this.#hinder(signal, true);
+    };
+    callOffs.push(onAbort(signal, () => {
+      const cancel = clock.after(timeout, onStuck);
+      callOffs.push(cancel, onAbort(over, cancel));
+    }));
+    try {
+      await work();
+    } finally {
+      for (const callOff of callOffs) callOff();
+      this.#hinder(signal, false);
+    }
+  }
+
+  #hinder(cause: object, isHindered: boolean): void {
+    this.#hindrances[isHindered ? "add" : "delete"](cause);
+    this.#named?.handle.setHindered(this.#hindrances.size > 0);
   }
 
   /**

@@ -1,5 +1,5 @@
 /**
- * Waits on a member's clock, which may be virtual.
+ * Waits that a signal ends. A member's clock may be virtual.
  *
  * @module
  */
@@ -16,5 +16,14 @@ export function pause(clock: Clock, ms: number, ...signals: readonly AbortSignal
       resolve();
     };
     const callOffs = [clock.after(ms, end), ...signals.map((signal) => onAbort(signal, end))];
+  });
+}
+
+/** Follows a promise, but rejects with the signal's reason as soon as that aborts. */
+export function unlessAborted<Result>(promise: Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
+  if (signal === undefined) return promise;
+  return new Promise((resolve, reject) => {
+    const callOff = onAbort(signal, () => reject(signal.reason));
+    promise.then(resolve, reject).finally(callOff);
   });
 }

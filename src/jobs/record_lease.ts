@@ -24,6 +24,7 @@ export function isLeased({ host: { clock } }: Job, { record, seenAt }: Version):
 /** Calls `act` with a tenure that begins with its claim. Like a lease from votes, it counts from the sending. */
 export async function withRecordLease<Result>(
   job: Job,
+  cancel: AbortSignal | undefined,
   act: (tenure: Tenure) => Promise<Result>,
 ): Promise<Result | undefined> {
   const { store, host: { clock, over, settings: { drift } } } = job;
@@ -54,7 +55,10 @@ export async function withRecordLease<Result>(
     const renewed = renew(claim, ended.signal);
     return () => (ended.abort(), renewed);
   };
-  const callOff = onAbort(job.signal, () => lost.abort(job.signal.reason));
+  const callOffs = [
+    ...[over, ...cancel ? [cancel] : []].map((signal) => onAbort(signal, () => lost.abort(signal.reason))),
+    job.onOverdue(() => lost.abort(new Error("The job's patience has run out"))),
+  ];
   void watch();
   try {
     const token = Math.max(clock.wall(), (store.known?.record?.last?.token ?? 0) + 1);
@@ -63,7 +67,7 @@ export async function withRecordLease<Result>(
   } catch (error) {
     if (!lost.signal.aborted) throw error;
   } finally {
-    callOff();
+    for (const callOff of callOffs) callOff();
     done.abort();
   }
 }

@@ -39,7 +39,7 @@ export async function run(
     ...{ at, startedAt: clock.wall(), duration: null, runner: settings.id, attempt, token },
     ...{ outcome: "running", error: null },
   };
-  const claim = await store.replace(base, { plan, last: begun, failures, lease }, signal);
+  const claim = await store.propose(base, { plan, last: begun, failures, lease }, signal);
   if (claim === undefined) return undefined;
   const release = tenure.hold?.(claim);
   const startedAt = clock.now();
@@ -48,7 +48,7 @@ export async function run(
   const isLost = (): boolean => signal.aborted || remaining() <= 0;
   try {
     if (isLost()) ended = lossOf(begun);
-    else await task.work({ token, signal, attempt, remaining });
+    else await job.watch(signal, () => task.work({ token, signal, attempt, remaining }));
     if (signal.aborted) ended = lossOf(begun);
   } catch (error) {
     ended = isLost() ? lossOf(begun) : { outcome: "failed", error: recordedError(error) };

@@ -9,12 +9,15 @@ import { onAbort } from "../base/abort.ts";
 import { describe, JobError } from "../base/errors.ts";
 import { Job } from "./job.ts";
 import { invalid, type JobOptions, readJob } from "./options.ts";
-import { pause } from "./pause.ts";
+import { pause, unlessAborted } from "./pause.ts";
 import { isLeased, withRecordLease } from "./record_lease.ts";
 import { JOB_ATTEMPTS, run, withoutRun } from "./run.ts";
 import { declaredBy, statusFrom } from "./status.ts";
 import type { Version } from "./store.ts";
 import type { JobContext, Tenure } from "./tenure.ts";
+
+/** A wait that is worth a warning, in ms. */
+const LONG_WAIT = 60_000;
 
 /** Options for {@linkcode runOnce}. */
 export interface RunOnceOptions extends JobOptions {
@@ -54,20 +57,19 @@ export function runOnce(
   if (signal !== undefined && typeof signal?.aborted !== "boolean") throw invalid("signal", "an AbortSignal", signal);
   const declared = declaredBy(terms.host);
   const earlier = declared.get(name);
-  if (earlier?.isActive()) return earlier.result ?? raise(invalid("name", "one that no schedule has", name));
+  if (earlier?.isActive()) {
+    if (earlier.result === undefined) throw invalid("name", "one that no schedule has", name);
+    return unlessAborted(earlier.result, signal);
+  }
   const job = new Job(terms);
   const callOff = signal && onAbort(signal, () => void job.stop(signal.reason));
-  const result = new Once(job, work, signal).untilSettled().finally(() => {
+  const result = unlessAborted(new Once(job, work, signal).untilSettled(), signal).finally(() => {
     callOff?.();
     void job.stop(undefined);
   });
   const status = (): ReturnType<typeof statusFrom> => statusFrom(name, job.store.known?.record);
   declared.set(name, { result, status, isActive: () => !job.signal.aborted });
   return result;
-}
-
-function raise(error: Error): never {
-  throw error;
 }
 
 class Once {
@@ -77,6 +79,7 @@ class Once {
   /** The text of a failure from before this call, which does not count against it. */
   #earlier: string | undefined;
   #cause: unknown;
+  #hasWarned = false;
   /** Whether it waits for the lead, or makes an attempt under it. */
   #isStanding = false;
   #failure: { readonly error: unknown } | undefined;
@@ -95,13 +98,28 @@ class Once {
     while (!this.#hasSucceeded(version)) {
       const sleep = job.alarm();
       if (!job.isEnding() && !this.#isStanding) void this.#lead();
-      if (job.host.isCutOff() && !job.isEnding() && this.#mayLease(version)) await this.#lease(version);
+      if (job.host.mayBypass() && !job.isEnding() && this.#mayLease(version)) await this.#lease(version);
+      this.#reviewWait(version);
       await sleep(timeout);
       // A runner that closes knows the outcome, but can no longer read.
       if (this.#hasSucceeded(store.known!)) return;
       if (this.#failure !== undefined) throw this.#failure.error;
       version = await store.read(job.signal);
     }
+  }
+
+  /** Warns once if the record has stood for long, and no member is known to lead the job. */
+  #reviewWait({ seenAt }: Version): void {
+    const job = this.#job;
+    const { name, host: { clock, warn } } = job;
+    if (this.#hasWarned || job.isEnding() || clock.now() - seenAt < LONG_WAIT || job.enter().handle.leader()) return;
+    this.#hasWarned = true;
+    warn(
+      `The job ${describe(name)} has waited for ${
+        LONG_WAIT / 1000
+      } s, and this member knows of none that runs it. It ` +
+        "needs an eligible member that reaches the voters. If none can, stop the instances of the former release",
+    );
   }
 
   /** Throws if the job cannot succeed. */
@@ -140,7 +158,7 @@ class Once {
 
   async #lease(base: Version): Promise<void> {
     const job = this.#job;
-    const outcome = await withRecordLease(job, (tenure) => this.#attempt(tenure, base));
+    const outcome = await withRecordLease(job, this.#cancel, (tenure) => this.#attempt(tenure, base));
     if (outcome === "succeeded") job.wake();
     else await pause(job.host.clock, job.host.settings.timeout, job.signal);
   }
@@ -152,8 +170,8 @@ class Once {
     if (isLeased(job, base)) return undefined;
     const before = base.text === this.#earlier ? 0 : base.record?.last?.attempt ?? 0;
     if (before >= JOB_ATTEMPTS) {
-      if (tenure.remaining() > 0) await job.store.replace(base, withoutRun(base.record!), tenure.signal);
-      return "lost";
+      if (tenure.remaining() <= 0) return undefined;
+      return await job.store.propose(base, withoutRun(base.record!), tenure.signal) && "lost";
     }
     const attempt = before + 1;
     const onError = (error: unknown): void => {

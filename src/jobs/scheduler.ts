@@ -96,10 +96,13 @@ export class Scheduler {
         work: (context) => work({ ...context, at: at() }),
         onError: (error) => onError(error, at()),
       };
-      return await run(job, tenure, base, task) === undefined ? job.host.settings.timeout : 0;
+      if (await run(job, tenure, base, task) === undefined) return job.host.settings.timeout;
+      this.#warning = undefined;
+      return 0;
     }
     if (record === undefined || record !== base.record || !firings.isOf(record.plan!)) {
-      await job.store.replace(base, { last: null, failures: 0, ...record, plan }, tenure.signal);
+      const stored = await job.store.propose(base, { last: null, failures: 0, ...record, plan }, tenure.signal);
+      if (stored === undefined) return job.host.settings.timeout;
     }
     if (since - now > MISSED_AFTER) {
       this.#warn(

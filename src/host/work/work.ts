@@ -101,6 +101,11 @@ export class Work {
     return this.#tasks.size > 0;
   }
 
+  /** Whether any such work has not been aborted. */
+  get isLive(): boolean {
+    return this.#tasks.isLive;
+  }
+
   /** Waits for leadership and runs `work` once. If it throws, resigns before rejecting. */
   async lead<Result>(work: LeadWork<Result>, { signal }: { readonly signal?: AbortSignal } = {}): Promise<Result> {
     checkWork("Cannot lead", work);
