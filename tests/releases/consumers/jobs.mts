@@ -20,14 +20,15 @@ import {
   type ScheduleOptions,
 } from "@polis/democracy/jobs";
 import { kubernetes, kubernetesStore, type KubernetesStoreOptions } from "@polis/democracy/kubernetes";
-import { FakeDemocracy, memoryNetwork } from "@polis/democracy/testing";
+import { FakeDemocracy } from "@polis/democracy/testing";
 
 const texts = new Map<string, string>();
 const jobs: Witness = {
   read: (key) => Promise.resolve(texts.get(key)),
   swap: (key, expected, next) => Promise.resolve(texts.get(key) === expected && Boolean(texts.set(key, next))),
 };
-const store: Witness = { ...memoryNetwork().witness(), jobs };
+const away = (): Promise<never> => Promise.reject(new Error("away"));
+const store: Witness = { read: away, swap: away, jobs };
 const shared: JobOptions = { store, patience: 10_000 };
 const democracy = new FakeDemocracy({ logger: { debug() {}, info() {}, warn() {}, error() {} } });
 
