@@ -80,10 +80,10 @@ const exec = (script: string, ...flags: string[]) =>
   main(["exec", ...alone, "--store", ...place, ...flags, "--", "sh", "-c", script, `${directory}/log`]);
 const watched = ["--http", "127.0.0.1:0", "--http-hosts", "app.example", "--ui"];
 for (const _ of [1, 2]) assert.equal(await exec('echo "$DEMOCRACY_ATTEMPT" >> "$0"', "--job", "once", ...watched), 0);
-assert.equal(await exec("exit 7", "--job", "broken"), 70);
 const cron = ["--schedule", "* * * * * *", "--timezone", "Europe/Rome", "--catch-up", "none", "--rerun", "false"];
 const stops = `echo "$DEMOCRACY_DUE_AT" >> "$0"; kill ${process.pid}`;
 assert.equal(await exec(stops, "--job", "tick", ...cron, "--patience", "1m"), 143);
+assert.equal(await exec("true", "--job", "tick"), 70);
 assert.match(readFileSync(`${directory}/log`, "utf8"), /^1\n[\d-]+T[\d:]+Z\n/u);
 assert.equal(await main(["status", "--witness", ...place]), 0);
 rmSync(directory, { recursive: true });
