@@ -42,6 +42,12 @@ interface Shown {
   readonly outgoing: readonly ShownVoter[];
 }
 
+/** The recorded jobs, or the exit code if they cannot be read. */
+interface Listing {
+  readonly jobs?: readonly JobStatus[];
+  readonly failure?: number;
+}
+
 /** Reads and prints the record; resolves with the exit code. */
 export async function recordStatus(given: Values, environment: Environment): Promise<number> {
   // `local:NAME` names the cluster, so `election` can only be the named election of an `exec`.
@@ -52,13 +58,13 @@ export async function recordStatus(given: Values, environment: Environment): Pro
   const reader = readerOf(store === undefined ? witness : { ...witness, read: store.peek });
   const { signal } = new AbortController();
   let text: string | undefined;
-  let jobs: JobStatus[];
+  let listing: Listing;
   try {
     text = await reader.read(cluster, signal);
-    jobs = await readJobs(reader, cluster, signal);
+    listing = await listJobs(reader, cluster, signal);
   } catch (error) {
-    complain(error instanceof JobError ? error.message : `Cannot read the witness: ${Object(error).message}`);
-    return error instanceof JobError ? UNREADABLE : UNAVAILABLE;
+    complain(`Cannot read the witness: ${Object(error).message}`);
+    return UNAVAILABLE;
   } finally {
     await store?.close();
   }
@@ -69,10 +75,21 @@ export async function recordStatus(given: Values, environment: Environment): Pro
     complain(Object(error).message);
     return UNREADABLE;
   }
-  const hasOnlyJobs = shown.version === null && jobs.length > 0;
-  if (values.json === true) say(JSON.stringify({ ...shown, jobs: jobs.map(sidecarJobOf) }));
-  else say(...hasOnlyJobs ? [] : linesOf(shown), ...jobLines(jobs, Date.now()));
-  return shown.voters.length === 0 && !hasOnlyJobs ? VOTERLESS : 0;
+  const { jobs, failure } = listing;
+  const hasOnlyJobs = shown.version === null && Boolean(jobs?.length);
+  if (values.json === true) say(JSON.stringify({ ...shown, jobs: jobs?.map(sidecarJobOf) ?? null }));
+  else say(...hasOnlyJobs ? [] : linesOf(shown), ...jobLines(jobs ?? [], Date.now()));
+  return failure ?? (shown.voters.length === 0 && !hasOnlyJobs ? VOTERLESS : 0);
+}
+
+/** Never rejects, so that the voters are shown even if the jobs cannot be. */
+async function listJobs(reader: Witness, cluster: string, signal: AbortSignal): Promise<Listing> {
+  try {
+    return { jobs: await readJobs(reader, cluster, signal) };
+  } catch (error) {
+    complain(error instanceof JobError ? error.message : `Cannot read the jobs: ${Object(error).message}`);
+    return { failure: error instanceof JobError ? UNREADABLE : UNAVAILABLE };
+  }
 }
 
 /** Returns the witness with a time limit on each read. */

@@ -47,13 +47,14 @@ Deno.test("a schedule survives a failure, is served over HTTP, and finishes its 
   assertEquals(JSON.parse(stdout).jobs[0].last.outcome, "succeeded");
 });
 
-Deno.test("status --witness reports a damaged record of a job", async () => {
+Deno.test("status --witness shows the voters even if the list of jobs is damaged", async () => {
   using folder = temporaryFolder();
   await using commands = new Commands({ DEMOCRACY_WITNESS_DIRECTORY: folder.cwd });
   const { witness } = local("billing", { directory: folder.cwd });
   await witness.swap(jobKey("billing"), undefined, "{", new AbortController().signal);
-  const { code, stderr } = await commands.run("status", "--witness", "local:billing");
-  assertEquals(code, 65, stderr);
+  const { code, stdout, stderr } = await commands.run("status", "--witness", "local:billing", "--json");
+  const { voters, jobs } = JSON.parse(stdout);
+  assertEquals([code, voters, jobs], [65, [], null], stderr);
 });
 
 Deno.test("without --job, exec serves HTTP too", UNIX, async () => {

@@ -4,9 +4,11 @@ import process from "node:process";
 import { sleep } from "../../scripts/harness/waiting.ts";
 import { Democracy } from "../../src/api/democracy.ts";
 import { run } from "../../src/cli/program.ts";
-import { LeaseWitness } from "../../src/kubernetes/record_lease.ts";
+import { LeaseStore } from "../../src/kubernetes/lease_store.ts";
+import { LeaseWitness } from "../../src/kubernetes/lease_witness.ts";
 
 let text: string | undefined;
+LeaseStore.prototype.read = () => Promise.resolve(undefined);
 LeaseWitness.prototype.read = () => Promise.resolve(text);
 LeaseWitness.prototype.swap = async (_, expected, next) => {
   await sleep(50);
