@@ -8,7 +8,7 @@ import { describe } from "../base/errors.ts";
 import type { Job } from "./job.ts";
 import { type JobRecord, type Plan, recordedError, type RunInfo } from "./record.ts";
 import type { Version } from "./store.ts";
-import type { JobContext, Tenure } from "./tenure.ts";
+import { type JobContext, StoppedRun, type Tenure } from "./tenure.ts";
 
 /** How often one firing, or one `runOnce`, is begun. */
 export const JOB_ATTEMPTS = 3;
@@ -51,7 +51,9 @@ export async function run(
     else await job.watch(signal, () => task.work({ token, signal, attempt, remaining }));
     if (signal.aborted) ended = lossOf(begun);
   } catch (error) {
-    ended = isLost() ? lossOf(begun) : { outcome: "failed", error: recordedError(error) };
+    ended = isLost() || error instanceof StoppedRun
+      ? lossOf(begun)
+      : { outcome: "failed", error: recordedError(error) };
     if (ended.outcome === "failed") task.onError(error);
   }
   const record: JobRecord = {
@@ -60,7 +62,15 @@ export async function run(
     failures: ended.outcome === "succeeded" ? 0 : failures + 1,
   };
   // The outcome needs no lease. The swap fails if another member has taken over.
-  await store.replace(await release?.() ?? claim, record, over);
+  const stored = await store.replace(await release?.() ?? claim, record, over);
+  if (stored === undefined && ended.outcome === "succeeded") {
+    job.host.warn(
+      `The job ${
+        describe(job.name)
+      } has finished here, but this member had lost its lease, so the run counts as lost. ` +
+        'Work that blocks the main thread for "stallTimeout", as execSync can, loses it',
+    );
+  }
   return ended.outcome;
 }
 

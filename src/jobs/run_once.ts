@@ -6,7 +6,7 @@
 
 import type { Democracy } from "../api/democracy.ts";
 import { onAbort } from "../base/abort.ts";
-import { describe, JobError } from "../base/errors.ts";
+import { ClosedError, describe, JobError } from "../base/errors.ts";
 import { Job } from "./job.ts";
 import { invalid, type JobOptions, readJob } from "./options.ts";
 import { pause, unlessAborted } from "./pause.ts";
@@ -63,7 +63,13 @@ export function runOnce(
   }
   const job = new Job(terms);
   const callOff = signal && onAbort(signal, () => void job.stop(signal.reason));
-  const result = unlessAborted(new Once(job, work, signal).untilSettled(), signal).finally(() => {
+  const explain = (cause: unknown): never => {
+    if (cause !== terms.host.over.reason || Object(cause).code !== "closed") throw cause;
+    throw new ClosedError(`Cannot wait for the job ${describe(name)}: its member was closed, as by a signal`, {
+      cause,
+    });
+  };
+  const result = unlessAborted(new Once(job, work, signal).untilSettled(), signal).catch(explain).finally(() => {
     callOff?.();
     void job.stop(undefined);
   });

@@ -67,14 +67,13 @@ export interface Schedule {
  * Runs each firing of a cron pattern on one member, and one after the other. A firing runs again only if its runner dies
  * or loses its lease before the outcome is recorded.
  *
- * @param democracy The member. The schedule ends when it closes.
+ * @param democracy The member. The schedule ends when it closes, and does nothing if it has.
  * @param name Stands for this job, at most 60 bytes.
  * @param pattern A cron pattern of five fields, or six with seconds first, as croner reads it.
  * @param work The work. If it throws, that is reported and the schedule goes on.
  * @param options The time zone, what to make up, and where the record is kept.
  * @returns The schedule.
  * @throws {TypeError | RangeError} If an argument is invalid, there is no store, or this member has a job with the name.
- * @throws {ClosedError} If the member is closed.
  *
  * @example
  * ```ts
@@ -105,7 +104,8 @@ export function schedule(
   const declared = declaredBy(host);
   if (declared.get(name)?.isActive()) throw invalid("name", "one that no other job of this member has", name);
   const job = new Job(terms);
-  job.enter();
+  // A signal may have closed the member during the runOnce before this call.
+  if (!host.isLeaving() || (host.over.aborted && host.over.reason.code !== "closed")) job.enter();
   const report = (error: unknown, at: Date): void =>
     void new Promise((resolve) => resolve(onError(error, at))).catch((failure) => warn(failure, at));
   const scheduler = new Scheduler(job, { firings, catchUp, rerun, work, onError: report });

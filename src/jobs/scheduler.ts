@@ -17,7 +17,7 @@ import type { Version } from "./store.ts";
 import type { JobContext, Tenure } from "./tenure.ts";
 
 /** The shortest and the longest time between two looks at the record, in ms. The wall clock may be set meanwhile. */
-const RECORD_LOOK = { soonest: 5000, latest: 600_000 } as const;
+const RECORD_LOOK = { soonest: 5000, latest: 600_000, overdue: 55_000 } as const;
 /** How often the missed firings are counted while they are made up, in ms. */
 const RECOUNT = 60_000;
 
@@ -75,7 +75,8 @@ export class Scheduler {
     const { store, signal, host: { clock } } = this.#job;
     const { record } = await store.read(signal);
     const untilNext = this.#terms.firings.after(this.#sinceIn(record)) - clock.wall();
-    return record?.last?.outcome === "running" ? RECORD_LOOK.soonest : Math.max(0, untilNext) + RECORD_LOOK.soonest;
+    if (record?.last?.outcome === "running") return RECORD_LOOK.soonest;
+    return RECORD_LOOK.soonest + (untilNext >= 0 ? untilNext : Math.min(-untilNext / 10, RECORD_LOOK.overdue));
   }
 
   /** Does the next thing that is due, and returns the ms until there may be another. */

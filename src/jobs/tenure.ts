@@ -30,3 +30,6 @@ export interface Tenure extends Omit<JobContext, "attempt"> {
   /** Called with the claim. Returns a function that gives the latest version once the work has ended. */
   hold?(claim: Version): () => Promise<Version>;
 }
+
+/** Thrown by work that was stopped from outside before its signal aborted. The run counts as lost, not as failed. */
+export class StoppedRun extends Error {}

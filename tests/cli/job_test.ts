@@ -63,3 +63,9 @@ Deno.test("without --job, exec serves HTTP too", UNIX, async () => {
   await stage.until("it runs", () => member.stdout === "on\n");
   assert(JSON.parse(await pageOf(member, "/state")).leading);
 });
+
+Deno.test("a service gets the default election from a job's member in its cluster", UNIX, async () => {
+  await using stage = new JobStage();
+  await stage.runnerAmong([stage.job(UNTIL_ALLOWED)]);
+  assertEquals(await stage.codes(stage.start("exec", "--", "true")), [0], stage.output);
+});

@@ -1,4 +1,5 @@
 import { assertEquals, assertRejects } from "@std/assert";
+import { ClosedError } from "../../mod.ts";
 import { JobError, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 
@@ -40,4 +41,11 @@ Deno.test("a fake that loses a job's lead aborts the run, and makes the next att
   await fake.lose({ election: "job:slow" });
   await done;
   assertEquals(attempts, [1, 2]);
+});
+
+Deno.test("after a close, runOnce names its job and a schedule does nothing", async () => {
+  const fake = new FakeDemocracy();
+  await fake.close();
+  await assertRejects(() => runOnce(fake, "late", () => {}), ClosedError, '"late"');
+  assertEquals(schedule(fake, "report", "* * * * *", () => {}).next(), null);
 });

@@ -2,6 +2,7 @@
 
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import { jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
+import { StoppedRun } from "../../src/jobs/tenure.ts";
 import { cluster, EVERY_MINUTE, logged, SECOND, watched } from "./scene.ts";
 
 /** The jobs' store as one member reaches it. `fault(call)` may return what to answer instead. */
@@ -113,4 +114,26 @@ Deno.test("under a lease in the record, patience and each caller's signal work a
   await scene.close([member]);
   assertEquals([calls[1].state.message, runs[0].to - runs[0].from], ["enough", 3 * SECOND]);
   assert((await scene.jobs.read("billing/jobs/a")).includes('"outcome":"lost"'));
+});
+
+Deno.test("a firing that its work reports as stopped is run again", async () => {
+  await using scene = await cluster(1);
+  const attempts = [];
+  const work = ({ attempt }) => attempts.push(attempt) === 1 && Promise.reject(new StoppedRun());
+  schedule(scene.leader(), "report", EVERY_MINUTE, work);
+  await scene.run(70 * SECOND);
+  assertEquals([attempts, scene.warnings], [[1, 2], []]);
+});
+
+Deno.test("a success that another member has overtaken is not recorded, and causes a warning", async () => {
+  await using scene = await cluster(1);
+  const key = "billing/jobs/migration";
+  const overtake = async () => {
+    const text = await scene.jobs.read(key);
+    await scene.jobs.swap(key, text, text.replace('"attempt":1', '"attempt":3'));
+  };
+  const call = watched(runOnce(scene.leader(), "migration", overtake));
+  await scene.until(() => call.state !== "pending");
+  assertMatch(scene.warnings.join(), /has finished here, but .* "stallTimeout"/);
+  assertMatch(call.state.message, /failed 3 times/);
 });

@@ -54,6 +54,8 @@ export function planOf({ job, schedule, timezone, catchUp, rerun, patience }: Va
 export async function executeJob(execution: JobExecution): Promise<number> {
   const command = new JobCommand(execution);
   const stopped = closeOnSignal(execution, command);
+  // A loop that has ended makes this member a last resort, so that a service in its cluster gets the default election.
+  execution.democracy.whileLeading(() => {}, { signal: AbortSignal.abort() }).catch(() => {});
   try {
     const { pattern } = execution.plan;
     if (pattern !== undefined) return await Promise.race([stopped.code, runOnSchedule(execution, pattern, command)]);

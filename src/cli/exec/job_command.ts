@@ -6,7 +6,7 @@
 
 import process from "node:process";
 import { sleep } from "../../base/sleep.ts";
-import type { JobContext } from "../../jobs/tenure.ts";
+import { type JobContext, StoppedRun } from "../../jobs/tenure.ts";
 import { withoutPasswords } from "../passwords.ts";
 import type { Execution } from "./execute.ts";
 import { GuardedCommand, type Outcome } from "./guarded_command.ts";
@@ -48,7 +48,7 @@ export class JobCommand {
       if (!isCalledOff) tell(`Running ${run} with token ${token}: ${command.map(withoutPasswords).join(" ")}`);
       const outcome: Outcome = isCalledOff ? { kind: "lost" } : await this.#guard(context);
       if (outcome.kind === "failed") throw new Error(whyUnstarted(command, outcome));
-      if (outcome.kind === "lost") throw new Error(await this.#whyStopped(context));
+      if (outcome.kind === "lost") throw new StoppedRun(await this.#tellOfStop(context));
       if (outcome.code === null) throw new Error(`The command was ended by ${outcome.signal}`);
       if (outcome.code !== 0) throw new Error(`The command exited with ${outcome.code}`);
     } finally {
@@ -73,16 +73,17 @@ export class JobCommand {
     return outcome;
   }
 
-  /**
-   * The guard stops a command before the lease ends, but the run counts as lost only if it does end. So this waits until
-   * it has either ended or been renewed.
-   */
-  async #whyStopped({ signal, remaining }: JobContext): Promise<string> {
+  /** Waits until the lease has ended or been renewed, or the guard would stop the next attempt at once too. */
+  async #tellOfStop({ signal, remaining }: JobContext): Promise<string> {
     const { timing: { grace, margin, period }, tell } = this.#options;
-    if (this.#isStopped) return "The command was stopped by a second signal";
-    while (!signal.aborted && remaining() > 0 && remaining() <= grace + margin) await sleep(period, signal);
-    // A lost run is not reported as a failure.
-    if (signal.aborted || remaining() <= 0) tell("Stopped the command, because its lease or --patience has run out");
-    return "The command was stopped, because its lease nearly ran out or its guard died";
+    const isShort = (): boolean => !signal.aborted && remaining() > 0 && remaining() <= grace + margin;
+    while (!this.#isStopped && isShort()) await sleep(period, signal);
+    const why = this.#isStopped
+      ? "Stopped the command at a second signal"
+      : signal.aborted || remaining() <= 0
+      ? "Stopped the command, because its lease or --patience has run out"
+      : "Stopped the command, because its lease nearly ran out or its guard died";
+    tell(why);
+    return why;
   }
 }
