@@ -3,6 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { existsSync } from "node:fs";
 import { freeAddresses } from "../../scripts/harness/addresses.ts";
+import { sleep } from "../../scripts/harness/waiting.ts";
 import { docBlock } from "../doc_pages.ts";
 import { Project, withPattern } from "./project.ts";
 import { assertHandsOver } from "./shutdown.ts";
@@ -23,7 +24,9 @@ async function serve(project, args, variables = {}) {
 async function answerOf(project, server, isWanted) {
   let answer, asking;
   await project.until(`the route answers with ${isWanted}`, () => {
-    asking ??= server.member().then((given) => answer = given, () => {}).finally(() => asking = undefined);
+    asking ??= server.member().then((given) => answer = given, () => {}).then(() => sleep(100)).finally(() =>
+      asking = undefined
+    );
     return answer !== undefined && isWanted(answer);
   });
   await asking;
@@ -61,8 +64,9 @@ Deno.test("Next.js", async (test) => {
     await docBlock("ts", "// instrumentation.ts"),
     withPattern(await docBlock("ts", "// join.ts")),
     await docBlock("ts", "// app/member/route.ts"),
+    await docBlock("js", "// next.config.mjs"),
   );
-  project.write("next.config.mjs", 'export default { output: "standalone" };');
+  project.edit("next.config.mjs", "{", '{ output: "standalone",');
   for (const bundler of ["--turbopack", "--webpack"]) {
     await test.step(`${bundler}: the build has no member, and each server one`, () => assertBuilds(project, bundler));
     await project.reset();
