@@ -66,6 +66,6 @@ Deno.test("without --job, exec serves HTTP too", UNIX, async () => {
 
 Deno.test("a service gets the default election from a job's member in its cluster", UNIX, async () => {
   await using stage = new JobStage();
-  await stage.runnerAmong([stage.job(UNTIL_ALLOWED)]);
+  await stage.runnerAmong([stage.job(`echo 1; ${UNTIL_ALLOWED}`)]);
   assertEquals(await stage.codes(stage.start("exec", "--", "true")), [0], stage.output);
 });
