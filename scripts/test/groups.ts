@@ -65,6 +65,7 @@ export const REST: readonly Rest[] = [
     need: CONTROL_PLANE,
     patience: BUILDING,
   },
+  { path: "tests/kubernetes/control_plane/jobs_lease_test.ts", why: "200 jobs in one Lease", isNightly: true },
   { path: "tests/kubernetes/control_plane/members_test.ts", why: "pods that wait for leases", isNightly: true },
   {
     path: "tests/kubernetes/cluster",

@@ -22,6 +22,11 @@ export function readExecSettings(flags: Values, environment: Environment, warn: 
   if (job === undefined && schedule !== undefined) {
     throw new UsageError("--schedule needs --job NAME, under which the firings are recorded");
   }
+  // An unset shell variable must not use up a name, or turn a schedule into one run.
+  if (String(job).startsWith("-")) throw new UsageError("--job needs a name that does not begin with a dash");
+  if (job !== undefined && schedule === undefined && environment.DEMOCRACY_SCHEDULE !== undefined) {
+    throw new UsageError("DEMOCRACY_SCHEDULE is set but empty; give it a pattern, or unset it to run the job once");
+  }
   const exclusions: Exclusion[] = [];
   if (job === undefined) {
     exclusions.push([namesOf(JOB_SETTINGS), "needs --job NAME"]);

@@ -82,7 +82,7 @@ class Once {
   readonly #job: Job;
   readonly #work: (context: JobContext) => unknown;
   readonly #cancel: AbortSignal | undefined;
-  /** The text of a failure from before this call, which does not count against it. */
+  /** The last run of a failure from before this call, which does not count against it. */
   #earlier: string | undefined;
   #cause: unknown;
   #hasWarned = false;
@@ -100,7 +100,7 @@ class Once {
     const job = this.#job;
     const { store, host: { settings: { timeout } } } = job;
     let version = await store.read(job.signal);
-    if (isExhausted(version)) this.#earlier = version.text;
+    if (isExhausted(version)) this.#earlier = lastRunIn(version);
     while (!this.#hasSucceeded(version)) {
       const sleep = job.alarm();
       if (!job.isEnding() && !this.#isStanding) void this.#lead();
@@ -133,7 +133,7 @@ class Once {
     const { plan = null, last } = version.record ?? {};
     const name = describe(this.#job.name);
     if (plan !== null) throw new JobError(`Cannot run the job ${name} once: a schedule has recorded that name`);
-    if (isExhausted(version) && version.text !== this.#earlier) {
+    if (isExhausted(version) && lastRunIn(version) !== this.#earlier) {
       const options = this.#cause === undefined ? undefined : { cause: this.#cause };
       throw new JobError(`The job ${name} has failed ${JOB_ATTEMPTS} times: ${last!.error}`, options);
     }
@@ -171,10 +171,11 @@ class Once {
 
   async #attempt(tenure: Tenure, base: Version): Promise<string | undefined> {
     const job = this.#job;
-    const isOver = base.record?.last?.outcome === "succeeded" || (isExhausted(base) && base.text !== this.#earlier);
+    const isOver = base.record?.last?.outcome === "succeeded" ||
+      (isExhausted(base) && lastRunIn(base) !== this.#earlier);
     if (isOver || base.record?.plan) return "over";
     if (isLeased(job, base)) return undefined;
-    const before = base.text === this.#earlier ? 0 : base.record?.last?.attempt ?? 0;
+    const before = lastRunIn(base) === this.#earlier ? 0 : base.record?.last?.attempt ?? 0;
     if (before >= JOB_ATTEMPTS) {
       if (tenure.remaining() <= 0) return undefined;
       return await job.store.propose(base, withoutRun(base.record!), tenure.signal) && "lost";
@@ -192,4 +193,8 @@ class Once {
 function isExhausted({ record }: Version): boolean {
   const { attempt = 0, outcome } = record?.last ?? {};
   return attempt >= JOB_ATTEMPTS && (outcome === "failed" || outcome === "lost");
+}
+
+function lastRunIn({ record }: Version): string {
+  return JSON.stringify(record?.last ?? null);
 }

@@ -12,7 +12,7 @@ import { textBytes } from "../core/message/size.ts";
 import type { JobHost } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
 import { pause, unlessAborted } from "./pause.ts";
-import { formatJob, formatNames, jobKey, type JobRecord, parseJob, parseNames, recordedError } from "./record.ts";
+import { formatJob, formatNames, jobKey, type JobRecord, parseJob, parseNames } from "./record.ts";
 
 /** The first and the longest pause after a failed call, in ms. */
 const STORE_RETRY = { first: 100, longest: 2000 } as const;
@@ -83,7 +83,8 @@ export class JobStore {
       this.#void = { text: next, record: base.record };
       if (signal.aborted || error instanceof JobError) throw error;
       const last = this.#host.clock.now();
-      this.#refused = { since: this.#refused?.since ?? last, last };
+      const isAgain = last - (this.#refused?.last ?? -Infinity) < WRITES_AGAIN;
+      this.#refused = { since: isAgain ? this.#refused!.since : last, last };
       if (this.#review()) this.#warn(error);
       return undefined;
     }
@@ -186,7 +187,7 @@ export class JobStore {
     const { clock, warn } = this.#host;
     if (clock.now() - this.#warnedAt < WARNS_AGAIN) return;
     this.#warnedAt = clock.now();
-    warn(`The job ${describe(this.#name)} waits, because its store fails: ${recordedError(error)}`);
+    warn(`The job ${describe(this.#name)} waits, because its store fails: ${Object(error).message || describe(error)}`);
   }
 
   /** A store may ignore the signal, so the call is also abandoned. */

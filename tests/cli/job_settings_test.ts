@@ -25,8 +25,10 @@ Deno.test("flags that make no sense together are refused by name", () => {
     [{ job: "a", election: "b" }, "--election must be left out"],
     [{ job: "a", ui: true }, "--ui needs --http"],
     [{ ui: true }, "--ui needs --http"],
+    [{ job: "--ui" }, "--job needs a name"],
   ];
   for (const [flags, message] of cases) assertThrows(() => read(flags), UsageError, message);
+  assertThrows(() => read({ job: "a" }, { DEMOCRACY_SCHEDULE: "" }), UsageError, "set but empty");
   assertThrows(() => read({}, { DEMOCRACY_SCHEDULE: "@daily" }), UsageError, "--schedule needs --job");
 });
 
@@ -66,6 +68,8 @@ Deno.test("a store that the members cannot share, or without a cluster's name, i
     [{ store: "false", witness: "false" }, "without a store"],
     [{ store: "local:a", peers: "alpha:1,beta:1" }, "the peers are on several"],
     [{ store: "local:a", peers: "dns:app:1" }, "the peers are on several"],
+    [{ store: "local:a", source: "10.0.0.7:1", peers: "10.0.0.8:1" }, "the peers are on several"],
+    [{ store: "local:a", witness: STORE_URL }, "the peers are on several"],
     [{ store: "local:a", service: "app" }, "--store local:NAME serves one machine"],
     [{ store: "local:a", cluster: "b" }, "--store local:a names the cluster"],
     [{ store: "kubernetes" }, "without a Service"],

@@ -137,3 +137,29 @@ Deno.test("a success that another member has overtaken is not recorded, and caus
   assertMatch(scene.warnings.join(), /has finished here, but .* "stallTimeout"/);
   assertMatch(call.state.message, /failed 3 times/);
 });
+
+Deno.test("after three failures, a new call runs although its first claim is stored late", async () => {
+  await using scene = await cluster(1);
+  const member = scene.leader();
+  const failed = watched(runOnce(member, "a", refusal));
+  await scene.until(() => failed.state !== "pending");
+  let isLate = true;
+  const late = (
+    args,
+  ) => (isLate = false, scene.network.sleep(100).then(() => scene.jobs.swap(...args.slice(0, 3))), refusal());
+  const store = through(scene, (call, args) => isLate && call === "swap" ? late(args) : undefined);
+  const again = watched(runOnce(member, "a", () => {}, { store }));
+  await scene.until(() => again.state !== "pending");
+  assertEquals(again.state, "resolved");
+});
+
+Deno.test("with a long timeout, a lease in the record never has less left than one from votes", async () => {
+  await using scene = await cluster(1, { loss: 1, timeout: 30 * SECOND, interval: 5 * SECOND });
+  let left;
+  watched(runOnce(scene.start(), "a", ({ remaining }) => (left = remaining, scene.network.sleep(1e6))));
+  await scene.until(() => left);
+  for (let look = 0; look < 60; look++) {
+    await scene.run(SECOND);
+    assertLess(30 * SECOND, left());
+  }
+});

@@ -54,10 +54,14 @@ async function leaseOf({ store, service, port, discovery }: Values, environment:
 }
 
 /** Each machine would have its own record, and run the job again. Containers may share a directory that is named. */
-function refuseSeveralMachines({ peers = [], witnessDirectory }: Values): void {
-  if (witnessDirectory !== undefined || !Array.isArray(peers)) return;
-  const isListed = !peers.some((peer) => peer.startsWith("dns:"));
-  const hosts = isListed ? peers.map((peer) => parseAddress(peer, { label: "peer" }).host) : [];
+function refuseSeveralMachines({ peers, source, advertise = source, witness, witnessDirectory }: Values): void {
+  const listed = peers ?? [];
+  if (witnessDirectory !== undefined || !Array.isArray(listed)) return;
+  // Without a list, a witness on a server finds members anywhere.
+  const isFound = peers === undefined && Boolean(witness) && Object(witness).kind !== "local";
+  const isListed = !isFound && !listed.some((peer) => peer.startsWith("dns:"));
+  const addresses = isListed ? [...listed, ...advertise === undefined ? [] : [advertise]] : [];
+  const hosts = addresses.map((address) => parseAddress(address, { label: "address", portZero: true }).host);
   const others = new Set(hosts.filter((host) => !/^(?:127\.[\d.]+|::1|localhost)$/u.test(host)));
   if (isListed && others.size <= 1) return;
   throw new UsageError(
