@@ -22,6 +22,8 @@ export interface Ranking {
   readonly byWeight: boolean;
   /** Whether leadership moves to the top-ranked member once it has been healthy for a while. */
   readonly rebalances: boolean;
+  /** Whether the election is a shard. Shards are placed by how many each member owns, rather than by rank. */
+  readonly isShard?: boolean;
 }
 
 /** The options of a requested resignation. */

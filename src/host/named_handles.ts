@@ -107,7 +107,7 @@ export class NamedHandles {
     };
     const named = { handle, withdraw };
     this.#handles.set(election, named);
-    post({ type: "enter", election, view: view.buffer, byWeight, rebalances });
+    post({ type: "enter", election, view: view.buffer, byWeight, rebalances, isShard: terms.isShard });
     this.advise(this.#advice);
     return named;
   }

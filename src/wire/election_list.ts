@@ -11,8 +11,9 @@ import type { ByteReader, ByteWriter } from "./bytes.ts";
 import type { Steps } from "./fields.ts";
 import { readFlags } from "./flags.ts";
 
-/** Entry flag. */
+/** Entry flags. */
 const STANDS = 1;
+const SHARD = 2;
 
 /** Writes the fields of an election list after the kind byte. */
 export function writeElectionList(writer: ByteWriter, { since, through, key, entries }: ElectionList): void {
@@ -22,10 +23,11 @@ export function writeElectionList(writer: ByteWriter, { since, through, key, ent
     key: writer.text(key, BOUNDS.maxNameBytes, "list.key"),
     entries: writeCount(writer, entries, "list.entries"),
   } satisfies Steps<Omit<ElectionList, "kind">>);
-  for (const { election, stands, term } of entries) {
+  for (const { election, stands, term, isShard } of entries) {
     void ({
       election: writeElection(writer, election),
-      stands: writer.u8(stands ? STANDS : 0),
+      stands: writer.u8((stands ? STANDS : 0) | (isShard ? SHARD : 0)),
+      isShard,
       term: writer.integer(term, "list.term"),
     } satisfies Steps<ListEntry>);
   }
@@ -44,6 +46,7 @@ export function readElectionList(reader: ByteReader, exact: boolean): ElectionLi
 
 function readEntry(reader: ByteReader, exact: boolean): ListEntry {
   const election = readElection(reader);
-  const stands = (readFlags(reader, STANDS, exact) & STANDS) !== 0;
-  return { election, stands, term: reader.integer() };
+  const flags = readFlags(reader, STANDS | SHARD, exact);
+  const entry = { election, stands: (flags & STANDS) !== 0, term: reader.integer() };
+  return flags & SHARD ? { ...entry, isShard: true } : entry;
 }

@@ -32,8 +32,10 @@ import { type ByteReader, ByteWriter } from "./bytes.ts";
 export const MAGIC = 0xd3c4;
 /** The protocol version that this code implements. */
 export const MAJOR = 2;
-/** See {@linkcode MAJOR}. It adds only what a witness needs, so members without one send 0. */
+/** See {@linkcode MAJOR}. It adds what a witness needs, and a flag for shards. Datagrams that need neither say 0. */
 export const MINOR = 1;
+/** The offset of the minor version in a datagram. */
+export const MINOR_AT = 3;
 /** The form of a datagram with a checksum. */
 export const CHECKSUMMED = 0;
 /** The form of a datagram that is encrypted and authenticated. */
@@ -133,7 +135,7 @@ export function readHeader(
   header.cookie = reader.bootOrNone(false);
   if (reader.failed) return "too-short";
   if (header.from === "") return "malformed";
-  header.minor = bytes[3] ?? 0;
+  header.minor = bytes[MINOR_AT] ?? 0;
   header.form = bytes[4] ?? 0;
   header.length = reader.position;
   return undefined;

@@ -17,6 +17,7 @@ import {
   type Header,
   headerPrefix,
   MINOR,
+  MINOR_AT,
   readHeader,
   rememberBoots,
   SEALED,
@@ -167,6 +168,8 @@ class MemberWire implements Wire {
   seal(cookie: Cookie, payload: Payload): Uint8Array {
     writer.reset();
     writer.raw(this.#prefix);
+    // Version 2.0 ignores an unknown flag only in a datagram of a later version.
+    if (payload.kind === "list" && payload.entries.some(({ isShard }) => isShard)) scratch.bytes[MINOR_AT] = MINOR;
     writer.boot(cookie, "cookie");
     if (this.#sealer !== undefined && this.#sendsSealed) return seal(this.#sealer, payload);
     writeBody(writer, payload);

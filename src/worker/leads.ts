@@ -58,9 +58,9 @@ export class Leads {
   /** Enters an election. */
   enter(command: Enter): void {
     if (this.#early !== undefined) return void this.#early.push(command);
-    const { election, view, byWeight, rebalances } = command;
+    const { election, view, byWeight, rebalances, isShard } = command;
     this.#add(election, view);
-    this.#run({ kind: "enter", election, byWeight, rebalances });
+    this.#run({ kind: "enter", election, byWeight, rebalances, isShard });
   }
 
   /** Sets whether the member leads an election, which may be the default one, only while no other member can. */

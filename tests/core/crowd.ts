@@ -60,8 +60,8 @@ export class Crowd {
     for (let index = 0; index < started; index++) this.start(index);
   }
 
-  /** Starts a new process that stands in the given number of elections. */
-  start(index: number, elections = this.#elections): void {
+  /** Starts a new process that stands in the given number of elections, which may be shards. */
+  start(index: number, elections = this.#elections, isShard = false): void {
     const boot = bootOf(index + 1 + 0x100 * this.#starts++);
     const at = { now: this.now, wall: EPOCH + this.now };
     const storage = this.#config.storage && { saved: this.#saved.get(index) };
@@ -73,8 +73,13 @@ export class Crowd {
     };
     this.#step(index, { kind: "peers", addresses: this.#addresses, clusterSize: this.#addresses.length });
     for (let number = 0; number < elections; number++) {
-      this.#step(index, { kind: "enter", election: `shard-${number}`, byWeight: false, rebalances: true });
+      this.#step(index, { kind: "enter", election: `shard-${number}`, byWeight: false, rebalances: true, isShard });
     }
+  }
+
+  /** Gives a member an input from its application. */
+  command(index: number, event: InputEvent): void {
+    this.#step(index, event);
   }
 
   /** The number of elections that each member leads. */

@@ -157,7 +157,15 @@ const anyMessage: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ kind: fc.constant("list-request"), known: anyTerm }),
   fc.record({
     ...{ kind: fc.constant("list"), since: anyTerm, through: anyTerm, key: fc.constantFrom("m2", "__proto__") },
-    entries: fc.array(fc.record({ election: anyElection, stands: fc.boolean(), term: anyTerm }), { maxLength: 3 }),
+    entries: fc.array(
+      fc.record({
+        election: anyElection,
+        stands: fc.boolean(),
+        term: anyTerm,
+        isShard: fc.constantFrom(true as const, undefined),
+      }),
+      { maxLength: 3 },
+    ),
   }),
   fc.record({ kind: fc.constant("leave"), nonce: anyNonce, idle: fc.boolean() }),
   fc.record({ kind: fc.constant("probe"), target: anyAddress }),
@@ -205,7 +213,7 @@ const anyEvent: fc.Arbitrary<InputEvent> = fc.oneof(
       fc.record({ kind: fc.constant("stale" as const), isStale: fc.boolean() }),
       fc.record({ kind: fc.constant("close" as const), graceful: fc.boolean() }),
       anyElection.filter((election) => election !== "").map((election): InputEvent => ({
-        ...{ kind: "enter", election, byWeight: false, rebalances: true },
+        ...{ kind: "enter", election, byWeight: false, rebalances: true, isShard: true },
       })),
       anyElection.map((election): InputEvent => ({ kind: "withdraw", election })),
       anyElection.map((election): InputEvent => ({ kind: "resign", election })),

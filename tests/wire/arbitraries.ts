@@ -139,8 +139,8 @@ const gossip: fc.Arbitrary<Gossip | undefined> = fc.option(
 const cursor = fc.oneof(fc.constant(""), address);
 
 const entry: fc.Arbitrary<ListEntry> = fc.record(
-  { election, stands: fc.boolean(), term: integer },
-  { noNullPrototype: true },
+  { election, stands: fc.boolean(), term: integer, isShard: fc.constant(true as const) },
+  { noNullPrototype: true, requiredKeys: ["election", "stands", "term"] },
 );
 
 const bootOrNone = fc.oneof(fc.constant(""), boot);

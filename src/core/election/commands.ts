@@ -22,12 +22,17 @@ import { candidacyIn, type ElectionState, leadIn, namedCandidacies, participatio
 import { handOver } from "./succession.ts";
 
 /** Enters a named election. */
-export function enter(self: ElectionState, election: ElectionName, { byWeight, rebalances }: Ranking): void {
+export function enter(self: ElectionState, election: ElectionName, ranking: Ranking): void {
   const { named, context: { random } } = self;
   if (named.participations.has(election)) return;
   const rank = { before: 0, at: -Infinity, changes: -1 };
-  const participation = { ...newParticipation(election, nextRandom(random)), byWeight, rebalances, rank };
+  const { byWeight, rebalances, isShard = false } = ranking;
+  const participation = {
+    ...newParticipation(election, nextRandom(random)),
+    ...{ byWeight, rebalances, isShard, rank, place: undefined },
+  };
   named.participations.set(election, participation);
+  if (isShard) named.placement.shards.add(participation);
   updateEntry(self, participation);
   reviewLead(self, election);
   scheduleRebalance(self);
@@ -41,6 +46,7 @@ export function withdraw(self: ElectionState, election: ElectionName): void {
   resign(self, { election });
   stepBack(self, candidacyIn(self, election));
   named.participations.delete(election);
+  named.placement.shards.delete(participation);
   named.open.delete(participation);
   named.retired.delete(participation);
   setEntry(self, { election, stands: false, term: 0 });

@@ -13,8 +13,9 @@ import { isTrusted } from "../membership/state.ts";
 import { type Boot, DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
 import { isDelisted } from "../voters/change.ts";
 import { leaveOffice } from "./candidacy.ts";
-import { precedes } from "./named/rank.ts";
-import { candidatesOf, rankedRivals, type Rival } from "./named/standing.ts";
+import { noteSuccessor, placeShards, successorFor } from "./named/placement.ts";
+import { precedes, type Rival } from "./named/rank.ts";
+import { candidatesOf, rankedRivals } from "./named/standing.ts";
 import { heaviest } from "./rank.ts";
 import { sendReleases } from "./releases.ts";
 import { isReady, rivals } from "./standing.ts";
@@ -40,6 +41,7 @@ export function handOver(self: ElectionState, lead: Candidacy, reason: ResignRea
   const { to, isLeaving } = choice;
   const isDefault = lead.election === DEFAULT_ELECTION;
   const next = findSuccessor(self, lead.election, choice);
+  if (next !== undefined && self.named.participations.get(lead.election)?.isShard) noteSuccessor(self, next.boot);
   const chosen = !isDefault && to !== undefined && reason === "requested";
   leaveOffice(self, lead, reason, { successor: next && { boot: next.boot, chosen }, isLeaving });
   const { successor } = self.default;
@@ -48,15 +50,17 @@ export function handOver(self: ElectionState, lead: Candidacy, reason: ResignRea
   successor.answerDue = now + Math.max(LEAST_WAIT, ANSWER_TRIPS * (roundTrips.mean || 0), answerTime(roundTrips));
 }
 
-/** Returns the highest-ranked peer that could take over at once. */
+/** Returns the best of the peers that could take over at once. */
 export function findSuccessor(self: ElectionState, election: ElectionName, choice: Choice = {}): Peer | undefined {
   const isAble = (peer: Peer): boolean => (choice.to ?? peer.id) === peer.id && isReady(self, peer);
   const participation = self.named.participations.get(election);
   if (participation === undefined) return heaviest(rivals(self).filter(isAble));
+  const others = choice.rivals ?? rankedRivals(self);
+  const able = candidatesOf(self, participation, others).filter(({ peer }) => isAble(peer));
+  if (participation.isShard && able.length > 1) placeShards(self, others);
+  if (participation.place !== undefined) return successorFor(self, participation, able)?.peer;
   let first: Rival | undefined;
-  for (const rival of candidatesOf(self, participation, choice.rivals ?? rankedRivals(self))) {
-    if (isAble(rival.peer) && (first === undefined || precedes(participation, rival, first))) first = rival;
-  }
+  for (const rival of able) if (first === undefined || precedes(participation, rival, first)) first = rival;
   return first?.peer;
 }
 

@@ -136,6 +136,8 @@ export interface ListEntry {
   readonly stands: boolean;
   /** The term in which the member leads, or 0 if it does not lead. */
   readonly term: number;
+  /** Set if the member places the election as a shard, by count. Since version 2.1. */
+  readonly isShard?: true;
 }
 
 /** A term that its candidate releases. */

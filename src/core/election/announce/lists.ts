@@ -33,23 +33,23 @@ const TOGETHER = 1 / 40;
 const ASK_AGAIN = 0.5;
 
 /** Updates this member's election list entry for an election. */
-export function setEntry(
-  { named, named: { list }, context }: ElectionState,
-  { election, stands, term }: ListEntry,
-): void {
+export function setEntry(self: ElectionState, entry: ListEntry): void {
+  const { named, named: { list }, context } = self;
+  const { election, stands, term } = entry;
   const known = list.entries.get(election);
   if (known?.stands === stands && known.term === term) return;
+  if (known?.stands !== stands && (entry.isShard || known?.isShard)) reviewPlaces(self);
   list.entries.delete(election);
-  list.entries.set(election, { election, stands, term, version: ++list.version });
+  list.entries.set(election, { ...entry, version: ++list.version });
   named.listedAt = context.now;
   forgetWithdrawals(list);
 }
 
 /** Brings this member's election list entry up to date. */
 export function updateEntry(self: ElectionState, participation: NamedParticipation): void {
-  const { election, isLastResort } = participation;
+  const { election, isLastResort, isShard } = participation;
   const stands = !isLastResort && !self.named.retired.has(participation);
-  setEntry(self, { election, stands, term: leadIn(self, election)?.term ?? 0 });
+  setEntry(self, { election, stands, term: leadIn(self, election)?.term ?? 0, ...(isShard && { isShard }) });
 }
 
 /**
@@ -81,9 +81,7 @@ function forgetWithdrawals(list: OwnList): void {
   const left = [...list.entries.values()].filter(({ stands, term }) => stands || term > 0);
   list.floor = list.version;
   list.entries.clear();
-  for (const { election, stands, term } of left) {
-    list.entries.set(election, { election, stands, term, version: ++list.version });
-  }
+  for (const entry of left) list.entries.set(entry.election, { ...entry, version: ++list.version });
 }
 
 /**
@@ -170,15 +168,19 @@ function applyList(self: ElectionState, list: PeerList, { since, through, key, e
   self.named.listChanges += 1;
   if (since === 0) {
     list.isAside = false;
+    reviewPlaces(self);
     for (const { election } of [...list.entries.values()]) clear(self, list, election);
   }
   // A change of leader alone does not trigger rebalancing.
   let changesRanks = false;
   for (const entry of entries) {
-    changesRanks ||= list.entries.get(entry.election)?.stands !== entry.stands;
+    const known = list.entries.get(entry.election);
+    changesRanks ||= known?.stands !== entry.stands || known.isShard !== entry.isShard;
     takeEntry(self, list, entry);
   }
-  if (changesRanks) scheduleRebalance(self);
+  if (!changesRanks) return;
+  scheduleRebalance(self);
+  reviewPlaces(self);
 }
 
 function takeEntry(self: ElectionState, list: PeerList, entry: ListEntry): void {
@@ -246,10 +248,19 @@ export function scheduleRebalance({ named, context: { now, config } }: ElectionS
   named.rebalanceAt = Math.min(named.rebalanceAt, now + config.timeout);
 }
 
+/** Has the places of the shards computed again, and the shards moved there. */
+function reviewPlaces(self: ElectionState): void {
+  const { placement } = self.named;
+  if (placement.shards.size === 0) return;
+  placement.isStale = true;
+  scheduleRebalance(self);
+}
+
 /** Handles a change of the members, or of a weight or an eligibility. */
 export function noteRankChange(self: ElectionState): void {
   const { named } = self;
   scheduleRebalance(self);
+  reviewPlaces(self);
   named.isDirty = true;
   named.listChanges += 1;
 }
@@ -289,6 +300,8 @@ export function reviewLead(self: ElectionState, election: ElectionName): void {
     }
   }
   if (known?.boot === lead?.boot && known?.term === lead?.term) return;
+  const place = participation?.place;
+  if (place !== undefined && (lead === undefined ? known?.boot === place : lead.boot !== place)) reviewPlaces(self);
   if (lead === undefined) leads.delete(election);
   else leads.set(election, lead);
   self.context.effects.push({ kind: "leader", election, leader: infoOf(self, lead) });

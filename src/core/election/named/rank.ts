@@ -20,6 +20,9 @@ export interface Ranked {
   readonly weight: number;
 }
 
+/** An eligible peer and the inputs to its rank. */
+export type Rival = Ranked & { readonly peer: Peer };
+
 /** Whether `left` comes before `right` in that election. A strict total order as long as ids differ. */
 export function precedes({ election, byWeight }: NamedParticipation, left: Ranked, right: Ranked): boolean {
   if (byWeight) return outranks(left, right);

@@ -1,5 +1,6 @@
 /**
- * Rebalancing. Leaderships move a few at a time to the top-ranked member, once it has been healthy for a while.
+ * Rebalancing. Leaderships move a few at a time to the top-ranked member, and shards to the member where they belong,
+ * once it has been healthy for a while.
  *
  * @module
  */
@@ -8,8 +9,9 @@ import { LIMITS } from "../../../base/limits.ts";
 import { scheduleRebalance } from "../announce/lists.ts";
 import { isReady } from "../standing.ts";
 import { type ElectionState, namedCandidacies } from "../state.ts";
-import { ownRank, precedes } from "./rank.ts";
-import { candidatesOf, rankedRivals, type Rival } from "./standing.ts";
+import { placeShards } from "./placement.ts";
+import { ownRank, precedes, type Rival } from "./rank.ts";
+import { candidatesOf, rankedRivals } from "./standing.ts";
 import type { NamedParticipation } from "./state.ts";
 
 /** Timeouts that a member must be alive before it receives leaderships. A flapping member waits `STEADY` timeouts. */
@@ -29,14 +31,16 @@ export function considerRebalance(self: ElectionState): void {
   // A suspected member is passed over, and nothing tells when it has refuted the suspicion.
   if (self.membership.suspects.size > 0) scheduleRebalance(self);
   const others = rankedRivals(self);
+  placeShards(self, others, true);
+  const isUnsure = named.placement.shards.size > 0 && awaitsList(self, others);
+  if (isUnsure) named.rebalanceAt = Math.min(named.rebalanceAt, now + config.interval);
   const moves: { readonly participation: NamedParticipation; readonly successor: Rival }[] = [];
   for (const { election, elected } of namedCandidacies(self)) {
     const participation = named.participations.get(election)!;
-    const { rebalances, isLastResort, chosen } = participation;
-    if (!elected || !(isLastResort || (rebalances && !chosen))) continue;
-    const successor = firstBefore(self, participation, others);
+    if (!elected || (isUnsure && participation.isShard)) continue;
+    const successor = destinationOf(self, participation, others);
     if (successor === undefined) continue;
-    if (!isLastResort && now < healthyAt(self, successor)) {
+    if (!participation.isLastResort && now < healthyAt(self, successor)) {
       named.rebalanceAt = Math.min(named.rebalanceAt, healthyAt(self, successor));
     } else if (isReady(self, successor.peer)) moves.push({ participation, successor });
     else named.rebalanceAt = Math.min(named.rebalanceAt, now + config.timeout);
@@ -51,6 +55,25 @@ function move(self: ElectionState, participation: NamedParticipation, { id }: Ri
   const { named, context: { effects, now, config } } = self;
   effects.push({ kind: "relocate", election: participation.election, to: id });
   named.rebalanceAt = Math.min(named.rebalanceAt, now + STEADY * config.timeout);
+}
+
+/** Whether a new member's election list is still arriving. Its first part would split the shards into two groups. */
+function awaitsList({ named: { lists }, context: { now, config } }: ElectionState, others: readonly Rival[]): boolean {
+  return others.some(({ peer }) => {
+    const { known, newest, since } = lists.get(peer.boot)!;
+    return known < newest && now < since + HEALTHY_AFTER * config.timeout;
+  });
+}
+
+/** Returns the member that a lead should move to, or undefined if it should stay. */
+function destinationOf(
+  self: ElectionState,
+  participation: NamedParticipation,
+  others: readonly Rival[],
+): Rival | undefined {
+  const { place, rebalances, isLastResort, chosen } = participation;
+  if (place !== undefined) return others.find(({ peer }) => peer.boot === place);
+  return isLastResort || (rebalances && !chosen) ? firstBefore(self, participation, others) : undefined;
 }
 
 /** Returns the top-ranked member of the election, or undefined if this member ranks first. */

@@ -8,7 +8,6 @@
 import { stateIn } from "../../lease/acceptor.ts";
 import { isWithholding } from "../../lease/state.ts";
 import { forceEnds } from "../../lease/support.ts";
-import type { Peer } from "../../membership/peer.ts";
 import { isMeshed, isTrusted } from "../../membership/state.ts";
 import { forgetGone, noteRankChange, updateEntry } from "../announce/lists.ts";
 import { abandon, stand } from "../candidacy.ts";
@@ -17,14 +16,12 @@ import { isExhausted, LAST_RESORT, turnOf } from "../patience.ts";
 import { endBackoffs } from "../recovery.ts";
 import { healthyPeers, isSearchDue, isSuccessor, reachesQuorum, waitOf } from "../standing.ts";
 import { type ElectionState, namedCandidacies } from "../state.ts";
-import { ownRank, precedes, type Ranked } from "./rank.ts";
+import { placeShards } from "./placement.ts";
+import { ownRank, precedes, type Rival } from "./rank.ts";
 import type { NamedParticipation } from "./state.ts";
 
 /** Intervals that a new member is given to report which elections it stands in. */
 const INTRODUCTION = 3;
-
-/** An eligible peer and the inputs to its rank. */
-export type Rival = Ranked & { readonly peer: Peer };
 
 /** Stands in vacant elections once all higher-ranked members have had their chance. */
 export function considerNamed(self: ElectionState): void {
@@ -58,6 +55,7 @@ export function seeksQuorum(self: ElectionState): boolean {
   const { named: { open }, membership, context: { now } } = self;
   if (open.size === 0 || isMeshed(membership) || !mayLead(self)) return false;
   const others = rankedRivals(self);
+  placeShards(self, others);
   return [...open].some((participation) =>
     isSearchDue(self, rankIn(self, participation, others), participation.lot, now - (participation.vacantSince ?? now))
   );
@@ -87,6 +85,7 @@ function noteReadiness(self: ElectionState): void {
 function standWhereDue(self: ElectionState, readySince: number): void {
   const { named, context: { now } } = self;
   const others = rankedRivals(self);
+  placeShards(self, others);
   const heardFrom = introducedBy(self);
   const later: NamedParticipation[] = [];
   for (const participation of [...named.open]) {
@@ -136,14 +135,17 @@ function standingAt(
   return Math.max(deferred, notBefore, participation.retiredUntil, freeAt);
 }
 
-/** Returns how many members outrank this one in an election. The result is cached until it may have changed. */
+/**
+ * Returns how many members outrank this one in an election. The member where a shard belongs ranks first. The result is
+ * cached until it may have changed.
+ */
 function rankIn(self: ElectionState, participation: NamedParticipation, others: readonly Rival[]): number {
   const { named, context: { now, config } } = self;
-  const { rank } = participation;
+  const { rank, place } = participation;
   if (rank.changes === named.listChanges && now - rank.at < config.interval / 2) return rank.before;
   const own = ownRank(self);
-  const before =
-    candidatesOf(self, participation, others).filter((rival) => precedes(participation, rival, own)).length;
+  const isBefore = (rival: Rival): boolean => rival.peer.boot === place || precedes(participation, rival, own);
+  const before = place === config.boot ? 0 : candidatesOf(self, participation, others).filter(isBefore).length;
   participation.rank = { before, at: now, changes: named.listChanges };
   return before;
 }

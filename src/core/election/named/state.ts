@@ -15,6 +15,21 @@ import type { Participation } from "../participation.ts";
 export interface NamedParticipation extends Participation, Ranking {
   /** The number of higher-ranked members, and when it was computed. */
   rank: { readonly before: number; readonly at: number; readonly changes: number };
+  /** The process where a shard belongs. Undefined if the election goes by rank alone. See `placement.ts`. */
+  place: Boot | undefined;
+}
+
+/** The shards that this member stands for, and what their places were computed from. */
+export interface Placement {
+  readonly shards: Set<NamedParticipation>;
+  /** When the places were computed, and for which processes. */
+  at: number;
+  boots: string;
+  /** Whether the candidates have changed since, or a lead has changed other than by going to its place. */
+  isStale: boolean;
+  /** The shards of each peer at `countedAt`, plus those that this member has handed to it since. */
+  readonly counts: Map<Boot, number>;
+  countedAt: number;
 }
 
 /** The election list that this member publishes. See {@linkcode ListEntry}. */
@@ -79,6 +94,7 @@ export interface Named {
   readonly list: OwnList;
   readonly lists: Map<Boot, PeerList>;
   readonly leads: Map<ElectionName, KnownLead>;
+  readonly placement: Placement;
   releases: QueuedRelease[];
   /** Whether something has happened that may let this member stand. */
   isDirty: boolean;
@@ -115,6 +131,7 @@ export function createNamed(): Named {
     list: { version: 0, floor: 0, told: 0, toldAt: -Infinity, entries: new Map() },
     lists: new Map(),
     leads: new Map(),
+    placement: { shards: new Set(), at: -Infinity, boots: "", isStale: false, counts: new Map(), countedAt: -Infinity },
     releases: [],
     isDirty: false,
     dueAt: Infinity,

@@ -1,0 +1,53 @@
+/**
+ * Divides shards evenly among the members that stand for all of them, with as few moves as possible.
+ *
+ * Carrying out any part of the result does not change the rest of it. So members that have heard of different moves
+ * still agree, and several of them can give shards away at once without overshooting.
+ *
+ * @module
+ */
+
+import type { ElectionName } from "../../message/message.ts";
+import { affinity, type Ranked } from "./rank.ts";
+
+/**
+ * Returns the shards that need a new owner, and who gets each. No member then has more than one above another.
+ * `owners` has `undefined` for a shard that none of the members owns. There must be a member, and their order must be
+ * the same for every caller.
+ */
+export function apportion<Member extends Pick<Ranked, "key">>(
+  members: readonly Member[],
+  owners: ReadonlyMap<ElectionName, Member | undefined>,
+): Map<ElectionName, Member> {
+  const owned = new Map(members.map((member) => [member, [] as ElectionName[]]));
+  const loose: ElectionName[] = [];
+  for (const [shard, owner] of owners) (owner === undefined ? loose : owned.get(owner)!).push(shard);
+  const share = Math.floor(owners.size / members.length);
+  /** How many more members may have one shard above the share. */
+  let remainder = owners.size % members.length;
+  for (const [{ key }, shards] of owned) {
+    if (shards.length <= share) continue;
+    const quota = remainder > 0 ? share + 1 : share;
+    remainder -= quota - share;
+    if (shards.length > quota) loose.push(...byAffinity(shards, key).splice(quota));
+  }
+  const moves = new Map<ElectionName, Member>();
+  for (const shard of loose.sort()) {
+    const most = remainder > 0 ? share : share - 1;
+    const taker = favourite(shard, members.filter((member) => owned.get(member)!.length <= most));
+    if (owned.get(taker)!.push(shard) > share) remainder -= 1;
+    moves.set(shard, taker);
+  }
+  return moves;
+}
+
+/** Sorts in place, so that the shards that a member keeps come first. */
+function byAffinity(shards: ElectionName[], key: string): ElectionName[] {
+  const scores = new Map(shards.map((shard) => [shard, affinity(shard, key)]));
+  return shards.sort((left, right) => scores.get(right)! - scores.get(left)! || (left < right ? -1 : 1));
+}
+
+function favourite<Member extends Pick<Ranked, "key">>(shard: ElectionName, members: readonly Member[]): Member {
+  const scores = members.map(({ key }) => affinity(shard, key));
+  return members[scores.indexOf(Math.max(...scores))]!;
+}

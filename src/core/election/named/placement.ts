@@ -1,0 +1,125 @@
+/**
+ * Decides where each shard belongs, from the election lists. Shards with the same candidates are divided evenly among
+ * them. A shard is ranked like any other election while one of its candidates does not list it as a shard, as release
+ * 0.1 never does: that member would move it back to the top rank.
+ *
+ * @module
+ */
+
+import type { Boot, ElectionName, ListEntry } from "../../message/message.ts";
+import { scheduleRebalance } from "../announce/lists.ts";
+import { mayLead } from "../eligibility.ts";
+import type { ElectionState } from "../state.ts";
+import { apportion } from "./apportion.ts";
+import { ownRank, precedes, type Ranked, type Rival } from "./rank.ts";
+import type { NamedParticipation } from "./state.ts";
+
+/** The least time between two passes over all shards while the members stay the same, as a fraction of the interval. */
+const BETWEEN_PASSES = 1 / 2;
+
+/** A member that may lead, which can be this one. */
+interface Member extends Ranked {
+  readonly boot: Boot;
+  readonly entries: ReadonlyMap<ElectionName, ListEntry>;
+}
+
+/** The shards that have the same candidates, with their owners. */
+interface Group {
+  readonly candidates: readonly Member[];
+  readonly owners: Map<ElectionName, Member | undefined>;
+}
+
+/**
+ * Brings the `place` of every shard up to date. Without `isExact`, places that were computed a moment ago for the same
+ * members will do, because the caller may run in every step.
+ */
+export function placeShards(self: ElectionState, others: readonly Rival[], isExact = false): void {
+  const { named, named: { placement, participations }, context: { now, config } } = self;
+  if (placement.shards.size === 0) return;
+  const members = membersOf(self, others);
+  const boots = members.map(({ boot }) => boot).join();
+  const isDue = placement.isStale && (isExact || now >= placement.at + BETWEEN_PASSES * config.interval);
+  if (!isDue && boots === placement.boots) return;
+  Object.assign(placement, { boots, at: now, isStale: false });
+  for (const shard of placement.shards) shard.place = undefined;
+  for (const { candidates, owners } of groupsOf(self, members)) {
+    const moves = apportion(candidates, owners);
+    for (const [shard, owner] of owners) participations.get(shard)!.place = (moves.get(shard) ?? owner)!.boot;
+  }
+  named.listChanges += 1;
+  scheduleRebalance(self);
+}
+
+function membersOf(self: ElectionState, others: readonly Rival[]): Member[] {
+  const { named: { list, lists }, context: { config } } = self;
+  const members: Member[] = others.map(({ peer: { boot }, ...rank }) => ({
+    ...rank,
+    boot,
+    entries: lists.get(boot)!.entries,
+  }));
+  if (mayLead(self)) members.push({ ...ownRank(self), boot: config.boot, entries: list.entries });
+  return members.sort((left, right) => left.id < right.id ? -1 : 1);
+}
+
+function groupsOf(self: ElectionState, members: readonly Member[]): Iterable<Group> {
+  const { placement, leads } = self.named;
+  const ranked = rankedByPeers(self);
+  const groups = new Map<string, Group>();
+  for (const { election } of placement.shards) {
+    if (ranked.has(election)) continue;
+    const candidates = members.filter(({ entries }) => entries.get(election)?.stands);
+    if (candidates.length === 0) continue;
+    const key = candidates.length === members.length ? "all" : candidates.map(({ boot }) => boot).join();
+    if (!groups.has(key)) groups.set(key, { candidates, owners: new Map() });
+    const { candidates: known, owners } = groups.get(key)!;
+    const leader = leads.get(election)?.boot;
+    owners.set(election, known.find(({ boot }) => boot === leader));
+  }
+  return groups.values();
+}
+
+/** Suspected peers count too, or each suspicion would switch between the two ways of placing a shard. */
+function rankedByPeers({ named: { lists } }: ElectionState): Set<ElectionName> {
+  const ranked = new Set<ElectionName>();
+  for (const { entries } of lists.values()) {
+    for (const { election, isShard } of entries.values()) if (!isShard) ranked.add(election);
+  }
+  return ranked;
+}
+
+/**
+ * Returns the candidate that should take over a placed shard: the one where it belongs if this member may not lead any
+ * more, and otherwise the one with the fewest shards.
+ */
+export function successorFor(
+  self: ElectionState,
+  shard: NamedParticipation,
+  able: readonly Rival[],
+): Rival | undefined {
+  const placed = mayLead(self) ? undefined : able.find(({ peer }) => peer.boot === shard.place);
+  if (placed !== undefined || able.length <= 1) return placed ?? able[0];
+  const counts = countShards(self);
+  return able.reduce((best, next) => {
+    const more = (counts.get(next.peer.boot) ?? 0) - (counts.get(best.peer.boot) ?? 0);
+    return more < 0 || (more === 0 && precedes(shard, next, best)) ? next : best;
+  });
+}
+
+/** Counts a shard for its successor before that one has announced it. */
+export function noteSuccessor({ named: { placement: { counts } } }: ElectionState, successor: Boot): void {
+  counts.set(successor, (counts.get(successor) ?? 0) + 1);
+}
+
+/** Returns how many shards each peer owns. A run of hand-overs counts them only once. */
+function countShards(
+  { named: { placement, leads, lists }, context: { now, config } }: ElectionState,
+): Map<Boot, number> {
+  const { counts } = placement;
+  if (now < placement.countedAt + config.interval) return counts;
+  placement.countedAt = now;
+  counts.clear();
+  for (const [election, { boot }] of leads) {
+    if (lists.get(boot)?.entries.get(election)?.isShard) counts.set(boot, (counts.get(boot) ?? 0) + 1);
+  }
+  return counts;
+}

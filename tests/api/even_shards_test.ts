@@ -1,0 +1,170 @@
+/** Shards spread evenly, few of them move, and none moves in a calm cluster. All in virtual time. */
+
+import { assertEquals, assertLessOrEqual } from "@std/assert";
+import type { Democracy, Spread } from "../../mod.ts";
+import { memoryNetwork } from "../../src/testing/mod.ts";
+
+const TIMEOUT = 1000;
+/** Long enough for a new member to count as healthy, and for all moves. */
+const CALM = 8 * TIMEOUT;
+
+function namesOf(count: number, prefix = "orders"): string[] {
+  return Array.from({ length: count }, (_, index) => `${prefix}-${index}`);
+}
+
+/** Members that count the shards that they start. */
+class Consumers implements AsyncDisposable {
+  readonly network = memoryNetwork();
+  readonly members: Democracy[];
+  readonly spreads = new Map<Democracy, Spread>();
+  #starts = 0;
+
+  constructor(size: number) {
+    this.members = this.network.cluster(size, (index) => ({ id: `app-${index}`, interval: 200, timeout: TIMEOUT }));
+  }
+
+  spread(member: Democracy, names: readonly string[], stop?: () => unknown): Spread {
+    const spread = member.spread(names, { start: () => this.#starts += 1, stop });
+    this.spreads.set(member, spread);
+    return spread;
+  }
+
+  /** Returns how many shards were started until the cluster was calm. */
+  async settle(): Promise<number> {
+    await this.network.advance(CALM);
+    const starts = this.#starts;
+    this.#starts = 0;
+    return starts;
+  }
+
+  assertEven(shards: number): void {
+    const { size } = this.spreads;
+    const even = Array.from({ length: size }, (_, place) => Math.floor((shards + place) / size));
+    assertEquals([...this.spreads.values()].map((spread) => spread.owned().length).sort((a, b) => a - b), even);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.network.close();
+  }
+}
+
+const DEPARTURES: Record<string, (consumers: Consumers, member: Democracy) => unknown> = {
+  "crashes": ({ network }, member) => network.crash(member),
+  "closes": (_, member) => member.close(),
+  "closes gracefully": (_, member) => member.close({ graceful: true }),
+  "becomes ineligible": (_, member) => member.update({ eligible: false }),
+  "closes its spread": ({ spreads }, member) => spreads.get(member)!.close(),
+};
+
+for (const [departure, depart] of Object.entries(DEPARTURES)) {
+  Deno.test(`when a member ${departure}, only its shards move, and the others stay even`, async () => {
+    for (const [shards, size] of [[2, 3], [12, 3], [33, 5]] as const) {
+      await using consumers = new Consumers(size);
+      for (const member of consumers.members) consumers.spread(member, namesOf(shards));
+      assertEquals(await consumers.settle(), shards);
+      consumers.assertEven(shards);
+      const [member, spread] = [...consumers.spreads].find(([, each]) => each.owned().length > 0)!;
+      const { length } = spread.owned();
+      const departed = depart(consumers, member);
+      consumers.spreads.delete(member);
+      assertEquals(await consumers.settle(), length, `${shards} shards on ${size} members`);
+      await departed;
+      consumers.assertEven(shards);
+    }
+  });
+}
+
+Deno.test("members that join get their share and no more, and then nothing moves", async () => {
+  for (const shards of [3, 14, 101]) {
+    await using consumers = new Consumers(5);
+    const waiting = [...consumers.members];
+    for (const count of [1, 1, 2, 1]) {
+      const joined = waiting.splice(0, count).map((member) => consumers.spread(member, namesOf(shards)));
+      assertEquals(await consumers.settle(), joined.flatMap((spread) => spread.owned()).length);
+      consumers.assertEven(shards);
+    }
+    assertEquals(await consumers.settle() + await consumers.settle(), 0);
+  }
+});
+
+Deno.test("a member whose shards are slow to stop makes the others give away no more", async () => {
+  await using consumers = new Consumers(5);
+  const stopped = Promise.withResolvers<void>();
+  const [early, late] = [consumers.members.slice(0, 3), consumers.members.slice(3)];
+  for (const member of early) consumers.spread(member, namesOf(32), () => member === early[0] && stopped.promise);
+  await consumers.settle();
+  for (const member of late) consumers.spread(member, namesOf(32));
+  const first = await consumers.settle();
+  stopped.resolve();
+  assertEquals(first + await consumers.settle(), 12);
+  consumers.assertEven(32);
+});
+
+Deno.test("a member that keeps crashing gets shards only once it is steady", async () => {
+  await using consumers = new Consumers(3);
+  const { network, members, spreads } = consumers;
+  for (const member of members) consumers.spread(member, namesOf(12));
+  await consumers.settle();
+  let flapping = members[0]!;
+  for (let crashes = 0; crashes < 2; crashes++) {
+    await network.crash(flapping);
+    spreads.delete(flapping);
+    await network.advance(3 * TIMEOUT);
+    consumers.spread(flapping = network.restart(flapping), namesOf(12));
+    await network.advance(TIMEOUT);
+  }
+  assertEquals(await consumers.settle(), 4, "only the first crash has moved shards");
+  assertEquals(await consumers.settle(), 4);
+  consumers.assertEven(12);
+});
+
+Deno.test("shards are even among the members that spread them, and other elections do not count", async () => {
+  await using consumers = new Consumers(3);
+  const { members } = consumers;
+  for (const name of namesOf(9, "job:report")) members[0]!.election(name);
+  const mail = members.slice(1).map((member) => member.spread(namesOf(10, "mail"), { start() {} }));
+  for (const member of members) consumers.spread(member, namesOf(12));
+  await consumers.settle();
+  consumers.assertEven(12);
+  assertEquals(mail.map((spread) => spread.owned().length), [5, 5]);
+});
+
+Deno.test("the shards of several spreads count together", async () => {
+  await using consumers = new Consumers(3);
+  const spreads = consumers.members.map((member) => ["a", "b", "c"].map((name) => consumers.spread(member, [name])));
+  await consumers.settle();
+  assertEquals(spreads.map((each) => each.flatMap((spread) => spread.owned()).length), [1, 1, 1]);
+});
+
+Deno.test("shards become even again after update() has removed those of one member", async () => {
+  await using consumers = new Consumers(3);
+  for (const member of consumers.members) consumers.spread(member, namesOf(18));
+  await consumers.settle();
+  const spreads = [...consumers.spreads.values()];
+  const kept = spreads.slice(1).flatMap((spread) => spread.owned());
+  const updated = Promise.all(spreads.map((spread) => spread.update(kept)));
+  assertLessOrEqual(await consumers.settle(), 8);
+  await updated;
+  consumers.assertEven(12);
+});
+
+Deno.test("while a candidate does not place by count, shards go by rank and stay there", async () => {
+  await using consumers = new Consumers(3);
+  await using plain = new Consumers(3);
+  const names = namesOf(12);
+  for (const member of plain.members) for (const name of names) member.election(name);
+  const elections = names.map((name) => consumers.members[0]!.election(name));
+  for (const member of consumers.members.slice(1)) consumers.spread(member, names);
+  await consumers.settle();
+  await plain.settle();
+  const ownersIn = ({ members }: Consumers) => names.map((name) => members[1]!.elections()[name]!.id);
+  assertEquals(ownersIn(consumers), ownersIn(plain));
+  assertEquals(await consumers.settle(), 0);
+  const withdrawn = Promise.all(elections.map((election) => election.withdraw()));
+  consumers.spread(consumers.members[0]!, []);
+  await consumers.settle();
+  await withdrawn;
+  await consumers.spreads.get(consumers.members[0]!)!.update(names);
+  await consumers.settle();
+  consumers.assertEven(12);
+});
