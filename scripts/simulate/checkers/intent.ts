@@ -57,9 +57,9 @@ export class Intent {
   take(event: InputEvent, time: number): void {
     switch (event.kind) {
       case "enter": {
-        const { election, byWeight, rebalances } = event;
+        const { election, byWeight, rebalances, isShard } = event;
         if (this.stances.has(election)) return;
-        return void this.stances.set(election, { byWeight, rebalances, since: time, isLastResort: false });
+        return void this.stances.set(election, { byWeight, rebalances, isShard, since: time, isLastResort: false });
       }
       case "withdraw":
         return void this.stances.delete(event.election);

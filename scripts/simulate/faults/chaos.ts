@@ -95,7 +95,7 @@ function troubleElection<MemberState>({ world, plan, random }: Scene<MemberState
       world.command(machine, { kind: "withdraw", election });
       const { life } = machine;
       world.timeline.after(random.between(0, 2) * timeout, () => {
-        if (machine.life === life) world.command(machine, entryTo(plan, election));
+        if (machine.life === life) world.command(machine, entryTo(plan, election, machine.index));
       });
     }
   }

@@ -73,6 +73,9 @@ function withWitness(plan: SeedPlan): SeedPlan {
   };
 }
 
+/** Its length shares no factor with the other periods of the seeds, so shards meet every kind of seed. */
+const SHARDS = [undefined, undefined, "all", undefined, "all", undefined, "mixed"] as const;
+
 function fixedPlanOf(seed: number): SeedPlan {
   const random = new Random(seed);
   const treatment = treatmentOf(seed);
@@ -114,6 +117,7 @@ function fixedPlanOf(seed: number): SeedPlan {
     rollouts: chaos && seed % 4 !== 3 && random.chance(0.5),
     base: random.chance(0.25) ? EPOCH + AHEAD : undefined,
     elections: namesOf(seed),
+    shards: SHARDS[seed % SHARDS.length],
     disks: seed >= FIRST_SEED_WITH_DISKS,
   };
 }

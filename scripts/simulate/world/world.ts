@@ -130,7 +130,7 @@ export class World<MemberState> {
     const { base } = this.plan;
     if (base !== undefined && machine.phase === "running") this.#handle(machine, { kind: "advance-term", term: base });
     for (const election of entriesOf(this.plan, machine.index)) {
-      if (machine.phase === "running") this.#handle(machine, entryTo(this.plan, election));
+      if (machine.phase === "running") this.#handle(machine, entryTo(this.plan, election, machine.index));
     }
   }
 

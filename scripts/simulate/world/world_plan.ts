@@ -40,6 +40,8 @@ export interface WorldPlan {
   readonly lateness: number;
   /** The named elections. Each member enters most of them. Defaults to none. */
   readonly elections?: readonly string[];
+  /** Who enters most of them as shards: all members, or all but the first, as in an upgrade. Defaults to nobody. */
+  readonly shards?: "all" | "mixed";
   /** One in this many steps is checked. Small clusters check every step by default. */
   readonly pace?: number;
   /** Bytes of gossip per datagram. Defaults to the space in a default-sized datagram. */
@@ -51,10 +53,12 @@ export function slowly({ slew = 0 }: WorldPlan, ms: number): number {
   return ms * Math.max(1.02, 1.01 / (1 - slew));
 }
 
-/** Returns the input that enters a named election. Most rank by hash and rebalance. */
-export function entryTo({ elections = [] }: WorldPlan, election: string): InputEvent {
+/** Returns the input with which a member enters a named election. Most rank by hash and rebalance. */
+export function entryTo({ elections = [], shards }: WorldPlan, election: string, index: number): InputEvent {
   const place = elections.indexOf(election);
-  return { kind: "enter", election, byWeight: place % 4 === 1, rebalances: place % 5 !== 2 };
+  const [byWeight, rebalances] = [place % 4 === 1, place % 5 !== 2];
+  const isShard = !byWeight && rebalances && (shards === "all" || (shards === "mixed" && index > 0));
+  return { kind: "enter", election, byWeight, rebalances, ...(isShard && { isShard }) };
 }
 
 /** Returns the named elections that a member enters: the first, and two thirds of the rest. */
