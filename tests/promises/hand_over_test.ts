@@ -144,15 +144,23 @@ Deno.test("preemption waits for the work", async () => {
   assertFollows(scene.first, await scene.next());
 });
 
-for (const kind of ["named", "shard"]) {
-  Deno.test(`rebalancing waits for the work of a ${kind} election`, async () => {
-    await using all = await working(kind);
-    const best = all.first.index;
-    await using scene = await working(kind, { only: [0, 1, 2].filter((index) => index !== best) });
-    scene.enter(best);
-    assertFollows(scene.first, await scene.next());
-  });
-}
+Deno.test("rebalancing waits for the work of a named election", async () => {
+  await using all = await working("named");
+  const best = all.first.index;
+  await using scene = await working("named", { only: [0, 1, 2].filter((index) => index !== best) });
+  scene.enter(best);
+  assertFollows(scene.first, await scene.next());
+});
+
+Deno.test("rebalancing waits for the work of a shard election", async () => {
+  await using scene = await working("shard", { only: [0] });
+  // Of these two shards, "job" is the one that moves.
+  const other = scene.member.spread(["other"], { start() {} });
+  await scene.network.until(() => other.owned().length === 1);
+  scene.members[1].spread(["other"], { start() {} });
+  scene.enter(1);
+  assertFollows(scene.first, await scene.next());
+});
 
 Deno.test("isLeader() is false at once, and the member says what it waits for", async () => {
   await using scene = await working("default");

@@ -28,12 +28,12 @@ Deno.test("shards return after a cut that removes nobody", async () => {
     const members = network.cluster(3);
     const spreads = members.map((member) => member.spread(namesOf(20), { start() {} }));
     await network.advance(4 * TIMEOUT + ms / 3);
-    const before = owned(spreads);
+    const before = owned(spreads).sort();
     network.partition([members[0]]);
     await network.advance(ms);
     network.heal();
     await network.advance(6 * TIMEOUT);
-    assertEquals(owned(spreads), before, `after a cut of ${ms} ms`);
+    assertEquals(owned(spreads).sort(), before, `after a cut of ${ms} ms`);
   }
 });
 

@@ -36,7 +36,16 @@ export function imbalanceOf<MemberState>(world: World<MemberState>): string | un
     if (leader !== first) return `${leader.plan.name} leads "${election}" instead of ${first.plan.name}`;
   }
   const uneven = [...groups].find(([, counts]) => Math.max(...counts) - Math.min(...counts) > 1);
-  return areGroupsKnown && uneven ? `${uneven[0]} own ${uneven[1].join(", ")} of their shards` : undefined;
+  // A member gets no shards in place of those that it stands aside from.
+  const isAnyDeclined = world.machines.some(({ alive, intent }) =>
+    alive && intent.mayLead &&
+    [...intent.stances.values()].some(({ isShard, isLastResort, since }) =>
+      isShard && (isLastResort || since > world.now)
+    )
+  );
+  return areGroupsKnown && !isAnyDeclined && uneven
+    ? `${uneven[0]} own ${uneven[1].join(", ")} of their shards`
+    : undefined;
 }
 
 /** Whether `a` ranks above `b` in an election in which both stand. */

@@ -37,8 +37,9 @@ export function setEntry(self: ElectionState, entry: ListEntry): void {
   const { named, named: { list }, context } = self;
   const { election, stands, term } = entry;
   const known = list.entries.get(election);
-  if (known?.stands === stands && known.term === term) return;
-  if (known?.stands !== stands && (entry.isShard || known?.isShard)) reviewPlaces(self);
+  const isSameRole = known?.stands === stands && known.isShard === entry.isShard;
+  if (isSameRole && known.term === term) return;
+  if (!isSameRole && (entry.isShard || known?.isShard)) reviewPlaces(self);
   list.entries.delete(election);
   list.entries.set(election, { ...entry, version: ++list.version });
   named.listedAt = context.now;
@@ -78,7 +79,7 @@ export function isListNews({ named, membership, context: { now, config } }: Elec
  */
 function forgetWithdrawals(list: OwnList): void {
   if (list.entries.size <= 2 * LIMITS.elections) return;
-  const left = [...list.entries.values()].filter(({ stands, term }) => stands || term > 0);
+  const left = [...list.entries.values()].filter(({ stands, term, isShard }) => stands || term > 0 || isShard);
   list.floor = list.version;
   list.entries.clear();
   for (const entry of left) list.entries.set(entry.election, { ...entry, version: ++list.version });
@@ -187,7 +188,7 @@ function takeEntry(self: ElectionState, list: PeerList, entry: ListEntry): void 
   const { election, stands, term } = entry;
   if (election === DEFAULT_ELECTION) return void (list.isAside = stands);
   if (isAbsurd(self.lease, term)) return drop(self.context, "absurd-term");
-  if (!stands && term === 0) return clear(self, list, election);
+  if (!stands && term === 0 && !entry.isShard) return clear(self, list, election);
   if (!list.entries.has(election) && list.entries.size >= LIMITS.elections) return;
   list.entries.set(election, entry);
   noteTerm(self.lease, election, term);

@@ -42,12 +42,28 @@ export function placeShards(self: ElectionState, others: readonly Rival[], isExa
   if (!isDue && boots === placement.boots) return;
   Object.assign(placement, { boots, at: now, isStale: false });
   for (const shard of placement.shards) shard.place = undefined;
+  const declined = new Map(members.map((member) => [member, countDeclined(member)]));
   for (const { candidates, owners } of groupsOf(self, members)) {
     const moves = apportion(candidates, owners);
+    for (const [shard, taker] of moves) {
+      if (owners.get(shard) === undefined || declined.get(taker) === 0) continue;
+      declined.set(taker, declined.get(taker)! - 1);
+      moves.delete(shard);
+    }
     for (const [shard, owner] of owners) participations.get(shard)!.place = (moves.get(shard) ?? owner)!.boot;
   }
   named.listChanges += 1;
   scheduleRebalance(self);
+}
+
+/**
+ * Returns how many shards a member stands aside from. It gets no others in their place, or one whose work or mints all
+ * fail would interrupt every shard in turn.
+ */
+function countDeclined({ entries }: Member): number {
+  let count = 0;
+  for (const { stands, isShard } of entries.values()) if (isShard && !stands) count += 1;
+  return count;
 }
 
 function membersOf(self: ElectionState, others: readonly Rival[]): Member[] {
