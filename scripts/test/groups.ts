@@ -34,6 +34,7 @@ export const REST: readonly Rest[] = [
   { path: "tests/simulation/witness/long_sweep_test.ts", why: "a thousand more runs with a witness", isNightly: true },
   { path: "tests/sweeps/liveness_test.ts", why: "hundreds of topologies of one-way cuts", isNightly: true },
   { path: "tests/sweeps/named_scale_test.ts", why: "ten thousand elections", isNightly: true },
+  { path: "tests/sweeps/shard_scale_test.ts", why: "ten thousand shards", isNightly: true },
   { path: "tests/simulation/long_sweep_test.ts", why: "800 more seeds", isNightly: true },
   { path: "tests/simulation/scale_targets_test.ts", why: "clusters of 100 members", isNightly: true },
   { path: "tests/simulation/scale_test.ts", why: "clusters of 100 members", isNightly: true },

@@ -168,3 +168,20 @@ Deno.test("while a candidate does not place by count, shards go by rank and stay
   await consumers.settle();
   consumers.assertEven(12);
 });
+
+Deno.test("a member that declares its shards in quick steps moves only its share", async () => {
+  await using network = memoryNetwork();
+  const members = network.cluster(9);
+  const steps = [0, 1, 2, 3].map((step) => Array.from({ length: 9 }, (_, index) => `part-${step}-${index}`));
+  let starts = 0;
+  const declare = (member, names) => member.spread(names, { start: () => void starts++ });
+  for (const member of members.slice(1)) declare(member, steps.flat());
+  await network.advance(10_000);
+  starts = 0;
+  for (const names of steps) {
+    declare(members[0], names);
+    await network.advance(500);
+  }
+  await network.advance(20_000);
+  assertEquals(starts, 4);
+});

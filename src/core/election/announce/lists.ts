@@ -177,6 +177,7 @@ function applyList(self: ElectionState, list: PeerList, { since, through, key, e
   for (const entry of entries) {
     const known = list.entries.get(entry.election);
     changesRanks ||= known?.stands !== entry.stands || known.isShard !== entry.isShard;
+    if (known === undefined && entry.isShard) list.grewAt = self.context.now;
     takeEntry(self, list, entry);
   }
   if (!changesRanks) return;
@@ -212,6 +213,7 @@ function listOf({ named: { lists }, context: { now } }: ElectionState, boot: Boo
   const list: PeerList = {
     boot,
     since: now,
+    grewAt: -Infinity,
     key: "",
     isAside: false,
     known: 0,

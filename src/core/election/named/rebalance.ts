@@ -57,11 +57,12 @@ function move(self: ElectionState, participation: NamedParticipation, { id }: Ri
   named.rebalanceAt = Math.min(named.rebalanceAt, now + STEADY * config.timeout);
 }
 
-/** Whether a new member's election list is still arriving. Its first part would split the shards into two groups. */
+/** Whether a new member's election list is still arriving or growing. Its first part would split the shards into two groups. */
 function awaitsList({ named: { lists }, context: { now, config } }: ElectionState, others: readonly Rival[]): boolean {
   return others.some(({ peer }) => {
-    const { known, newest, since } = lists.get(peer.boot)!;
-    return known < newest && now < since + HEALTHY_AFTER * config.timeout;
+    const { known, newest, since, grewAt } = lists.get(peer.boot)!;
+    const isGrowing = now < Math.min(grewAt + config.timeout, since + STEADY * config.timeout);
+    return isGrowing || (known < newest && now < since + HEALTHY_AFTER * config.timeout);
   });
 }
 

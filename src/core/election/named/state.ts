@@ -49,6 +49,8 @@ export interface PeerList {
   readonly boot: Boot;
   /** When this member first learned that the peer stands in an election. */
   readonly since: number;
+  /** When it last listed a new shard. */
+  grewAt: number;
   key: string;
   /** Whether the peer is ineligible in the default election only. */
   isAside: boolean;
