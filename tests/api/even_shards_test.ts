@@ -3,6 +3,7 @@
 import { assertEquals, assertLessOrEqual } from "@std/assert";
 import type { Democracy, Spread } from "../../mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
+import { Switchboard } from "../../src/testing/switchboard.ts";
 
 const TIMEOUT = 1000;
 /** Long enough for a new member to count as healthy, and for all moves. */
@@ -184,4 +185,26 @@ Deno.test("a member that declares its shards in quick steps moves only its share
   }
   await network.advance(20_000);
   assertEquals(starts, 4);
+});
+
+Deno.test("a member that hears nobody is handed no shards until it does again", async () => {
+  const { bind } = Switchboard.prototype;
+  let deaf: string | undefined;
+  Switchboard.prototype.bind = function (...args) {
+    const socket = bind.apply(this, args);
+    return { ...socket, send: (bytes, to) => void (to === deaf || socket.send(bytes, to)) };
+  };
+  try {
+    await using consumers = new Consumers(5);
+    for (const member of consumers.members) consumers.spread(member, namesOf(30));
+    await consumers.settle();
+    deaf = consumers.members[0]!.source;
+    for (let round = 0; round < 2; round++) await consumers.settle();
+    assertEquals(await consumers.settle() + await consumers.settle(), 0);
+    deaf = undefined;
+    await consumers.settle();
+    consumers.assertEven(30);
+  } finally {
+    Switchboard.prototype.bind = bind;
+  }
 });

@@ -6,6 +6,7 @@
  * @module
  */
 
+import { isMeshed } from "../../membership/state.ts";
 import type { Boot, ElectionName, ListEntry } from "../../message/message.ts";
 import { scheduleRebalance } from "../announce/lists.ts";
 import { mayLead } from "../eligibility.ts";
@@ -16,6 +17,9 @@ import type { NamedParticipation } from "./state.ts";
 
 /** The least time between two passes over all shards while the members stay the same, as a fraction of the interval. */
 const BETWEEN_PASSES = 1 / 2;
+
+/** Timeouts for which a peer has not heard this member before it gets no more shards. */
+const OUT_OF_TOUCH = 3;
 
 /** A member that may lead, which can be this one. */
 interface Member extends Ranked {
@@ -68,13 +72,18 @@ function countDeclined({ entries }: Member): number {
 
 function membersOf(self: ElectionState, others: readonly Rival[]): Member[] {
   const { named: { list, lists }, context: { config } } = self;
-  const members: Member[] = others.map(({ peer: { boot }, ...rank }) => ({
+  const members: Member[] = others.filter((rival) => isInTouch(self, rival)).map(({ peer: { boot }, ...rank }) => ({
     ...rank,
     boot,
     entries: lists.get(boot)!.entries,
   }));
   if (mayLead(self)) members.push({ ...ownRank(self), boot: config.boot, entries: list.entries });
   return members.sort((left, right) => left.id < right.id ? -1 : 1);
+}
+
+/** A member that hears nobody stays alive, and would be handed shards without end. Only a full mesh shows that. */
+export function isInTouch({ membership, context: { now, config } }: ElectionState, { peer }: Rival): boolean {
+  return !isMeshed(membership) || now - Math.max(peer.lastHeardBy, peer.aliveSince) < OUT_OF_TOUCH * config.timeout;
 }
 
 function groupsOf(self: ElectionState, members: readonly Member[]): Iterable<Group> {

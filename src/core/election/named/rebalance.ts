@@ -9,7 +9,7 @@ import { LIMITS } from "../../../base/limits.ts";
 import { scheduleRebalance } from "../announce/lists.ts";
 import { isReady } from "../standing.ts";
 import { type ElectionState, namedCandidacies } from "../state.ts";
-import { placeShards } from "./placement.ts";
+import { isInTouch, placeShards } from "./placement.ts";
 import { ownRank, precedes, type Rival } from "./rank.ts";
 import { candidatesOf, rankedRivals } from "./standing.ts";
 import type { NamedParticipation } from "./state.ts";
@@ -31,6 +31,8 @@ export function considerRebalance(self: ElectionState): void {
   // A suspected member is passed over, and nothing tells when it has refuted the suspicion.
   if (self.membership.suspects.size > 0) scheduleRebalance(self);
   const others = rankedRivals(self);
+  // Nor does anything tell when a member hears this one again.
+  if (named.placement.shards.size > 0 && !others.every((rival) => isInTouch(self, rival))) scheduleRebalance(self);
   placeShards(self, others, true);
   const isUnsure = named.placement.shards.size > 0 && awaitsList(self, others);
   if (isUnsure) named.rebalanceAt = Math.min(named.rebalanceAt, now + config.interval);
