@@ -74,7 +74,7 @@ function withWitness(plan: SeedPlan): SeedPlan {
 }
 
 /** Its length shares no factor with the other periods of the seeds, so shards meet every kind of seed. */
-const SHARDS = [undefined, undefined, "all", undefined, "all", undefined, "mixed"] as const;
+const SHARDS = [undefined, undefined, "all", undefined, "all", "mixed", undefined] as const;
 
 function fixedPlanOf(seed: number): SeedPlan {
   const random = new Random(seed);

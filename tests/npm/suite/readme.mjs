@@ -41,7 +41,10 @@ it("the README's first program: one of three works, and another after it", async
     const file = fileURLToPath(new URL("./invoices.mjs", import.meta.url));
     await writeFile(file, /^```ts ignore\n(.*?)^```$/msu.exec(await readFile(README, "utf8"))[1]);
     while (programs.length < 3) programs.push(new Program(file, home));
-    const first = await until(() => programs.find(({ tokens }) => tokens.length >= 2), "one of the three to work");
+    // A leader that dies before the others have become voters leaves a wait, with a warning.
+    await until(() => programs.every(({ stdout }) => stdout.startsWith("I am here")), "all to start");
+    const enough = Math.max(...programs.map(({ tokens }) => tokens.length)) + 5;
+    const first = await until(() => programs.find(({ tokens }) => tokens.length >= enough), "one of the three to work");
     const token = first.tokens.at(-1);
     const rest = programs.filter((program) => program !== first);
     for (const { tokens } of rest) assert.ok(!tokens.includes(token), `two worked under ${token}`);
