@@ -12,7 +12,7 @@ import { emit, type LifecycleEvents } from "./events/events.ts";
 import { type Minter, Minting } from "./minting.ts";
 import type { Requests } from "./requests.ts";
 import type { Self } from "./roster.ts";
-import { type Respite, RunningWork } from "./work/running_work.ts";
+import { RunningWork } from "./work/running_work.ts";
 import type { ViewHandle } from "../ipc/view_handle.ts";
 import { Work } from "./work/work.ts";
 
@@ -56,6 +56,18 @@ export interface HandleOwner {
   info(message: string, detail: unknown): void;
 }
 
+/** The runs of a job. They may outlast the lead, so a hand-over waits for them before it aborts them. */
+export interface Runs {
+  /** How long a hand-over lets a run go on, in ms. */
+  readonly patience: number;
+  /** Whether a run is in progress and has not been aborted. It is never rebalanced. */
+  isLive(): boolean;
+  /** Called when a hand-over begins to wait for that run. */
+  onHandOver(): void;
+  /** Called when `patience` has run out. */
+  abort(reason: ResignReason): void;
+}
+
 /** Options for a {@linkcode ElectionHandle}. */
 export interface HandleOptions {
   /** The name; undefined for the default election. */
@@ -66,8 +78,8 @@ export interface HandleOptions {
   readonly patience: number;
   /** A shard counts as owned until its work has ended. Any other lead is hidden as soon as its work is aborted. */
   readonly isShard?: boolean;
-  /** Set for a job, whose running work is never rebalanced. Its `abort` is called when it is over. */
-  readonly respite?: Respite;
+  /** Set for a job. */
+  readonly runs?: Runs;
 }
 
 /** A member's handle in one election. */
@@ -82,7 +94,7 @@ export class ElectionHandle {
   readonly #owner: HandleOwner;
   readonly #target: EventTarget;
   readonly #isShard: boolean;
-  readonly #respite: Respite | undefined;
+  readonly #runs: Runs | undefined;
   readonly #minting: Minting | undefined;
   /** The leadership for which `elected` has been emitted but `resigned` has not. */
   #office: LifecycleEvents["elected"] | undefined;
@@ -90,6 +102,8 @@ export class ElectionHandle {
   #handOvers = 0;
   /** What to tell the loop once the work has ended. Later requests are merged into it. */
   #resignation: Resignation | undefined;
+  /** The successor that the loop has asked for during a job's run. */
+  #deferred: string | undefined;
   #hasQuit = false;
   #isIdle = false;
   #isHindered = false;
@@ -104,7 +118,7 @@ export class ElectionHandle {
     this.#owner = owner;
     this.#target = target;
     this.#isShard = isShard;
-    this.#respite = options.respite;
+    this.#runs = options.runs;
     this.#minting = minter && new Minting(minter, { id: self.id, election }, {
       onToken: (term, token) => owner.post({ type: "minted", term, token, ...this.#scope }),
       onFailure: (term, error, aside) => {
@@ -139,6 +153,11 @@ export class ElectionHandle {
     return this.view.term() ?? null;
   }
 
+  /** Whether the lease has to be kept for work that has not ended. */
+  get isBusy(): boolean {
+    return this.#runs === undefined ? this.work.isRunning : this.running.isRunning;
+  }
+
   /** Returns the leader as seen by the member, or `null`. */
   leader(): LeaderInfo | null {
     const { token, known } = this;
@@ -170,7 +189,7 @@ export class ElectionHandle {
     try {
       if (to !== undefined) {
         // Abort nothing until the loop confirms that the successor can lead.
-        const isCheck = this.work.isRunning;
+        const isCheck = this.isBusy;
         const obstacle = await this.#ask({ ...resignation, isCheck });
         if (obstacle !== undefined) throw new HandOverError(`Cannot hand the lead to ${describe(to)}: ${obstacle}`);
         if (!isCheck) return;
@@ -190,9 +209,17 @@ export class ElectionHandle {
 
   /** Handles the loop's request to move the lead to member `to`, or to any member. */
   relocate(to: string | undefined): void {
-    if (to !== undefined && (this.#handOvers > 0 || (this.#respite !== undefined && this.work.isLive))) return;
+    if (to !== undefined && this.#handOvers > 0) return;
+    if (to !== undefined && this.#runs?.isLive()) return void (this.#deferred = to);
     // If the successor is gone, the lead stays, and the loop asks again when there is another.
     this.giveAway(to === undefined ? {} : { reason: "outweighed", to }).catch(() => {});
+  }
+
+  /** Called between two runs of a job, which may leave the loop no other moment to move the lead. */
+  relocateIfAsked(): void {
+    const to = this.#deferred;
+    this.#deferred = undefined;
+    if (to !== undefined && this.token !== null) this.relocate(to);
   }
 
   /** Resigns without waiting for the work, because the process is about to end. */
@@ -225,9 +252,12 @@ export class ElectionHandle {
       if (!this.#isShard) this.view.silence(true);
       this.work.end(reason);
     };
-    const respite = this.#respite;
-    const finished = respite && this.running.ended({ ms: respite.ms, abort: () => (abort(), respite.abort()) });
-    if (finished !== undefined) return finished.then(abort);
+    const runs = this.#runs;
+    if (runs?.isLive()) {
+      runs.onHandOver();
+      const finished = this.running.ended({ ms: runs.patience, abort: () => (runs.abort(reason), abort()) });
+      if (finished !== undefined) return finished.then(abort);
+    }
     abort();
     const ended = this.running.ended();
     if (ended === undefined) this.view.silence(true);
@@ -305,7 +335,7 @@ export function awaitable(
   { watch }: Pick<HandleOwner, "watch">,
   handOver: Promise<void>,
 ): Promise<void> {
-  const busy = handles.filter(({ work }) => work.isRunning).map(({ running }) => running);
+  const busy = handles.filter(({ isBusy }) => isBusy).map(({ running }) => running);
   if (busy.length === 0) return handOver;
   return RunningWork.forCaller(handOver, busy) ?? watch?.(handOver) ?? handOver;
 }

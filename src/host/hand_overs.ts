@@ -10,7 +10,7 @@ import type { ElectionHandle, HandleOwner } from "./election_handle.ts";
 
 /** Returns the elections whose leads the loop must keep until their work has ended. The default one has no name. */
 export function keptBy(handles: readonly ElectionHandle[]): string[] {
-  return handles.filter(({ work }) => work.isRunning).map(({ election }) => election ?? "");
+  return handles.filter(({ isBusy }) => isBusy).map(({ election }) => election ?? "");
 }
 
 /** What closing needs if there is work to wait for. */

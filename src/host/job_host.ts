@@ -7,15 +7,21 @@
 import type { Clock } from "../base/clock.ts";
 import type { Options } from "../options/options.ts";
 import type { Settings } from "../options/settings.ts";
+import type { Runs } from "./election_handle.ts";
 import type { LocalMember } from "./local_member.ts";
 import type { NamedHandle } from "./named_handles.ts";
 import { platformOf } from "./platform.ts";
+import type { Roster } from "./roster.ts";
 import type { Witness } from "./witness.ts";
-import type { Respite } from "./work/running_work.ts";
 
 /** What jobs need of their member. */
 export interface JobHost {
-  readonly settings: Pick<Settings, "id" | "cluster" | "timeout" | "drift">;
+  readonly settings: Pick<Settings, "id" | "cluster" | "interval" | "timeout" | "drift">;
+  /** The ms between winning an election and beginning work. */
+  readonly settle: number;
+  readonly roster: Pick<Roster, "has" | "size">;
+  /** Whether a test decides its elections. Its leases last until the test ends them. */
+  readonly isFake: boolean;
   readonly clock: Clock;
   /** The default store for job records. */
   readonly store: Witness | undefined;
@@ -28,12 +34,12 @@ export interface JobHost {
   isLeaving(): boolean;
   /** Whether the voters run beyond its reach. */
   isCutOff(): boolean;
-  /** Whether it may lead and needs no minted token, but can win no election because the voters are beyond its reach. */
+  /** Whether it may begin a run without the lead: it is eligible, and needs no minted token. */
   mayBypass(): boolean;
   /** Explains why this member knows no leader of the default election, or returns `null` if it knows one. */
   whyNobody(): string | null;
-  /** Stands in an election whose work gets a respite before a hand-over aborts it. */
-  enter(election: string, respite: Respite, target: EventTarget): NamedHandle;
+  /** Stands in the election of a job. */
+  enter(election: string, runs: Runs, target: EventTarget): NamedHandle;
   /** Called before each wait for a lead. */
   readonly onWait: ((election: string) => void) | undefined;
   warn(message: string, error?: unknown): void;
@@ -52,22 +58,30 @@ export function hostJobs(
   options: Pick<Options, "witness" | "fencing" | "cluster">,
 ): void {
   const [{ witness, fencing, cluster }, platform] = [options, platformOf(options)];
-  const { settings, waits, over, host, named } = member;
+  const { settings, waits, over, host, named, roster } = member;
   const { clock = host.clock, store = witness?.jobs ?? witness, onWait } = platform?.jobs ?? {};
-  const isCutOff = (): boolean => member.quorum().witness?.waitsFor === "unreachable";
+  const isFake = platform?.jobs !== undefined;
   const value: JobHost = {
-    ...{ settings, clock, store, over, onWait, jobs: new Map() },
+    settings,
+    settle: waits.settle,
+    roster,
+    isFake,
+    clock,
+    store,
+    over,
+    onWait,
+    jobs: new Map(),
     // A fake stands in for a member that is configured elsewhere.
-    isUnnamed: cluster === undefined && platform?.jobs === undefined,
+    isUnnamed: cluster === undefined && !isFake,
     isLeaving: () => member.isLeaving(),
-    isCutOff,
-    mayBypass: () => fencing === undefined && member.roster.self.eligible && isCutOff(),
+    isCutOff: () => member.quorum().witness?.waitsFor === "unreachable",
+    mayBypass: () => fencing === undefined && !isFake && member.mayLead(),
     whyNobody: () => member.quorum().why,
-    enter(election, { ms, abort }, target): NamedHandle {
+    enter(election, given, target): NamedHandle {
       // A fake's hand-overs take real time.
-      const respite = { ms: platform?.jobs === undefined ? ms : Math.min(ms, waits.patience), abort };
+      const runs = isFake ? { ...given, patience: Math.min(given.patience, waits.patience) } : given;
       member.checkMayEnter([election]);
-      return named.enter(election, { byWeight: false, rebalances: true, ...waits, respite }, target);
+      return named.enter(election, { byWeight: false, rebalances: true, ...waits, runs }, target);
     },
     warn: (message, error) => error === undefined ? member.advise(message) : member.warn(message, error),
   };

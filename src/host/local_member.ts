@@ -151,6 +151,11 @@ export class LocalMember {
     return this.#over.signal.aborted || this.#closing !== undefined;
   }
 
+  /** Whether it is willing to lead, and listed. */
+  mayLead(): boolean {
+    return this.roster.self.eligible && this.#joined && !this.#isDelisted;
+  }
+
   /** Changes options at run time. Throws before anything changes if one of them is wrong. */
   update(options: UpdateOptions): Promise<void> {
     const changes = readUpdate(options, this.settings.maxPacketSize, this.settings.witness !== undefined);

@@ -79,7 +79,7 @@ export class NamedHandles {
   /** Stands in an election whose name is free. `target` receives its events. */
   enter(
     election: string,
-    terms: ElectionTerms & Pick<HandleOptions, "isShard" | "respite">,
+    terms: ElectionTerms & Pick<HandleOptions, "isShard" | "runs">,
     target: EventTarget,
   ): NamedHandle {
     const owner = this.#owner;

@@ -81,6 +81,17 @@ export class Roster {
     return false;
   }
 
+  /** Whether a peer with this id is alive. */
+  has(id: string): boolean {
+    for (const peer of this.#peers.values()) if (peer.id === id) return true;
+    return false;
+  }
+
+  /** The number of members, this one included. */
+  get size(): number {
+    return this.#peers.size + 1;
+  }
+
   /** Empties the roster; returns the peers that were in it. */
   clear(): MemberInfo[] {
     const peers = [...this.#peers.values()];

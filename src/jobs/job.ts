@@ -6,37 +6,57 @@
 
 import { onAbort } from "../base/abort.ts";
 import { describe } from "../base/errors.ts";
+import type { ElectionHandle, Runs } from "../host/election_handle.ts";
 import type { JobHost } from "../host/job_host.ts";
 import type { NamedHandle } from "../host/named_handles.ts";
+import { StoreCalls } from "./calls.ts";
 import type { JobTerms } from "./options.ts";
 import { pause } from "./pause.ts";
 import { warnOfSharedKeys } from "./shared_keys.ts";
-import { JobStore, type Version } from "./store.ts";
+import type { Counts } from "./status.ts";
+import { JobStore } from "./store.ts";
 import type { Tenure } from "./tenure.ts";
 
 /** Sets the elections of jobs apart from the application's own. */
 const JOB_PREFIX = "job:";
 
+/** A run on this member, from its claim until its outcome is recorded. */
+export interface CurrentRun {
+  readonly tenure: Tenure;
+  /** Called when a close or another hand-over begins to wait for it. */
+  onHandOver(): void;
+}
+
 /** The member enters the job's election when it first needs the lead. */
 export class Job {
   readonly host: JobHost;
   readonly name: string;
+  readonly calls: StoreCalls;
   readonly store: JobStore;
+  readonly counts: Counts = { skipped: 0, givenUp: 0, overruns: 0 };
+  current: CurrentRun | undefined;
+  /** Told why the record cannot be used: at once if it is unreadable, and otherwise once the store is away. */
+  onFailure: ((error: unknown) => void) | undefined;
   readonly #patience: number;
   readonly #ended = new AbortController();
   readonly #callOff: () => void;
   /** Whatever keeps this member from running the job. It then leads only while no other member can. */
   readonly #hindrances = new Set<object>();
-  readonly #overdue = new Set<() => void>();
   #named: NamedHandle | undefined;
-  /** Aborts at the next election of this member, or the next call of `wake`. */
+  /** Since when this member has known no leader of the job, in monotonic ms. */
+  #vacantSince: number | undefined;
+  /** Aborts at the next change of the job's leader. */
   #news = new AbortController();
 
   constructor({ host, name, store, patience }: JobTerms) {
     warnOfSharedKeys(host, store);
     this.host = host;
     this.name = name;
-    this.store = new JobStore(host, store, name, (isAway) => this.#hinder(this.store, isAway));
+    this.calls = new StoreCalls(host, store, name, {
+      onAway: (isAway) => this.hinder(this.calls, isAway),
+      onFailure: (error) => this.onFailure?.(error),
+    });
+    this.store = new JobStore(host, this.calls, name);
     this.#patience = patience;
     this.#callOff = onAbort(host.over, () => this.#ended.abort(host.over.reason));
   }
@@ -46,37 +66,65 @@ export class Job {
     return this.#ended.signal;
   }
 
+  /** Whether any other member should run the job rather than this one. */
+  get isHindered(): boolean {
+    return this.#hindrances.size > 0;
+  }
+
   /** Whether no run may begin any more. */
   isEnding(): boolean {
     return this.signal.aborted || this.host.isLeaving();
   }
 
   /** Stands in the election. Throws if its name is taken, or the member has closed. */
-  enter(): NamedHandle {
-    if (this.#named !== undefined) return this.#named;
+  enter(): ElectionHandle {
+    if (this.#named !== undefined) return this.#named.handle;
     this.signal.throwIfAborted();
     const target = new EventTarget();
-    target.addEventListener("elected", () => this.wake());
-    const respite = { ms: this.#patience, abort: () => this.#overdue.forEach((abort) => abort()) };
-    return this.#named = this.host.enter(JOB_PREFIX + this.name, respite, target);
+    // The former leader may have written since the last read.
+    target.addEventListener("elected", () => this.store.isDoubtful = true);
+    for (const event of ["elected", "resigned", "leader"]) target.addEventListener(event, () => this.#onLeader());
+    const runs: Runs = {
+      patience: this.#patience,
+      isLive: () => this.current?.tenure.signal.aborted === false,
+      onHandOver: () => this.current?.onHandOver(),
+      abort: (reason) => this.current?.tenure.lose(new Error(`The job's "patience" has run out: ${reason}`)),
+    };
+    this.#named = this.host.enter(JOB_PREFIX + this.name, runs, target);
+    this.#named.handle.setHindered(this.isHindered);
+    this.vacancy();
+    return this.#named.handle;
   }
 
-  /** Calls `abort` when a hand-over has run out of patience. Returns a function that calls that off. */
-  onOverdue(abort: () => void): () => void {
-    this.#overdue.add(abort);
-    return () => void this.#overdue.delete(abort);
+  /** As `enter`, before a wait for the lead. */
+  stand(): ElectionHandle {
+    const handle = this.enter();
+    this.host.onWait?.(JOB_PREFIX + this.name);
+    return handle;
+  }
+
+  /** Returns the ms for which this member has known no leader of the job, or undefined if it knows one. */
+  vacancy(): number | undefined {
+    const now = this.host.clock.now();
+    if (this.#named?.handle.leader()) return this.#vacantSince = undefined;
+    return now - (this.#vacantSince ??= now);
+  }
+
+  #onLeader(): void {
+    this.vacancy();
+    this.current?.tenure.review();
+    this.#news.abort();
+    this.#news = new AbortController();
   }
 
   /** Calls the application's work. If it outlives its signal, this member cannot begin the next run. */
   async watch(signal: AbortSignal, work: () => unknown): Promise<void> {
-    const { clock, over, warn, settings: { timeout } } = this.host;
+    const { clock, over, settings: { timeout } } = this.host;
     const callOffs: (() => void)[] = [];
     const onStuck = (): void => {
       if (this.isEnding()) return;
-      warn(
-        `The job ${describe(this.name)} is still running after its signal aborted, and may overlap with its next run`,
-      );
-      this.#hinder(signal, true);
+      this.warn("is still running after its signal aborted, and may overlap with its next run");
+      this.hinder(signal, true);
     };
     callOffs.push(onAbort(signal, () => {
       const cancel = clock.after(timeout, onStuck);
@@ -86,47 +134,25 @@ export class Job {
       await work();
     } finally {
       for (const callOff of callOffs) callOff();
-      this.#hinder(signal, false);
+      this.hinder(signal, false);
     }
   }
 
-  #hinder(cause: object, isHindered: boolean): void {
+  /** Sets whether `cause` keeps this member from running the job. */
+  hinder(cause: object, isHindered: boolean): void {
     this.#hindrances[isHindered ? "add" : "delete"](cause);
-    this.#named?.handle.setHindered(this.#hindrances.size > 0);
+    this.#named?.handle.setHindered(this.isHindered);
   }
 
-  /**
-   * Waits for the lead, reads the record, and keeps the lead during `act`. Resolves with undefined if the lead is lost
-   * too soon, and rejects when the job ends first.
-   */
-  async lead<Result>(
-    act: (tenure: Tenure, base: Version) => Promise<Result>,
-    signal?: AbortSignal,
-  ): Promise<Result | undefined> {
-    const { handle, handle: { work, view } } = this.enter();
-    this.host.onWait?.(JOB_PREFIX + this.name);
-    await work.lead(() => {}, { signal });
-    // A hand-over does not wait for this read. Whatever `act` writes is compared with it.
-    const base = await this.store.read(this.signal);
-    if (handle.token === null) return undefined;
-    return await work.lead(async ({ token, signal }) => {
-      try {
-        return await act({ token, signal, remaining: () => handle.token === token ? view.remaining() : 0 }, base);
-      } catch (error) {
-        if (!signal.aborted) throw error;
-      }
-    }, { signal });
+  /** Logs a warning. `text` continues a sentence that begins with the job. */
+  warn(text: string, error?: unknown): void {
+    this.host.warn(`The job ${describe(this.name)} ${text}`, error);
   }
 
-  /** Returns a function that waits for some ms, or until anything has called `wake` since now. */
+  /** Returns a function that waits for some ms, or until the job's leader has changed since now. */
   alarm(): (ms: number) => Promise<void> {
     const { signal } = this.#news;
     return (ms) => pause(this.host.clock, ms, signal, this.signal);
-  }
-
-  wake(): void {
-    this.#news.abort();
-    this.#news = new AbortController();
   }
 
   /** Leaves the election, once a run has finished or had its patience. */

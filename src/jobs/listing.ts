@@ -6,11 +6,8 @@
 
 import type { Witness } from "../host/witness.ts";
 import { Firings } from "./firings.ts";
-import { jobKey, type JobRecord, parseJob, parseNames } from "./record.ts";
+import { jobKey, type JobRecord, MISSED_AFTER, parseJob, parseNames } from "./record.ts";
 import { type JobStatus, statusFrom } from "./status.ts";
-
-/** A firing that has not begun after this many ms is missed. It covers a failover, and clocks that differ. */
-export const MISSED_AFTER = 10_000;
 
 /** Returns the status at `now` of a schedule whose firings after `since` have not begun. */
 export function scheduleStatus(

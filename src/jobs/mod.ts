@@ -10,4 +10,4 @@ export type { RunInfo } from "./record.ts";
 export { runOnce, type RunOnceOptions } from "./run_once.ts";
 export { type FiringContext, type Schedule, schedule, type ScheduleOptions } from "./schedule.ts";
 export { jobsOf, type JobStatus } from "./status.ts";
-export type { JobContext } from "./tenure.ts";
+export type { JobContext } from "./context.ts";

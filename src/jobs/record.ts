@@ -13,9 +13,13 @@ import { textBytes } from "../core/message/size.ts";
 const JOB_FIELD = "democracy-job";
 const NAMES_FIELD = "democracy-jobs";
 const JOB_FORMAT = 1;
+/** The format of a schedule's record while it has a lease. Commit 0becef5 would ignore the lease, and leaves this alone. */
+const LEASED_FORMAT = 2;
 /** The most that an error's message takes in a record, in bytes. */
 const ERROR_BYTES = 300;
 const OUTCOMES: readonly unknown[] = ["running", "succeeded", "failed", "lost"];
+/** A firing that has not begun after this many ms is missed. It covers a failover, and clocks that differ. */
+export const MISSED_AFTER = 10_000;
 
 /** One run of a job. Times are in ms since the Unix epoch, by its runner's clock. */
 export interface RunInfo {
@@ -27,7 +31,7 @@ export interface RunInfo {
   readonly duration: number | null;
   /** The id of the member that ran it. */
   readonly runner: string;
-  /** From 1 to 3. */
+  /** 1 for the first try, and at most 3. */
   readonly attempt: number;
   /** Its fencing token. */
   readonly token: number;
@@ -44,15 +48,40 @@ export interface Plan {
   readonly since: number;
 }
 
-/** One job's record. */
+/** A run's lease in its record. Its times are in ms, and count from when a member first sees the text. */
+export interface RecordLease {
+  /** After this time any member may take the job over. */
+  readonly duration: number;
+  /** The run's writes since its claim. */
+  readonly renewals: number;
+  /** After this shorter time the election's winner may. */
+  readonly leaderWaits?: number;
+}
+
+/** One job's record. Commit 0becef5 drops the optional fields when it writes. */
 export interface JobRecord {
   /** `null` for `runOnce`. */
   readonly plan: Plan | null;
   readonly last: RunInfo | null;
   /** The runs in a row that have not succeeded. */
   readonly failures: number;
-  /** Present while a run holds a lease in this record. Another may begin once the text has stood for `duration` ms. */
-  readonly lease?: { readonly duration: number; readonly renewals: number };
+  readonly lease?: RecordLease;
+  /** The `renewals` of a run without a lease. They keep a text from coming back, which a late swap could replace. */
+  readonly renewals?: number;
+  /** The attempts that are used up, the last run included, if that is less than its `attempt`. */
+  readonly used?: number;
+  /** The skipped firings up to this time have been reported. */
+  readonly reported?: number;
+}
+
+/** Returns the number of attempts that the last firing, or `runOnce`, has used up. */
+export function attemptsIn(record: JobRecord | undefined): number {
+  return record?.used ?? record?.last?.attempt ?? 0;
+}
+
+/** Whether the record shows a run in progress. */
+export function isRunning(record: JobRecord | undefined): boolean {
+  return record?.last?.outcome === "running";
 }
 
 /** Returns the key of a cluster's list of names, or of one job's record. */
@@ -60,8 +89,9 @@ export function jobKey(cluster: string, name?: string): string {
   return name === undefined ? `${cluster}/jobs` : `${cluster}/jobs/${name}`;
 }
 
-export function formatJob({ plan, last, failures, lease }: JobRecord): string {
-  return JSON.stringify({ [JOB_FIELD]: JOB_FORMAT, plan, last, failures, lease });
+export function formatJob({ plan, last, failures, lease, renewals, used, reported }: JobRecord): string {
+  const format = plan !== null && lease !== undefined ? LEASED_FORMAT : JOB_FORMAT;
+  return JSON.stringify({ [JOB_FIELD]: format, plan, last, failures, lease, renewals, used, reported });
 }
 
 export function formatNames(names: readonly string[]): string {
@@ -72,17 +102,30 @@ export function formatNames(names: readonly string[]): string {
 export function parseJob(text: string, key: string): JobRecord {
   const isPlan = shaped({ pattern: isText, timezone: isText, since: isTime });
   const isRun = shaped({
-    ...{ at: orNull(isTime), startedAt: isTime, duration: orNull(isWhole), runner: isText },
-    ...{ attempt: isWhole, token: isWhole, outcome: (value) => OUTCOMES.includes(value), error: orNull(isText) },
+    at: orNull(isTime),
+    startedAt: isTime,
+    duration: orNull(isWhole),
+    runner: isText,
+    attempt: isWhole,
+    token: isWhole,
+    outcome: (value) => OUTCOMES.includes(value),
+    error: orNull(isText),
   });
-  const isLease: Check = (value) => value === undefined || shaped({ duration: isWhole, renewals: isWhole })(value);
-  return parse(text, key, JOB_FIELD, { plan: orNull(isPlan), last: orNull(isRun), failures: isWhole, lease: isLease });
+  return parse(text, key, { field: JOB_FIELD, newest: LEASED_FORMAT }, {
+    plan: orNull(isPlan),
+    last: orNull(isRun),
+    failures: isWhole,
+    lease: optional(shaped({ duration: isWhole, renewals: isWhole, leaderWaits: optional(isWhole) })),
+    renewals: optional(isWhole),
+    used: optional(isWhole),
+    reported: optional(isTime),
+  });
 }
 
 /** Throws a JobError unless the text is a list of names. */
 export function parseNames(text: string, key: string): readonly string[] {
   const isList: Check = (value) => Array.isArray(value) && value.every(isText);
-  return parse<{ names: string[] }>(text, key, NAMES_FIELD, { names: isList }).names;
+  return parse<{ names: string[] }>(text, key, { field: NAMES_FIELD, newest: JOB_FORMAT }, { names: isList }).names;
 }
 
 /** Returns the start of an error's message, as a record holds it. */
@@ -96,7 +139,12 @@ export function recordedError(error: unknown): string {
 
 type Check = (value: unknown) => boolean;
 
-function parse<Parsed>(text: string, key: string, field: string, checks: Record<string, Check>): Parsed {
+function parse<Parsed>(
+  text: string,
+  key: string,
+  { field, newest }: { field: string; newest: number },
+  checks: Record<string, Check>,
+): Parsed {
   const fail = (what: string): never => {
     throw new JobError(`The job record ${JSON.stringify(key)} ${what}, and is left as it is`);
   };
@@ -107,8 +155,8 @@ function parse<Parsed>(text: string, key: string, field: string, checks: Record<
     fail("is damaged: it is not JSON");
   }
   const format = json[field] ?? fail("is not Democracy's");
-  if (isWhole(format) && Number(format) > JOB_FORMAT) fail(`has format ${format}, which needs a newer version`);
-  const all = { [field]: (value: unknown) => value === JOB_FORMAT, ...checks };
+  if (isWhole(format) && Number(format) > newest) fail(`has format ${format}, which needs a newer version`);
+  const all = { [field]: (value: unknown) => isWhole(value) && value !== 0, ...checks };
   const wrong = Object.keys(all).find((name) => !all[name]!(json[name]));
   if (wrong !== undefined) fail(`is damaged: "${wrong}" is invalid`);
   return Object.fromEntries(Object.keys(checks).map((name) => [name, json[name]])) as Parsed;
@@ -120,6 +168,10 @@ function shaped(checks: Record<string, Check>): Check {
 
 function orNull(check: Check): Check {
   return (value) => value === null || check(value);
+}
+
+function optional(check: Check): Check {
+  return (value) => value === undefined || check(value);
 }
 
 function isText(value: unknown): boolean {

@@ -6,18 +6,13 @@
 
 import type { Democracy } from "../api/democracy.ts";
 import { onAbort } from "../base/abort.ts";
-import { ClosedError, describe, JobError } from "../base/errors.ts";
+import { ClosedError, describe } from "../base/errors.ts";
+import type { JobContext } from "./context.ts";
 import { Job } from "./job.ts";
+import { Once } from "./once.ts";
 import { invalid, type JobOptions, readJob } from "./options.ts";
-import { pause, unlessAborted } from "./pause.ts";
-import { isLeased, withRecordLease } from "./record_lease.ts";
-import { JOB_ATTEMPTS, run, withoutRun } from "./run.ts";
+import { unlessAborted } from "./pause.ts";
 import { declaredBy, statusFrom } from "./status.ts";
-import type { Version } from "./store.ts";
-import type { JobContext, Tenure } from "./tenure.ts";
-
-/** A wait that is worth a warning, in ms. */
-const LONG_WAIT = 60_000;
 
 /** Options for {@linkcode runOnce}. */
 export interface RunOnceOptions extends JobOptions {
@@ -74,125 +69,6 @@ export function runOnce(
     void job.stop(undefined);
   });
   const status = (): ReturnType<typeof statusFrom> => statusFrom(name, job.store.known?.record);
-  declared.set(name, { result, status, isActive: () => !job.signal.aborted });
+  declared.set(name, { counts: job.counts, result, status, isActive: () => !job.signal.aborted });
   return result;
-}
-
-class Once {
-  readonly #job: Job;
-  readonly #work: (context: JobContext) => unknown;
-  readonly #cancel: AbortSignal | undefined;
-  /** The last run of a failure from before this call, which does not count against it. */
-  #earlier: string | undefined;
-  #cause: unknown;
-  #hasWarned = false;
-  /** Whether it waits for the lead, or makes an attempt under it. */
-  #isStanding = false;
-  #failure: { readonly error: unknown } | undefined;
-
-  constructor(job: Job, work: (context: JobContext) => unknown, cancel: AbortSignal | undefined) {
-    this.#job = job;
-    this.#work = work;
-    this.#cancel = cancel;
-  }
-
-  async untilSettled(): Promise<void> {
-    const job = this.#job;
-    const { store, host: { settings: { timeout } } } = job;
-    let version = await store.read(job.signal);
-    if (isExhausted(version)) this.#earlier = lastRunIn(version);
-    while (!this.#hasSucceeded(version)) {
-      const sleep = job.alarm();
-      if (!job.isEnding() && !this.#isStanding) void this.#lead();
-      if (job.host.mayBypass() && !job.isEnding() && this.#mayLease(version)) await this.#lease(version);
-      this.#reviewWait(version);
-      await sleep(timeout);
-      // A runner that closes knows the outcome, but can no longer read.
-      if (this.#hasSucceeded(store.known!)) return;
-      if (this.#failure !== undefined) throw this.#failure.error;
-      version = await store.read(job.signal);
-    }
-  }
-
-  /** Warns once if the record has stood for long, and no member is known to lead the job. */
-  #reviewWait({ seenAt }: Version): void {
-    const job = this.#job;
-    const { name, host: { clock, warn, whyNobody, isCutOff } } = job;
-    if (this.#hasWarned || job.isEnding() || clock.now() - seenAt < LONG_WAIT || job.enter().handle.leader()) return;
-    this.#hasWarned = true;
-    const waited = `The job ${describe(name)} has waited for ${LONG_WAIT / 1000} s`;
-    const why = whyNobody() ?? "It needs an eligible member that declares it and reaches the voters";
-    const advice = isCutOff() ? " This job cannot run here before those voters have stopped." : "";
-    warn(`${waited}, and this member knows of none that runs it.${advice} ${why}`);
-  }
-
-  /** Throws if the job cannot succeed. */
-  #hasSucceeded(version: Version): boolean {
-    const { plan = null, last } = version.record ?? {};
-    const name = describe(this.#job.name);
-    if (plan !== null) throw new JobError(`Cannot run the job ${name} once: a schedule has recorded that name`);
-    if (isExhausted(version) && lastRunIn(version) !== this.#earlier) {
-      const options = this.#cause === undefined ? undefined : { cause: this.#cause };
-      throw new JobError(`The job ${name} has failed ${JOB_ATTEMPTS} times: ${last!.error}`, options);
-    }
-    return last?.outcome === "succeeded";
-  }
-
-  async #lead(): Promise<void> {
-    const job = this.#job;
-    this.#isStanding = true;
-    try {
-      const outcome = await job.lead((tenure, base) => this.#attempt(tenure, base), this.#cancel);
-      // The cause may lie in this member, so the next attempt goes to another if there is one.
-      if (outcome === "failed") await job.enter().handle.giveAway({ reason: "failed" });
-      if (outcome !== undefined) job.wake();
-    } catch (error) {
-      // A member that closes rejects once its work has ended.
-      if (!job.host.isLeaving()) this.#failure = { error };
-      job.wake();
-    }
-    this.#isStanding = false;
-  }
-
-  /** A run under an election may be going on, and only its next leader can tell. */
-  #mayLease(version: Version): boolean {
-    const { last, lease } = version.record ?? {};
-    return last?.outcome !== "running" || (lease !== undefined && !isLeased(this.#job, version));
-  }
-
-  async #lease(base: Version): Promise<void> {
-    const job = this.#job;
-    const outcome = await withRecordLease(job, this.#cancel, (tenure) => this.#attempt(tenure, base));
-    if (outcome === "succeeded") job.wake();
-    else await pause(job.host.clock, job.host.settings.timeout, job.signal);
-  }
-
-  async #attempt(tenure: Tenure, base: Version): Promise<string | undefined> {
-    const job = this.#job;
-    const isOver = base.record?.last?.outcome === "succeeded" ||
-      (isExhausted(base) && lastRunIn(base) !== this.#earlier);
-    if (isOver || base.record?.plan) return "over";
-    if (isLeased(job, base)) return undefined;
-    const before = lastRunIn(base) === this.#earlier ? 0 : base.record?.last?.attempt ?? 0;
-    if (before >= JOB_ATTEMPTS) {
-      if (tenure.remaining() <= 0) return undefined;
-      return await job.store.propose(base, withoutRun(base.record!), tenure.signal) && "lost";
-    }
-    const attempt = before + 1;
-    const onError = (error: unknown): void => {
-      this.#cause = error;
-      job.host.warn(`The job ${describe(job.name)} has failed in attempt ${attempt} of ${JOB_ATTEMPTS}`, error);
-    };
-    this.#cause = undefined;
-    return await run(job, tenure, base, { plan: null, at: null, attempt, work: this.#work, onError });
-  }
-}
-
-function isExhausted({ record }: Version): boolean {
-  const { attempt = 0, outcome } = record?.last ?? {};
-  return attempt >= JOB_ATTEMPTS && (outcome === "failed" || outcome === "lost");
-}
-
-function lastRunIn({ record }: Version): string {
-  return JSON.stringify(record?.last ?? null);
 }

@@ -10,8 +10,8 @@ import { Firings } from "./firings.ts";
 import { Job } from "./job.ts";
 import { invalid, type JobOptions, readJob } from "./options.ts";
 import { Scheduler } from "./scheduler.ts";
-import { declaredBy } from "./status.ts";
-import type { JobContext } from "./tenure.ts";
+import { type Declared, declaredBy } from "./status.ts";
+import type { JobContext } from "./context.ts";
 
 /** What a scheduled job's work is given. */
 export interface FiringContext extends JobContext {
@@ -109,7 +109,14 @@ export function schedule(
   const report = (error: unknown, at: Date): void =>
     void new Promise((resolve) => resolve(onError(error, at))).catch((failure) => warn(failure, at));
   const scheduler = new Scheduler(job, { firings, catchUp, rerun, work, onError: report });
-  const entry = { status: () => scheduler.status(), isActive: () => !job.signal.aborted };
+  const entry: Declared = {
+    counts: job.counts,
+    status: () => scheduler.status(),
+    isActive: () => !job.signal.aborted,
+    whileUnrecorded(listener): void {
+      job.onFailure = (error) => void (job.store.known?.record?.plan ?? listener(error));
+    },
+  };
   declared.set(name, entry);
   return {
     next(): Date | null {

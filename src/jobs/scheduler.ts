@@ -1,25 +1,36 @@
 /**
- * Runs a schedule's firings while this member leads its election, and follows its record otherwise.
+ * Decides which firing of a schedule is due.
  *
  * @module
  */
 
-import { describe, JobError } from "../base/errors.ts";
+import { JobError } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
+import type { JobContext } from "./context.ts";
 import { Firings } from "./firings.ts";
 import type { Job } from "./job.ts";
-import { MISSED_AFTER, scheduleStatus } from "./listing.ts";
+import { scheduleStatus } from "./listing.ts";
+import { LONGEST_WAIT, reportLoss, reportSkip, watchOverrun } from "./missed.ts";
 import { pause } from "./pause.ts";
-import type { JobRecord, Plan } from "./record.ts";
-import { JOB_ATTEMPTS, run, type Task, withoutRun } from "./run.ts";
+import { attemptsIn, isRunning, type JobRecord, MISSED_AFTER, type Plan } from "./record.ts";
+import { JOB_ATTEMPTS, type Task, withoutRun } from "./run.ts";
 import type { JobStatus } from "./status.ts";
-import type { Version } from "./store.ts";
-import type { JobContext, Tenure } from "./tenure.ts";
+import { type Agenda, type Step, Turns } from "./turns.ts";
 
-/** The shortest and the longest time between two looks at the record, in ms. The wall clock may be set meanwhile. */
-const RECORD_LOOK = { soonest: 5000, latest: 600_000, overdue: 55_000 } as const;
+/**
+ * The ms from a firing to the next read, and the most that an overdue job adds. The runner reads first, so that it is the
+ * one to write back a record that the store has lost.
+ */
+const RECORD_LOOK = { runner: 3000, others: 5000, overdue: 55_000 } as const;
 /** How often the missed firings are counted while they are made up, in ms. */
 const RECOUNT = 60_000;
+/** The most members that get a turn before one whose run has failed gets its next. */
+const MOST_TURNS = 8;
+const CATCH_UP_RULES = {
+  none: `With catchUp "none", a firing that is over ${MISSED_AFTER / 1000} s late is not made up`,
+  last: 'With catchUp "last", only the last missed firing is made up',
+  all: `It makes up only its last ${LIMITS.missedFirings} missed firings`,
+} as const;
 
 /** A schedule's validated arguments. */
 export interface ScheduleTerms {
@@ -30,13 +41,19 @@ export interface ScheduleTerms {
   onError(error: unknown, at: Date): void;
 }
 
+type Due = Pick<Task, "attempt" | "used"> & { readonly at: number };
+
 /** One member's part in a schedule. Times are in ms since the Unix epoch. */
-export class Scheduler {
+export class Scheduler implements Agenda {
+  readonly isLossFinal: boolean;
+  readonly deference: number;
   readonly #job: Job;
   readonly #terms: ScheduleTerms;
   readonly #declaredAt: number;
   /** Earlier firings are too many to make up, as of `countedAt`. */
   #backlog = { since: 0, countedAt: -Infinity };
+  /** After a run has failed here: the failures in a row from which this member takes its turn again. */
+  #returnsAt: number | undefined;
   /** The last warning about the record, which is not repeated. */
   #warning: string | undefined;
 
@@ -44,8 +61,9 @@ export class Scheduler {
     this.#job = job;
     this.#terms = terms;
     this.#declaredAt = job.host.clock.wall();
-    void this.#repeat(() => job.lead((tenure, base) => this.#takeTurn(tenure, base)));
-    void this.#repeat(() => this.#follow());
+    this.isLossFinal = !terms.rerun;
+    this.deference = job.host.settings.interval;
+    void this.#repeat();
   }
 
   status(): JobStatus {
@@ -54,66 +72,96 @@ export class Scheduler {
     return scheduleStatus(name, known?.record, this.#terms.firings, times);
   }
 
-  /** Calls `act` until the job ends. It returns the ms until the next call. */
-  async #repeat(act: () => Promise<number | undefined>): Promise<void> {
+  async #repeat(): Promise<void> {
     const job = this.#job;
+    const turns = new Turns(job, this);
     while (!job.isEnding()) {
-      const sleep = job.alarm();
       try {
-        const wait = await act() ?? 0;
-        if (wait > 0) await sleep(Math.min(wait, RECORD_LOOK.latest));
+        await turns.take(await turns.look());
       } catch (error) {
         if (job.isEnding()) return;
-        this.#warn(`The job ${describe(job.name)} cannot run: ${Object(error).message}`);
-        await pause(job.host.clock, RECORD_LOOK.soonest, job.signal);
+        this.#warn(`cannot run: ${Object(error).message}`);
+        job.onFailure?.(error);
+        job.store.isDoubtful = true;
+        await pause(job.host.clock, RECORD_LOOK.others, job.signal);
       }
     }
   }
 
-  /** Keeps the status fresh. */
-  async #follow(): Promise<number> {
-    const { store, signal, host: { clock } } = this.#job;
-    const { record } = await store.read(signal);
-    const untilNext = this.#terms.firings.after(this.#sinceIn(record)) - clock.wall();
-    if (record?.last?.outcome === "running") return RECORD_LOOK.soonest;
-    return RECORD_LOOK.soonest + (untilNext >= 0 ? untilNext : Math.min(-untilNext / 10, RECORD_LOOK.overdue));
+  readsIn(record: JobRecord | undefined, isOwn: boolean): number {
+    if (isOwn) return RECORD_LOOK.runner;
+    if (isRunning(record)) return RECORD_LOOK.others;
+    const untilNext = this.#terms.firings.after(this.#sinceIn(record)) - this.#job.host.clock.wall();
+    const extra = untilNext >= 0 ? untilNext : Math.min(-untilNext / 10, RECORD_LOOK.overdue);
+    return Math.min(RECORD_LOOK.others + extra, LONGEST_WAIT);
   }
 
-  /** Does the next thing that is due, and returns the ms until there may be another. */
-  async #takeTurn(tenure: Tenure, base: Version): Promise<number> {
+  stepAfter(stored: JobRecord | undefined): Step | number {
     const job = this.#job;
-    const { firings, work, onError } = this.#terms;
-    if (base.record?.plan === null) throw new JobError("runOnce has recorded that name");
-    const record = base.record && withoutRun(base.record);
-    const [since, now] = [this.#sinceIn(record), job.host.clock.wall()];
+    const { firings, catchUp } = this.#terms;
+    if (stored?.plan === null) throw new JobError("runOnce has recorded that name");
+    const [since, now] = [this.#sinceIn(stored), job.host.clock.wall()];
+    const plan: Plan = { pattern: firings.pattern, timezone: firings.timezone, since };
+    if (stored === undefined) return { record: { plan, last: null, failures: 0 } };
+    if (stored.failures >= (this.#returnsAt ?? Infinity)) this.#standAside(undefined);
+    const record = withoutRun(stored);
+    const isCurrent = firings.isOf(stored.plan);
     const due = this.#rerunIn(record) ?? this.#firingAfter(since, now);
-    const plan: Plan = { pattern: firings.pattern, timezone: firings.timezone, since: Math.max(since, due?.at ?? 0) };
-    if (tenure.remaining() <= 0) return job.host.settings.timeout;
+    const reported = Math.max(since, stored.reported ?? 0);
+    const report = (until: number): void => {
+      if (record !== stored) this.#reportLoss(record);
+      const { last } = record;
+      const rule = CATCH_UP_RULES[catchUp];
+      reportSkip(job, firings, { since: reported, until, last, declaredAt: this.#declaredAt, rule });
+    };
     if (due !== undefined) {
-      const at = (): Date => new Date(due.at);
-      const task: Task = {
-        ...due,
-        plan,
-        work: (context) => work({ ...context, at: at() }),
-        onError: (error) => onError(error, at()),
-      };
-      if (await run(job, tenure, base, task) === undefined) return job.host.settings.timeout;
-      this.#warning = undefined;
-      return 0;
+      const task = this.#taskOf(due, { ...plan, since: Math.max(since, due.at) }, () => report(due.at - 1));
+      // A leader with another pattern has its own firings.
+      return { task, dueFor: isCurrent ? now - due.at : undefined };
     }
-    if (record === undefined || record !== base.record || !firings.isOf(record.plan!)) {
-      const stored = await job.store.propose(base, { last: null, failures: 0, ...record, plan }, tenure.signal);
-      if (stored === undefined) return job.host.settings.timeout;
+    const tooLate = catchUp === "none" ? firings.last(reported, now - MISSED_AFTER) : undefined;
+    // Members without a leader would take turns at replacing each other's pattern.
+    if (record !== stored || tooLate !== undefined || (!isCurrent && job.enter().token !== null)) {
+      const next = { ...record, plan, reported: tooLate ?? stored.reported };
+      return { record: next, onStored: () => report(tooLate ?? 0) };
     }
-    if (since - now > MISSED_AFTER) {
-      this.#warn(
-        `The job ${describe(job.name)} waits, because its record already has the time ${
-          new Date(since).toISOString()
-        }. ` +
-          "A member's clock is wrong, or was",
-      );
+    if (since - now > MISSED_AFTER && job.enter().token !== null) {
+      const time = new Date(since).toISOString();
+      this.#warn(`waits, because its record already has the time ${time}. A member's clock is wrong, or was`);
     }
-    return Math.max(1, firings.after(Math.max(since, now)) - job.host.clock.wall());
+    return Math.min(firings.after(Math.max(since, now)) - job.host.clock.wall(), LONGEST_WAIT);
+  }
+
+  afterRun(record: JobRecord): void {
+    const { outcome } = record.last!;
+    this.#warning = undefined;
+    if (outcome === "lost") return this.#reportLoss(record);
+    // The cause may lie in this member. If the work fails on the others too, it does not.
+    const others = Math.min(this.#job.host.roster.size - 1, MOST_TURNS);
+    this.#standAside(outcome === "failed" ? record.failures + Math.max(1, others) : undefined);
+  }
+
+  #standAside(returnsAt: number | undefined): void {
+    this.#returnsAt = returnsAt;
+    this.#job.hinder(this, returnsAt !== undefined);
+  }
+
+  #reportLoss(record: JobRecord): void {
+    if (record.last!.at !== null && this.#rerunIn(record) === undefined) {
+      reportLoss(this.#job, record, this.#terms.rerun);
+    }
+  }
+
+  #taskOf(due: Due, plan: Plan, onBegin: () => void): Task {
+    const { firings, work, onError } = this.#terms;
+    const { at } = due;
+    return {
+      ...due,
+      plan,
+      onBegin,
+      work: (context) => watchOverrun(this.#job, firings, at, () => work({ ...context, at: new Date(at) })),
+      onError: (error) => onError(error, new Date(at)),
+    };
   }
 
   /** Returns the time after which no firing has begun. A new pattern makes up nothing unless the old one missed a firing. */
@@ -125,32 +173,30 @@ export class Scheduler {
     return Math.max(plan.since, Math.min(this.#declaredAt, missed - 1));
   }
 
-  #rerunIn(record: JobRecord | undefined): { at: number; attempt: number } | undefined {
-    const { at = null, attempt = 0, outcome } = record?.last ?? {};
-    if (!this.#terms.rerun || outcome !== "lost" || attempt >= JOB_ATTEMPTS || at === null) return undefined;
-    return { at, attempt: attempt + 1 };
+  #rerunIn(record: JobRecord): Due | undefined {
+    const { at = null, attempt = 0, outcome } = record.last ?? {};
+    const used = attemptsIn(record);
+    if (!this.#terms.rerun || outcome !== "lost" || used >= JOB_ATTEMPTS || at === null) return undefined;
+    return { at, attempt: Math.min(attempt + 1, JOB_ATTEMPTS), used: used + 1 };
   }
 
-  #firingAfter(since: number, now: number): { at: number; attempt: number } | undefined {
+  #firingAfter(since: number, now: number): Due | undefined {
     const { firings, catchUp } = this.#terms;
     const at = catchUp === "all"
       ? firings.after(this.#backlogAfter(since, now))
       : firings.last(catchUp === "last" ? since : Math.max(since, now - MISSED_AFTER), now);
-    return at === undefined || at > now ? undefined : { at, attempt: 1 };
+    return at === undefined || at > now ? undefined : { at, attempt: 1, used: 1 };
   }
 
   #backlogAfter(since: number, now: number): number {
     if (Math.abs(now - this.#backlog.countedAt) >= RECOUNT) {
       const limit = this.#terms.firings.limit(since, now, LIMITS.missedFirings);
       this.#backlog = { since: limit > since ? limit : 0, countedAt: now };
-      if (limit > since) {
-        this.#warn(`The job ${describe(this.#job.name)} makes up only its last ${LIMITS.missedFirings} missed firings`);
-      }
     }
     return Math.max(since, this.#backlog.since);
   }
 
   #warn(text: string): void {
-    if (text !== this.#warning) this.#job.host.warn(this.#warning = text);
+    if (text !== this.#warning) this.#job.warn(this.#warning = text);
   }
 }

@@ -26,13 +26,26 @@ export interface JobStatus {
   readonly last: RunInfo | null;
 }
 
+/** What this member has reported about a job. */
+export interface Counts {
+  /** Firings that never began. */
+  skipped: number;
+  /** Firings that began, and whose last attempt was lost. */
+  givenUp: number;
+  /** Runs that lasted past their next firing. */
+  overruns: number;
+}
+
 /** A job in its member's list. */
 export interface Declared {
+  readonly counts: Readonly<Counts>;
   status(): JobStatus;
   /** Whether it still takes its name. */
   isActive(): boolean;
   /** The outcome of a `runOnce`. */
   readonly result?: Promise<void>;
+  /** For a schedule: tells `listener` of each failure to use its record, until that has succeeded once. */
+  whileUnrecorded?(listener: (error: unknown) => void): void;
 }
 
 /** Returns a member's jobs by name. */
@@ -56,4 +69,11 @@ export function jobsOf(democracy: Democracy): JobStatus[] {
   const host = jobHostOf(democracy);
   const jobs = host === undefined ? [] : [...declaredBy(host).values()];
   return jobs.map((job) => job.status()).sort((one, other) => one.name < other.name ? -1 : 1);
+}
+
+/** Returns what a member has reported about each of its schedules, by name. */
+export function countsOf(democracy: Democracy): [name: string, counts: Readonly<Counts>][] {
+  const host = jobHostOf(democracy);
+  const jobs = host === undefined ? [] : [...declaredBy(host)];
+  return jobs.filter(([, { result }]) => result === undefined).map(([name, { counts }]) => [name, counts]);
 }

@@ -1,208 +1,156 @@
 /**
- * One job's record in a store.
+ * One job's record in a store. A member remembers what it has seen there, and repairs what the store has lost.
  *
  * @module
  */
 
-import { onAbort } from "../base/abort.ts";
-import { Backoff } from "../base/backoff.ts";
 import { describe, JobError } from "../base/errors.ts";
-import { LIMITS } from "../base/limits.ts";
-import { textBytes } from "../core/message/size.ts";
 import type { JobHost } from "../host/job_host.ts";
-import type { Witness } from "../host/witness.ts";
-import { pause, unlessAborted } from "./pause.ts";
-import { formatJob, formatNames, jobKey, type JobRecord, parseJob, parseNames } from "./record.ts";
+import type { StoreCalls } from "./calls.ts";
+import { addName } from "./names.ts";
+import { formatJob, isRunning, jobKey, type JobRecord, MISSED_AFTER, parseJob, type RunInfo } from "./record.ts";
 
-/** The first and the longest pause after a failed call, in ms. */
-const STORE_RETRY = { first: 100, longest: 2000 } as const;
-/** Timeouts for which calls fail before the store counts as away. */
-const STORE_AWAY = 2;
-/** In ms: until a warning is repeated, and until a member whose writes fail may try to lead again. */
-const WARNS_AGAIN = 600_000;
-const WRITES_AGAIN = 30_000;
+/** How many unanswered claims are remembered. A store is taken not to hold back an older one. */
+const UNUSED_CLAIMS = 16;
+const NO_RUN: JobRecord = { plan: null, last: null, failures: 0 };
 
-/** One name is added at a time, or a member's own jobs would spoil each other's swaps. */
-const additions = new WeakMap<Witness, Promise<unknown>>();
-
-/** A stored text, and what it says. Both are undefined if there is none. */
+/** A stored text, and what it says. Both are undefined if there is none. Times are in monotonic ms. */
 export interface Version {
   readonly text: string | undefined;
   readonly record: JobRecord | undefined;
-  /** When this member first saw it, in monotonic ms. */
+  /** When this member first saw it. */
   readonly seenAt: number;
+  /** When it sent the last read that returned it. */
+  readAt: number;
 }
 
 /** Reads and writes one job's record. Each method rejects once its signal aborts, or with a JobError. */
 export class JobStore {
   /** The last version that this member has seen, if any. */
   known: Version | undefined;
+  /** Whether `known` may need a repair, so that nothing is to be decided before the next read. */
+  isDoubtful = true;
   readonly #host: JobHost;
-  readonly #witness: Witness;
+  readonly #calls: StoreCalls;
   readonly #name: string;
   readonly #key: string;
-  readonly #onAway: (isAway: boolean) => void;
-  /** The number of repeated calls that have been failing for long. */
-  #stalled = 0;
-  /** When the first and the last of the proposals in a row have failed, in monotonic ms. */
-  #refused: { readonly since: number; readonly last: number } | undefined;
-  /** A proposal that has failed. If it is stored after all, nothing has come of it. */
-  #void: Pick<Version, "text" | "record"> | undefined;
-  #warnedAt = -Infinity;
+  /** The texts of claims under which no work has begun, each with the record that it replaces if it is stored. */
+  readonly #unused = new Map<string, JobRecord>();
+  /** The latest record that this member has seen, and the latest one without a run in progress. */
+  #latest: JobRecord | undefined;
+  #settled: JobRecord | undefined;
 
-  /** `onAway` is told whether this member can use the store. */
-  constructor(host: JobHost, witness: Witness, name: string, onAway: (isAway: boolean) => void) {
+  constructor(host: JobHost, calls: StoreCalls, name: string) {
     this.#host = host;
-    this.#witness = witness;
+    this.#calls = calls;
     this.#name = name;
     this.#key = jobKey(host.settings.cluster, name);
-    this.#onAway = onAway;
   }
 
-  /** Reads until the store answers. */
-  async read(signal: AbortSignal): Promise<Version> {
-    return this.#note(await this.#retry(signal, (call) => this.#get(this.#key, call)));
+  /** Reads until the store answers, and repairs the record if need be. */
+  read(signal: AbortSignal): Promise<Version> {
+    return this.#calls.persist(signal, async () => {
+      const sentAt = this.#host.clock.now();
+      let version = this.#note(await this.#calls.get(this.#key, signal));
+      version.readAt = Math.max(version.readAt, sentAt);
+      for (let repair; (repair = this.#repairOf(version)) !== undefined;) {
+        const isLoss = !this.#unused.has(version.text!);
+        const [base, next] = [version, formatJob(repair)];
+        version = await this.#put(base, next, signal);
+        if (isLoss && version.text === next) this.#warnOfLoss(base);
+      }
+      this.isDoubtful = false;
+      return version;
+    });
   }
 
-  /** Writes until the store answers. Returns undefined if another member has replaced `base` first. */
-  async replace(base: Version, record: JobRecord, signal: AbortSignal): Promise<Version | undefined> {
+  /** Tries once, because what to write depends on the time. Returns whether `record` has replaced `base`. */
+  async propose(base: Version, record: JobRecord, signal: AbortSignal): Promise<boolean> {
     const next = formatJob(record);
-    const version = this.#note(await this.#retry(signal, (call) => this.#put(this.#key, base.text, next, call)));
-    return version.text === next ? version : undefined;
-  }
-
-  /** Tries once, because what to write depends on the time. Returns undefined if that fails or comes too late. */
-  async propose(base: Version, record: JobRecord, signal: AbortSignal): Promise<Version | undefined> {
-    const next = formatJob(record);
-    let stored: string | undefined;
+    this.#unused.delete(next);
     try {
-      if (base.text === undefined) await this.#addName(signal);
-      stored = await this.#limit(signal, (call) => this.#put(this.#key, base.text, next, call));
-      this.#refused = undefined;
+      const version = await this.#put(base, next, signal);
+      this.isDoubtful = this.#repairOf(version) !== undefined;
+      if (version.text === next) return true;
     } catch (error) {
-      this.#void = { text: next, record: base.record };
+      if (isRunning(record)) this.withdraw(base, record);
+      this.isDoubtful = true;
       if (signal.aborted || error instanceof JobError) throw error;
-      const last = this.#host.clock.now();
-      const isAgain = last - (this.#refused?.last ?? -Infinity) < WRITES_AGAIN;
-      this.#refused = { since: isAgain ? this.#refused!.since : last, last };
-      if (this.#review()) this.#warn(error);
-      return undefined;
     }
-    if (stored === next && this.#void?.text === next) this.#void = this.known = undefined;
-    const version = this.#note(stored);
-    return stored === next ? version : undefined;
+    return false;
+  }
+
+  /** Takes back a claim under which no work has begun. A read that finds it restores `base`. */
+  withdraw(base: Version, claim: JobRecord): void {
+    this.#unused.set(formatJob(claim), base.record ?? NO_RUN);
+    if (this.#unused.size > UNUSED_CLAIMS) this.#unused.delete(this.#unused.keys().next().value!);
+    this.#latest = base.record;
+    this.isDoubtful = true;
+  }
+
+  /**
+   * Tries once to write a later state of this member's run. Returns false if another member has taken the job over, and
+   * rejects if the outcome is unknown.
+   */
+  async amend(record: JobRecord, signal: AbortSignal): Promise<boolean> {
+    const next = formatJob(record);
+    for (let base = this.known!; base.text !== next;) {
+      const isOwn = isRunning(base.record) && isSameRun(base.record!.last, record.last);
+      if (!isOwn && !isBehind(base.record, record)) return false;
+      const replaced = base;
+      base = await this.#put(base, next, signal);
+      if (!isOwn && base.text === next) this.#warnOfLoss(replaced);
+    }
+    return true;
+  }
+
+  async #put(base: Version, next: string, signal: AbortSignal): Promise<Version> {
+    if (base.text === undefined) await addName(this.#calls, this.#host.settings.cluster, this.#name, signal);
+    return this.#note(await this.#calls.put(this.#key, base.text, next, signal));
   }
 
   #note(text: string | undefined): Version {
-    this.#review();
     if (this.known !== undefined && this.known.text === text) return this.known;
-    const { record } = text !== undefined && text === this.#void?.text
-      ? this.#void
-      : { record: text === undefined ? undefined : parseJob(text, this.#key) };
-    return this.known = { text, record, seenAt: this.#host.clock.now() };
-  }
-
-  /** Tells and returns whether the store is away. */
-  #review(): boolean {
-    const { clock, settings: { timeout } } = this.#host;
-    const { since = Infinity, last = -Infinity } = this.#refused ?? {};
-    const isAway = this.#stalled > 0 || (last - since >= STORE_AWAY * timeout && clock.now() - last < WRITES_AGAIN);
-    if (!isAway && this.#refused === undefined) this.#warnedAt = -Infinity;
-    this.#onAway(isAway);
-    return isAway;
-  }
-
-  #addName(signal: AbortSignal): Promise<void> {
-    const add = async (): Promise<void> => {
-      const key = jobKey(this.#host.settings.cluster);
-      let text = await this.#limit(signal, (call) => this.#get(key, call));
-      for (;;) {
-        const names = text === undefined ? [] : parseNames(text, key);
-        if (names.includes(this.#name)) return;
-        const next = formatNames([...names, this.#name]);
-        if (names.length >= LIMITS.jobs || textBytes(next) > LIMITS.recordBytes) {
-          throw new JobError(
-            `Cannot record the job ${describe(this.#name)}: the cluster has ${names.length} jobs, and there is room ` +
-              `for ${LIMITS.jobs} whose names take ${LIMITS.recordBytes} bytes in all. Give new jobs another "store"`,
-          );
-        }
-        text = await this.#limit(signal, (call) => this.#put(key, text, next, call));
-      }
-    };
-    const added = (additions.get(this.#witness) ?? Promise.resolve()).then(add, add);
-    additions.set(this.#witness, added);
-    return unlessAborted(added, signal);
-  }
-
-  async #get(key: string, signal: AbortSignal): Promise<string | undefined> {
-    const text: unknown = await this.#witness.read(key, signal) ?? undefined;
-    if (text === undefined || typeof text === "string") return text;
-    throw new TypeError(`its read() must return a string or undefined, got ${describe(text)}`);
-  }
-
-  /** Returns what is stored afterwards. That is `next` also if only the answer was lost. */
-  async #put(
-    key: string,
-    expected: string | undefined,
-    next: string,
-    signal: AbortSignal,
-  ): Promise<string | undefined> {
-    let failure: unknown = new Error("its swap() returns false, although the record is unchanged");
-    try {
-      if (await this.#witness.swap(key, expected, next, signal) === true) return next;
-    } catch (error) {
-      failure = error;
+    const record = text === undefined ? undefined : parseJob(text, this.#key);
+    const now = this.#host.clock.now();
+    const version = this.known = { text, record, seenAt: now, readAt: now };
+    if (record !== undefined && this.#repairOf(version) === undefined) {
+      this.#latest = record;
+      if (!isRunning(record)) this.#settled = record;
     }
-    const text = await this.#get(key, signal);
-    if (text === expected) throw failure;
-    return text;
+    return version;
   }
 
-  async #retry<Result>(signal: AbortSignal, call: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
-    const { clock, settings: { timeout } } = this.#host;
-    const backoff = new Backoff(STORE_RETRY.first, STORE_RETRY.longest, clock);
-    let isStalled = false;
-    const cancel = clock.after(STORE_AWAY * timeout, () => {
-      isStalled = true;
-      this.#stalled += 1;
-      this.#review();
-    });
-    try {
-      for (;;) {
-        try {
-          return await this.#limit(signal, call);
-        } catch (error) {
-          signal.throwIfAborted();
-          if (isStalled) this.#warn(error);
-        }
-        await pause(clock, backoff.next(), signal);
-      }
-    } finally {
-      cancel();
-      if (isStalled) this.#stalled -= 1;
-    }
+  /** Returns what should be stored instead of this version, if anything. */
+  #repairOf({ text, record }: Version): JobRecord | undefined {
+    if (text !== undefined && this.#unused.has(text)) return this.#unused.get(text);
+    // A claim can be withdrawn, so only a run that has ended shows that a stored text is too old.
+    const remembered = text === undefined ? this.#latest : this.#settled;
+    if (remembered === undefined || !isBehind(record, remembered)) return undefined;
+    // A record with a time in the future stops its job, and an operator cures that by deleting it.
+    return (remembered.plan?.since ?? 0) - this.#host.clock.wall() > MISSED_AFTER ? undefined : remembered;
   }
 
-  #warn(error: unknown): void {
-    const { clock, warn } = this.#host;
-    if (clock.now() - this.#warnedAt < WARNS_AGAIN) return;
-    this.#warnedAt = clock.now();
-    warn(`The job ${describe(this.#name)} waits, because its store fails: ${Object(error).message || describe(error)}`);
+  #warnOfLoss({ text }: Version): void {
+    const loss = text === undefined ? "has lost the record" : "has gone back to an older record";
+    this.#host.warn(
+      `The store ${loss} of the job ${describe(this.#name)}, as after a flush, a dropped table or a restored backup. ` +
+        "This member has written back what it remembers",
+    );
   }
+}
 
-  /** A store may ignore the signal, so the call is also abandoned. */
-  async #limit<Result>(signal: AbortSignal, call: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
-    signal.throwIfAborted();
-    const controller = new AbortController();
-    const patience = LIMITS.witnessPatience;
-    const callOffs = [
-      this.#host.clock.after(patience, () => controller.abort(new Error(`no answer within ${patience} ms`))),
-      onAbort(signal, () => controller.abort(signal.reason)),
-    ];
-    try {
-      return await unlessAborted(call(controller.signal), controller.signal);
-    } finally {
-      for (const callOff of callOffs) callOff();
-    }
-  }
+function isSameRun(one: RunInfo | null, other: RunInfo | null): boolean {
+  const fields = ["runner", "token", "at", "attempt", "startedAt"] as const;
+  return one !== null && other !== null && fields.every((field) => one[field] === other[field]);
+}
+
+/** Whether a stored record lacks a run, or its end, that `later` has. Tokens and times never fall in a job's history. */
+function isBehind(stored: JobRecord | undefined, later: JobRecord): boolean {
+  if (stored === undefined) return true;
+  if (later.last === null || (stored.plan === null) !== (later.plan === null)) return false;
+  if (stored.last === null) return true;
+  if (stored.last.token !== later.last.token) return stored.last.token < later.last.token;
+  if (isSameRun(stored.last, later.last)) return isRunning(stored) && !isRunning(later);
+  return (stored.plan?.since ?? 0) < (later.plan?.since ?? 0);
 }

@@ -1,35 +1,222 @@
 /**
- * The right to run a job, and what its work sees of that.
+ * A run's right to go on. It rests on the election's lease, on a lease in the record, or on both.
+ *
+ * | The record shows             | It may be taken over by                    | So the runner counts on |
+ * | ---------------------------- | ------------------------------------------ | ----------------------- |
+ * | No lease                     | The election's winner                      | The election's lease    |
+ * | A lease with `leaderWaits`   | The election's winner, after that time     | The longer of the two   |
+ * | Any other lease              | Any member, after its `duration`           | The record's lease      |
+ *
+ * A write may be stored without an answer. So the runner gives up what a write takes away when it sends it, and counts on
+ * what it adds only after the answer.
  *
  * @module
  */
 
-import type { JobRecord } from "./record.ts";
-import type { Version } from "./store.ts";
+import { Backoff } from "../base/backoff.ts";
+import { DEFAULTS } from "../base/limits.ts";
+import { leaseLength } from "../core/lease/length.ts";
+import { ageOf, type Moment } from "../core/voters/recorded.ts";
+import type { ElectionHandle } from "../host/election_handle.ts";
+import type { JobHost } from "../host/job_host.ts";
+import { STORE_RETRY, type StoreCalls } from "./calls.ts";
+import type { JobRecord, RecordLease } from "./record.ts";
+import type { JobStore, Version } from "./store.ts";
 
-/** What a job's work is given. */
-export interface JobContext {
-  /** The fencing token: send it along with every write. It never falls from one run of the job to the next. */
-  readonly token: number;
-  /** Aborts when the lease is lost, or when `patience` has run out. The run then counts as lost, even if it returns. */
-  readonly signal: AbortSignal;
-  /** 1 for the first try, and at most 3. */
-  readonly attempt: number;
-  /**
-   * Reads the lease.
-   *
-   * @returns The ms for which no other member can begin this job. Renewals extend it.
-   */
-  remaining(): number;
+const RENEWALS_PER_LEASE = 5;
+/** The election's lease runs low once this many intervals have passed without a renewal. */
+const LOW_AFTER = 2;
+/** A lease in the record outlasts this many answers of a slow store. */
+const ANSWERS_PER_LEASE = 4;
+/** The `duration` of a lease with `leaderWaits`. Commit 0becef5 reads only this, and must not take such a run over. */
+const NO_END = Number.MAX_SAFE_INTEGER;
+
+/** What a tenure needs of its job. */
+export interface TenureOwner {
+  readonly host: JobHost;
+  readonly store: JobStore;
+  readonly calls: StoreCalls;
 }
 
-/** The right to run a job. */
-export interface Tenure extends Omit<JobContext, "attempt"> {
-  /** Present if it rests on the record instead of an election. */
-  readonly lease?: JobRecord["lease"];
-  /** Called with the claim. Returns a function that gives the latest version once the work has ended. */
-  hold?(claim: Version): () => Promise<Version>;
-}
+/** The leases of one run, from its claim to the end of its work. */
+export class Tenure {
+  /** The token of the lead under which the run begins, or `null` if it begins under a lease in the record. */
+  readonly token: number | null;
+  readonly #job: TenureOwner;
+  readonly #handle: ElectionHandle;
+  readonly #aborted = new AbortController();
+  readonly #backoff: Backoff;
+  /** The token of the lead that has covered the run without a gap, by itself or after the record's lease. */
+  #lead: number | null;
+  /** Whether every text that may be stored can be taken over only by the election's winner. */
+  #needsWinner: boolean;
+  /** The lease that is known to be in the record. Like a lease from votes, it counts from the sending. */
+  #lease: { readonly sentAt: Moment; readonly ms: number } | undefined;
+  #record: JobRecord | undefined;
+  #isChanged = false;
+  #renewals = 0;
+  #writing: Promise<void> | undefined;
+  /** When a write may follow one that has failed, in monotonic ms. */
+  #writesAt = 0;
+  #state: "claiming" | "held" | "over" = "claiming";
+  #cancelTimer: (() => void) | undefined;
 
-/** Thrown by work that was stopped from outside before its signal aborted. The run counts as lost, not as failed. */
-export class StoppedRun extends Error {}
+  constructor(job: TenureOwner, handle: ElectionHandle, token: number | null) {
+    this.#job = job;
+    this.#handle = handle;
+    this.token = this.#lead = token;
+    this.#needsWinner = token !== null;
+    this.#backoff = new Backoff(STORE_RETRY.first, STORE_RETRY.longest, job.host.clock);
+  }
+
+  /** Aborts when the work must stop. */
+  get signal(): AbortSignal {
+    return this.#aborted.signal;
+  }
+
+  /** Returns the ms for which no other member can begin the job. */
+  remaining(): number {
+    return this.#state === "held" ? Math.max(this.#leftOfLead(), this.#leftOfLease()) : 0;
+  }
+
+  /** Replaces `base` with a record that shows the run. Returns whether the work may begin. */
+  async claim(base: Version, record: JobRecord): Promise<boolean> {
+    const { store, host } = this.#job;
+    const [sentAt, ms] = [this.#moment(), this.#duration()];
+    const claim = this.token === null ? { ...record, lease: { duration: ms, renewals: 0 } } : record;
+    if (!await store.propose(base, claim, host.over)) return false;
+    if (this.token === null) this.#lease = { sentAt, ms };
+    // After a slow answer, the first renewal would come too late. The next claim asks for a longer lease.
+    if (this.signal.aborted || (this.#leftOfLead() <= 0 && this.#leftOfLease() < ms / 2)) {
+      store.withdraw(base, claim);
+      return false;
+    }
+    this.#record = record;
+    this.#state = "held";
+    this.review();
+    return true;
+  }
+
+  /** Writes another record of the run in progress. */
+  change(record: JobRecord): void {
+    this.#record = record;
+    this.#isChanged = true;
+    this.review();
+  }
+
+  /** Tells the work to stop. The leases are kept until it has. */
+  abort(reason: unknown): void {
+    this.#aborted.abort(reason);
+  }
+
+  /** Tells the work to stop, and renews nothing any more. */
+  lose(reason: unknown): void {
+    void this.end();
+    this.abort(reason);
+  }
+
+  /** Renews nothing any more. Resolves once no write is in flight. */
+  async end(): Promise<void> {
+    this.#state = "over";
+    this.#cancelTimer?.();
+    await this.#writing;
+  }
+
+  /** Aborts the run if it has neither lease, and otherwise writes what is due. Call it when the lead begins or ends. */
+  review(): void {
+    if (this.#state !== "held") return;
+    const { clock, isFake } = this.#job.host;
+    this.#cancelTimer?.();
+    if (this.#leftOfLease() > 0) this.#lead = this.#handle.token;
+    const remaining = this.remaining();
+    if (remaining <= 0) return this.lose(new Error(this.#whyLost()));
+    if (isFake) return;
+    if (this.#writing === undefined && this.#untilWrite() <= 0) {
+      this.#writing = this.#write().finally(() => {
+        this.#writing = undefined;
+        this.review();
+      });
+    }
+    const wait = Math.min(remaining, this.#writing === undefined ? this.#untilWrite() : Infinity);
+    this.#cancelTimer = clock.after(Math.max(1, wait), () => this.review());
+  }
+
+  #leftOfLead(): number {
+    return this.#needsWinner ? this.#leftOfElection() : 0;
+  }
+
+  #leftOfElection(): number {
+    const handle = this.#handle;
+    return this.#lead !== null && handle.token === this.#lead ? handle.view.remaining() : 0;
+  }
+
+  #leftOfLease(): number {
+    if (this.#lease === undefined) return 0;
+    const { sentAt, ms } = this.#lease;
+    return Math.max(0, leaseLength(ms, this.#job.host.settings.drift) - ageOf(sentAt, this.#moment()));
+  }
+
+  /** Returns the ms until the election's lease runs low. */
+  #untilLow(): number {
+    const { interval, timeout, drift } = this.#job.host.settings;
+    return this.#leftOfElection() - (leaseLength(timeout, drift) - LOW_AFTER * interval);
+  }
+
+  #untilWrite(): number {
+    const lease = this.#lease;
+    const due = lease === undefined
+      ? this.#untilLow()
+      : lease.ms / RENEWALS_PER_LEASE - ageOf(lease.sentAt, this.#moment());
+    return Math.max(this.#isChanged ? 0 : due, this.#writesAt - this.#job.host.clock.now());
+  }
+
+  /** Returns the lease for the next write. A run whose lead is healthy again needs none, and is replaced sooner without. */
+  #nextLease(ms: number, renewals: number): RecordLease | undefined {
+    if (this.#leftOfElection() <= 0) return { duration: ms, renewals };
+    if (this.#needsWinner && this.#untilLow() > 0) return undefined;
+    return { duration: NO_END, renewals, leaderWaits: ms };
+  }
+
+  async #write(): Promise<void> {
+    const { store, host: { clock, over } } = this.#job;
+    const [sentAt, ms, renewals, record] = [this.#moment(), this.#duration(), ++this.#renewals, this.#record!];
+    const lease = this.#nextLease(ms, renewals);
+    const needsWinner = lease === undefined || lease.leaderWaits !== undefined;
+    this.#needsWinner &&= needsWinner;
+    if (lease === undefined) this.#lease = undefined;
+    try {
+      if (!await store.amend(lease === undefined ? { ...record, renewals } : { ...record, lease }, over)) {
+        return this.lose(new Error("Another member has taken the job over"));
+      }
+    } catch {
+      this.#writesAt = clock.now() + this.#backoff.next();
+      return;
+    }
+    this.#backoff.reset();
+    this.#isChanged &&= record !== this.#record;
+    this.#needsWinner = needsWinner;
+    this.#lease = lease && { sentAt, ms };
+  }
+
+  /** Between two renewals at least as much is left as of a lease from votes, which the guard of `exec` counts on. */
+  #duration(): number {
+    const { calls: { latency: { read, swap } }, host: { settings: { timeout } } } = this.#job;
+    const needed = Math.max(DEFAULTS.shortOutage, 2 * timeout, ANSWERS_PER_LEASE * Math.max(read, swap));
+    // A write without an answer must not shorten the lease that the runner counts on.
+    return Math.ceil(Math.max(needed, this.#lease?.ms ?? 0));
+  }
+
+  #whyLost(): string {
+    const { calls: { trouble }, host: { clock } } = this.#job;
+    const isRecent = trouble !== undefined && clock.now() - trouble.at < this.#duration();
+    const store = isRecent ? trouble.what : this.#writing === undefined ? undefined : "did not answer in time";
+    return store === undefined
+      ? 'The job\'s lease has ended, as after a pause of the process or a main thread blocked for "stallTimeout"'
+      : `The job's lease has ended: this member does not lead the job, and its store ${store}`;
+  }
+
+  #moment(): Moment {
+    const { clock } = this.#job.host;
+    return { now: clock.now(), wall: clock.wall() };
+  }
+}

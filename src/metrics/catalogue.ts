@@ -9,7 +9,7 @@ import type { Democracy } from "../api/democracy.ts";
 import { jobHostOf } from "../host/job_host.ts";
 import type { DurationStats } from "../ipc/durations.ts";
 import type { QuorumInfo, VoterInfo, WitnessInfo } from "../ipc/quorum.ts";
-import { jobsOf, type JobStatus } from "../jobs/status.ts";
+import { countsOf, jobsOf, type JobStatus } from "../jobs/status.ts";
 
 /** The attributes of a data point, using OpenTelemetry names. */
 export type Attributes = Readonly<Record<string, string>>;
@@ -172,6 +172,25 @@ export const JOB_NUMBERS: readonly NumberMetric[] = [
       const ms = last?.outcome === "running" ? Math.max(0, now - last.startedAt) : last?.duration ?? null;
       return ms === null ? null : ms / 1000;
     }),
+  },
+  {
+    name: "democracy.job.missed",
+    kind: "counter",
+    unit: "{firing}",
+    description: "Firings of that schedule that this member has skipped or given up",
+    read: ({ democracy }) =>
+      countsOf(democracy).flatMap(([name, { skipped, givenUp }]) => [
+        { attributes: { [JOB_NAME]: name, [REASON]: "skipped" }, value: skipped },
+        { attributes: { [JOB_NAME]: name, [REASON]: "given-up" }, value: givenUp },
+      ]),
+  },
+  {
+    name: "democracy.job.overruns",
+    kind: "counter",
+    unit: "{run}",
+    description: "Runs of that schedule on this member that have lasted past their next firing",
+    read: ({ democracy }) =>
+      countsOf(democracy).map(([name, { overruns }]) => ({ attributes: { [JOB_NAME]: name }, value: overruns })),
   },
 ];
 

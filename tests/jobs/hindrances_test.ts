@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import { jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
-import { StoppedRun } from "../../src/jobs/tenure.ts";
+import { StoppedRun } from "../../src/jobs/context.ts";
 import { cluster, EVERY_MINUTE, logged, SECOND, watched } from "./scene.ts";
 
 /** The jobs' store as one member reaches it. `fault(call)` may return what to answer instead. */

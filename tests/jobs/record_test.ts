@@ -29,7 +29,7 @@ Deno.test("a record that cannot be read, or is of the other kind, is left as it 
   const flaws = [
     [done.slice(0, 40), /not JSON/],
     ['{"owner":"someone"}', /not Democracy's/],
-    [done.replace('job":1', 'job":2'), /newer version/],
+    [done.replace('job":1', 'job":3'), /newer version/],
     [done.replace("succeeded", "fine"), /"last" is invalid/],
   ];
   for (const [kind, other] of [["once", [scheduled, /a schedule has/]], ["schedule", [done, /runOnce has/]]]) {

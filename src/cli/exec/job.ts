@@ -7,12 +7,15 @@
 import type { Democracy } from "../../api/democracy.ts";
 import { describe, JobError } from "../../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
+import { jobHostOf } from "../../host/job_host.ts";
 import type { Witness } from "../../host/witness.ts";
 import { Firings } from "../../jobs/firings.ts";
 import { runOnce } from "../../jobs/run_once.ts";
 import { schedule, type ScheduleOptions } from "../../jobs/schedule.ts";
+import { declaredBy } from "../../jobs/status.ts";
 import { checkNumber, checkText } from "../../options/checks.ts";
 import type { Values } from "../settings.ts";
+import { isDenial } from "./denial.ts";
 import { JobCommand, type JobCommandOptions, timeOf } from "./job_command.ts";
 import type { SignalRelay } from "./signal_relay.ts";
 import { exitCodeOf } from "./signals.ts";
@@ -78,7 +81,7 @@ async function runToSuccess({ democracy, plan, store, tell }: JobExecution, comm
   tell(`The job ${describe(name)} has succeeded`);
 }
 
-/** Never resolves. Rejects if the member fails. */
+/** Never resolves. Rejects if the member fails, and with a JobError if the job can never be recorded. */
 async function runOnSchedule(execution: JobExecution, pattern: string, command: JobCommand): Promise<never> {
   const { democracy, plan: { name, patience, options }, store, tell } = execution;
   const failed = new Promise<Error>((resolve) => democracy.once("error", resolve));
@@ -87,7 +90,17 @@ async function runOnSchedule(execution: JobExecution, pattern: string, command: 
     .next();
   const outlook = next === null ? "it will never fire again" : `its next firing is at ${timeOf(next)}`;
   tell(`Scheduled the job ${describe(name)} as ${democracy.id}; ${outlook}`);
-  throw await failed;
+  throw await Promise.race([failed, refusalOf(democracy, name)]);
+}
+
+/** Resolves if the store refuses the job for a reason that only a person can cure. */
+function refusalOf(democracy: Democracy, name: string): Promise<JobError> {
+  return new Promise((resolve) => {
+    declaredBy(jobHostOf(democracy)!).get(name)?.whileUnrecorded?.((cause) => {
+      if (!isDenial(cause)) return;
+      resolve(new JobError(`Cannot schedule the job ${describe(name)}: ${Object(cause).message}`, { cause }));
+    });
+  });
 }
 
 /**

@@ -6,7 +6,7 @@
 
 import process from "node:process";
 import { sleep } from "../../base/sleep.ts";
-import { type JobContext, StoppedRun } from "../../jobs/tenure.ts";
+import { type JobContext, StoppedRun } from "../../jobs/context.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
 import type { Execution } from "./execute.ts";
 import { GuardedCommand, type Outcome } from "./guarded_command.ts";

@@ -30,11 +30,6 @@ export class LeadTasks {
     return this.#running.size;
   }
 
-  /** Whether any of them has not been aborted. */
-  get isLive(): boolean {
-    return [...this.#running].some(({ controller }) => !controller.signal.aborted);
-  }
-
   /**
    * Runs `work` and returns its result. The work's signal aborts on {@linkcode LeadTasks.end}, when `signal` aborts, or
    * when `holds` returns false. A hung worker would not report the loss, so `holds` is polled, each time after `wait()` ms.

@@ -77,6 +77,11 @@ export class RunningWork {
     });
   }
 
+  /** Whether a hand-over would have to wait. */
+  get isRunning(): boolean {
+    return this.#tasks.size > 0;
+  }
+
   /** Calls `work`, which counts as running until its promise settles. Then waits for the hand-overs that it asked for. */
   async run<Result>(work: () => Result | Promise<Result>): Promise<Result> {
     context ??= new (builtin("node:async_hooks").AsyncLocalStorage)();

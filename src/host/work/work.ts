@@ -101,9 +101,10 @@ export class Work {
     return this.#tasks.size > 0;
   }
 
-  /** Whether any such work has not been aborted. */
-  get isLive(): boolean {
-    return this.#tasks.isLive;
+  /** Returns the ms until work may begin under the current lead, or Infinity if that takes news. */
+  opensIn(): number {
+    const token = this.#openToken();
+    return token === null ? Infinity : Math.max(0, this.#settlesIn(token));
   }
 
   /** Waits for leadership and runs `work` once. If it throws, resigns before rejecting. */

@@ -1,0 +1,24 @@
+/**
+ * What a job's work sees of its run.
+ *
+ * @module
+ */
+
+/** What a job's work is given. */
+export interface JobContext {
+  /** The fencing token: send it along with every write. It never falls from one run of the job to the next. */
+  readonly token: number;
+  /** Aborts when the lease is lost, or when `patience` has run out. The run then counts as lost, even if it returns. */
+  readonly signal: AbortSignal;
+  /** 1 for the first try, and at most 3. */
+  readonly attempt: number;
+  /**
+   * Reads the lease.
+   *
+   * @returns The ms for which no other member can begin this job. Renewals extend it.
+   */
+  remaining(): number;
+}
+
+/** Thrown by work that was stopped from outside before its signal aborted. The run counts as lost, not as failed. */
+export class StoppedRun extends Error {}

@@ -1,0 +1,92 @@
+/**
+ * Reports what a schedule has not done: firings that are skipped or given up, and runs that overrun. The member whose
+ * write passes over a firing reports it, so that each is counted once in the cluster.
+ *
+ * @module
+ */
+
+import { LIMITS } from "../base/limits.ts";
+import type { Firings } from "./firings.ts";
+import type { Job } from "./job.ts";
+import { pause } from "./pause.ts";
+import { attemptsIn, type JobRecord, MISSED_AFTER, type RunInfo } from "./record.ts";
+
+/** The longest single wait, in ms. The wall clock may be set meanwhile. */
+export const LONGEST_WAIT = 600_000;
+
+/** Firings that will never begin. Times are in ms since the Unix epoch. */
+export interface Skip {
+  /** They lie after `since`, and up to `until`. */
+  readonly since: number;
+  readonly until: number;
+  /** The run before them. */
+  readonly last: RunInfo | null;
+  /** When this member declared the job. */
+  readonly declaredAt: number;
+  /** Says why they are not made up. */
+  readonly rule: string;
+}
+
+/** Warns of the firings in a span, if there are any, and counts them. */
+export function reportSkip(job: Job, firings: Firings, skip: Skip): void {
+  const first = firings.after(skip.since);
+  let count = 0;
+  let next = first;
+  for (; next <= skip.until && count < LIMITS.missedFirings; next = firings.after(next)) count += 1;
+  if (count === 0) return;
+  job.counts.skipped += count;
+  const span = `from ${timeText(first)} to ${timeText(firings.last(skip.since, skip.until)!)}`;
+  const which = count === 1
+    ? `its firing of ${timeText(first)}`
+    : `${next <= skip.until ? "more than " : ""}${count} firings, ${span}`;
+  job.warn(`has skipped ${which}, because ${causeOf(job, first, skip)}. ${skip.rule}`);
+}
+
+function causeOf({ calls: { trouble }, host: { clock } }: Job, first: number, { last, declaredAt }: Skip): string {
+  const run = last?.at === null || last === null ? undefined : `its run for ${timeText(last.at)}`;
+  if (run !== undefined && last!.duration !== null && last!.startedAt + last!.duration >= first) {
+    return `${run} lasted until ${timeText(last!.startedAt + last!.duration)}`;
+  }
+  if (trouble !== undefined && clock.wall() - (clock.now() - trouble.at) >= first) return `its store ${trouble.what}`;
+  if (run !== undefined && last!.outcome === "lost") return `${run} was lost, and held the job until now`;
+  if (declaredAt > first) return `no member ran the job before this one declared it at ${timeText(declaredAt)}`;
+  return "no member could begin it in time: none was eligible, the election had no winner, or the process was paused";
+}
+
+/** Warns that the lost run in a record is not made up, and counts it. */
+export function reportLoss(job: Job, record: JobRecord, rerun: boolean): void {
+  const { at, error } = record.last!;
+  job.counts.givenUp += 1;
+  const why = rerun ? `after ${attemptsIn(record)} attempts` : 'since "rerun" is false';
+  job.warn(`has given up its firing of ${timeText(at!)} ${why}: ${error}`);
+}
+
+/** Calls the work for the firing `at`. Warns if that lasts past the next firing, and counts it. */
+export async function watchOverrun(job: Job, firings: Firings, at: number, work: () => unknown): Promise<void> {
+  const { clock, over } = job.host;
+  const [ended, startedAt] = [new AbortController(), clock.wall()];
+  const next = firings.after(Math.max(at, startedAt));
+  // A run that makes up a firing may begin just before the next.
+  const limit = Math.max(next, startedAt + Math.min(firings.after(at) - at, MISSED_AFTER));
+  const watch = async (): Promise<void> => {
+    while (clock.wall() < limit) {
+      await pause(clock, Math.min(limit - clock.wall(), LONGEST_WAIT), ended.signal, over);
+      if (ended.signal.aborted || over.aborted) return;
+    }
+    job.counts.overruns += 1;
+    job.warn(
+      `is still running for ${timeText(at)}, past its next firing of ${timeText(next)}. No firing begins until the ` +
+        "work returns, so see whether it hangs",
+    );
+  };
+  void watch();
+  try {
+    await work();
+  } finally {
+    ended.abort();
+  }
+}
+
+function timeText(time: number): string {
+  return new Date(time).toISOString();
+}

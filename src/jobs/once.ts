@@ -1,0 +1,113 @@
+/**
+ * Decides whether a `runOnce` needs another attempt.
+ *
+ * @module
+ */
+
+import { describe, JobError } from "../base/errors.ts";
+import type { JobContext } from "./context.ts";
+import type { Job } from "./job.ts";
+import { attemptsIn, type JobRecord } from "./record.ts";
+import { JOB_ATTEMPTS, withoutRun } from "./run.ts";
+import type { Version } from "./store.ts";
+import { type Agenda, type Step, Turns } from "./turns.ts";
+
+/** A wait that is worth a warning, in ms. */
+const LONG_WAIT = 60_000;
+
+/** One call of `runOnce` on one member. */
+export class Once implements Agenda {
+  readonly isLossFinal = false;
+  readonly deference: number;
+  readonly #job: Job;
+  readonly #work: (context: JobContext) => unknown;
+  readonly #cancel: AbortSignal | undefined;
+  /** The last run of a failure from before this call, which does not count against it. */
+  #earlier: string | undefined;
+  #cause: unknown;
+  #hasWarned = false;
+
+  constructor(job: Job, work: (context: JobContext) => unknown, cancel: AbortSignal | undefined) {
+    this.#job = job;
+    this.#work = work;
+    this.#cancel = cancel;
+    this.deference = 2 * job.host.settings.timeout;
+  }
+
+  async untilSettled(): Promise<void> {
+    const job = this.#job;
+    const turns = new Turns(job, this);
+    let version = await turns.look();
+    if (isExhausted(version.record)) this.#earlier = lastRunIn(version.record);
+    while (!this.#hasSucceeded(version.record)) {
+      this.#reviewWait(version);
+      await turns.take(version);
+      // A runner that closes knows the outcome, but can no longer read.
+      if (this.#hasSucceeded(job.store.known!.record)) return;
+      job.signal.throwIfAborted();
+      version = await turns.look();
+    }
+  }
+
+  readsIn(): number {
+    return this.#job.host.settings.timeout;
+  }
+
+  stepAfter(stored: JobRecord | undefined): Step {
+    const job = this.#job;
+    const before = lastRunIn(stored) === this.#earlier ? undefined : stored;
+    const used = attemptsIn(before);
+    if (used >= JOB_ATTEMPTS) return { record: withoutRun(stored!), dueFor: Infinity };
+    const attempt = Math.min((before?.last?.attempt ?? 0) + 1, JOB_ATTEMPTS);
+    const onError = (error: unknown): void => {
+      this.#cause = error;
+      job.warn(`has failed in attempt ${used + 1} of ${JOB_ATTEMPTS}`, error);
+    };
+    const onBegin = (): void => this.#cause = undefined;
+    const [work, signal] = [this.#work, this.#cancel];
+    return {
+      task: { plan: null, at: null, attempt, used: used + 1, signal, onBegin, work, onError },
+      dueFor: Infinity,
+    };
+  }
+
+  async afterRun({ last }: JobRecord): Promise<void> {
+    const job = this.#job;
+    if (last!.outcome !== "failed" || job.isEnding()) return;
+    // The cause may lie in this member, so the next attempt goes to another if there is one.
+    job.hinder(this, true);
+    await job.enter().giveAway({ reason: "failed" });
+  }
+
+  /** Warns once if the record has stood for long, and no member is known to lead the job. */
+  #reviewWait({ seenAt }: Version): void {
+    const job = this.#job;
+    const { clock, whyNobody, isCutOff } = job.host;
+    if (this.#hasWarned || job.isEnding() || clock.now() - seenAt < LONG_WAIT || job.enter().leader()) return;
+    this.#hasWarned = true;
+    const why = whyNobody() ?? "It needs an eligible member that declares it and reaches the voters";
+    const advice = isCutOff() ? " This job cannot run here before those voters have stopped." : "";
+    job.warn(`has waited for ${LONG_WAIT / 1000} s, and this member knows of none that runs it.${advice} ${why}`);
+  }
+
+  /** Throws if the job cannot succeed. */
+  #hasSucceeded(record: JobRecord | undefined): boolean {
+    const { plan = null, last } = record ?? {};
+    const name = describe(this.#job.name);
+    if (plan !== null) throw new JobError(`Cannot run the job ${name} once: a schedule has recorded that name`);
+    if (isExhausted(record) && lastRunIn(record) !== this.#earlier) {
+      const options = this.#cause === undefined ? undefined : { cause: this.#cause };
+      throw new JobError(`The job ${name} has failed ${JOB_ATTEMPTS} times: ${last!.error}`, options);
+    }
+    return last?.outcome === "succeeded";
+  }
+}
+
+function isExhausted(record: JobRecord | undefined): boolean {
+  const outcome = record?.last?.outcome;
+  return attemptsIn(record) >= JOB_ATTEMPTS && (outcome === "failed" || outcome === "lost");
+}
+
+function lastRunIn(record: JobRecord | undefined): string {
+  return JSON.stringify(record?.last ?? null);
+}

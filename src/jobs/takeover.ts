@@ -1,0 +1,18 @@
+/**
+ * When a member may replace a record that shows another's run. With the rules in `tenure.ts`, this keeps runs apart.
+ *
+ * @module
+ */
+
+import { isRunning, type JobRecord } from "./record.ts";
+
+/**
+ * Returns the ms for which a member must have seen a text before it may replace it, or Infinity. `isLeader` says whether
+ * it holds the election's lease now, after it has seen the text.
+ */
+export function takeoverAfter(record: JobRecord | undefined, isLeader: boolean): number {
+  if (!isRunning(record)) return 0;
+  const { lease } = record!;
+  if (lease === undefined) return isLeader ? 0 : Infinity;
+  return isLeader ? lease.leaderWaits ?? lease.duration : lease.duration;
+}

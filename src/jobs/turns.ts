@@ -1,0 +1,135 @@
+/**
+ * The loop of a job on one member: it follows the record, and does what is due once it is this member's turn.
+ *
+ * Any member can claim a job, because the swap decides. The election spares the others from trying, and lets the winner
+ * take over from a dead runner at once.
+ *
+ * @module
+ */
+
+import type { Job } from "./job.ts";
+import { pause } from "./pause.ts";
+import { isRunning, type JobRecord } from "./record.ts";
+import { run, type Task } from "./run.ts";
+import type { Version } from "./store.ts";
+import { takeoverAfter } from "./takeover.ts";
+
+/** How long a member waits for a leader of the job before it goes on without one, in ms. */
+const VACANCY_WAIT = 2000;
+/** How long a leader can leave a run unclaimed before any other member claims it, in ms. */
+const LEADER_WAIT = 4000;
+/** The time that a live member gets to withdraw a claim or record an outcome, in ms. It exceeds its longest retry. */
+const RUNNER_WAIT = 5000;
+
+/** A run that is due, or a change of the record that needs none. */
+export type Step =
+  & ({ readonly task: Task } | { readonly record: JobRecord; onStored?(): void })
+  & {
+    /** The ms for which it has been due. Without this, a member that knows another leader leaves it to that one. */
+    readonly dueFor?: number;
+  };
+
+/** What differs between `runOnce` and a schedule. */
+export interface Agenda {
+  /** Whether a run that counts as lost is never made up. */
+  readonly isLossFinal: boolean;
+  /** How long a member that is hindered and does not lead lets the others go first, in ms. */
+  readonly deference: number;
+  /** Returns what to do once a run in the record counts as lost, or the ms until there may be something. */
+  stepAfter(record: JobRecord | undefined): Step | number;
+  /** Returns the ms from a read or write of this record to the next read. */
+  readsIn(record: JobRecord | undefined, isOwn: boolean): number;
+  /** Called once the outcome of a run on this member is stored. */
+  afterRun(record: JobRecord): void | Promise<void>;
+}
+
+/** One member's turns at one job. */
+export class Turns {
+  readonly #job: Job;
+  readonly #agenda: Agenda;
+  /** When the record is read next, in monotonic ms. */
+  #readsAt = -Infinity;
+
+  constructor(job: Job, agenda: Agenda) {
+    this.#job = job;
+    this.#agenda = agenda;
+  }
+
+  /** Returns the record, after a read if one is due. Rejects when the job ends, or with a JobError. */
+  async look(): Promise<Version> {
+    const { store, signal, host: { clock } } = this.#job;
+    if (!store.isDoubtful && clock.now() < this.#readsAt) return store.known!;
+    store.isDoubtful = true;
+    await store.read(signal);
+    this.#planRead(false);
+    return store.known!;
+  }
+
+  /** Does the next step after `base`, which `look` has just returned, or waits until that may be possible. */
+  async take(base: Version): Promise<void> {
+    const job = this.#job;
+    const { clock, settings: { interval, timeout } } = job.host;
+    if (job.isEnding()) return await pause(clock, timeout, job.signal);
+    const handle = job.stand();
+    const sleep = job.alarm();
+    if (job.store.isDoubtful) return;
+    const step = this.#agenda.stepAfter(base.record);
+    const token = handle.work.opensIn() === 0 ? handle.token : null;
+    let wait = typeof step === "number" ? step : this.#untilTurn(base, step, token !== null);
+    if (typeof step !== "number") {
+      if (wait <= 0) return await this.#perform(base, step, token);
+      // No event says that `settle` has passed, that a hand-over was called off, or that a lease came back in time.
+      if (token === null && handle.known?.id === job.host.settings.id) wait = Math.min(wait, interval);
+      // The leader must notice soon when a run under a lease in the record ends.
+      if (token !== null) this.#readsAt = Math.min(this.#readsAt, base.readAt + timeout);
+    }
+    await sleep(Math.max(1, Math.min(wait, this.#readsAt - clock.now())));
+  }
+
+  #untilTurn(base: Version, step: Step, isLeader: boolean): number {
+    const age = this.#job.host.clock.now() - base.seenAt;
+    const takeover = Math.max(takeoverAfter(base.record, isLeader), this.#runnerWait(base)) - age;
+    return isLeader ? takeover : Math.max(takeover, this.#untilBypass(base, step, age));
+  }
+
+  /** A live member may have lost the lead only because the store was away, and have begun no work or finished it. */
+  #runnerWait({ record }: Version): number {
+    const { calls: { trouble }, host: { clock, roster } } = this.#job;
+    if (!isRunning(record) || !roster.has(record!.last!.runner)) return 0;
+    const wasAway = trouble !== undefined && clock.now() - trouble.at < 2 * RUNNER_WAIT;
+    return wasAway || this.#agenda.isLossFinal ? RUNNER_WAIT : 0;
+  }
+
+  /** Returns the ms until this member may act without the lead. */
+  #untilBypass({ seenAt, readAt }: Version, { dueFor }: Step, age: number): number {
+    const job = this.#job;
+    const { clock, settle, mayBypass } = job.host;
+    if (!mayBypass()) return Infinity;
+    // Only a read shows that the leader has left the run unclaimed.
+    const unclaimedFor = dueFor === undefined ? 0 : readAt - Math.max(seenAt, clock.now() - dueFor);
+    const untilLeaderless = VACANCY_WAIT - (job.vacancy() ?? -Infinity);
+    const wait = unclaimedFor >= LEADER_WAIT + settle ? 0 : untilLeaderless;
+    return job.isHindered ? Math.max(wait, this.#agenda.deference - Math.min(age, dueFor ?? Infinity)) : wait;
+  }
+
+  async #perform(base: Version, step: Step, token: number | null): Promise<void> {
+    const job = this.#job;
+    const { store, calls, signal, host: { clock, settings: { timeout } } } = job;
+    const { trouble } = calls;
+    let isOwn = false;
+    if ("task" in step) {
+      const record = await run(job, base, step.task, token);
+      isOwn = record !== undefined;
+      if (record !== undefined) await this.#agenda.afterRun(record);
+      if (!job.isEnding()) job.enter().relocateIfAsked();
+    } else if (await store.propose(base, step.record, signal)) step.onStored?.();
+    this.#planRead(isOwn);
+    // A store that refuses writes answers at once, and must not be asked in a tight loop.
+    if (store.isDoubtful && calls.trouble !== trouble) await pause(clock, timeout, signal);
+  }
+
+  #planRead(isOwn: boolean): void {
+    const { store, host: { clock } } = this.#job;
+    this.#readsAt = clock.now() + this.#agenda.readsIn(store.known!.record, isOwn);
+  }
+}
