@@ -12,7 +12,7 @@ import { pause } from "./pause.ts";
 import { attemptsIn, type JobRecord, MISSED_AFTER, type RunInfo } from "./record.ts";
 
 /** The longest single wait, in ms. The wall clock may be set meanwhile. */
-export const LONGEST_WAIT = 600_000;
+export const LONGEST_SLEEP = 600_000;
 
 /** Firings that will never begin. Times are in ms since the Unix epoch. */
 export interface Skip {
@@ -70,7 +70,7 @@ export async function watchOverrun(job: Job, firings: Firings, at: number, work:
   const limit = Math.max(next, startedAt + Math.min(firings.after(at) - at, MISSED_AFTER));
   const watch = async (): Promise<void> => {
     while (clock.wall() < limit) {
-      await pause(clock, Math.min(limit - clock.wall(), LONGEST_WAIT), ended.signal, over);
+      await pause(clock, Math.min(limit - clock.wall(), LONGEST_SLEEP), ended.signal, over);
       if (ended.signal.aborted || over.aborted) return;
     }
     job.counts.overruns += 1;

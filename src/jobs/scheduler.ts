@@ -10,7 +10,7 @@ import type { JobContext } from "./context.ts";
 import { Firings } from "./firings.ts";
 import type { Job } from "./job.ts";
 import { scheduleStatus } from "./listing.ts";
-import { LONGEST_WAIT, reportLoss, reportSkip, watchOverrun } from "./missed.ts";
+import { LONGEST_SLEEP, reportLoss, reportSkip, watchOverrun } from "./missed.ts";
 import { pause } from "./pause.ts";
 import { attemptsIn, isRunning, type JobRecord, MISSED_AFTER, type Plan } from "./record.ts";
 import { JOB_ATTEMPTS, type Task, withoutRun } from "./run.ts";
@@ -93,7 +93,7 @@ export class Scheduler implements Agenda {
     if (isRunning(record)) return RECORD_LOOK.others;
     const untilNext = this.#terms.firings.after(this.#sinceIn(record)) - this.#job.host.clock.wall();
     const extra = untilNext >= 0 ? untilNext : Math.min(-untilNext / 10, RECORD_LOOK.overdue);
-    return Math.min(RECORD_LOOK.others + extra, LONGEST_WAIT);
+    return Math.min(RECORD_LOOK.others + extra, LONGEST_SLEEP);
   }
 
   stepAfter(stored: JobRecord | undefined): Step | number {
@@ -129,7 +129,7 @@ export class Scheduler implements Agenda {
       const time = new Date(since).toISOString();
       this.#warn(`waits, because its record already has the time ${time}. A member's clock is wrong, or was`);
     }
-    return Math.min(firings.after(Math.max(since, now)) - job.host.clock.wall(), LONGEST_WAIT);
+    return Math.min(firings.after(Math.max(since, now)) - job.host.clock.wall(), LONGEST_SLEEP);
   }
 
   afterRun(record: JobRecord): void {
