@@ -68,7 +68,7 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
   {
     name: "jobsLease",
     value: "[name]",
-    help: "lets the pods record jobs in this Lease; default NAME.jobs, which --witness implies",
+    help: "lets the pods record jobs in this Lease; default NAME.jobs, which --witness and --lease imply",
     parse: parseLease,
   },
   {

@@ -160,7 +160,11 @@ function jobsLeaseFor(
   given: unknown,
   { name, witness, lease }: Omit<ManifestOptions, "jobsLease">,
 ): string | undefined {
-  if (!given && witness === undefined) return undefined;
+  if (!given && witness === undefined) {
+    if (lease === undefined || given === false) return undefined;
+    // Jobs mint their tokens there. `--lease` may have taken the usual name.
+    return jobsLeaseOf(lease === jobsLeaseOf(name) ? lease : name);
+  }
   const jobs = !given || given === true ? jobsLeaseOf(witness ?? name) : named("jobsLease", given, SUBDOMAIN);
   if (jobs !== witness && jobs !== lease) return jobs;
   throw new UsageError(`--jobs-lease must name another Lease than --witness and --lease, got ${told(jobs)}`);

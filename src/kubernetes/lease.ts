@@ -12,7 +12,9 @@ import type { Fencing, MintRequest } from "../host/fencing.ts";
 import { API_OPTIONS, ApiClient, type ApiOptions } from "./api_client.ts";
 import { hasStatus } from "./api_error.ts";
 import { Backoff } from "../base/backoff.ts";
-import { checkName } from "./environment.ts";
+import { checkName, type Environment, environment } from "./environment.ts";
+import { isJobElection, JobTokens } from "./job_tokens.ts";
+import { jobsLeaseIn, jobsLeaseOf } from "./jobs_lease.ts";
 import { ELECTION, FORMER, TERM, TOKEN } from "./labels.ts";
 import { at, type JsonObject, numberAt, textAt } from "./json.ts";
 import { isConflict, type LeaseChange, LeaseObject, remedyFor } from "./lease_object.ts";
@@ -50,7 +52,8 @@ const MOST_TRANSITIONS = 2 ** 31 - 1;
  * Mints fencing tokens on a Lease (coordination.k8s.io/v1). Each leadership costs one compare-and-swap on the resource
  * version, with no calls in between. `kubectl get lease` shows the leader, and `leaseTransitions` counts the changes.
  * The pods' service account needs `get` and `update` on the Lease, and `create` in case it is missing. The Role can
- * restrict all three to the Lease's name.
+ * restrict all three to the Lease's name. Jobs need the same on the jobs' Lease, which is `DEMOCRACY_JOBS_LEASE`, or
+ * `name` followed by `.jobs`.
  *
  * A token is the previous token plus one, or the term if that is greater. If the Lease was deleted, the previous token
  * is the highest that this member has seen. Terms follow the wall clock, so tokens keep increasing unless that is behind.
@@ -90,6 +93,8 @@ class LeaseFencing implements Fencing {
   readonly #namespace: string | undefined;
   readonly #patience: number;
   readonly #client: ApiClient;
+  readonly #variables: Environment;
+  #jobs: JobTokens | undefined;
   /** The highest token read or written, by Lease name. It survives deletion of the Lease. */
   readonly #highest = new Map<string, number>();
 
@@ -109,6 +114,7 @@ class LeaseFencing implements Fencing {
     // The error that ends the patience names the cause, so it has to come first.
     this.mintTimeout = patience + 1000;
     this.#client = new ApiClient(options);
+    this.#variables = options.environment ?? environment();
   }
 
   async mint(request: MintRequest): Promise<number> {
@@ -145,9 +151,16 @@ class LeaseFencing implements Fencing {
     }
   }
 
-  async #attempt({ id, term, election, signal }: MintRequest, contested: boolean, limit: AbortSignal): Promise<number> {
+  async #attempt(request: MintRequest, contested: boolean, limit: AbortSignal): Promise<number> {
+    const { id, term, election, signal } = request;
     const name = leaseNameOf(this.#name, election);
-    const object = new LeaseObject(this.#client, this.#namespace ?? await this.#client.namespace(), name);
+    const namespace = this.#namespace ?? await this.#client.namespace();
+    const object = new LeaseObject(this.#client, namespace, name);
+    if (isJobElection(election)) {
+      this.#jobs ??= new JobTokens(this.#client, namespace, jobsLeaseIn(this.#variables) ?? jobsLeaseOf(this.#name));
+      const token = await this.#mintForJob(this.#jobs, object, request, limit);
+      if (token !== undefined) return token;
+    }
     const lease = await object.read(limit);
     const before = lease === undefined ? undefined : recordOf(lease);
     const highest = this.#keep(name, before?.token ?? 0);
@@ -160,12 +173,34 @@ class LeaseFencing implements Fencing {
         } has the Lease "${name}" for term ${before.term}`,
       );
     }
-    const token = Math.max(highest + 1, term);
-    if (!Number.isSafeInteger(token)) throw new SupersededError(`Cannot mint a token greater than ${highest}`);
+    const token = tokenAfter(highest, term);
     signal.throwIfAborted();
     await object.replace(lease, changeOf({ lease, election, id, term, token, before }), limit);
     this.#keep(name, token);
     return token;
+  }
+
+  /** Mints on the jobs' Lease. Returns undefined if the job's `own` Lease serves instead. */
+  async #mintForJob(
+    jobs: JobTokens,
+    own: LeaseObject,
+    { term, election, signal }: MintRequest,
+    limit: AbortSignal,
+  ): Promise<number | undefined> {
+    const name = leaseNameOf(this.#name, election);
+    for (let contested = false;; contested = true) {
+      const before = await jobs.read(`tokens/${name}`, own, limit);
+      if (before === undefined) return undefined;
+      const highest = this.#keep(name, before.token);
+      if (contested && before.term > term) {
+        throw new SupersededError(
+          `Cannot mint a token for term ${term}: another member has one for term ${before.term}`,
+        );
+      }
+      const token = tokenAfter(highest, term);
+      signal.throwIfAborted();
+      if (await before.replace({ token, term })) return this.#keep(name, token);
+    }
   }
 
   /** Notes a token, and returns the highest so far. */
@@ -196,10 +231,17 @@ export function leaseNameOf(name: string, election: string | undefined): string 
 /** Another member leads, so retrying will not help. */
 class SupersededError extends Error {}
 
+function tokenAfter(highest: number, term: number): number {
+  const token = Math.max(highest + 1, term);
+  if (!Number.isSafeInteger(token)) throw new SupersededError(`Cannot mint a token greater than ${highest}`);
+  return token;
+}
+
 /** Whether the error is retryable: a conflict, overload, or a network or credential failure. */
 function mayPass(error: unknown, elapsed: number): boolean {
   if (error instanceof DiscoveryError || error instanceof SupersededError) return false;
-  if (hasStatus(error, 403)) return elapsed < START_UP;
+  // The jobs' Lease wraps a refusal in its explanation.
+  if (hasStatus(error, 403) || hasStatus(Object(error).cause, 403)) return elapsed < START_UP;
   return isConflict(error) || !hasStatus(error, 400, 405, 415, 422);
 }
 

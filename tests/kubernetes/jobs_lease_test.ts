@@ -74,7 +74,8 @@ Deno.test("ten members write all the jobs that a cluster may have at once, and t
   swaps.push(stores[0]!.swap("names", undefined, "x".repeat(LIMITS.recordBytes), signal));
   assertEquals(new Set(await Promise.all(swaps)), new Set([true]));
   assertEquals(await Promise.all(names.map((name) => stores[0]!.read(name, signal))), names.map(largestRecord));
-  assertLess(annotationBytesOf(api.get(JOBS)), STORE_LIMITS.annotationBytes);
+  const tokens = LIMITS.jobs * `${annotationOf("")}${Number.MAX_SAFE_INTEGER} ${Number.MAX_SAFE_INTEGER}`.length;
+  assertLess(annotationBytesOf(api.get(JOBS)) + tokens, STORE_LIMITS.annotationBytes);
   // A member's write conflicts at most once with that of each other member.
   assertLess(api.requests("write").length, 56);
 });

@@ -24,6 +24,12 @@ Deno.test("--jobs-lease gives fixed voters a token and the rights on the jobs' L
   assertEquals(leasesOf(await objectsOf({ witness: true, jobsLease: "cron" })), [["app", "cron"], "cron"]);
 });
 
+Deno.test("--lease implies the jobs' Lease, unless that is turned off, and may have its usual name", async () => {
+  assertEquals(leasesOf(await objectsOf({ lease: "tokens" })), [["tokens", "app.jobs"], "app.jobs"]);
+  assertEquals(leasesOf(await objectsOf({ lease: true, jobsLease: false })), [["app"], undefined]);
+  assertEquals(leasesOf(await objectsOf({ lease: "app.jobs" })), [["app.jobs", "app.jobs.jobs"], "app.jobs.jobs"]);
+});
+
 Deno.test("the grace period covers a job's patience, the member's, and five timeouts", async () => {
   for (const timeout of [600, 1000, 10_000, 60_000]) {
     for (const witness of [true, false]) {

@@ -26,7 +26,7 @@ Deno.test("the Role allows what is needed and no more", async () => {
   assertEquals((await objectsOf()).Role?.rules, [endpointSlices]);
   for (const [lease, name] of [[true, "app"], ["jobs", "jobs"]]) {
     assertEquals((await objectsOf({ discovery: "dns", lease })).Role?.rules, [
-      { ...leases, resourceNames: [name], verbs: ["get", "create", "update"] },
+      { ...leases, resourceNames: [name, "app.jobs"], verbs: ["get", "create", "update"] },
     ]);
   }
   const dns = await objectsOf({ discovery: "dns" });
@@ -212,7 +212,7 @@ Deno.test("--format kustomize writes a base that declares its name references", 
     const read = async (name: string): Promise<string> => await Deno.readTextFile(`${folder}/base/${name}`);
     assertEquals(await read("resources.yaml"), await manifestYaml(manifestOptions({ ...FINE, lease: true })));
     const { resources, configurations } = parse(await read("kustomization.yaml"));
-    assertEquals([resources, configurations], [["resources.yaml"], ["references.yaml"]]);
+    assertEquals([resources, configurations], [["resources.yaml", "jobs-lease.yaml"], ["references.yaml"]]);
     const build = await kustomizeBuild();
     if (build === undefined) return console.log("there is no kustomize to try the base with, and no kubectl");
     const overlay = { resources: ["base"], namePrefix: "eu-", namespace: "shop" };
@@ -225,7 +225,7 @@ Deno.test("--format kustomize writes a base that declares its name references", 
     const valueOf = (variable: string): unknown => env.find(({ name }) => name === variable)?.value;
     assertEquals([Service.metadata.name, Lease?.metadata.name], ["eu-app", "eu-app"]);
     assertEquals([valueOf("DEMOCRACY_SERVICE"), valueOf("DEMOCRACY_LEASE")], ["eu-app", "eu-app"]);
-    assertEquals((Role?.rules as { resourceNames?: string[] }[]).at(-1)?.resourceNames, ["eu-app"]);
+    assertEquals((Role?.rules as { resourceNames?: string[] }[]).at(-1)?.resourceNames, ["eu-app", "eu-app.jobs"]);
   } finally {
     await Deno.remove(folder, { recursive: true });
   }

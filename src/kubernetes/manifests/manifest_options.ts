@@ -24,7 +24,7 @@ export interface ManifestOptions {
   readonly exec: boolean;
   /** The name of the Lease that records the voters. Undefined means fixed voters. */
   readonly witness: string | undefined;
-  /** The name of the Lease that records the jobs. It is always set beside a witness. */
+  /** The name of the Lease that records the jobs and mints their tokens. It is always set beside a witness. */
   readonly jobsLease: string | undefined;
   /** The witness's outage in ms. Undefined uses the library default. */
   readonly outage: number | undefined;
