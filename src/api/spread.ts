@@ -78,7 +78,7 @@ export class Spread {
     this.#context = {
       handlers: checkHandlers(handlers),
       enter: (name) => member.named.enter(name, terms, new EventTarget()),
-      warn: (message, error) => member.warn(message, error),
+      warn: (message, error) => member.advise(message, error),
     };
     this.#want(checkNames(names));
   }

@@ -12,7 +12,8 @@ import { escapeUnprintable } from "./printable.ts";
  * A logger. Both `console` and `@std/log` loggers satisfy this interface.
  *
  * `details` are related values, such as an Error. The message already includes them as text, so a logger may ignore
- * them. A console is the exception: it prints details itself, so its messages omit them.
+ * them. A console is the exception: it prints details itself, so its messages omit them. A failed job has
+ * no details, because its message includes the stack, which some loggers would print again.
  *
  * @example
  * ```ts
@@ -63,6 +64,8 @@ const CATEGORY = ["democracy"];
 export interface Journal extends Logger {
   /** Whether warnings and errors go to the console only because no logging is configured. */
   isFallback(): boolean;
+  /** Warns of an error in the application's code, so that its stack and its causes appear once. */
+  warnWithStack(message: string, error: unknown): void;
 }
 
 /** Logs to LogTape, or to the console while LogTape is unconfigured. */
@@ -85,6 +88,11 @@ class DefaultLogger implements Journal {
     this.#log("error", message, details);
   }
 
+  warnWithStack(message: string, error: unknown): void {
+    if (this.isFallback()) toConsole("warn", withStack(message, error));
+    else this.warn(message, error);
+  }
+
   isFallback(): boolean {
     if (inspectLogger(CATEGORY).source !== "unconfigured") return false;
     return ![this.#target, getLogger(["logtape", "meta"])].some((logger) => mayHaveSink(logger, "fatal"));
@@ -99,9 +107,13 @@ class DefaultLogger implements Journal {
       const properties = Object.fromEntries(names.map((name, index) => [name, details[index]]));
       this.#target[level](template(escapeUnprintable(message), names), properties);
     } else if (isTrouble) {
-      console[level](`democracy: ${inWords(message, details)}`);
+      toConsole(level, inWords(message, details));
     }
   }
+}
+
+function toConsole(level: Level, text: string): void {
+  console[level](`democracy: ${text}`);
 }
 
 /**
@@ -115,7 +127,7 @@ function mayHaveSink(logger: Partial<LogTapeLogger>, level: "debug" | "info" | "
 
 /**
  * Returns the default logger, which uses the LogTape category `democracy`. While LogTape is unconfigured, warnings and
- * errors go to the console as single lines and other levels are discarded.
+ * errors go to the console, as single lines except for a stack, and other levels are discarded.
  */
 export function defaultLogger(): Logger {
   return new DefaultLogger();
@@ -140,6 +152,7 @@ export function journalOf(logger: Logger): Journal {
     warn: method("warn"),
     error: method("error"),
     isFallback: () => false,
+    warnWithStack: isConsole(logger) ? method("warn") : (message, error) => logger.warn(withStack(message, error)),
   };
 }
 
@@ -173,6 +186,25 @@ function wordsOf(detail: unknown): string {
     if (!words.some((said) => said.includes(error.message))) words.push(text);
   }
   return words.join(", caused by ");
+}
+
+/** Formats an error with its causes and their stacks. Later lines are indented, so that none can pass for a message. */
+function withStack(message: string, failure: unknown): string {
+  const chain: unknown[] = [failure];
+  for (let error = failure; chain.length < MOST_CAUSES && error instanceof Error; error = error.cause) {
+    if (error.cause === undefined || chain.includes(error.cause)) break;
+    chain.push(error.cause);
+  }
+  return chain.flatMap((error, index) => {
+    const lead = index === 0 ? `${message}:` : "  caused by";
+    return error instanceof Error ? [`${lead} ${String(error)}`, ...framesOf(error)] : [`${lead} ${wordsOf(error)}`];
+  }).map(escapeUnprintable).join("\n");
+}
+
+function framesOf({ stack, message }: Error): string[] {
+  // A message may quote another stack, such as that of a child process.
+  const lines = String(stack).replace(String(message).includes("\n") ? message : "", "").split("\n");
+  return lines.filter((line) => /^ +at /u.test(line));
 }
 
 /** Whether a value implements {@linkcode Logger}. */

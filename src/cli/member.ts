@@ -64,7 +64,8 @@ const logger: Logger = {
 };
 
 function tell(message: string, ...[cause]: unknown[]): void {
-  if (cause === undefined) complain(message);
+  // A job is a command here, so the stack of its failure shows only this program.
+  if (cause === undefined) complain(message.replaceAll(/\n +at .*/gu, ""));
   else complainOf(cause, message);
 }
 

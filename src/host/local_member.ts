@@ -216,14 +216,14 @@ export class LocalMember {
     signal.throwIfAborted();
   }
 
-  /** Logs a failure as a warning. */
+  /** Logs a failure of the application's code as a warning, with its stack. */
   warn(message: string, error: unknown): void {
-    this.#logger.warn(message, error);
+    this.#logger.warnWithStack(message, error);
   }
 
-  /** Logs a usage hint as a warning. */
-  advise(text: string): void {
-    this.#logger.warn(text);
+  /** Logs a warning of one line. */
+  advise(text: string, ...details: unknown[]): void {
+    this.#logger.warn(text, ...details);
   }
 
   /**

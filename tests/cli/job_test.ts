@@ -31,6 +31,7 @@ Deno.test("a schedule survives a failure, is served over HTTP, and finishes its 
   const member = stage.job(script, "--schedule", "* * * * * *", "--catch-up", "all", "--patience", "10m");
   await stage.until("it fires twice", () => stage.log.length === 2);
   assertEquals(member.stderr.match(/exited with 7/gu)?.length, 1, member.stderr);
+  assertEquals(member.stderr.match(/^ +at /gmu), null, member.stderr);
   const [first, second] = stage.log;
   assertMatch(first, /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/u);
   assertEquals(Date.parse(second) - Date.parse(first), 1000);
