@@ -13,6 +13,8 @@ export interface Attachment {
   readonly key: string;
   /** Stands for this member in `Ends`, and in the record's text while it is a voter: 16 random hex digits. */
   readonly place: string;
+  /** Identifies the member. Its jobs see the same object. */
+  readonly settings?: object;
   /** The longest lease that this member can have, in ms. */
   readonly timeout: number;
   /** Aborts once the member has closed or failed. It will never vote again by then, and has no lease. */

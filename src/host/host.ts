@@ -104,11 +104,13 @@ export class Host {
     this.#thread.receive((report) => this.#receive(report));
     const attach = witness && platform === undefined ? attachOf(witness) : undefined;
     if (search === undefined && attach === undefined) this.#start(this.#settings, fenced);
-    else this.#prepare(start, attach).then((whole) => this.#start(whole, fenced), (error) => this.#die(error));
+    else {this.#prepare(settings, start, attach).then((whole) =>
+        this.#start(whole, fenced), (error) =>
+        this.#die(error));}
   }
 
   /** Finds this member's address, and makes it known to its witness. */
-  async #prepare({ search, warn }: HostStart, attach: Attach | undefined): Promise<Settings> {
+  async #prepare(given: Settings, { search, warn }: HostStart, attach: Attach | undefined): Promise<Settings> {
     const { signal } = this.#ended;
     const { cluster: key, timeout, advertise, witness } = this.#settings;
     const source = search === undefined ? this.#settings.source : await findSource(search, { signal, warn });
@@ -118,7 +120,8 @@ export class Host {
     const place = randomBoot();
     const onEnds = (ends: Ends): void =>
       this.post({ type: "ends", ...ends, isAlone: ends.isAlone && !this.#isStarted });
-    await attach({ key, place, timeout, signal, warn, onEnds, onProvable: () => this.isEndProvable = true });
+    const onProvable = (): void => void (this.isEndProvable = true);
+    await attach({ key, place, settings: given, timeout, signal, warn, onEnds, onProvable });
     return { ...settings, witness: { ...witness!, ownPlace: place } };
   }
 

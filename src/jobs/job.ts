@@ -8,6 +8,7 @@ import { onAbort } from "../base/abort.ts";
 import { describe } from "../base/errors.ts";
 import type { JobHost } from "../host/job_host.ts";
 import type { NamedHandle } from "../host/named_handles.ts";
+import { warnOfKilledJob } from "./kill_timeout.ts";
 import type { JobTerms } from "./options.ts";
 import { pause } from "./pause.ts";
 import { warnOfSharedKeys } from "./shared_keys.ts";
@@ -34,6 +35,7 @@ export class Job {
 
   constructor({ host, name, store, patience }: JobTerms) {
     warnOfSharedKeys(host, store);
+    warnOfKilledJob(host, patience);
     this.host = host;
     this.name = name;
     this.store = new JobStore(host, store, name, (isAway) => this.#hinder(this.store, isAway));

@@ -5,24 +5,40 @@
  */
 
 import { env } from "node:process";
+import { DEFAULTS } from "../base/limits.ts";
 import { isGranted } from "../base/permission.ts";
 import type { Attachment } from "../host/attachment.ts";
 
 /** https://pm2.keymetrics.io/docs/usage/signals-clean-restart/ */
 const PM2_KILL_TIMEOUT = 1600;
 /** One for the default `patience`, three to be replaced, and two for the last write. */
-const TIMEOUTS_TO_CLOSE = 6;
+export const TIMEOUTS_TO_CLOSE = 6;
 
-/** Warns if this process runs under PM2 with too short a `kill_timeout`. PM2 passes its settings as variables. */
-export function warnOfKillTimeout({ timeout, warn }: Pick<Attachment, "timeout" | "warn">): void {
+// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
+const WARNED = Symbol.for("@polis/democracy/warned-of-pm2");
+
+/**
+ * Returns PM2's `kill_timeout` if it is under `needed`, but only once for the member that has these `settings`. PM2
+ * passes its own settings as variables.
+ */
+export function killTimeoutToWarnOf(settings: object, needed: number): number | undefined {
   const mayRead = (variable: string): boolean => isGranted({ name: "env", variable });
-  if (!["pm_id", "kill_timeout", "PM2_KILL_TIMEOUT"].every(mayRead) || env.pm_id === undefined) return;
+  if (!["pm_id", "kill_timeout", "PM2_KILL_TIMEOUT"].every(mayRead) || env.pm_id === undefined) return undefined;
   const allowed = Number(env.kill_timeout) || Number(env.PM2_KILL_TIMEOUT) || PM2_KILL_TIMEOUT;
+  if (allowed >= needed || WARNED in settings) return undefined;
+  Object.defineProperty(settings, WARNED, { value: true });
+  return allowed;
+}
+
+/** Warns if this process runs under PM2 with too short a `kill_timeout`. Jobs that come later add no warning. */
+export function warnOfKillTimeout({ settings = {}, timeout, warn }: Attachment): void {
   const needed = Math.ceil(TIMEOUTS_TO_CLOSE * timeout);
-  if (allowed >= needed) return;
+  const allowed = killTimeoutToWarnOf(settings, needed);
+  if (allowed === undefined) return;
   warn(
     `PM2 kills this process ${allowed} ms after it asks it to stop, but closing can take ${needed} ms. If most voters ` +
       `are killed before their last write to the witness, successors without a proof of that wait for one "outage". Set PM2's kill_timeout ` +
-      `(--kill-timeout) to at least ${needed}, and more if you have raised "patience".`,
+      `(--kill-timeout) to at least ${needed}, and more if you have raised "patience". If this member runs jobs, add ` +
+      `their longest "patience", which makes ${needed + DEFAULTS.jobPatience} by default.`,
   );
 }
