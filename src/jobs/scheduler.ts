@@ -26,6 +26,8 @@ const RECORD_LOOK = { runner: 3000, others: 5000, overdue: 55_000 } as const;
 const RECOUNT = 60_000;
 /** The most members that get a turn before one whose run has failed gets its next. */
 const MOST_TURNS = 8;
+/** Without a leader, a member waits this many ms for each such turn, so the one that has failed longest ago goes first. */
+const TURN_WAIT = 50;
 const CATCH_UP_RULES = {
   none: `With catchUp "none", a firing that is over ${MISSED_AFTER / 1000} s late is not made up`,
   last: 'With catchUp "last", only the last missed firing is made up',
@@ -46,7 +48,6 @@ type Due = Pick<Task, "attempt" | "used"> & { readonly at: number };
 /** One member's part in a schedule. Times are in ms since the Unix epoch. */
 export class Scheduler implements Agenda {
   readonly isLossFinal: boolean;
-  readonly deference: number;
   readonly #job: Job;
   readonly #terms: ScheduleTerms;
   readonly #declaredAt: number;
@@ -62,7 +63,6 @@ export class Scheduler implements Agenda {
     this.#terms = terms;
     this.#declaredAt = job.host.clock.wall();
     this.isLossFinal = !terms.rerun;
-    this.deference = job.host.settings.interval;
     void this.#repeat();
   }
 
@@ -86,6 +86,11 @@ export class Scheduler implements Agenda {
         await pause(job.host.clock, RECORD_LOOK.others, job.signal);
       }
     }
+  }
+
+  get deference(): number {
+    const turns = (this.#returnsAt ?? Infinity) - (this.#job.store.known?.record?.failures ?? 0);
+    return TURN_WAIT * Math.min(turns, MOST_TURNS);
   }
 
   readsIn(record: JobRecord | undefined, isOwn: boolean): number {
@@ -137,7 +142,9 @@ export class Scheduler implements Agenda {
     this.#warning = undefined;
     if (outcome === "lost") return this.#reportLoss(record);
     // The cause may lie in this member. If the work fails on the others too, it does not.
-    const others = Math.min(this.#job.host.roster.size - 1, MOST_TURNS);
+    const job = this.#job;
+    // Without a leader, the others may be beyond this member's reach.
+    const others = job.vacancy() === undefined ? Math.min(job.host.roster.size - 1, MOST_TURNS) : MOST_TURNS;
     this.#standAside(outcome === "failed" ? record.failures + Math.max(1, others) : undefined);
   }
 

@@ -24,8 +24,10 @@ import type { JobRecord, RecordLease } from "./record.ts";
 import type { JobStore, Version } from "./store.ts";
 
 const RENEWALS_PER_LEASE = 5;
-/** The election's lease runs low once this many intervals have passed without a renewal. */
-const LOW_AFTER = 2;
+/** A healthy lead's lease is up to this many intervals old, because a voter answers with its next heartbeat. */
+const RENEWAL_LAG = 2;
+/** The lease is low below this part of what is left then. The guard of `exec` by default stops its command later. */
+const LOW_PART = 0.8;
 /** A lease in the record outlasts this many answers of a slow store. */
 const ANSWERS_PER_LEASE = 4;
 /** The `duration` of a lease with `leaderWaits`. Commit 0becef5 reads only this, and must not take such a run over. */
@@ -159,7 +161,7 @@ export class Tenure {
   /** Returns the ms until the election's lease runs low. */
   #untilLow(): number {
     const { interval, timeout, drift } = this.#job.host.settings;
-    return this.#leftOfElection() - (leaseLength(timeout, drift) - LOW_AFTER * interval);
+    return this.#leftOfElection() - LOW_PART * (leaseLength(timeout, drift) - RENEWAL_LAG * interval);
   }
 
   #untilWrite(): number {
@@ -211,7 +213,8 @@ export class Tenure {
     const isRecent = trouble !== undefined && clock.now() - trouble.at < this.#duration();
     const store = isRecent ? trouble.what : this.#writing === undefined ? undefined : "did not answer in time";
     return store === undefined
-      ? 'The job\'s lease has ended, as after a pause of the process or a main thread blocked for "stallTimeout"'
+      ? "The job's lease has ended at once. That follows a pause of the process, a main thread that is blocked for " +
+        '"stallTimeout", or the quick restart of a fixed voter that the quorum needs'
       : `The job's lease has ended: this member does not lead the job, and its store ${store}`;
   }
 

@@ -1,6 +1,8 @@
 /** `exec --job` among real processes. */
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
+import { PermissionError } from "../../src/base/errors.ts";
+import { isDenial } from "../../src/cli/exec/denial.ts";
 import { jobKey } from "../../src/jobs/record.ts";
 import { local } from "../../src/witness/local.ts";
 import { temporaryFolder } from "../repository_copy.ts";
@@ -69,4 +71,19 @@ Deno.test("a service gets the default election from a job's member in its cluste
   await using stage = new JobStage();
   await stage.runnerAmong([stage.job(`echo 1; ${UNTIL_ALLOWED}`)]);
   assertEquals(await stage.codes(stage.start("exec", "--", "true")), [0], stage.output);
+});
+
+Deno.test("a schedule whose name is recorded for a job that runs once exits with 70", UNIX, async () => {
+  await using stage = new JobStage();
+  assertEquals(await stage.codes(stage.job("true")), [0], stage.output);
+  const member = stage.job("echo fired", "--schedule", "* * * * * *");
+  assertEquals([await stage.codes(member), stage.log], [[70], []], stage.output);
+  assertMatch(member.stderr, /Cannot schedule the job "work": runOnce has recorded that name/u);
+});
+
+Deno.test("a store's denial ends a schedule, and its absence does not", () => {
+  const coded = (code) => new Error("the store fails", { cause: Object.assign(new Error("no"), { code }) });
+  const denials = [coded("42501"), coded("28P01"), new PermissionError("forbidden"), new Error("NOPERM no keys")];
+  const absences = [coded("ECONNREFUSED"), coded("57P03"), coded("25006"), new Error("LOADING"), undefined];
+  assertEquals([denials.filter(isDenial), absences.filter(isDenial)], [denials, []]);
 });

@@ -3,15 +3,8 @@
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import { jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { StoppedRun } from "../../src/jobs/context.ts";
-import { cluster, EVERY_MINUTE, logged, SECOND, watched } from "./scene.ts";
+import { cluster, EVERY_MINUTE, logged, refusal, SECOND, through, watched } from "./scene.ts";
 
-/** The jobs' store as one member reaches it. `fault(call)` may return what to answer instead. */
-function through(scene, fault) {
-  const relay = (call) => (...args) => fault(call, args) ?? scene.jobs[call](...args);
-  return { read: relay("read"), swap: relay("swap") };
-}
-
-const refusal = () => Promise.reject(new Error("refused"));
 const FAULTS = {
   fails: refusal,
   hangs: () => new Promise(() => {}),
@@ -44,12 +37,16 @@ for (const [name, fault] of Object.entries(FAULTS)) {
 Deno.test("a schedule stays away from a member whose aborted run does not end", async () => {
   await using scene = await cluster(3);
   const runs = [];
+  let victim;
   for (const member of scene.members()) {
-    schedule(member, "report", "*/20 * * * * *", () => runs.push(member) === 1 ? new Promise(() => {}) : undefined);
+    const store = through(scene, () => member === victim ? refusal() : undefined);
+    const work = () => runs.push(member) === 1 ? new Promise(() => {}) : undefined;
+    schedule(member, "report", "*/20 * * * * *", work, { store });
   }
   await scene.until(() => runs.length === 1);
-  scene.network.partition([runs[0]]);
+  scene.network.partition([victim = runs[0]]);
   await scene.run(3 * SECOND);
+  victim = undefined;
   scene.network.heal();
   await scene.run(100 * SECOND);
   assertEquals(runs.length, 7);
@@ -134,7 +131,7 @@ Deno.test("a success that another member has overtaken is not recorded, and caus
   };
   const call = watched(runOnce(scene.leader(), "migration", overtake));
   await scene.until(() => call.state !== "pending");
-  assertMatch(scene.warnings.join(), /has finished here, but .* "stallTimeout"/);
+  assertMatch(scene.warnings.join(), /has finished here, but another member has taken it over/);
   assertMatch(call.state.message, /failed 3 times/);
 });
 

@@ -44,3 +44,17 @@ export function logged({ network }, runs, member, ms = 0) {
     Object.assign(run, { to: network.now, isAborted: signal.aborted });
   };
 }
+
+/** The jobs' store as one member reaches it. `fault(call, args)` may return what to answer instead. */
+export function through(scene, fault) {
+  const relay = (call) => (...args) => fault(call, args) ?? scene.jobs[call](...args);
+  return { read: relay("read"), swap: relay("swap") };
+}
+
+export const refusal = () => Promise.reject(new Error("refused"));
+
+/** Returns the stored record of a job. The jobs' store must have no delay. */
+export const recordOf = async (scene, name) => JSON.parse(await scene.jobs.read(`billing/jobs/${name}`));
+
+/** Returns the warnings that match. */
+export const said = (scene, pattern) => scene.warnings.filter((text) => pattern.test(text));

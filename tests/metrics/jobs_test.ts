@@ -2,7 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import { MeterProvider } from "@opentelemetry/sdk-metrics";
 import { schedule } from "../../src/jobs/mod.ts";
 import { instrument, PrometheusText } from "../../src/metrics/mod.ts";
-import { memoryNetwork } from "../../src/testing/mod.ts";
+import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { quiet } from "../../scripts/harness/members.ts";
 import { capture, ROOT } from "../../scripts/harness/process.ts";
 import { Collector } from "./collector.ts";
@@ -39,6 +39,22 @@ Deno.test("the metrics follow a job that fails, recovers, is overdue and stops, 
   assertEquals(await observed(), [[{ "democracy.job": NAME }, overdue]]);
   await job.stop();
   assertEquals([await observed(), valueOf("overdue_seconds")], [[[{ "democracy.job": NAME }, 0]], NaN]);
+});
+
+Deno.test("the metrics count skipped firings, firings that are given up, and runs that overrun", async () => {
+  await using fake = new FakeDemocracy({ logger: quiet });
+  const text = new PrometheusText(fake);
+  const counts = () => text.render().match(/(?<=^democracy_job_)(missed|overruns)_total.*$/gmu);
+  const work = ({ signal }) => new Promise((end) => signal.addEventListener("abort", end));
+  schedule(fake, "a", "* * * * *", work, { rerun: false });
+  await fake.advance(270_000);
+  await fake.lose({ election: "job:a" });
+  await fake.advance(1000);
+  assertEquals(counts(), [
+    'missed_total{democracy_job="a",democracy_reason="skipped"} 2',
+    'missed_total{democracy_job="a",democracy_reason="given-up"} 1',
+    'overruns_total{democracy_job="a"} 1',
+  ]);
 });
 
 Deno.test("the metrics, the sidecar and the page do not load the parser of patterns", async () => {

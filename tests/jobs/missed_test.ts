@@ -1,0 +1,122 @@
+/** What a schedule says when it does not run, and where it goes when it fails. */
+
+import { assertEquals, assertMatch } from "@std/assert";
+import { schedule } from "../../src/jobs/mod.ts";
+import { countsOf } from "../../src/jobs/status.ts";
+import { cluster, logged, said, SECOND } from "./scene.ts";
+
+const CALM = { interval: 300 };
+const EVERY_10_S = "*/10 * * * * *";
+const runUntil = (scene, seconds) => scene.run(seconds * SECOND - scene.network.now);
+
+function total(scene, kind) {
+  return scene.members().reduce((sum, member) => sum + countsOf(member)[0][1][kind], 0);
+}
+
+const CAUSES = {
+  "its store failed: The test has made": async (scene) => {
+    scene.jobs.set({ away: true });
+    await runUntil(scene, 55);
+    scene.jobs.set({ away: false });
+  },
+  "no member ran the job before this one": async (scene, declare) => {
+    await scene.close(scene.members());
+    await runUntil(scene, 55);
+    scene.add(2).forEach(declare);
+  },
+  "none was eligible": async (scene) => {
+    for (const member of scene.members()) void member.update({ eligible: false });
+    await runUntil(scene, 55);
+    for (const member of scene.members()) void member.update({ eligible: true });
+  },
+};
+
+for (const [cause, interrupt] of Object.entries(CAUSES)) {
+  Deno.test(`skipped firings are reported once in the cluster: ${cause}`, async () => {
+    await using scene = await cluster(2, CALM);
+    const declare = (member) => schedule(member, "report", EVERY_10_S, () => {});
+    scene.members().forEach(declare);
+    await runUntil(scene, 15);
+    await interrupt(scene, declare);
+    await runUntil(scene, 75);
+    const [warning, ...more] = said(scene, /has skipped/);
+    assertMatch(warning, new RegExp(`"report" has skipped 3 firings, from .*00:20.* to .*00:40.*, because .*${cause}`));
+    assertEquals([more, total(scene, "skipped")], [[], 3]);
+  });
+}
+
+Deno.test("with catchUp none, a skipped firing is reported before the next one, and not again", async () => {
+  await using scene = await cluster(2, CALM);
+  for (const member of scene.members()) schedule(member, "report", "10 * * * * *", () => {}, { catchUp: "none" });
+  await runUntil(scene, 9);
+  scene.jobs.set({ away: true });
+  await runUntil(scene, 25);
+  scene.jobs.set({ away: false });
+  await runUntil(scene, 35);
+  assertEquals(said(scene, /skipped its firing of .*00:00:10.*its store failed.*"none"/).length, 1);
+  await runUntil(scene, 75);
+  assertEquals([said(scene, /has skipped/).length, total(scene, "skipped")], [1, 1]);
+});
+
+Deno.test("a run that lasts past its next firing is reported while it runs, and is named as the cause", async () => {
+  await using scene = await cluster(2, CALM);
+  let runs = 0;
+  const work = () => ++runs === 1 && scene.network.sleep(25 * SECOND);
+  for (const member of scene.members()) schedule(member, "report", EVERY_10_S, work);
+  await runUntil(scene, 21);
+  assertEquals(said(scene, /"report" is still running for .*00:00:10.*next firing of .*00:00:20/).length, 1);
+  await runUntil(scene, 45);
+  assertEquals(said(scene, /skipped its firing of .*00:00:20.*its run for .* lasted until .*00:00:35/).length, 1);
+  assertEquals([total(scene, "overruns"), total(scene, "skipped"), runs], [1, 1, 3]);
+});
+
+for (const [rerun, crashes, why] of [[true, 3, "after 3 attempts"], [false, 1, '"rerun" is false']]) {
+  Deno.test(`a firing that is given up is reported: ${why}`, async () => {
+    await using scene = await cluster(crashes + 2, CALM);
+    const runs = [];
+    for (const member of scene.members()) {
+      schedule(member, "report", "10 0 * * * *", logged(scene, runs, member, 1e6), { rerun });
+    }
+    for (let crash = 0; crash < crashes; crash++) {
+      await scene.until(() => runs.length > crash);
+      await scene.run(4 * SECOND);
+      await scene.kill([runs[crash].member]);
+    }
+    await scene.run(10 * SECOND);
+    const warnings = said(scene, new RegExp(`"report" has given up its firing of .*${why}: its runner .* died`));
+    assertEquals([runs.length, warnings.length, total(scene, "givenUp")], [crashes, 1, 1]);
+  });
+}
+
+for (const options of [{}, { loss: 1 }]) {
+  Deno.test(`a schedule leaves the two members of three on which it throws, with ${JSON.stringify(options)}`, async () => {
+    await using scene = await cluster(1, { ...CALM, ...options });
+    scene.add(2);
+    await scene.run(5 * SECOND);
+    const [sick, outcomes] = [new Set(), []];
+    for (const member of scene.members()) {
+      schedule(member, "report", EVERY_10_S, () => {
+        if (sick.size < 2) sick.add(member);
+        outcomes.push(!sick.has(member));
+        if (sick.has(member)) throw new Error("no space left on device");
+      });
+    }
+    await scene.until(() => outcomes.length === 6);
+    assertEquals(outcomes, [false, false, true, true, true, true]);
+  });
+}
+
+Deno.test("a schedule that has failed on every member finds the one that has recovered", async () => {
+  for (let healthy = 0; healthy < 3; healthy++) {
+    await using scene = await cluster(3, CALM);
+    const outcomes = [];
+    for (const [place, member] of scene.members().entries()) {
+      schedule(member, "report", EVERY_10_S, () => {
+        outcomes.push(outcomes.length >= 4 && place === healthy);
+        if (!outcomes.at(-1)) throw new Error("the database is away");
+      });
+    }
+    await scene.until(() => outcomes.length === 8);
+    assertEquals(outcomes.slice(-2), [true, true]);
+  }
+});

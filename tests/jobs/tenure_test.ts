@@ -1,0 +1,157 @@
+/** Runs that begin without an election, and runs that outlive theirs. */
+
+import { assert, assertEquals, assertGreater, assertLess } from "@std/assert";
+import { runOnce, schedule } from "../../src/jobs/mod.ts";
+import { cluster, logged, recordOf, refusal, SECOND, through, watched } from "./scene.ts";
+
+const EVERY_5_S = "*/5 * * * * *";
+const EPOCH = Date.UTC(2100, 0);
+
+/** Three members, one of which has just begun a long run. Those in `cut` cannot use the store. */
+async function running(ms) {
+  const scene = await cluster(3);
+  const [runs, cut] = [[], new Set()];
+  for (const member of scene.members()) {
+    const store = through(scene, () => cut.has(member) ? refusal() : undefined);
+    schedule(member, "report", "10 0 * * * *", logged(scene, runs, member, ms), { store });
+  }
+  await scene.until(() => runs.length === 1);
+  return Object.assign(scene, { runs, cut, runner: runs[0].member });
+}
+
+Deno.test("after a whole fleet is killed, a migration and a schedule run long before any election", async () => {
+  await using scene = await cluster(3);
+  const runs = [];
+  const declare = (member) => schedule(member, "report", EVERY_5_S, logged(scene, runs, member));
+  scene.members().forEach(declare);
+  await scene.until(() => runs[0]?.to < Infinity);
+  await scene.run(SECOND);
+  await scene.kill(scene.members());
+  const calls = scene.add(3).map((member) => (declare(member), watched(runOnce(member, "migration", () => {}))));
+  await scene.until(() => calls.every(({ state }) => state === "resolved"), 4 * SECOND);
+  await scene.run(20 * SECOND);
+  assertEquals([scene.leader(), runs.length, scene.warnings.filter((text) => /report/.test(text))], [undefined, 5, []]);
+  for (const [place, { at, from, token }] of runs.slice(1).entries()) {
+    assertEquals(at - runs[place].at, 5 * SECOND);
+    assertGreater(token, runs[place].token);
+    assertLess(EPOCH + from - at, 100);
+  }
+});
+
+Deno.test("a member that reaches no other runs its own schedule", async () => {
+  await using scene = await cluster(1, { loss: 1 });
+  const [member, runs] = [scene.start(), []];
+  schedule(member, "report", EVERY_5_S, logged(scene, runs, member));
+  await scene.until(() => runs.length === 4, 20 * SECOND);
+  assertEquals(member.isLeader(), false);
+});
+
+Deno.test("a run without a lease in the record is taken over only by the election's winner", async () => {
+  await using scene = await running(1e6);
+  scene.network.partition(...scene.members().map((member) => [member]));
+  await scene.kill([scene.runner]);
+  await scene.run(30 * SECOND);
+  assertEquals(scene.runs.length, 1);
+  scene.network.heal();
+  await scene.until(() => scene.runs.length === 2, 10 * SECOND);
+});
+
+Deno.test("a run outlives its election's lease, while the new leader waits, and tokens go on rising", async () => {
+  await using scene = await running(40 * SECOND);
+  scene.network.partition([scene.runner]);
+  await scene.run(20 * SECOND);
+  const other = scene.members().find((member) => member !== scene.runner);
+  assert(other.elections()["job:report"].id !== scene.runner.id);
+  assertEquals((await recordOf(scene, "report"))["democracy-job"], 2, "commit 0becef5 leaves this format alone");
+  await scene.run(25 * SECOND);
+  const { "democracy-job": format, last, lease } = await recordOf(scene, "report");
+  assertEquals([scene.runs.map(({ isAborted }) => isAborted), format, last.outcome, lease], [
+    [false],
+    1,
+    "succeeded",
+    undefined,
+  ]);
+});
+
+Deno.test("a long steady run costs two writes", async () => {
+  await using scene = await running(30 * SECOND);
+  const { writes } = scene.jobs;
+  await scene.run(31 * SECOND);
+  assertEquals(scene.jobs.writes - writes, 1, "the outcome follows the claim");
+});
+
+Deno.test("once its lead is healthy again, a run drops the record's lease, and is replaced in a second", async () => {
+  await using scene = await running(1e6);
+  scene.network.partition([scene.runner]);
+  await scene.until(() => scene.jobs.writes > 3);
+  scene.network.heal();
+  assert((await recordOf(scene, "report")).lease);
+  await scene.run(4 * SECOND);
+  assertEquals((await recordOf(scene, "report")).lease, undefined);
+  await scene.kill([scene.runner]);
+  await scene.until(() => scene.runs.length === 2, 2 * SECOND);
+});
+
+Deno.test("a run that has taken the record's lease goes on under its lead while the store is away", async () => {
+  await using scene = await running(40 * SECOND);
+  scene.network.partition([scene.runner]);
+  await scene.until(() => scene.jobs.writes > 3);
+  scene.network.heal();
+  await scene.run(100);
+  scene.cut.add(scene.runner);
+  scene.network.partition([scene.members().find((member) => member !== scene.runner)]);
+  await scene.run(41 * SECOND);
+  assertEquals(scene.runs.map(({ isAborted }) => isAborted), [false]);
+});
+
+for (const [when, after] of [["at once", 0], ["later", 8 * SECOND]]) {
+  Deno.test(`a runner that is cut off, and loses the store ${when}, is aborted before another begins`, async () => {
+    await using scene = await running(1e6);
+    scene.network.partition([scene.runner]);
+    await scene.run(after);
+    scene.cut.add(scene.runner);
+    await scene.until(() => scene.runs.length === 2, 20 * SECOND);
+    const [first, second] = scene.runs;
+    assert(first.isAborted && first.to < second.from && second.token > first.token);
+    assert(/its store failed: refused/.test(first.signal.reason.message), first.signal.reason.message);
+  });
+}
+
+Deno.test("a follower claims a firing that the leader leaves unclaimed, because its store hangs", async () => {
+  await using scene = await cluster(2);
+  const runs = [];
+  let victim;
+  for (const member of scene.members()) {
+    const store = through(scene, () => member === victim ? new Promise(() => {}) : undefined);
+    schedule(member, "report", "*/20 * * * * *", logged(scene, runs, member), { store, catchUp: "none" });
+  }
+  await scene.until(() => runs.length === 1);
+  await scene.run(15 * SECOND);
+  victim = runs[0].member;
+  await scene.run(11 * SECOND);
+  assertEquals(runs.map(({ at }) => at - runs[0].at), [0, 20 * SECOND]);
+});
+
+for (const how of ["ends at its abort", "is killed while it closes"]) {
+  Deno.test(`a run that ${how} uses up no attempt, however many members close`, async () => {
+    await using scene = await cluster(1);
+    const runs = [];
+    const declare = (member) =>
+      schedule(member, "report", "10 0 * * * *", logged(scene, runs, member, 1e6), { patience: SECOND });
+    declare(scene.leader());
+    for (let deploys = 1; deploys <= 5; deploys++) {
+      await scene.until(() => runs.length === deploys, 10 * SECOND);
+      scene.add(1).forEach(declare);
+      await scene.run(3 * SECOND);
+      const { member } = runs.at(-1);
+      if (how === "ends at its abort") await scene.close([member]);
+      else {
+        void member.close();
+        await scene.run(500);
+        await scene.kill([member]);
+      }
+    }
+    await scene.until(() => runs.length === 6, 10 * SECOND);
+    assertEquals(runs.map(({ attempt }) => attempt), [1, 2, 3, 3, 3, 3]);
+  });
+}
