@@ -22,7 +22,8 @@ export interface RunOnceOptions extends JobOptions {
 
 /**
  * Runs `work` on one member, and resolves on every member once it has succeeded, also on those that start later. The
- * work runs again only if it throws, or if its runner dies or loses its lease before the outcome is recorded.
+ * work runs again only if it throws, or if its run is lost before the outcome is recorded: its runner dies, loses
+ * its lease, or closes and runs out of `patience`.
  *
  * @param democracy The member.
  * @param name Stands for this work for good, at most 60 bytes.

@@ -34,7 +34,7 @@ export interface ScheduleOptions extends JobOptions {
    */
   readonly catchUp?: "none" | "last" | "all";
   /**
-   * Whether a firing is run again if its runner dies or loses its lease, in up to three attempts. Otherwise it is skipped.
+   * Whether a firing is run again if its run is lost, in up to three attempts. Otherwise it is given up.
    *
    * @default true
    */
@@ -64,8 +64,8 @@ export interface Schedule {
 }
 
 /**
- * Runs each firing of a cron pattern on one member, and one after the other. A firing runs again only if its runner dies
- * or loses its lease before the outcome is recorded.
+ * Runs each firing of a cron pattern on one member, and one after the other. A firing runs again only if its run is lost
+ * before the outcome is recorded: its runner dies, loses its lease, or closes and runs out of `patience`.
  *
  * @param democracy The member. The schedule ends when it closes, and does nothing if it has.
  * @param name Stands for this job, at most 60 bytes.

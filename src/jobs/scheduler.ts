@@ -26,7 +26,7 @@ const RECORD_LOOK = { runner: 3000, others: 5000, overdue: 55_000 } as const;
 const RECOUNT = 60_000;
 /** The most members that get a turn before one whose run has failed gets its next. */
 const MOST_TURNS = 8;
-/** Without a leader, a member waits this many ms for each such turn, so the one that has failed longest ago goes first. */
+/** That member also waits this many ms for each such turn, so the one that has failed longest ago goes first. */
 const TURN_WAIT = 50;
 const CATCH_UP_RULES = {
   none: `With catchUp "none", a firing that is over ${MISSED_AFTER / 1000} s late is not made up`,
@@ -142,10 +142,9 @@ export class Scheduler implements Agenda {
     this.#warning = undefined;
     if (outcome === "lost") return this.#reportLoss(record);
     // The cause may lie in this member. If the work fails on the others too, it does not.
-    const job = this.#job;
-    // Without a leader, the others may be beyond this member's reach.
-    const others = job.vacancy() === undefined ? Math.min(job.host.roster.size - 1, MOST_TURNS) : MOST_TURNS;
-    this.#standAside(outcome === "failed" ? record.failures + Math.max(1, others) : undefined);
+    const peers = this.#job.host.roster.size - 1;
+    // A member without peers may have others beyond its reach.
+    this.#standAside(outcome === "failed" ? record.failures + Math.min(peers || Infinity, MOST_TURNS) : undefined);
   }
 
   #standAside(returnsAt: number | undefined): void {

@@ -33,7 +33,7 @@ export type Step =
 export interface Agenda {
   /** Whether a run that counts as lost is never made up. */
   readonly isLossFinal: boolean;
-  /** How long a member that is hindered and does not lead lets the others go first, in ms. */
+  /** How long a member that is hindered lets the others go first, in ms. */
   readonly deference: number;
   /** Returns what to do once a run in the record counts as lost, or the ms until there may be something. */
   stepAfter(record: JobRecord | undefined): Step | number;
@@ -89,7 +89,10 @@ export class Turns {
   #untilTurn(base: Version, step: Step, isLeader: boolean): number {
     const age = this.#job.host.clock.now() - base.seenAt;
     const takeover = Math.max(takeoverAfter(base.record, isLeader), this.#runnerWait(base)) - age;
-    return isLeader ? takeover : Math.max(takeover, this.#untilBypass(base, step, age));
+    // A leader defers too, because members that it cannot reach may be better off.
+    const defers = this.#job.isHindered && !this.#job.host.isFake;
+    const deference = defers ? this.#agenda.deference - Math.min(age, step.dueFor ?? Infinity) : 0;
+    return Math.max(takeover, deference, isLeader ? 0 : this.#untilBypass(base, step));
   }
 
   /** A live member may have lost the lead only because the store was away, and have begun no work or finished it. */
@@ -101,15 +104,14 @@ export class Turns {
   }
 
   /** Returns the ms until this member may act without the lead. */
-  #untilBypass({ seenAt, readAt }: Version, { dueFor }: Step, age: number): number {
+  #untilBypass({ seenAt, readAt }: Version, { dueFor }: Step): number {
     const job = this.#job;
     const { clock, settle, mayBypass } = job.host;
     if (!mayBypass()) return Infinity;
     // Only a read shows that the leader has left the run unclaimed.
     const unclaimedFor = dueFor === undefined ? 0 : readAt - Math.max(seenAt, clock.now() - dueFor);
     const untilLeaderless = VACANCY_WAIT - (job.vacancy() ?? -Infinity);
-    const wait = unclaimedFor >= LEADER_WAIT + settle ? 0 : untilLeaderless;
-    return job.isHindered ? Math.max(wait, this.#agenda.deference - Math.min(age, dueFor ?? Infinity)) : wait;
+    return unclaimedFor >= LEADER_WAIT + settle ? 0 : untilLeaderless;
   }
 
   async #perform(base: Version, step: Step, token: number | null): Promise<void> {

@@ -6,7 +6,7 @@
 
 import { PrometheusExporter, PrometheusSerializer } from "@opentelemetry/exporter-prometheus";
 import { MeterProvider } from "@opentelemetry/sdk-metrics";
-import { runOnce } from "../../src/jobs/mod.ts";
+import { runOnce, schedule } from "../../src/jobs/mod.ts";
 import { instrument, PrometheusText } from "../../src/metrics/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { agreed, withCluster } from "../../scripts/harness/members.ts";
@@ -33,6 +33,7 @@ async function scrape(): Promise<Scrapes> {
     instrument(leader, { meterProvider, attributes });
     leader.election("invoices");
     await runOnce(leader, 'report "daily"', () => {});
+    schedule(leader, "yearly", "0 0 1 1 *", () => {});
     const samples = (): number[] => {
       const { roundTrips, workerLateness, mainLateness } = leader.stats();
       return [roundTrips, workerLateness, mainLateness].map(({ counts }) => counts.reduce((sum, count) => sum + count));
