@@ -1,0 +1,69 @@
+/** Gives the jobs of 0becef5 the records that today's runs write under a lease. */
+
+import { assertEquals } from "@std/assert";
+import { pathToFileURL } from "node:url";
+import { quiet } from "../../scripts/harness/members.ts";
+import { mustRun } from "../../scripts/harness/process.ts";
+import * as today from "../../src/jobs/mod.ts";
+import { cluster, SECOND, through } from "../jobs/scene.ts";
+import { temporaryFolder } from "../repository_copy.ts";
+import { whyNoHistory } from "./projects.ts";
+
+const DECLARE = {
+  schedule: ({ schedule }, member, work, store) => schedule(member, "a", "*/20 * * * * *", work, { store }),
+  runOnce: ({ runOnce }, member, work, store) => runOnce(member, "a", work, { store }).catch(() => {}),
+};
+
+async function loadRelease() {
+  using tree = temporaryFolder();
+  await mustRun("git", ["archive", "--output", `${tree.cwd}/tree.tar`, "0becef5", "src"]);
+  await mustRun("tar", ["-xf", "tree.tar"], tree);
+  const load = (folder) => import(pathToFileURL(`${tree.cwd}/src/${folder}/mod.ts`).href);
+  return { ...await load("jobs"), ...await load("testing") };
+}
+
+/** Returns the texts of a run that is cut off from its election for a while. */
+async function textsOfRun(declare) {
+  await using scene = await cluster(3);
+  const texts = [];
+  let runner;
+  const store = through(
+    scene,
+    (call, [key, , next]) => void (call === "swap" && key.endsWith("/a") && texts.push(next)),
+  );
+  for (const member of scene.members()) {
+    declare(today, member, () => (runner = member, scene.network.sleep(5 * SECOND)), store);
+  }
+  await scene.until(() => runner);
+  scene.network.partition([runner]);
+  await scene.run(6 * SECOND);
+  return texts;
+}
+
+const why = await whyNoHistory();
+const ignore = why !== undefined;
+
+Deno.test(`0becef5 begins no run beside a lease in the record${ignore ? ` (skipped: ${why})` : ""}`, {
+  ignore,
+}, async () => {
+  const release = await loadRelease();
+  const runsAfter = async (declare, text, ms) => {
+    await using fake = new release.FakeDemocracy({ logger: quiet });
+    const swap = (_, expected, next) => Promise.resolve(text === expected && (text = next) === next);
+    let hasRun = false;
+    declare(release, fake, () => hasRun = true, { read: () => Promise.resolve(text), swap });
+    await fake.advance(ms);
+    return hasRun;
+  };
+  for (const [kind, declare] of Object.entries(DECLARE)) {
+    const [plain, shared, alone, ended] = (await textsOfRun(declare)).slice(-4);
+    const outcomes = [
+      await runsAfter(declare, plain, SECOND),
+      // The runner may count on the election's lease for any time.
+      await runsAfter(declare, shared, 100 * SECOND),
+      await runsAfter(declare, alone, 14 * SECOND),
+      await runsAfter(declare, ended, 100 * SECOND),
+    ];
+    assertEquals(outcomes, [true, false, false, kind === "schedule"], kind);
+  }
+});
