@@ -183,6 +183,19 @@ export function hasNamedCandidacy({ lease: { proposer: { candidacies } } }: Elec
   return candidacies.size > (candidacies.has(DEFAULT_ELECTION) ? 1 : 0);
 }
 
+/** Whether this member leads any election. */
+export function holdsLease(self: ElectionState): boolean {
+  const { lease: { proposer: { candidacies } }, named } = self;
+  return candidacies.size > named.candidates + (candidacyIn(self)?.elected === false ? 1 : 0);
+}
+
+/** Whether the process `boot` is known to lead any election. */
+export function isHolder({ leader, named }: ElectionState, boot: Boot): boolean {
+  if (leader?.boot === boot) return true;
+  for (const { term } of named.lists.get(boot)?.entries.values() ?? []) if (term > 0) return true;
+  return false;
+}
+
 /** Whether the peers that `counts` accepts are a quorum, together with this member unless `withSelf` is false. */
 export function isQuorum(
   { context, membership }: ElectionState,

@@ -5,9 +5,9 @@
  */
 
 import { LIMITS } from "../../base/limits.ts";
-import { leadIn } from "../election/state.ts";
+import { holdsLease, isHolder, leadIn } from "../election/state.ts";
 import type { Peer } from "../membership/peer.ts";
-import { isMeshed } from "../membership/state.ts";
+import { isMeshed, isTrusted, isVoter } from "../membership/state.ts";
 import { currentOf, type RecordedSet, type RecordedVoter, UNKNOWN_MACHINE } from "../message/record.ts";
 import { halfOf, quorumOf } from "../voters/voter_set.ts";
 import { type Nominee, spreadVoters } from "./machines.ts";
@@ -22,15 +22,21 @@ const MANY_MEMBERS = 7;
  */
 const PROBATION = { usual: 15, afterLoss: 120, memory: 1200 };
 
+/** Returns the ms of silence after which a member with a lease gives up a peer. */
+export function silenceOf({ context: { config } }: WitnessState): number {
+  // Half of a short timeout passes whenever a heartbeat is late.
+  return Math.max(config.timeout / 2, 2 * config.interval);
+}
+
 /**
- * Whether datagrams pass to a peer and back. A leader gives up sooner, to replace its voters before its lease ends. Other
- * members of a large cluster seldom ping a given peer, and rely on gossip.
+ * Whether datagrams pass to a peer and back. A member with a lease gives up sooner, to replace its voters before that
+ * ends. Other members of a large cluster seldom ping a given peer, and rely on gossip.
  */
-export function reachesPeer({ election, membership, context: { now, config } }: WitnessState, peer: Peer): boolean {
+export function reachesPeer(self: WitnessState, peer: Peer): boolean {
+  const { election, membership, context: { now, config } } = self;
   if (!peer.alive) return false;
-  if (leadIn(election) !== undefined) {
-    // Half of a short timeout passes whenever a heartbeat is late.
-    return now - peer.lastHeardBy < Math.max(config.timeout / 2, 2 * config.interval);
+  if (leadIn(election) !== undefined || (holdsLease(election) && (isMeshed(membership) || isVoter(membership, peer)))) {
+    return now < peer.lastHeardBy + silenceOf(self);
   }
   return isMeshed(membership) ? now - peer.lastHeardBy < config.timeout : peer.suspicion === undefined;
 }
@@ -72,10 +78,23 @@ export function stayingPeers(self: WitnessState): Peer[] {
   });
 }
 
-/** Returns this member's turn among those that stay and are within reach. They go in the order of their addresses. */
+/** Returns the live peers that are leaving, but still hold a lease for work that is ending. */
+function finishingPeers(self: WitnessState): Peer[] {
+  const { membership, election, recorded: { ended } } = self;
+  return [...membership.byBoot.values()].filter((peer) =>
+    statusOf(self, peer)?.isLeaving === true && isTrusted(membership, peer) && !ended.has(peer.boot) &&
+    isHolder(election, peer.boot)
+  );
+}
+
+/**
+ * Returns this member's turn among those within reach that stay or, if it is leaving, that are finishing too. They go in
+ * the order of their addresses.
+ */
 export function turnAmongPeers(self: WitnessState): number {
   const { address } = self.context.config;
-  return stayingPeers(self).filter((peer) => peer.address < address && reachesPeer(self, peer)).length;
+  const peers = isLeaving(self) ? finishingPeers(self) : stayingPeers(self);
+  return peers.filter((peer) => peer.address < address && reachesPeer(self, peer)).length;
 }
 
 /** Returns the set that this member would append. It prefers the current voters, and then the oldest members. */
@@ -99,10 +118,10 @@ function nomineesAmong(self: WitnessState, staying: readonly Peer[]): Nominee[] 
   const { membership, election, place, machine, recorded: { base, record }, context: { now, config } } = self;
   const current = new Set(record && currentOf(record).voters.map(({ boot }) => boot));
   const able: (Nominee & { readonly since: number })[] = [];
-  for (const peer of staying) {
+  const nominate = (peer: Peer): void => {
     const status = reachesPeer(self, peer) ? statusOf(self, peer) : undefined;
     // A member without the record cannot vote, and one with another witness never gets it.
-    if (status === undefined || (base === record && status.lineage !== record?.lineage)) continue;
+    if (status === undefined || (base === record && status.lineage !== record?.lineage)) return;
     able.push({
       voter: { address: peer.address, boot: peer.boot, place: status.place },
       machine: status.machine,
@@ -110,9 +129,12 @@ function nomineesAmong(self: WitnessState, staying: readonly Peer[]): Nominee[] 
       votes: current.has(peer.boot),
       since: peer.incarnation,
     });
-  }
-  // A leader whose work is still ending needs a lease even if everybody is leaving.
-  if (!isLeaving(self) || able.length === 0) {
+  };
+  staying.forEach(nominate);
+  // Work that is still ending needs its lease even if everybody is leaving. Then those that have such work vote.
+  const isLast = isLeaving(self) && able.length === 0;
+  if (isLast) finishingPeers(self).forEach(nominate);
+  if (isLast || !isLeaving(self)) {
     able.push({
       voter: { address: config.address, boot: config.boot, place },
       machine,

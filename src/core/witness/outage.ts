@@ -21,7 +21,8 @@ export function uptimeOf({ context: { now, wall } }: WitnessState, { aliveSince,
 /** Returns the outage for a set of these voters, in ms. `uptimes` are those of all members that stay. */
 export function chooseOutage(self: WitnessState, voters: readonly Nominee[], uptimes: readonly number[]): number {
   const { config: { outage, shortOutage, isAdaptive }, election, recorded: { record }, context: { now } } = self;
-  if (!isAdaptive) return isLone(self, voters) ? shortOutage : outage;
+  // If nobody stays, the voters are about to vanish together.
+  if (!isAdaptive) return uptimes.length === 0 || isLone(self, voters) ? shortOutage : outage;
   if (!isSettled(voters, uptimes, outage)) {
     if (now < self.dampedUntil) self.dampedUntil = now + self.damping;
     return shortOutage;

@@ -1,11 +1,12 @@
 /**
- * Decides what to write. The leader keeps the voters up to date. Other members append a set only when nobody leads.
+ * Decides what to write. The leader keeps the voters up to date. Other members append a set only when nobody leads, or
+ * to keep a lease of their own.
  *
  * @module
  */
 
 import { LIMITS } from "../../base/limits.ts";
-import { leadIn } from "../election/state.ts";
+import { holdsLease, leadIn } from "../election/state.ts";
 import { drawBoot } from "../membership/new_boot.ts";
 import { isMeshed } from "../membership/state.ts";
 import { currentOf, lists, type RecordedSet, type WitnessRecord } from "../message/record.ts";
@@ -24,6 +25,7 @@ import {
 } from "../voters/rewrite.ts";
 import { halfOf } from "../voters/voter_set.ts";
 import { chooseSet, isGoing, isSameChoice, reaches, reachesAll, reachesPeer, turnAmongPeers } from "./choice.ts";
+import { isLosingQuorum, isOutstayingVoters } from "./holders.ts";
 import { highestTermOf, isLeaving, statusOf, type WitnessState } from "./state.ts";
 
 /** Timeouts for which a member without a witness counts as heard. It pings an absent peer twice in a timeout. */
@@ -82,11 +84,11 @@ export function foundsAt(self: WitnessState): number {
 export function chooseWrite(self: WitnessState): Draft | undefined {
   const { recorded, recorded: { base, record, ended }, election, context: { now, config } } = self;
   if (owesEnd(self)) return (writer) => rewrite(recorded, { keep: record!.sets, notice: record!.notice }, writer);
-  const leads = leadIn(election) !== undefined;
+  const holds = holdsLease(election);
   const isNew = now < listensUntil(self);
-  if (base === undefined || ended.has(config.boot) || (!leads && (isNew || isLeaving(self)))) return undefined;
+  if (base === undefined || ended.has(config.boot) || (!holds && (isNew || isLeaving(self)))) return undefined;
   if (base !== record) return chooseStart(self);
-  const change = chooseChange(self, record!, leads);
+  const change = chooseChange(self, record!);
   return change && ((writer) => rewrite(recorded, change, writer));
 }
 
@@ -108,18 +110,20 @@ function chooseStart(self: WitnessState): Draft | undefined {
   return now < foundsAt(self) ? undefined : (writer) => found(recorded, chooseSet(self), writer);
 }
 
-function chooseChange(self: WitnessState, record: WitnessRecord, leads: boolean): Change | undefined {
+function chooseChange(self: WitnessState, record: WitnessRecord): Change | undefined {
   const { recorded, election, context: { now, config } } = self;
   const isLed = election.leader !== undefined;
-  if (isLed && !leads && record.sets.length === 1 && !record.notice) return undefined;
+  const leads = leadIn(election) !== undefined;
+  const rescues = (isLosingQuorum(self) || isOutstayingVoters(self)) && !hearsRival(self);
+  if (isLed && !leads && !rescues && record.sets.length === 1 && !record.notice) return undefined;
   const current = currentOf(record);
   const keep = record.sets.filter((set) => now < lapsesAt(recorded, set));
   const rest = keep.includes(current) ? keep : [...keep, current];
   const isQuorate = reachesAll(self, rest);
-  const isStuck = !isLed && !isQuorate && !hasQuorumNearby(self) && !hearsRival(self);
+  const isStuck = !isLed && !holdsLease(election) && !isQuorate && !hasQuorumNearby(self) && !hearsRival(self);
   // The voters must follow the fleet even if no member is willing to lead the default election.
-  const tends = leads || (isQuorate && now - (self.vacantSince ?? now) >= config.timeout);
-  if (isStuck || (tends && isAppendDue(self, record, isQuorate))) {
+  const tends = leads || (isQuorate && !isLeaving(self) && now - (self.vacantSince ?? now) >= config.timeout);
+  if (isStuck || rescues || (tends && isAppendDue(self, record, isQuorate))) {
     const append = chooseSet(self);
     const isNew = !isSameChoice(append, current) && keep.length < LIMITS.recordedSets;
     // A copy of a store parts from its original.

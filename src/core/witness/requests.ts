@@ -9,6 +9,7 @@ import type { Ticket } from "../input.ts";
 import { isSameRecord, lists, type WitnessRecord } from "../message/record.ts";
 import { takeFromWitness } from "../voters/recorded.ts";
 import { turnAmongPeers } from "./choice.ts";
+import { isLosingQuorum } from "./holders.ts";
 import { chooseWrite, owesEnd, writerOf } from "./policy.ts";
 import { isReadDue, periodOf } from "./reads.ts";
 import type { WitnessState } from "./state.ts";
@@ -16,6 +17,11 @@ import type { WitnessState } from "./state.ts";
 /** The length of a turn, in timeouts, and the last turn. The first writers may all be cut off from the witness. */
 const TURN = 1 / 4;
 const LAST_TURN = 8;
+/**
+ * How long a member that is losing its quorum lets the leader go first, in intervals. Its lease would not last for a
+ * turn. But the leader may only be cut off, and then notices a datagram's delay later.
+ */
+const HEAD_START = 1 / 8;
 /** The longest wait before a failed request is repeated, in timeouts. */
 const RETRY_TIMEOUTS = 5;
 
@@ -38,8 +44,9 @@ export function considerAsking(self: WitnessState): number {
 
 /** The leader writes first, and the others in the order of their addresses. */
 function waitToWrite(self: WitnessState): number {
-  const { election, context: { config: { timeout } } } = self;
+  const { election, context: { config: { timeout, interval } } } = self;
   if (leadIn(election) !== undefined || owesEnd(self)) return 0;
+  if (isLosingQuorum(self)) return election.leader === undefined ? 0 : HEAD_START * interval;
   const before = turnAmongPeers(self);
   return (Math.min(before, LAST_TURN) + (election.leader === undefined ? 0 : 2)) * TURN * timeout;
 }

@@ -24,6 +24,7 @@ import { lapsesAt, reviewMoves } from "../voters/rewrite.ts";
 import { reaches, reachesAll, stayingPeers } from "./choice.ts";
 import { endProvedVoters } from "./ends.ts";
 import { tell } from "./exchange.ts";
+import { nextSilenceDue } from "./holders.ts";
 import { noteShortened } from "./outage.ts";
 import { announcesFrom, listensUntil, owesEnd } from "./policy.ts";
 import { considerAsking } from "./requests.ts";
@@ -119,7 +120,7 @@ export function reviewWitness(self: WitnessState, isPacket: boolean): void {
   if (record !== undefined) { for (const set of record.sets) due = sooner(due, lapsesAt(recorded, set), now); }
   // All members have their heartbeats at the same moments.
   if (recorded.isCutOff) due = sooner(due, announcesFrom(self, currentOf(record!)), now);
-  self.dueAt = due;
+  self.dueAt = Math.min(due, nextSilenceDue(self));
 }
 
 /** Whether this closing member is a voter, and a peer that stays or still leads needs its vote. */
