@@ -14,7 +14,7 @@ import { cookieTo } from "./membership/sending.ts";
 import { audience, nextNonce } from "./membership/state.ts";
 import type { Closing, Departure, MemberState } from "./state.ts";
 import { sample } from "./util/random.ts";
-import { endOwn, isEndUnrecorded, isVoteNeeded } from "./witness/review.ts";
+import { endOwn, isEndUnrecorded, isVoteNeeded, mayBeChosenUntil } from "./witness/review.ts";
 import { highestTermOf } from "./witness/state.ts";
 
 /** Leave messages sent per interval, and the number of intervals to keep sending them. */
@@ -31,7 +31,7 @@ export function close(self: MemberState, graceful: boolean): void {
   const { election, context: { now, config } } = self;
   const staysUntil = graceful ? now + (self.witness ? LIMITS.recordedStay : LIMITS.stay) * config.timeout : now;
   if (self.closing === undefined) {
-    self.closing = { staysUntil, departure: undefined };
+    self.closing = { since: now, staysUntil, waitsUntil: now, departure: undefined };
     stepDown(election, [], !graceful);
     // The leader replaces a voter as soon as it hears that it is leaving.
     if (self.witness !== undefined) self.nextHeartbeat = now;
@@ -39,8 +39,8 @@ export function close(self: MemberState, graceful: boolean): void {
 }
 
 /** Returns when the shutdown next needs a review. */
-export function nextClosingDue({ staysUntil, departure }: Closing): number {
-  if (departure === undefined) return staysUntil;
+export function nextClosingDue({ staysUntil, waitsUntil, departure }: Closing): number {
+  if (departure === undefined) return Math.min(staysUntil, waitsUntil);
   return departure.done ? Infinity : departure.nextTry;
 }
 
@@ -52,7 +52,9 @@ export function reviewClosing(self: MemberState): void {
   const { closing, witness, context: { now } } = self;
   if (closing === undefined) return;
   if (closing.departure === undefined) {
-    if (now < closing.staysUntil && (witness ? isVoteNeeded(witness) : isVoteWanted(self.election))) return;
+    const isNeeded = witness ? isVoteNeeded(witness) : isVoteWanted(self.election);
+    closing.waitsUntil = isNeeded ? Infinity : witness ? mayBeChosenUntil(witness, closing.since) : now;
+    if (now < nextClosingDue(closing)) return;
     closing.departure = beginDeparture(self);
     if (witness !== undefined) endOwn(witness, self.context.config.boot);
   }

@@ -30,6 +30,9 @@ export interface Departure {
 
 /** The state of a member that is shutting down. */
 export interface Closing {
+  readonly since: number;
+  /** Until when its peers may need it, as of the last review. */
+  waitsUntil: number;
   /** The latest time until which the member stays if its peers need its vote. */
   staysUntil: number;
   /** Undefined until the member starts announcing its leave. */

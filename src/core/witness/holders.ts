@@ -5,6 +5,7 @@
  * @module
  */
 
+import { LIMITS } from "../../base/limits.ts";
 import { sooner } from "../election/review.ts";
 import { holdsLease, isHolder, leadIn } from "../election/state.ts";
 import { currentOf } from "../message/record.ts";
@@ -30,13 +31,17 @@ export function isLosingQuorum(self: WitnessState): boolean {
   });
 }
 
-/** Whether such a member is leaving, and a voter will go before it: one that is leaving too, and holds no lease. */
+/**
+ * Whether such a member is leaving, and its voters may go before it: one is leaving that holds no lease, or all are
+ * leaving and there is room for this member among them.
+ */
 export function isOutstayingVoters(self: WitnessState): boolean {
   const { election, recorded: { record }, context: { config } } = self;
   if (!isLeaving(self) || !isUntended(self)) return false;
-  return currentOf(record!).voters.some((voter) =>
-    voter.boot !== config.boot && isGoing(self, voter) && !isHolder(election, voter.boot)
-  );
+  const { voters } = currentOf(record!);
+  const going = voters.filter((voter) => voter.boot !== config.boot && isGoing(self, voter));
+  const hasRoom = going.length === voters.length && voters.length < LIMITS.fewVoters;
+  return hasRoom || going.some(({ boot }) => !isHolder(election, boot));
 }
 
 /** Returns when a member with a lease gives up the next voter, unless it hears from it. */

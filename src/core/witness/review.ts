@@ -6,6 +6,7 @@
 
 import { forgetClaims, reviewAllOwed } from "../election/claims.ts";
 import { sooner } from "../election/review.ts";
+import { isHolder } from "../election/state.ts";
 import { reviewVoters } from "../lease/leases.ts";
 import { followVoters } from "../membership/recorded_voters.ts";
 import { audience } from "../membership/state.ts";
@@ -21,7 +22,7 @@ import {
 import { followRecord } from "../voters/change.ts";
 import { noteEnded, setCutOff } from "../voters/recorded.ts";
 import { lapsesAt, reviewMoves } from "../voters/rewrite.ts";
-import { reaches, reachesAll, stayingPeers } from "./choice.ts";
+import { isGoing, reaches, reachesAll, stayingPeers } from "./choice.ts";
 import { endProvedVoters } from "./ends.ts";
 import { tell } from "./exchange.ts";
 import { nextSilenceDue } from "./holders.ts";
@@ -29,6 +30,9 @@ import { noteShortened } from "./outage.ts";
 import { announcesFrom, listensUntil, owesEnd } from "./policy.ts";
 import { considerAsking } from "./requests.ts";
 import { statusOf, type WitnessState } from "./state.ts";
+
+/** Intervals in which a closing member hears of others that close at the same moment. */
+const CROSSING = 1 / 8;
 
 /**
  * Rebuilds the voter set after an adoption or a new boot, before any answer counts. Returns whether there was one.
@@ -125,12 +129,22 @@ export function reviewWitness(self: WitnessState, isPacket: boolean): void {
 
 /** Whether this closing member is a voter, and a peer that stays or still leads needs its vote. */
 export function isVoteNeeded(self: WitnessState): boolean {
-  const { membership, election: { lease }, context: { now, voters } } = self;
+  const { membership, election, election: { lease }, context: { now, voters } } = self;
   if (voters.role === "none") return false;
   return stayingPeers(self).length > 0 || [...membership.byBoot.keys()].some((boot) => {
     const support = lease.acceptor.supports.get(boot);
-    return support !== undefined && support.elections > 0 && now < support.expiresAt;
+    return isHolder(election, boot) || (support !== undefined && support.elections > 0 && now < support.expiresAt);
   });
+}
+
+/**
+ * Returns until when a member that began to close at `since` may yet become a voter, by a write that is under way. A set
+ * that it had left by then could cost a peer its lease.
+ */
+export function mayBeChosenUntil(self: WitnessState, since: number): number {
+  const { membership, election, recorded: { record }, context: { config: { interval, timeout } } } = self;
+  if (record === undefined || ![...membership.byBoot.keys()].some((boot) => isHolder(election, boot))) return since;
+  return since + (currentOf(record).voters.some((voter) => isGoing(self, voter)) ? timeout : CROSSING * interval);
 }
 
 /** Whether the record lists this ended member as a live voter, or a write of its own whose outcome is unknown may. */

@@ -1,0 +1,138 @@
+/** A member keeps its named elections and shards when the default election's leader cannot tend the voters for it. */
+
+import { assert, assertEquals, assertLess, assertLessOrEqual } from "@std/assert";
+import { fleet, TIMEOUT } from "./fleet.ts";
+
+/** Longer than a closing voter stays, and than the leases that it has granted. */
+const ENDING = 5 * TIMEOUT;
+
+const hostOf = ({ source }) => source.split(":")[0];
+
+/** Starts members on two machines, and counts their writes. */
+async function start(size, options) {
+  const scene = Object.assign(fleet({ patience: 3 * ENDING, ...options }), { writes: 0, lapsed: [] });
+  const witness = scene.through((call) => (scene.writes += Number(call === "swap"), true));
+  for (let index = 0; index < size; index++) {
+    scene.start({ witness, source: `10.0.0.${index % 2 + 1}:${7000 + index}` });
+  }
+  await scene.until(scene.leader);
+  await scene.run(3 * TIMEOUT);
+  return scene;
+}
+
+/** Gives each of these members an election of its own, whose work takes `ENDING` ms longer to end than the one before. */
+async function hold(scene, members) {
+  const elections = members.map((member, index) => {
+    const election = member.election(`own-${index}`);
+    election.on("resigned", ({ reason }) => reason === "lease-expired" && scene.lapsed.push(member.source));
+    election.whileLeading(async ({ signal }) => {
+      await new Promise((resolve) => signal.addEventListener("abort", resolve));
+      await scene.network.sleep((index + 1) * ENDING);
+    }).catch(() => {});
+    return election;
+  });
+  await scene.until(() => elections.every((election) => election.isLeader()));
+  await scene.run(TIMEOUT);
+  scene.writes = 0;
+}
+
+/** From now on, whoever wins the default election stands aside. */
+async function vacate(scene) {
+  for (const member of scene.members()) member.on("elected", () => void member.resign());
+  void scene.leader().resign();
+  await scene.run(TIMEOUT / 2);
+  assertEquals(scene.leader(), undefined);
+}
+
+for (const isVacant of [false, true]) {
+  const how = isVacant ? "without a leader of the default election" : "beside a leader of the default election";
+
+  for (const [size, adaptiveOutage] of [[2, false], [2, true], [4, true], [5, true]]) {
+    Deno.test(`${how}, named leases outlive half of the voters of ${size}, adaptive: ${adaptiveOutage}`, async () => {
+      await using scene = await start(size, { adaptiveOutage });
+      // A fourth voter is chosen after its probation.
+      if (size > 2) await scene.run(15 * TIMEOUT);
+      const failing = hostOf(scene.leader());
+      await hold(scene, scene.members().filter((member) => hostOf(member) !== failing).slice(0, 2));
+      assertEquals(await scene.sizes(), [size === 2 ? 2 : 4]);
+      if (isVacant) await vacate(scene);
+      await scene.kill(scene.members().filter((member) => hostOf(member) === failing));
+      await scene.run(3 * TIMEOUT);
+      assertEquals(scene.lapsed, []);
+      assertEquals(await scene.sizes(), [scene.members().length]);
+    });
+  }
+
+  for (const [size, holders] of [[2, 1], [3, 2], [4, 1], [5, 2]]) {
+    Deno.test(`${how}, ${size} close at once, and ${holders} keep their leases until their work ends`, async () => {
+      await using scene = await start(size, { adaptiveOutage: isVacant });
+      await hold(scene, scene.followers().slice(-holders));
+      if (isVacant) await vacate(scene);
+      const closed = scene.members().map((member) => member.close());
+      await scene.run(ENDING - TIMEOUT);
+      const { sets } = await scene.record();
+      assertEquals(sets.map(({ voters, outage }) => [voters.length, outage]), [[holders, 15 * TIMEOUT]]);
+      await scene.close(scene.members());
+      await Promise.all(closed);
+      assertEquals(scene.lapsed, []);
+      // A change takes two writes. The first may precede the news that all close, and any member may record its end.
+      assertLessOrEqual(scene.writes, 2 * (holders + 1) + size);
+      scene.start();
+      await scene.until(scene.leader, 3 * TIMEOUT);
+    });
+  }
+}
+
+Deno.test("of two, the one that is left keeps its shards when the default election's leader dies", async () => {
+  await using scene = await start(2);
+  const stopped = [];
+  const [survivor] = scene.followers();
+  const running = new Set();
+  for (const member of scene.members()) {
+    member.spread(["a", "b", "c", "d"], {
+      start: ({ name }) => void (member === survivor && running.add(name)),
+      stop: ({ name }) => void (member === survivor && (running.delete(name), stopped.push(name))),
+    });
+  }
+  await scene.run(4 * TIMEOUT);
+  assertEquals(running.size, 2);
+  stopped.length = 0;
+  await scene.kill([scene.leader()]);
+  await scene.until(() => running.size === 4, 4 * TIMEOUT);
+  assertEquals(stopped, []);
+});
+
+Deno.test("of two with leases that are cut off from each other, the default election's leader goes on", async () => {
+  await using scene = await start(2);
+  const [leader, [follower]] = [scene.leader(), scene.followers()];
+  await hold(scene, [leader, follower]);
+  scene.vacancy();
+  scene.network.partition([leader], [follower]);
+  await scene.run(3 * TIMEOUT);
+  assertEquals(scene.lapsed, [follower.source]);
+  assertEquals(scene.vacancy(), 0);
+});
+
+for (const later of [0, 1, 2, 3, 4, 60]) {
+  Deno.test(`a lease outlives members that close ${later} ms after the voters, as they are being chosen`, async () => {
+    await using scene = await start(5);
+    const [{ voters }] = (await scene.record()).sets;
+    const votes = ({ source }) => voters.some(({ address }) => address === source);
+    await hold(scene, [scene.leader()]);
+    scene.witness.set({ delay: 50 });
+    for (const member of scene.followers().filter(votes)) void member.close();
+    await scene.run(later);
+    await scene.close(scene.members());
+    assertEquals(scene.lapsed, []);
+  });
+}
+
+Deno.test("a member that does not vote closes within an interval while the voters stay", async () => {
+  await using scene = await start(4);
+  const [{ voters }] = (await scene.record()).sets;
+  const idle = scene.members().find(({ source }) => !voters.some(({ address }) => address === source));
+  assert(idle !== undefined);
+  const from = scene.network.now;
+  await scene.close([idle]);
+  assertLess(scene.network.now - from, TIMEOUT / 5);
+});
