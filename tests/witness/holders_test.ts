@@ -113,19 +113,38 @@ Deno.test("of two with leases that are cut off from each other, the default elec
   assertEquals(scene.vacancy(), 0);
 });
 
-for (const later of [0, 1, 2, 3, 4, 60]) {
-  Deno.test(`a lease outlives members that close ${later} ms after the voters, as they are being chosen`, async () => {
-    await using scene = await start(5);
-    const [{ voters }] = (await scene.record()).sets;
-    const votes = ({ source }) => voters.some(({ address }) => address === source);
-    await hold(scene, [scene.leader()]);
-    scene.witness.set({ delay: 50 });
-    for (const member of scene.followers().filter(votes)) void member.close();
-    await scene.run(later);
-    await scene.close(scene.members());
-    assertEquals(scene.lapsed, []);
-  });
-}
+Deno.test("of two, the one that is left keeps its lease with a witness that takes 100 ms, the leader with 300", async () => {
+  for (const [leads, roundTrip] of [[false, 100], [true, 300]]) {
+    for (const phase of [0, 50, 100, 150]) {
+      await using scene = await start(2);
+      const [survivor, other] = leads ? [scene.leader(), ...scene.followers()] : [...scene.followers(), scene.leader()];
+      await hold(scene, [survivor]);
+      scene.witness.set({ delay: roundTrip / 2 });
+      await scene.run(phase);
+      await scene.kill([other]);
+      await scene.run(2 * TIMEOUT);
+      assertEquals(scene.lapsed, [], `${roundTrip} ms, at ${phase}`);
+    }
+  }
+});
+
+Deno.test("a lease outlives members that close while they are being chosen as voters", async () => {
+  // With the voters, they have not heard of them yet. Later, the write is under way.
+  for (const [later, seeds] of [[0, [1, 2, 3, 4, 5, 6]], [2, [1]]]) {
+    for (const seed of seeds) {
+      await using scene = await start(5, { seed });
+      const [{ voters }] = (await scene.record()).sets;
+      const voting = scene.members().filter(({ source }) => voters.some(({ address }) => address === source));
+      await hold(scene, [voting.find((member) => !member.isLeader())]);
+      await vacate(scene);
+      scene.witness.set({ delay: 50 });
+      for (const member of voting) void member.close();
+      if (later > 0) await scene.run(later);
+      await scene.close(scene.members());
+      assertEquals(scene.lapsed, [], `${later} ms after the voters, with seed ${seed}`);
+    }
+  }
+});
 
 Deno.test("a member that does not vote closes within an interval while the voters stay", async () => {
   await using scene = await start(4);

@@ -36,8 +36,15 @@ export function recovers<MemberState>(world: World<MemberState>): () => void {
     if (world.now > deadline) throw new Failure(world.now, "recovery", reason);
     [since, writes] = [world.now, counts.writes];
   }
+  const [{ elections }, atRest] = [world.judge, currentOf(world.register!.record!)];
   return () => {
-    if (counts.writes > writes) throw new Failure(world.now, "recovery", "a member of a healthy cluster writes");
+    // Preemption may come later, and a leader with other durations than its predecessor appends a set and drops one.
+    const set = currentOf(world.register!.record!);
+    const isRetimed = world.judge.elections > elections &&
+      (set.timeout !== atRest.timeout || set.outage !== atRest.outage);
+    if (counts.writes > writes + (isRetimed ? 2 : 0)) {
+      throw new Failure(world.now, "recovery", "a member of a healthy cluster writes");
+    }
   };
 }
 

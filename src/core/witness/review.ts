@@ -129,11 +129,11 @@ export function reviewWitness(self: WitnessState, isPacket: boolean): void {
 
 /** Whether this closing member is a voter, and a peer that stays or still leads needs its vote. */
 export function isVoteNeeded(self: WitnessState): boolean {
-  const { membership, election, election: { lease }, context: { now, voters } } = self;
+  const { membership, election: { lease }, context: { now, voters } } = self;
   if (voters.role === "none") return false;
   return stayingPeers(self).length > 0 || [...membership.byBoot.keys()].some((boot) => {
     const support = lease.acceptor.supports.get(boot);
-    return isHolder(election, boot) || (support !== undefined && support.elections > 0 && now < support.expiresAt);
+    return support !== undefined && support.elections > 0 && now < support.expiresAt;
   });
 }
 
