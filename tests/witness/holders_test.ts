@@ -129,17 +129,17 @@ Deno.test("of two, the one that is left keeps its lease with a witness that take
 });
 
 Deno.test("a lease outlives members that close while they are being chosen as voters", async () => {
-  // With the voters, they have not heard of them yet. Later, the write is under way.
-  for (const [later, seeds] of [[0, [1, 2, 3, 4, 5, 6]], [2, [1]]]) {
+  // With these seeds they have not heard of the voters after 1 ms. After 4 ms, the write is under way.
+  for (const [later, seeds] of [[1, [16, 31, 35]], [4, [1]]]) {
     for (const seed of seeds) {
       await using scene = await start(5, { seed });
       const [{ voters }] = (await scene.record()).sets;
       const voting = scene.members().filter(({ source }) => voters.some(({ address }) => address === source));
-      await hold(scene, [voting.find((member) => !member.isLeader())]);
+      await hold(scene, voting.slice(1));
       await vacate(scene);
       scene.witness.set({ delay: 50 });
       for (const member of voting) void member.close();
-      if (later > 0) await scene.run(later);
+      await scene.run(later);
       await scene.close(scene.members());
       assertEquals(scene.lapsed, [], `${later} ms after the voters, with seed ${seed}`);
     }
