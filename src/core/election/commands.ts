@@ -14,6 +14,7 @@ import { nextRandom } from "../util/random.ts";
 import { reviewLead, scheduleRebalance, setEntry, updateEntry } from "./announce/lists.ts";
 import { leaveOffice, overtake, stand, stepBack } from "./candidacy.ts";
 import { mayLead } from "./eligibility.ts";
+import { noteFailure } from "./named/probation.ts";
 import { rankedRivals } from "./named/standing.ts";
 import { newParticipation } from "./participation.ts";
 import { RETIREMENT } from "./patience.ts";
@@ -29,7 +30,13 @@ export function enter(self: ElectionState, election: ElectionName, ranking: Rank
   const { byWeight, rebalances, isShard = false } = ranking;
   const participation = {
     ...newParticipation(election, nextRandom(random)),
-    ...{ byWeight, rebalances, isShard, rank, place: undefined },
+    byWeight,
+    rebalances,
+    isShard,
+    rank,
+    place: undefined,
+    handedBy: undefined,
+    failedAt: -Infinity,
   };
   named.participations.set(election, participation);
   if (isShard) named.placement.shards.add(participation);
@@ -64,6 +71,7 @@ export function resign(self: ElectionState, resignation: Resignation): void {
     participationIn(self, election)!.retiredUntil = now + Math.max(aside, RETIREMENT * config.timeout);
     if (election !== DEFAULT_ELECTION) named.retired.add(named.participations.get(election)!);
   }
+  if (reason === "failed") noteFailure(self, named.participations.get(election));
   handOver(self, lead, reason, { to });
 }
 

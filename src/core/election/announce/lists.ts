@@ -24,7 +24,7 @@ import { metadataField } from "../../message/metadata.ts";
 import { ENTRY_BYTES, textBytes } from "../../message/size.ts";
 import { isWilling, mayLead } from "../eligibility.ts";
 import { ownRank } from "../named/rank.ts";
-import type { KnownLead, NamedParticipation, OwnList, PeerList } from "../named/state.ts";
+import { isUnfitFor, type KnownLead, type NamedParticipation, type OwnList, type PeerList } from "../named/state.ts";
 import { candidacyIn, type ElectionState, leadIn } from "../state.ts";
 
 /** Minimum time between two announcements of changes, as a fraction of the interval. */
@@ -49,8 +49,10 @@ export function setEntry(self: ElectionState, entry: ListEntry): void {
 /** Brings this member's election list entry up to date. */
 export function updateEntry(self: ElectionState, participation: NamedParticipation): void {
   const { election, isLastResort, isShard } = participation;
-  const stands = !isLastResort && !self.named.retired.has(participation);
-  setEntry(self, { election, stands, term: leadIn(self, election)?.term ?? 0, ...(isShard && { isShard }) });
+  const term = leadIn(self, election)?.term ?? 0;
+  const isUnfit = term === 0 && isUnfitFor(self.named, participation);
+  const stands = !isLastResort && !isUnfit && !self.named.retired.has(participation);
+  setEntry(self, { election, stands, term, ...(isShard && { isShard }) });
 }
 
 /**

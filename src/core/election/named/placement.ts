@@ -6,7 +6,6 @@
  * @module
  */
 
-import { isMeshed } from "../../membership/state.ts";
 import type { Boot, ElectionName, ListEntry } from "../../message/message.ts";
 import { scheduleRebalance } from "../announce/lists.ts";
 import { mayLead } from "../eligibility.ts";
@@ -17,9 +16,6 @@ import type { NamedParticipation } from "./state.ts";
 
 /** The least time between two passes over all shards while the members stay the same, as a fraction of the interval. */
 const BETWEEN_PASSES = 1 / 2;
-
-/** Timeouts for which a peer has not heard this member before it gets no more shards. */
-const OUT_OF_TOUCH = 3;
 
 /** A member that may lead, which can be this one. */
 interface Member extends Ranked {
@@ -47,7 +43,9 @@ export function placeShards(self: ElectionState, others: readonly Rival[], isExa
   Object.assign(placement, { boots, at: now, isStale: false });
   for (const shard of placement.shards) shard.place = undefined;
   const declined = new Map(members.map((member) => [member, countDeclined(member)]));
-  for (const { candidates, owners } of groupsOf(self, members)) {
+  const ranked = rankedByPeers(self);
+  placeOnProbation(self, members, ranked);
+  for (const { candidates, owners } of groupsOf(self, members, ranked)) {
     const moves = apportion(candidates, owners);
     for (const [shard, taker] of moves) {
       if (owners.get(shard) === undefined || declined.get(taker) === 0) continue;
@@ -58,6 +56,43 @@ export function placeShards(self: ElectionState, others: readonly Rival[], isExa
   }
   named.listChanges += 1;
   scheduleRebalance(self);
+}
+
+/**
+ * Leaves a member on probation the shards that it owns, and gives it the one that it wants to try, as far as that keeps
+ * the counts even. As a group of their own, those shards would be divided among all members.
+ */
+function placeOnProbation(self: ElectionState, members: readonly Member[], ranked: ReadonlySet<ElectionName>): void {
+  const { participations, leads } = self.named;
+  const onProbation = members.filter(isOnProbation);
+  if (onProbation.length === 0) return;
+  const counts = new Map(members.map((member) => [member.boot, countOwned(member)]));
+  for (const { boot, entries } of onProbation) {
+    const count = counts.get(boot)!;
+    const poorer = members.filter((member) => counts.get(member.boot)! < count - 1);
+    for (const { election, stands } of entries.values()) {
+      const shard = stands && !ranked.has(election) ? participations.get(election) : undefined;
+      if (shard?.isShard !== true || shard.place !== undefined) continue;
+      if (poorer.some((member) => member.entries.get(election)?.stands)) continue;
+      const owner = leads.get(election)?.boot;
+      if (owner === undefined || owner === boot || (counts.get(owner) ?? Infinity) > count + 1) shard.place = boot;
+    }
+  }
+}
+
+/** Whether a member declines some shards, and wants at most one that it does not own. See `probation.ts`. */
+function isOnProbation(member: Member): boolean {
+  let wanted = 0;
+  for (const { stands, term, isShard } of member.entries.values()) {
+    if (isShard && stands && term === 0 && ++wanted > 1) return false;
+  }
+  return countDeclined(member) > 0;
+}
+
+function countOwned({ entries }: Member): number {
+  let count = 0;
+  for (const { term, isShard } of entries.values()) if (isShard && term > 0) count += 1;
+  return count;
 }
 
 /**
@@ -72,7 +107,7 @@ function countDeclined({ entries }: Member): number {
 
 function membersOf(self: ElectionState, others: readonly Rival[]): Member[] {
   const { named: { list, lists }, context: { config } } = self;
-  const members: Member[] = others.filter((rival) => isInTouch(self, rival)).map(({ peer: { boot }, ...rank }) => ({
+  const members: Member[] = others.map(({ peer: { boot }, ...rank }) => ({
     ...rank,
     boot,
     entries: lists.get(boot)!.entries,
@@ -81,17 +116,11 @@ function membersOf(self: ElectionState, others: readonly Rival[]): Member[] {
   return members.sort((left, right) => left.id < right.id ? -1 : 1);
 }
 
-/** A member that hears nobody stays alive, and would be handed shards without end. Only a full mesh shows that. */
-export function isInTouch({ membership, context: { now, config } }: ElectionState, { peer }: Rival): boolean {
-  return !isMeshed(membership) || now - Math.max(peer.lastHeardBy, peer.aliveSince) < OUT_OF_TOUCH * config.timeout;
-}
-
-function groupsOf(self: ElectionState, members: readonly Member[]): Iterable<Group> {
+function groupsOf(self: ElectionState, members: readonly Member[], ranked: ReadonlySet<ElectionName>): Iterable<Group> {
   const { placement, leads } = self.named;
-  const ranked = rankedByPeers(self);
   const groups = new Map<string, Group>();
-  for (const { election } of placement.shards) {
-    if (ranked.has(election)) continue;
+  for (const { election, place } of placement.shards) {
+    if (place !== undefined || ranked.has(election)) continue;
     const candidates = members.filter(({ entries }) => entries.get(election)?.stands);
     if (candidates.length === 0) continue;
     const key = candidates.length === members.length ? "all" : candidates.map(({ boot }) => boot).join();

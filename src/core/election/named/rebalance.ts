@@ -7,10 +7,12 @@
 
 import { LIMITS } from "../../../base/limits.ts";
 import { scheduleRebalance } from "../announce/lists.ts";
-import { isReady } from "../standing.ts";
+import { healthyPeers, isReady } from "../standing.ts";
 import { type ElectionState, namedCandidacies } from "../state.ts";
-import { isInTouch, placeShards } from "./placement.ts";
+import { placeShards } from "./placement.ts";
+import { reviewProbation } from "./probation.ts";
 import { ownRank, precedes, type Rival } from "./rank.ts";
+import { challengeStaleLeads, isInTouch, reviewReach } from "./reach.ts";
 import { candidatesOf, rankedRivals } from "./standing.ts";
 import type { NamedParticipation } from "./state.ts";
 
@@ -26,13 +28,18 @@ const PACE = { least: 8, part: 1 / 8, most: LIMITS.candidacies / 2 };
 /** Asks for the leaderships that are due to move. Call it on every heartbeat. */
 export function considerRebalance(self: ElectionState): void {
   const { named, context: { now, config } } = self;
+  reviewReach(self);
+  challengeStaleLeads(self);
+  reviewProbation(self);
   if (now < named.rebalanceAt) return;
   named.rebalanceAt = Infinity;
   // A suspected member is passed over, and nothing tells when it has refuted the suspicion.
   if (self.membership.suspects.size > 0) scheduleRebalance(self);
   const others = rankedRivals(self);
   // Nor does anything tell when a member hears this one again.
-  if (named.placement.shards.size > 0 && !others.every((rival) => isInTouch(self, rival))) scheduleRebalance(self);
+  if (named.participations.size > 0 && !healthyPeers(self).every((peer) => isInTouch(self, peer))) {
+    scheduleRebalance(self);
+  }
   placeShards(self, others, true);
   const isUnsure = named.placement.shards.size > 0 && awaitsList(self, others);
   if (isUnsure) named.rebalanceAt = Math.min(named.rebalanceAt, now + config.interval);

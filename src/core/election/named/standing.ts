@@ -18,7 +18,8 @@ import { healthyPeers, isSearchDue, isSuccessor, reachesQuorum, waitOf } from ".
 import { type ElectionState, namedCandidacies } from "../state.ts";
 import { placeShards } from "./placement.ts";
 import { ownRank, precedes, type Rival } from "./rank.ts";
-import type { NamedParticipation } from "./state.ts";
+import { isInTouch } from "./reach.ts";
+import { isUnfitFor, type NamedParticipation } from "./state.ts";
 
 /** Intervals that a new member is given to report which elections it stands in. */
 const INTRODUCTION = 3;
@@ -48,12 +49,14 @@ export function considerNamed(self: ElectionState): void {
 }
 
 /**
- * Whether this member must ping the voters so that it can stand in a vacant election. In a large cluster it rarely meets
- * a quorum by chance.
+ * Whether this member must ping the voters so that it can stand in a vacant election, or because it has missed them. In a
+ * large cluster it rarely meets a quorum by chance.
  */
 export function seeksQuorum(self: ElectionState): boolean {
-  const { named: { open }, membership, context: { now } } = self;
-  if (open.size === 0 || isMeshed(membership) || !mayLead(self)) return false;
+  const { named: { open, reach }, membership, context: { now } } = self;
+  if (isMeshed(membership) || !mayLead(self)) return false;
+  if (reach.missedSince !== undefined && self.named.leads.size > 0) return true;
+  if (open.size === 0) return false;
   const others = rankedRivals(self);
   placeShards(self, others);
   return [...open].some((participation) =>
@@ -102,7 +105,9 @@ function standWhereDue(self: ElectionState, readySince: number): void {
 }
 
 function standIn(self: ElectionState, participation: NamedParticipation): void {
-  stand(self, participation, isSuccessor(self, participation) ? participation.successor : undefined);
+  const named = isSuccessor(self, participation) ? participation.successor : undefined;
+  participation.handedBy = named && { boot: named.released.boot, at: self.context.now };
+  stand(self, participation, named);
 }
 
 /** Abandons the candidacies that have timed out, or are too old to win. */
@@ -144,7 +149,9 @@ function rankIn(self: ElectionState, participation: NamedParticipation, others: 
   const { rank, place } = participation;
   if (rank.changes === named.listChanges && now - rank.at < config.interval / 2) return rank.before;
   const own = ownRank(self);
-  const isBefore = (rival: Rival): boolean => rival.peer.boot === place || precedes(participation, rival, own);
+  const isLast = isUnfitFor(named, participation);
+  const isBefore = (rival: Rival): boolean =>
+    isLast || rival.peer.boot === place || precedes(participation, rival, own);
   const before = place === config.boot ? 0 : candidatesOf(self, participation, others).filter(isBefore).length;
   participation.rank = { before, at: now, changes: named.listChanges };
   return before;
@@ -166,7 +173,8 @@ export function rankedRivals(self: ElectionState): Rival[] {
   return healthyPeers(self).flatMap((peer) => {
     const { boot, id, weight, eligible } = peer;
     const list = self.named.lists.get(boot);
-    return list !== undefined && (eligible || list.isAside) ? [{ peer, key: list.key, id, weight }] : [];
+    const isAble = list !== undefined && (eligible || list.isAside);
+    return isAble && isInTouch(self, peer) ? [{ peer, key: list.key, id, weight }] : [];
   });
 }
 

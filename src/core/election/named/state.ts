@@ -17,6 +17,40 @@ export interface NamedParticipation extends Participation, Ranking {
   rank: { readonly before: number; readonly at: number; readonly changes: number };
   /** The process where a shard belongs. Undefined if the election goes by rank alone. See `placement.ts`. */
   place: Boot | undefined;
+  /** The leader that named this member for its latest candidacy, and when this member stood. */
+  handedBy: { readonly boot: Boot; readonly at: number } | undefined;
+  /** When the shard's work or mint last failed on this member. */
+  failedAt: number;
+}
+
+/** What this member knows of a partial partition. See `reach.ts`. */
+export interface Reach {
+  /** Since when it has tried in vain to reach a quorum. */
+  missedSince: number | undefined;
+  /** Whether it stands aside for that reason. */
+  isCutOff: boolean;
+  /** The elections that it treats as vacant, because their leader is out of touch. */
+  readonly challenged: Set<ElectionName>;
+  /** When to next look for such elections, and until when to leave them alone. */
+  reviewAt: number;
+  pausedUntil: number;
+}
+
+/** This member's record of failed shards. See `probation.ts`. */
+export interface Probation {
+  /** When it may try a shard again. Undefined unless it is on probation. */
+  trialAt: number | undefined;
+  /** The shard that it tries, and since when it has owned that. */
+  trial: NamedParticipation | undefined;
+  keptSince: number | undefined;
+  /** How long it must keep that shard, in ms. */
+  trialLength: number;
+  /** The failures that have doubled the wait. */
+  failures: number;
+  /** When to next look at the trial. */
+  reviewAt: number;
+  /** When the last probation ended. */
+  endedAt: number;
 }
 
 /** The shards that this member stands for, and what their places were computed from. */
@@ -97,6 +131,8 @@ export interface Named {
   readonly lists: Map<Boot, PeerList>;
   readonly leads: Map<ElectionName, KnownLead>;
   readonly placement: Placement;
+  readonly reach: Reach;
+  readonly probation: Probation;
   releases: QueuedRelease[];
   /** Whether something has happened that may let this member stand. */
   isDirty: boolean;
@@ -119,6 +155,12 @@ export interface Named {
   readonly departures: Map<string, number[]>;
 }
 
+/** Whether this member asks its peers not to hand it an election that it does not lead. */
+export function isUnfitFor({ reach, probation }: Named, participation: NamedParticipation): boolean {
+  if (reach.isCutOff) return true;
+  return participation.isShard === true && probation.trialAt !== undefined && participation !== probation.trial;
+}
+
 /** Creates the empty state of a newly started member. */
 export function createNamed(): Named {
   return {
@@ -134,6 +176,22 @@ export function createNamed(): Named {
     lists: new Map(),
     leads: new Map(),
     placement: { shards: new Set(), at: -Infinity, boots: "", isStale: false, counts: new Map(), countedAt: -Infinity },
+    reach: {
+      missedSince: undefined,
+      isCutOff: false,
+      challenged: new Set(),
+      reviewAt: -Infinity,
+      pausedUntil: -Infinity,
+    },
+    probation: {
+      trialAt: undefined,
+      trial: undefined,
+      keptSince: undefined,
+      trialLength: 0,
+      failures: 0,
+      reviewAt: -Infinity,
+      endedAt: -Infinity,
+    },
     releases: [],
     isDirty: false,
     dueAt: Infinity,

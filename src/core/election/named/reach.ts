@@ -1,0 +1,77 @@
+/**
+ * Partial partitions. Peers vouch for a member that only some of them reach, so it stays alive although it cannot take a
+ * lead, and although its election list no longer arrives.
+ *
+ * @module
+ */
+
+import type { Peer } from "../../membership/peer.ts";
+import { isMeshed } from "../../membership/state.ts";
+import { noteReleased, reviewLead, updateEntry } from "../announce/lists.ts";
+import { reachesQuorum } from "../standing.ts";
+import { candidacyIn, type ElectionState, namedCandidacies } from "../state.ts";
+
+/** Timeouts for which a peer has not heard this member before it is out of touch. */
+const OUT_OF_TOUCH = 3;
+/** Timeouts for which this member tests the leads of peers that are out of touch, and for which it then pauses. */
+const CHALLENGE = 2;
+const CHALLENGE_PAUSE = 10;
+
+/** Whether a peer can be handed a lead, and its election list can be believed. */
+export function isInTouch({ membership, context: { now, config } }: ElectionState, peer: Peer): boolean {
+  const since = Math.max(peer.lastHeardBy, peer.aliveSince);
+  if (now - since < OUT_OF_TOUCH * config.timeout) return true;
+  // Members of a large cluster rarely meet, so only repeated pings without an answer tell.
+  return !isMeshed(membership) && !peer.pings.hasBetween(since, Math.min(peer.lastPing, now - config.interval));
+}
+
+/**
+ * Stands aside from all named elections while this member lacks the quorum that a peer has. Each offer would stop that
+ * peer's work in vain. Call it on every heartbeat.
+ */
+export function reviewReach(self: ElectionState): void {
+  const { named, named: { reach }, membership, context: { now, config } } = self;
+  if (named.participations.size === 0 || reachesQuorum(self)) reach.missedSince = undefined;
+  // A member of a large cluster meets the voters only when it has a reason to.
+  else if (isMeshed(membership) || named.candidates > 0) reach.missedSince ??= now;
+  // If nobody has a quorum, all stay candidates, so that they agree on the places when it returns.
+  const isCutOff = now - (reach.missedSince ?? now) >= config.timeout && leadOnlyPeers(self);
+  if (isCutOff === reach.isCutOff) return;
+  reach.isCutOff = isCutOff;
+  for (const participation of named.participations.values()) updateEntry(self, participation);
+}
+
+function leadOnlyPeers(self: ElectionState): boolean {
+  return self.named.leads.size > 0 && !namedCandidacies(self).some(({ elected }) => elected);
+}
+
+/**
+ * Stands now and then in the elections that a peer led when it fell out of touch. Only the voters know whether it still
+ * does, and they refuse if so. Call it on every heartbeat.
+ */
+export function challengeStaleLeads(self: ElectionState): void {
+  const { named, named: { reach, lists, leads, participations }, membership, context: { now, config } } = self;
+  // With quorum "none" no voter would refuse.
+  if (now < reach.reviewAt || config.quorum === "none") return;
+  if (reach.challenged.size > 0) {
+    for (const election of reach.challenged) reviewLead(self, election);
+    reach.challenged.clear();
+    reach.pausedUntil = now + CHALLENGE_PAUSE * config.timeout;
+  }
+  for (const { boot, entries } of lists.values()) {
+    const peer = membership.byBoot.get(boot);
+    if (peer === undefined || isInTouch(self, peer)) continue;
+    for (const { election, term } of entries.values()) {
+      if (term === 0) continue;
+      // Otherwise the old lead would count again as soon as the newer one is handed over.
+      if (term < (leads.get(election)?.term ?? 0)) noteReleased(self, boot, election, term);
+      const participation = participations.get(election);
+      if (participation === undefined || leads.get(election)?.boot !== boot || now < reach.pausedUntil) continue;
+      reach.challenged.add(election);
+      participation.vacantSince = now;
+      if (candidacyIn(self, election) === undefined) named.open.add(participation);
+      named.isDirty = true;
+    }
+  }
+  reach.reviewAt = now + (reach.challenged.size > 0 ? CHALLENGE : 1) * config.timeout;
+}
