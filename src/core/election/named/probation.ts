@@ -24,13 +24,12 @@ const BLAME = 60;
 /** Handles the failure of an election's work or mint. Call it before the hand-over. */
 export function noteFailure(self: ElectionState, participation: NamedParticipation | undefined): void {
   if (participation?.isShard !== true) return;
-  const { named: { probation, lists }, context: { now, config } } = self;
-  const { election, handedBy } = participation;
+  const { named: { probation }, context: { now, config } } = self;
+  reviewGiver(self, participation);
+  const { handedBy } = participation;
   participation.failedAt = now;
-  // A shard that its last owner has given up too says nothing about this member.
   const failedAfter = now - (handedBy?.at ?? now);
-  const wasHealthy = handedBy !== undefined && failedAfter < BLAME * config.timeout &&
-    lists.get(handedBy.boot)?.entries.get(election)?.stands === true;
+  const wasHealthy = handedBy !== undefined && failedAfter < BLAME * config.timeout;
   if (probation.trialAt === undefined ? !wasHealthy : participation !== probation.trial) return;
   if (probation.trialAt === undefined && now - probation.endedAt >= BLAME * config.timeout) probation.failures = 0;
   probation.trialAt = now + Math.min(WAIT.first * 2 ** probation.failures++, WAIT.longest) * config.timeout;
@@ -40,12 +39,21 @@ export function noteFailure(self: ElectionState, participation: NamedParticipati
   updateShards(self);
 }
 
+/** A shard that its last owner has given up too says nothing about this member. */
+function reviewGiver({ named: { lists } }: ElectionState, shard: NamedParticipation): void {
+  if (shard.handedBy === undefined || lists.get(shard.handedBy.boot)?.entries.get(shard.election)?.stands) return;
+  shard.handedBy = undefined;
+}
+
 /** Begins a trial that is due, and ends the probation once it has no more use. Call it on every heartbeat. */
 export function reviewProbation(self: ElectionState): void {
   const { named: { probation }, context: { now, config } } = self;
   const { trialAt, trial } = probation;
-  if (trialAt === undefined || now < trialAt || now < probation.reviewAt) return;
+  if (now < probation.reviewAt || self.named.placement.shards.size === 0) return;
   probation.reviewAt = now + config.timeout;
+  // The last owner stands aside for two timeouts, and a slow failure can come later than that.
+  for (const shard of self.named.placement.shards) reviewGiver(self, shard);
+  if (trialAt === undefined || now < trialAt) return;
   if (trial !== undefined && leadIn(self, trial.election) !== undefined) {
     probation.keptSince ??= now;
     if (now - probation.keptSince >= probation.trialLength) endProbation(self);
