@@ -7,15 +7,12 @@
 
 import type { Peer } from "../../membership/peer.ts";
 import { isMeshed } from "../../membership/state.ts";
-import { noteReleased, reviewLead, updateEntry } from "../announce/lists.ts";
+import { updateEntry } from "../announce/lists.ts";
 import { reachesQuorum } from "../standing.ts";
-import { candidacyIn, type ElectionState, namedCandidacies } from "../state.ts";
+import { type ElectionState, namedCandidacies } from "../state.ts";
 
 /** Timeouts for which a peer has not heard this member before it is out of touch. */
 const OUT_OF_TOUCH = 3;
-/** Timeouts for which this member tests the leads of peers that are out of touch, and for which it then pauses. */
-const CHALLENGE = 2;
-const CHALLENGE_PAUSE = 10;
 
 /** Whether a peer can be handed a lead, and its election list can be believed. */
 export function isInTouch({ membership, context: { now, config } }: ElectionState, peer: Peer): boolean {
@@ -43,35 +40,4 @@ export function reviewReach(self: ElectionState): void {
 
 function leadOnlyPeers(self: ElectionState): boolean {
   return self.named.leads.size > 0 && !namedCandidacies(self).some(({ elected }) => elected);
-}
-
-/**
- * Stands now and then in the elections that a peer led when it fell out of touch. Only the voters know whether it still
- * does, and they refuse if so. Call it on every heartbeat.
- */
-export function challengeStaleLeads(self: ElectionState): void {
-  const { named, named: { reach, lists, leads, participations }, membership, context: { now, config } } = self;
-  // With quorum "none" no voter would refuse.
-  if (now < reach.reviewAt || config.quorum === "none") return;
-  if (reach.challenged.size > 0) {
-    for (const election of reach.challenged) reviewLead(self, election);
-    reach.challenged.clear();
-    reach.pausedUntil = now + CHALLENGE_PAUSE * config.timeout;
-  }
-  for (const { boot, entries } of lists.values()) {
-    const peer = membership.byBoot.get(boot);
-    if (peer === undefined || isInTouch(self, peer)) continue;
-    for (const { election, term } of entries.values()) {
-      if (term === 0) continue;
-      // Otherwise the old lead would count again as soon as the newer one is handed over.
-      if (term < (leads.get(election)?.term ?? 0)) noteReleased(self, boot, election, term);
-      const participation = participations.get(election);
-      if (participation === undefined || leads.get(election)?.boot !== boot || now < reach.pausedUntil) continue;
-      reach.challenged.add(election);
-      participation.vacantSince = now;
-      if (candidacyIn(self, election) === undefined) named.open.add(participation);
-      named.isDirty = true;
-    }
-  }
-  reach.reviewAt = now + (reach.challenged.size > 0 ? CHALLENGE : 1) * config.timeout;
 }

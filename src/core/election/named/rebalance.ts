@@ -9,10 +9,11 @@ import { LIMITS } from "../../../base/limits.ts";
 import { scheduleRebalance } from "../announce/lists.ts";
 import { healthyPeers, isReady } from "../standing.ts";
 import { type ElectionState, namedCandidacies } from "../state.ts";
+import { challengeStaleLeads } from "./challenge.ts";
 import { placeShards } from "./placement.ts";
 import { reviewProbation } from "./probation.ts";
 import { ownRank, precedes, type Rival } from "./rank.ts";
-import { challengeStaleLeads, isInTouch, reviewReach } from "./reach.ts";
+import { isInTouch, reviewReach } from "./reach.ts";
 import { candidatesOf, rankedRivals } from "./standing.ts";
 import type { NamedParticipation } from "./state.ts";
 

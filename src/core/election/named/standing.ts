@@ -15,7 +15,7 @@ import { mayLead } from "../eligibility.ts";
 import { isExhausted, LAST_RESORT, turnOf } from "../patience.ts";
 import { endBackoffs } from "../recovery.ts";
 import { healthyPeers, isSearchDue, isSuccessor, reachesQuorum, waitOf } from "../standing.ts";
-import { type ElectionState, namedCandidacies } from "../state.ts";
+import { candidacyIn, type ElectionState, namedCandidacies } from "../state.ts";
 import { placeShards } from "./placement.ts";
 import { ownRank, precedes, type Rival } from "./rank.ts";
 import { isInTouch } from "./reach.ts";
@@ -101,6 +101,26 @@ function standWhereDue(self: ElectionState, readySince: number): void {
   }
   for (const participation of later.slice(0, Math.max(0, named.window - named.candidates))) {
     standIn(self, participation);
+  }
+}
+
+/** Stands in those of the elections in which at most `rank` members outrank this one, although they have a leader. */
+export function standDespiteLeader(self: ElectionState, led: readonly NamedParticipation[], rank: number): void {
+  const { named, lease, membership, context: { now, config } } = self;
+  // In a large cluster the claims are what meets the voters.
+  if (!mayLead(self) || isWithholding(lease) || (isMeshed(membership) && !reachesQuorum(self))) return;
+  const others = rankedRivals(self);
+  placeShards(self, others);
+  for (const participation of led) {
+    const { election, retiredUntil, notBefore } = participation;
+    if (named.candidates >= named.window) break;
+    if (candidacyIn(self, election) !== undefined || now < Math.max(retiredUntil, notBefore)) continue;
+    const { holder } = stateIn(lease, election);
+    if (holder?.boot !== config.boot && now < forceEnds(lease, holder)) continue;
+    if (participation.isLastResort ? rank < Infinity : rankIn(self, participation, others) > rank) continue;
+    standIn(self, participation);
+    // That pass also ends the candidacies that have timed out.
+    named.isDirty = true;
   }
 }
 

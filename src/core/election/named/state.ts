@@ -29,11 +29,16 @@ export interface Reach {
   missedSince: number | undefined;
   /** Whether it stands aside for that reason. */
   isCutOff: boolean;
-  /** The elections that it treats as vacant, because their leader is out of touch. */
-  readonly challenged: Set<ElectionName>;
-  /** When to next look for such elections, and until when to leave them alone. */
+}
+
+/** The candidacies against leaders that are out of touch. See `challenge.ts`. */
+export interface Challenge {
+  /** How many such leads there were at the last review, and the rounds since that number changed. */
+  stale: number;
+  rounds: number;
+  /** When the next review is due, and the next slow round. */
   reviewAt: number;
-  pausedUntil: number;
+  slowAt: number;
 }
 
 /** This member's record of failed shards. See `probation.ts`. */
@@ -132,6 +137,7 @@ export interface Named {
   readonly leads: Map<ElectionName, KnownLead>;
   readonly placement: Placement;
   readonly reach: Reach;
+  readonly challenge: Challenge;
   readonly probation: Probation;
   releases: QueuedRelease[];
   /** Whether something has happened that may let this member stand. */
@@ -176,13 +182,8 @@ export function createNamed(): Named {
     lists: new Map(),
     leads: new Map(),
     placement: { shards: new Set(), at: -Infinity, boots: "", isStale: false, counts: new Map(), countedAt: -Infinity },
-    reach: {
-      missedSince: undefined,
-      isCutOff: false,
-      challenged: new Set(),
-      reviewAt: -Infinity,
-      pausedUntil: -Infinity,
-    },
+    reach: { missedSince: undefined, isCutOff: false },
+    challenge: { stale: 0, rounds: 0, reviewAt: -Infinity, slowAt: -Infinity },
     probation: {
       trialAt: undefined,
       trial: undefined,
