@@ -44,11 +44,14 @@ export function reportSkip(job: Job, firings: Firings, skip: Skip): void {
 
 function causeOf({ calls: { trouble }, host: { clock } }: Job, first: number, { last, declaredAt }: Skip): string {
   const run = last?.at === null || last === null ? undefined : `its run for ${timeText(last.at)}`;
-  if (run !== undefined && last!.duration !== null && last!.startedAt + last!.duration >= first) {
+  const wasInTime = run !== undefined && last!.startedAt <= first;
+  if (wasInTime && last!.duration !== null && last!.startedAt + last!.duration >= first) {
     return `${run} lasted until ${timeText(last!.startedAt + last!.duration)}`;
   }
   if (trouble !== undefined && clock.wall() - (clock.now() - trouble.at) >= first) return `its store ${trouble.what}`;
-  if (run !== undefined && last!.outcome === "lost") return `${run} was lost, and held the job until now`;
+  if (run !== undefined && (last!.outcome === "lost" || last!.attempt > 1)) {
+    return `${run} was lost, and held up the job`;
+  }
   if (declaredAt > first) return `no member ran the job before this one declared it at ${timeText(declaredAt)}`;
   return "no member could begin it in time: none was eligible, the election had no winner, or the process was paused";
 }

@@ -122,7 +122,7 @@ export class Scheduler implements Agenda {
     if (due !== undefined) {
       const task = this.#taskOf(due, { ...plan, since: Math.max(since, due.at) }, () => report(due.at - 1));
       // A leader with another pattern has its own firings.
-      return { task, dueFor: isCurrent ? now - due.at : undefined };
+      return { task, dueFor: isCurrent ? now - Math.min(due.at, firings.after(reported)) : undefined };
     }
     const tooLate = catchUp === "none" ? firings.last(reported, now - MISSED_AFTER) : undefined;
     // Members without a leader would take turns at replacing each other's pattern.

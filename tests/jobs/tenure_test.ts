@@ -155,3 +155,17 @@ for (const how of ["ends at its abort", "is killed while it closes"]) {
     assertEquals(runs.map(({ attempt }) => attempt), [1, 2, 3, 3, 3, 3]);
   });
 }
+
+Deno.test("a follower also steps in if the firings are closer together than its wait", async () => {
+  await using scene = await cluster(2);
+  const runs = [];
+  let victim;
+  for (const member of scene.members()) {
+    const hangs = (call) => member === victim && call === "swap" ? new Promise(() => {}) : undefined;
+    schedule(member, "report", "*/2 * * * * *", logged(scene, runs, member), { store: through(scene, hangs) });
+  }
+  await scene.until(() => runs[2]?.to < Infinity);
+  await scene.run(500);
+  victim = runs[2].member;
+  await scene.until(() => runs.length === 4, 11 * SECOND);
+});
