@@ -44,6 +44,7 @@ export class StoreCalls {
   /** How long the last answer of each kind took, in ms. */
   readonly latency: Record<CallKind, number> = { read: 0, swap: 0 };
   trouble: Trouble | undefined;
+  hasWritten = false;
   readonly #host: JobHost;
   readonly #name: string;
   readonly #listener: StoreListener;
@@ -59,29 +60,41 @@ export class StoreCalls {
   }
 
   /** Reads once. */
-  get(key: string, signal: AbortSignal): Promise<string | undefined> {
-    return this.#observe("read", signal, async () => {
-      const read = (call: AbortSignal): Promise<unknown> => this.witness.read(key, call);
-      const text = await this.#limit("read", signal, read) ?? undefined;
-      if (text === undefined || typeof text === "string") return text;
-      throw new TypeError(`its read() must return a string or undefined, got ${describe(text)}`);
-    });
+  async get(key: string, signal: AbortSignal): Promise<string | undefined> {
+    const sentAt = this.#host.clock.now();
+    try {
+      const text = await this.#limit("read", signal, (call) => this.witness.read(key, call)) ?? undefined;
+      if (text !== undefined && typeof text !== "string") {
+        throw new TypeError(`its read() must return a string or undefined, got ${describe(text)}`);
+      }
+      this.#noteAnswer("read");
+      return text;
+    } catch (error) {
+      if (!signal.aborted) this.#noteFailure("read", sentAt, error);
+      throw error;
+    }
   }
 
   /** Writes once, and returns what is stored afterwards. That is `next` also if only the answer was lost. */
-  put(key: string, expected: string | undefined, next: string, signal: AbortSignal): Promise<string | undefined> {
-    return this.#observe("swap", signal, async () => {
-      let failure: unknown = new Error("its swap() returns false, although the record is unchanged");
-      try {
-        const swap = (call: AbortSignal): Promise<unknown> => this.witness.swap(key, expected, next, call);
-        if (await this.#limit("swap", signal, swap) === true) return next;
-      } catch (error) {
-        failure = error;
-      }
-      const text = await this.get(key, signal);
-      if (text === expected) throw failure;
-      return text;
-    });
+  async put(key: string, expected: string | undefined, next: string, signal: AbortSignal): Promise<string | undefined> {
+    const sentAt = this.#host.clock.now();
+    let failure: { readonly error: unknown } | undefined;
+    let text: string | undefined;
+    try {
+      const swap = (call: AbortSignal): Promise<unknown> => this.witness.swap(key, expected, next, call);
+      if (await this.#limit("swap", signal, swap) === true) text = next;
+    } catch (error) {
+      failure = { error };
+    }
+    text ??= await this.get(key, signal);
+    if (text === next) this.hasWritten = true;
+    else if (text === expected) {
+      failure ??= { error: new Error("its swap() returns false, although the record is unchanged") };
+    }
+    if (failure === undefined || text === next) this.#noteAnswer("swap");
+    else this.#noteFailure("swap", sentAt, failure.error);
+    if (text === expected && text !== next) throw failure!.error;
+    return text;
   }
 
   /** Repeats `act` until the store has answered its calls. Rejects with a JobError that it throws. */
@@ -100,22 +113,16 @@ export class StoreCalls {
   }
 
   /** A slow answer is no failure. Another member would wait as long, and moving the job would only delay it. */
-  async #observe<Result>(kind: CallKind, signal: AbortSignal, call: () => Promise<Result>): Promise<Result> {
-    const { clock } = this.#host;
-    const sentAt = clock.now();
-    try {
-      const result = await call();
-      this.#failing.delete(kind);
-      this.#review();
-      return result;
-    } catch (error) {
-      if (signal.aborted) throw error;
-      const [last, message] = [clock.now(), Object(error).message || describe(error)];
-      this.trouble = { at: last, what: `failed: ${message}` };
-      this.#failing.set(kind, { since: this.#failing.get(kind)?.since ?? sentAt, last });
-      if (this.#review()) this.#report(message, error);
-      throw error;
-    }
+  #noteAnswer(kind: CallKind): void {
+    this.#failing.delete(kind);
+    this.#review();
+  }
+
+  #noteFailure(kind: CallKind, sentAt: number, error: unknown): void {
+    const [last, message] = [this.#host.clock.now(), Object(error).message || describe(error)];
+    this.trouble = { at: last, what: `failed: ${message}` };
+    this.#failing.set(kind, { since: this.#failing.get(kind)?.since ?? sentAt, last });
+    if (this.#review()) this.#report(message, error);
   }
 
   /** Tells and returns whether the store is away. */

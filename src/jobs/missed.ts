@@ -53,7 +53,8 @@ function causeOf({ calls: { trouble }, host: { clock } }: Job, first: number, { 
     return `${run} was lost, and held up the job`;
   }
   if (declaredAt > first) return `no member ran the job before this one declared it at ${timeText(declaredAt)}`;
-  return "no member could begin it in time: none was eligible, the election had no winner, or the process was paused";
+  return "no member could begin it in time: none was eligible, the election had no winner, or the member that led the " +
+    "job was paused or could not use its store";
 }
 
 /** Warns that the lost run in a record is not made up, and counts it. */

@@ -72,6 +72,8 @@ export interface JobRecord {
   readonly used?: number;
   /** The skipped firings up to this time have been reported. */
   readonly reported?: number;
+  /** Set if a member that may have missed the latest run has written this back after a loss. */
+  readonly isRestored?: true;
 }
 
 /** Returns the number of attempts that the last firing, or `runOnce`, has used up. */
@@ -89,9 +91,10 @@ export function jobKey(cluster: string, name?: string): string {
   return name === undefined ? `${cluster}/jobs` : `${cluster}/jobs/${name}`;
 }
 
-export function formatJob({ plan, last, failures, lease, renewals, used, reported }: JobRecord): string {
+export function formatJob(record: JobRecord): string {
+  const { plan, last, failures, lease, renewals, used, reported, isRestored } = record;
   const format = plan !== null && lease !== undefined ? LEASED_FORMAT : JOB_FORMAT;
-  return JSON.stringify({ [JOB_FIELD]: format, plan, last, failures, lease, renewals, used, reported });
+  return JSON.stringify({ [JOB_FIELD]: format, plan, last, failures, lease, renewals, used, reported, isRestored });
 }
 
 export function formatNames(names: readonly string[]): string {
@@ -119,6 +122,7 @@ export function parseJob(text: string, key: string): JobRecord {
     renewals: optional(isWhole),
     used: optional(isWhole),
     reported: optional(isTime),
+    isRestored: optional((value) => value === true),
   });
 }
 

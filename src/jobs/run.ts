@@ -6,6 +6,7 @@
 
 import { onAbort } from "../base/abort.ts";
 import { describe } from "../base/errors.ts";
+import { endsWithin } from "../base/within.ts";
 import { type JobContext, StoppedRun } from "./context.ts";
 import type { Job } from "./job.ts";
 import { type JobRecord, type Plan, recordedError, type RunInfo } from "./record.ts";
@@ -14,6 +15,8 @@ import { Tenure } from "./tenure.ts";
 
 /** The attempts that one firing, or one `runOnce`, can use up. */
 export const JOB_ATTEMPTS = 3;
+/** How long a member that cannot record an outcome keeps the job from members that can use the store, in ms. */
+const OUTCOME_PATIENCE = 60_000;
 
 type Ending = Pick<RunInfo, "outcome" | "error">;
 
@@ -41,18 +44,24 @@ export async function run(job: Job, base: Version, task: Task, token: number | n
   const handle = job.enter();
   const current = new Run(job, new Tenure(job, handle, token), task);
   const { tenure } = job.current = current;
-  const { over } = job.host;
+  const { clock, over } = job.host;
   const callOffs = [
     onAbort(over, () => tenure.lose(over.reason)),
     task.signal && onAbort(task.signal, () => tenure.abort(task.signal!.reason)),
   ];
+  let recorded: Promise<JobRecord | undefined> | undefined;
   try {
-    return await handle.running.run(() => current.perform(base));
+    await handle.running.run(async () => {
+      const record = await current.perform(base);
+      recorded = record && current.finish(record);
+      if (recorded !== undefined) await endsWithin(recorded, OUTCOME_PATIENCE, clock);
+    });
   } finally {
     for (const callOff of callOffs) callOff?.();
     void tenure.end();
     job.current = undefined;
   }
+  return await recorded;
 }
 
 /** Returns the record as the next runner must read it: a run that is still recorded as running was lost. */
@@ -85,8 +94,9 @@ class Run {
     if (this.#claim !== undefined) this.tenure.change({ ...this.#claim, used: this.#used(true) });
   }
 
+  /** Claims the job and does the work. Returns the record with the outcome, unless the claim has failed. */
   async perform(base: Version): Promise<JobRecord | undefined> {
-    const { store, calls, host: { clock, over } } = this.#job;
+    const { clock } = this.#job.host;
     const { tenure } = this;
     const claim = this.#claimAfter(base.record && withoutRun(base.record));
     if (!await tenure.claim(base, claim)) return undefined;
@@ -95,17 +105,21 @@ class Run {
     this.#task.onBegin?.();
     const startedAt = clock.now();
     const ending = await this.#work(claim.last!);
-    const hadLease = tenure.remaining() > 0;
-    const record: JobRecord = {
+    return {
       plan: claim.plan,
       last: { ...claim.last!, ...ending, duration: Math.round(clock.now() - startedAt) },
       failures: ending.outcome === "succeeded" ? 0 : claim.failures + 1,
       used: this.#used(ending.outcome === "lost" && this.#isHandedOver),
     };
-    await tenure.end();
-    // The outcome needs no lease. The swap fails if another member has taken over.
+  }
+
+  /** Writes the outcome, which needs no lease. Returns the record, unless another member has taken the job over. */
+  async finish(record: JobRecord): Promise<JobRecord | undefined> {
+    const { store, calls, host: { over } } = this.#job;
+    const hadLease = this.tenure.remaining() > 0;
+    await this.tenure.end();
     if (await calls.persist(over, () => store.amend(record, over))) return record;
-    if (ending.outcome === "succeeded") this.#warnOfTakeover(hadLease);
+    if (record.last!.outcome === "succeeded") this.#warnOfTakeover(hadLease);
   }
 
   #claimAfter(before: JobRecord | undefined): JobRecord {
@@ -157,7 +171,7 @@ class Run {
   #warnOfTakeover(hadLease: boolean): void {
     const { trouble } = this.#job.calls;
     const cause = hadLease
-      ? `The outcome could not be recorded in time${trouble === undefined ? "" : `, and its store ${trouble.what}`}`
+      ? trouble === undefined ? "The store may have lost its record" : `Its store ${trouble.what}`
       : "This member had lost its lease. A paused process does, and so does work that blocks the main thread for " +
         '"stallTimeout", as execSync can';
     this.#job.warn(`has finished here, but another member has taken it over, so the run counts as lost. ${cause}`);

@@ -12,16 +12,16 @@ import type { Job } from "./job.ts";
 import { scheduleStatus } from "./listing.ts";
 import { LONGEST_SLEEP, reportLoss, reportSkip, watchOverrun } from "./missed.ts";
 import { pause } from "./pause.ts";
-import { attemptsIn, isRunning, type JobRecord, MISSED_AFTER, type Plan } from "./record.ts";
+import { attemptsIn, isRunning, type JobRecord, MISSED_AFTER, type Plan, type RunInfo } from "./record.ts";
 import { JOB_ATTEMPTS, type Task, withoutRun } from "./run.ts";
 import type { JobStatus } from "./status.ts";
 import { type Agenda, type Step, Turns } from "./turns.ts";
 
 /**
- * The ms from a firing to the next read, and the most that an overdue job adds. The runner reads first, so that it is the
- * one to write back a record that the store has lost.
+ * The ms from a firing to the next read, and the most that an overdue job adds. The runner reads before and after the
+ * others, so that it corrects a record that has lost its run before they act on that.
  */
-const RECORD_LOOK = { runner: 3000, others: 5000, overdue: 55_000 } as const;
+const RECORD_LOOK = { runner: [3000, 7000], others: 5000, overdue: 55_000 } as const;
 /** How often the missed firings are counted while they are made up, in ms. */
 const RECOUNT = 60_000;
 /** The most members that get a turn before one whose run has failed gets its next. */
@@ -93,9 +93,11 @@ export class Scheduler implements Agenda {
     return TURN_WAIT * Math.min(turns, MOST_TURNS);
   }
 
-  readsIn(record: JobRecord | undefined, isOwn: boolean): number {
-    if (isOwn) return RECORD_LOOK.runner;
-    if (isRunning(record)) return RECORD_LOOK.others;
+  readsIn(record: JobRecord | undefined, ranAgo: number): number {
+    const own = RECORD_LOOK.runner.find((ms) => ms > ranAgo + TURN_WAIT);
+    if (own !== undefined) return own - ranAgo;
+    // A member that has never seen the record would take its loss for a first start.
+    if (record === undefined || isRunning(record)) return RECORD_LOOK.others;
     const untilNext = this.#terms.firings.after(this.#sinceIn(record)) - this.#job.host.clock.wall();
     const extra = untilNext >= 0 ? untilNext : Math.min(-untilNext / 10, RECORD_LOOK.overdue);
     return Math.min(RECORD_LOOK.others + extra, LONGEST_SLEEP);
@@ -121,13 +123,14 @@ export class Scheduler implements Agenda {
     };
     if (due !== undefined) {
       const task = this.#taskOf(due, { ...plan, since: Math.max(since, due.at) }, () => report(due.at - 1));
-      // A leader with another pattern has its own firings.
-      return { task, dueFor: isCurrent ? now - Math.min(due.at, firings.after(reported)) : undefined };
+      // A leader with another pattern or another time has its own firings.
+      const isComparable = isCurrent && this.#agreesWith(stored.last);
+      return { task, dueFor: isComparable ? now - Math.min(due.at, firings.after(reported)) : undefined };
     }
     const tooLate = catchUp === "none" ? firings.last(reported, now - MISSED_AFTER) : undefined;
     // Members without a leader would take turns at replacing each other's pattern.
     if (record !== stored || tooLate !== undefined || (!isCurrent && job.enter().token !== null)) {
-      const next = { ...record, plan, reported: tooLate ?? stored.reported };
+      const next = { ...record, plan, isRestored: undefined, reported: tooLate ?? stored.reported };
       return { record: next, onStored: () => report(tooLate ?? 0) };
     }
     if (since - now > MISSED_AFTER && job.enter().token !== null) {
@@ -135,6 +138,13 @@ export class Scheduler implements Agenda {
       this.#warn(`waits, because its record already has the time ${time}. A member's clock is wrong, or was`);
     }
     return Math.min(firings.after(Math.max(since, now)) - job.host.clock.wall(), LONGEST_SLEEP);
+  }
+
+  /** Whether this member saw the run soon after its time, which shows that its clock is not far ahead of the runner's. */
+  #agreesWith(last: RunInfo | null): boolean {
+    const { store: { known }, host: { clock } } = this.#job;
+    const seenAt = clock.wall() - (clock.now() - known!.seenAt);
+    return last !== null && seenAt - (last.startedAt + (last.duration ?? 0)) <= MISSED_AFTER;
   }
 
   afterRun(record: JobRecord): void {

@@ -128,7 +128,8 @@ export class JobStore {
     const remembered = text === undefined ? this.#latest : this.#settled;
     if (remembered === undefined || !isBehind(record, remembered)) return undefined;
     // A record with a time in the future stops its job, and an operator cures that by deleting it.
-    return (remembered.plan?.since ?? 0) - this.#host.clock.wall() > MISSED_AFTER ? undefined : remembered;
+    if ((remembered.plan?.since ?? 0) - this.#host.clock.wall() > MISSED_AFTER) return undefined;
+    return { ...remembered, isRestored: remembered.last?.runner === this.#host.settings.id ? undefined : true };
   }
 
   #warnOfLoss({ text }: Version): void {

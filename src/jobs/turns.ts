@@ -9,7 +9,7 @@
 
 import type { Job } from "./job.ts";
 import { pause } from "./pause.ts";
-import { isRunning, type JobRecord } from "./record.ts";
+import { formatJob, isRunning, type JobRecord } from "./record.ts";
 import { run, type Task } from "./run.ts";
 import type { Version } from "./store.ts";
 import { takeoverAfter } from "./takeover.ts";
@@ -37,8 +37,8 @@ export interface Agenda {
   readonly deference: number;
   /** Returns what to do once a run in the record counts as lost, or the ms until there may be something. */
   stepAfter(record: JobRecord | undefined): Step | number;
-  /** Returns the ms from a read or write of this record to the next read. */
-  readsIn(record: JobRecord | undefined, isOwn: boolean): number;
+  /** Returns the ms from a read or write of this record to the next read. This member's last run ended `ranAgo` ms ago. */
+  readsIn(record: JobRecord | undefined, ranAgo: number): number;
   /** Called once the outcome of a run on this member is stored. */
   afterRun(record: JobRecord): void | Promise<void>;
 }
@@ -49,6 +49,10 @@ export class Turns {
   readonly #agenda: Agenda;
   /** When the record is read next, in monotonic ms. */
   #readsAt = -Infinity;
+  /** When this member's last run ended, in monotonic ms. */
+  #ranAt = -Infinity;
+  /** A change whose write has failed, and may be stored all the same. */
+  #unanswered: { readonly text: string; onStored?(): void } | undefined;
 
   constructor(job: Job, agenda: Agenda) {
     this.#job = job;
@@ -60,8 +64,11 @@ export class Turns {
     const { store, signal, host: { clock } } = this.#job;
     if (!store.isDoubtful && clock.now() < this.#readsAt) return store.known!;
     store.isDoubtful = true;
-    await store.read(signal);
-    this.#planRead(false);
+    const { text } = await store.read(signal);
+    const unanswered = this.#unanswered;
+    this.#unanswered = undefined;
+    if (text === unanswered?.text) unanswered?.onStored?.();
+    this.#planRead();
     return store.known!;
   }
 
@@ -95,21 +102,26 @@ export class Turns {
     return Math.max(takeover, deference, isLeader ? 0 : this.#untilBypass(base, step));
   }
 
-  /** A live member may have lost the lead only because the store was away, and have begun no work or finished it. */
+  /**
+   * A live member may have lost the lead only because the store was away, and have begun no work or finished it. It may
+   * also remember a later run than the member that has restored the record.
+   */
   #runnerWait({ record }: Version): number {
-    const { calls: { trouble }, host: { clock, roster } } = this.#job;
+    const { calls: { trouble }, host: { clock, roster, settings: { id } } } = this.#job;
+    if (record?.isRestored && record.last?.runner !== id) return RUNNER_WAIT;
     if (!isRunning(record) || !roster.has(record!.last!.runner)) return 0;
     const wasAway = trouble !== undefined && clock.now() - trouble.at < 2 * RUNNER_WAIT;
     return wasAway || this.#agenda.isLossFinal ? RUNNER_WAIT : 0;
   }
 
   /** Returns the ms until this member may act without the lead. */
-  #untilBypass({ seenAt, readAt }: Version, { dueFor }: Step): number {
+  #untilBypass({ record, seenAt, readAt }: Version, { dueFor }: Step): number {
     const job = this.#job;
     const { clock, settle, mayBypass } = job.host;
     if (!mayBypass()) return Infinity;
-    // Only a read shows that the leader has left the run unclaimed.
-    const unclaimedFor = dueFor === undefined ? 0 : readAt - Math.max(seenAt, clock.now() - dueFor);
+    // Only a read shows that the leader has left the run unclaimed, and not if the store may have lost its claim.
+    const isUnclear = dueFor === undefined || record === undefined || record.isRestored;
+    const unclaimedFor = isUnclear ? 0 : readAt - Math.max(seenAt, clock.now() - dueFor);
     const untilLeaderless = VACANCY_WAIT - (job.vacancy() ?? -Infinity);
     return unclaimedFor >= LEADER_WAIT + settle ? 0 : untilLeaderless;
   }
@@ -118,20 +130,20 @@ export class Turns {
     const job = this.#job;
     const { store, calls, signal, host: { clock, settings: { timeout } } } = job;
     const { trouble } = calls;
-    let isOwn = false;
     if ("task" in step) {
       const record = await run(job, base, step.task, token);
-      isOwn = record !== undefined;
+      if (record !== undefined) this.#ranAt = clock.now();
       if (record !== undefined) await this.#agenda.afterRun(record);
       if (!job.isEnding()) job.enter().relocateIfAsked();
     } else if (await store.propose(base, step.record, signal)) step.onStored?.();
-    this.#planRead(isOwn);
+    else if (store.known === base) this.#unanswered = { text: formatJob(step.record), onStored: step.onStored };
+    this.#planRead();
     // A store that refuses writes answers at once, and must not be asked in a tight loop.
     if (store.isDoubtful && calls.trouble !== trouble) await pause(clock, timeout, signal);
   }
 
-  #planRead(isOwn: boolean): void {
+  #planRead(): void {
     const { store, host: { clock } } = this.#job;
-    this.#readsAt = clock.now() + this.#agenda.readsIn(store.known!.record, isOwn);
+    this.#readsAt = clock.now() + this.#agenda.readsIn(store.known!.record, clock.now() - this.#ranAt);
   }
 }

@@ -21,6 +21,13 @@ Deno.test(`${FIRINGS} firings under kills, deploys, partitions, outages and cloc
     async () => (await scene.kill([victim()]), declare(scene.start())),
     async () => (declare(scene.start()), await scene.run(2 * SECOND), await scene.close([victim()])),
     async () => (scene.network.partition([victim()]), await scene.run(4 * SECOND), scene.network.heal()),
+    async () => {
+      scene.network.partition([victim()]);
+      scene.jobs.set({ away: true });
+      await scene.run(3 * SECOND);
+      scene.jobs.set({ away: false });
+      scene.network.heal();
+    },
     async () => (scene.jobs.set({ away: true }), await scene.run(5 * SECOND), scene.jobs.set({ away: false })),
   ];
   scene.members().forEach(declare);

@@ -117,3 +117,75 @@ Deno.test("a record from a wrong clock is not written back once an operator has 
   scene.jobs.clear();
   await scene.until(() => runs.length > 0, 601 * SECOND);
 });
+
+Deno.test("a flush during a long run starts no second one", async () => {
+  await using scene = await cluster(3, CALM);
+  const runs = [];
+  const work = (kind) => () => (runs.push(kind), scene.jobs.clear(), scene.network.sleep(20 * SECOND));
+  const calls = scene.members().map((member) => watched(runOnce(member, "migration", work("once"))));
+  await scene.until(() => calls.every(({ state }) => state === "resolved"), 25 * SECOND);
+  for (const member of scene.members()) {
+    schedule(member, "report", "30,40 0 * * * *", ({ at }) => at.getSeconds() === 40 && work("tick")());
+  }
+  await scene.run(45 * SECOND);
+  assertEquals(runs, ["once", "tick"]);
+});
+
+for (const away of [2, 6, 9]) {
+  Deno.test(`a store that comes back empty after ${away} s repeats no firing`, async () => {
+    await using scene = await cluster(3, CALM);
+    const runs = [];
+    for (const member of scene.members()) schedule(member, "report", "15 0 * * * *", logged(scene, runs, member));
+    await scene.until(() => runs.length === 1);
+    await scene.run(SECOND);
+    scene.jobs.set({ away: true });
+    await scene.run(away * SECOND);
+    scene.jobs.clear();
+    scene.jobs.set({ away: false });
+    await scene.run(15 * SECOND);
+    assertEquals(runs.length, 1);
+  });
+}
+
+Deno.test("a runner that cannot record its outcome keeps the job from the others for a minute only", async () => {
+  await using scene = await cluster(3, CALM);
+  const runs = [];
+  for (const member of scene.members()) {
+    const store = through(scene, () => member === runs[0]?.member ? refusal() : undefined);
+    schedule(member, "report", "*/10 * * * * *", logged(scene, runs, member), { store });
+  }
+  await scene.until(() => runs.length === 2, 90 * SECOND);
+  assert(runs[1].from - runs[0].to >= 60 * SECOND);
+});
+
+Deno.test("a leader whose writes hang says so and gives way, although a follower has stepped in", async () => {
+  await using scene = await cluster(2, CALM);
+  const runs = [];
+  let victim;
+  for (const member of scene.members()) {
+    const hangs = (call) => member === victim && call === "swap" ? new Promise(() => {}) : undefined;
+    schedule(member, "report", "*/20 * * * * *", logged(scene, runs, member), { store: through(scene, hangs) });
+  }
+  await scene.until(() => runs.length === 1);
+  await scene.run(SECOND);
+  victim = runs[0].member;
+  await scene.until(() => runs.length === 3);
+  assertEquals([runs[2].from - runs[0].from, said(scene, /its store fails: no answer/).length], [40 * SECOND, 1]);
+});
+
+Deno.test("a firing that is given up is reported, although that write has no answer", async () => {
+  await using scene = await cluster(3, CALM);
+  const runs = [];
+  let failing = 0;
+  const store = through(scene, (call, args) => {
+    if (call === "swap" && args[2].includes('"lost"')) return failing = 1, scene.jobs.swap(...args).then(refusal);
+    if (failing-- > 0) return refusal();
+  });
+  for (const member of scene.members()) {
+    schedule(member, "report", "10 0 * * * *", logged(scene, runs, member, 1e6), { store, rerun: false });
+  }
+  await scene.until(() => runs.length === 1);
+  await scene.kill([runs[0].member]);
+  await scene.run(10 * SECOND);
+  assertEquals(said(scene, /has given up/).length, 1);
+});

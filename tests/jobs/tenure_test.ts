@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertGreater, assertLess } from "@std/assert";
 import { runOnce, schedule } from "../../src/jobs/mod.ts";
-import { cluster, logged, recordOf, refusal, SECOND, through, watched } from "./scene.ts";
+import { cluster, logged, recordOf, refusal, SECOND, skew, through, watched } from "./scene.ts";
 
 const EVERY_5_S = "*/5 * * * * *";
 const EPOCH = Date.UTC(2100, 0);
@@ -168,4 +168,14 @@ Deno.test("a follower also steps in if the firings are closer together than its 
   await scene.run(500);
   victim = runs[2].member;
   await scene.until(() => runs.length === 4, 11 * SECOND);
+});
+
+Deno.test("a follower whose clock is an hour ahead does not step in", async () => {
+  await using scene = await cluster(2);
+  const runs = [];
+  for (const member of scene.members()) schedule(member, "report", EVERY_5_S, logged(scene, runs, member));
+  await scene.until(() => runs.length === 2);
+  skew(scene.members().find((member) => member !== runs[1].member), 3600 * SECOND);
+  await scene.run(121 * SECOND);
+  assertEquals(runs.slice(2).map(({ member }) => member === runs[1].member), Array(24).fill(true));
 });
