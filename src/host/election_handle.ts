@@ -62,6 +62,8 @@ export interface Runs {
   readonly patience: number;
   /** Whether a run is in progress and has not been aborted. It is never rebalanced. */
   isLive(): boolean;
+  /** Whether the application's work has begun and not returned. Otherwise only the store can hold up a hand-over. */
+  isWorking(): boolean;
   /** Called when a hand-over begins to wait for that run. */
   onHandOver(): void;
   /** Called when `patience` has run out. */
@@ -127,7 +129,11 @@ export class ElectionHandle {
       },
       onChange: () => this.#reviewLastResort(),
     });
-    this.running = new RunningWork({ patience, timers, warn });
+    this.running = new RunningWork({
+      patience,
+      timers,
+      warn: (message) => void (options.runs?.isWorking() === false || warn(message)),
+    });
     this.work = new Work({
       token: () => this.token,
       remaining: () => view.remaining(),

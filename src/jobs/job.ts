@@ -44,6 +44,8 @@ export class Job {
   /** Whatever keeps this member from running the job. It then leads only while no other member can. */
   readonly #hindrances = new Set<object>();
   #named: NamedHandle | undefined;
+  /** The calls of the application's work that have not returned. */
+  #working = 0;
   /** Since when this member has known no leader of the job, in monotonic ms. */
   #vacantSince: number | undefined;
   /** Aborts at the next change of the job's leader. */
@@ -89,6 +91,7 @@ export class Job {
     const runs: Runs = {
       patience: this.#patience,
       isLive: () => this.current?.tenure.signal.aborted === false,
+      isWorking: () => this.#working > 0,
       onHandOver: () => this.current?.onHandOver(),
       abort: (reason) => this.current?.tenure.lose(new Error(`The job's "patience" has run out: ${reason}`)),
     };
@@ -132,9 +135,11 @@ export class Job {
       const cancel = clock.after(timeout, onStuck);
       callOffs.push(cancel, onAbort(over, cancel));
     }));
+    this.#working += 1;
     try {
       await work();
     } finally {
+      this.#working -= 1;
       for (const callOff of callOffs) callOff();
       this.hinder(signal, false);
     }

@@ -118,7 +118,11 @@ class Run {
     const { store, calls, host: { over } } = this.#job;
     const hadLease = this.tenure.remaining() > 0;
     await this.tenure.end();
-    if (await calls.persist(over, () => store.amend(record, over))) return record;
+    const isStored = await calls.persist(over, () => store.amend(record, over)).catch((error) => {
+      if (over.aborted) this.#job.warn("has ended here, but this member closes before its store has recorded that");
+      throw error;
+    });
+    if (isStored) return record;
     if (record.last!.outcome === "succeeded") this.#warnOfTakeover(hadLease);
   }
 
@@ -151,7 +155,7 @@ class Run {
 
   async #work({ token, attempt, runner }: RunInfo): Promise<Ending> {
     const { tenure, tenure: { signal } } = this;
-    const remaining = (): number => tenure.remaining();
+    const remaining = (): number => tenure.promise();
     const lost = (cause: unknown): Ending => ({
       outcome: "lost",
       error: recordedError(`its runner ${describe(runner)} was stopped. ${recordedError(cause)}`),

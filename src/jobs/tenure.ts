@@ -54,6 +54,8 @@ export class Tenure {
   #needsWinner: boolean;
   /** The lease that is known to be in the record. Like a lease from votes, it counts from the sending. */
   #lease: { readonly sentAt: Moment; readonly ms: number } | undefined;
+  /** Until when the work may rely on that lease, in monotonic ms. */
+  #promisedUntil = -Infinity;
   #record: JobRecord | undefined;
   #isChanged = false;
   #renewals = 0;
@@ -79,6 +81,15 @@ export class Tenure {
   /** Returns the ms for which no other member can begin the job. */
   remaining(): number {
     return this.#state === "held" ? Math.max(this.#leftOfLead(), this.#leftOfLease()) : 0;
+  }
+
+  /** As `remaining`, for the work, which may rely on it. Under a healthy lead it omits the lease that will be given back. */
+  promise(): number {
+    const remaining = this.remaining();
+    if (remaining <= 0) return 0;
+    if (this.#isLeadHealthy()) return this.#leftOfLead();
+    this.#promisedUntil = Math.max(this.#promisedUntil, this.#job.host.clock.now() + this.#leftOfLease());
+    return remaining;
   }
 
   /** Replaces `base` with a record that shows the run. Returns whether the work may begin. */
@@ -164,6 +175,10 @@ export class Tenure {
     return this.#leftOfElection() - LOW_PART * (leaseLength(timeout, drift) - RENEWAL_LAG * interval);
   }
 
+  #isLeadHealthy(): boolean {
+    return this.#needsWinner && this.#untilLow() > 0;
+  }
+
   #untilWrite(): number {
     const lease = this.#lease;
     const due = lease === undefined
@@ -175,7 +190,7 @@ export class Tenure {
   /** Returns the lease for the next write. A run whose lead is healthy again needs none, and is replaced sooner without. */
   #nextLease(ms: number, renewals: number): RecordLease | undefined {
     if (this.#leftOfElection() <= 0) return { duration: ms, renewals };
-    if (this.#needsWinner && this.#untilLow() > 0) return undefined;
+    if (this.#isLeadHealthy() && this.#job.host.clock.now() >= this.#promisedUntil) return undefined;
     return { duration: NO_END, renewals, leaderWaits: ms };
   }
 

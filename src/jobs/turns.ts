@@ -109,9 +109,9 @@ export class Turns {
   #runnerWait({ record }: Version): number {
     const { calls: { trouble }, host: { clock, roster, settings: { id } } } = this.#job;
     if (record?.isRestored && record.last?.runner !== id) return RUNNER_WAIT;
-    if (!isRunning(record) || !roster.has(record!.last!.runner)) return 0;
+    if (!isRunning(record)) return 0;
     const wasAway = trouble !== undefined && clock.now() - trouble.at < 2 * RUNNER_WAIT;
-    return wasAway || this.#agenda.isLossFinal ? RUNNER_WAIT : 0;
+    return wasAway || (this.#agenda.isLossFinal && roster.has(record!.last!.runner)) ? RUNNER_WAIT : 0;
   }
 
   /** Returns the ms until this member may act without the lead. */

@@ -37,8 +37,8 @@ export function watched(promise) {
 
 /** Work that takes `ms`, or ends at its abort. It logs each run. */
 export function logged({ network }, runs, member, ms = 0) {
-  return async ({ at, attempt, token, signal }) => {
-    const run = { member, at: at?.getTime(), attempt, token, signal, from: network.now, to: Infinity };
+  return async ({ at, attempt, token, signal, remaining }) => {
+    const run = { member, at: at?.getTime(), attempt, token, signal, remaining, from: network.now, to: Infinity };
     runs.push(run);
     if (ms > 0) await Promise.race([network.sleep(ms), new Promise((end) => signal.addEventListener("abort", end))]);
     Object.assign(run, { to: network.now, isAborted: signal.aborted });

@@ -154,7 +154,7 @@ Deno.test("a runner that cannot record its outcome keeps the job from the others
     const store = through(scene, () => member === runs[0]?.member ? refusal() : undefined);
     schedule(member, "report", "*/10 * * * * *", logged(scene, runs, member), { store });
   }
-  await scene.until(() => runs.length === 2, 90 * SECOND);
+  await scene.until(() => runs.length > 1, 90 * SECOND);
   assert(runs[1].from - runs[0].to >= 60 * SECOND);
 });
 
@@ -188,4 +188,12 @@ Deno.test("a firing that is given up is reported, although that write has no ans
   await scene.kill([runs[0].member]);
   await scene.run(10 * SECOND);
   assertEquals(said(scene, /has given up/).length, 1);
+});
+
+Deno.test("a member that closes with an outcome that it cannot record says that, and does not blame the work", async () => {
+  await using scene = await cluster(1, CALM);
+  schedule(scene.leader(), "report", "*/5 * * * * *", () => scene.jobs.set({ away: true }), { patience: SECOND });
+  await scene.run(6 * SECOND);
+  await scene.close(scene.members());
+  assertEquals([said(scene, /closes before its store/).length, said(scene, /still running/)], [1, []]);
 });

@@ -179,3 +179,16 @@ Deno.test("a follower whose clock is an hour ahead does not step in", async () =
   await scene.run(121 * SECOND);
   assertEquals(runs.slice(2).map(({ member }) => member === runs[1].member), Array(24).fill(true));
 });
+
+Deno.test("a run keeps the record's lease for as long as remaining() has promised", async () => {
+  await using scene = await running(1e6);
+  scene.network.partition([scene.runner]);
+  await scene.until(() => scene.jobs.writes > 3);
+  const promisedUntil = scene.network.now + scene.runs[0].remaining();
+  assertGreater(promisedUntil, scene.network.now + 10 * SECOND);
+  scene.network.heal();
+  await scene.run(4 * SECOND);
+  await scene.kill([scene.runner]);
+  await scene.until(() => scene.runs.length === 2, 20 * SECOND);
+  assertGreater(scene.runs[1].from, promisedUntil);
+});
