@@ -5,7 +5,7 @@
  */
 
 import { onAbort } from "../base/abort.ts";
-import { describe } from "../base/errors.ts";
+import { describe, JobError } from "../base/errors.ts";
 import type { ElectionHandle, Runs } from "../host/election_handle.ts";
 import type { JobHost } from "../host/job_host.ts";
 import type { NamedHandle } from "../host/named_handles.ts";
@@ -93,7 +93,10 @@ export class Job {
       isLive: () => this.current?.tenure.signal.aborted === false,
       isWorking: () => this.#working > 0,
       onHandOver: () => this.current?.onHandOver(),
-      abort: (reason) => this.current?.tenure.lose(new Error(`The job's "patience" has run out: ${reason}`)),
+      abort: (reason) =>
+        this.current?.tenure.lose(
+          new Error(`The run has outlasted the job's "patience", and its lead ends: ${reason}`),
+        ),
     };
     this.#named = this.host.enter(JOB_PREFIX + this.name, runs, target);
     this.#named.handle.setHindered(this.isHindered);
@@ -149,6 +152,15 @@ export class Job {
   hinder(cause: object, isHindered: boolean): void {
     this.#hindrances[isHindered ? "add" : "delete"](cause);
     this.#named?.handle.setHindered(this.isHindered);
+  }
+
+  /** Tells `listener` of each failure to use the record, until this member has shown that it can. */
+  whileUnrecorded(listener: (error: unknown) => void): void {
+    this.onFailure = (error) => {
+      // A record that was readable once may be so again, as when it has a newer member's lease.
+      const hasWorked = error instanceof JobError ? this.store.known?.record?.plan : this.calls.hasWritten;
+      if (!hasWorked) listener(error);
+    };
   }
 
   /** Logs a warning. `text` continues a sentence that begins with the job. */

@@ -7,7 +7,7 @@
 import { describe, JobError } from "../base/errors.ts";
 import type { JobContext } from "./context.ts";
 import type { Job } from "./job.ts";
-import { attemptsIn, type JobRecord } from "./record.ts";
+import { attemptsIn, isRunning, type JobRecord } from "./record.ts";
 import { JOB_ATTEMPTS, withoutRun } from "./run.ts";
 import type { Version } from "./store.ts";
 import { type Agenda, type Step, Turns } from "./turns.ts";
@@ -24,6 +24,7 @@ export class Once implements Agenda {
   readonly #cancel: AbortSignal | undefined;
   /** The last run of a failure from before this call, which does not count against it. */
   #earlier: string | undefined;
+  readonly #calledAt: number;
   #cause: unknown;
   #hasWarned = false;
 
@@ -31,6 +32,7 @@ export class Once implements Agenda {
     this.#job = job;
     this.#work = work;
     this.#cancel = cancel;
+    this.#calledAt = job.host.clock.now();
     this.deference = 2 * job.host.settings.timeout;
   }
 
@@ -79,15 +81,19 @@ export class Once implements Agenda {
     await job.enter().giveAway({ reason: "failed" });
   }
 
-  /** Warns once if the record has stood for long, and no member is known to lead the job. */
-  #reviewWait({ seenAt }: Version): void {
+  /** Warns once if this call has waited for long, for a run or for a member that begins one. */
+  #reviewWait({ record }: Version): void {
     const job = this.#job;
     const { clock, whyNobody, isCutOff } = job.host;
-    if (this.#hasWarned || job.isEnding() || clock.now() - seenAt < LONG_WAIT || job.enter().leader()) return;
+    if (this.#hasWarned || job.isEnding() || clock.now() - this.#calledAt < LONG_WAIT) return;
+    const isLed = job.enter().leader() !== null || record?.lease !== undefined;
+    if (isLed && !isRunning(record)) return;
     this.#hasWarned = true;
+    const waited = `has waited for ${LONG_WAIT / 1000} s`;
+    if (isLed) return job.warn(`${waited}, and is still running on ${describe(record!.last!.runner)}`);
     const why = whyNobody() ?? "It needs an eligible member that declares it and reaches the voters";
     const advice = isCutOff() ? " This job cannot run here before those voters have stopped." : "";
-    job.warn(`has waited for ${LONG_WAIT / 1000} s, and this member knows of none that runs it.${advice} ${why}`);
+    job.warn(`${waited}, and this member knows of none that runs it.${advice} ${why}`);
   }
 
   /** Throws if the job cannot succeed. */

@@ -9,7 +9,7 @@ import { describe } from "../base/errors.ts";
 import { endsWithin } from "../base/within.ts";
 import { type JobContext, StoppedRun } from "./context.ts";
 import type { Job } from "./job.ts";
-import { type JobRecord, type Plan, recordedError, type RunInfo } from "./record.ts";
+import { isRunning, type JobRecord, type Plan, recordedError, type RunInfo } from "./record.ts";
 import type { Version } from "./store.ts";
 import { Tenure } from "./tenure.ts";
 
@@ -103,6 +103,9 @@ class Run {
     this.#claim = claim;
     if (this.#isHandedOver) tenure.change({ ...claim, used: this.#used(true) });
     this.#task.onBegin?.();
+    if (isRunning(base.record) && claim.last!.attempt > 1) {
+      this.#job.warn(`runs again, because ${withoutRun(base.record!).last!.error}`);
+    }
     const startedAt = clock.now();
     const ending = await this.#work(claim.last!);
     return {

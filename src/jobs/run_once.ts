@@ -70,6 +70,12 @@ export function runOnce(
     void job.stop(undefined);
   });
   const status = (): ReturnType<typeof statusFrom> => statusFrom(name, job.store.known?.record);
-  declared.set(name, { counts: job.counts, result, status, isActive: () => !job.signal.aborted });
+  declared.set(name, {
+    counts: job.counts,
+    result,
+    status,
+    isActive: () => !job.signal.aborted,
+    whileUnrecorded: (listener) => job.whileUnrecorded(listener),
+  });
   return result;
 }

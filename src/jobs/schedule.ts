@@ -5,7 +5,7 @@
  */
 
 import type { Democracy } from "../api/democracy.ts";
-import { ClosedError, describe, JobError } from "../base/errors.ts";
+import { ClosedError, describe } from "../base/errors.ts";
 import { Firings } from "./firings.ts";
 import { Job } from "./job.ts";
 import { invalid, type JobOptions, readJob } from "./options.ts";
@@ -113,13 +113,7 @@ export function schedule(
     counts: job.counts,
     status: () => scheduler.status(),
     isActive: () => !job.signal.aborted,
-    whileUnrecorded(listener): void {
-      job.onFailure = (error) => {
-        // A record that was readable once may be so again, as when it has a newer member's lease.
-        const hasWorked = error instanceof JobError ? job.store.known?.record?.plan : job.calls.hasWritten;
-        if (!hasWorked) listener(error);
-      };
-    },
+    whileUnrecorded: (listener) => job.whileUnrecorded(listener),
   };
   declared.set(name, entry);
   return {

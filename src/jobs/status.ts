@@ -44,8 +44,8 @@ export interface Declared {
   isActive(): boolean;
   /** The outcome of a `runOnce`. */
   readonly result?: Promise<void>;
-  /** For a schedule: tells `listener` of each failure to use its record, until that has succeeded once. */
-  whileUnrecorded?(listener: (error: unknown) => void): void;
+  /** Tells `listener` of each failure to use the record, until this member has shown that it can. */
+  whileUnrecorded(listener: (error: unknown) => void): void;
 }
 
 /** Returns a member's jobs by name. */

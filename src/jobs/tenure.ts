@@ -38,6 +38,7 @@ export interface TenureOwner {
   readonly host: JobHost;
   readonly store: JobStore;
   readonly calls: StoreCalls;
+  warn(text: string): void;
 }
 
 /** The leases of one run, from its claim to the end of its work. */
@@ -142,7 +143,7 @@ export class Tenure {
     this.#cancelTimer?.();
     if (this.#leftOfLease() > 0) this.#lead = this.#handle.token;
     const remaining = this.remaining();
-    if (remaining <= 0) return this.lose(new Error(this.#whyLost()));
+    if (remaining <= 0) return this.#expire(this.#whyLost());
     if (isFake) return;
     if (this.#writing === undefined && this.#untilWrite() <= 0) {
       this.#writing = this.#write().finally(() => {
@@ -152,6 +153,11 @@ export class Tenure {
     }
     const wait = Math.min(remaining, this.#writing === undefined ? this.#untilWrite() : Infinity);
     this.#cancelTimer = clock.after(Math.max(1, wait), () => this.review());
+  }
+
+  #expire(why: string): void {
+    if (!this.signal.aborted && !this.#job.host.isFake) this.#job.warn(`is aborted on this member. ${why}`);
+    this.lose(new Error(why));
   }
 
   #leftOfLead(): number {
@@ -203,7 +209,7 @@ export class Tenure {
     if (lease === undefined) this.#lease = undefined;
     try {
       if (!await store.amend(lease === undefined ? { ...record, renewals } : { ...record, lease }, over)) {
-        return this.lose(new Error("Another member has taken the job over"));
+        return this.#expire("Another member has taken the job over");
       }
     } catch {
       this.#writesAt = clock.now() + this.#backoff.next();

@@ -1,9 +1,9 @@
 /** What a schedule says when it does not run, and where it goes when it fails. */
 
 import { assertEquals, assertMatch } from "@std/assert";
-import { schedule } from "../../src/jobs/mod.ts";
+import { runOnce, schedule } from "../../src/jobs/mod.ts";
 import { countsOf } from "../../src/jobs/status.ts";
-import { cluster, logged, said, SECOND } from "./scene.ts";
+import { cluster, logged, refusal, said, SECOND, through, watched } from "./scene.ts";
 
 const CALM = { interval: 300 };
 const EVERY_10_S = "*/10 * * * * *";
@@ -119,4 +119,24 @@ Deno.test("a schedule that has failed on every member finds the one that has rec
     await scene.until(() => outcomes.length === 8);
     assertEquals(outcomes.slice(-2), [true, true]);
   }
+});
+
+Deno.test("an abort, the next attempt, and a long wait for a migration are logged", async () => {
+  await using scene = await cluster(3, CALM);
+  const runs = [];
+  let victim;
+  for (const member of scene.members()) {
+    const store = through(scene, () => member === victim ? refusal() : undefined);
+    watched(runOnce(member, "migration", logged(scene, runs, member, 1e6), { store }));
+  }
+  await scene.until(() => runs.length === 1);
+  scene.network.partition([victim = runs[0].member]);
+  await scene.run(62 * SECOND);
+  const counts = [
+    /is aborted.*store failed: refused/,
+    /runs again, because its runner/,
+    /60 s, and is still running on/,
+  ]
+    .map((pattern) => said(scene, pattern).length);
+  assertEquals(counts, [1, 1, 1]);
 });

@@ -77,7 +77,7 @@ async function runToSuccess({ democracy, plan, store, tell }: JobExecution, comm
   const { name, patience } = plan;
   const result = runOnce(democracy, name, (context) => command.run(context), { store, patience });
   democracy.ready.then(() => tell(`Waiting for the job ${describe(name)} as ${democracy.id}`), () => {});
-  await result;
+  await Promise.race([result, refusalOf(democracy, name, "run")]);
   tell(`The job ${describe(name)} has succeeded`);
 }
 
@@ -90,15 +90,15 @@ async function runOnSchedule(execution: JobExecution, pattern: string, command: 
     .next();
   const outlook = next === null ? "it will never fire again" : `its next firing is at ${timeOf(next)}`;
   tell(`Scheduled the job ${describe(name)} as ${democracy.id}; ${outlook}`);
-  throw await Promise.race([failed, refusalOf(democracy, name)]);
+  throw await Promise.race([failed, refusalOf(democracy, name, "schedule")]);
 }
 
-/** Resolves if the store refuses the job for a reason that only a person can cure. */
-function refusalOf(democracy: Democracy, name: string): Promise<JobError> {
-  return new Promise((resolve) => {
-    declaredBy(jobHostOf(democracy)!).get(name)?.whileUnrecorded?.((cause) => {
+/** Rejects with a JobError if the store refuses the job for a reason that only a person can cure. */
+function refusalOf(democracy: Democracy, name: string, verb: string): Promise<never> {
+  return new Promise((_, reject) => {
+    declaredBy(jobHostOf(democracy)!).get(name)?.whileUnrecorded((cause) => {
       if (!isDenial(cause)) return;
-      resolve(new JobError(`Cannot schedule the job ${describe(name)}: ${Object(cause).message}`, { cause }));
+      reject(new JobError(`Cannot ${verb} the job ${describe(name)}: ${Object(cause).message}`, { cause }));
     });
   });
 }
