@@ -140,11 +140,12 @@ export class Scheduler implements Agenda {
     return Math.min(firings.after(Math.max(since, now)) - job.host.clock.wall(), LONGEST_SLEEP);
   }
 
-  /** Whether this member saw the run soon after its time, which shows that its clock is not far ahead of the runner's. */
+  /** Whether this member saw a run of the leader soon after its time, which shows that its own clock is not far ahead. */
   #agreesWith(last: RunInfo | null): boolean {
     const { store: { known }, host: { clock } } = this.#job;
     const seenAt = clock.wall() - (clock.now() - known!.seenAt);
-    return last !== null && seenAt - (last.startedAt + (last.duration ?? 0)) <= MISSED_AFTER;
+    if (last === null || last.runner !== this.#job.enter().leader()?.id) return false;
+    return seenAt - (last.startedAt + (last.duration ?? 0)) <= MISSED_AFTER;
   }
 
   afterRun(record: JobRecord): void {

@@ -161,7 +161,7 @@ Deno.test("a runner that cannot record its outcome keeps the job from the others
 Deno.test("a leader whose writes hang says so and gives way, although a follower has stepped in", async () => {
   await using scene = await cluster(2, CALM);
   const runs = [];
-  let victim;
+  let victim = null;
   for (const member of scene.members()) {
     const hangs = (call) => member === victim && call === "swap" ? new Promise(() => {}) : undefined;
     schedule(member, "report", "*/20 * * * * *", logged(scene, runs, member), { store: through(scene, hangs) });

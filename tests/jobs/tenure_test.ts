@@ -120,7 +120,7 @@ for (const [when, after] of [["at once", 0], ["later", 8 * SECOND]]) {
 Deno.test("a follower claims a firing that the leader leaves unclaimed, because its store hangs", async () => {
   await using scene = await cluster(2);
   const runs = [];
-  let victim;
+  let victim = null;
   for (const member of scene.members()) {
     const store = through(scene, () => member === victim ? new Promise(() => {}) : undefined);
     schedule(member, "report", "*/20 * * * * *", logged(scene, runs, member), { store, catchUp: "none" });
@@ -159,7 +159,7 @@ for (const how of ["ends at its abort", "is killed while it closes"]) {
 Deno.test("a follower also steps in if the firings are closer together than its wait", async () => {
   await using scene = await cluster(2);
   const runs = [];
-  let victim;
+  let victim = null;
   for (const member of scene.members()) {
     const hangs = (call) => member === victim && call === "swap" ? new Promise(() => {}) : undefined;
     schedule(member, "report", "*/2 * * * * *", logged(scene, runs, member), { store: through(scene, hangs) });
