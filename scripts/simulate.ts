@@ -4,15 +4,12 @@
  * @module
  */
 
-import * as core from "../src/core/step.ts";
-import { carryOf } from "./simulate/world/carry.ts";
-import { runWalk } from "./simulate/explore/run_walk.ts";
 import { walkPlanOf } from "./simulate/explore/walk_plan.ts";
 import { reportFleet } from "./simulate/fleet/report.ts";
-import { runSeed } from "./simulate/run_seed.ts";
+import { hasJobs, jobPlanOf } from "./simulate/jobs/plan.ts";
 import { simulateScale } from "./simulate/scale/scale.ts";
 import { planOf } from "./simulate/faults/seed_plan.ts";
-import { include, noTotals, replayCommand, seedsFrom, type Totals } from "./simulate/sweep.ts";
+import { include, noTotals, outcomeOf, replayCommand, seedsFrom, type Totals } from "./simulate/sweep.ts";
 import { recordSeed, serveStory } from "./simulate/ui.ts";
 import { runWithWorkers } from "./simulate/workers.ts";
 import type { WorldPlan } from "./simulate/world/world_plan.ts";
@@ -28,11 +25,12 @@ Simulates clusters with random faults in virtual time. Exits with 1 if a promise
 
   --seeds N     number of seeds to run (500)
   --from S      first seed (0); from 1000000 on, members keep their votes on disk, and from 2000000 on they
-                have a witness instead; from 3000000 on, the host also proves their ends
+                have a witness instead; from 3000000 on, the host also proves their ends; from 5000000 on, whole
+                members run jobs
   --workers W   number of threads (1)
   --explore     runs short walks that target rare cases
   --seed S      replays one seed and prints its trace
-  --verbose     adds every datagram to the trace
+  --verbose     adds every datagram to the trace, or with jobs every call of the store
   --ui          replays the seed in the browser
   --port P      the page's port on 127.0.0.1 (${DEFAULT_PORT})
   --fleet       measures a Deployment with a witness in each scene, once for each seed
@@ -87,6 +85,9 @@ export function parseArguments(args: readonly string[]): Options {
   if (options.ui && options.explore) {
     throw new RangeError(`Cannot simulate: "--ui" cannot be combined with "--explore"\n${USAGE}`);
   }
+  if (options.ui && hasJobs(options.seed!)) {
+    throw new RangeError(`Cannot simulate: "--ui" cannot show a seed with jobs\n${USAGE}`);
+  }
   if (options.fleet && (options.explore || options.seed !== undefined || options.workers > 1 || options.seeds === 0)) {
     throw new RangeError(`Cannot simulate: "--fleet" takes only "--from", and "--seeds" of at least 1\n${USAGE}`);
   }
@@ -123,8 +124,11 @@ async function show(seed: number, port: number): Promise<boolean> {
   return outcome.failure === undefined;
 }
 
-/** Replays one seed with a readable trace. */
-function replay(seed: number, explore: boolean, verbose: boolean): boolean {
+function printPlan(seed: number, explore: boolean): void {
+  if (!explore && hasJobs(seed)) {
+    const settings = Object.entries(jobPlanOf(seed)).map(([name, value]) => `${name} ${value}`);
+    return console.log(settings.join(", "));
+  }
   const plan: WorldPlan = explore ? walkPlanOf(seed) : planOf(seed);
   const { machines, interval, timeout, quorum, preemptAfter, quarantine = timeout, drift, work, lists } = plan;
   console.log(
@@ -138,10 +142,15 @@ function replay(seed: number, explore: boolean, verbose: boolean): boolean {
     const role = `${eligible ? "" : ", observer"}${place}`;
     console.log(`  ${name}: weight ${weight.toFixed(3)}, clock rate ${rate}, wall skew ${skew.toFixed(0)} ms${role}`);
   }
+}
+
+/** Replays one seed with a readable trace. */
+async function replay(seed: number, explore: boolean, verbose: boolean): Promise<boolean> {
+  printPlan(seed, explore);
   const line = (time: number, member: string, text: string): void => {
     console.log(`${(time / 1000).toFixed(6).padStart(11)}  ${member.padEnd(8)}${text}`);
   };
-  const { failure, simulated } = (explore ? runWalk : runSeed)(core, seed, carryOf(seed), { line, verbose });
+  const { failure, simulated } = await outcomeOf(seed, explore, { line, verbose });
   console.log(failure === undefined ? `ok: ${(simulated / 1000).toFixed(1)} s` : `FAILED: ${failure.text}`);
   return failure === undefined;
 }
@@ -167,12 +176,12 @@ async function sweepAll({ seeds, from, workers, explore }: Options): Promise<boo
     progress();
   };
   if (workers > 1) await runWithWorkers(workers, { from, count: seeds, explore }, done);
-  else for (const seed of seedsFrom(from, seeds)) done((explore ? runWalk : runSeed)(core, seed, carryOf(seed)));
-  print(totals, (performance.now() - began) / 1000, explore);
+  else for (const seed of seedsFrom(from, seeds)) done(await outcomeOf(seed, explore));
+  print(totals, (performance.now() - began) / 1000, explore, !explore && hasJobs(from));
   return totals.failures.length === 0;
 }
 
-function print(totals: Totals, seconds: number, explore: boolean): void {
+function print(totals: Totals, seconds: number, explore: boolean, isOfJobs: boolean): void {
   const hours = totals.simulated / 3_600_000;
   const speed = totals.simulated / 1000 / seconds;
   console.log(
@@ -181,11 +190,13 @@ function print(totals: Totals, seconds: number, explore: boolean): void {
   console.log(
     `${speed.toFixed(0)} simulated seconds per second, ${(totals.steps / seconds).toFixed(0)} steps per second`,
   );
-  console.log(`${totals.elections} elections, ${totals.handovers} of them by hand-over`);
-  console.log(
-    `${totals.forgotten} tokens that did not grow because the voters had lost their state (the documented limit)`,
-  );
-  console.log(`${totals.worst.toFixed(2)} timeouts was the longest avoidable time without a leader`);
+  if (!isOfJobs) {
+    console.log(`${totals.elections} elections, ${totals.handovers} of them by hand-over`);
+    console.log(
+      `${totals.forgotten} tokens that did not grow because the voters had lost their state (the documented limit)`,
+    );
+    console.log(`${totals.worst.toFixed(2)} timeouts was the longest avoidable time without a leader`);
+  }
   const faults = Object.entries(totals.faults).sort(([a], [b]) => a < b ? -1 : 1);
   for (const [kind, count] of faults) console.log(`  ${kind.padEnd(18)}${count}`);
   console.log(totals.failures.length === 0 ? "all promises held" : `${totals.failures.length} seeds FAILED:`);
@@ -211,7 +222,7 @@ async function main(args: readonly string[]): Promise<number> {
   if (options.fleet) return reportFleet([...seedsFrom(options.from, options.seeds)]) ? 0 : 1;
   if (seed === undefined) return await sweepAll(options) ? 0 : 1;
   try {
-    return (ui ? await show(seed, port) : replay(seed, explore, verbose)) ? 0 : 1;
+    return (ui ? await show(seed, port) : await replay(seed, explore, verbose)) ? 0 : 1;
   } catch (error) {
     console.error(error instanceof Error ? error.message : error);
     return 1;

@@ -4,9 +4,14 @@
  * @module
  */
 
+import * as realCore from "../../src/core/step.ts";
+import { runWalk } from "./explore/run_walk.ts";
+import { hasJobs } from "./jobs/plan.ts";
+import { runJobSeed } from "./jobs/run_job_seed.ts";
 import type { Core } from "./world/core.ts";
 import { type Outcome, runSeed } from "./run_seed.ts";
 import { carryOf } from "./world/carry.ts";
+import type { Spectator } from "./world/spectator.ts";
 
 /** The sum of the outcomes of many seeds. */
 export interface Totals {
@@ -49,7 +54,13 @@ export function include(totals: Totals, outcome: Outcome): void {
   if (outcome.failure !== undefined) totals.failures.push({ seed: outcome.seed, text: outcome.failure.text });
 }
 
-/** Runs seeds one after the other; stops early when `enough` says so. */
+/** Runs the walk or the seed with this number, of whatever kind it is. */
+export async function outcomeOf(seed: number, explore: boolean, spectator?: Spectator): Promise<Outcome> {
+  if (!explore && hasJobs(seed)) return await runJobSeed(seed, spectator);
+  return (explore ? runWalk : runSeed)(realCore, seed, carryOf(seed), spectator);
+}
+
+/** Runs seeds without jobs one after the other; stops early when `enough` says so. */
 export function sweep<MemberState>(
   core: Core<MemberState>,
   seeds: Iterable<number>,

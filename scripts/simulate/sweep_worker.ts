@@ -5,14 +5,10 @@
  * @module
  */
 
-import * as core from "../../src/core/step.ts";
-import { carryOf } from "./world/carry.ts";
-import { runWalk } from "./explore/run_walk.ts";
-import { runSeed } from "./run_seed.ts";
+import { outcomeOf } from "./sweep.ts";
 import type { Share } from "./workers.ts";
 
-self.onmessage = ({ data }: MessageEvent<Share>): void => {
-  const run = data.explore ? runWalk : runSeed;
-  for (let { seed } = data; seed < data.end; seed += data.stride) self.postMessage(run(core, seed, carryOf(seed)));
+self.onmessage = async ({ data }: MessageEvent<Share>): Promise<void> => {
+  for (let { seed } = data; seed < data.end; seed += data.stride) self.postMessage(await outcomeOf(seed, data.explore));
   self.postMessage("done");
 };

@@ -34,6 +34,18 @@ export type Check =
   | "recovery"
   /** A member's state or message is invalid. See `invariants.ts`. */
   | "invariant"
+  /** A job's run begins within the lease of another. */
+  | "overlap"
+  /** A job's work runs again although it must not. */
+  | "repeat"
+  /** A healthy run is aborted. */
+  | "cut-off"
+  /** A `runOnce` resolves although its work has not succeeded. */
+  | "unfinished"
+  /** A firing is lost without a warning. */
+  | "silence"
+  /** A steady run takes more than two writes. */
+  | "cost"
   | "throws"
   | "busy"
   | "wire";

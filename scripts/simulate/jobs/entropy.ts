@@ -1,0 +1,22 @@
+/**
+ * Makes whole members repeatable. They draw their boots from the runtime, and boots break ties.
+ *
+ * @module
+ */
+
+import type { Random } from "../world/random.ts";
+
+/** Replaces `crypto.getRandomValues` during `act`, so only one call may be in progress in a thread. */
+export async function withEntropyOf<Result>(random: Random, act: () => Promise<Result>): Promise<Result> {
+  const fill = (array: ArrayBufferView): ArrayBufferView => {
+    const bytes = new Uint8Array(array.buffer, array.byteOffset, array.byteLength);
+    bytes.set(bytes.map(() => random.bits()));
+    return array;
+  };
+  Object.defineProperty(crypto, "getRandomValues", { value: fill, configurable: true });
+  try {
+    return await act();
+  } finally {
+    Reflect.deleteProperty(crypto, "getRandomValues");
+  }
+}

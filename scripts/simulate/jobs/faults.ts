@@ -1,0 +1,159 @@
+/**
+ * The faults of a seed with jobs. Each one mends itself, when the faults end at the latest.
+ *
+ * @module
+ */
+
+import { type History, isActive } from "./history.ts";
+import type { Member, Members } from "./members.ts";
+import { type FaultKind, SECOND } from "./plan.ts";
+import { isUp, type Scene, seconds } from "./scene.ts";
+import { type Store, STORE_FAULTS, type StoreFault } from "./store.ts";
+
+export class Faults {
+  readonly #scene: Scene;
+  readonly #members: Members;
+  readonly #store: Store;
+  readonly #history: History;
+  /** The latest partition, which replaces any earlier one. */
+  #sides: Member[][] = [];
+  #pending = 0;
+
+  constructor(scene: Scene, members: Members, store: Store, history: History) {
+    this.#scene = scene;
+    this.#members = members;
+    this.#store = store;
+    this.#history = history;
+  }
+
+  /** Whether all faults are mended, and every member that has ended has a successor. */
+  get areOver(): boolean {
+    return this.#scene.isPeaceful && this.#pending === 0;
+  }
+
+  async unleash(): Promise<void> {
+    const scene = this.#scene;
+    const { plan, random } = scene;
+    if (plan.flushAt < Infinity) void this.#flush();
+    for (;;) {
+      await scene.sleep(random.exponential(plan.pace));
+      if (scene.isPeaceful) return;
+      if (this.#members.up().length === 0) continue;
+      this.#pending += 1;
+      void this.#inject(random.pick(plan.faults)).then(() => this.#pending -= 1);
+    }
+  }
+
+  #inject(kind: FaultKind): Promise<unknown> {
+    const { random } = this.#scene;
+    const victims = (): Member[] => random.chance(0.2) ? this.#members.up() : [this.#victim()];
+    this.#scene.count(kind);
+    switch (kind) {
+      case "crash":
+      case "close":
+        return Promise.all(victims().map((member) => this.#replace(member, kind, this.#duration())));
+      case "deploy":
+        return this.#deploy();
+      case "partition":
+        return this.#partition();
+      case "loss":
+        return this.#lose();
+      case "store":
+        return this.#trouble(random.chance(0.4) ? undefined : this.#victim());
+    }
+  }
+
+  /** Prefers a member that runs a job, or has run the last. */
+  #victim(): Member {
+    const { random } = this.#scene;
+    const { runs } = this.#history;
+    const up = this.#members.up();
+    const aims = [...runs.filter(isActive), ...runs.slice(-1)].map(({ life }) => life);
+    const runners = up.filter((member) => aims.includes(member));
+    return random.pick(runners.length > 0 && random.chance(0.7) ? runners : up);
+  }
+
+  /** About an election's lease, within a record's lease, or beyond it. */
+  #duration(): number {
+    const { random } = this.#scene;
+    const [least, most] = random.pick([[0.2, 2], [2, 12], [12, 35]] as const);
+    return random.whole(least * SECOND, most * SECOND);
+  }
+
+  #wait(ms: number): Promise<void> {
+    return this.#scene.sleep(Math.min(ms, this.#scene.plan.faultsEnd - this.#scene.now));
+  }
+
+  async #replace(member: Member, end: "crash" | "close", downtime: number): Promise<void> {
+    await this.#members[end](member);
+    await this.#wait(downtime);
+    this.#members.start(member.slot);
+  }
+
+  async #deploy(): Promise<void> {
+    const scene = this.#scene;
+    for (const member of this.#members.up()) {
+      if (scene.isPeaceful || !isUp(member)) continue;
+      if (scene.plan.voters === "fixed") await this.#replace(member, "close", 0);
+      else {
+        this.#members.start(member.slot);
+        await this.#members.close(member);
+      }
+      await this.#wait(scene.random.whole(0, 3 * SECOND));
+    }
+  }
+
+  async #partition(): Promise<void> {
+    const scene = this.#scene;
+    const { random, network } = scene;
+    const up = this.#members.up();
+    const alone = [[this.#victim()]];
+    const sides = random.pick([alone, alone, up.map((member) => [member]), [up.filter(() => random.chance(0.5))]]);
+    this.#sides = sides;
+    network.partition(...sides.map((side) => side.map(({ democracy }) => democracy)));
+    scene.line("network", `cuts off ${sides.map((side) => `[${side.map(({ name }) => name)}]`).join(" ")}`);
+    await this.#wait(this.#duration());
+    if (this.#sides !== sides) return;
+    network.heal();
+    scene.line("network", "heals");
+  }
+
+  async #lose(): Promise<void> {
+    const scene = this.#scene;
+    const loss = scene.random.pick([0.1, 0.3, 0.6]);
+    scene.network.set({ loss });
+    scene.line("network", `loses ${100 * loss} %`);
+    await this.#wait(this.#duration());
+    scene.network.set({ loss: 0 });
+    scene.line("network", "loses nothing");
+  }
+
+  async #trouble(victim: Member | undefined): Promise<void> {
+    const scene = this.#scene;
+    const { random } = scene;
+    const kind = random.pick(STORE_FAULTS);
+    const isOfWrites = kind === "unanswered" || kind === "late";
+    const fault: StoreFault = {
+      kind,
+      calls: isOfWrites ? "writes" : random.pick(["calls", "calls", "reads", "writes"] as const),
+      victim,
+      share: random.pick([1, 1, 0.5]),
+      ms: random.whole(200, kind === "late" ? 18 * SECOND : 9 * SECOND),
+    };
+    const by = kind === "slow" || kind === "late" ? ` by ${seconds(fault.ms)}` : "";
+    const text = `${kind}${by} for ${100 * fault.share} % of the ${fault.calls} of ${victim?.name ?? "all"}`;
+    scene.count(`store ${kind}`);
+    scene.line("store", `is ${text}`);
+    this.#store.faults.add(fault);
+    await this.#wait(this.#duration());
+    this.#store.faults.delete(fault);
+    scene.line("store", `is no longer ${text}`);
+  }
+
+  async #flush(): Promise<void> {
+    await this.#scene.sleep(this.#scene.plan.flushAt - this.#scene.now);
+    this.#store.flush();
+    this.#scene.count("flush");
+    this.#scene.line("store", "is FLUSHED");
+  }
+}

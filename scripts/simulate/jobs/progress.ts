@@ -1,0 +1,78 @@
+/**
+ * What must happen to the jobs: they run when they can, and say so when they cannot.
+ *
+ * @module
+ */
+
+import { describeRun, type History, isActive, type Run } from "./history.ts";
+import { type JobPlan, SECOND } from "./plan.ts";
+import { AFTERMATH } from "./safety.ts";
+import { type Life, type Scene, seconds } from "./scene.ts";
+
+/** Allowed after the faults: a run's end, a lease in the record, two outages of the voters, and the backlog. */
+const RECOVERY = 90 * SECOND;
+/** The least that a steady stretch lasts, and the fewest firings that it has. */
+const STEADY = { ms: 12 * SECOND, firings: 3 } as const;
+const ON_TIME = 500;
+/** After this long, any member claims a firing that its leader has left. */
+const UNCLAIMED = 8 * SECOND;
+
+/** Whether the clocks are so close that no follower takes the leader for late. */
+export function clocksAgree({ spread }: JobPlan): boolean {
+  return spread < 5 * SECOND;
+}
+
+/** Fails if the schedule waits for an election. Only a run in the record, or `fencing`, is a reason for that. */
+export function checkNoWait(scene: Scene, history: History, up: readonly Life[]): void {
+  const { now, plan: { hasFencing, period, spread } } = scene;
+  const since = now - (period + spread + UNCLAIMED);
+  const { time = 0, record } = history.swapsOf("tick").findLast((swap) => swap.record !== undefined) ?? {};
+  if (hasFencing || scene.isFlushed || time > since || record?.last?.outcome === "running") return;
+  if (history.runsOf("tick").some((run) => Math.min(run.to, run.life.crashedAt) > since)) return;
+  const able = up.find(({ startedAt, troubledAt }) => startedAt < since && troubledAt < since - AFTERMATH);
+  if (able !== undefined) scene.fail("liveness", `${able.name} has claimed no firing since ${seconds(since)}`);
+}
+
+/** Returns whether the jobs have come to rest after the faults. Fails if that takes too long. */
+export function hasRecovered(scene: Scene, history: History, up: readonly Life[]): boolean {
+  const { now, plan } = scene;
+  const firings = Math.max(STEADY.firings, Math.ceil(STEADY.ms / plan.period));
+  const runs = history.runsOf("tick").filter(({ from }) => from >= plan.faultsEnd).slice(-firings - 1);
+  const waiting = up.find((life) => !history.settled.has(life));
+  const delay = runs.length <= firings ? `only ${runs.length} firings have begun` : delayIn(runs, plan);
+  const reason = waiting === undefined ? delay : `runOnce has not settled on ${waiting.name}`;
+  const writes =
+    history.swapsOf("tick").filter(({ time }) => time > runs[0]?.from! && time <= runs.at(-1)!.from).length;
+  if (reason === undefined && (writes === 2 * firings || !clocksAgree(plan))) return true;
+  if (now < plan.faultsEnd + RECOVERY + plan.spread + firings * plan.period) return false;
+  if (reason === undefined) scene.fail("cost", `${firings} steady runs cost ${writes} writes`);
+  else scene.fail("liveness", `${seconds(now - plan.faultsEnd)} after the faults, ${reason}`);
+  return false;
+}
+
+function delayIn(runs: readonly Run[], plan: JobPlan): string | undefined {
+  for (const [place, run] of runs.entries()) {
+    const late = run.from + run.life.skew - run.at!;
+    if (late < 0 || late > (clocksAgree(plan) ? ON_TIME : UNCLAIMED)) return `${describeRun(run)} is ${late} ms late`;
+    if (run.at !== runs[0]!.at! + place * plan.period) return `${describeRun(run)} is out of turn`;
+    if (!isActive(run) && run.result === undefined) return `${describeRun(run)} was aborted`;
+  }
+}
+
+/** Fails if a firing never finished, and no warning named the job between its time and the schedule's moving on. */
+export function checkNoSilence(scene: Scene, history: History): void {
+  const { period, spread, flushAt } = scene.plan;
+  const runs = history.runsOf("tick");
+  const warnings = history.warnings.filter(({ text }) => text.includes('"tick"'));
+  for (let at = runs[0]!.at!; at < runs.at(-1)!.at!; at += period) {
+    if (runs.some((run) => run.at === at && run.result !== undefined)) continue;
+    scene.count("lost firing");
+    const from = Math.min(at - spread / 2, runs.find((run) => run.at! >= at)!.from);
+    const to = runs.findLast((run) => run.at! <= at)!.from;
+    const next = runs.find((run) => run.at! > at && run.from >= to)!;
+    // The members that knew of the firing may have gone with the record.
+    if (next.from >= flushAt && from <= flushAt + AFTERMATH) continue;
+    if (warnings.some(({ time }) => time >= from && time <= next.from + SECOND)) continue;
+    return scene.fail("silence", `the firing of ${seconds(at)} never finished, and no warning names the job`);
+  }
+}

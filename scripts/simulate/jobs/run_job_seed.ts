@@ -1,0 +1,68 @@
+/**
+ * One seed with jobs, from the first start to the last check.
+ *
+ * @module
+ */
+
+import type { Outcome } from "../run_seed.ts";
+import { Random } from "../world/random.ts";
+import type { Spectator } from "../world/spectator.ts";
+import { withEntropyOf } from "./entropy.ts";
+import { Faults } from "./faults.ts";
+import { History } from "./history.ts";
+import { Members } from "./members.ts";
+import { jobPlanOf, SECOND } from "./plan.ts";
+import { checkNoSilence, checkNoWait, hasRecovered } from "./progress.ts";
+import { Safety } from "./safety.ts";
+import { Scene } from "./scene.ts";
+import { Store } from "./store.ts";
+
+/** The time between two looks at the leases and the faults. No fault is shorter. */
+const LOOK = 100;
+/** The checks end a seed long before this. */
+const LONGEST = 3600 * SECOND;
+
+/** Runs a seed. A violation is returned as an outcome, not thrown. Await it before the next one. */
+export function runJobSeed(seed: number, spectator?: Spectator): Promise<Outcome> {
+  return withEntropyOf(new Random(seed ^ 0xb007), () => play(new Scene(jobPlanOf(seed), spectator)));
+}
+
+async function play(scene: Scene): Promise<Outcome> {
+  const { plan, network } = scene;
+  const history = new History();
+  const safety = new Safety(scene, history);
+  const store = new Store(scene, (job, writer, record) => history.swaps.push({ job, time: scene.now, writer, record }));
+  const members = new Members(scene, store, history, safety);
+  const faults = new Faults(scene, members, store, history);
+  const watch = async (): Promise<void> => {
+    for (let looks = 1; !scene.isOver; looks++) {
+      await scene.sleep(LOOK);
+      safety.look();
+      for (const member of members.running) if (store.faultsOf(member).length > 0) member.troubledAt = scene.now;
+      if (looks % (SECOND / LOOK) !== 0) continue;
+      checkNoWait(scene, history, members.up());
+      if (!scene.isPeaceful || !hasRecovered(scene, history, members.up()) || !faults.areOver) continue;
+      checkNoSilence(scene, history);
+      scene.isOver = true;
+    }
+  };
+  for (let slot = 0; slot < plan.size; slot++) members.start(slot);
+  void faults.unleash();
+  void watch();
+  let steps = 0;
+  await network.until(() => (steps++, scene.isOver), { within: LONGEST });
+  const { now: simulated, failure, counts: { elected = 0, ...counts } } = scene;
+  // A close would wait for work that never ends now.
+  await Promise.all([...members.running].map((member) => members.crash(member)));
+  return {
+    seed: plan.seed,
+    failure: failure && { check: failure.check, text: failure.message },
+    simulated,
+    steps,
+    elections: elected,
+    handovers: 0,
+    forgotten: 0,
+    worst: 0,
+    faults: counts,
+  };
+}

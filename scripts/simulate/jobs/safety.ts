@@ -1,0 +1,95 @@
+/**
+ * What must never happen to a run, whatever the faults.
+ *
+ * @module
+ */
+
+import { describeRun, type History, isActive, type Run } from "./history.ts";
+import { SECOND } from "./plan.ts";
+import { EPOCH, type Life, type Scene, seconds } from "./scene.ts";
+
+/** For how long a fault of the store may still affect a member: a write lands late, or a call waits for its limit. */
+export const AFTERMATH: number = 20 * SECOND;
+
+export class Safety {
+  readonly #scene: Scene;
+  readonly #history: History;
+
+  constructor(scene: Scene, history: History) {
+    this.#scene = scene;
+    this.#history = history;
+  }
+
+  /** Notes what the leases promise. */
+  look(): void {
+    for (const run of this.#history.runs) {
+      if (!isActive(run) || run.context.signal.aborted) continue;
+      run.promised = Math.max(run.promised, this.#scene.now + run.context.remaining());
+    }
+  }
+
+  /** Judges a run that begins, before it enters the history. */
+  begins(run: Run): void {
+    const scene = this.#scene;
+    const earlier = this.#history.runsOf(run.job);
+    this.look();
+    if (run.context.signal.aborted || run.context.remaining() <= 0) {
+      scene.fail("stale", `${describeRun(run)} begins without a lease`);
+    }
+    if (scene.plan.hasFencing && !this.#history.minted.has(run.context.token)) {
+      scene.fail("token", `${describeRun(run)} has the token ${run.context.token}, which was not minted`);
+    }
+    this.#checkRepeat(run, earlier);
+    if (scene.isFlushed) return;
+    for (const other of earlier) this.#checkOverlap(run, other);
+    if (earlier.length > 0) this.#checkToken(run, earlier.at(-1)!);
+  }
+
+  /** Only the end of its member's patience, or trouble with the store, may abort a run. */
+  aborts(run: Run): void {
+    const { now, plan, isFlushed } = this.#scene;
+    const { life, from } = run;
+    if (isFlushed || now >= life.closedAt + plan.patience || life.troubledAt > from - AFTERMATH) return;
+    this.#scene.fail("cut-off", `${describeRun(run)} is aborted, though its member is healthy and has its store`);
+  }
+
+  resolves(life: Life): void {
+    if (this.#history.runsOf("migration").some(({ result }) => result === "returned")) return;
+    this.#scene.fail("unfinished", `runOnce resolves on ${life.name}, though no run has succeeded`);
+  }
+
+  #checkOverlap(run: Run, other: Run): void {
+    const { now, plan } = this.#scene;
+    const { signal, remaining } = other.context;
+    if (isActive(other) && !signal.aborted && remaining() > 0) {
+      return this.#scene.fail("overlap", `${describeRun(run)} begins while ${describeRun(other)} has its lease`);
+    }
+    // A lease is given back once the work has ended or has had its patience.
+    if (other.to < Infinity || now >= other.life.closedAt + plan.patience || now >= other.promised) return;
+    const promise = `${describeRun(other)} was promised its lease until ${seconds(Math.floor(other.promised))}`;
+    this.#scene.fail("overlap", `${describeRun(run)} begins, though ${promise}`);
+  }
+
+  #checkToken(run: Run, before: Run): void {
+    const [token, last] = [run.context.token, before.context.token];
+    if (token > last || (token === last && run.life === before.life)) return;
+    this.#scene.fail("token", `${describeRun(run)} has the token ${token}, after ${last} of ${describeRun(before)}`);
+  }
+
+  #checkRepeat(run: Run, earlier: readonly Run[]): void {
+    const scene = this.#scene;
+    // After a flush, a member can know only what it has done itself.
+    const isKnown = (life: Life): boolean => !scene.isFlushed || life === run.life;
+    const [at, final] = run.at === null ? [null, ["succeeded"]] : [EPOCH + run.at, ["succeeded", "failed"]];
+    const recorded = this.#history.swapsOf(run.job).find(({ writer, record }) =>
+      isKnown(writer) && record?.last?.at === at && final.includes(record.last.outcome)
+    );
+    if (recorded !== undefined) {
+      scene.fail("repeat", `${describeRun(run)} begins, though its outcome was recorded at ${seconds(recorded.time)}`);
+    }
+    const twin = earlier.find((other) => other.at === run.at && isKnown(other.life));
+    if (run.at !== null && !scene.plan.rerun && twin !== undefined) {
+      scene.fail("repeat", `${describeRun(run)} begins after ${describeRun(twin)}, though rerun is false`);
+    }
+  }
+}
