@@ -32,6 +32,8 @@ export const REST: readonly Rest[] = [
   { path: "tests/simulation/disks_test.ts", why: "seeds and walks in which members have disks", isNightly: true },
   { path: "tests/simulation/witness/mutants_test.ts", why: "a process for each weakened rule of the witness" },
   { path: "tests/simulation/witness/long_sweep_test.ts", why: "a thousand more runs with a witness", isNightly: true },
+  { path: "tests/simulation/jobs/mutants_test.ts", why: "a process for each weakened rule of the jobs" },
+  { path: "tests/simulation/jobs/long_sweep_test.ts", why: "400 more seeds with jobs", isNightly: true },
   { path: "tests/sweeps/liveness_test.ts", why: "hundreds of topologies of one-way cuts", isNightly: true },
   { path: "tests/sweeps/named_scale_test.ts", why: "ten thousand elections", isNightly: true },
   { path: "tests/sweeps/shard_scale_test.ts", why: "ten thousand shards", isNightly: true },

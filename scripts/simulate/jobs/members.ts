@@ -76,6 +76,7 @@ export class Members {
       if (life.crashedAt === Infinity) scene.fail("throws", `${life.name} has failed: ${error.stack}`);
     });
     skew(democracy, life.skew);
+    this.#traceElections(democracy, life);
     const member: Member = Object.assign(life, { slot, democracy });
     this.running.add(member);
     scene.line(life.name, `starts, wall skew ${life.skew} ms`);
@@ -132,6 +133,22 @@ export class Members {
     };
   }
 
+  /** The elections of jobs have no public handle. */
+  #traceElections(democracy: Democracy, life: Life): void {
+    const host = jobHostOf(democracy)!;
+    const { enter } = host;
+    host.enter = (election, respite, target) => {
+      target.addEventListener("elected", () => {
+        this.#scene.count("elected");
+        this.#scene.line(life.name, `ELECTED in ${election}`);
+      });
+      target.addEventListener("resigned", (event) => {
+        this.#scene.line(life.name, `RESIGNED in ${election}: ${(event as CustomEvent).detail.reason}`);
+      });
+      return enter(election, respite, target);
+    };
+  }
+
   #loggerOf(life: Life): Logger {
     const scene = this.#scene;
     const warn = (text: string): void => {
@@ -139,12 +156,7 @@ export class Members {
       this.#history.warnings.push({ time: scene.now, text });
       scene.line(life.name, `warns: ${text}`);
     };
-    const info = (event: string, detail?: unknown): void => {
-      if (life.crashedAt < Infinity || (event !== "elected" && event !== "resigned")) return;
-      if (event === "elected") scene.count("elected");
-      scene.line(life.name, `${event.toUpperCase()} ${JSON.stringify(detail)}`);
-    };
-    return { debug() {}, info, warn, error: warn };
+    return { debug() {}, info() {}, warn, error: warn };
   }
 }
 

@@ -14,8 +14,8 @@ const RECOVERY = 90 * SECOND;
 /** The least that a steady stretch lasts, and the fewest firings that it has. */
 const STEADY = { ms: 12 * SECOND, firings: 3 } as const;
 const ON_TIME = 500;
-/** After this long, any member claims a firing that its leader has left. */
-const UNCLAIMED = 8 * SECOND;
+/** After this long, any member claims a firing that its leader has left. It may need two reads to know that. */
+const UNCLAIMED = 12 * SECOND;
 
 /** Whether the clocks are so close that no follower takes the leader for late. */
 export function clocksAgree({ spread }: JobPlan): boolean {
@@ -71,7 +71,7 @@ export function checkNoSilence(scene: Scene, history: History): void {
     const to = runs.findLast((run) => run.at! <= at)!.from;
     const next = runs.find((run) => run.at! > at && run.from >= to)!;
     // The members that knew of the firing may have gone with the record.
-    if (next.from >= flushAt && from <= flushAt + AFTERMATH) continue;
+    if (next.from >= flushAt && to <= flushAt + AFTERMATH) continue;
     if (warnings.some(({ time }) => time >= from && time <= next.from + SECOND)) continue;
     return scene.fail("silence", `the firing of ${seconds(at)} never finished, and no warning names the job`);
   }

@@ -17,7 +17,7 @@ import { Safety } from "./safety.ts";
 import { Scene } from "./scene.ts";
 import { Store } from "./store.ts";
 
-/** The time between two looks at the leases and the faults. No fault is shorter. */
+/** The time between two looks at the leases. */
 const LOOK = 100;
 /** The checks end a seed long before this. */
 const LONGEST = 3600 * SECOND;
@@ -38,7 +38,6 @@ async function play(scene: Scene): Promise<Outcome> {
     for (let looks = 1; !scene.isOver; looks++) {
       await scene.sleep(LOOK);
       safety.look();
-      for (const member of members.running) if (store.faultsOf(member).length > 0) member.troubledAt = scene.now;
       if (looks % (SECOND / LOOK) !== 0) continue;
       checkNoWait(scene, history, members.up());
       if (!scene.isPeaceful || !hasRecovered(scene, history, members.up()) || !faults.areOver) continue;

@@ -21,7 +21,7 @@ export interface Life {
   readonly skew: number;
   closedAt: number;
   crashedAt: number;
-  /** The last time at which a fault of the store applied to it. */
+  /** The last time at which a fault of the store hit one of its calls. */
   troubledAt: number;
 }
 

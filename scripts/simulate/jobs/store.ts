@@ -50,10 +50,6 @@ export class Store {
     };
   }
 
-  faultsOf(life: Life): StoreFault[] {
-    return [...this.faults].filter(({ victim = life }) => victim === life);
-  }
-
   /** Spares the record of the voters, whose loss can cause two leaders. */
   flush(): void {
     for (const key of this.#texts.keys()) if (key !== CLUSTER) this.#texts.delete(key);
@@ -63,9 +59,10 @@ export class Store {
     const scene = this.#scene;
     const { random } = scene;
     if (life.crashedAt < Infinity) return forever();
-    const fault = this.faultsOf(life).find((each) =>
-      [calls, "calls"].includes(each.calls) && random.chance(each.share)
+    const fault = [...this.faults].find(({ victim = life, calls: hit, share }) =>
+      victim === life && (hit === calls || hit === "calls") && random.chance(share)
     );
+    if (fault !== undefined) life.troubledAt = scene.now;
     const fail = (): Promise<never> => random.chance(0.3) ? forever() : Promise.reject(new Error("connection reset"));
     const delay = fault?.kind === "slow" ? fault.ms : random.whole(2, 10);
     const there = delay * random.unit();

@@ -7,7 +7,7 @@
  * @module
  */
 
-/** Identifies a function in the core or the wire layer. */
+/** Identifies a function in the core, the wire layer or the jobs. */
 export interface Target {
   /** The function's name. A method includes its class, as in `Pool.next`. */
   readonly of: string;

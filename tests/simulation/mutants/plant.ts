@@ -24,7 +24,7 @@ function sourcesIn(folder: string): [path: string, text: string][] {
   });
 }
 
-const SOURCES = ["src/core", "src/wire"].flatMap(sourcesIn);
+const SOURCES = ["src/core", "src/wire", "src/jobs"].flatMap(sourcesIn);
 
 /** Returns the new text of each changed file, by path. Throws unless each change fits exactly one function. */
 export function mutate(changes: readonly Change[]): ReadonlyMap<string, string> {
@@ -40,7 +40,7 @@ export function mutate(changes: readonly Change[]): ReadonlyMap<string, string> 
       count++;
     }
     if (count !== 1) {
-      throw new Error(`the core and the wire have ${count} functions named ${change.of}, instead of one`);
+      throw new Error(`the core, the wire and the jobs have ${count} functions named ${change.of}, instead of one`);
     }
   }
   return mutated;

@@ -1,11 +1,12 @@
 import { assertEquals } from "@std/assert";
 import { EQUIVALENT } from "./equivalent.ts";
+import { JOBS } from "./jobs.ts";
 import { MUTANTS } from "./mod.ts";
 import { mutate } from "./plant.ts";
 import { WITNESS } from "./witness.ts";
 
 Deno.test("every mutant can still be planted", () => {
-  const stale = [...MUTANTS, ...WITNESS, ...EQUIVALENT].flatMap(({ bug, changes }) => {
+  const stale = [...MUTANTS, ...WITNESS, ...JOBS, ...EQUIVALENT].flatMap(({ bug, changes }) => {
     try {
       mutate(changes);
       return [];

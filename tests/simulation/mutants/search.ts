@@ -6,6 +6,8 @@
 
 import { carryOf } from "../../../scripts/simulate/world/carry.ts";
 import { runWalk } from "../../../scripts/simulate/explore/run_walk.ts";
+import { FIRST_SEED_WITH_JOBS } from "../../../scripts/simulate/jobs/plan.ts";
+import { runJobSeed } from "../../../scripts/simulate/jobs/run_job_seed.ts";
 import { runSeed } from "../../../scripts/simulate/run_seed.ts";
 import { isCrowd } from "../../../scripts/simulate/faults/seed_plan.ts";
 import { seedsFrom } from "../../../scripts/simulate/sweep.ts";
@@ -16,12 +18,12 @@ import { playScene, type Scene, SCENES } from "../witness/scenes.ts";
 export interface Search {
   /** Seeds to try before the others. */
   readonly first?: readonly number[];
-  /** How many seeds to try, from 1. */
+  /** How many seeds to try, from 1 or from the first with jobs. */
   readonly count?: number;
   /** A scene with a witness, to play instead of any seeds. */
   readonly scene?: keyof typeof SCENES;
   /** By default each seed runs as a seed of the sweep and as a walk. */
-  readonly only?: "walks" | "seeds" | "crowds";
+  readonly only?: "walks" | "seeds" | "crowds" | "jobs";
   /** Ignores the failures of all other checks. */
   readonly check?: string;
 }
@@ -33,7 +35,7 @@ export interface Finding {
   readonly text: string;
 }
 
-function search({ first = [], count = 0, scene, only, check }: Search): Finding | null {
+async function search({ first = [], count = 0, scene, only, check }: Search): Promise<Finding | null> {
   if (scene !== undefined) {
     // The earlier checks would keep the scene from getting as far as two leaders.
     const setting: Scene = SCENES[scene];
@@ -41,11 +43,17 @@ function search({ first = [], count = 0, scene, only, check }: Search): Finding 
     const failure = playScene({ ...setting, checksInvariants: check === "invariant", witness });
     return failure === undefined ? null : { seed: 0, check: failure.check, text: failure.message };
   }
-  const runs = { walks: [runWalk], seeds: [runSeed], crowds: [runSeed], all: [runWalk, runSeed] }[only ?? "all"];
-  for (const seed of [...first, ...seedsFrom(1, count)]) {
+  const runs = {
+    walks: [runWalk],
+    seeds: [runSeed],
+    crowds: [runSeed],
+    jobs: [(_: unknown, seed: number) => runJobSeed(seed)],
+    all: [runWalk, runSeed],
+  }[only ?? "all"];
+  for (const seed of [...first, ...seedsFrom(only === "jobs" ? FIRST_SEED_WITH_JOBS : 1, count)]) {
     if (only === "crowds" && !isCrowd(seed)) continue;
     for (const run of runs) {
-      const { failure } = run(core, seed, carryOf(seed));
+      const { failure } = await run(core, seed, carryOf(seed));
       if (failure === undefined || (check !== undefined && failure.check !== check)) continue;
       return { seed, check: failure.check, text: failure.text };
     }
@@ -53,4 +61,4 @@ function search({ first = [], count = 0, scene, only, check }: Search): Finding 
   return null;
 }
 
-if (import.meta.main) console.log(JSON.stringify(search(JSON.parse(Deno.args[0]!))));
+if (import.meta.main) console.log(JSON.stringify(await search(JSON.parse(Deno.args[0]!))));
