@@ -1,0 +1,72 @@
+/**
+ * Weakened rules of the jobs, which the seeds with jobs find.
+ *
+ * @module
+ */
+
+import type { Check } from "../../../scripts/simulate/checkers/failure.ts";
+import type { Mutant } from "./mutant.ts";
+
+/** Only a failure of `check` counts as finding the bug. */
+export const JOBS: readonly (Mutant & { readonly check: Check })[] = [
+  {
+    bug: "a member without the lead takes over a run that has no lease in the record",
+    changes: [{ of: "takeoverAfter", instead: "(real, record, isLeader) => real(record, isLeader || !record?.lease)" }],
+    check: "overlap",
+    first: [],
+  },
+  {
+    bug: "the election's winner ignores a lease in the record",
+    changes: [{ of: "takeoverAfter", instead: "(real, record, isLeader) => isLeader ? 0 : real(record, isLeader)" }],
+    check: "overlap",
+    first: [],
+  },
+  {
+    bug: "a lease in the record is taken over after three quarters of its time",
+    changes: [{ of: "takeoverAfter", instead: "(real, ...args) => 0.75 * real(...args)" }],
+    check: "overlap",
+    first: [],
+  },
+  {
+    bug: "a runner writes over the run of the member that took over from it",
+    changes: [{ of: "JobStore.amend", without: ["isOwn", "isBehind"] }],
+    check: "repeat",
+    first: [],
+  },
+  {
+    bug: "a token is not compared with the last one in the record",
+    changes: [{ of: "tokenAfter", instead: "(real, last, runner, wanted) => wanted" }],
+    check: "token",
+    first: [],
+  },
+  {
+    bug: "a member with fencing claims a job without the lead",
+    changes: [{ of: "Turns.#untilBypass", without: ["mayBypass", "Infinity"] }],
+    check: "token",
+    first: [],
+  },
+  {
+    bug: "a lost firing runs again although rerun is false",
+    changes: [{ of: "Scheduler.#rerunIn", without: ["rerun"] }],
+    check: "repeat",
+    first: [],
+  },
+  {
+    bug: "a member forgets its finished runs when the store does",
+    changes: [{ of: "isBehind", instead: "() => false" }],
+    check: "repeat",
+    first: [],
+  },
+  {
+    bug: "work that returns after its signal has aborted counts as a success",
+    changes: [{ of: "Run.#work", swap: ["aborted", "missing"] }],
+    check: "unfinished",
+    first: [],
+  },
+  {
+    bug: "firings are skipped without a warning",
+    changes: [{ of: "reportSkip", instead: "() => {}" }],
+    check: "silence",
+    first: [],
+  },
+];
