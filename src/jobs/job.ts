@@ -10,6 +10,7 @@ import type { ElectionHandle, Runs } from "../host/election_handle.ts";
 import type { JobHost } from "../host/job_host.ts";
 import type { NamedHandle } from "../host/named_handles.ts";
 import { StoreCalls } from "./calls.ts";
+import { warnOfKilledJob } from "./kill_timeout.ts";
 import type { JobTerms } from "./options.ts";
 import { pause } from "./pause.ts";
 import { warnOfSharedKeys } from "./shared_keys.ts";
@@ -50,6 +51,7 @@ export class Job {
 
   constructor({ host, name, store, patience }: JobTerms) {
     warnOfSharedKeys(host, store);
+    warnOfKilledJob(host, patience);
     this.host = host;
     this.name = name;
     this.calls = new StoreCalls(host, store, name, {

@@ -10,7 +10,7 @@ import type { JobContext } from "./context.ts";
 import { Firings } from "./firings.ts";
 import type { Job } from "./job.ts";
 import { scheduleStatus } from "./listing.ts";
-import { LONGEST_WAIT, reportLoss, reportSkip, watchOverrun } from "./missed.ts";
+import { LONGEST_SLEEP, reportLoss, reportSkip, watchOverrun } from "./missed.ts";
 import { pause } from "./pause.ts";
 import { attemptsIn, isRunning, type JobRecord, MISSED_AFTER, type Plan } from "./record.ts";
 import { JOB_ATTEMPTS, type Task, withoutRun } from "./run.ts";
@@ -26,6 +26,8 @@ const RECORD_LOOK = { runner: 3000, others: 5000, overdue: 55_000 } as const;
 const RECOUNT = 60_000;
 /** The most members that get a turn before one whose run has failed gets its next. */
 const MOST_TURNS = 8;
+/** That member also waits this many ms for each such turn, so the one that has failed longest ago goes first. */
+const TURN_WAIT = 50;
 const CATCH_UP_RULES = {
   none: `With catchUp "none", a firing that is over ${MISSED_AFTER / 1000} s late is not made up`,
   last: 'With catchUp "last", only the last missed firing is made up',
@@ -46,7 +48,6 @@ type Due = Pick<Task, "attempt" | "used"> & { readonly at: number };
 /** One member's part in a schedule. Times are in ms since the Unix epoch. */
 export class Scheduler implements Agenda {
   readonly isLossFinal: boolean;
-  readonly deference: number;
   readonly #job: Job;
   readonly #terms: ScheduleTerms;
   readonly #declaredAt: number;
@@ -62,7 +63,6 @@ export class Scheduler implements Agenda {
     this.#terms = terms;
     this.#declaredAt = job.host.clock.wall();
     this.isLossFinal = !terms.rerun;
-    this.deference = job.host.settings.interval;
     void this.#repeat();
   }
 
@@ -88,12 +88,17 @@ export class Scheduler implements Agenda {
     }
   }
 
+  get deference(): number {
+    const turns = (this.#returnsAt ?? Infinity) - (this.#job.store.known?.record?.failures ?? 0);
+    return TURN_WAIT * Math.min(turns, MOST_TURNS);
+  }
+
   readsIn(record: JobRecord | undefined, isOwn: boolean): number {
     if (isOwn) return RECORD_LOOK.runner;
     if (isRunning(record)) return RECORD_LOOK.others;
     const untilNext = this.#terms.firings.after(this.#sinceIn(record)) - this.#job.host.clock.wall();
     const extra = untilNext >= 0 ? untilNext : Math.min(-untilNext / 10, RECORD_LOOK.overdue);
-    return Math.min(RECORD_LOOK.others + extra, LONGEST_WAIT);
+    return Math.min(RECORD_LOOK.others + extra, LONGEST_SLEEP);
   }
 
   stepAfter(stored: JobRecord | undefined): Step | number {
@@ -129,7 +134,7 @@ export class Scheduler implements Agenda {
       const time = new Date(since).toISOString();
       this.#warn(`waits, because its record already has the time ${time}. A member's clock is wrong, or was`);
     }
-    return Math.min(firings.after(Math.max(since, now)) - job.host.clock.wall(), LONGEST_WAIT);
+    return Math.min(firings.after(Math.max(since, now)) - job.host.clock.wall(), LONGEST_SLEEP);
   }
 
   afterRun(record: JobRecord): void {
@@ -137,8 +142,9 @@ export class Scheduler implements Agenda {
     this.#warning = undefined;
     if (outcome === "lost") return this.#reportLoss(record);
     // The cause may lie in this member. If the work fails on the others too, it does not.
-    const others = Math.min(this.#job.host.roster.size - 1, MOST_TURNS);
-    this.#standAside(outcome === "failed" ? record.failures + Math.max(1, others) : undefined);
+    const peers = this.#job.host.roster.size - 1;
+    // A member without peers may have others beyond its reach.
+    this.#standAside(outcome === "failed" ? record.failures + Math.min(peers || Infinity, MOST_TURNS) : undefined);
   }
 
   #standAside(returnsAt: number | undefined): void {
