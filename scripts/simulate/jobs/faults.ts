@@ -34,6 +34,7 @@ export class Faults {
   async unleash(): Promise<void> {
     const scene = this.#scene;
     const { plan, random } = scene;
+    if (plan.slowness > 0) return await this.#slowDown();
     if (plan.flushAt < Infinity) void this.#flush();
     for (;;) {
       await scene.sleep(random.exponential(plan.pace));
@@ -59,7 +60,7 @@ export class Faults {
       case "loss":
         return this.#lose();
       case "store":
-        return this.#trouble(random.chance(0.4) ? undefined : this.#victim());
+        return this.#trouble(random.chance(0.4) ? undefined : this.#victim(), this.#duration());
     }
   }
 
@@ -107,12 +108,16 @@ export class Faults {
     const scene = this.#scene;
     const { random, network } = scene;
     const up = this.#members.up();
-    const alone = [[this.#victim()]];
+    const victim = this.#victim();
+    const alone = [[victim]];
     const sides = random.pick([alone, alone, up.map((member) => [member]), [up.filter(() => random.chance(0.5))]]);
     this.#sides = sides;
     network.partition(...sides.map((side) => side.map(({ democracy }) => democracy)));
     scene.line("network", `cuts off ${sides.map((side) => `[${side.map(({ name }) => name)}]`).join(" ")}`);
-    await this.#wait(this.#duration());
+    const ms = this.#duration();
+    // Only a runner without both loses its job while it lives.
+    if (sides === alone && random.chance(0.5)) void this.#trouble(victim, ms);
+    await this.#wait(ms);
     if (this.#sides !== sides) return;
     network.heal();
     scene.line("network", "heals");
@@ -128,9 +133,14 @@ export class Faults {
     scene.line("network", "loses nothing");
   }
 
-  async #trouble(victim: Member | undefined): Promise<void> {
-    const scene = this.#scene;
-    const { random } = scene;
+  #slowDown(): Promise<void> {
+    const { random, plan: { slowness, faultsEnd } } = this.#scene;
+    const calls = random.pick(["calls", "reads", "writes"] as const);
+    return this.#impose({ kind: "slow", calls, victim: undefined, share: 1, ms: slowness }, faultsEnd);
+  }
+
+  #trouble(victim: Member | undefined, ms: number): Promise<void> {
+    const { random } = this.#scene;
     const kind = random.pick(STORE_FAULTS);
     const isOfWrites = kind === "unanswered" || kind === "late";
     const fault: StoreFault = {
@@ -140,12 +150,18 @@ export class Faults {
       share: random.pick([1, 1, 0.5]),
       ms: random.whole(200, kind === "late" ? 18 * SECOND : 9 * SECOND),
     };
+    return this.#impose(fault, ms);
+  }
+
+  async #impose(fault: StoreFault, ms: number): Promise<void> {
+    const scene = this.#scene;
+    const { kind, victim } = fault;
     const by = kind === "slow" || kind === "late" ? ` by ${seconds(fault.ms)}` : "";
     const text = `${kind}${by} for ${100 * fault.share} % of the ${fault.calls} of ${victim?.name ?? "all"}`;
     scene.count(`store ${kind}`);
     scene.line("store", `is ${text}`);
     this.#store.faults.add(fault);
-    await this.#wait(this.#duration());
+    await this.#wait(ms);
     this.#store.faults.delete(fault);
     scene.line("store", `is no longer ${text}`);
   }

@@ -40,6 +40,8 @@ export interface JobPlan {
   readonly faultsEnd: number;
   /** When the store loses the records of the jobs, or Infinity. */
   readonly flushAt: number;
+  /** If above 0, the only fault is a store that takes this long for all members. */
+  readonly slowness: number;
 }
 
 /** Whether a seed of the sweep has jobs. */
@@ -52,7 +54,7 @@ export function jobPlanOf(seed: number): JobPlan {
   const faultsEnd = random.whole(40, 80) * SECOND;
   // A few kinds at a time reach states that all kinds together would tear down.
   const faults = random.shuffle(FAULTS).slice(0, random.whole(1, FAULTS.length));
-  return {
+  const plan: JobPlan = {
     seed,
     size: random.pick([1, 2, 2, 3, 3, 3, 4, 5]),
     voters: random.pick(["fixed", "witness", "shared"] as const),
@@ -68,5 +70,9 @@ export function jobPlanOf(seed: number): JobPlan {
     pace: random.pick([3, 6, 12]) * SECOND,
     faultsEnd,
     flushAt: random.chance(0.08) ? random.whole(10 * SECOND, faultsEnd) : Infinity,
+    slowness: 0,
   };
+  if (random.chance(0.92)) return plan;
+  const slowness = random.whole(SECOND, 9 * SECOND);
+  return { ...plan, slowness, faults: [], faultsEnd: 150 * SECOND, flushAt: Infinity, longShare: 0, hasFencing: false };
 }

@@ -16,6 +16,8 @@ const STEADY = { ms: 12 * SECOND, firings: 3 } as const;
 const ON_TIME = 500;
 /** After this long, any member claims a firing that its leader has left. It may need two reads to know that. */
 const UNCLAIMED = 12 * SECOND;
+/** The calls in a row that a run may need: to list a new job, to create its record, and for a claim that comes too late. */
+const CALLS_PER_RUN = 10;
 
 /** Whether the clocks are so close that no follower takes the leader for late. */
 export function clocksAgree({ spread }: JobPlan): boolean {
@@ -31,6 +33,14 @@ export function checkNoWait(scene: Scene, history: History, up: readonly Life[])
   if (history.runsOf("tick").some((run) => Math.min(run.to, run.life.crashedAt) > since)) return;
   const able = up.find(({ startedAt, troubledAt }) => startedAt < since && troubledAt < since - AFTERMATH);
   if (able !== undefined) scene.fail("liveness", `${able.name} has claimed no firing since ${seconds(since)}`);
+}
+
+/** Fails if a store that is merely slow stops the schedule. */
+export function checkNoStarving(scene: Scene, history: History): void {
+  const { now, plan: { slowness, period, spread } } = scene;
+  const since = history.runsOf("tick").at(-1)?.from ?? 0;
+  if (slowness === 0 || now - since <= period + spread + UNCLAIMED + CALLS_PER_RUN * slowness) return;
+  scene.fail("liveness", `no firing has begun since ${seconds(since)}, though the store answers`);
 }
 
 /** Returns whether the jobs have come to rest after the faults. Fails if that takes too long. */

@@ -12,7 +12,7 @@ import { Faults } from "./faults.ts";
 import { History } from "./history.ts";
 import { Members } from "./members.ts";
 import { jobPlanOf, SECOND } from "./plan.ts";
-import { checkNoSilence, checkNoWait, hasRecovered } from "./progress.ts";
+import { checkNoSilence, checkNoStarving, checkNoWait, hasRecovered } from "./progress.ts";
 import { Safety } from "./safety.ts";
 import { Scene } from "./scene.ts";
 import { Store } from "./store.ts";
@@ -40,6 +40,7 @@ async function play(scene: Scene): Promise<Outcome> {
       safety.look();
       if (looks % (SECOND / LOOK) !== 0) continue;
       checkNoWait(scene, history, members.up());
+      checkNoStarving(scene, history);
       if (!scene.isPeaceful || !hasRecovered(scene, history, members.up()) || !faults.areOver) continue;
       checkNoSilence(scene, history);
       scene.isOver = true;

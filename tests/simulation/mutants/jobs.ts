@@ -22,8 +22,8 @@ export const JOBS: readonly (Mutant & { readonly check: Check })[] = [
     first: [],
   },
   {
-    bug: "a lease in the record is taken over after three quarters of its time",
-    changes: [{ of: "takeoverAfter", instead: "(real, ...args) => 0.75 * real(...args)" }],
+    bug: "a lease in the record is taken over after half of its time",
+    changes: [{ of: "takeoverAfter", instead: "(real, ...args) => 0.5 * real(...args)" }],
     check: "overlap",
     first: [],
   },
