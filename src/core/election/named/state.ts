@@ -17,6 +17,45 @@ export interface NamedParticipation extends Participation, Ranking {
   rank: { readonly before: number; readonly at: number; readonly changes: number };
   /** The process where a shard belongs. Undefined if the election goes by rank alone. See `placement.ts`. */
   place: Boot | undefined;
+  /** The leader that named this member for its latest candidacy, and when this member stood. */
+  handedBy: { readonly boot: Boot; readonly at: number } | undefined;
+  /** When the shard's work or mint last failed on this member. */
+  failedAt: number;
+}
+
+/** What this member knows of a partial partition. See `reach.ts`. */
+export interface Reach {
+  /** Since when it has tried in vain to reach a quorum. */
+  missedSince: number | undefined;
+  /** Whether it stands aside for that reason. */
+  isCutOff: boolean;
+}
+
+/** The candidacies against leaders that are out of touch. See `challenge.ts`. */
+export interface Challenge {
+  /** How many such leads there were at the last review, and the rounds since that number changed. */
+  stale: number;
+  rounds: number;
+  /** When the next review is due, and the next slow round. */
+  reviewAt: number;
+  slowAt: number;
+}
+
+/** This member's record of failed shards. See `probation.ts`. */
+export interface Probation {
+  /** When it may try a shard again. Undefined unless it is on probation. */
+  trialAt: number | undefined;
+  /** The shard that it tries, and since when it has owned that. */
+  trial: NamedParticipation | undefined;
+  keptSince: number | undefined;
+  /** How long it must keep that shard, in ms. */
+  trialLength: number;
+  /** The failures that have doubled the wait. */
+  failures: number;
+  /** When to next look at the trial. */
+  reviewAt: number;
+  /** When the last probation ended. */
+  endedAt: number;
 }
 
 /** The shards that this member stands for, and what their places were computed from. */
@@ -97,6 +136,9 @@ export interface Named {
   readonly lists: Map<Boot, PeerList>;
   readonly leads: Map<ElectionName, KnownLead>;
   readonly placement: Placement;
+  readonly reach: Reach;
+  readonly challenge: Challenge;
+  readonly probation: Probation;
   releases: QueuedRelease[];
   /** Whether something has happened that may let this member stand. */
   isDirty: boolean;
@@ -119,6 +161,12 @@ export interface Named {
   readonly departures: Map<string, number[]>;
 }
 
+/** Whether this member asks its peers not to hand it an election that it does not lead. */
+export function isUnfitFor({ reach, probation }: Named, participation: NamedParticipation): boolean {
+  if (reach.isCutOff) return true;
+  return participation.isShard === true && probation.trialAt !== undefined && participation !== probation.trial;
+}
+
 /** Creates the empty state of a newly started member. */
 export function createNamed(): Named {
   return {
@@ -134,6 +182,17 @@ export function createNamed(): Named {
     lists: new Map(),
     leads: new Map(),
     placement: { shards: new Set(), at: -Infinity, boots: "", isStale: false, counts: new Map(), countedAt: -Infinity },
+    reach: { missedSince: undefined, isCutOff: false },
+    challenge: { stale: 0, rounds: 0, reviewAt: -Infinity, slowAt: -Infinity },
+    probation: {
+      trialAt: undefined,
+      trial: undefined,
+      keptSince: undefined,
+      trialLength: 0,
+      failures: 0,
+      reviewAt: -Infinity,
+      endedAt: -Infinity,
+    },
     releases: [],
     isDirty: false,
     dueAt: Infinity,
