@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Random } from "../world/random.ts";
 import { type History, isActive } from "./history.ts";
 import type { Member, Members } from "./members.ts";
 import { type FaultKind, SECOND } from "./plan.ts";
@@ -12,6 +13,7 @@ import { type Store, STORE_FAULTS, type StoreFault } from "./store.ts";
 
 export class Faults {
   readonly #scene: Scene;
+  readonly #random: Random;
   readonly #members: Members;
   readonly #store: Store;
   readonly #history: History;
@@ -21,6 +23,7 @@ export class Faults {
 
   constructor(scene: Scene, members: Members, store: Store, history: History) {
     this.#scene = scene;
+    this.#random = scene.random.faults;
     this.#members = members;
     this.#store = store;
     this.#history = history;
@@ -33,7 +36,8 @@ export class Faults {
 
   async unleash(): Promise<void> {
     const scene = this.#scene;
-    const { plan, random } = scene;
+    const { plan } = scene;
+    const random = this.#random;
     if (plan.slowness > 0) return await this.#slowDown();
     if (plan.flushAt < Infinity) void this.#flush();
     for (;;) {
@@ -46,7 +50,7 @@ export class Faults {
   }
 
   #inject(kind: FaultKind): Promise<unknown> {
-    const { random } = this.#scene;
+    const random = this.#random;
     const victims = (): Member[] => random.chance(0.2) ? this.#members.up() : [this.#victim()];
     this.#scene.count(kind);
     switch (kind) {
@@ -66,7 +70,7 @@ export class Faults {
 
   /** Prefers a member that runs a job, or has run the last. */
   #victim(): Member {
-    const { random } = this.#scene;
+    const random = this.#random;
     const { runs } = this.#history;
     const up = this.#members.up();
     const aims = [...runs.filter(isActive), ...runs.slice(-1)].map(({ life }) => life);
@@ -76,7 +80,7 @@ export class Faults {
 
   /** About an election's lease, within a record's lease, or beyond it. */
   #duration(): number {
-    const { random } = this.#scene;
+    const random = this.#random;
     const [least, most] = random.pick([[0.2, 2], [2, 12], [12, 35]] as const);
     return random.whole(least * SECOND, most * SECOND);
   }
@@ -100,13 +104,14 @@ export class Faults {
         this.#members.start(member.slot);
         await this.#members.close(member);
       }
-      await this.#wait(scene.random.whole(0, 3 * SECOND));
+      await this.#wait(this.#random.whole(0, 3 * SECOND));
     }
   }
 
   async #partition(): Promise<void> {
     const scene = this.#scene;
-    const { random, network } = scene;
+    const { network } = scene;
+    const random = this.#random;
     const up = this.#members.up();
     const victim = this.#victim();
     const alone = [[victim]];
@@ -125,7 +130,7 @@ export class Faults {
 
   async #lose(): Promise<void> {
     const scene = this.#scene;
-    const loss = scene.random.pick([0.1, 0.3, 0.6]);
+    const loss = this.#random.pick([0.1, 0.3, 0.6]);
     scene.network.set({ loss });
     scene.line("network", `loses ${100 * loss} %`);
     await this.#wait(this.#duration());
@@ -134,13 +139,13 @@ export class Faults {
   }
 
   #slowDown(): Promise<void> {
-    const { random, plan: { slowness, faultsEnd } } = this.#scene;
-    const calls = random.pick(["calls", "reads", "writes"] as const);
+    const { slowness, faultsEnd } = this.#scene.plan;
+    const calls = this.#random.pick(["calls", "reads", "writes"] as const);
     return this.#impose({ kind: "slow", calls, victim: undefined, share: 1, ms: slowness }, faultsEnd);
   }
 
   #trouble(victim: Member | undefined, ms: number): Promise<void> {
-    const { random } = this.#scene;
+    const random = this.#random;
     const kind = random.pick(STORE_FAULTS);
     const isOfWrites = kind === "unanswered" || kind === "late";
     const fault: StoreFault = {

@@ -51,10 +51,11 @@ export class Members {
   start(slot: number): void {
     const scene = this.#scene;
     const { plan, random, network } = scene;
+    scene.lastStartAt = scene.now;
     const life: Life = {
       name: `m${++this.#starts}`,
       startedAt: scene.now,
-      skew: random.whole(-plan.spread / 2, plan.spread / 2),
+      skew: random.members.whole(-plan.spread / 2, plan.spread / 2),
       closedAt: Infinity,
       crashedAt: Infinity,
       troubledAt: -Infinity,

@@ -45,10 +45,12 @@ export class Safety {
     if (earlier.length > 0) this.#checkToken(run, earlier.at(-1)!);
   }
 
-  /** Only the end of its member's patience, or trouble with the store, may abort a run. */
+  /** Only the end of its member's patience, trouble with the store or a voter's restart may abort a run. */
   aborts(run: Run): void {
-    const { now, plan, isFlushed } = this.#scene;
+    const { now, plan, isFlushed, lastStartAt } = this.#scene;
     const { life, from } = run;
+    // The restart of a fixed voter voids its votes, so a lease that rests on them ends before it has run low.
+    if (plan.voters === "fixed" && now - lastStartAt < SECOND) return;
     if (isFlushed || now >= life.closedAt + plan.patience || life.troubledAt > from - AFTERMATH) return;
     this.#scene.fail("cut-off", `${describeRun(run)} is aborted, though its member is healthy and has its store`);
   }

@@ -28,17 +28,22 @@ export interface Life {
 export class Scene {
   readonly plan: JobPlan;
   readonly network: MemoryNetwork;
-  readonly random: Random;
+  /** Each part draws its own numbers, so that one more call of the store does not change a seed's faults. */
+  readonly random: Readonly<Record<"faults" | "members" | "store" | "work", Random>>;
   /** How often each kind of event has occurred. */
   readonly counts: Record<string, number> = {};
   failure: Failure | undefined;
   isOver = false;
+  /** When a member has last started. */
+  lastStartAt = 0;
   readonly #spectator: Spectator | undefined;
 
   constructor(plan: JobPlan, spectator: Spectator | undefined) {
     this.plan = plan;
     this.network = memoryNetwork({ seed: plan.seed % 2 ** 32, delay: [1, 2] });
-    this.random = new Random(plan.seed ^ 0x10b5);
+    const root = new Random(plan.seed ^ 0x10b5);
+    const fork = (): Random => new Random(root.bits());
+    this.random = { faults: fork(), members: fork(), store: fork(), work: fork() };
     this.#spectator = spectator;
   }
 

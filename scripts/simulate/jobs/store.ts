@@ -57,7 +57,7 @@ export class Store {
 
   async #call<Result>(life: Life, calls: StoreFault["calls"], act: () => Result): Promise<Result> {
     const scene = this.#scene;
-    const { random } = scene;
+    const random = scene.random.store;
     if (life.crashedAt < Infinity) return forever();
     const fault = [...this.faults].find(({ victim = life, calls: hit, share }) =>
       victim === life && (hit === calls || hit === "calls") && random.chance(share)

@@ -20,8 +20,8 @@ export function workOf(scene: Scene, history: History, safety: Safety, life: Lif
     const at = context.at === undefined ? null : context.at.getTime() - EPOCH;
     const run: Run = { job, at, life, context, from: scene.now, to: Infinity, promised: 0 };
     const ms = durationOf(scene, job);
-    const isDeaf = scene.random.chance(0.25);
-    const throws = !scene.isPeaceful && scene.random.chance(job === "tick" ? 0.05 : 0.25);
+    const isDeaf = scene.random.work.chance(0.25);
+    const throws = !scene.isPeaceful && scene.random.work.chance(job === "tick" ? 0.05 : 0.25);
     scene.count("run");
     scene.line(life.name, `BEGINS ${describeRun(run)}, attempt ${attempt}, token ${token}, for ${seconds(ms)}`);
     safety.begins(run);
@@ -44,7 +44,7 @@ export function workOf(scene: Scene, history: History, safety: Safety, life: Lif
   };
 }
 
-function durationOf({ plan, random, isPeaceful }: Scene, job: JobName): number {
+function durationOf({ plan, random: { work: random }, isPeaceful }: Scene, job: JobName): number {
   // Steady runs fill most of the period, so that a needless renewal shows in their cost.
   if (isPeaceful) return random.chance(0.5) && clocksAgree(plan) ? 0.7 * plan.period : random.whole(1, 100);
   if (random.chance(job === "tick" ? plan.longShare : 0.7)) return random.whole(2 * SECOND, 30 * SECOND);
