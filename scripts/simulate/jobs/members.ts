@@ -155,7 +155,7 @@ export class Members {
     const warn = (text: string): void => {
       if (life.crashedAt < Infinity) return;
       this.#history.warnings.push({ time: scene.now, text });
-      scene.line(life.name, `warns: ${text}`);
+      scene.line(life.name, `warns: ${text.split("\n")[0]}`);
     };
     return { debug() {}, info() {}, warn, error: warn };
   }

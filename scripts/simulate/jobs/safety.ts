@@ -49,8 +49,11 @@ export class Safety {
   aborts(run: Run): void {
     const { now, plan, isFlushed, lastStartAt } = this.#scene;
     const { life, from } = run;
-    // The restart of a fixed voter voids its votes, so a lease that rests on them ends before it has run low.
-    if (plan.voters === "fixed" && now - lastStartAt < SECOND) return;
+    // The restart of a fixed voter voids its votes, so a lease that rests on them ends before its time.
+    if (plan.voters === "fixed" && now - lastStartAt < SECOND) {
+      if (run.promised < now + SECOND) run.promised = now;
+      return;
+    }
     if (isFlushed || now >= life.closedAt + plan.patience || life.troubledAt > from - AFTERMATH) return;
     this.#scene.fail("cut-off", `${describeRun(run)} is aborted, though its member is healthy and has its store`);
   }
