@@ -19,7 +19,7 @@ export function workOf(scene: Scene, history: History, safety: Safety, life: Lif
     const { signal, attempt, token } = context;
     const at = context.at === undefined ? null : context.at.getTime() - EPOCH;
     const run: Run = { job, at, life, context, from: scene.now, to: Infinity, promised: 0 };
-    const ms = durationOf(scene, job);
+    const ms = durationOf(scene, at);
     const isDeaf = scene.random.work.chance(0.25);
     const throws = !scene.isPeaceful && scene.random.work.chance(job === "tick" ? 0.05 : 0.25);
     scene.count("run");
@@ -44,9 +44,11 @@ export function workOf(scene: Scene, history: History, safety: Safety, life: Lif
   };
 }
 
-function durationOf({ plan, random: { work: random }, isPeaceful }: Scene, job: JobName): number {
-  // Steady runs fill most of the period, so that a needless renewal shows in their cost.
-  if (isPeaceful) return random.chance(0.5) && clocksAgree(plan) ? 0.7 * plan.period : random.whole(1, 100);
-  if (random.chance(job === "tick" ? plan.longShare : 0.7)) return random.whole(2 * SECOND, 30 * SECOND);
+function durationOf({ plan, random: { work: random }, isPeaceful }: Scene, at: number | null): number {
+  // Every other steady run fills most of the period, so that a needless renewal shows in their cost.
+  if (isPeaceful) {
+    return (at ?? 0) % (2 * plan.period) === 0 && clocksAgree(plan) ? 0.7 * plan.period : random.whole(1, 100);
+  }
+  if (random.chance(at === null ? 0.7 : plan.longShare)) return random.whole(2 * SECOND, 30 * SECOND);
   return random.whole(1, 1500);
 }
