@@ -26,7 +26,9 @@ export function clocksAgree({ spread }: JobPlan): boolean {
 
 /** Fails if the schedule waits for an election. Only a run in the record, or `fencing`, is a reason for that. */
 export function checkNoWait(scene: Scene, history: History, up: readonly Life[]): void {
-  const { now, plan: { hasFencing, period, spread } } = scene;
+  const { now, plan: { hasFencing, period, spread, slowness } } = scene;
+  // No member is better off than the leader then, though one that has not written seems so.
+  if (slowness > 0) return;
   const since = now - (period + spread + UNCLAIMED);
   const { time = 0, record } = history.swapsOf("tick").findLast((swap) => swap.record !== undefined) ?? {};
   if (hasFencing || scene.isFlushed || time > since || record?.last?.outcome === "running") return;
