@@ -7,7 +7,7 @@
 import { describe, JobError } from "../base/errors.ts";
 import type { JobContext } from "./context.ts";
 import type { Job } from "./job.ts";
-import { attemptsIn, isRunning, type JobRecord } from "./record.ts";
+import { attemptsIn, isRunning, type JobRecord, MISSED_AFTER } from "./record.ts";
 import { JOB_ATTEMPTS, withoutRun } from "./run.ts";
 import type { Version } from "./store.ts";
 import { type Agenda, type Step, Turns } from "./turns.ts";
@@ -57,6 +57,8 @@ export class Once implements Agenda {
 
   stepAfter(stored: JobRecord | undefined): Step {
     const job = this.#job;
+    // The member that took the job over may be unable to run it at all.
+    if (job.host.clock.now() - job.store.known!.seenAt > MISSED_AFTER) job.hinder(this, false);
     const before = lastRunIn(stored) === this.#earlier ? undefined : stored;
     const used = attemptsIn(before);
     if (used >= JOB_ATTEMPTS) return { record: withoutRun(stored!), dueFor: Infinity };

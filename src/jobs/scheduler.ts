@@ -122,10 +122,16 @@ export class Scheduler implements Agenda {
       reportSkip(job, firings, { since: reported, until, last, declaredAt: this.#declaredAt, rule });
     };
     if (due !== undefined) {
+      // The member that took the job over may be unable to run it at all.
+      if (now - firings.after(since) > MISSED_AFTER) this.#standAside(undefined);
       const task = this.#taskOf(due, { ...plan, since: Math.max(since, due.at) }, () => report(due.at - 1));
       // A leader with another pattern or another time has its own firings.
       const isComparable = isCurrent && this.#agreesWith(stored.last);
-      return { task, dueFor: isComparable ? now - Math.min(due.at, firings.after(reported)) : undefined };
+      return {
+        task,
+        lateBy: now - due.at,
+        dueFor: isComparable ? now - Math.min(due.at, firings.after(reported)) : undefined,
+      };
     }
     const tooLate = catchUp === "none" ? firings.last(reported, now - MISSED_AFTER) : undefined;
     // Members without a leader would take turns at replacing each other's pattern.

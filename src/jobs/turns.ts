@@ -25,7 +25,9 @@ const RUNNER_WAIT = 5000;
 export type Step =
   & ({ readonly task: Task } | { readonly record: JobRecord; onStored?(): void })
   & {
-    /** The ms for which it has been due. Without this, a member that knows another leader leaves it to that one. */
+    /** The ms since it became due, if that was after the record's last change. */
+    readonly lateBy?: number;
+    /** The ms for which the leader has had reason to act. Without this, a follower leaves the step to the leader. */
     readonly dueFor?: number;
   };
 
@@ -98,7 +100,7 @@ export class Turns {
     const takeover = Math.max(takeoverAfter(base.record, isLeader), this.#runnerWait(base)) - age;
     // A leader defers too, because members that it cannot reach may be better off.
     const defers = this.#job.isHindered && !this.#job.host.isFake;
-    const deference = defers ? this.#agenda.deference - Math.min(age, step.dueFor ?? Infinity) : 0;
+    const deference = defers ? this.#agenda.deference - Math.min(age, step.lateBy ?? Infinity) : 0;
     return Math.max(takeover, deference, isLeader ? 0 : this.#untilBypass(base, step));
   }
 

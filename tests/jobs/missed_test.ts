@@ -140,3 +140,24 @@ Deno.test("an abort, the next attempt, and a long wait for a migration are logge
     .map((pattern) => said(scene, pattern).length);
   assertEquals(counts, [1, 1, 1]);
 });
+
+Deno.test("a schedule returns to the member on which it threw once, if the other cannot write", async () => {
+  await using scene = await cluster(2, CALM);
+  const runs = [];
+  for (const member of scene.members()) {
+    const isReadOnly = () => runs.length > 0 && member !== runs[0];
+    const store = through(scene, (call) => call === "swap" && isReadOnly() ? refusal() : undefined);
+    schedule(member, "report", EVERY_10_S, () => runs.push(member) === 1 && refusal(), { store });
+  }
+  await scene.until(() => runs.length === 5, 70 * SECOND);
+});
+
+Deno.test("without any leader, a schedule stays away from the member on which it throws", async () => {
+  await using scene = await cluster(1, { ...CALM, loss: 1 });
+  const runs = [];
+  for (const member of scene.add(3)) {
+    schedule(member, "report", EVERY_10_S, () => (runs.push(member), member === runs[0] && refusal()));
+  }
+  await scene.until(() => runs.length === 7);
+  assertEquals(runs.lastIndexOf(runs[0]), 0);
+});

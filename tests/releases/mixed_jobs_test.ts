@@ -5,10 +5,11 @@ import { pathToFileURL } from "node:url";
 import { quiet } from "../../scripts/harness/members.ts";
 import { mustRun } from "../../scripts/harness/process.ts";
 import * as today from "../../src/jobs/mod.ts";
-import { cluster, SECOND, through } from "../jobs/scene.ts";
+import { memoryNetwork } from "../../src/testing/mod.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { whyNoHistory } from "./projects.ts";
 
+const SECOND = 1000;
 const DECLARE = {
   schedule: ({ schedule }, member, work, store) => schedule(member, "a", "*/20 * * * * *", work, { store }),
   runOnce: ({ runOnce }, member, work, store) => runOnce(member, "a", work, { store }).catch(() => {}),
@@ -24,19 +25,21 @@ async function loadRelease() {
 
 /** Returns the texts of a run that is cut off from its election for a while. */
 async function textsOfRun(declare) {
-  await using scene = await cluster(3);
-  const texts = [];
+  await using network = memoryNetwork();
+  const [shared, texts] = [network.witness(), []];
+  const swap = (key, expected, next) => (key.endsWith("/a") && texts.push(next), shared.swap(key, expected, next));
+  const members = network.cluster(3, { logger: quiet });
+  await network.advance(3 * SECOND);
   let runner;
-  const store = through(
-    scene,
-    (call, [key, , next]) => void (call === "swap" && key.endsWith("/a") && texts.push(next)),
-  );
-  for (const member of scene.members()) {
-    declare(today, member, () => (runner = member, scene.network.sleep(5 * SECOND)), store);
+  for (const member of members) {
+    declare(today, member, () => (runner = member, network.sleep(5 * SECOND)), {
+      read: (key) => shared.read(key),
+      swap,
+    });
   }
-  await scene.until(() => runner);
-  scene.network.partition([runner]);
-  await scene.run(6 * SECOND);
+  await network.until(() => runner);
+  network.partition([runner]);
+  await network.advance(6 * SECOND);
   return texts;
 }
 
