@@ -32,6 +32,8 @@ import { highestTermOf, isLeaving, statusOf, type WitnessState } from "./state.t
 const OTHER_KIND = 3;
 /** The least time between two notices, the share that a member may add to it, and how rare a small share is. */
 const NOTICE_PAUSE = { outages: 1 / 5, timeouts: 3, jitter: 1 / 3, skew: 4 };
+/** Timeouts for which a member must have led before it replaces a voter that only others reach. */
+const STEADY_LEAD = 15;
 
 /** Builds the record to write. */
 export type Draft = (writer: Writer) => WitnessRecord;
@@ -178,9 +180,21 @@ function isAppendDue(self: WitnessState, record: WitnessRecord, isQuorate: boole
     const choice = chooseSet(self);
     // Only one member's durations count, or members with different options would overwrite each other forever.
     const decides = leadIn(self.election) !== undefined || turnAmongPeers(self) === 0;
-    self.betterSince = isSameChoice(decides ? choice : { ...current, voters: choice.voters }, current)
-      ? undefined
-      : self.betterSince ?? now;
+    const isBetter = !isSameChoice(decides ? choice : { ...current, voters: choice.voters }, current);
+    self.betterSince = isBetter && !defersToPeers(self, current) ? self.betterSince ?? now : undefined;
   }
   return record.sets.length === 1 && now - (self.betterSince ?? now) >= timeout;
+}
+
+/**
+ * Whether a voter is beyond this member's reach but seems to run, and this member is no steady leader. The next one to
+ * tend the set may reach that voter and put it back, and so on without end.
+ */
+function defersToPeers(self: WitnessState, { voters }: RecordedSet): boolean {
+  const { election, membership, context: { now, config } } = self;
+  if (now - (leadIn(election)?.startedAt ?? now) >= STEADY_LEAD * config.timeout) return false;
+  return voters.some(({ boot }) => {
+    const peer = membership.byBoot.get(boot);
+    return peer?.alive === true && peer.suspicion === undefined && !reachesPeer(self, peer);
+  });
 }
