@@ -8,6 +8,8 @@
 import { PermissionError, WitnessError } from "../base/errors.ts";
 import type { ApiClient } from "./api_client.ts";
 import { hasStatus } from "./api_error.ts";
+import { textAt } from "./json.ts";
+import { FORMER, TOKEN } from "./labels.ts";
 import type { LeaseObject } from "./lease_object.ts";
 import { LeaseStore } from "./lease_store.ts";
 
@@ -38,7 +40,8 @@ export class JobTokens {
 
   /**
    * Reads the entry under `key`. Returns undefined if there is none and the Role allows the election's `own` Lease, which
-   * may hold earlier tokens. So a job stays with the sequence that it has when the Role grows.
+   * may hold earlier tokens. So a job stays with the sequence that it has when the Role grows. The entry's token is at
+   * least that of `own`, on which a member of an earlier release, or with another Role, may have minted since.
    */
   async read(key: string, own: LeaseObject, signal: AbortSignal): Promise<JobEntry | undefined> {
     let text: string | undefined;
@@ -47,25 +50,28 @@ export class JobTokens {
       text = await this.#store.read(key, signal);
     } catch (error) {
       const isUnusable = error instanceof PermissionError || error instanceof WitnessError;
-      if (isUnusable && await mayRead(own, signal)) return undefined;
+      if (isUnusable && await tokenOn(own, signal) !== undefined) return undefined;
       throw error;
     }
-    if (text === undefined && await mayRead(own, signal)) return undefined;
+    const ownToken = await tokenOn(own, signal);
+    if (text === undefined && ownToken !== undefined) return undefined;
     const [, token = 0, term = 0] = /^(\d{1,15}) (\d{1,15})$/u.exec(text ?? "") ?? [];
     return {
-      token: Number(token),
+      token: Math.max(Number(token), ownToken ?? 0),
       term: Number(term),
       replace: (next) => this.#store.swap(key, text, `${next.token} ${next.term}`, signal),
     };
   }
 }
 
-async function mayRead(lease: LeaseObject, signal: AbortSignal): Promise<boolean> {
+/** Returns the last token on an election's own Lease, 0 if it has none, or undefined if the Role forbids the Lease. */
+async function tokenOn(own: LeaseObject, signal: AbortSignal): Promise<number | undefined> {
   try {
-    await lease.read(signal);
-    return true;
+    const lease = await own.read(signal);
+    const texts = [TOKEN, FORMER.token].map((name) => textAt(lease, "metadata", "annotations", name) ?? "");
+    return Math.max(0, ...texts.filter((text) => /^\d{1,15}$/u.test(text)).map(Number));
   } catch (error) {
-    if (hasStatus(error, 403)) return false;
+    if (hasStatus(error, 403)) return undefined;
     throw error;
   }
 }

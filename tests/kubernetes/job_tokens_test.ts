@@ -4,7 +4,7 @@ import { freeAddresses } from "../../scripts/harness/addresses.ts";
 import { QUICK } from "../../scripts/harness/members.ts";
 import { PermissionError } from "../../src/base/errors.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
-import { TOKEN } from "../../src/kubernetes/labels.ts";
+import { FORMER, TOKEN } from "../../src/kubernetes/labels.ts";
 import { leaseNameOf } from "../../src/kubernetes/lease.ts";
 import { kubernetes, kubernetesLease, kubernetesStore } from "../../src/kubernetes/mod.ts";
 import { annotationOf } from "../../src/kubernetes/record_lease.ts";
@@ -73,6 +73,17 @@ Deno.test("an election that is named like a job goes on with its own Lease if th
   assertEquals(await mint(api, 1000), 5001);
   allow(api, [OWN, "app.jobs"]);
   assertEquals([await mint(api, 1001), api.get(`${LEASES}/app.jobs`)], [5002, undefined]);
+});
+
+Deno.test("a job that has a token on both Leases mints above the higher", async () => {
+  for (const annotation of [TOKEN, FORMER.token]) {
+    await using api = await FakeApiServer.start();
+    allow(api, ["app.jobs"]);
+    assertEquals(await mint(api, 1000), 1000);
+    api.put(`${LEASES}/${OWN}`, { metadata: { name: OWN, annotations: { [annotation]: "5000" } } });
+    allow(api, ["app.jobs", OWN]);
+    assertEquals([await mint(api, 1001), await mint(api, 1002)], [5001, 5002]);
+  }
 });
 
 Deno.test("a job's mint gives up after a conflict with a later term, and goes on after an earlier one", async () => {
