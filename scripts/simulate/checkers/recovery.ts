@@ -4,7 +4,7 @@
  * @module
  */
 
-import { currentOf, isSameRecord, type RecordedSet } from "../../../src/core/message/record.ts";
+import { currentOf, isSameRecord, lists, type RecordedSet } from "../../../src/core/message/record.ts";
 import type { Machine } from "../world/machine.ts";
 import { longestOutage, type WitnessPlan } from "../world/witness_plan.ts";
 import type { World } from "../world/world.ts";
@@ -40,7 +40,9 @@ export function recovers<MemberState>(world: World<MemberState>): () => void {
   return () => {
     // Preemption may come later, and a leader with other durations than its predecessor appends a set and drops one.
     const set = currentOf(world.register!.record!);
-    const isRetimed = world.judge.elections > elections &&
+    const hasSameVoters = set.voters.length === atRest.voters.length &&
+      set.voters.every(({ boot }) => lists([atRest], boot));
+    const isRetimed = world.judge.elections > elections && hasSameVoters &&
       (set.timeout !== atRest.timeout || set.outage !== atRest.outage);
     if (counts.writes > writes + (isRetimed ? 2 : 0)) {
       throw new Failure(world.now, "recovery", "a member of a healthy cluster writes");
