@@ -1,0 +1,201 @@
+/**
+ * A schedule in words. The web page loads this file, so it must not import croner.
+ *
+ * @module
+ */
+
+import { intervalIn, isInterval } from "./interval_text.ts";
+import { type CronFields, cronFieldsOf, isAnyDay, lineOf, MONTH_NAMES, WEEKDAY_NAMES, withShortNames } from "./line.ts";
+
+const NICKNAMES: ReadonlyMap<string, string> = new Map([
+  ["@yearly", "0 0 1 1 *"],
+  ["@annually", "0 0 1 1 *"],
+  ["@monthly", "0 0 1 * *"],
+  ["@weekly", "0 0 * * 0"],
+  ["@daily", "0 0 * * *"],
+  ["@midnight", "0 0 * * *"],
+  ["@hourly", "0 * * * *"],
+]);
+const ORDINALS = ["first", "second", "third", "fourth", "fifth"];
+/** More times of day than this are not listed one by one. */
+const MOST_LISTED_TIMES = 6;
+
+/**
+ * Says when a pattern fires, such as "At 03:00 every day (Europe/Berlin)". Returns the pattern itself if it has no
+ * words for it.
+ */
+export function wordsOf(pattern: string, timezone: string): string {
+  try {
+    const { zone = timezone, body } = lineOf(pattern);
+    if (isInterval(body)) return intervalWords(intervalIn(body) ?? unreadable());
+    const fields = cronFieldsOf(NICKNAMES.get(body.toLowerCase()) ?? withShortNames(body).replaceAll("?", "*"));
+    const words = cronWords(fields ?? unreadable(), zone);
+    return words.charAt(0).toUpperCase() + words.slice(1);
+  } catch {
+    return pattern;
+  }
+}
+
+function unreadable(): never {
+  throw new RangeError("The pattern has no words");
+}
+
+function intervalWords(length: number): string {
+  const units = [["day", 86_400_000], ["hour", 3_600_000], ["minute", 60_000], ["second", 1000]] as const;
+  const [unit, size] = units.find(([, size]) => length > 0 && length % size === 0) ?? unreadable();
+  return `Every ${counted(length / size, unit)}`;
+}
+
+function cronWords(fields: CronFields, zone: string): string {
+  const seconds = valuesOf(fields.second, 0, 59);
+  const minutes = valuesOf(fields.minute, 0, 59);
+  const hours = valuesOf(fields.hour, 0, 23);
+  const date = dateWords(fields);
+  if (seconds.length * minutes.length * hours.length <= MOST_LISTED_TIMES) {
+    const shown = seconds.some((second) => second > 0) ? 3 : 2;
+    const times = hours.flatMap((hour) =>
+      minutes.flatMap((minute) => seconds.map((second) => clockText([hour, minute, second].slice(0, shown))))
+    );
+    return `at ${listed(times)} ${date || "every day"} (${zone})`;
+  }
+  const pace = paceWords(seconds, minutes);
+  const words = [pace, hours.length === 24 ? "" : hourWords(hours), date].filter((part) => part !== "").join(" ");
+  // Every zone is a multiple of 15 minutes from UTC.
+  const isSameEverywhere = words === pace && 15 % (stepOf(minutes, 60) ?? 60) === 0;
+  if (isSameEverywhere) return words;
+  const step = stepOf(hours, 24);
+  if (pace === "every hour" && step !== undefined) {
+    return `${`every ${counted(step, "hour")} ${date}`.trim()} (${zone})`;
+  }
+  return `${words} (${zone})`;
+}
+
+/** Says when a pattern fires within an hour. */
+function paceWords(seconds: number[], minutes: number[]): string {
+  const [secondStep, minuteStep] = [stepOf(seconds, 60), stepOf(minutes, 60)];
+  const ofMinutes = minuteStep === undefined ? `${numbered("minute", minutes)} of every hour` : undefined;
+  if (secondStep === 60) {
+    if (minuteStep === undefined) return `at ${ofMinutes}`;
+    return minuteStep === 60 ? "every hour" : `every ${counted(minuteStep, "minute")}`;
+  }
+  const ofSeconds = secondStep === undefined ? `at ${numbered("second", seconds)}` : undefined;
+  const within = ofSeconds ?? `every ${counted(secondStep!, "second")}`;
+  if (minuteStep === 1) return ofSeconds === undefined ? within : `${within} of every minute`;
+  return `${within} of ${numbered("minute", minutes)} of every hour`;
+}
+
+function hourWords(hours: number[]): string {
+  const spans = runsOf(hours).map(([first, last]) => `from ${clockText([first, 0])} to ${clockText([last, 59])}`);
+  return spans.length <= 2 ? listed(spans) : `within ${numbered("hour", hours)}`;
+}
+
+/** Returns the empty text for every day. */
+function dateWords({ day, month, weekday, year }: CronFields): string {
+  const needsBoth = weekday.startsWith("+");
+  const weekdays = needsBoth ? weekday.slice(1) : weekday;
+  const [ofMonth, ofWeek] = [isAnyDay(day) ? "" : dayWords(day), isAnyDay(weekdays) ? "" : weekdayWords(weekdays)];
+  const days = ofMonth && ofWeek
+    ? `${ofMonth}${needsBoth ? " if it falls" : " and also"} on ${ofWeek}`
+    : ofMonth || ofWeek;
+  const months = valuesOf(withNumbers(month, MONTH_NAMES, 1), 1, 12);
+  // croner counts a step of years from the year 0.
+  if (year !== "*" && /[*/]/u.test(year)) unreadable();
+  return [
+    days && `on ${days}`,
+    months.length < 12 &&
+    `${days && ofMonth && ofWeek ? "but only " : ""}in ${spanned(months, (value) => MONTH_NAMES[value - 1]!)}`,
+    year !== "*" && `in ${spanned(valuesOf(year, 1, 9999), String)}`,
+  ].filter(Boolean).join(" ").replace(/^in /u, "every day in ");
+}
+
+function dayWords(field: string): string {
+  const parts = field.toUpperCase().split(",");
+  const plain = parts.filter((part) => !/[LW]/u.test(part));
+  const special = parts.filter((part) => /[LW]/u.test(part)).map((part) => {
+    if (part === "L") return "the last day";
+    if (part === "LW") return "the last weekday";
+    return `the weekday nearest to day ${/^(\d+)W$/u.exec(part)?.[1] ?? unreadable()}`;
+  });
+  const numbers = plain.length === 0 ? [] : [numbered("day", valuesOf(plain.join(), 1, 31))];
+  return `${listed([...numbers, ...special])} of the month`;
+}
+
+function weekdayWords(field: string): string {
+  const parts = withNumbers(field.replaceAll(/(?<!sun)-sun/giu, "-7"), WEEKDAY_NAMES, 0).toUpperCase().split(",");
+  const plain = parts.filter((part) => !/[L#]/u.test(part));
+  const special = parts.filter((part) => /[L#]/u.test(part)).map((part) => {
+    const [, day, nth] = /^([0-7])(?:#([1-5])|#?L)$/u.exec(part) ?? unreadable();
+    return `the ${nth === undefined ? "last" : ORDINALS[Number(nth) - 1]} ${
+      WEEKDAY_NAMES[Number(day) % 7]
+    } of the month`;
+  });
+  if (plain.length === 0) return listed(special);
+  // An open step ends on Saturday. Sunday is named last.
+  const closed = plain.join().replaceAll(/(?<=^|,)([0-6])\//gu, "$1-6/").replaceAll(/(?<=^|,)\*?\//gu, "0-6/");
+  const days = [...new Set(valuesOf(closed, 0, 7).map((day) => day || 7))].sort();
+  return listed([spanned(days, (day) => WEEKDAY_NAMES[day % 7]!), ...special]);
+}
+
+function withNumbers(field: string, names: readonly string[], first: number): string {
+  return names.reduce(
+    (text, name, index) => text.replaceAll(RegExp(name.slice(0, 3), "giu"), `${first + index}`),
+    field,
+  );
+}
+
+/** Returns the values that a field of numbers, ranges and steps matches, in order. */
+function valuesOf(field: string, min: number, max: number): number[] {
+  const values = new Set<number>();
+  for (const part of field.split(",")) {
+    const [, from, to, step] = /^(?:\*|(\d+)(?:-(\d+))?|(?=\/))(?:\/(\d+))?$/u.exec(part) ?? unreadable();
+    const [first, last, stride] = [Number(from ?? min), Number(to ?? (step ? max : from ?? max)), Number(step ?? 1)];
+    if (first < min || last > max || first > last || stride < 1 || stride > max - min + 1) unreadable();
+    for (let value = first; value <= last; value += stride) values.add(value);
+  }
+  return [...values].sort((a, b) => a - b);
+}
+
+/** Returns the distance of values that begin at 0 and divide a cycle evenly. */
+function stepOf(values: number[], cycle: number): number | undefined {
+  const step = cycle / values.length;
+  return values.every((value, index) => value === index * step) ? step : undefined;
+}
+
+/** Returns the first and the last value of each unbroken run. */
+function runsOf(values: number[]): [number, number][] {
+  const runs: [number, number][] = [];
+  for (const value of values) {
+    const run = runs.at(-1);
+    if (run?.[1] === value - 1) run[1] = value;
+    else runs.push([value, value]);
+  }
+  return runs;
+}
+
+function spanned(values: number[], nameOf: (value: number) => string): string {
+  return listed(
+    runsOf(values).flatMap(([first, last]) =>
+      last - first > 1 ? [`${nameOf(first)} to ${nameOf(last)}`] : [...new Set([first, last])].map(nameOf)
+    ),
+  );
+}
+
+function numbered(unit: string, values: number[]): string {
+  const [first = 0, second = 0] = values;
+  const step = second - first;
+  const isStepped = values.length > 6 && step > 1 && values.every((value, index) => value === first + index * step);
+  const text = isStepped ? `${values.slice(0, 3).join(", ")} … ${values.at(-1)}` : spanned(values, String);
+  return `${unit}${values.length > 1 ? "s" : ""} ${text}`;
+}
+
+function counted(count: number, unit: string): string {
+  return count === 1 ? unit : `${count} ${unit}s`;
+}
+
+function listed(items: string[]): string {
+  return items.length > 1 ? `${items.slice(0, -1).join(", ")} and ${items.at(-1)}` : items.join();
+}
+
+function clockText(parts: number[]): string {
+  return parts.map((part) => String(part).padStart(2, "0")).join(":");
+}
