@@ -5,10 +5,11 @@
  * @module
  */
 
-import ts from "typescript";
+import { build, stop } from "esbuild";
 import { ROOT } from "./harness/process.ts";
 
 const PAGE = `${ROOT}/src/ui/page`;
+const ENTRY = "start.ts";
 const ASSETS = `${ROOT}/src/ui/assets.ts`;
 
 const TYPES: Readonly<Record<string, string>> = {
@@ -35,17 +36,22 @@ export interface Asset {
 export const ASSETS: Readonly<Record<string, Asset>> = {
 `;
 
-function compile(name: string, text: string): string {
-  return ts.transpileModule(text, {
-    fileName: name,
-    compilerOptions: {
-      target: ts.ScriptTarget.ES2022,
-      module: ts.ModuleKind.ESNext,
-      rewriteRelativeImportExtensions: true,
-      removeComments: true,
-      verbatimModuleSyntax: true,
-    },
-  }).outputText;
+/** The scripts become one, because a mounted page has a single path, against which no import could resolve. */
+async function compile(): Promise<string> {
+  try {
+    const { outputFiles } = await build({
+      absWorkingDir: PAGE,
+      entryPoints: [ENTRY],
+      bundle: true,
+      format: "esm",
+      target: "es2022",
+      tsconfigRaw: {},
+      write: false,
+    });
+    return outputFiles[0]!.text;
+  } finally {
+    await stop();
+  }
 }
 
 /** The text of `src/ui/assets.ts`. */
@@ -53,14 +59,12 @@ export async function makeAssets(): Promise<string> {
   const names = await Array.fromAsync(Deno.readDir(PAGE), ({ name }) => name);
   let text = HEAD;
   for (const name of names.sort()) {
-    const source = await Deno.readTextFile(`${PAGE}/${name}`);
     const isScript = name.endsWith(".ts");
+    if (isScript && name !== ENTRY) continue;
     const served = isScript ? name.replace(/ts$/, "js") : name;
-    const body = isScript ? compile(name, source) : source;
+    const body = isScript ? await compile() : await Deno.readTextFile(`${PAGE}/${name}`);
     const type = TYPES[served.replace(/^.*\./, "")];
     if (type === undefined) throw new TypeError(`Cannot build the page: "${name}" has an unknown file type`);
-    // Skip type-only modules.
-    if (isScript && /^\s*(export \{\};)?\s*$/.test(body)) continue;
     text += `  ${JSON.stringify(served)}: {\n    type: ${JSON.stringify(type)},\n    body:\n      ${
       JSON.stringify(body)
     },\n  },\n`;

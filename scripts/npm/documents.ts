@@ -7,7 +7,7 @@
 import { dirname } from "node:path";
 import { ROOT } from "../harness/process.ts";
 
-/** The folder of the manual. Every file in it is a page. */
+/** The folder of the manual. Every Markdown file in it is a page. */
 export const MANUAL = "docs";
 
 /** The pages for contributors, which the manual links to. */
@@ -17,6 +17,7 @@ export const GUIDES: readonly string[] = ["src/README.md", "tests/README.md"];
 export const ATTACHMENTS: readonly string[] = [
   "LICENSE",
   "CHANGELOG.md",
+  "docs/web-page.png",
   "scripts/image/Dockerfile",
   "scripts/image/Dockerfile.dockerignore",
   "scripts/operations/grafana.json",
@@ -25,7 +26,7 @@ export const ATTACHMENTS: readonly string[] = [
 /** The paths of the README, the manual and the guides, relative to the root. */
 export async function pagePaths(): Promise<string[]> {
   const manual = await Array.fromAsync(Deno.readDir(`${ROOT}/${MANUAL}`), ({ name }) => `${MANUAL}/${name}`);
-  return ["README.md", ...manual.sort(), ...GUIDES];
+  return ["README.md", ...manual.filter((path) => path.endsWith(".md")).sort(), ...GUIDES];
 }
 
 /** The paths of the pages and their attachments. */

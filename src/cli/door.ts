@@ -57,7 +57,10 @@ export async function openDoor(http: unknown): Promise<Door> {
 }
 
 async function openPage(options: Pick<Member, "democracy" | "cluster" | "timeout">) {
-  const { MemberPage, mountPage } = await import("../ui/mod.ts");
+  const { Board } = await import("../ui/board.ts");
+  const { MemberPage } = await import("../ui/member_page.ts");
+  const { mountPage } = await import("../ui/mount.ts");
+  const board = new Board(options.democracy);
   const page = new MemberPage(options);
-  return { mount: (app: Parameters<typeof mountPage>[0]) => mountPage(app, page), stop: () => page.stop() };
+  return { mount: (app: Parameters<typeof mountPage>[0]) => mountPage(app, page, board), stop: () => page.stop() };
 }

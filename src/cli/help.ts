@@ -89,6 +89,12 @@ Examples:
   kubectl create secret generic app-secret --from-literal=secret="$(openssl rand -base64 32)"
   democracy manifests --name app --image registry.example/app:1 --secret-name app-secret --discovery dns
   npx -p @polis/democracy -p kubernetes-models@4 democracy manifests --name app --image registry.example/app:1`,
+  ui: `
+The page has no login. It runs until SIGTERM or Ctrl-C, and then exits with 0.
+
+Examples:
+  democracy ui --witness local:billing
+  DEMOCRACY_WITNESS="$DATABASE_URL" democracy ui --cluster billing --actions`,
   complete: `
 Examples:
   source <(democracy complete bash)

@@ -27,6 +27,7 @@ import {
   RECORD_SETTINGS,
   SIDECAR_SETTINGS,
   STATUS_SETTINGS,
+  UI_SETTINGS,
   type Values,
 } from "./settings.ts";
 import { complain, complainOf } from "./terminal.ts";
@@ -71,6 +72,7 @@ function build(args: readonly string[], environment: Environment, start: Start):
   addStatus(program, environment, start);
   addCordon(program, environment, start);
   addManifests(program, environment, start);
+  addUi(program, environment, start);
   complete(program);
   program.commands.find((command) => command.name() === "complete")?.description(
     "prints a shell completion script",
@@ -180,6 +182,20 @@ function addManifests(program: Command, environment: Environment, start: Start):
       const values = readAll(MANIFEST_SETTINGS, flags, environment);
       const { printManifests } = await import("./manifests.ts");
       return printManifests(values);
+    })
+  );
+}
+
+function addUi(program: Command, environment: Environment, start: Start): void {
+  const command = add(program, "ui", "serves a web page of a cluster's jobs from its store, without joining");
+  for (const option of optionsOf(UI_SETTINGS)) command.addOption(option);
+  command.action((flags) =>
+    start(async () => {
+      const witness = flags.witness === true ? undefined : flags.witness;
+      const values = readAll(UI_SETTINGS, { ...flags, witness }, environment);
+      const { ui } = await import("./ui.ts");
+      // The address in a variable or the file is a member's, and may be open to the network.
+      return ui(flags.http === undefined ? { ...values, http: undefined } : values, environment);
     })
   );
 }

@@ -331,6 +331,15 @@ export const RECORD_SETTINGS: readonly Setting[] = [
 /** Settings of `democracy status`. */
 export const STATUS_SETTINGS: readonly Setting[] = [...ASKING_SETTINGS, ...RECORD_SETTINGS];
 
+/** Settings of `democracy ui`. */
+export const UI_SETTINGS: readonly Setting[] = [
+  { name: "witness", value: "[where]", help: "the store that records the jobs", parse: parseWitness },
+  ...RECORD_SETTINGS.filter(({ name }) => name !== "witness"),
+  { name: "http", value: "<address>", help: "default 127.0.0.1:4041; only the flag counts", parse: parseAddress },
+  ...SIDECAR_SETTINGS.filter(({ name }) => name === "httpHosts"),
+  { name: "actions", value: "[boolean]", help: "adds buttons that trigger, pause and resume", parse: parseBoolean },
+];
+
 /** Settings of `democracy cordon` and `democracy uncordon`. */
 export const CORDON_SETTINGS: readonly Setting[] = [
   ...ASKING_SETTINGS.filter(({ name }) => name === "http"),
@@ -344,6 +353,7 @@ export const ALL_SETTINGS: readonly Setting[] = [
   ...EXEC_SETTINGS,
   ...ASKING_SETTINGS,
   ...MANIFEST_SETTINGS,
+  ...UI_SETTINGS,
 ];
 
 /** Secret environment variables that a child command must not inherit. */

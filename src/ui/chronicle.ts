@@ -25,7 +25,7 @@ function replaces(change: Change, former: Change): boolean {
   if (change.kind === "lead") {
     return former.kind === "lead" && former.token === change.token && former.from === change.from;
   }
-  return ["beat", "member", "apart", "election", "why", "witness", "jobs"].includes(change.kind);
+  return ["beat", "member", "apart", "election", "why", "witness"].includes(change.kind);
 }
 
 /** A bounded history. Evicted changes are folded into a base snapshot. */
@@ -75,7 +75,12 @@ export class Chronicle {
   respond(client: string): Response {
     const stream = this.#streams.open((cursor) => this.#next(cursor), undefined, client);
     if (stream === undefined) return new Response("Too many readers\n", { status: 503 });
-    const headers = { "content-type": "text/event-stream", "cache-control": "no-cache" };
+    // Compressing middleware and nginx would otherwise hold the events back.
+    const headers = {
+      "content-type": "text/event-stream",
+      "cache-control": "no-cache, no-transform",
+      "x-accel-buffering": "no",
+    };
     return new Response(stream, { headers });
   }
 

@@ -14,3 +14,18 @@ export const CHRONICLE_LIMITS = {
   keepAlive: 15_000,
   patience: 60_000,
 } as const;
+
+/** The bounds on what a page reads from the store. */
+export const BOARD_LIMITS = {
+  /** The list is kept for `perJob` for each job, which allows 100 reads a second, and for at least `list`. */
+  list: 2000,
+  perJob: 10,
+  /** A history is kept this long, unless its job runs. */
+  history: 60_000,
+  histories: 500,
+  /** The runs that are shown of a job, and the names that are given for a fault. */
+  runs: 20,
+  names: 3,
+  wait: 500,
+  patience: 10_000,
+} as const;

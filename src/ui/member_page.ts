@@ -9,7 +9,6 @@ import type { LeaderInfo } from "../core/effect.ts";
 import type { Democracy } from "../api/democracy.ts";
 import { type LifecycleEvents, onEach } from "../host/events/events.ts";
 import type { NodeInfo } from "../host/roster.ts";
-import { jobsOf } from "../jobs/status.ts";
 import { Chronicle } from "./chronicle.ts";
 import type { Change } from "./page/change.ts";
 import { pageResponse } from "./respond.ts";
@@ -52,7 +51,6 @@ export class MemberPage {
   readonly #elections = new Map<string, string>();
   #why: string | null = null;
   #witness = "";
-  #jobs = "[]";
   #isAway = false;
   #leader: (LeaderInfo & { readonly from: number }) | null = null;
   #packets = { sent: 0, received: 0 };
@@ -119,7 +117,6 @@ export class MemberPage {
       this.#reasons(at),
       this.#contact(at),
       this.#named(at),
-      this.#declared(at),
       notes,
     ].flat();
     if (changes.length > 0) this.#chronicle.tell(changes);
@@ -166,15 +163,6 @@ export class MemberPage {
       changes.push({ kind: "election", at, id, leader, token });
     }
     return changes;
-  }
-
-  /** Reports the jobs if any has changed. */
-  #declared(at: number): Change[] {
-    const jobs = jobsOf(this.#democracy);
-    const facts = JSON.stringify(jobs);
-    if (facts === this.#jobs) return [];
-    this.#jobs = facts;
-    return [{ kind: "jobs", at, id: this.#democracy.id, jobs }];
   }
 
   /** Reports why there is no leader. The text contains durations, so it is republished as time passes. */

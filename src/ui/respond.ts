@@ -5,9 +5,11 @@
  */
 
 import { ASSETS } from "./assets.ts";
+import type { Board } from "./board.ts";
+import type { Overview } from "./page/overview.ts";
 
-/** The page's mode: one member's view, the interactive demo or a recorded trace. */
-export type PageMode = "member" | "demo" | "recorded";
+/** The page's mode: one member's view, a store's, the interactive demo or a recorded trace. */
+export type PageMode = "member" | "store" | "demo" | "recorded";
 
 /** Forbids external resources, inline code and framing, because member names come from the network. */
 const HEADERS = {
@@ -23,9 +25,38 @@ const HEADERS = {
  * unknown files.
  */
 export function pageResponse(name: string, mode: PageMode): Response | undefined {
+  return assetResponse(name, (html) => html.replace('data-mode="member"', `data-mode="${mode}"`));
+}
+
+/** Like {@linkcode pageResponse}, for a page that asks for its files and data in the query, as `?part=NAME`. */
+export function mountedResponse(name: string, mode: PageMode): Response | undefined {
+  return assetResponse(
+    name,
+    (html) =>
+      html.replace('data-mode="member"', `data-mode="${mode}" data-mounted`).replace(
+        / (href|src)="(?!#)/gu,
+        ' $1="?part=',
+      ),
+  );
+}
+
+/** Serves the jobs that the query selects with `find` and `offset`. */
+export async function jobsResponse(board: Board, query: URLSearchParams, hasActions: boolean): Promise<Response> {
+  const offset = Math.max(0, Math.floor(Number(query.get("offset"))) || 0);
+  const overview: Overview = { ...await board.overview(query.get("find") ?? "", offset), hasActions };
+  return textResponse(200, JSON.stringify(overview), { "content-type": "application/json" });
+}
+
+/** Returns a line of text that is never cached. */
+export function textResponse(status: number, text: string, more: Readonly<Record<string, string>> = {}): Response {
+  const headers = { ...HEADERS, "cache-control": "no-store", "content-type": "text/plain; charset=utf-8", ...more };
+  return new Response(`${text}\n`, { status, headers });
+}
+
+function assetResponse(name: string, adapt: (html: string) => string): Response | undefined {
   const file = name === "" ? "page.html" : name;
   const asset = Object.hasOwn(ASSETS, file) ? ASSETS[file] : undefined;
   if (asset === undefined) return undefined;
-  const body = file === "page.html" ? asset.body.replace('data-mode="member"', `data-mode="${mode}"`) : asset.body;
+  const body = file === "page.html" ? adapt(asset.body) : asset.body;
   return new Response(body, { headers: { ...HEADERS, "content-type": asset.type } });
 }

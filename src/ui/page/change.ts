@@ -8,24 +8,6 @@
 /** A member's lifecycle phase. */
 export type Phase = "up" | "down" | "gone" | "blocked" | "paused" | "suspended" | "starting";
 
-/** What the page shows of a job. See `JobStatus`. */
-export interface JobReport {
-  readonly name: string;
-  readonly pattern: string | null;
-  readonly timezone: string | null;
-  readonly next: number | null;
-  readonly overdueSince: number | null;
-  readonly failures: number;
-  readonly last: {
-    readonly startedAt: number;
-    readonly duration: number | null;
-    readonly runner: string;
-    readonly attempt: number;
-    readonly outcome: string;
-    readonly error: string | null;
-  } | null;
-}
-
 /** A change at time `at`, in ms. */
 export type Change =
   /** A member appeared, or its attributes changed. */
@@ -75,8 +57,6 @@ export type Change =
     readonly lastContact: number | null;
     readonly lastsUntil: number | null;
   }
-  /** All jobs that the member has declared. */
-  | { readonly kind: "jobs"; readonly at: number; readonly id: string; readonly jobs: readonly JobReport[] }
   /** The leader that the member recognizes. */
   | { readonly kind: "follow"; readonly at: number; readonly id: string; readonly leader: string | null }
   /** The link from one member to another was cut or restored. */
@@ -128,15 +108,6 @@ const truth: Check = (value) => typeof value === "boolean";
 const orNull = (check: Check): Check => (value) => value === null || check(value);
 const among = (...values: readonly string[]): Check => (value) => typeof value === "string" && values.includes(value);
 
-const RUN_FIELDS: Readonly<Record<keyof NonNullable<JobReport["last"]>, Check>> = {
-  ...{ startedAt: time, duration: orNull(time), runner: text, attempt: time, outcome: text, error: orNull(text) },
-};
-
-const JOB_FIELDS: Readonly<Record<keyof JobReport, Check>> = {
-  ...{ name: text, pattern: orNull(text), timezone: orNull(text), next: orNull(time), overdueSince: orNull(time) },
-  ...{ failures: time, last: orNull((value) => fits(value, RUN_FIELDS)) },
-};
-
 const CHANGE_FIELDS: Readonly<Record<Change["kind"], Readonly<Record<string, Check>>>> = {
   member: { weight: time, source: text, eligible: truth, metadata: (value) => value === undefined || text(value) },
   phase: { phase: among("up", "down", "gone", "blocked", "paused", "suspended", "starting") },
@@ -148,7 +119,6 @@ const CHANGE_FIELDS: Readonly<Record<Change["kind"], Readonly<Record<string, Che
     voters: (value) => Array.isArray(value) && value.every((voter) => fits(voter, { name: text, state: text })),
     ...{ isAway: truth, error: orNull(text), lastContact: orNull(time), lastsUntil: orNull(time) },
   },
-  jobs: { jobs: (value) => Array.isArray(value) && value.every((job) => fits(job, JOB_FIELDS)) },
   follow: { leader: orNull(text) },
   link: { to: text, cut: truth },
   apart: { apart: truth },

@@ -16,6 +16,7 @@ export interface Element extends EventTarget {
   prepend(...nodes: readonly (Element | string)[]): void;
   replaceChildren(...nodes: readonly (Element | string)[]): void;
   remove(): void;
+  focus(options: { readonly preventScroll: boolean }): void;
   getAttribute(name: string): string | null;
   setAttribute(name: string, value: string): void;
   removeAttribute(name: string): void;
@@ -24,7 +25,9 @@ export interface Element extends EventTarget {
   readonly childElementCount: number;
 }
 
-interface Document {
+interface Document extends EventTarget {
+  readonly hidden: boolean;
+  readonly activeElement: Element | null;
   readonly documentElement: Element;
   title: string;
   getElementById(id: string): Element | null;

@@ -1,10 +1,21 @@
 /**
- * The page's data sources: server-sent events or a recorded story.
+ * The page's data sources: server-sent events or a recorded story, and the jobs.
  *
  * @module
  */
 
 import { type News, readNews, readStory, type Story } from "./change.ts";
+import { page } from "./dom.ts";
+import type { Overview } from "./overview.ts";
+
+/** How long the server has to answer, in ms. It may wait for the list and then for the histories. */
+const SERVER_PATIENCE = 25_000;
+
+/** Returns the relative address of a part of the page. */
+function urlOf(part: string, query: Readonly<Record<string, string>> = {}): string {
+  const isMounted = page().documentElement.getAttribute("data-mounted") !== null;
+  return isMounted ? `?${new URLSearchParams({ part, ...query })}` : `${part}?${new URLSearchParams(query)}`;
+}
 
 /** Receives data from the feed. */
 export interface Listener {
@@ -17,7 +28,7 @@ export interface Listener {
 
 /** Subscribes to the server. The browser reconnects automatically and then receives the full story again. */
 export function follow(listener: Listener): void {
-  const source = new EventSource("changes");
+  const source = new EventSource(urlOf("changes"));
   source.addEventListener("open", () => listener.onConnected(true));
   source.addEventListener("error", () => {
     listener.onConnected(false);
@@ -40,6 +51,36 @@ export async function load(): Promise<Story> {
   const story = response.ok ? readStory(await response.text()) : undefined;
   if (story === undefined) throw new Error(`The trace cannot be read (${response.status})`);
   return story;
+}
+
+/** Fetches the jobs that match `find`. Resolves with undefined if the server fails, or a login answers in its place. */
+export async function askJobs(find: string, offset: number): Promise<Overview | undefined> {
+  try {
+    const signal = AbortSignal.timeout(SERVER_PATIENCE);
+    const response = await fetch(urlOf("jobs", { find, offset: String(offset) }), { signal, redirect: "error" });
+    const overview = await response.json();
+    return response.ok && Array.isArray(overview.jobs) ? overview : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Triggers, pauses or resumes a job. Resolves with an error message on failure. */
+export async function commandJob(deed: string, job: string): Promise<string | undefined> {
+  try {
+    const response = await fetch(urlOf("command", { deed, job }), {
+      method: "POST",
+      headers: { "x-democracy-page": "1" },
+      redirect: "error",
+      signal: AbortSignal.timeout(SERVER_PATIENCE),
+    });
+    const text = (await response.text()).trim();
+    if (response.ok && text === "Stored") return undefined;
+    const isPlain = text !== "" && response.headers.get("content-type")?.startsWith("text/plain");
+    return isPlain ? text : `The application has refused the command (${response.status}).`;
+  } catch {
+    return "The server does not answer, so the command may or may not be stored.";
+  }
 }
 
 /** Asks the demo to act on a member. Resolves with an error message on failure. */

@@ -1,87 +1,101 @@
 /**
- * The table of jobs, with each one's last run and next firing.
+ * The list of jobs. The server filters and orders them, and the page asks it for the part that is shown.
  *
  * @module
  */
 
-import type { JobReport } from "./change.ts";
-import { byId, type Element, html, setAttribute, setText } from "./dom.ts";
-import { formatDuration } from "./layout.ts";
+import { byId, page, setAttribute, setText } from "./dom.ts";
+import { askJobs, commandJob } from "./feed.ts";
+import { type JobDeed, JobRow } from "./job_row.ts";
+import { wholeSeconds } from "./job_words.ts";
+import { JOBS_SHOWN, type Overview } from "./overview.ts";
 
-/** The texts of one row. */
-export interface JobRow {
-  readonly name: string;
-  readonly isBad: boolean;
-  /** Schedule, last run, runner, duration, outcome and next firing. */
-  readonly cells: readonly string[];
-}
+/** The ms between two requests, and between a key press in the filter and the next request. */
+const ASKING = { regular: 1000, typing: 150 } as const;
+/** The age in ms from which the list says how old it is. */
+const NOTABLE_AGE = 5000;
 
-/** Describes a job at time `at`. */
-export function jobRowOf(job: JobReport, at: number): JobRow {
-  const { name, pattern, timezone, next, overdueSince, failures, last } = job;
-  const firing = overdueSince === null ? dateOf(next) : `overdue by ${wholeSeconds(at - overdueSince)}`;
-  return {
-    name,
-    isBad: overdueSince !== null || failures > 0,
-    cells: [
-      pattern === null ? "once" : `${pattern} (${timezone ?? "UTC"})`,
-      last === null ? "never" : dateOf(last.startedAt),
-      last?.runner ?? "",
-      durationOf(job, at),
-      outcomeOf(job),
-      firing,
-    ],
-  };
-}
-
-function durationOf({ last }: JobReport, at: number): string {
-  if (last?.outcome === "running") return wholeSeconds(at - last.startedAt);
-  return last === null || last.duration === null ? "" : formatDuration(last.duration);
-}
-
-function outcomeOf({ last, failures }: JobReport): string {
-  if (last === null) return "";
-  const attempt = last.attempt > 1 ? `, attempt ${last.attempt}` : "";
-  const streak = failures > 1 ? `, ${failures} failures in a row` : "";
-  return `${last.outcome}${attempt}${streak}${last.error === null ? "" : `: ${last.error}`}`;
-}
-
-/** Formats a duration that is still growing. */
-function wholeSeconds(ms: number): string {
-  return ms < 60_000 ? `${Math.max(0, Math.floor(ms / 1000))} s` : formatDuration(ms);
-}
-
-/** Includes the day, because a firing can be months away. */
-function dateOf(at: number | null): string {
-  return at === null ? "" : new Date(at).toLocaleString(undefined, { hour12: false });
-}
+const DEEDS_DONE: Readonly<Record<JobDeed, string>> = {
+  trigger: "will run once more",
+  pause: "is paused",
+  resume: "is resumed",
+};
 
 export class Jobs {
-  readonly #section = byId("jobs");
-  readonly #rows = byId("jobs-rows");
-  #drawn: { readonly jobs: readonly JobReport[]; readonly second: number } | undefined;
-  /** The rows and their cells. They are kept while their texts change, so that a reader's selection stays. */
-  #lines: readonly { readonly row: Element; readonly parts: readonly Element[] }[] = [];
+  /** The server's last answer. */
+  overview: Overview | undefined;
+  /** Whether the last request has failed. */
+  isLost = false;
+  readonly #list = byId("jobs-rows");
+  readonly #filter = byId("jobs-filter");
+  #rows = new Map<string, JobRow>();
+  #offset = 0;
+  #asked = 0;
+  #timer: ReturnType<typeof setTimeout> | undefined;
 
-  /** Renders the jobs if there are any, when they change and once a second. */
-  show(jobs: readonly JobReport[], at: number): void {
-    this.#section.hidden = jobs.length === 0;
-    const second = Math.floor(at / 1000);
-    if (jobs === this.#drawn?.jobs && second === this.#drawn.second) return;
-    this.#drawn = { jobs, second };
-    const rows = jobs.map((job) => jobRowOf(job, at));
-    if (rows.length !== this.#lines.length) {
-      this.#lines = rows.map(({ cells }) => {
-        const parts = [html("th", { scope: "row" }), ...cells.map(() => html("td"))];
-        return { row: html("tr", {}, ...parts), parts };
+  /** Begins to ask the server. */
+  constructor() {
+    this.#filter.addEventListener("input", () => this.#turnTo(0, ASKING.typing));
+    for (const [id, step] of [["jobs-back", -JOBS_SHOWN], ["jobs-forth", JOBS_SHOWN]] as const) {
+      byId(id).addEventListener("click", () => {
+        if (byId(id).getAttribute("aria-disabled") !== "true") this.#turnTo(Math.max(0, this.#offset + step), 0);
       });
-      this.#rows.replaceChildren(...this.#lines.map(({ row }) => row));
     }
-    for (const [index, { name, isBad, cells }] of rows.entries()) {
-      const line = this.#lines[index];
-      if (line === undefined) continue;
-      setAttribute(line.row, "data-tone", isBad ? "bad" : "plain");
-      for (const [place, part] of line.parts.entries()) setText(part, [name, ...cells][place] ?? "");
+    page().addEventListener("visibilitychange", () => void this.#ask());
+    void this.#ask();
+  }
+
+  #turnTo(offset: number, wait: number): void {
+    this.#offset = offset;
+    this.#asked++;
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#ask(), wait);
+  }
+
+  async #ask(): Promise<void> {
+    clearTimeout(this.#timer);
+    const asked = ++this.#asked;
+    // A forgotten tab must not keep the store busy.
+    if (page().hidden) return;
+    const overview = await askJobs(this.#filter.value, this.#offset);
+    if (asked !== this.#asked) return;
+    this.#timer = setTimeout(() => this.#ask(), ASKING.regular);
+    this.isLost = overview === undefined;
+    if (overview === undefined) return;
+    this.overview = overview;
+    this.#offset = overview.offset;
+    this.#show(overview);
+  }
+
+  async #act(deed: JobDeed, name: string): Promise<void> {
+    const trouble = await commandJob(deed, name);
+    setText(byId("jobs-answer"), trouble ?? `${name} ${DEEDS_DONE[deed]}.`);
+    setAttribute(byId("jobs-answer"), "data-tone", trouble === undefined ? "good" : "bad");
+    await this.#ask();
+  }
+
+  #show({ now: at, total, found, offset, jobs, readAt, hasActions }: Overview): void {
+    byId("jobs").hidden = total === 0;
+    setAttribute(this.#list, "data-actions", String(hasActions));
+    this.#arrange(jobs.map(({ name }) => name));
+    for (const job of jobs) this.#rows.get(job.name)?.show(job, at, hasActions);
+    const age = at - (readAt ?? at);
+    setText(byId("jobs-age"), age < NOTABLE_AGE ? "" : `as of ${wholeSeconds(age)} ago`);
+    const range = found > JOBS_SHOWN ? `${offset + 1} to ${offset + jobs.length} of ${found}` : "";
+    setText(byId("jobs-found"), found === 0 ? "No job matches." : range);
+    for (const [id, isEnd] of [["jobs-back", offset === 0], ["jobs-forth", offset + jobs.length >= found]] as const) {
+      byId(id).hidden = found <= JOBS_SHOWN;
+      setAttribute(byId(id), "aria-disabled", isEnd ? "true" : undefined);
     }
+  }
+
+  #arrange(names: readonly string[]): void {
+    if (JSON.stringify(names) === JSON.stringify([...this.#rows.keys()])) return;
+    const rowOf = (name: string): JobRow => this.#rows.get(name) ?? new JobRow(name, (deed) => this.#act(deed, name));
+    this.#rows = new Map(names.map((name) => [name, rowOf(name)]));
+    // An element loses the focus when it moves.
+    const focused = page().activeElement;
+    this.#list.replaceChildren(...[...this.#rows.values()].map(({ item }) => item));
+    focused?.focus({ preventScroll: true });
   }
 }

@@ -15,7 +15,8 @@ import { Log } from "./log.ts";
 import { Player } from "./player.ts";
 import { Ring } from "./ring.ts";
 import { type Act, Roster } from "./roster.ts";
-import { reasonsAt, Trace, type WitnessReport } from "./trace.ts";
+import { reasonsAt, type Scene, Trace, type WitnessReport } from "./trace.ts";
+import { type Findings, verdictOf } from "./verdict.ts";
 import { announcementOf, type Clock, headlineOf, leaseOf, linksOf, witnessOf } from "./words.ts";
 
 /** Redraw interval in ms for the lease countdown and the clock. */
@@ -46,13 +47,14 @@ function showWitness(report: WitnessReport | undefined, at: number): void {
 class View {
   heading = NO_HEADING;
   trace = new Trace();
+  /** What was last shown. */
+  scene: Scene | undefined;
   readonly lanes = new Lanes();
   readonly #clock: Clock;
   readonly #ring = new Ring();
   readonly #roster: Roster;
   readonly #log = new Log();
   readonly #elections = new Elections();
-  readonly #jobs = new Jobs();
   #said = "";
 
   constructor(clock: Clock, act?: Act) {
@@ -72,7 +74,7 @@ class View {
   show(at: number, span: Span, now: number, live: boolean): string {
     const { heading, trace } = this;
     const clock = this.#clock;
-    const scene = trace.sceneAt(at);
+    const scene = this.scene = trace.sceneAt(at);
     const { title, detail } = headlineOf(scene, clock);
     setText(byId("headline"), title);
     setText(byId("since"), detail);
@@ -84,14 +86,12 @@ class View {
     showWitness(trace.witness, at);
     const lost = linksOf(scene.cuts);
     setText(byId("links"), lost.length === 0 ? "No link is lost." : `Lost: ${lost.join(", ")}`);
-    page().title = `${title} · Democracy`;
     this.#ring.show(scene, heading.timeout);
     this.#roster.show(scene, heading.observer);
     const cursor = live ? undefined : at;
     this.lanes.show(trace, { span, now, clock, live, cursor, exclusive: heading.exclusive });
     this.#log.show(trace.notes, at, clock);
     this.#elections.show(trace.elections, trace.electionChanges, clock);
-    this.#jobs.show(trace.jobs, at);
     this.#announce(announcementOf(scene));
     return title;
   }
@@ -108,17 +108,50 @@ function connection(text: string, tone: string): void {
   setAttribute(byId("connection"), "data-tone", tone);
 }
 
-/** Runs the live view. */
-function live(act?: Act): void {
+function entitle(title: string): void {
+  page().title = `${title} · Democracy`;
+}
+
+function showVerdict(findings: Findings): void {
+  const { tone, title, details, summary } = verdictOf(findings);
+  setAttribute(byId("verdict"), "data-tone", tone);
+  setText(byId("verdict-title"), title);
+  setText(byId("verdict-details"), details.join("\n"));
+  setText(byId("verdict-summary"), summary);
+  entitle(title);
+}
+
+/** Shows the jobs of a store. */
+function stored(): void {
+  const jobs = new Jobs();
+  setText(byId("detail"), "as its store records it");
+  setInterval(() => {
+    const { overview, isLost } = jobs;
+    showVerdict({ overview, isLost });
+    if (overview !== undefined) setText(byId("title"), overview.cluster);
+    if (overview !== undefined || isLost) connection(isLost ? "Connection lost" : "Live", isLost ? "bad" : "good");
+  }, REDRAW);
+}
+
+/** Runs the live view. A member's has jobs, and the demo's has buttons. */
+function live({ jobs, act }: { readonly jobs?: Jobs; readonly act?: Act }): void {
   const view = new View("wall", act);
   const clock = new ServerClock();
   let heard = false;
+  let isCut = false;
   const draw = (): void => {
-    if (!heard) return;
+    if (heard) drawCluster();
+    if (jobs === undefined) return;
+    const { scene, trace } = view;
+    const overview = heard ? jobs.overview : undefined;
+    showVerdict({ overview, isLost: isCut || jobs.isLost, scene, isWitnessAway: trace.witness?.isAway });
+  };
+  const drawCluster = (): void => {
     const now = clock.now();
     const chosen = Number(byId("window").value);
     const from = chosen === 0 ? Math.min(view.trace.begin, now - 1000) : now - chosen;
-    view.show(now, { from, to: now }, now, true);
+    const headline = view.show(now, { from, to: now }, now, true);
+    if (jobs === undefined) entitle(headline);
   };
   offer(WINDOWS.live, draw);
   follow({
@@ -133,7 +166,10 @@ function live(act?: Act): void {
       for (const change of changes) view.trace.apply(change);
       draw();
     },
-    onConnected: (connected) => connection(connected ? "Live" : "Connection lost", connected ? "good" : "bad"),
+    onConnected: (connected) => {
+      isCut = !connected;
+      connection(connected ? "Live" : "Connection lost", connected ? "good" : "bad");
+    },
   });
   setInterval(draw, REDRAW);
 }
@@ -164,7 +200,9 @@ async function recorded(): Promise<void> {
   let span = whole;
   const show = (): void => {
     span = windowAround(player.at, Number(byId("window").value), whole);
-    player.tell(view.show(player.at, span, whole.to, false));
+    const headline = view.show(player.at, span, whole.to, false);
+    entitle(headline);
+    player.tell(headline);
   };
   const player = new Player(whole, stops.sort((one, other) => one - other), show);
   view.lanes.onSeek = (share) => {
@@ -179,8 +217,9 @@ async function recorded(): Promise<void> {
 /** Starts the page in the mode that its server has written into it. */
 export async function start(): Promise<void> {
   const mode = page().documentElement.getAttribute("data-mode");
-  if (mode === "member") live();
-  else if (mode === "demo") live((id, deed) => void act(id, deed));
+  if (mode === "member") live({ jobs: new Jobs() });
+  else if (mode === "store") stored();
+  else if (mode === "demo") live({ act: (id, deed) => void act(id, deed) });
   else {
     try {
       await recorded();

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Change, JobReport, Phase } from "./change.ts";
+import type { Change, Phase } from "./change.ts";
 
 /** A period in which a member considered itself leader. */
 export interface Belief {
@@ -105,8 +105,6 @@ export class Trace {
   electionChanges = 0;
   /** The latest report on the witness, if the cluster has one. */
   witness: WitnessReport | undefined;
-  /** The latest report on the jobs. */
-  jobs: readonly JobReport[] = [];
   /** The time of the first change. */
   begin = Infinity;
   readonly #links: Extract<Change, { kind: "link" }>[] = [];
@@ -118,7 +116,6 @@ export class Trace {
     if (change.kind === "note") return keep(this.notes, change, KEPT.notes);
     if (change.kind === "link") return keep(this.#links, change, KEPT.links);
     if (change.kind === "witness") return void (this.witness = change);
-    if (change.kind === "jobs") return void (this.jobs = change.jobs);
     const track = this.#track(change.id);
     switch (change.kind) {
       case "member":

@@ -1,0 +1,134 @@
+/**
+ * The cluster's jobs as the page shows them.
+ *
+ * @module
+ */
+
+import type { Democracy } from "../api/democracy.ts";
+import { jobHostOf } from "../host/job_host.ts";
+import type { Witness } from "../host/witness.ts";
+import type { JobAdmin } from "../jobs/admin.ts";
+import { wordsOf } from "../jobs/patterns/words.ts";
+import type { RunInfo } from "../jobs/record.ts";
+import { parseRecord } from "../wire/record_text.ts";
+import { judge, type Judged } from "./job_states.ts";
+import { BOARD_LIMITS } from "./limits.ts";
+import { FAULTS, type JobReport, JOBS_SHOWN, type Overview } from "./page/overview.ts";
+import { SharedReading } from "./readings.ts";
+
+/** A cluster that is seen through its store alone. */
+export interface PageStore {
+  /** The name of the cluster. */
+  readonly cluster: string;
+  /** The cluster's witness, or the `store` of its jobs. */
+  readonly store: Witness;
+}
+
+const VOTING: readonly string[] = ["votes", "quarantined"];
+
+/** Reads only while somebody asks, and no more for many viewers than for one. */
+export class Board {
+  readonly #source: Democracy | PageStore;
+  readonly #jobs: SharedReading<Judged[]>;
+  readonly #voters: SharedReading<string[]> | undefined;
+  /** Each history with the last run that its job had then. The least recently shown comes first. */
+  readonly #histories = new Map<string, { readonly last: string; readonly runs: SharedReading<RunInfo[]> }>();
+  #admin: Promise<JobAdmin> | undefined;
+
+  constructor(source: Democracy | PageStore) {
+    this.#source = source;
+    const { list, perJob, wait, patience } = BOARD_LIMITS;
+    this.#jobs = new SharedReading(async () => judge(await (await this.#load()).list()), {
+      keep: (jobs = []) => Math.max(list, jobs.length * perJob),
+      wait,
+      patience,
+    });
+    if (!isMember(source)) {
+      this.#voters = new SharedReading(() => recordedVoters(source), { keep: () => list, wait, patience });
+    }
+  }
+
+  /** Describes all jobs, and details those from `offset` on whose name or state contains `filter`. Never rejects. */
+  async overview(filter: string, offset: number): Promise<Omit<Overview, "hasActions">> {
+    const source = this.#source;
+    const [{ value: all = [], at, error }, voters] = await Promise.all([this.#jobs.get(), this.#voters?.get()]);
+    const wanted = filter.trim().toLowerCase();
+    const found = all.filter(({ job, state }) => job.name.toLowerCase().includes(wanted) || state === wanted);
+    const start = Math.min(offset, Math.max(0, Math.ceil(found.length / JOBS_SHOWN) - 1) * JOBS_SHOWN);
+    const jobs = await Promise.all(found.slice(start, start + JOBS_SHOWN).map((each) => this.#report(each, error)));
+    const faults = FAULTS.map((fault) => {
+      const names = all.filter(({ state }) => state === fault).map(({ job }) => job.name);
+      return { fault, count: names.length, names: names.slice(0, BOARD_LIMITS.names) };
+    });
+    return {
+      cluster: isMember(source) ? jobHostOf(source)!.settings.cluster : source.cluster,
+      now: Date.now(),
+      readAt: at,
+      error: error ?? voters?.error ?? null,
+      total: all.length,
+      paused: all.filter(({ state }) => state === "paused").length,
+      faults: faults.filter(({ count }) => count > 0),
+      absent: isMember(source) ? absentVoters(source) : [],
+      voters: voters === undefined ? null : voters.value ?? [],
+      found: found.length,
+      offset: start,
+      jobs,
+    };
+  }
+
+  /** Stores a command. Rejects with a JobError if it is refused. */
+  async command(deed: "trigger" | "pause" | "resume", name: string): Promise<void> {
+    await (await this.#load())[deed](name);
+    this.#jobs.expire();
+  }
+
+  /** Loads on demand, so that a member whose page nobody opens never loads the parser of patterns. */
+  #load(): Promise<JobAdmin> {
+    return this.#admin ??= import("../jobs/admin.ts").then(({ jobAdmin }) => jobAdmin(this.#source));
+  }
+
+  async #report({ job, state }: Judged, listError: string | null): Promise<JobReport> {
+    const { name, pattern, timezone, next, overdueSince, failures, last } = job;
+    const words = pattern === null ? "Once" : wordsOf(pattern, timezone ?? "UTC");
+    const report = { name, state, pattern, words, next, overdueSince, failures, runs: [], historyError: null };
+    if (last === null) return report;
+    if (listError !== null) return { ...report, runs: [last], historyError: listError };
+    const { value = [], error } = await this.#historyOf(name, last).get();
+    // The history is written apart from the record, so it may be behind or ahead of it.
+    const earlier = value.filter(({ startedAt, attempt, at }) =>
+      startedAt <= last.startedAt && !(startedAt === last.startedAt && attempt === last.attempt && at === last.at)
+    );
+    return { ...report, runs: [last, ...earlier].slice(0, BOARD_LIMITS.runs), historyError: error };
+  }
+
+  #historyOf(name: string, run: RunInfo): SharedReading<RunInfo[]> {
+    const { history, histories, list, wait, patience } = BOARD_LIMITS;
+    const last = JSON.stringify(run);
+    const known = this.#histories.get(name);
+    const runs = known?.last === last ? known.runs : new SharedReading<RunInfo[]>(
+      async () => await (await this.#load()).history(name),
+      { keep: (value) => value === undefined ? list : history, wait, patience },
+    );
+    this.#histories.delete(name);
+    this.#histories.set(name, { last, runs });
+    if (this.#histories.size > histories) this.#histories.delete(this.#histories.keys().next().value!);
+    return runs;
+  }
+}
+
+export function isMember(source: unknown): source is Democracy {
+  return jobHostOf(source) !== undefined;
+}
+
+function absentVoters(democracy: Democracy): string[] {
+  return democracy.quorum().voters.filter(({ state }) => !VOTING.includes(state))
+    .map(({ id, source, state }) => `${id ?? source} (${state})`);
+}
+
+/** Returns the addresses of the newest set of voters. The record's key stays here. */
+async function recordedVoters({ cluster, store }: PageStore): Promise<string[]> {
+  const text = await store.read(cluster, AbortSignal.timeout(BOARD_LIMITS.patience)) ?? undefined;
+  const record = text === undefined ? undefined : parseRecord(text, cluster).record;
+  const voters = record?.sets.at(-1)?.voters ?? [];
+  return voters.filter(({ boot }) => !record?.ended.includes(boot)).map(({ address }) => address);
+}

@@ -1,0 +1,101 @@
+/**
+ * The page as an application mounts it.
+ *
+ * @module
+ */
+
+import type { Democracy } from "../api/democracy.ts";
+import { describe } from "../base/errors.ts";
+import { isMember, type PageStore } from "./board.ts";
+import { askingOf, type NodeRequest, type NodeResponse, sendTo } from "./node_http.ts";
+import { Site } from "./site.ts";
+
+/** Options for {@linkcode page}. */
+export interface PageOptions {
+  /**
+   * Whether everybody who can open the page may trigger, pause and resume jobs.
+   *
+   * @default false
+   */
+  readonly actions?: boolean;
+}
+
+/** A fetch handler that is also Node middleware. It answers every request that it is given, whatever its path. */
+export interface Page {
+  /**
+   * Answers a request of `node:http`, connect or Express.
+   *
+   * @param request The request.
+   * @param response Its response.
+   * @param next Called only with an error.
+   */
+  (request: NodeRequest, response: NodeResponse, next?: (error?: unknown) => void): void;
+  /**
+   * Answers a request of `Deno.serve`, `Bun.serve`, Hono or the like.
+   *
+   * @param request The request.
+   * @returns The response.
+   */
+  (request: Request): Promise<Response>;
+  /** Ends the streams of open pages, and answers 503 from now on. The page of a member closes with that member. */
+  close(): void;
+}
+
+/**
+ * Creates a web page that shows whether anything is wrong with a cluster, its jobs and its members. It has no login, so
+ * mount it behind your own.
+ *
+ * @param source A member, or a cluster's name and store. With those it joins nothing, and shows no live members.
+ * @param options Whether the page has buttons.
+ * @returns A fetch handler that is also Node middleware, for any path.
+ * @throws {TypeError} If an argument is invalid.
+ *
+ * @example
+ * ```ts
+ * import { Democracy } from "@polis/democracy";
+ * import { page } from "@polis/democracy/ui";
+ *
+ * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
+ * const handler = page(democracy, { actions: true });
+ * const response = await handler(new Request("http://localhost/admin/cluster"));
+ * console.log(response.headers.get("content-type"));
+ * ```
+ */
+export function page(source: Democracy | PageStore, options: PageOptions = {}): Page {
+  checkSource(source);
+  const site = new Site(source, hasActionsIn(options));
+  function handle(request: Request | NodeRequest, response?: NodeResponse, next?: (error?: unknown) => void): unknown {
+    // Servers pass a fetch handler a second argument of their own.
+    if (typeof response?.writeHead === "function") {
+      return void site.answer(askingOf(request as NodeRequest)).then((answer) => sendTo(response, answer))
+        .catch((error) => next === undefined ? response.destroy() : next(error));
+    }
+    const { method, url, headers } = request as Request;
+    const { host, searchParams } = new URL(url);
+    // HTTP/2 has no Host header.
+    const header = (name: string): string | null => headers.get(name) ?? (name === "host" ? host : null);
+    return site.answer({ method, query: searchParams, header });
+  }
+  return Object.assign(handle, { close: site.close }) as Page;
+}
+
+/** Never quotes the value, which may be a URL with a password. */
+function checkSource(source: unknown): void {
+  if (isMember(source)) return;
+  const { cluster, store } = Object(source);
+  const isStore = typeof store?.read === "function" && typeof store.swap === "function";
+  if (isStore && typeof cluster === "string" && cluster !== "") return;
+  throw new TypeError(
+    'Cannot create the page: pass a Democracy, or a name and a store, such as { cluster: "billing", store: postgres(url) }',
+  );
+}
+
+function hasActionsIn(options: PageOptions): boolean {
+  const refuse = (label: string, must: string, value: unknown): never => {
+    throw new TypeError(`Cannot create the page: "${label}" must be ${must}, got ${describe(value)}`);
+  };
+  if (typeof options !== "object" || options === null) refuse("options", "an object", options);
+  const { actions = false, ...others } = options;
+  for (const name of Object.keys(others)) refuse("options", "among actions", name);
+  return typeof actions === "boolean" ? actions : refuse("actions", "true or false", actions);
+}

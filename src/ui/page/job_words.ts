@@ -1,0 +1,86 @@
+/**
+ * Text descriptions of a job and its runs.
+ *
+ * @module
+ */
+
+import { formatDuration } from "./layout.ts";
+import type { JobReport, JobState, RunReport } from "./overview.ts";
+
+const STATE_LABELS: Readonly<Record<JobState, string>> = {
+  hung: "Hung",
+  overdue: "Overdue",
+  failing: "Failing",
+  paused: "Paused",
+  running: "Running",
+  ok: "OK",
+  waiting: "Waiting",
+  done: "Done",
+};
+
+/** The texts of a job at time `at`. */
+export function jobTextsOf(
+  job: JobReport,
+  at: number,
+): Readonly<Record<"badge" | "next" | "nextDate" | "last" | "error", string>> {
+  const { state, next, overdueSince, failures, runs } = job;
+  const failed = failures > 0 ? runs.find(({ outcome }) => outcome !== "running") : undefined;
+  const streak = failures > 1 ? `${failures} failures in a row: ` : "";
+  const date = state === "paused" ? null : overdueSince ?? next;
+  return {
+    badge: STATE_LABELS[state],
+    next: firingOf(job, at),
+    nextDate: date === null ? "" : dateOf(date),
+    last: lastOf(runs[0], at),
+    error: failed === undefined ? "" : `${streak}${errorOf(failed)}`,
+  };
+}
+
+function firingOf({ state, pattern, next, overdueSince }: JobReport, at: number): string {
+  if (pattern === null) return "";
+  if (state === "paused") return "No firing until resumed";
+  if (overdueSince !== null) return `Due ${wholeSeconds(at - overdueSince)} ago`;
+  if (next === null) return "No further firing";
+  return next - at < 1000 ? "Next now" : `Next in ${wholeSeconds(next - at)}`;
+}
+
+function lastOf(run: RunReport | undefined, at: number): string {
+  if (run === undefined) return "No run yet";
+  const age = wholeSeconds(at - run.startedAt);
+  if (run.outcome === "running") return `Running for ${age}`;
+  return run.duration === null ? `Began ${age} ago` : `Took ${formatDuration(run.duration)}, ${age} ago`;
+}
+
+function errorOf({ outcome, error }: RunReport): string {
+  return error ?? (outcome === "lost" ? "Its runner died or lost its lease" : "");
+}
+
+/** Returns how long a run has taken up to time `at`, or null if that is unknown. */
+export function lengthOf({ outcome, startedAt, duration }: RunReport, at: number): number | null {
+  return outcome === "running" ? Math.max(0, at - startedAt) : duration;
+}
+
+/** Returns a run's start, outcome, duration, runner and error. */
+export function runTextsOf(run: RunReport): readonly string[] {
+  const { startedAt, outcome, attempt, duration, runner } = run;
+  const ending = attempt > 1 ? `${outcome}, attempt ${attempt}` : outcome;
+  return [dateOf(startedAt), ending, duration === null ? "" : formatDuration(duration), runner, errorOf(run)];
+}
+
+/** Formats a duration that is still changing. */
+export function wholeSeconds(ms: number): string {
+  return ms < 60_000 ? `${Math.max(0, Math.floor(ms / 1000))} s` : formatDuration(ms);
+}
+
+/** Includes the day, because a firing can be months away, and the zone, because a schedule has its own. */
+function dateOf(at: number): string {
+  return new Date(at).toLocaleString(undefined, {
+    month: "short",
+    day: "numeric",
+    hour: "2-digit",
+    minute: "2-digit",
+    second: "2-digit",
+    hourCycle: "h23",
+    timeZoneName: "short",
+  });
+}

@@ -1,0 +1,64 @@
+/**
+ * What the server says about the cluster's jobs when the page asks. Times are in ms since the Unix epoch.
+ *
+ * @module
+ */
+
+/** The states of a job that need attention, the worst first. */
+export const FAULTS = ["hung", "overdue", "failing"] as const;
+
+export type Fault = typeof FAULTS[number];
+export type JobState = Fault | "paused" | "running" | "ok" | "waiting" | "done";
+
+/** How many jobs are shown at once. Only their histories are read. */
+export const JOBS_SHOWN = 20;
+
+/** What the page shows of a run. See `RunInfo`. */
+export interface RunReport {
+  readonly startedAt: number;
+  readonly duration: number | null;
+  readonly runner: string;
+  readonly attempt: number;
+  readonly outcome: string;
+  readonly error: string | null;
+}
+
+/** What the page shows of a job. See `JobStatus`. */
+export interface JobReport {
+  readonly name: string;
+  readonly state: JobState;
+  readonly pattern: string | null;
+  /** The schedule in words. */
+  readonly words: string;
+  readonly next: number | null;
+  readonly overdueSince: number | null;
+  readonly failures: number;
+  /** The newest first. */
+  readonly runs: readonly RunReport[];
+  /** Why `runs` has only the last run, or null. */
+  readonly historyError: string | null;
+}
+
+/** The state of all jobs, and the details of those that are shown. */
+export interface Overview {
+  readonly cluster: string;
+  readonly now: number;
+  /** When the jobs were read, or null if they never were. */
+  readonly readAt: number | null;
+  /** Why the store cannot be read, or null. */
+  readonly error: string | null;
+  /** Whether the page may trigger, pause and resume. */
+  readonly hasActions: boolean;
+  readonly total: number;
+  readonly paused: number;
+  /** The number of jobs with each fault, and the first few names. */
+  readonly faults: readonly { readonly fault: Fault; readonly count: number; readonly names: readonly string[] }[];
+  /** The voters that the member does not hear. */
+  readonly absent: readonly string[];
+  /** The addresses of the recorded voters, or null if a member serves the page. */
+  readonly voters: readonly string[] | null;
+  /** How many jobs match the filter, and how many of those come before `jobs`. */
+  readonly found: number;
+  readonly offset: number;
+  readonly jobs: readonly JobReport[];
+}

@@ -1,0 +1,100 @@
+/**
+ * The top of the page, which says whether anything is wrong.
+ *
+ * @module
+ */
+
+import type { Fault, Overview } from "./overview.ts";
+import type { Scene } from "./trace.ts";
+
+/** What the page knows. */
+export interface Findings {
+  /** Undefined until the server has answered. */
+  readonly overview: Overview | undefined;
+  /** Whether the server has stopped answering, so that the rest is out of date. */
+  readonly isLost: boolean;
+  /** Undefined if no member serves the page. */
+  readonly scene?: Pick<Scene, "leaders" | "members">;
+  readonly isWitnessAway?: boolean;
+}
+
+export interface Verdict {
+  readonly tone: "good" | "bad" | "plain";
+  readonly title: string;
+  /** A line for each problem that has more to say than its part of the title. */
+  readonly details: readonly string[];
+  readonly summary: string;
+}
+
+interface Problem {
+  readonly brief: string;
+  readonly detail?: string;
+}
+
+const FAULT_LABELS: Readonly<Record<Fault, string>> = {
+  hung: "Still running past the next firing",
+  overdue: "Due, and not begun",
+  failing: "The last run has failed",
+};
+
+function amount(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+function clusterProblems({ scene, isWitnessAway }: Findings): Problem[] {
+  const problems: Problem[] = [];
+  const leaders = scene?.leaders.length ?? 1;
+  if (leaders !== 1) problems.push({ brief: leaders === 0 ? "nobody leads" : `${leaders} members lead at once` });
+  if (isWitnessAway) problems.push({ brief: "the witness is away" });
+  return problems;
+}
+
+function overviewProblems({ error, faults, absent }: Overview): Problem[] {
+  const are = (count: number, noun: string): string => `${amount(count, noun)} ${count === 1 ? "is" : "are"}`;
+  const problems: Problem[] = error === null ? [] : [{ brief: "the store cannot be read", detail: error }];
+  if (absent.length > 0) {
+    problems.push({ brief: `${are(absent.length, "voter")} away`, detail: `Not voting: ${absent.join(", ")}` });
+  }
+  for (const { fault, count, names } of faults) {
+    const more = count > names.length ? ` and ${count - names.length} more` : "";
+    problems.push({
+      brief: `${are(count, "job")} ${fault}`,
+      detail: `${FAULT_LABELS[fault]}: ${names.join(", ")}${more}`,
+    });
+  }
+  return problems;
+}
+
+function summaryOf({ scene, overview }: Findings): string {
+  const parts: string[] = [];
+  if (scene !== undefined) {
+    parts.push(amount(scene.members.filter(({ phase }) => phase !== "gone").length, "member"));
+    if (scene.leaders.length === 1) parts.push(`led by ${scene.leaders[0]?.track.id}`);
+  }
+  if (overview?.voters?.length) parts.push(`recorded voters: ${overview.voters.join(", ")}`);
+  if (overview?.total) parts.push(amount(overview.total, "job"));
+  if (overview?.paused) parts.push(`${overview.paused} paused`);
+  return parts.join(" · ");
+}
+
+/** Says that all is well only if the page has heard so from its server. */
+export function verdictOf(findings: Findings): Verdict {
+  const { overview, isLost } = findings;
+  if (isLost) {
+    const details = ["What follows may be out of date. If your login has expired, reload the page."];
+    return { tone: "bad", title: "The server does not answer", details, summary: "" };
+  }
+  const summary = summaryOf(findings);
+  const problems = [...clusterProblems(findings), ...overview === undefined ? [] : overviewProblems(overview)];
+  if (problems.length > 0) {
+    const title = problems.map(({ brief }) => brief).join(", ").replace(/^./u, (letter) => letter.toUpperCase());
+    return { tone: "bad", title, details: problems.flatMap(({ detail }) => detail ?? []), summary };
+  }
+  if (overview === undefined) return { tone: "plain", title: "Looking…", details: [], summary };
+  if (overview.voters === null) return { tone: "good", title: "All is well", details: [], summary };
+  if (overview.total > 0) return { tone: "good", title: "All jobs are well", details: [], summary };
+  const details = overview.voters.length > 0
+    ? []
+    : ["Nor are any voters. Check the name of the cluster, and the store."];
+  return { tone: "plain", title: "No jobs are recorded", details, summary };
+}

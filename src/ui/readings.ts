@@ -1,0 +1,85 @@
+/**
+ * Shares the reads of a store among all viewers of a page.
+ *
+ * @module
+ */
+
+import { clearTimeout, setTimeout } from "node:timers";
+
+/** The last value that could be read, and why a later read has failed. Times are in ms since the Unix epoch. */
+export interface Reading<Value> {
+  readonly value: Value | undefined;
+  /** When the read that returned `value` began. */
+  readonly at: number | null;
+  readonly error: string | null;
+}
+
+/** Durations in ms. */
+export interface ReadingTerms<Value> {
+  /** How long a reading is good for. */
+  keep(value: Value | undefined): number;
+  /** How long a viewer waits for a new reading when there is one that has only just run out. */
+  readonly wait: number;
+  /** After this time a read counts as failed. */
+  readonly patience: number;
+}
+
+/** A value that is read on demand, by one read at a time. */
+export class SharedReading<Value> {
+  readonly #read: () => Promise<Value>;
+  readonly #terms: ReadingTerms<Value>;
+  #last: Reading<Value> = { value: undefined, at: null, error: null };
+  #goodUntil = -Infinity;
+  #pending: { readonly done: Promise<void>; readonly since: number; readonly waitsUntil: number } | undefined;
+
+  constructor(read: () => Promise<Value>, terms: ReadingTerms<Value>) {
+    this.#read = read;
+    this.#terms = terms;
+  }
+
+  /** Never rejects. */
+  async get(): Promise<Reading<Value>> {
+    if (performance.now() < this.#goodUntil) return this.#last;
+    const { patience } = this.#terms;
+    const pending = this.#pending ??= this.#begin();
+    await within(pending.waitsUntil - performance.now(), pending.done);
+    // Timers may fire a little early.
+    const isLate = this.#pending === pending && performance.now() - pending.since >= patience * 0.99;
+    return isLate ? { ...this.#last, error: `The store has not answered within ${patience / 1000} s` } : this.#last;
+  }
+
+  /** Makes the next viewer wait for a new read. One that is under way may have missed the change, and is ignored. */
+  expire(): void {
+    this.#goodUntil = -Infinity;
+    this.#pending = undefined;
+  }
+
+  #begin(): { done: Promise<void>; since: number; waitsUntil: number } {
+    const { keep, wait, patience } = this.#terms;
+    const [since, at] = [performance.now(), Date.now()];
+    const settle = (reading: Reading<Value>): void => {
+      if (this.#pending !== pending) return;
+      this.#pending = undefined;
+      this.#last = reading;
+      this.#goodUntil = performance.now() + keep(reading.value);
+    };
+    const done = this.#read().then(
+      (value) => settle({ value, at, error: null }),
+      (error) => settle({ ...this.#last, error: error instanceof Error ? error.message : String(error) }),
+    );
+    const pending = { done, since, waitsUntil: since + (since - this.#goodUntil < patience ? wait : patience) };
+    return pending;
+  }
+}
+
+/** Resolves when `done` does, or after `ms`. */
+function within(ms: number, done: Promise<void>): Promise<void> {
+  if (ms <= 0) return Promise.resolve();
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, ms);
+    void done.then(() => {
+      clearTimeout(timer);
+      resolve();
+    });
+  });
+}

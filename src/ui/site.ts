@@ -1,0 +1,86 @@
+/**
+ * Answers the requests of a mounted page. The query names what is wanted, and the path is ignored. So the page needs one
+ * route, and works whatever a framework or a proxy does to the path.
+ *
+ * @module
+ */
+
+import type { Democracy } from "../api/democracy.ts";
+import { JobError } from "../base/errors.ts";
+import { jobHostOf } from "../host/job_host.ts";
+import { Board, isMember, type PageStore } from "./board.ts";
+import { type HeaderOf, whyCrossSite } from "./cross_site.ts";
+import { MemberPage } from "./member_page.ts";
+import { jobsResponse, mountedResponse, textResponse } from "./respond.ts";
+
+/** What the page needs of a request. It never reads a body, which a body parser may have consumed. */
+export interface Asking {
+  readonly method: string;
+  readonly query: URLSearchParams;
+  readonly header: HeaderOf;
+}
+
+export class Site {
+  readonly #board: Board;
+  readonly #member: MemberPage | undefined;
+  readonly #hasActions: boolean;
+  readonly #over: AbortSignal | undefined;
+  #streams = 0;
+  #isClosed = false;
+
+  constructor(source: Democracy | PageStore, hasActions: boolean) {
+    this.#board = new Board(source);
+    this.#hasActions = hasActions;
+    if (!isMember(source)) return;
+    const { settings: { cluster, timeout }, over } = jobHostOf(source)!;
+    this.#member = new MemberPage({ democracy: source, cluster, timeout });
+    this.#over = over;
+    if (over.aborted) this.close();
+    else over.addEventListener("abort", this.close);
+  }
+
+  readonly close = (): void => {
+    this.#isClosed = true;
+    this.#member?.stop();
+    this.#over?.removeEventListener("abort", this.close);
+  };
+
+  async answer(asking: Asking): Promise<Response> {
+    if (this.#isClosed) return textResponse(503, "The page or its member has closed");
+    const { method, query } = asking;
+    const part = query.get("part") ?? "";
+    if (part === "command") return await this.#command(asking);
+    if (method !== "GET" && method !== "HEAD") return textResponse(405, "Use GET", { allow: "GET, HEAD" });
+    const response = await this.#read(part, query) ?? textResponse(404, "Not found");
+    if (method === "GET") return response;
+    await response.body?.cancel();
+    return new Response(null, { status: response.status, headers: response.headers });
+  }
+
+  #read(part: string, query: URLSearchParams): Promise<Response> | Response | undefined {
+    if (part === "jobs") return jobsResponse(this.#board, query, this.#hasActions);
+    // Behind a proxy all viewers have one address, so only the limit on all readers applies.
+    if (part === "changes") return this.#member?.respond(part, String(this.#streams++));
+    return mountedResponse(part, this.#member === undefined ? "store" : "member");
+  }
+
+  async #command({ method, query, header }: Asking): Promise<Response> {
+    if (!this.#hasActions) return textResponse(403, "The buttons are off: pass { actions: true }, or --actions");
+    if (method !== "POST") return textResponse(405, "A command requires a POST", { allow: "POST" });
+    const refusal = whyCrossSite(header);
+    if (refusal !== undefined) return textResponse(403, refusal);
+    const [deed, name] = [query.get("deed"), query.get("job")];
+    if ((deed !== "trigger" && deed !== "pause" && deed !== "resume") || !name) {
+      return textResponse(400, 'A command needs a "job", and a "deed" that is trigger, pause or resume');
+    }
+    try {
+      await this.#board.command(deed, name);
+    } catch (error) {
+      return textResponse(
+        error instanceof JobError ? 409 : 503,
+        error instanceof Error ? error.message : String(error),
+      );
+    }
+    return textResponse(200, "Stored");
+  }
+}
