@@ -62,8 +62,8 @@ export class Board {
     });
     return {
       cluster: isMember(source) ? jobHostOf(source)!.settings.cluster : source.cluster,
-      now: Date.now(),
-      readAt: at,
+      now: jobHostOf(source)?.clock.wall() ?? Date.now(),
+      age: at === null ? 0 : Math.round(performance.now() - at),
       error: error ?? voters?.error ?? null,
       total: all.length,
       paused: all.filter(({ state }) => state === "paused").length,

@@ -6,10 +6,10 @@
 
 import { clearTimeout, setTimeout } from "node:timers";
 
-/** The last value that could be read, and why a later read has failed. Times are in ms since the Unix epoch. */
+/** The last value that could be read, and why a later read has failed. */
 export interface Reading<Value> {
   readonly value: Value | undefined;
-  /** When the read that returned `value` began. */
+  /** When the read that returned `value` began, in monotonic ms. */
   readonly at: number | null;
   readonly error: string | null;
 }
@@ -56,7 +56,7 @@ export class SharedReading<Value> {
 
   #begin(): { done: Promise<void>; since: number; waitsUntil: number } {
     const { keep, wait, patience } = this.#terms;
-    const [since, at] = [performance.now(), Date.now()];
+    const since = performance.now();
     const settle = (reading: Reading<Value>): void => {
       if (this.#pending !== pending) return;
       this.#pending = undefined;
@@ -64,7 +64,7 @@ export class SharedReading<Value> {
       this.#goodUntil = performance.now() + keep(reading.value);
     };
     const done = this.#read().then(
-      (value) => settle({ value, at, error: null }),
+      (value) => settle({ value, at: since, error: null }),
       (error) => settle({ ...this.#last, error: error instanceof Error ? error.message : String(error) }),
     );
     const pending = { done, since, waitsUntil: since + (since - this.#goodUntil < patience ? wait : patience) };

@@ -57,11 +57,18 @@ Deno.test("the metrics count skipped firings, firings that are given up, and run
   ]);
 });
 
-Deno.test("the metrics, the sidecar and the page do not load the parser of patterns", async () => {
+Deno.test("importing the metrics, the sidecar or the page does not load the parser of patterns", async () => {
   for (const entry of ["metrics", "sidecar", "ui", "jobs"]) {
     const { ok, stdout } = await capture(Deno.execPath(), ["info", "--json", `${ROOT}/src/${entry}/mod.ts`]);
     assert(ok);
-    const { modules } = JSON.parse(stdout) as { modules: { specifier: string }[] };
-    assertEquals(modules.some(({ specifier }) => specifier.includes("croner")), entry === "jobs", entry);
+    const { roots, modules } = JSON.parse(stdout);
+    const loaded = new Set<string>(roots);
+    for (const specifier of loaded) {
+      for (const { code, isDynamic } of modules.find((each) => each.specifier === specifier)?.dependencies ?? []) {
+        // The page lists the cluster's jobs, and loads what that takes when it is first opened.
+        if (code !== undefined && !(isDynamic && entry === "ui")) loaded.add(code.specifier);
+      }
+    }
+    assertEquals([...loaded].some((specifier) => specifier.includes("croner")), entry === "jobs", entry);
   }
 });

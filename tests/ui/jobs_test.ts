@@ -1,61 +1,133 @@
-/** Tests the page's table of jobs. */
+/** Tests what the page says of jobs, and what that costs the store. */
 
-import { assertEquals } from "@std/assert";
-import { runOnce } from "../../src/jobs/mod.ts";
-import { FakeDemocracy } from "../../src/testing/mod.ts";
-import { MemberPage } from "../../src/ui/member_page.ts";
-import { type Change, type JobReport, readNews, readStory } from "../../src/ui/page/change.ts";
-import { jobRowOf } from "../../src/ui/page/jobs.ts";
-import { Trace } from "../../src/ui/page/trace.ts";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { formatJob, formatNames, jobKey } from "../../src/jobs/record.ts";
+import { page } from "../../src/ui/mod.ts";
+import { jobTextsOf } from "../../src/ui/page/job_words.ts";
+import type { JobReport } from "../../src/ui/page/overview.ts";
+import { type Findings, verdictOf } from "../../src/ui/page/verdict.ts";
+import { SharedReading } from "../../src/ui/readings.ts";
+import { LoggedStore, MARKUP, overviewFrom, troubledCluster } from "./troubled_cluster.ts";
 
-const RUN = { startedAt: 1000, duration: 1500, runner: "m1", attempt: 1, outcome: "succeeded", error: null };
-const JOB: JobReport = {
-  ...{ name: "report", pattern: "0 3 * * *", timezone: "UTC", next: 86_400_000, overdueSince: null, failures: 0 },
-  last: RUN,
-};
+const RUN = { at: 0, startedAt: 1000, duration: 1500, runner: "m1", attempt: 1, token: 1, error: null };
 
-Deno.test("a job's row has its last run and next firing, and is marked if it is overdue or failing", () => {
-  const [started, next] = [1000, 86_400_000].map((at) => new Date(at).toLocaleString(undefined, { hour12: false }));
-  const rowOf = (job: Partial<JobReport>): unknown[] => {
-    const { isBad, cells } = jobRowOf({ ...JOB, ...job }, 31_500);
-    return [isBad, ...cells];
-  };
-  const daily = "0 3 * * * (UTC)";
-  assertEquals(rowOf({}), [false, daily, started, "m1", "1.5 s", "succeeded", next]);
-  assertEquals(rowOf({ last: null, overdueSince: 11_000 }), [true, daily, "never", "", "", "", "overdue by 20 s"]);
-  assertEquals(rowOf({ last: { ...RUN, outcome: "running", duration: null } }).slice(4, 6), ["30 s", "running"]);
-  const failed = { ...RUN, outcome: "failed", attempt: 3, error: "no" };
-  assertEquals(rowOf({ pattern: null, next: null, failures: 3, last: failed }), [
-    ...[true, "once", started, "m1", "1.5 s", "failed, attempt 3, 3 failures in a row: no", ""],
-  ]);
-});
-
-Deno.test("the page skips a report with a damaged job", () => {
-  const changes = [[JOB], [{ ...JOB, last: { ...RUN, runner: 7 } }], [null], "none"]
-    .map((jobs) => ({ kind: "jobs", at: 0, id: "m1", jobs }));
-  assertEquals<unknown>(readNews(JSON.stringify({ now: 0, changes }))?.changes, changes.slice(0, 1));
-});
-
-Deno.test("a member's page keeps only the newest report on its jobs, and has none without jobs", async () => {
-  await using democracy = new FakeDemocracy();
-  const page = new MemberPage({ democracy, cluster: "test", timeout: 300 });
-  const reports = async (): Promise<Change[]> => {
-    const reader = page.respond("changes", "10.0.0.7")!.body!.getReader();
-    const { value } = await reader.read();
-    await reader.cancel();
-    const [, data = ""] = /^event: story\ndata: (.*)\n\n$/u.exec(new TextDecoder().decode(value)) ?? [];
-    return readStory(data)!.changes.filter(({ kind }) => kind === "jobs");
-  };
-  try {
-    assertEquals(await reports(), []);
-    for (const name of ["one", "two"]) {
-      await runOnce(democracy, name, () => {});
-      assertEquals((await reports()).length, 1);
-    }
-    const trace = new Trace();
-    for (const change of await reports()) trace.apply(change);
-    assertEquals(trace.jobs.map(({ name, last }) => `${name} ${last?.outcome}`), ["one succeeded", "two succeeded"]);
-  } finally {
-    page.stop();
+/** Holds `count` daily jobs, of which tenant-700 is failing and tenant-800 overdue. */
+function tenants(count: number): LoggedStore {
+  const store = new LoggedStore();
+  const names = Array.from({ length: count }, (_, index) => `tenant-${index}`);
+  store.texts.set(jobKey("shop"), formatNames(names));
+  for (const name of names) {
+    const plan = { pattern: "0 3 * * *", timezone: "UTC", since: name === "tenant-800" ? 1000 : Date.now() };
+    const failures = Number(name === "tenant-700");
+    const last = { ...RUN, outcome: failures > 0 ? "failed" : "succeeded" } as const;
+    store.texts.set(jobKey("shop", name), formatJob({ plan, last, failures }));
   }
+  return store;
+}
+
+Deno.test("troubled jobs come first with their runs, and a paused one is no fault", async () => {
+  await using cluster = await troubledCluster();
+  const overview = await overviewFrom(page(cluster.democracy));
+  assertEquals(overview.jobs.map(({ name, state, runs }) => [name, state, runs.length]), [
+    ["stuck", "hung", 1],
+    [MARKUP, "failing", 5],
+    ["resting", "paused", 1],
+    ["healthy", "ok", 5],
+    ["yearly", "waiting", 0],
+    ["migration", "done", 1],
+  ]);
+  const { tone, title, summary } = verdictOf({ overview, isLost: false });
+  assertEquals([tone, title, summary], ["bad", "1 job is hung, 1 job is failing", "6 jobs · 1 paused"]);
+});
+
+Deno.test("of 1000 jobs, only those shown have their history read, and once for all viewers", async () => {
+  const readsBy = async (viewers: number): Promise<string[]> => {
+    const store = tenants(1000);
+    const handler = page({ cluster: "shop", store });
+    await Promise.all(Array.from({ length: viewers }, () => overviewFrom(handler)));
+    for (let again = 1; again < viewers; again++) await overviewFrom(handler);
+    return store.reads;
+  };
+  const reads = await readsBy(1);
+  assertEquals((await readsBy(10)).length, reads.length);
+  const readsOf = (name: string): number => reads.filter((key) => key.endsWith(`/${name}`)).length;
+  assert(readsOf("tenant-700") > readsOf("tenant-500"));
+  assert(reads.length < 1200, `${reads.length}`);
+});
+
+Deno.test("jobs are found by name or state, and the faults count those that are not shown", async () => {
+  const handler = page({ cluster: "shop", store: tenants(1000) });
+  const namesFor = async (query: string): Promise<string[]> =>
+    (await overviewFrom(handler, query)).jobs.map(({ name }) => name.slice("tenant-".length));
+  assertEquals((await namesFor("offset=nonsense")).slice(0, 5), ["800", "700", "0", "1", "2"]);
+  assertEquals(await namesFor("find=+Failing"), ["700"]);
+  assertEquals(await namesFor("find=NT-999&offset=40"), ["999"]);
+  assertEquals((await namesFor("offset=20"))[0], "18");
+  const overview = await overviewFrom(handler, "find=nothing");
+  assertEquals([overview.found, overview.total], [0, 1000]);
+  assertEquals(verdictOf({ overview, isLost: false }).title, "1 job is overdue, 1 job is failing");
+});
+
+Deno.test("the top line is green only if there is something to see, and nothing is wrong", async () => {
+  const store = tenants(1);
+  const overview = await overviewFrom(page({ cluster: "shop", store }));
+  const said = (findings: Partial<Findings>): string => {
+    const { tone, title } = verdictOf({ overview, isLost: false, ...findings });
+    return `${tone}: ${title}`;
+  };
+  assertEquals(said({}), "good: All jobs are well");
+  assertEquals(said({ overview: undefined }), "plain: Looking…");
+  assertEquals(said({ isLost: true }), "bad: The server does not answer");
+  assertEquals(said({ overview: { ...overview, absent: ["m2 (silent)"] } }), "bad: 1 voter is away");
+  const scene = { leaders: [], members: [] };
+  assertEquals(said({ scene, isWitnessAway: true }), "bad: Nobody leads, the witness is away");
+  assertEquals(said({ overview: await overviewFrom(page({ cluster: "typo", store })) }), "plain: No jobs are recorded");
+  store.isAway = true;
+  const unread = await overviewFrom(page({ cluster: "shop", store }));
+  assertEquals(said({ overview: unread }), "bad: The store cannot be read");
+  assertStringIncludes(unread.error!, "connection refused");
+});
+
+Deno.test("a read that hangs or fails leaves the last value, and one from before a command is ignored", async () => {
+  const reads: PromiseWithResolvers<string>[] = [];
+  const read = (): Promise<string> => reads[reads.push(Promise.withResolvers()) - 1]!.promise;
+  const reading = new SharedReading(read, { keep: () => 0, wait: 1000, patience: 1000 });
+  const after = async (end: () => void, shared = reading): Promise<unknown[]> => {
+    const asked = shared.get();
+    end();
+    const { value, error } = await asked;
+    return [value, error];
+  };
+  assertEquals(await after(() => reads[0]!.resolve("first")), ["first", null]);
+  assertEquals(await after(() => reads[1]!.reject(new Error("away"))), ["first", "away"]);
+  const early = reading.get();
+  reading.expire();
+  assertEquals(await after(() => reads[3]!.resolve("paused")), ["paused", null]);
+  reads[2]!.resolve("not yet paused");
+  assertEquals((await early).value, "paused");
+  const hung = new SharedReading(read, { keep: () => 0, wait: 10, patience: 200 });
+  for (const _ of [1, 2]) {
+    assertEquals(await after(() => {}, hung), [undefined, "The store has not answered within 0.2 s"]);
+  }
+  assertEquals(reads.length, 5);
+});
+
+Deno.test("a job's row has its next firing, its last run and its latest error", () => {
+  const textsOf = (changes: Partial<JobReport>): string[] => {
+    const job = { state: "ok", pattern: "* * * * *", next: 91_000, overdueSince: null, failures: 0, runs: [] };
+    const { next, last, error } = jobTextsOf({ ...job, ...changes } as JobReport, 31_000);
+    return [next, last, error];
+  };
+  assertEquals(textsOf({ runs: [{ ...RUN, outcome: "succeeded" }] }), [
+    "Next in 1 min 0 s",
+    "Took 1.5 s, 30 s ago",
+    "",
+  ]);
+  assertEquals(textsOf({ state: "paused" }), ["No firing until resumed", "No run yet", ""]);
+  const runs = [{ ...RUN, outcome: "running" }, { ...RUN, outcome: "failed", error: "no" }];
+  assertEquals(textsOf({ overdueSince: 11_000, failures: 3, runs }), [
+    "Due 20 s ago",
+    "Running for 30 s",
+    "3 failures in a row: no",
+  ]);
 });

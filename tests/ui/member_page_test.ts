@@ -1,5 +1,6 @@
 import { assert, assertEquals, assertExists } from "@std/assert";
 import { Democracy } from "../../mod.ts";
+import { Board } from "../../src/ui/board.ts";
 import { MemberPage } from "../../src/ui/member_page.ts";
 import { mountPage } from "../../src/ui/mount.ts";
 import { readNews, readStory } from "../../src/ui/page/change.ts";
@@ -81,7 +82,7 @@ Deno.test("member page: it has its own path on a server", async () => {
   await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [], broadcast: false });
   const page = new MemberPage({ democracy, cluster: "test", timeout: 1000 });
   const app = new Hono();
-  mountPage(app, page);
+  mountPage(app, page, new Board(democracy));
   app.all("*", () => new Response("other"));
   const answer = async (path: string): Promise<[number, string]> => {
     const response = await app.request(path, undefined, { client: "10.0.0.7" });
@@ -90,6 +91,8 @@ Deno.test("member page: it has its own path on a server", async () => {
   assertEquals((await app.request("/ui")).headers.get("location"), "ui/");
   assertEquals(await answer("/ui/"), [200, "<!doctype html>"]);
   assertEquals((await answer("/ui/start.js"))[0], 200);
+  assertEquals(await answer("/ui/jobs?find=a"), [200, '{"cluster":"dem']);
+  assertEquals((await answer("/ui/command?deed=pause&job=a"))[0], 404);
   assertEquals((await answer("/ui/nothing"))[0], 404);
   assertEquals(await answer("/"), [200, "other"]);
   page.stop();

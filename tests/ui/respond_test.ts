@@ -24,12 +24,9 @@ Deno.test("page: it is served with its mode, and a policy that lets nothing in f
 
 Deno.test("page: it requests no missing or external files", async () => {
   const html = await pageResponse("", "member")?.text() ?? "";
-  const scripts = Object.values(ASSETS).filter(({ type }) => type.startsWith("text/javascript"));
-  const asked = [
-    ...[...html.matchAll(/(?:src|href)="([^"#]+)"/g)].map(([, path]) => path ?? ""),
-    ...scripts.flatMap(({ body }) => [...body.matchAll(/from "\.\/([^"]+)"/g)].map(([, path]) => path ?? "")),
-  ];
-  assert(asked.length > 10);
+  const asked = [...html.matchAll(/(?:src|href)="([^"#]+)"/g)].map(([, path]) => path ?? "");
+  assert(asked.includes("start.js"));
+  assertEquals(ASSETS["start.js"]!.body.match(/^import /gm), null);
   assertEquals(asked.filter((path) => pageResponse(path, "member") === undefined), []);
   for (const { body } of Object.values(ASSETS)) {
     assertEquals(body.match(/https?:\/\/(?!www\.w3\.org\/2000\/svg)[^"\s]*/g), null);

@@ -74,12 +74,11 @@ export class Jobs {
     await this.#ask();
   }
 
-  #show({ now: at, total, found, offset, jobs, readAt, hasActions }: Overview): void {
+  #show({ now: at, total, found, offset, jobs, age, hasActions }: Overview): void {
     byId("jobs").hidden = total === 0;
     setAttribute(this.#list, "data-actions", String(hasActions));
     this.#arrange(jobs.map(({ name }) => name));
     for (const job of jobs) this.#rows.get(job.name)?.show(job, at, hasActions);
-    const age = at - (readAt ?? at);
     setText(byId("jobs-age"), age < NOTABLE_AGE ? "" : `as of ${wholeSeconds(age)} ago`);
     const range = found > JOBS_SHOWN ? `${offset + 1} to ${offset + jobs.length} of ${found}` : "";
     setText(byId("jobs-found"), found === 0 ? "No job matches." : range);

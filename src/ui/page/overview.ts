@@ -43,8 +43,8 @@ export interface JobReport {
 export interface Overview {
   readonly cluster: string;
   readonly now: number;
-  /** When the jobs were read, or null if they never were. */
-  readonly readAt: number | null;
+  /** The ms since the jobs were read. */
+  readonly age: number;
   /** Why the store cannot be read, or null. */
   readonly error: string | null;
   /** Whether the page may trigger, pause and resume. */

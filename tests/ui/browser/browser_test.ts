@@ -1,34 +1,13 @@
 import { assert, assertEquals, assertGreater, assertMatch, assertNotEquals } from "@std/assert";
-import type { Browser, Locator, Page } from "playwright-core";
+import type { Locator, Page } from "playwright-core";
 import { startPageDemo } from "../../../scripts/demo/ui.ts";
 import { servePage } from "../../../scripts/harness/serve_page.ts";
 import { recordSeed, serveStory } from "../../../scripts/simulate/ui.ts";
 import type { Story } from "../../../src/ui/page/change.ts";
-import { contrasts, openBrowser, openPage, overflow, type Trouble, whyMissing } from "./chromium.ts";
+import { browserTest, contrasts, openPage, overflow, type Trouble } from "./chromium.ts";
 
 const SETTINGS = { count: 3, interval: 200, timeout: 1000, stallTimeout: 2000, sampleEvery: 0, statusEvery: 100 };
 const READABLE = 4.5;
-
-const missing = await whyMissing();
-
-/** Registers a test with its own browser. If none is available, skips the test and adds the reason to its name. */
-function browserTest(name: string, run: (browser: Browser) => Promise<void>): void {
-  Deno.test({
-    name: missing === undefined ? `browser: ${name}` : `browser: ${name} (skipped: ${missing})`,
-    ignore: missing !== undefined,
-    // The driver's timers and pipes outlive the browser.
-    sanitizeOps: false,
-    sanitizeResources: false,
-    async fn(): Promise<void> {
-      const browser = await openBrowser();
-      try {
-        await run(browser);
-      } finally {
-        await browser.close();
-      }
-    },
-  });
-}
 
 function headline(page: Page, pattern: RegExp): Promise<void> {
   return page.locator("#headline").filter({ hasText: pattern }).waitFor();
@@ -154,13 +133,6 @@ const BROKEN: Story = {
       ...{ kind: "witness", at: 60, id: "m2", voters: [{ name: HOSTILE, state: "silent" }] },
       ...{ isAway: true, error: `${HOSTILE}${"x".repeat(200)}`, lastContact: 0, lastsUntil: 500 },
     },
-    {
-      ...{ kind: "jobs", at: 60, id: "m2" },
-      jobs: [{
-        ...{ name: HOSTILE, pattern: HOSTILE, timezone: "UTC", next: 500, overdueSince: null, failures: 1 },
-        last: { startedAt: 0, duration: 5, runner: HOSTILE, attempt: 1, outcome: "failed", error: HOSTILE },
-      }],
-    },
   ],
   now: 200,
 };
@@ -175,8 +147,6 @@ browserTest("two leaders at once are red, and names and errors are nothing but t
     await page.locator("#log").getByText(HOSTILE).first().waitFor();
     await page.locator("#witness-error").getByText(HOSTILE).waitFor();
     assertEquals(await page.locator("#witness-voters").innerText(), `Voters: ${HOSTILE} (silent)`);
-    const [name, , , runner, duration, outcome] = await page.locator("#jobs-rows [data-tone=bad] > *").allInnerTexts();
-    assertEquals([name, runner, duration, outcome], [HOSTILE, HOSTILE, "5 ms", `failed: ${HOSTILE}`]);
     assertEquals(await page.locator("img").count(), 0);
     assertNotEquals(await page.title(), "owned");
     assertEquals(await overflow(page), 0);

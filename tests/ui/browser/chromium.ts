@@ -60,6 +60,27 @@ export async function openBrowser(): Promise<Browser> {
   return await chromium.launch({ executablePath: find(), headless: true, args: FLAGS, timeout: LIMIT });
 }
 
+const missing = await whyMissing();
+
+/** Registers a test with its own browser. If none is available, skips the test and adds the reason to its name. */
+export function browserTest(name: string, run: (browser: Browser) => Promise<void>): void {
+  Deno.test({
+    name: missing === undefined ? `browser: ${name}` : `browser: ${name} (skipped: ${missing})`,
+    ignore: missing !== undefined,
+    // The driver's timers and pipes outlive the browser.
+    sanitizeOps: false,
+    sanitizeResources: false,
+    async fn(): Promise<void> {
+      const browser = await openBrowser();
+      try {
+        await run(browser);
+      } finally {
+        await browser.close();
+      }
+    },
+  });
+}
+
 /** Opens a page of this size and colour scheme. */
 export async function openPage(
   browser: Browser,

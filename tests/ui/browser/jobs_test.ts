@@ -1,0 +1,71 @@
+/** Tests a mounted page with failing, hung and paused jobs. */
+
+import { assertEquals, assertGreater, assertMatch } from "@std/assert";
+import { Hono } from "hono";
+import { page as pageOf } from "../../../src/ui/mod.ts";
+import { MARKUP, troubledCluster } from "../troubled_cluster.ts";
+import { browserTest, contrasts, openPage, overflow } from "./chromium.ts";
+
+const TEXTS = ["#verdict-title", "#verdict-summary", ".job-error", "[data-state=paused] .job-badge", ".job-badge"];
+
+browserTest("a mounted page shows what is wrong with the jobs, and its buttons work", async (browser) => {
+  await using cluster = await troubledCluster();
+  const { democracy } = cluster;
+  const viewing = pageOf(democracy);
+  // The first strips its path, and the second does not.
+  const app = new Hono().mount("/admin/cluster", pageOf(democracy, { actions: true }))
+    .all("/view/", ({ req }) => viewing(req.raw));
+  const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, app.fetch);
+  const origin = `http://127.0.0.1:${server.addr.port}`;
+  try {
+    const { page, trouble } = await openPage(browser, `${origin}/admin/cluster`, { width: 360 });
+    const verdict = (text: string): Promise<void> => page.getByRole("heading", { name: text, exact: true }).waitFor();
+    const press = (name: string): Promise<void> => page.getByRole("button", { name }).press("Enter");
+    await verdict("1 job is hung, 1 job is failing");
+    assertEquals(await page.locator(".job-badge").allInnerTexts(), [
+      "Hung",
+      "Failing",
+      "Paused",
+      "OK",
+      "Waiting",
+      "Done",
+    ]);
+    const failing = page.locator("[data-state=failing]");
+    assertEquals(await failing.locator("h3").innerText(), MARKUP);
+    assertEquals(await failing.locator(".strip [data-outcome=failed]").count(), 5);
+    await press(`Runs of ${MARKUP}`);
+    await failing.locator(".runs li").last().getByText(MARKUP).waitFor();
+    assertMatch(await page.locator("[data-state=waiting]").innerText(), /At 03:00 .*Europe\/Rome[^]*Next in/u);
+    assertEquals(await page.locator("[data-state=done] .job-buttons").isVisible(), false);
+    assertEquals([await page.locator("img").count(), await overflow(page)], [0, 0]);
+
+    await press(`Pause: ${MARKUP}`);
+    await verdict("1 job is hung");
+    await press("Pause: stuck");
+    await verdict("All is well");
+    assertEquals(await page.evaluate("document.activeElement.getAttribute('aria-label')"), "Resume: stuck");
+    await press("Resume: resting");
+    await verdict("1 job is failing");
+    await press("Run now: yearly");
+    await page.getByText("yearly will run once more.").waitFor();
+    await democracy.advance(2000);
+    assertEquals(cluster.runs, ["yearly"]);
+    await page.locator("#jobs-filter").fill("year");
+    await page.locator(".job").nth(1).waitFor({ state: "detached" });
+    assertEquals(await page.locator(".job h3").allInnerTexts(), ["yearly"]);
+    assertEquals(trouble, { complaints: [], strangers: [] });
+
+    await page.goto(`${origin}/view/`);
+    await verdict("1 job is failing");
+    assertEquals(await page.getByRole("button", { name: /^(Run now|Pause|Resume)/u }).count(), 0);
+    for (const colorScheme of ["light", "dark"] as const) {
+      await page.emulateMedia({ colorScheme });
+      for (const [selector, contrast] of await contrasts(page, TEXTS)) assertGreater(contrast, 4.5, selector);
+    }
+    viewing.close();
+    await verdict("The server does not answer");
+  } finally {
+    for (const context of browser.contexts()) await context.close();
+    await server.shutdown();
+  }
+});
