@@ -107,6 +107,8 @@ export const TIMED: readonly string[] = [
   "tests/stores/",
   "tests/api/spread_test.ts",
   "tests/ui/browser/",
+  "tests/ui/command_test.ts",
+  "tests/ui/handler_test.ts",
   "tests/ui/member_page_test.ts",
   "tests/api/update_test.ts",
   "tests/worker/",

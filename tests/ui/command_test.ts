@@ -1,0 +1,47 @@
+/** Tests `democracy ui`. */
+
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { once } from "node:events";
+import { get } from "node:http";
+import { Command, runCli } from "../../scripts/harness/command.ts";
+import { until } from "../../scripts/harness/waiting.ts";
+import { formatJob, formatNames, jobKey } from "../../src/jobs/record.ts";
+import { localWitness } from "../../src/witness/local.ts";
+
+Deno.test("democracy ui serves a store on loopback, with buttons only by its flag", async () => {
+  const directory = await Deno.makeTempDir();
+  const store = localWitness({ directory });
+  const { signal } = new AbortController();
+  const plan = { pattern: "0 3 * * *", timezone: "UTC", since: Date.now() };
+  await store.swap(jobKey("shop"), undefined, formatNames(["report"]), signal);
+  await store.swap(jobKey("shop", "report"), undefined, formatJob({ plan, last: null, failures: 0 }), signal);
+  const args = ["ui", "--witness-directory", directory, "--http", "0"];
+  const commands = [new Command(args, { DEMOCRACY_WITNESS: "local:shop" })];
+  commands.push(new Command([...args, "--witness", "local:shop", "--actions"]));
+  try {
+    const answers: unknown[] = [];
+    for (const command of commands) {
+      await until("it serves", () => command.stderr.includes("/\n"), 20_000);
+      const [url] = /http:\/\/127\.0\.0\.1:\d+\//u.exec(command.stderr)!;
+      const headers = { "x-democracy-page": "1" };
+      const paused = await fetch(`${url}?part=command&deed=pause&job=report`, { method: "POST", headers });
+      await paused.body?.cancel();
+      const { jobs: [{ state }] } = await (await fetch(`${url}?part=jobs`)).json();
+      const [rebound] = await once(get(url, { headers: { host: "other.example" }, agent: false }), "response");
+      await once(rebound.resume(), "end");
+      command.signal("SIGTERM");
+      answers.push([paused.status, state, rebound.statusCode, (await command.ended).code]);
+    }
+    assertEquals(answers, [[403, "waiting", 403, 0], [200, "paused", 403, 0]]);
+    assertEquals(await store.read("shop", signal), undefined, "it has not joined");
+  } finally {
+    for (const command of commands) await command.kill();
+    await Deno.remove(directory, { recursive: true });
+  }
+});
+
+Deno.test("democracy ui asks for a store", async () => {
+  const { code, stderr } = await runCli(["ui"]);
+  assertEquals(code, 2);
+  assertStringIncludes(stderr, "set --witness");
+});
