@@ -34,6 +34,7 @@ export async function troubledCluster(): Promise<{ democracy: FakeDemocracy; run
   const democracy = new FakeDemocracy({ id: "h".repeat(64), cluster: "billing", logger: quiet });
   const runs: string[] = [];
   const hang = Promise.withResolvers<void>();
+  await democracy.elect();
   await runOnce(democracy, "migration", () => {});
   schedule(democracy, "healthy", "* * * * *", () => {});
   schedule(democracy, "yearly", "0 3 29 2 *", () => void runs.push("yearly"), { timezone: "Europe/Rome" });

@@ -46,8 +46,8 @@ function firingOf({ state, pattern, next, overdueSince }: JobReport, at: number)
 
 function lastOf(run: RunReport | undefined, at: number): string {
   if (run === undefined) return "No run yet";
-  const age = wholeSeconds(at - run.startedAt);
-  if (run.outcome === "running") return `Running for ${age}`;
+  if (run.outcome === "running") return `Running for ${roughly(at - run.startedAt)}`;
+  const age = roughly(at - run.startedAt);
   return run.duration === null ? `Began ${age} ago` : `Took ${formatDuration(run.duration)}, ${age} ago`;
 }
 
@@ -70,6 +70,11 @@ export function runTextsOf(run: RunReport): readonly string[] {
 /** Formats a duration that is still changing. */
 export function wholeSeconds(ms: number): string {
   return ms < 60_000 ? `${Math.max(0, Math.floor(ms / 1000))} s` : formatDuration(ms);
+}
+
+/** Keeps only the largest unit. */
+function roughly(ms: number): string {
+  return wholeSeconds(ms).split(" ", 2).join(" ");
 }
 
 /** Includes the day, because a firing can be months away, and the zone, because a schedule has its own. */

@@ -109,7 +109,7 @@ export class Lanes {
       );
       const [away, follows, leads, overlap] = paths;
       if (away && follows && leads && overlap) this.#lanes.set(id, { away, follows, leads, overlap });
-      return html("div", { class: "lane" }, html("span", { class: "lane-name", title: id }, shorten(id, 10)), picture);
+      return html("div", { class: "lane" }, html("span", { class: "lane-name", title: id }, shorten(id, 24)), picture);
     });
     this.#root.replaceChildren(...rows);
   }
