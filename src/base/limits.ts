@@ -155,7 +155,7 @@ export const LIMITS = {
   recordingEnd: 2,
   /** The witness's record: its size as text, its sets, and the voters of a set. */
   recordBytes: 8192,
-  /** Jobs that one cluster can record. All must fit into the annotations of a Lease. */
+  /** Jobs in one list of names, and in one Lease, where all must fit into the annotations. */
   jobs: 200,
   /** Firings that a schedule makes up. */
   missedFirings: 1000,

@@ -7,6 +7,7 @@
 import type { Clock } from "../base/clock.ts";
 import type { Options } from "../options/options.ts";
 import type { Settings } from "../options/settings.ts";
+import { decodeValue, encodeValue } from "../wire/value.ts";
 import type { Runs } from "./election_handle.ts";
 import type { LocalMember } from "./local_member.ts";
 import type { NamedHandle } from "./named_handles.ts";
@@ -31,6 +32,8 @@ export interface JobHost {
   readonly over: AbortSignal;
   /** Whatever the jobs keep for this member, by name. */
   readonly jobs: Map<string, unknown>;
+  /** Whatever its schedules share. */
+  news?: unknown;
   isLeaving(): boolean;
   /** Whether the voters run beyond its reach. */
   isCutOff(): boolean;
@@ -40,6 +43,10 @@ export interface JobHost {
   whyNobody(): string | null;
   /** Stands in the election of a job. */
   enter(election: string, runs: Runs, target: EventTarget): NamedHandle;
+  /** Sends a value to the jobs of all live peers, at best effort. */
+  publish(value: unknown): void;
+  /** Takes what the jobs of peers send, from now on. */
+  subscribe(listener: (value: unknown, from: string) => void): void;
   /** Called before each wait for a lead. */
   readonly onWait: ((election: string) => void) | undefined;
   warn(message: string, error?: unknown): void;
@@ -50,6 +57,12 @@ const JOB_HOST = Symbol.for("@polis/democracy/job-host");
 
 /** A store has this property if it belongs to one service, whatever the name of the cluster. */
 export const OF_ONE_SERVICE: unique symbol = Symbol.for("@polis/democracy/of-one-service");
+
+/** A store has this property if it has room for only that many jobs. */
+export const JOB_ROOM: unique symbol = Symbol.for("@polis/democracy/job-room");
+
+/** Members that have not subscribed, as those of commit 0becef5, drop its messages in silence. */
+const JOB_CHANNEL = "@polis/democracy/jobs";
 
 /** Makes `member` the host of the jobs that are given `democracy`. */
 export function hostJobs(
@@ -82,6 +95,14 @@ export function hostJobs(
       const runs = isFake ? { ...given, patience: Math.min(given.patience, waits.patience) } : given;
       member.checkMayEnter([election]);
       return named.enter(election, { byWeight: false, rebalances: true, ...waits, runs }, target);
+    },
+    publish(value): void {
+      if (isFake || over.aborted || roster.size === 1) return;
+      host.post({ type: "send", name: JOB_CHANNEL, channel: true, body: encodeValue(value) });
+    },
+    subscribe(listener): void {
+      member.channels.set(JOB_CHANNEL, (body, from) => listener(decodeValue(body)?.value, from));
+      if (!over.aborted && !isFake) host.post({ type: "subscribe", channel: JOB_CHANNEL });
     },
     warn: (message, error) => error === undefined ? member.advise(message) : member.warn(message, error),
   };

@@ -47,6 +47,8 @@ export class LocalMember {
   /** The handle in the default election. */
   readonly handle: ElectionHandle;
   readonly named: NamedHandles;
+  /** The library's own channels, whose messages the application does not see. */
+  readonly channels = new Map<string, (body: Uint8Array, from: string) => void>();
   readonly #owner: HandleOwner;
   readonly #listener: Listener;
   readonly #following: Following;
@@ -359,6 +361,8 @@ export class LocalMember {
   }
 
   #deliver(message: Extract<News, { type: "message" }>): void {
+    const take = this.channels.get(message.name);
+    if (take !== undefined) return take(message.body, message.from.id);
     const reason = deliver(this.#listener, message);
     if (reason !== undefined) this.host.counters.dropped(reason);
   }

@@ -1,14 +1,14 @@
 /**
- * One job's calls to its store: their deadlines, their repetition, and what they show of the store's health.
+ * Calls to the store of jobs: their deadlines, their repetition, and what they show of the store's health.
  *
  * @module
  */
 
 import { onAbort } from "../base/abort.ts";
 import { Backoff } from "../base/backoff.ts";
+import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 import { describe, JobError } from "../base/errors.ts";
-import { LIMITS } from "../base/limits.ts";
-import type { JobHost } from "../host/job_host.ts";
+import { DEFAULTS, LIMITS } from "../base/limits.ts";
 import type { Witness } from "../host/witness.ts";
 import { pause, unlessAborted } from "./pause.ts";
 
@@ -28,7 +28,18 @@ export interface StoreListener {
   onAway(isAway: boolean): void;
   /** Told of each failure while they have. */
   onFailure(error: unknown): void;
+  /** Takes a warning, which continues a sentence that begins with the job. */
+  warn(text: string): void;
 }
+
+/** The time of a member, or of a program without one. */
+export interface CallHost {
+  readonly clock: Clock;
+  readonly settings: { readonly timeout: number };
+}
+
+/** For calls that belong to no member. */
+export const NO_MEMBER: CallHost = { clock: SYSTEM_CLOCK, settings: DEFAULTS };
 
 /** A call that has failed or was slow. */
 export interface Trouble {
@@ -38,24 +49,22 @@ export interface Trouble {
   readonly what: string;
 }
 
-/** Calls a store for one job. Each method rejects once its signal aborts. */
+/** Calls a store. Each method rejects once its signal aborts. */
 export class StoreCalls {
   readonly witness: Witness;
   /** How long the last answer of each kind took, in ms. */
   readonly latency: Record<CallKind, number> = { read: 0, swap: 0 };
   trouble: Trouble | undefined;
   hasWritten = false;
-  readonly #host: JobHost;
-  readonly #name: string;
-  readonly #listener: StoreListener;
+  readonly #host: CallHost;
+  readonly #listener: StoreListener | undefined;
   /** When the first of the failures in a row began, and when the last one ended, in monotonic ms. */
   readonly #failing = new Map<CallKind, { readonly since: number; readonly last: number }>();
   #warnedAt = -Infinity;
 
-  constructor(host: JobHost, witness: Witness, name: string, listener: StoreListener) {
+  constructor(host: CallHost, witness: Witness, listener?: StoreListener) {
     this.#host = host;
     this.witness = witness;
-    this.#name = name;
     this.#listener = listener;
   }
 
@@ -97,6 +106,24 @@ export class StoreCalls {
     return text;
   }
 
+  /**
+   * Replaces a text with what `change` makes of it, again after each conflict. `change` returns undefined to leave it.
+   * `text` is what is believed to be stored. Returns what is stored afterwards.
+   */
+  async update(
+    key: string,
+    text: string | undefined,
+    change: (text: string | undefined) => string | undefined | Promise<string | undefined>,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    for (;;) {
+      const next = await change(text);
+      if (next === undefined || next === text) return text;
+      text = await this.put(key, text, next, signal);
+      if (text === next) return text;
+    }
+  }
+
   /** Repeats `act` until the store has answered its calls. Rejects with a JobError that it throws. */
   async persist<Result>(signal: AbortSignal, act: () => Promise<Result>): Promise<Result> {
     const { clock } = this.#host;
@@ -132,16 +159,16 @@ export class StoreCalls {
     if (clock.now() - (this.#failing.get("swap")?.last ?? Infinity) >= WRITES_AGAIN) this.#failing.delete("swap");
     const isAway = [...this.#failing.values()].some(({ since, last }) => last - since >= STORE_AWAY * timeout);
     if (this.#failing.size === 0) this.#warnedAt = -Infinity;
-    this.#listener.onAway(isAway);
+    this.#listener?.onAway(isAway);
     return isAway;
   }
 
   #report(message: string, error: unknown): void {
-    const { clock, warn } = this.#host;
-    this.#listener.onFailure(error);
+    const { clock } = this.#host;
+    this.#listener?.onFailure(error);
     if (clock.now() - this.#warnedAt < WARNS_AGAIN) return;
     this.#warnedAt = clock.now();
-    warn(`The job ${describe(this.#name)} waits, because its store fails: ${message}`);
+    this.#listener?.warn(`waits, because its store fails: ${message}`);
   }
 
   /** A store may ignore the signal, so the call is also abandoned. */

@@ -8,9 +8,12 @@
 export interface JobContext {
   /** The fencing token: send it along with every write. It never falls from one run of the job to the next. */
   readonly token: number;
-  /** Aborts when the lease is lost, or when `patience` has run out. The run then counts as lost, even if it returns. */
+  /**
+   * Aborts when the lease is lost or `patience` has run out, and the run then counts as lost. It also aborts at
+   * `timeLimit`, and the run has then failed. Neither depends on what the work returns.
+   */
   readonly signal: AbortSignal;
-  /** 1 for the first try, and at most 3. */
+  /** 1 for the first try, and higher for any later one. Without `retries` it is at most 3. */
   readonly attempt: number;
   /**
    * Reads the lease.

@@ -10,9 +10,11 @@ import type { ElectionHandle, Runs } from "../host/election_handle.ts";
 import type { JobHost } from "../host/job_host.ts";
 import type { NamedHandle } from "../host/named_handles.ts";
 import { StoreCalls } from "./calls.ts";
+import { History } from "./history.ts";
 import { warnOfKilledJob } from "./kill_timeout.ts";
 import type { JobTerms } from "./options.ts";
 import { pause } from "./pause.ts";
+import { isRunning } from "./record.ts";
 import { warnOfSharedKeys } from "./shared_keys.ts";
 import type { Counts } from "./status.ts";
 import { JobStore } from "./store.ts";
@@ -24,21 +26,26 @@ const JOB_PREFIX = "job:";
 /** A run on this member, from its claim until its outcome is recorded. */
 export interface CurrentRun {
   readonly tenure: Tenure;
+  /** Whether a hand-over has to give it the job's patience. */
+  isLive(): boolean;
   /** Called when a close or another hand-over begins to wait for it. */
   onHandOver(): void;
 }
 
 /** The member enters the job's election when it first needs the lead. */
 export class Job {
+  readonly terms: JobTerms;
   readonly host: JobHost;
   readonly name: string;
   readonly calls: StoreCalls;
   readonly store: JobStore;
+  readonly history: History;
   readonly counts: Counts = { skipped: 0, givenUp: 0, overruns: 0 };
   current: CurrentRun | undefined;
+  /** Called when this member has stored a text that its peers may want to know. */
+  onStored: (() => void) | undefined;
   /** Told why the record cannot be used: at once if it is unreadable, and otherwise once the store is away. */
   onFailure: ((error: unknown) => void) | undefined;
-  readonly #patience: number;
   readonly #ended = new AbortController();
   readonly #callOff: () => void;
   /** Whatever keeps this member from running the job. It then leads only while no other member can. */
@@ -48,20 +55,22 @@ export class Job {
   #working = 0;
   /** Since when this member has known no leader of the job, in monotonic ms. */
   #vacantSince: number | undefined;
-  /** Aborts at the next change of the job's leader. */
+  /** Aborts at the next call of `wake`. */
   #news = new AbortController();
 
-  constructor({ host, name, store, patience }: JobTerms) {
+  constructor(terms: JobTerms) {
+    const { host, name, store, patience } = this.terms = terms;
     warnOfSharedKeys(host, store);
     warnOfKilledJob(host, patience);
     this.host = host;
     this.name = name;
-    this.calls = new StoreCalls(host, store, name, {
+    this.calls = new StoreCalls(host, store, {
+      warn: (text) => this.warn(text),
       onAway: (isAway) => this.hinder(this.calls, isAway),
       onFailure: (error) => this.onFailure?.(error),
     });
     this.store = new JobStore(host, this.calls, name);
-    this.#patience = patience;
+    this.history = new History(new StoreCalls(host, store), host.settings.cluster, name, host.over);
     this.#callOff = onAbort(host.over, () => this.#ended.abort(host.over.reason));
   }
 
@@ -89,8 +98,8 @@ export class Job {
     target.addEventListener("elected", () => this.store.isDoubtful = true);
     for (const event of ["elected", "resigned", "leader"]) target.addEventListener(event, () => this.#onLeader());
     const runs: Runs = {
-      patience: this.#patience,
-      isLive: () => this.current?.tenure.signal.aborted === false,
+      patience: this.terms.patience,
+      isLive: () => this.current?.isLive() === true,
       isWorking: () => this.#working > 0,
       onHandOver: () => this.current?.onHandOver(),
       abort: (reason) =>
@@ -111,23 +120,35 @@ export class Job {
     return handle;
   }
 
+  /** Returns the id of the job's leader, if this member knows one. */
+  leader(): string | undefined {
+    return this.#named?.handle.leader()?.id;
+  }
+
   /** Returns the ms for which this member has known no leader of the job, or undefined if it knows one. */
   vacancy(): number | undefined {
     const now = this.host.clock.now();
-    if (this.#named?.handle.leader()) return this.#vacantSince = undefined;
+    if (this.leader() !== undefined) return this.#vacantSince = undefined;
     return now - (this.#vacantSince ??= now);
   }
 
   #onLeader(): void {
     this.vacancy();
     this.current?.tenure.review();
+    // The news of that run's end may never come.
+    if (this.store.known?.isHeard && isRunning(this.store.known.record)) this.store.isDoubtful = true;
+    this.wake();
+  }
+
+  /** Ends the current wait of the job's loop. */
+  wake(): void {
     this.#news.abort();
     this.#news = new AbortController();
   }
 
-  /** Calls the application's work. If it outlives its signal, this member cannot begin the next run. */
-  async watch(signal: AbortSignal, work: () => unknown): Promise<void> {
-    const { clock, over, settings: { timeout } } = this.host;
+  /** Calls the application's work. If it outlives its signal by `graceMs()`, this member cannot begin the next run. */
+  async watch(signal: AbortSignal, work: () => unknown, graceMs: () => number): Promise<void> {
+    const { clock, over } = this.host;
     const callOffs: (() => void)[] = [];
     const onStuck = (): void => {
       if (this.isEnding()) return;
@@ -135,7 +156,7 @@ export class Job {
       this.hinder(signal, true);
     };
     callOffs.push(onAbort(signal, () => {
-      const cancel = clock.after(timeout, onStuck);
+      const cancel = clock.after(graceMs(), onStuck);
       callOffs.push(cancel, onAbort(over, cancel));
     }));
     this.#working += 1;
@@ -168,7 +189,7 @@ export class Job {
     this.host.warn(`The job ${describe(this.name)} ${text}`, error);
   }
 
-  /** Returns a function that waits for some ms, or until the job's leader has changed since now. */
+  /** Returns a function that waits for some ms, or until anything has called `wake` since now. */
   alarm(): (ms: number) => Promise<void> {
     const { signal } = this.#news;
     return (ms) => pause(this.host.clock, ms, signal, this.signal);

@@ -5,39 +5,74 @@
  */
 
 import type { Witness } from "../host/witness.ts";
+import { NO_MEMBER, StoreCalls } from "./calls.ts";
+import { CommandStore, type Control } from "./commands.ts";
 import { Firings } from "./firings.ts";
-import { jobKey, type JobRecord, MISSED_AFTER, parseJob, parseNames } from "./record.ts";
+import { readNames } from "./names.ts";
+import { jobKey, type JobRecord, MISSED_AFTER, parseJob } from "./record.ts";
+import { Starts } from "./starts.ts";
 import { type JobStatus, statusFrom } from "./status.ts";
+
+/** The records that are read at once. */
+const LISTING_READS = 8;
 
 /** Returns the status at `now` of a schedule whose firings after `since` have not begun. */
 export function scheduleStatus(
-  name: string,
-  record: JobRecord | undefined,
-  firings: Firings,
+  status: JobStatus,
+  starts: Starts,
+  { isPaused, resumedAt = 0 }: Control,
   { since, now }: { readonly since: number; readonly now: number },
 ): JobStatus {
-  const [oldest, next] = [firings.after(since), firings.after(Math.max(since, now))];
-  return {
-    ...statusFrom(name, record),
-    ...{ pattern: firings.pattern, timezone: firings.timezone, next: next === Infinity ? null : next },
-    overdueSince: now - oldest > MISSED_AFTER ? oldest : null,
-  };
+  const { firings, firings: { pattern, timezone } } = starts;
+  if (isPaused) return { ...status, pattern, timezone, isPaused };
+  const [oldest, next] = [firings.after(Math.max(since, resumedAt)), firings.after(Math.max(since, now))];
+  const overdueSince = now - starts.of(oldest) > MISSED_AFTER ? oldest : null;
+  return { ...status, pattern, timezone, next: next === Infinity ? null : next, overdueSince };
 }
 
 /** Reads all of a cluster's jobs without a member, sorted by name. Rejects with a JobError if a record is unreadable. */
-export async function readJobs(witness: Witness, cluster: string, signal: AbortSignal): Promise<JobStatus[]> {
-  const store = witness.jobs ?? witness;
-  const list = await store.read(jobKey(cluster), signal) ?? undefined;
+export function readJobs(witness: Witness, cluster: string, signal: AbortSignal): Promise<JobStatus[]> {
+  return listJobs(new StoreCalls(NO_MEMBER, witness.jobs ?? witness), cluster, Date.now, signal);
+}
+
+/** As `readJobs`. `wall` reads the clock. */
+export async function listJobs(
+  calls: StoreCalls,
+  cluster: string,
+  wall: () => number,
+  signal: AbortSignal,
+): Promise<JobStatus[]> {
+  const names = await readNames(calls, cluster, signal);
+  if (names.length === 0) return [];
+  const commands = new CommandStore(calls, cluster);
+  const latest = await commands.read(signal);
+  const statusOf = async (name: string): Promise<JobStatus | undefined> => {
+    const now = wall();
+    const record = await readRecord(calls, cluster, name, signal);
+    if (record?.isRemoved) return undefined;
+    const status = statusFrom(name, record);
+    if (!record?.plan) return status;
+    const { pattern, timezone, since, jitter = 0 } = record.plan;
+    const [firings, control] = [Firings.of(record.plan), await commands.controlOf(name, latest, signal)];
+    if (firings === undefined) return { ...status, pattern, timezone, isPaused: control.isPaused === true };
+    return scheduleStatus(status, new Starts(firings, name, jitter), control, { since, now });
+  };
   const jobs: JobStatus[] = [];
-  for (const name of list === undefined ? [] : parseNames(list, jobKey(cluster)).toSorted()) {
-    const text = await store.read(jobKey(cluster, name), signal) ?? undefined;
-    const record = text === undefined ? undefined : parseJob(text, jobKey(cluster, name));
-    const firings = record?.plan && Firings.of(record.plan);
-    jobs.push(
-      firings
-        ? scheduleStatus(name, record, firings, { since: record.plan!.since, now: Date.now() })
-        : statusFrom(name, record),
-    );
+  for (let from = 0; from < names.length; from += LISTING_READS) {
+    const found = await Promise.all(names.slice(from, from + LISTING_READS).map(statusOf));
+    jobs.push(...found.filter((job) => job !== undefined));
   }
   return jobs;
+}
+
+/** Reads one job's record, if it has one. */
+export async function readRecord(
+  calls: StoreCalls,
+  cluster: string,
+  name: string,
+  signal: AbortSignal,
+): Promise<JobRecord | undefined> {
+  const key = jobKey(cluster, name);
+  const text = await calls.get(key, signal);
+  return text === undefined ? undefined : parseJob(text, key);
 }

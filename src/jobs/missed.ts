@@ -8,11 +8,8 @@
 import { LIMITS } from "../base/limits.ts";
 import type { Firings } from "./firings.ts";
 import type { Job } from "./job.ts";
-import { pause } from "./pause.ts";
-import { attemptsIn, type JobRecord, MISSED_AFTER, type RunInfo } from "./record.ts";
-
-/** The longest single wait, in ms. The wall clock may be set meanwhile. */
-export const LONGEST_SLEEP = 600_000;
+import { LONGEST_SLEEP, pause } from "./pause.ts";
+import { MISSED_AFTER, type RunInfo } from "./record.ts";
 
 /** Firings that will never begin. Times are in ms since the Unix epoch. */
 export interface Skip {
@@ -57,11 +54,9 @@ function causeOf({ calls: { trouble }, host: { clock } }: Job, first: number, { 
     "job was paused or could not use its store";
 }
 
-/** Warns that the lost run in a record is not made up, and counts it. */
-export function reportLoss(job: Job, record: JobRecord, rerun: boolean): void {
-  const { at, error } = record.last!;
+/** Warns that a lost run is not made up, and counts it. */
+export function reportLoss(job: Job, { at, error }: RunInfo, why: string): void {
   job.counts.givenUp += 1;
-  const why = rerun ? `after ${attemptsIn(record)} attempts` : 'since "rerun" is false';
   job.warn(`has given up its firing of ${timeText(at!)} ${why}: ${error}`);
 }
 
@@ -80,7 +75,9 @@ export async function watchOverrun(job: Job, firings: Firings, at: number, work:
     job.counts.overruns += 1;
     job.warn(
       `is still running for ${timeText(at)}, past its next firing of ${timeText(next)}. No firing begins until the ` +
-        "work returns, so see whether it hangs",
+        `work returns${
+          job.terms.timeLimit === undefined ? '. If it hangs, give the job a "timeLimit"' : " or runs out of time"
+        }`,
     );
   };
   void watch();

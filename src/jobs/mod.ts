@@ -5,6 +5,7 @@
  */
 
 export { JobError } from "../base/errors.ts";
+export { type JobAdmin, jobAdmin, type JobAdminOptions } from "./admin.ts";
 export type { JobOptions } from "./options.ts";
 export type { RunInfo } from "./record.ts";
 export { runOnce, type RunOnceOptions } from "./run_once.ts";

@@ -1,5 +1,6 @@
 /**
- * The list of a cluster's jobs, by which a reader without a member finds their records.
+ * The names of a cluster's jobs, by which a reader without a member finds their records. They fill one list after the
+ * other. Commit 0becef5 knows only the first.
  *
  * @module
  */
@@ -7,33 +8,127 @@
 import { describe, JobError } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
 import { textBytes } from "../core/message/size.ts";
+import { JOB_ROOM } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
 import type { StoreCalls } from "./calls.ts";
+import { isText, listOf, parseStored } from "./format.ts";
 import { unlessAborted } from "./pause.ts";
-import { formatNames, jobKey, parseNames } from "./record.ts";
+import { jobKey } from "./record.ts";
 
-/** One name is added at a time, or a member's own jobs would spoil each other's swaps. */
-const additions = new WeakMap<Witness, Promise<unknown>>();
+const NAMES_FIELD = "democracy-jobs";
+const NAMES_FORMAT = 1;
 
-/** Adds a name unless it is listed. Rejects if a call fails, and with a JobError if there is no room. */
+/** The names that a process is about to add. One write takes many, and its jobs do not spoil each other's swaps. */
+interface Additions {
+  readonly waiting: Set<string>;
+  last: Promise<unknown>;
+}
+
+const additions = new WeakMap<Witness, Map<string, Additions>>();
+
+export function formatNames(names: readonly string[]): string {
+  return JSON.stringify({ [NAMES_FIELD]: NAMES_FORMAT, names });
+}
+
+/** Throws a JobError unless the text is missing or a list of names. */
+export function parseNames(text: string | undefined, key: string): readonly string[] {
+  if (text === undefined) return [];
+  const kind = { field: NAMES_FIELD, newest: NAMES_FORMAT };
+  return parseStored<{ names: string[] }>(text, key, kind, { names: listOf(isText) }).names;
+}
+
+/** Lists a name. Rejects if a call fails, and with a JobError if there is no room. */
 export function addName(calls: StoreCalls, cluster: string, name: string, signal: AbortSignal): Promise<void> {
+  const clusters = additions.get(calls.witness) ?? new Map<string, Additions>();
+  const own = clusters.get(cluster) ?? { waiting: new Set(), last: Promise.resolve() };
+  additions.set(calls.witness, clusters.set(cluster, own));
+  const { waiting } = own;
+  waiting.add(name);
   const add = async (): Promise<void> => {
-    const key = jobKey(cluster);
-    let text = await calls.get(key, signal);
-    for (;;) {
-      const names = text === undefined ? [] : parseNames(text, key);
-      if (names.includes(name)) return;
-      const next = formatNames([...names, name]);
-      if (names.length >= LIMITS.jobs || textBytes(next) > LIMITS.recordBytes) {
-        throw new JobError(
-          `Cannot record the job ${describe(name)}: the cluster has ${names.length} jobs, and there is room ` +
-            `for ${LIMITS.jobs} whose names take ${LIMITS.recordBytes} bytes in all. Give new jobs another "store"`,
-        );
-      }
-      text = await calls.put(key, text, next, signal);
+    if (waiting.has(name)) await fill(calls, listKey(cluster, 1), waiting, signal);
+    if (!waiting.has(name)) return;
+    if (JOB_ROOM in calls.witness) {
+      throw new JobError(
+        `Cannot record the job ${describe(name)}: its store has room for ${LIMITS.jobs} jobs whose names take ` +
+          `${LIMITS.recordBytes} bytes in all. Remove jobs that are over with "democracy jobs remove", or give new ` +
+          'jobs another "store"',
+      );
+    }
+    const last = await lastList(calls, cluster, signal);
+    for (let list = Math.max(2, last); waiting.has(name); list++) {
+      await fill(calls, listKey(cluster, list), waiting, signal);
     }
   };
-  const added = (additions.get(calls.witness) ?? Promise.resolve()).then(add, add);
-  additions.set(calls.witness, added);
+  // A name that failed is asked for again. Until then it must not take another's room.
+  const added = own.last.then(add).catch((error) => {
+    waiting.delete(name);
+    throw error;
+  });
+  own.last = added.catch(() => {});
   return unlessAborted(added, signal);
+}
+
+/** Returns all names, sorted. */
+export async function readNames(calls: StoreCalls, cluster: string, signal: AbortSignal): Promise<string[]> {
+  const names = new Set<string>();
+  for await (const { key, text } of lists(calls, cluster, signal)) {
+    for (const name of parseNames(text, key)) names.add(name);
+  }
+  return [...names].sort();
+}
+
+/** Takes a name off every list. */
+export async function dropName(calls: StoreCalls, cluster: string, name: string, signal: AbortSignal): Promise<void> {
+  for await (const { key, text } of lists(calls, cluster, signal)) {
+    await calls.update(key, text, (stored) => {
+      const names = parseNames(stored, key);
+      return names.includes(name) ? formatNames(names.filter((each) => each !== name)) : undefined;
+    }, signal);
+  }
+}
+
+function listKey(cluster: string, list: number): string {
+  return list === 1 ? jobKey(cluster) : `${jobKey(cluster)}-names/${list}`;
+}
+
+async function* lists(
+  calls: StoreCalls,
+  cluster: string,
+  signal: AbortSignal,
+): AsyncGenerator<{ readonly key: string; readonly text: string }> {
+  for (let list = 1;; list++) {
+    const key = listKey(cluster, list);
+    const text = await calls.get(key, signal);
+    if (text === undefined) return;
+    yield { key, text };
+  }
+}
+
+/** Returns the number of the last list. It bisects, because finished migrations may have filled thousands. */
+async function lastList(calls: StoreCalls, cluster: string, signal: AbortSignal): Promise<number> {
+  let [present, missing] = [1, Infinity];
+  while (missing - present > 1) {
+    const list = missing === Infinity ? 2 * present : Math.floor((present + missing) / 2);
+    if (await calls.get(listKey(cluster, list), signal) === undefined) missing = list;
+    else present = list;
+  }
+  return present;
+}
+
+/** Moves as many of the waiting names to one list as fit. */
+async function fill(calls: StoreCalls, key: string, waiting: Set<string>, signal: AbortSignal): Promise<void> {
+  const text = await calls.update(key, await calls.get(key, signal), (stored) => {
+    const names = new Set(parseNames(stored, key));
+    const before = names.size;
+    let bytes = textBytes(formatNames([...names]));
+    for (const name of waiting) {
+      if (names.has(name)) continue;
+      const more = textBytes(JSON.stringify(name)) + Math.min(1, names.size);
+      if (names.size >= LIMITS.jobs || bytes + more > LIMITS.recordBytes) break;
+      names.add(name);
+      bytes += more;
+    }
+    return names.size === before ? undefined : formatNames([...names]);
+  }, signal);
+  for (const name of parseNames(text, key)) waiting.delete(name);
 }

@@ -5,10 +5,10 @@
  */
 
 import { describe, JobError } from "../base/errors.ts";
+import { Attempts, FIRST_ATTEMPT } from "./attempts.ts";
 import type { JobContext } from "./context.ts";
 import type { Job } from "./job.ts";
-import { attemptsIn, isRunning, type JobRecord, MISSED_AFTER } from "./record.ts";
-import { JOB_ATTEMPTS, withoutRun } from "./run.ts";
+import { attemptsIn, isRunning, type JobRecord, MISSED_AFTER, unlessRemoved, withoutRun } from "./record.ts";
 import type { Version } from "./store.ts";
 import { type Agenda, type Step, Turns } from "./turns.ts";
 
@@ -24,6 +24,7 @@ export class Once implements Agenda {
   readonly #cancel: AbortSignal | undefined;
   /** The last run of a failure from before this call, which does not count against it. */
   #earlier: string | undefined;
+  readonly #attempts: Attempts;
   readonly #calledAt: number;
   #cause: unknown;
   #hasWarned = false;
@@ -33,14 +34,15 @@ export class Once implements Agenda {
     this.#work = work;
     this.#cancel = cancel;
     this.#calledAt = job.host.clock.now();
-    this.deference = 2 * job.host.settings.timeout;
+    this.deference = job.host.settings.interval;
+    this.#attempts = new Attempts(job.terms, "once");
   }
 
   async untilSettled(): Promise<void> {
     const job = this.#job;
     const turns = new Turns(job, this);
     let version = await turns.look();
-    if (isExhausted(version.record)) this.#earlier = lastRunIn(version.record);
+    if (this.#isExhausted(version.record)) this.#earlier = lastRunIn(version.record);
     while (!this.#hasSucceeded(version.record)) {
       this.#reviewWait(version);
       await turns.take(version);
@@ -55,32 +57,32 @@ export class Once implements Agenda {
     return this.#job.host.settings.timeout;
   }
 
-  stepAfter(stored: JobRecord | undefined): Step {
+  stepAfter(stored: JobRecord | undefined): Step | number {
     const job = this.#job;
+    const record = stored?.last && lastRunIn(stored) !== this.#earlier ? withoutRun(stored) : undefined;
+    const next = record === undefined ? FIRST_ATTEMPT : this.#attempts.after(record);
+    if (next === undefined) return { record: record!, dueFor: Infinity };
+    const lateBy = this.#attempts.lateBy(record, job.store.known!.seenAt);
+    if (lateBy < 0) return -lateBy;
     // The member that took the job over may be unable to run it at all.
-    if (job.host.clock.now() - job.store.known!.seenAt > MISSED_AFTER) job.hinder(this, false);
-    const before = lastRunIn(stored) === this.#earlier ? undefined : stored;
-    const used = attemptsIn(before);
-    if (used >= JOB_ATTEMPTS) return { record: withoutRun(stored!), dueFor: Infinity };
-    const attempt = Math.min((before?.last?.attempt ?? 0) + 1, JOB_ATTEMPTS);
+    if (lateBy > MISSED_AFTER) job.hinder(this, false);
     const onError = (error: unknown): void => {
       this.#cause = error;
-      job.warn(`has failed in attempt ${used + 1} of ${JOB_ATTEMPTS}`, error);
+      job.warn(`has failed in attempt ${this.#attempts.describe(next)}`, error);
     };
     const onBegin = (): void => this.#cause = undefined;
     const [work, signal] = [this.#work, this.#cancel];
-    return {
-      task: { plan: null, at: null, attempt, used: used + 1, signal, onBegin, work, onError },
-      dueFor: Infinity,
-    };
+    return { task: { ...next, plan: null, at: null, signal, onBegin, work, onError }, lateBy, dueFor: lateBy };
   }
 
-  async afterRun({ last }: JobRecord): Promise<void> {
-    const job = this.#job;
-    if (last!.outcome !== "failed" || job.isEnding()) return;
+  afterRun({ last }: JobRecord): void {
     // The cause may lie in this member, so the next attempt goes to another if there is one.
-    job.hinder(this, true);
-    await job.enter().giveAway({ reason: "failed" });
+    if (last!.outcome === "failed") this.#job.hinder(this, true);
+  }
+
+  #isExhausted(record: JobRecord | undefined): boolean {
+    const outcome = record?.last?.outcome;
+    return (outcome === "failed" || outcome === "lost") && this.#attempts.after(record!) === undefined;
   }
 
   /** Warns once if this call has waited for long, for a run or for a member that begins one. */
@@ -100,20 +102,16 @@ export class Once implements Agenda {
 
   /** Throws if the job cannot succeed. */
   #hasSucceeded(record: JobRecord | undefined): boolean {
-    const { plan = null, last } = record ?? {};
+    const { plan = null, last } = unlessRemoved(record) ?? {};
     const name = describe(this.#job.name);
     if (plan !== null) throw new JobError(`Cannot run the job ${name} once: a schedule has recorded that name`);
-    if (isExhausted(record) && lastRunIn(record) !== this.#earlier) {
+    if (this.#isExhausted(record) && lastRunIn(record) !== this.#earlier) {
       const options = this.#cause === undefined ? undefined : { cause: this.#cause };
-      throw new JobError(`The job ${name} has failed ${JOB_ATTEMPTS} times: ${last!.error}`, options);
+      const times = attemptsIn(record) === 1 ? "" : ` ${attemptsIn(record)} times`;
+      throw new JobError(`The job ${name} has failed${times}: ${last!.error}`, options);
     }
     return last?.outcome === "succeeded";
   }
-}
-
-function isExhausted(record: JobRecord | undefined): boolean {
-  const outcome = record?.last?.outcome;
-  return attemptsIn(record) >= JOB_ATTEMPTS && (outcome === "failed" || outcome === "lost");
 }
 
 function lastRunIn(record: JobRecord | undefined): string {

@@ -25,10 +25,37 @@ export interface JobOptions {
    * @default 25_000
    */
   readonly patience?: number;
+  /**
+   * How long a run may take, in ms. Then its signal aborts, and it has failed. If the work still has not returned one
+   * `patience` later, the job goes on without it.
+   *
+   * @default No limit
+   */
+  readonly timeLimit?: number;
+  /**
+   * The further attempts after the work throws or runs out of time, at most 1000. Those of a schedule end when its next
+   * firing is due.
+   *
+   * @default 0 for a schedule. `runOnce` makes three attempts in all, crashes included.
+   */
+  readonly retries?: number;
+  /**
+   * The wait before the first retry, in ms. It doubles for each further one, up to a day.
+   *
+   * @default Two of the member's timeouts, which is 2000
+   */
+  readonly backoff?: number;
 }
 
+/** The options on failing runs. */
+export type RetryOptions = Pick<JobOptions, "timeLimit" | "retries" | "backoff">;
+
+/** The longest wait of a timer, in ms. */
+const LONGEST_TIME_LIMIT = 2 ** 31 - 1;
+const MOST_RETRIES = 1000;
+
 /** A job's validated arguments. */
-export interface JobTerms {
+export interface JobTerms extends RetryOptions {
   readonly host: JobHost;
   readonly name: string;
   readonly store: Witness;
@@ -64,7 +91,7 @@ export function readJob(
   }
   if (typeof work !== "function") throw invalid("work", "a function", work);
   if (typeof options !== "object" || options === null) throw invalid("options", "an object", options);
-  const known = ["store", "patience", ...more];
+  const known = ["store", "patience", "timeLimit", "retries", "backoff", ...more];
   const unknown = Object.keys(options).find((key) => !known.includes(key));
   if (unknown !== undefined) throw invalid("options", `among ${known.join(", ")}`, unknown);
   const { store = host.store, patience = DEFAULTS.jobPatience } = options;
@@ -77,9 +104,29 @@ export function readJob(
   if (typeof store?.read !== "function" || typeof store.swap !== "function") {
     throw invalid("store", "an object with the methods read and swap", store);
   }
-  if (typeof patience !== "number") throw invalid("patience", "a number of ms", patience);
-  if (!(patience >= 0 && patience <= BOUNDS.maxTimeout)) {
-    throw invalid("patience", `from 0 to ${BOUNDS.maxTimeout} ms`, patience, RangeError);
+  checkDuration("patience", patience, 0, BOUNDS.maxTimeout);
+  return { host, name, store: options.store?.jobs ?? store, patience, ...readRetryOptions(options) };
+}
+
+/** Validates the options on failing runs. Throws a TypeError or a RangeError. */
+export function readRetryOptions({ timeLimit, retries, backoff }: RetryOptions): RetryOptions {
+  if (timeLimit !== undefined) checkDuration("timeLimit", timeLimit, 1, LONGEST_TIME_LIMIT);
+  if (backoff !== undefined) checkDuration("backoff", backoff, 0, BOUNDS.maxBackoff);
+  if (retries !== undefined && !(Number.isInteger(retries) && retries >= 0 && retries <= MOST_RETRIES)) {
+    const Type = typeof retries === "number" ? RangeError : TypeError;
+    throw invalid("retries", `a whole number from 0 to ${MOST_RETRIES}`, retries, Type);
   }
-  return { host, name, store: options.store?.jobs ?? store, patience };
+  return { timeLimit, retries, backoff };
+}
+
+/** Returns the option `jitter` in whole ms. Throws a TypeError or a RangeError. */
+export function readJitter(jitter: unknown = 0): number {
+  return Math.floor(checkDuration("jitter", jitter, 0, BOUNDS.maxBackoff));
+}
+
+/** Returns an option that is a number of ms. Throws a TypeError or a RangeError. */
+export function checkDuration(label: string, value: unknown, least: number, most: number): number {
+  if (typeof value !== "number") throw invalid(label, "a number of ms", value);
+  if (!(value >= least && value <= most)) throw invalid(label, `from ${least} to ${most} ms`, value, RangeError);
+  return value;
 }

@@ -7,6 +7,9 @@
 import { onAbort } from "../base/abort.ts";
 import type { Clock } from "../base/clock.ts";
 
+/** The longest single wait for a time of day, in ms. The wall clock may be set meanwhile. */
+export const LONGEST_SLEEP = 600_000;
+
 /** Resolves after `ms`, or as soon as one of the signals aborts. */
 export function pause(clock: Clock, ms: number, ...signals: readonly AbortSignal[]): Promise<void> {
   if (signals.some(({ aborted }) => aborted)) return Promise.resolve();

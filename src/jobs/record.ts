@@ -1,17 +1,15 @@
 /**
- * What a store holds about jobs: one JSON object for each job, and one with all their names. The first field of each
- * gives the version of its format.
+ * A job's record: its schedule, and its last run.
  *
  * @module
  */
 
-import { JobError } from "../base/errors.ts";
-import { LIMITS } from "../base/limits.ts";
+import { describe } from "../base/errors.ts";
 import { escapeUnprintable } from "../base/printable.ts";
 import { textBytes } from "../core/message/size.ts";
+import { isText, isTime, isTrue, isWhole, optional, orNull, parseStored, shaped } from "./format.ts";
 
 const JOB_FIELD = "democracy-job";
-const NAMES_FIELD = "democracy-jobs";
 const JOB_FORMAT = 1;
 /** The format of a schedule's record while it has a lease. Commit 0becef5 would ignore the lease, and leaves this alone. */
 const LEASED_FORMAT = 2;
@@ -23,7 +21,7 @@ export const MISSED_AFTER = 10_000;
 
 /** One run of a job. Times are in ms since the Unix epoch, by its runner's clock. */
 export interface RunInfo {
-  /** When the firing was due, or `null` for `runOnce`. */
+  /** When the firing was due or the run was triggered, or `null` for `runOnce`. */
   readonly at: number | null;
   /** When the run began. */
   readonly startedAt: number;
@@ -31,7 +29,7 @@ export interface RunInfo {
   readonly duration: number | null;
   /** The id of the member that ran it. */
   readonly runner: string;
-  /** 1 for the first try, and at most 3. */
+  /** 1 for the first try, and higher for any later one. */
   readonly attempt: number;
   /** Its fencing token. */
   readonly token: number;
@@ -46,6 +44,7 @@ export interface Plan {
   readonly pattern: string;
   readonly timezone: string;
   readonly since: number;
+  readonly jitter?: number;
 }
 
 /** A run's lease in its record. Its times are in ms, and count from when a member first sees the text. */
@@ -74,6 +73,14 @@ export interface JobRecord {
   readonly reported?: number;
   /** Set if a member that may have missed the latest run has written this back after a loss. */
   readonly isRestored?: true;
+  /** How many of the used attempts have failed. A schedule has this only while it may retry. */
+  readonly thrown?: number;
+  /** The last trigger whose run has begun. */
+  readonly trigger?: number;
+  /** When the job was last removed. Members forget what they remember from before. */
+  readonly removedAt?: number;
+  /** Marks the text that stands for no record, since a store cannot delete one. */
+  readonly isRemoved?: true;
 }
 
 /** Returns the number of attempts that the last firing, or `runOnce`, has used up. */
@@ -86,25 +93,49 @@ export function isRunning(record: JobRecord | undefined): boolean {
   return record?.last?.outcome === "running";
 }
 
-/** Returns the key of a cluster's list of names, or of one job's record. */
+/** Returns the record as the next runner must read it: a run that is still recorded as running was lost. */
+export function withoutRun(record: JobRecord): JobRecord {
+  const { last, failures } = record;
+  if (last?.outcome !== "running") return record;
+  const error = recordedError(`its runner ${describe(last.runner)} died, was stopped or lost its lease`);
+  const lost: RunInfo = { ...last, outcome: "lost", error };
+  return {
+    ...record,
+    last: lost,
+    failures: failures + 1,
+    lease: undefined,
+    renewals: undefined,
+    isRestored: undefined,
+  };
+}
+
+/** Returns the record, unless the job has been removed. */
+export function unlessRemoved(record: JobRecord | undefined): JobRecord | undefined {
+  return record?.isRemoved ? undefined : record;
+}
+
+/** Whether both tell of one run, at any stage. */
+export function isSameRun(one: RunInfo | null, other: RunInfo | null): boolean {
+  const fields = ["runner", "token", "at", "attempt", "startedAt"] as const;
+  return one !== null && other !== null && fields.every((field) => one[field] === other[field]);
+}
+
+/** Returns the key of one job's record, or of the first list of a cluster's names. All keys of jobs begin with that. */
 export function jobKey(cluster: string, name?: string): string {
   return name === undefined ? `${cluster}/jobs` : `${cluster}/jobs/${name}`;
 }
 
 export function formatJob(record: JobRecord): string {
-  const { plan, last, failures, lease, renewals, used, reported, isRestored } = record;
+  const { plan, last, failures, lease, renewals, used, reported, isRestored, thrown, trigger, removedAt, isRemoved } =
+    record;
   const format = plan !== null && lease !== undefined ? LEASED_FORMAT : JOB_FORMAT;
-  return JSON.stringify({ [JOB_FIELD]: format, plan, last, failures, lease, renewals, used, reported, isRestored });
+  const more = { lease, renewals, used, reported, isRestored, thrown, trigger, removedAt, isRemoved };
+  return JSON.stringify({ [JOB_FIELD]: format, plan, last, failures, ...more });
 }
 
-export function formatNames(names: readonly string[]): string {
-  return JSON.stringify({ [NAMES_FIELD]: JOB_FORMAT, names });
-}
-
-/** Throws a JobError unless the text is a job's record. */
-export function parseJob(text: string, key: string): JobRecord {
-  const isPlan = shaped({ pattern: isText, timezone: isText, since: isTime });
-  const isRun = shaped({
+/** Whether a stored value is a {@linkcode RunInfo}. */
+export function isRun(value: unknown): boolean {
+  return shaped({
     at: orNull(isTime),
     startedAt: isTime,
     duration: orNull(isWhole),
@@ -113,8 +144,13 @@ export function parseJob(text: string, key: string): JobRecord {
     token: isWhole,
     outcome: (value) => OUTCOMES.includes(value),
     error: orNull(isText),
-  });
-  return parse(text, key, { field: JOB_FIELD, newest: LEASED_FORMAT }, {
+  })(value);
+}
+
+/** Throws a JobError unless the text is a job's record. */
+export function parseJob(text: string, key: string): JobRecord {
+  const isPlan = shaped({ pattern: isText, timezone: isText, since: isTime, jitter: optional(isWhole) });
+  return parseStored(text, key, { field: JOB_FIELD, newest: LEASED_FORMAT }, {
     plan: orNull(isPlan),
     last: orNull(isRun),
     failures: isWhole,
@@ -122,14 +158,12 @@ export function parseJob(text: string, key: string): JobRecord {
     renewals: optional(isWhole),
     used: optional(isWhole),
     reported: optional(isTime),
-    isRestored: optional((value) => value === true),
+    isRestored: optional(isTrue),
+    thrown: optional(isWhole),
+    trigger: optional(isTime),
+    removedAt: optional(isTime),
+    isRemoved: optional(isTrue),
   });
-}
-
-/** Throws a JobError unless the text is a list of names. */
-export function parseNames(text: string, key: string): readonly string[] {
-  const isList: Check = (value) => Array.isArray(value) && value.every(isText);
-  return parse<{ names: string[] }>(text, key, { field: NAMES_FIELD, newest: JOB_FORMAT }, { names: isList }).names;
 }
 
 /** Returns the start of an error's message, as a record holds it. */
@@ -139,53 +173,4 @@ export function recordedError(error: unknown): string {
   const characters = [...escapeUnprintable(text.slice(0, ERROR_BYTES))];
   while (textBytes(JSON.stringify(characters.join(""))) > ERROR_BYTES) characters.pop();
   return characters.join("");
-}
-
-type Check = (value: unknown) => boolean;
-
-function parse<Parsed>(
-  text: string,
-  key: string,
-  { field, newest }: { field: string; newest: number },
-  checks: Record<string, Check>,
-): Parsed {
-  const fail = (what: string): never => {
-    throw new JobError(`The job record ${JSON.stringify(key)} ${what}, and is left as it is`);
-  };
-  let json: Record<string, unknown> = {};
-  try {
-    if (text.length <= LIMITS.recordBytes) json = Object(JSON.parse(text.trim()));
-  } catch {
-    fail("is damaged: it is not JSON");
-  }
-  const format = json[field] ?? fail("is not Democracy's");
-  if (isWhole(format) && Number(format) > newest) fail(`has format ${format}, which needs a newer version`);
-  const all = { [field]: (value: unknown) => isWhole(value) && value !== 0, ...checks };
-  const wrong = Object.keys(all).find((name) => !all[name]!(json[name]));
-  if (wrong !== undefined) fail(`is damaged: "${wrong}" is invalid`);
-  return Object.fromEntries(Object.keys(checks).map((name) => [name, json[name]])) as Parsed;
-}
-
-function shaped(checks: Record<string, Check>): Check {
-  return (value) => Object.entries(checks).every(([name, check]) => check(Object(value)[name]));
-}
-
-function orNull(check: Check): Check {
-  return (value) => value === null || check(value);
-}
-
-function optional(check: Check): Check {
-  return (value) => value === undefined || check(value);
-}
-
-function isText(value: unknown): boolean {
-  return typeof value === "string";
-}
-
-function isWhole(value: unknown): boolean {
-  return Number.isSafeInteger(value) && Number(value) >= 0;
-}
-
-function isTime(value: unknown): boolean {
-  return isWhole(value) && !Number.isNaN(new Date(Number(value)).getTime());
 }

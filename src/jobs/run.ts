@@ -7,27 +7,25 @@
 import { onAbort } from "../base/abort.ts";
 import { describe } from "../base/errors.ts";
 import { endsWithin } from "../base/within.ts";
+import type { Attempt } from "./attempts.ts";
 import { type JobContext, StoppedRun } from "./context.ts";
 import type { Job } from "./job.ts";
-import { isRunning, type JobRecord, type Plan, recordedError, type RunInfo } from "./record.ts";
+import { unlessAborted } from "./pause.ts";
+import { isRunning, type JobRecord, type Plan, recordedError, type RunInfo, withoutRun } from "./record.ts";
 import type { Version } from "./store.ts";
 import { Tenure } from "./tenure.ts";
 
-/** The attempts that one firing, or one `runOnce`, can use up. */
-export const JOB_ATTEMPTS = 3;
 /** How long a member that cannot record an outcome keeps the job from members that can use the store, in ms. */
 const OUTCOME_PATIENCE = 60_000;
 
 type Ending = Pick<RunInfo, "outcome" | "error">;
 
 /** What to run. */
-export interface Task {
+export interface Task extends Attempt {
   readonly plan: Plan | null;
   readonly at: number | null;
-  /** The number that the work sees. */
-  readonly attempt: number;
-  /** The attempts that are used up once this one is. */
-  readonly used: number;
+  /** The trigger that it carries out. */
+  readonly trigger?: number;
   /** Aborts the work. */
   readonly signal?: AbortSignal;
   /** Called once the claim is stored. */
@@ -61,19 +59,18 @@ export async function run(job: Job, base: Version, task: Task, token: number | n
     void tenure.end();
     job.current = undefined;
   }
-  return await recorded;
-}
-
-/** Returns the record as the next runner must read it: a run that is still recorded as running was lost. */
-export function withoutRun(record: JobRecord): JobRecord {
-  const { plan, last, failures, used } = record;
-  if (last?.outcome !== "running") return record;
-  const error = recordedError(`its runner ${describe(last.runner)} died, was stopped or lost its lease`);
-  return { plan, last: { ...last, outcome: "lost", error }, failures: failures + 1, used };
+  const record = await recorded;
+  // The next run should not begin beside work that has ignored its time limit, if another member can take it.
+  if (current.isAbandoned && job.host.roster.size > 1 && !job.isEnding()) await handle.giveAway({ reason: "failed" });
+  return record;
 }
 
 class Run {
   readonly tenure: Tenure;
+  /** Whether the work has outlasted its time limit and the job's patience. */
+  isAbandoned = false;
+  /** The reason of the abort at the time limit, once there has been one. */
+  #timeout: Error | undefined;
   readonly #job: Job;
   readonly #task: Task;
   /** Set once it is stored. */
@@ -87,6 +84,10 @@ class Run {
     this.#task = task;
   }
 
+  isLive(): boolean {
+    return !this.tenure.signal.aborted || this.#timeout !== undefined;
+  }
+
   /** The record says so at once, because the process may be killed before the work ends. */
   onHandOver(): void {
     if (this.#isHandedOver) return;
@@ -98,18 +99,22 @@ class Run {
   async perform(base: Version): Promise<JobRecord | undefined> {
     const { clock } = this.#job.host;
     const { tenure } = this;
-    const claim = this.#claimAfter(base.record && withoutRun(base.record));
+    const before = base.record && withoutRun(base.record);
+    const claim = this.#claimAfter(before);
     if (!await tenure.claim(base, claim)) return undefined;
     this.#claim = claim;
     if (this.#isHandedOver) tenure.change({ ...claim, used: this.#used(true) });
+    this.#job.onStored?.();
+    this.#job.history.add(before?.last ?? null);
     this.#task.onBegin?.();
     if (isRunning(base.record) && claim.last!.attempt > 1) {
-      this.#job.warn(`runs again, because ${withoutRun(base.record!).last!.error}`);
+      this.#job.warn(`runs again, because ${before!.last!.error}`);
     }
     const startedAt = clock.now();
     const ending = await this.#work(claim.last!);
     return {
-      plan: claim.plan,
+      ...claim,
+      thrown: this.#thrownAfter(ending),
       last: { ...claim.last!, ...ending, duration: Math.round(clock.now() - startedAt) },
       failures: ending.outcome === "succeeded" ? 0 : claim.failures + 1,
       used: this.#used(ending.outcome === "lost" && this.#isHandedOver),
@@ -125,13 +130,18 @@ class Run {
       if (over.aborted) this.#job.warn("has ended here, but this member closes before its store has recorded that");
       throw error;
     });
-    if (isStored) return record;
+    if (isStored) {
+      this.#job.onStored?.();
+      // No later run will replace the success of a `runOnce` in its record.
+      if (record.plan !== null || record.last!.outcome !== "succeeded") this.#job.history.add(record.last);
+      return record;
+    }
     if (record.last!.outcome === "succeeded") this.#warnOfTakeover(hadLease);
   }
 
   #claimAfter(before: JobRecord | undefined): JobRecord {
     const { clock, settings: { id } } = this.#job.host;
-    const { plan, at, attempt } = this.#task;
+    const { plan, at, attempt, thrown, trigger = before?.trigger } = this.#task;
     const token = tokenAfter(before?.last ?? null, id, this.tenure.token ?? Math.floor(clock.wall()));
     return {
       plan,
@@ -147,7 +157,18 @@ class Run {
       },
       failures: before?.failures ?? 0,
       used: this.#used(false),
+      thrown: thrown || undefined,
+      reported: (before?.reported ?? 0) > (plan?.since ?? Infinity) ? before!.reported : undefined,
+      trigger,
+      removedAt: before?.removedAt,
     };
+  }
+
+  /** Returns the record's field `thrown`. A schedule without retries leaves none that a later release could make. */
+  #thrownAfter({ outcome }: Ending): number | undefined {
+    const { plan, thrown } = this.#task;
+    if (outcome === "succeeded" || (plan !== null && !this.#job.terms.retries)) return undefined;
+    return thrown + (outcome === "failed" ? 1 : 0) || undefined;
   }
 
   /** Returns the record's field `used`. */
@@ -158,21 +179,45 @@ class Run {
 
   async #work({ token, attempt, runner }: RunInfo): Promise<Ending> {
     const { tenure, tenure: { signal } } = this;
-    const remaining = (): number => tenure.promise();
-    const lost = (cause: unknown): Ending => ({
-      outcome: "lost",
-      error: recordedError(`its runner ${describe(runner)} was stopped. ${recordedError(cause)}`),
-    });
+    let thrown: { readonly error: unknown } | undefined;
     try {
-      if (!signal.aborted) await this.#job.watch(signal, () => this.#task.work({ token, signal, attempt, remaining }));
-      // Work that was told to stop may have returned early.
-      return signal.aborted ? lost(signal.reason) : { outcome: "succeeded", error: null };
+      const context = { token, signal, attempt, remaining: () => tenure.promise() };
+      if (!signal.aborted) await this.#limit(() => this.#task.work(context));
     } catch (error) {
+      thrown = { error };
       tenure.review();
-      if (signal.aborted || error instanceof StoppedRun) return lost(signal.aborted ? signal.reason : error);
-      this.#task.onError(error);
-      return { outcome: "failed", error: recordedError(error) };
     }
+    if (this.#timeout !== undefined) thrown = { error: this.#timeout };
+    // Work that was told to stop may have returned early.
+    else if (signal.aborted || thrown?.error instanceof StoppedRun) {
+      const cause = recordedError(signal.aborted ? signal.reason : thrown!.error);
+      return { outcome: "lost", error: recordedError(`its runner ${describe(runner)} was stopped. ${cause}`) };
+    }
+    if (thrown === undefined) return { outcome: "succeeded", error: null };
+    this.#task.onError(thrown.error);
+    return { outcome: "failed", error: recordedError(thrown.error) };
+  }
+
+  /** Calls the work. Aborts it at the time limit, and stops waiting for it one `patience` later. */
+  async #limit(work: () => unknown): Promise<void> {
+    const { tenure } = this;
+    const { terms: { timeLimit, patience }, host: { clock, over, settings: { timeout } } } = this.#job;
+    const startedAt = clock.now();
+    const worked = this.#job.watch(tenure.signal, work, () => this.#timeout === undefined ? timeout : patience);
+    if (timeLimit === undefined) return await worked;
+    const ended = unlessAborted(worked, over);
+    // Work that blocks the thread ends before any timer can fire.
+    if (
+      await endsWithin(ended, Math.max(0, timeLimit - (clock.now() - startedAt)), clock) &&
+      clock.now() - startedAt <= timeLimit
+    ) {
+      return await worked;
+    }
+    if (!tenure.signal.aborted) {
+      this.#timeout = new DOMException(`The run has reached its time limit of ${timeLimit} ms`, "TimeoutError");
+      tenure.abort(this.#timeout);
+    }
+    this.isAbandoned = !await endsWithin(ended, patience, clock);
   }
 
   #warnOfTakeover(hadLease: boolean): void {

@@ -29,7 +29,7 @@ export interface RunOnceOptions extends JobOptions {
  * @param name Stands for this work for good, at most 60 bytes.
  * @param work The work. Its result is ignored.
  * @param options Where the record is kept, and how long the work may delay a close.
- * @returns A promise that resolves once the success is recorded. It rejects with a `JobError` after three attempts, or if
+ * @returns A promise that resolves once the success is recorded. It rejects with a `JobError` after the last attempt, or if
  * the job cannot be recorded, and with a `ClosedError` if the member closes first.
  * @throws {TypeError | RangeError} If an argument is invalid, there is no store, or a schedule has the name.
  *
@@ -71,6 +71,7 @@ export function runOnce(
   });
   const status = (): ReturnType<typeof statusFrom> => statusFrom(name, job.store.known?.record);
   declared.set(name, {
+    store: terms.store,
     counts: job.counts,
     result,
     status,

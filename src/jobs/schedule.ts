@@ -6,10 +6,13 @@
 
 import type { Democracy } from "../api/democracy.ts";
 import { ClosedError, describe } from "../base/errors.ts";
+import { BOUNDS } from "../base/limits.ts";
+import { COMMAND_POLL } from "./command_watch.ts";
 import { Firings } from "./firings.ts";
 import { Job } from "./job.ts";
-import { invalid, type JobOptions, readJob } from "./options.ts";
+import { checkDuration, invalid, type JobOptions, readJitter, readJob } from "./options.ts";
 import { Scheduler } from "./scheduler.ts";
+import { Starts } from "./starts.ts";
 import { type Declared, declaredBy } from "./status.ts";
 import type { JobContext } from "./context.ts";
 
@@ -40,6 +43,20 @@ export interface ScheduleOptions extends JobOptions {
    */
   readonly rerun?: boolean;
   /**
+   * The latest start after a firing's time, in ms. Each firing gets a delay of its own, which is the same on every
+   * member and ends before the next firing. `at` stays the pattern's time.
+   *
+   * @default 0
+   */
+  readonly jitter?: number;
+  /**
+   * How often the cluster reads the store for commands that did not come through a member, in ms. The shortest among a
+   * store's schedules holds. Raise it for a store that should sleep. A pause still holds from the next firing on.
+   *
+   * @default 24_000
+   */
+  readonly poll?: number;
+  /**
    * Takes what the work throws on this member, and the time for which it was due.
    *
    * @default The member logs a warning
@@ -52,7 +69,8 @@ export interface Schedule {
   /**
    * Looks ahead.
    *
-   * @returns The next firing, whichever member runs it, or `null` if there is none or this member has stopped.
+   * @returns The next firing, whichever member runs it, or `null` if there is none, the job is paused or this member has
+   * stopped.
    */
   next(): Date | null;
   /**
@@ -69,7 +87,7 @@ export interface Schedule {
  *
  * @param democracy The member. The schedule ends when it closes, and does nothing if it has.
  * @param name Stands for this job, at most 60 bytes.
- * @param pattern A cron pattern of five fields, or six with seconds first, as croner reads it.
+ * @param pattern A cron pattern of five fields, or six with seconds first, or an interval such as `"@every 90m"`.
  * @param work The work. If it throws, that is reported and the schedule goes on.
  * @param options The time zone, what to make up, and where the record is kept.
  * @returns The schedule.
@@ -92,7 +110,7 @@ export function schedule(
   work: (context: FiringContext) => unknown,
   options: ScheduleOptions = {},
 ): Schedule {
-  const terms = readJob(democracy, name, work, options, ["timezone", "catchUp", "rerun", "onError"]);
+  const terms = readJob(democracy, name, work, options, ["timezone", "catchUp", "rerun", "onError", "jitter", "poll"]);
   const { host } = terms;
   const warn = (error: unknown, at: Date): void =>
     host.warn(`The job ${describe(name)} has failed for ${at.toISOString()}`, error);
@@ -101,6 +119,8 @@ export function schedule(
   if (!["none", "last", "all"].includes(catchUp)) throw invalid("catchUp", '"none", "last" or "all"', catchUp);
   if (typeof rerun !== "boolean") throw invalid("rerun", "true or false", rerun);
   if (typeof onError !== "function") throw invalid("onError", "a function", onError);
+  const starts = new Starts(firings, name, readJitter(options.jitter));
+  const poll = checkDuration("poll", options.poll ?? COMMAND_POLL, 1000, BOUNDS.maxBackoff);
   const declared = declaredBy(host);
   if (declared.get(name)?.isActive()) throw invalid("name", "one that no other job of this member has", name);
   const job = new Job(terms);
@@ -108,8 +128,9 @@ export function schedule(
   if (!host.isLeaving() || (host.over.aborted && host.over.reason.code !== "closed")) job.enter();
   const report = (error: unknown, at: Date): void =>
     void new Promise((resolve) => resolve(onError(error, at))).catch((failure) => warn(failure, at));
-  const scheduler = new Scheduler(job, { firings, catchUp, rerun, work, onError: report });
+  const scheduler = new Scheduler(job, { starts, catchUp, rerun, poll, work, onError: report });
   const entry: Declared = {
+    store: terms.store,
     counts: job.counts,
     status: () => scheduler.status(),
     isActive: () => !job.signal.aborted,

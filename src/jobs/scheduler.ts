@@ -1,33 +1,43 @@
 /**
- * Decides which firing of a schedule is due.
+ * Decides which run of a schedule is due.
  *
  * @module
  */
 
 import { JobError } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
+import { type Attempt, Attempts, FIRST_ATTEMPT, JOB_ATTEMPTS } from "./attempts.ts";
+import type { CommandWatch } from "./command_watch.ts";
 import type { JobContext } from "./context.ts";
 import { Firings } from "./firings.ts";
 import type { Job } from "./job.ts";
 import { scheduleStatus } from "./listing.ts";
-import { LONGEST_SLEEP, reportLoss, reportSkip, watchOverrun } from "./missed.ts";
-import { pause } from "./pause.ts";
-import { attemptsIn, isRunning, type JobRecord, MISSED_AFTER, type Plan, type RunInfo } from "./record.ts";
-import { JOB_ATTEMPTS, type Task, withoutRun } from "./run.ts";
-import type { JobStatus } from "./status.ts";
+import { reportLoss, reportSkip, watchOverrun } from "./missed.ts";
+import { News } from "./news.ts";
+import { LONGEST_SLEEP, pause } from "./pause.ts";
+import {
+  attemptsIn,
+  isRunning,
+  type JobRecord,
+  MISSED_AFTER,
+  type Plan,
+  type RunInfo,
+  unlessRemoved,
+  withoutRun,
+} from "./record.ts";
+import { Rotation } from "./rotation.ts";
+import type { Task } from "./run.ts";
+import type { Starts } from "./starts.ts";
+import { type JobStatus, statusFrom } from "./status.ts";
 import { type Agenda, type Step, Turns } from "./turns.ts";
 
 /**
- * The ms from a firing to the next read, and the most that an overdue job adds. The runner reads before and after the
- * others, so that it corrects a record that has lost its run before they act on that.
+ * The ms from a firing to the next read, unless the leader tells of it, and the most that an overdue job adds. The runner
+ * reads before and after the others, so that it corrects a record that has lost its run before they act on that.
  */
-const RECORD_LOOK = { runner: [3000, 7000], others: 5000, overdue: 55_000 } as const;
+const RECORD_LOOK = { runner: [3000, 7000], others: 5000, heard: 60_000, overdue: 55_000, early: 50 } as const;
 /** How often the missed firings are counted while they are made up, in ms. */
 const RECOUNT = 60_000;
-/** The most members that get a turn before one whose run has failed gets its next. */
-const MOST_TURNS = 8;
-/** That member also waits this many ms for each such turn, so the one that has failed longest ago goes first. */
-const TURN_WAIT = 50;
 const CATCH_UP_RULES = {
   none: `With catchUp "none", a firing that is over ${MISSED_AFTER / 1000} s late is not made up`,
   last: 'With catchUp "last", only the last missed firing is made up',
@@ -36,14 +46,20 @@ const CATCH_UP_RULES = {
 
 /** A schedule's validated arguments. */
 export interface ScheduleTerms {
-  readonly firings: Firings;
+  readonly starts: Starts;
   readonly catchUp: "none" | "last" | "all";
   readonly rerun: boolean;
+  readonly poll: number;
   work(context: JobContext & { readonly at: Date }): unknown;
   onError(error: unknown, at: Date): void;
 }
 
-type Due = Pick<Task, "attempt" | "used"> & { readonly at: number };
+/** A run that is due, or will be if `lateBy` is negative. */
+interface Due extends Attempt {
+  readonly at: number;
+  readonly lateBy: number;
+  readonly cause: "firing" | "trigger" | "earlier attempt";
+}
 
 /** One member's part in a schedule. Times are in ms since the Unix epoch. */
 export class Scheduler implements Agenda {
@@ -51,10 +67,11 @@ export class Scheduler implements Agenda {
   readonly #job: Job;
   readonly #terms: ScheduleTerms;
   readonly #declaredAt: number;
+  readonly #attempts: Attempts;
+  readonly #rotation: Rotation;
+  readonly #commands: CommandWatch;
   /** Earlier firings are too many to make up, as of `countedAt`. */
   #backlog = { since: 0, countedAt: -Infinity };
-  /** After a run has failed here: the failures in a row from which this member takes its turn again. */
-  #returnsAt: number | undefined;
   /** The last warning about the record, which is not repeated. */
   #warning: string | undefined;
 
@@ -62,6 +79,9 @@ export class Scheduler implements Agenda {
     this.#job = job;
     this.#terms = terms;
     this.#declaredAt = job.host.clock.wall();
+    this.#attempts = new Attempts(job.terms, "schedule");
+    this.#rotation = new Rotation(job);
+    this.#commands = News.of(job.host).follow(job, terms.poll);
     this.isLossFinal = !terms.rerun;
     void this.#repeat();
   }
@@ -69,7 +89,7 @@ export class Scheduler implements Agenda {
   status(): JobStatus {
     const { name, store: { known }, host: { clock } } = this.#job;
     const times = { since: this.#sinceIn(known?.record), now: clock.wall() };
-    return scheduleStatus(name, known?.record, this.#terms.firings, times);
+    return scheduleStatus(statusFrom(name, known?.record), this.#terms.starts, this.#commands.controlOf(name), times);
   }
 
   async #repeat(): Promise<void> {
@@ -89,134 +109,196 @@ export class Scheduler implements Agenda {
   }
 
   get deference(): number {
-    const turns = (this.#returnsAt ?? Infinity) - (this.#job.store.known?.record?.failures ?? 0);
-    return TURN_WAIT * Math.min(turns, MOST_TURNS);
+    return this.#rotation.deference;
+  }
+
+  prepare(): Promise<void> {
+    return this.#commands.prepare(this.#job);
   }
 
   readsIn(record: JobRecord | undefined, ranAgo: number): number {
-    const own = RECORD_LOOK.runner.find((ms) => ms > ranAgo + TURN_WAIT);
+    const job = this.#job;
+    const { starts } = this.#terms;
+    const own = RECORD_LOOK.runner.find((ms) => ms > ranAgo + RECORD_LOOK.early);
     if (own !== undefined) return own - ranAgo;
+    if (isRunning(record)) return job.store.known!.isHeard ? RECORD_LOOK.heard : RECORD_LOOK.others;
     // A member that has never seen the record would take its loss for a first start.
-    if (record === undefined || isRunning(record)) return RECORD_LOOK.others;
-    const untilNext = this.#terms.firings.after(this.#sinceIn(record)) - this.#job.host.clock.wall();
-    const extra = untilNext >= 0 ? untilNext : Math.min(-untilNext / 10, RECORD_LOOK.overdue);
-    return Math.min(RECORD_LOOK.others + extra, LONGEST_SLEEP);
+    if (record === undefined) return RECORD_LOOK.others;
+    if (this.#commands.controlOf(job.name).isPaused) return LONGEST_SLEEP;
+    const untilNext = starts.of(starts.firings.after(this.#sinceIn(record))) - job.host.clock.wall();
+    if (untilNext < 0) return RECORD_LOOK.others + Math.min(-untilNext / 10, RECORD_LOOK.overdue);
+    // One member is enough to notice that the store has lost the record of an idle job.
+    const isFollower = (job.leader() ?? job.host.settings.id) !== job.host.settings.id;
+    return Math.min(RECORD_LOOK.others + untilNext, isFollower ? Infinity : LONGEST_SLEEP);
   }
 
-  stepAfter(stored: JobRecord | undefined): Step | number {
+  stepAfter(found: JobRecord | undefined): Step | number {
     const job = this.#job;
-    const { firings, catchUp } = this.#terms;
+    const { starts, starts: { firings, firings: { pattern, timezone }, jitter } } = this.#terms;
+    const stored = unlessRemoved(found);
     if (stored?.plan === null) throw new JobError("runOnce has recorded that name");
-    const [since, now] = [this.#sinceIn(stored), job.host.clock.wall()];
-    const plan: Plan = { pattern: firings.pattern, timezone: firings.timezone, since };
-    if (stored === undefined) return { record: { plan, last: null, failures: 0 } };
-    if (stored.failures >= (this.#returnsAt ?? Infinity)) this.#standAside(undefined);
+    const [since, now] = [this.#sinceIn(found), job.host.clock.wall()];
+    const plan: Plan = { pattern, timezone, since, jitter: jitter || undefined };
+    if (stored === undefined) return { record: { plan, last: null, failures: 0, removedAt: found?.removedAt } };
+    const { isPaused, trigger } = this.#commands.controlOf(job.name);
+    const isLeader = job.enter().token !== null;
+    if (isLeader && trigger !== undefined && trigger === stored.trigger && !isRunning(stored)) {
+      this.#commands.confirm(job.name, trigger);
+    }
+    this.#rotation.review(isPaused ? 0 : now - starts.of(firings.after(since)));
     const record = withoutRun(stored);
-    const isCurrent = firings.isOf(stored.plan);
-    const due = this.#rerunIn(record) ?? this.#firingAfter(since, now);
-    const reported = Math.max(since, stored.reported ?? 0);
-    const report = (until: number): void => {
-      if (record !== stored) this.#reportLoss(record);
-      const { last } = record;
-      const rule = CATCH_UP_RULES[catchUp];
-      reportSkip(job, firings, { since: reported, until, last, declaredAt: this.#declaredAt, rule });
-    };
-    if (due !== undefined) {
-      // The member that took the job over may be unable to run it at all.
-      if (now - firings.after(since) > MISSED_AFTER) this.#standAside(undefined);
-      const task = this.#taskOf(due, { ...plan, since: Math.max(since, due.at) }, () => report(due.at - 1));
-      // A leader with another pattern or another time has its own firings.
-      const isComparable = isCurrent && this.#agreesWith(stored.last);
-      return {
-        task,
-        lateBy: now - due.at,
-        dueFor: isComparable ? now - Math.min(due.at, firings.after(reported)) : undefined,
-      };
+    if (isPaused && record.last?.at !== record.trigger && this.#attemptAfter(record, now) !== undefined) {
+      const onStored = (): void => this.#reportLoss(record, "since it is paused");
+      return { record: { ...record, used: JOB_ATTEMPTS, thrown: undefined }, onStored };
     }
-    const tooLate = catchUp === "none" ? firings.last(reported, now - MISSED_AFTER) : undefined;
-    // Members without a leader would take turns at replacing each other's pattern.
-    if (record !== stored || tooLate !== undefined || (!isCurrent && job.enter().token !== null)) {
-      const next = { ...record, plan, isRestored: undefined, reported: tooLate ?? stored.reported };
-      return { record: next, onStored: () => report(tooLate ?? 0) };
-    }
-    if (since - now > MISSED_AFTER && job.enter().token !== null) {
+    const due = this.#dueIn(record, since, now);
+    if (due !== undefined && due.lateBy >= 0) return this.#runStep(stored, record, plan, due);
+    const step = this.#changeStep(stored, record, plan, now);
+    if (step !== undefined) return step;
+    if (since - now > MISSED_AFTER && isLeader) {
       const time = new Date(since).toISOString();
       this.#warn(`waits, because its record already has the time ${time}. A member's clock is wrong, or was`);
     }
-    return Math.min(firings.after(Math.max(since, now)) - job.host.clock.wall(), LONGEST_SLEEP);
-  }
-
-  /** Whether this member saw a run of the leader soon after its time, which shows that its own clock is not far ahead. */
-  #agreesWith(last: RunInfo | null): boolean {
-    const { store: { known }, host: { clock } } = this.#job;
-    const seenAt = clock.wall() - (clock.now() - known!.seenAt);
-    if (last === null || last.runner !== this.#job.enter().leader()?.id) return false;
-    return seenAt - (last.startedAt + (last.duration ?? 0)) <= MISSED_AFTER;
+    const untilNext = isPaused ? Infinity : starts.next(since, now) - job.host.clock.wall();
+    return Math.min(untilNext, -(due?.lateBy ?? -Infinity));
   }
 
   afterRun(record: JobRecord): void {
     const { outcome } = record.last!;
     this.#warning = undefined;
-    if (outcome === "lost") return this.#reportLoss(record);
-    // The cause may lie in this member. If the work fails on the others too, it does not.
-    const peers = this.#job.host.roster.size - 1;
-    // A member without peers may have others beyond its reach.
-    this.#standAside(outcome === "failed" ? record.failures + Math.min(peers || Infinity, MOST_TURNS) : undefined);
+    if (outcome === "lost") this.#reportLoss(record);
+    else this.#rotation.afterRun(record);
   }
 
-  #standAside(returnsAt: number | undefined): void {
-    this.#returnsAt = returnsAt;
-    this.#job.hinder(this, returnsAt !== undefined);
-  }
-
-  #reportLoss(record: JobRecord): void {
-    if (record.last!.at !== null && this.#rerunIn(record) === undefined) {
-      reportLoss(this.#job, record, this.#terms.rerun);
+  /** A lost run comes first and a retry last, because the next firing ends the retries. */
+  #dueIn(record: JobRecord, since: number, now: number): Due | undefined {
+    const { isPaused, trigger } = this.#commands.controlOf(this.#job.name);
+    const again = this.#attemptAfter(record, now);
+    if (again !== undefined && record.last!.outcome === "lost") return again;
+    if (trigger !== undefined && trigger !== record.trigger) {
+      return { ...FIRST_ATTEMPT, at: trigger, lateBy: Math.max(0, now - trigger), cause: "trigger" };
     }
+    const at = isPaused ? undefined : this.#firingAfter(since, now);
+    return at === undefined
+      ? again
+      : { ...FIRST_ATTEMPT, at, lateBy: now - this.#terms.starts.of(at), cause: "firing" };
   }
 
-  #taskOf(due: Due, plan: Plan, onBegin: () => void): Task {
-    const { firings, work, onError } = this.#terms;
-    const { at } = due;
-    return {
-      ...due,
-      plan,
-      onBegin,
-      work: (context) => watchOverrun(this.#job, firings, at, () => work({ ...context, at: new Date(at) })),
-      onError: (error) => onError(error, new Date(at)),
-    };
+  #attemptAfter(record: JobRecord, now: number): Due | undefined {
+    const { rerun, starts: { firings } } = this.#terms;
+    const { at = null, outcome } = record.last ?? {};
+    const next = this.#attempts.after(record);
+    if (next === undefined || at === null || (outcome === "lost" ? !rerun : firings.after(at) <= now)) return undefined;
+    const lateBy = this.#attempts.lateBy(record, this.#job.store.known!.seenAt);
+    return { ...next, at, lateBy, cause: "earlier attempt" };
   }
 
-  /** Returns the time after which no firing has begun. A new pattern makes up nothing unless the old one missed a firing. */
-  #sinceIn(record: JobRecord | undefined): number {
-    const { plan } = record ?? {};
-    if (!plan) return this.#declaredAt;
-    if (this.#terms.firings.isOf(plan)) return plan.since;
-    const missed = Firings.of(plan)?.after(plan.since) ?? Infinity;
-    return Math.max(plan.since, Math.min(this.#declaredAt, missed - 1));
-  }
-
-  #rerunIn(record: JobRecord): Due | undefined {
-    const { at = null, attempt = 0, outcome } = record.last ?? {};
-    const used = attemptsIn(record);
-    if (!this.#terms.rerun || outcome !== "lost" || used >= JOB_ATTEMPTS || at === null) return undefined;
-    return { at, attempt: Math.min(attempt + 1, JOB_ATTEMPTS), used: used + 1 };
-  }
-
-  #firingAfter(since: number, now: number): Due | undefined {
-    const { firings, catchUp } = this.#terms;
-    const at = catchUp === "all"
-      ? firings.after(this.#backlogAfter(since, now))
-      : firings.last(catchUp === "last" ? since : Math.max(since, now - MISSED_AFTER), now);
-    return at === undefined || at > now ? undefined : { at, attempt: 1, used: 1 };
+  #firingAfter(since: number, now: number): number | undefined {
+    const { starts, catchUp } = this.#terms;
+    const at = catchUp === "all" ? starts.firings.after(this.#backlogAfter(since, now)) : starts.last(since, now);
+    if (at === undefined) return undefined;
+    const lateBy = now - starts.of(at);
+    return lateBy < 0 || (catchUp === "none" && lateBy >= MISSED_AFTER) ? undefined : at;
   }
 
   #backlogAfter(since: number, now: number): number {
     if (Math.abs(now - this.#backlog.countedAt) >= RECOUNT) {
-      const limit = this.#terms.firings.limit(since, now, LIMITS.missedFirings);
+      const limit = this.#terms.starts.firings.limit(since, now, LIMITS.missedFirings);
       this.#backlog = { since: limit > since ? limit : 0, countedAt: now };
     }
     return Math.max(since, this.#backlog.since);
+  }
+
+  /** `record` is `stored` once a run in it counts as lost. */
+  #runStep(stored: JobRecord, record: JobRecord, plan: Plan, { at, lateBy, cause, ...attempt }: Due): Step {
+    const job = this.#job;
+    const { starts, starts: { firings }, work, onError } = this.#terms;
+    const task: Task = {
+      ...attempt,
+      at,
+      plan: cause === "firing" ? { ...plan, since: at } : plan,
+      trigger: cause === "trigger" ? at : undefined,
+      onBegin: () => {
+        this.#report(stored, record, plan, cause === "firing" ? at - 1 : 0);
+        if (cause === "trigger") this.#commands.confirm(job.name, at);
+      },
+      work: (context) => watchOverrun(job, firings, at, () => work({ ...context, at: new Date(at) })),
+      onError: (error) => onError(error, new Date(at)),
+    };
+    // A leader with another pattern or another time has its own firings.
+    if (!this.#isCurrent(stored) || !this.#agreesWith(stored.last)) return { task, lateBy };
+    const firstMissed = starts.of(firings.after(Math.max(plan.since, stored.reported ?? 0)));
+    return {
+      task,
+      lateBy,
+      dueFor: cause === "firing" ? Math.max(lateBy, job.host.clock.wall() - firstMissed) : lateBy,
+    };
+  }
+
+  /** Returns the step that records a lost run, firings that are too late, or a new plan, if there is any. */
+  #changeStep(stored: JobRecord, record: JobRecord, plan: Plan, now: number): Step | undefined {
+    const { starts, catchUp } = this.#terms;
+    const skips = catchUp === "none" && !this.#commands.controlOf(this.#job.name).isPaused;
+    const tooLate = skips ? starts.last(Math.max(plan.since, stored.reported ?? 0), now - MISSED_AFTER) : undefined;
+    // Members without a leader would take turns at replacing each other's pattern.
+    const isOutdated = !this.#isCurrent(stored) && this.#job.enter().token !== null;
+    if (record === stored && tooLate === undefined && !isOutdated) return undefined;
+    return {
+      record: { ...record, plan, isRestored: undefined, reported: tooLate ?? stored.reported },
+      onStored: () => this.#report(stored, record, plan, tooLate ?? 0),
+    };
+  }
+
+  #isCurrent({ plan }: JobRecord): boolean {
+    const { firings, jitter } = this.#terms.starts;
+    return firings.isOf(plan!) && (plan!.jitter ?? 0) === jitter;
+  }
+
+  /** Whether this member saw a run of the leader soon after its time, which shows that its own clock is not far ahead. */
+  #agreesWith(last: RunInfo | null): boolean {
+    const { store: { known }, host: { clock } } = this.#job;
+    if (last === null || last.runner !== this.#job.leader()) return false;
+    const seenAt = clock.wall() - (clock.now() - known!.seenAt);
+    return seenAt - (last.startedAt + (last.duration ?? 0)) <= MISSED_AFTER;
+  }
+
+  /** Reports what a write over `stored` has passed over: its lost run, and the firings up to `until`. */
+  #report(stored: JobRecord, record: JobRecord, plan: Plan, until: number): void {
+    const { starts: { firings }, catchUp } = this.#terms;
+    if (record !== stored) this.#reportLoss(record);
+    const since = Math.max(plan.since, stored.reported ?? 0);
+    const rule = CATCH_UP_RULES[catchUp];
+    reportSkip(this.#job, firings, { since, until, last: record.last, declaredAt: this.#declaredAt, rule });
+  }
+
+  /** Reports a lost run that is not made up: for the reason `why`, or because its attempts are over. */
+  #reportLoss(record: JobRecord, why?: string): void {
+    const last = record.last!;
+    if (last.outcome !== "lost" || last.at === null) return;
+    if (why === undefined && this.#attemptAfter(record, last.at) !== undefined) return;
+    reportLoss(
+      this.#job,
+      last,
+      why ?? (this.#terms.rerun ? `after ${attemptsIn(record)} attempts` : 'since "rerun" is false'),
+    );
+  }
+
+  /** Returns the time after which no firing has begun or fell into a pause. */
+  #sinceIn(record: JobRecord | undefined): number {
+    const { resumedAt = 0 } = this.#commands.controlOf(this.#job.name);
+    return Math.max(
+      resumedAt,
+      record?.isRemoved ? record.removedAt ?? 0 : 0,
+      this.#begunUntil(unlessRemoved(record)?.plan),
+    );
+  }
+
+  /** A new pattern makes up nothing unless the old one missed a firing. */
+  #begunUntil(plan: Plan | null | undefined): number {
+    if (!plan) return this.#declaredAt;
+    if (this.#terms.starts.firings.isOf(plan)) return plan.since;
+    const missed = Firings.of(plan)?.after(plan.since) ?? Infinity;
+    return Math.max(plan.since, Math.min(this.#declaredAt, missed - 1));
   }
 
   #warn(text: string): void {

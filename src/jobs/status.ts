@@ -6,6 +6,7 @@
 
 import type { Democracy } from "../api/democracy.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
+import type { Witness } from "../host/witness.ts";
 import type { JobRecord, RunInfo } from "./record.ts";
 
 /** The state of one job. Times are in ms since the Unix epoch. */
@@ -16,7 +17,7 @@ export interface JobStatus {
   readonly pattern: string | null;
   /** The pattern's time zone, or `null` for `runOnce`. */
   readonly timezone: string | null;
-  /** Its next firing, or `null` if there is none. */
+  /** Its next firing, or `null` if there is none or the job is paused. */
   readonly next: number | null;
   /** The oldest firing that should have begun and has not, or `null`. */
   readonly overdueSince: number | null;
@@ -24,6 +25,8 @@ export interface JobStatus {
   readonly failures: number;
   /** Its latest run on any member, or `null` if there has been none. */
   readonly last: RunInfo | null;
+  /** Whether an operator has paused it. */
+  readonly isPaused: boolean;
 }
 
 /** What this member has reported about a job. */
@@ -38,6 +41,7 @@ export interface Counts {
 
 /** A job in its member's list. */
 export interface Declared {
+  readonly store: Witness;
   readonly counts: Readonly<Counts>;
   status(): JobStatus;
   /** Whether it still takes its name. */
@@ -56,7 +60,7 @@ export function declaredBy(host: JobHost): Map<string, Declared> {
 /** Returns the status of a job without a schedule. */
 export function statusFrom(name: string, record: JobRecord | undefined): JobStatus {
   const { failures = 0, last = null } = record ?? {};
-  return { name, pattern: null, timezone: null, next: null, overdueSince: null, failures, last };
+  return { name, pattern: null, timezone: null, next: null, overdueSince: null, failures, last, isPaused: false };
 }
 
 /**

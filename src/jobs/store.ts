@@ -8,7 +8,7 @@ import { describe, JobError } from "../base/errors.ts";
 import type { JobHost } from "../host/job_host.ts";
 import type { StoreCalls } from "./calls.ts";
 import { addName } from "./names.ts";
-import { formatJob, isRunning, jobKey, type JobRecord, MISSED_AFTER, parseJob, type RunInfo } from "./record.ts";
+import { formatJob, isRunning, isSameRun, jobKey, type JobRecord, MISSED_AFTER, parseJob } from "./record.ts";
 
 /** How many unanswered claims are remembered. A store is taken not to hold back an older one. */
 const UNUSED_CLAIMS = 16;
@@ -22,6 +22,8 @@ export interface Version {
   readonly seenAt: number;
   /** When it sent the last read that returned it. */
   readAt: number;
+  /** Whether the job's leader has told of it. */
+  isHeard?: boolean;
 }
 
 /** Reads and writes one job's record. Each method rejects once its signal aborts, or with a JobError. */
@@ -80,6 +82,17 @@ export class JobStore {
     return false;
   }
 
+  /** Takes a text that the job's leader has stored, if it is later than the known one. Returns whether it was. */
+  hear(text: string): boolean {
+    if (this.isDoubtful) return false;
+    const [known, heard] = [this.known!.record, parseJob(text, this.#key)];
+    const [before, run] = [known?.last, heard.last];
+    // A retry or a triggered run can have the token and the plan of the run before.
+    const isNext = before && run && run.token === before.token && run.startedAt > before.startedAt;
+    if (!isNext && !isBehind(known, heard)) return false;
+    return this.#note(text).isHeard = true;
+  }
+
   /** Takes back a claim under which no work has begun. A read that finds it restores `base`. */
   withdraw(base: Version, claim: JobRecord): void {
     this.#unused.set(formatJob(claim), base.record ?? NO_RUN);
@@ -105,8 +118,12 @@ export class JobStore {
   }
 
   async #put(base: Version, next: string, signal: AbortSignal): Promise<Version> {
-    if (base.text === undefined) await addName(this.#calls, this.#host.settings.cluster, this.#name, signal);
-    return this.#note(await this.#calls.put(this.#key, base.text, next, signal));
+    const list = (): Promise<void> => addName(this.#calls, this.#host.settings.cluster, this.#name, signal);
+    if (base.text === undefined || base.record!.isRemoved) await list();
+    const version = this.#note(await this.#calls.put(this.#key, base.text, next, signal));
+    // The removal may have dropped the name only after the first call.
+    if (base.record?.isRemoved) list().catch(() => {});
+    return version;
   }
 
   #note(text: string | undefined): Version {
@@ -141,14 +158,10 @@ export class JobStore {
   }
 }
 
-function isSameRun(one: RunInfo | null, other: RunInfo | null): boolean {
-  const fields = ["runner", "token", "at", "attempt", "startedAt"] as const;
-  return one !== null && other !== null && fields.every((field) => one[field] === other[field]);
-}
-
 /** Whether a stored record lacks a run, or its end, that `later` has. Tokens and times never fall in a job's history. */
 function isBehind(stored: JobRecord | undefined, later: JobRecord): boolean {
   if (stored === undefined) return true;
+  if ((stored.removedAt ?? 0) > (later.removedAt ?? 0)) return false;
   if (later.last === null || (stored.plan === null) !== (later.plan === null)) return false;
   if (stored.last === null) return true;
   if (stored.last.token !== later.last.token) return stored.last.token < later.last.token;

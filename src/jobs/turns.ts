@@ -8,7 +8,7 @@
  */
 
 import type { Job } from "./job.ts";
-import { pause } from "./pause.ts";
+import { LONGEST_SLEEP, pause } from "./pause.ts";
 import { formatJob, isRunning, type JobRecord } from "./record.ts";
 import { run, type Task } from "./run.ts";
 import type { Version } from "./store.ts";
@@ -37,12 +37,14 @@ export interface Agenda {
   readonly isLossFinal: boolean;
   /** How long a member that is hindered lets the others go first, in ms. */
   readonly deference: number;
+  /** Reads whatever else `stepAfter` needs. */
+  prepare?(): Promise<void>;
   /** Returns what to do once a run in the record counts as lost, or the ms until there may be something. */
   stepAfter(record: JobRecord | undefined): Step | number;
   /** Returns the ms from a read or write of this record to the next read. This member's last run ended `ranAgo` ms ago. */
   readsIn(record: JobRecord | undefined, ranAgo: number): number;
   /** Called once the outcome of a run on this member is stored. */
-  afterRun(record: JobRecord): void | Promise<void>;
+  afterRun(record: JobRecord): void;
 }
 
 /** One member's turns at one job. */
@@ -51,6 +53,8 @@ export class Turns {
   readonly #agenda: Agenda;
   /** When the record is read next, in monotonic ms. */
   #readsAt = -Infinity;
+  /** The version from which that time was computed. */
+  #plannedFor: Version | undefined;
   /** When this member's last run ended, in monotonic ms. */
   #ranAt = -Infinity;
   /** A change whose write has failed, and may be stored all the same. */
@@ -64,13 +68,16 @@ export class Turns {
   /** Returns the record, after a read if one is due. Rejects when the job ends, or with a JobError. */
   async look(): Promise<Version> {
     const { store, signal, host: { clock } } = this.#job;
-    if (!store.isDoubtful && clock.now() < this.#readsAt) return store.known!;
-    store.isDoubtful = true;
-    const { text } = await store.read(signal);
-    const unanswered = this.#unanswered;
-    this.#unanswered = undefined;
-    if (text === unanswered?.text) unanswered?.onStored?.();
-    this.#planRead();
+    if (store.known !== this.#plannedFor && !store.isDoubtful) this.#planRead();
+    if (store.isDoubtful || clock.now() >= this.#readsAt) {
+      store.isDoubtful = true;
+      const { text } = await store.read(signal);
+      const unanswered = this.#unanswered;
+      this.#unanswered = undefined;
+      if (text === unanswered?.text) unanswered?.onStored?.();
+      this.#planRead();
+    }
+    await this.#agenda.prepare?.();
     return store.known!;
   }
 
@@ -81,7 +88,7 @@ export class Turns {
     if (job.isEnding()) return await pause(clock, timeout, job.signal);
     const handle = job.stand();
     const sleep = job.alarm();
-    if (job.store.isDoubtful) return;
+    if (job.store.isDoubtful || job.store.known !== base) return;
     const step = this.#agenda.stepAfter(base.record);
     const token = handle.work.opensIn() === 0 ? handle.token : null;
     let wait = typeof step === "number" ? step : this.#untilTurn(base, step, token !== null);
@@ -92,7 +99,7 @@ export class Turns {
       // The leader must notice soon when a run under a lease in the record ends.
       if (token !== null) this.#readsAt = Math.min(this.#readsAt, base.readAt + timeout);
     }
-    await sleep(Math.max(1, Math.min(wait, this.#readsAt - clock.now())));
+    await sleep(Math.max(1, Math.min(wait, this.#readsAt - clock.now(), LONGEST_SLEEP)));
   }
 
   #untilTurn(base: Version, step: Step, isLeader: boolean): number {
@@ -134,11 +141,15 @@ export class Turns {
     const { trouble } = calls;
     if ("task" in step) {
       const record = await run(job, base, step.task, token);
-      if (record !== undefined) this.#ranAt = clock.now();
-      if (record !== undefined) await this.#agenda.afterRun(record);
+      if (record !== undefined) {
+        this.#ranAt = clock.now();
+        this.#agenda.afterRun(record);
+      }
       if (!job.isEnding()) job.enter().relocateIfAsked();
-    } else if (await store.propose(base, step.record, signal)) step.onStored?.();
-    else if (store.known === base) this.#unanswered = { text: formatJob(step.record), onStored: step.onStored };
+    } else if (await store.propose(base, step.record, signal)) {
+      job.onStored?.();
+      step.onStored?.();
+    } else if (store.known === base) this.#unanswered = { text: formatJob(step.record), onStored: step.onStored };
     this.#planRead();
     // A store that refuses writes answers at once, and must not be asked in a tight loop.
     if (store.isDoubtful && calls.trouble !== trouble) await pause(clock, timeout, signal);
@@ -146,6 +157,7 @@ export class Turns {
 
   #planRead(): void {
     const { store, host: { clock } } = this.#job;
+    this.#plannedFor = store.known;
     this.#readsAt = clock.now() + this.#agenda.readsIn(store.known!.record, clock.now() - this.#ranAt);
   }
 }

@@ -1,7 +1,8 @@
 import { assert, assertEquals, assertLess, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { readJobs } from "../../src/jobs/listing.ts";
 import { JobError, runOnce, schedule } from "../../src/jobs/mod.ts";
-import { formatJob, formatNames, parseJob, parseNames, recordedError } from "../../src/jobs/record.ts";
+import { formatNames, parseNames } from "../../src/jobs/names.ts";
+import { formatJob, parseJob, recordedError } from "../../src/jobs/record.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import FORMAT_1 from "./job_records_1.json" with { type: "json" };
 

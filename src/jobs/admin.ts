@@ -1,0 +1,277 @@
+/**
+ * Lists and controls the jobs of a cluster, through a member or through its store alone.
+ *
+ * @module
+ */
+
+import type { Democracy } from "../api/democracy.ts";
+import { closestTo } from "../base/closest.ts";
+import { describe, JobError } from "../base/errors.ts";
+import { BOUNDS } from "../base/limits.ts";
+import { isPrintable } from "../base/printable.ts";
+import { textBytes } from "../core/message/size.ts";
+import { type JobHost, jobHostOf } from "../host/job_host.ts";
+import type { Witness } from "../host/witness.ts";
+import { checkText } from "../options/checks.ts";
+import { NO_MEMBER, StoreCalls } from "./calls.ts";
+import { CommandStore, type Control } from "./commands.ts";
+import { clearHistory, readHistory } from "./history.ts";
+import { listJobs, readRecord } from "./listing.ts";
+import { addName, dropName, readNames } from "./names.ts";
+import { News } from "./news.ts";
+import { formatJob, isRunning, jobKey, type JobRecord, parseJob, type RunInfo, unlessRemoved } from "./record.ts";
+import { type Declared, declaredBy, type JobStatus } from "./status.ts";
+
+/** Names the jobs of a cluster without joining it. */
+export interface JobAdminOptions {
+  /** The members' `cluster`. */
+  readonly cluster: string;
+  /** The members' `witness`, or the `store` of their jobs. */
+  readonly store: Witness;
+}
+
+/**
+ * Lists and controls the jobs of a cluster. A command is stored, so it survives restarts. It takes effect within a second
+ * through a member, and within 25 s through the store alone. Each method rejects with a `JobError` if the name is unknown,
+ * the job cannot do what is asked, or the store fails.
+ */
+export interface JobAdmin {
+  /**
+   * Reads every job's record, also of jobs that this process has not declared.
+   *
+   * @returns The jobs, sorted by name.
+   */
+  list(): Promise<JobStatus[]>;
+  /**
+   * Reads a job's recent runs.
+   *
+   * @param name The job's name.
+   * @returns Its last 10 to 20 runs, the newest first.
+   */
+  history(name: string): Promise<RunInfo[]>;
+  /**
+   * Runs a schedule once more, also while it is paused, and never beside another run. Triggers that wait together give one
+   * run, whose `at` is the time of the last.
+   *
+   * @param name The schedule's name.
+   * @returns A promise that resolves once the command is stored.
+   */
+  trigger(name: string): Promise<void>;
+  /**
+   * Lets no firing of a schedule begin. A run in progress goes on.
+   *
+   * @param name The schedule's name.
+   * @returns A promise that resolves once the command is stored.
+   */
+  pause(name: string): Promise<void>;
+  /**
+   * Ends a pause. The firings that fell into it are not made up.
+   *
+   * @param name The schedule's name.
+   * @returns A promise that resolves once the command is stored.
+   */
+  resume(name: string): Promise<void>;
+  /**
+   * Forgets a job, with its history and its pause. A `runOnce` would run again, and a schedule that a member still declares
+   * starts afresh.
+   *
+   * @param name The job's name.
+   * @param options `force` also removes a job that is recorded as running. Use it only if that runner is gone.
+   * @returns A promise that resolves once the job is removed.
+   */
+  remove(name: string, options?: { readonly force?: boolean }): Promise<void>;
+}
+
+/**
+ * Returns the controls of a cluster's jobs.
+ *
+ * @param source A member, whose witness and whose jobs' stores are used. Or a cluster's name and its store.
+ * @returns The controls.
+ * @throws {TypeError | RangeError} If `source` is invalid.
+ *
+ * @example
+ * ```ts
+ * import { jobAdmin, schedule } from "@polis/democracy/jobs";
+ * import { FakeDemocracy } from "@polis/democracy/testing";
+ *
+ * await using democracy = new FakeDemocracy();
+ * schedule(democracy, "report", "0 3 * * *", () => console.log("Reporting"));
+ * const admin = jobAdmin(democracy);
+ * await admin.trigger("report");
+ * await democracy.advance(1000);
+ * console.log(await admin.history("report"));
+ * ```
+ */
+export function jobAdmin(source: Democracy | JobAdminOptions): JobAdmin {
+  const admin = new Admin(source);
+  return {
+    list: () => admin.list(),
+    history: (name) => admin.history(name),
+    trigger: (name) =>
+      admin.command("trigger", name, (control, now, record) => ({
+        ...control,
+        trigger: Math.max(now, (control.trigger ?? 0) + 1, (record?.trigger ?? 0) + 1),
+      })),
+    pause: (name) =>
+      admin.command("pause", name, (control) => control.isPaused ? undefined : { ...control, isPaused: true }),
+    resume: (name) =>
+      admin.command(
+        "resume",
+        name,
+        (control, now) => control.isPaused && { ...control, isPaused: undefined, resumedAt: now },
+      ),
+    remove: (name, options) => admin.remove(name, options?.force === true),
+  };
+}
+
+/** A job, and the store that has it. A job that a member has only just declared has no record. */
+interface Found {
+  readonly calls: StoreCalls;
+  readonly record: JobRecord | undefined;
+}
+
+/** Each call has a deadline of its own, and a closed member can still read and command. */
+const UNENDING = new AbortController().signal;
+
+class Admin {
+  readonly #host: JobHost | undefined;
+  readonly #cluster: string;
+  readonly #store: Witness | undefined;
+
+  constructor(source: Democracy | JobAdminOptions) {
+    const host = this.#host = jobHostOf(source);
+    const { cluster, store } = host === undefined
+      ? Object(source)
+      : { cluster: host.settings.cluster, store: host.store };
+    if (host === undefined && (typeof store?.read !== "function" || typeof store.swap !== "function")) {
+      throw new TypeError(
+        'Cannot control jobs: give a Democracy, or { cluster, store } with a "store" such as postgres(url)',
+      );
+    }
+    this.#cluster = checkText("cluster", cluster, BOUNDS.maxNameBytes);
+    this.#store = store?.jobs ?? store;
+  }
+
+  list(): Promise<JobStatus[]> {
+    return explained("list the jobs", async () => {
+      const jobs = new Map([...this.#declared()].map(([name, job]) => [name, job.status()]));
+      for (const calls of this.#stores()) {
+        for (const job of await listJobs(calls, this.#cluster, () => this.#now(), UNENDING)) {
+          // A name is listed before its record is written.
+          if (job.pattern !== null || job.last !== null || !jobs.has(job.name)) jobs.set(job.name, job);
+        }
+      }
+      return [...jobs.values()].sort((one, other) => one.name < other.name ? -1 : 1);
+    });
+  }
+
+  history(name: string): Promise<RunInfo[]> {
+    return explained(`read the history of the job ${describe(name)}`, async () => {
+      const { calls, record } = await this.#find(name);
+      return await readHistory(calls, this.#cluster, name, record?.last ?? null, UNENDING);
+    });
+  }
+
+  command(
+    verb: string,
+    name: string,
+    change: (control: Control, now: number, record: JobRecord | undefined) => Control | undefined,
+  ): Promise<void> {
+    return explained(`${verb} the job ${describe(name)}`, async () => {
+      const { calls, record } = await this.#find(name);
+      const isSchedule = record === undefined ? this.#declared().get(name)?.status().pattern : record.plan;
+      if (!isSchedule) throw new JobError("it has no schedule. To let a job of runOnce run again, remove it");
+      await this.#change(calls, name, (control) => change(control, this.#now(), record));
+    });
+  }
+
+  remove(name: string, force: boolean): Promise<void> {
+    const cluster = this.#cluster;
+    return explained(`remove the job ${describe(name)}`, async () => {
+      const { calls } = await this.#find(name);
+      const key = jobKey(cluster, name);
+      await calls.update(key, await calls.get(key, UNENDING), (text) => {
+        const record = text === undefined ? undefined : parseJob(text, key);
+        if (isRunning(record) && !force) {
+          const runner = describe(record!.last!.runner);
+          throw new JobError(`it is running on ${runner}. If that member is gone for good, remove it with "force"`);
+        }
+        return record && formatJob(tombstoneOf(record, this.#now()));
+      }, UNENDING);
+      await clearHistory(calls, cluster, name, UNENDING);
+      await dropName(calls, cluster, name, UNENDING);
+      // A member that still declares the job may have recorded it again, and found its name listed.
+      if (unlessRemoved(await readRecord(calls, cluster, name, UNENDING))) {
+        await addName(calls, cluster, name, UNENDING);
+      }
+      await this.#change(calls, name, () => ({}));
+    });
+  }
+
+  async #change(calls: StoreCalls, name: string, change: (control: Control) => Control | undefined): Promise<void> {
+    const serial = await new CommandStore(calls, this.#cluster).change(name, this.#now(), change, UNENDING);
+    if (this.#host !== undefined) await News.of(this.#host).announce(calls.witness, serial);
+  }
+
+  async #find(name: string): Promise<Found> {
+    if (typeof name !== "string") throw new TypeError(`The name of a job must be a string, got ${describe(name)}`);
+    const declared = this.#declared().get(name);
+    const stores = declared === undefined ? this.#stores() : [this.#callsTo(declared.store)];
+    const mayExist = isPrintable(name) && textBytes(name) <= BOUNDS.maxJobBytes;
+    for (const calls of mayExist ? stores : []) {
+      const record = unlessRemoved(await readRecord(calls, this.#cluster, name, UNENDING));
+      if (record !== undefined || declared !== undefined) return { calls, record };
+    }
+    const names = [...this.#declared().keys()];
+    for (const calls of stores) {
+      const listed = await readNames(calls, this.#cluster, UNENDING);
+      if (listed.includes(name)) return { calls, record: undefined };
+      for (const each of listed) names.push(each);
+    }
+    const closest = closestTo(name, names);
+    const hint = closest === undefined ? "" : `. Did you mean ${describe(closest)}?`;
+    throw new JobError(
+      `the cluster ${describe(this.#cluster)} has ${names.length > 0 ? "no such job" : "no jobs"}${hint}`,
+    );
+  }
+
+  #declared(): Map<string, Declared> {
+    const jobs = this.#host === undefined ? [] : [...declaredBy(this.#host)];
+    return new Map(jobs.filter(([, job]) => job.isActive()));
+  }
+
+  #stores(): StoreCalls[] {
+    const declared = this.#host === undefined ? [] : [...declaredBy(this.#host).values()];
+    const stores = new Set([this.#store, ...declared.map(({ store }) => store)]);
+    return [...stores].filter((store) => store !== undefined).map((store) => this.#callsTo(store));
+  }
+
+  #callsTo(store: Witness): StoreCalls {
+    return new StoreCalls(this.#host ?? NO_MEMBER, store);
+  }
+
+  #now(): number {
+    return Math.floor((this.#host ?? NO_MEMBER).clock.wall());
+  }
+}
+
+/** It keeps a schedule's plan, or a member of commit 0becef5 would take it for the record of a `runOnce`. */
+function tombstoneOf({ plan, removedAt = 0 }: JobRecord, now: number): JobRecord {
+  return {
+    plan: plan && { ...plan, since: now },
+    last: null,
+    failures: 0,
+    removedAt: Math.max(now, removedAt + 1),
+    isRemoved: true,
+  };
+}
+
+/** Turns whatever goes wrong in the store into a JobError that says what could not be done. */
+async function explained<Result>(action: string, act: () => Promise<Result>): Promise<Result> {
+  try {
+    return await act();
+  } catch (cause) {
+    if (cause instanceof JobError) throw new JobError(`Cannot ${action}: ${cause.message}`);
+    throw new JobError(`Cannot ${action}: its store fails: ${Object(cause).message || describe(cause)}`, { cause });
+  }
+}

@@ -1,0 +1,67 @@
+/**
+ * Checks the JSON texts that jobs store. The first field of each names its kind, and gives the version of its format.
+ *
+ * @module
+ */
+
+import { JobError } from "../base/errors.ts";
+import { LIMITS } from "../base/limits.ts";
+
+/** Tells whether a value is valid. */
+export type Check = (value: unknown) => boolean;
+
+/** Returns the checked fields of a text. `field` names its kind and has its format. Throws a JobError. */
+export function parseStored<Parsed>(
+  text: string,
+  key: string,
+  { field, newest }: { field: string; newest: number },
+  checks: Record<string, Check>,
+): Parsed {
+  const fail = (what: string): never => {
+    throw new JobError(`The job record ${JSON.stringify(key)} ${what}, and is left as it is`);
+  };
+  let json: Record<string, unknown> = {};
+  try {
+    if (text.length <= LIMITS.recordBytes) json = Object(JSON.parse(text.trim()));
+  } catch {
+    fail("is damaged: it is not JSON");
+  }
+  const format = json[field] ?? fail("is not Democracy's");
+  if (isWhole(format) && Number(format) > newest) fail(`has format ${format}, which needs a newer version`);
+  const all = { [field]: (value: unknown) => isWhole(value) && value !== 0, ...checks };
+  const wrong = Object.keys(all).find((name) => !all[name]!(json[name]));
+  if (wrong !== undefined) fail(`is damaged: "${wrong}" is invalid`);
+  return Object.fromEntries(Object.keys(checks).map((name) => [name, json[name]])) as Parsed;
+}
+
+export function shaped(checks: Record<string, Check>): Check {
+  return (value) => Object.entries(checks).every(([name, check]) => check(Object(value)[name]));
+}
+
+export function orNull(check: Check): Check {
+  return (value) => value === null || check(value);
+}
+
+export function optional(check: Check): Check {
+  return (value) => value === undefined || check(value);
+}
+
+export function isText(value: unknown): boolean {
+  return typeof value === "string";
+}
+
+export function isWhole(value: unknown): boolean {
+  return Number.isSafeInteger(value) && Number(value) >= 0;
+}
+
+export function isTime(value: unknown): boolean {
+  return isWhole(value) && !Number.isNaN(new Date(Number(value)).getTime());
+}
+
+export function isTrue(value: unknown): boolean {
+  return value === true;
+}
+
+export function listOf(check: Check): Check {
+  return (value) => Array.isArray(value) && value.every(check);
+}

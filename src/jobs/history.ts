@@ -1,0 +1,103 @@
+/**
+ * A job's recent runs. They have a key of their own, which a member of commit 0becef5 leaves alone.
+ *
+ * @module
+ */
+
+import { LIMITS } from "../base/limits.ts";
+import { textBytes } from "../core/message/size.ts";
+import type { StoreCalls } from "./calls.ts";
+import { listOf, parseStored } from "./format.ts";
+import { isRun, isSameRun, jobKey, type RunInfo } from "./record.ts";
+
+const HISTORY_FIELD = "democracy-history";
+const HISTORY_FORMAT = 1;
+/** Runs with long errors leave room for fewer, but always for ten. */
+const HISTORY_RUNS = 20;
+
+/** Adds runs to one job's history. No run waits for that, and a failure only leaves them for the next write. */
+export class History {
+  readonly #calls: StoreCalls;
+  readonly #key: string;
+  readonly #signal: AbortSignal;
+  /** What is believed to be stored, which spares a read before each write. */
+  #text: string | undefined;
+  #latest: RunInfo | null = null;
+  #waiting: RunInfo[] = [];
+  #isWriting = false;
+
+  constructor(calls: StoreCalls, cluster: string, name: string, signal: AbortSignal) {
+    this.#calls = calls;
+    this.#key = historyKey(cluster, name);
+    this.#signal = signal;
+  }
+
+  /** Adds a run that has ended, unless the history has it. */
+  add(run: RunInfo | null): void {
+    if (run === null || isSameRun(run, this.#latest)) return;
+    this.#latest = run;
+    this.#waiting = [run, ...this.#waiting].slice(0, HISTORY_RUNS);
+    if (!this.#isWriting) void this.#write();
+  }
+
+  async #write(): Promise<void> {
+    this.#isWriting = true;
+    try {
+      while (this.#waiting.length > 0) {
+        const runs = this.#waiting;
+        const withRuns = (text: string | undefined): string =>
+          formatHistory(merged(runs, parseHistory(text, this.#key)));
+        this.#text = await this.#calls.update(this.#key, this.#text, withRuns, this.#signal);
+        this.#waiting = this.#waiting.filter((run) => !runs.includes(run));
+      }
+    } catch {
+      // The calls for the job's record report a store that fails.
+    }
+    this.#isWriting = false;
+  }
+}
+
+/** Returns a job's runs, the newest first. `last` is the one in its record. */
+export async function readHistory(
+  calls: StoreCalls,
+  cluster: string,
+  name: string,
+  last: RunInfo | null,
+  signal: AbortSignal,
+): Promise<RunInfo[]> {
+  const key = historyKey(cluster, name);
+  return merged(last === null ? [] : [last], parseHistory(await calls.get(key, signal), key));
+}
+
+/** Forgets a job's runs. */
+export async function clearHistory(
+  calls: StoreCalls,
+  cluster: string,
+  name: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const key = historyKey(cluster, name);
+  await calls.update(key, await calls.get(key, signal), (text) => text && formatHistory([]), signal);
+}
+
+function historyKey(cluster: string, name: string): string {
+  return `${jobKey(cluster)}-history/${name}`;
+}
+
+/** Tokens never fall, and the runs that share one have one runner, and so one clock. */
+function merged(added: readonly RunInfo[], stored: readonly RunInfo[]): RunInfo[] {
+  const others = stored.filter((run) => !added.some((each) => isSameRun(each, run)));
+  const runs = [...added, ...others].sort((one, other) => other.token - one.token || other.startedAt - one.startedAt);
+  return runs.slice(0, HISTORY_RUNS);
+}
+
+function formatHistory(runs: readonly RunInfo[]): string {
+  const text = JSON.stringify({ [HISTORY_FIELD]: HISTORY_FORMAT, runs });
+  return textBytes(text) <= LIMITS.recordBytes ? text : formatHistory(runs.slice(0, -1));
+}
+
+function parseHistory(text: string | undefined, key: string): readonly RunInfo[] {
+  if (text === undefined) return [];
+  const kind = { field: HISTORY_FIELD, newest: HISTORY_FORMAT };
+  return parseStored<{ runs: RunInfo[] }>(text, key, kind, { runs: listOf(isRun) }).runs;
+}

@@ -1,0 +1,108 @@
+/**
+ * What the schedules of one member tell those of its peers, so that only one member has to ask the store: the records that
+ * it has written, and whether there are new commands. A message that is lost costs the peers a read.
+ *
+ * @module
+ */
+
+import { onAbort } from "../base/abort.ts";
+import type { JobHost } from "../host/job_host.ts";
+import type { Witness } from "../host/witness.ts";
+import { type CommandNews, CommandWatch } from "./command_watch.ts";
+import { isText, isWhole, listOf, optional, shaped } from "./format.ts";
+import type { Job } from "./job.ts";
+import { pause } from "./pause.ts";
+
+/** In ms: how long records are collected, so that a short run is told once, and the pause between two messages. */
+const NEWS_PACE = { first: 300, between: 25 } as const;
+/** About the most characters in one message. A message is lost if any of its datagrams is. */
+const NEWS_SIZE = 4000;
+/** The pauses before each sending of the news of a command, in ms. */
+const COMMAND_REPEATS = [0, 200, 300] as const;
+
+/** The news of one member. */
+export class News {
+  readonly #host: JobHost;
+  readonly #jobs = new Map<string, Job>();
+  readonly #watches = new Map<Witness, CommandWatch>();
+  /** The texts that are still to be told, by job. */
+  readonly #untold = new Map<string, string>();
+
+  /** Returns a member's news. */
+  static of(host: JobHost): News {
+    return (host.news ??= new News(host)) as News;
+  }
+
+  private constructor(host: JobHost) {
+    this.#host = host;
+    host.subscribe((value, from) => this.#hear(Object(value), from));
+  }
+
+  /** Shares a schedule's news until it ends. Returns the watch of its commands. */
+  follow(job: Job, poll: number): CommandWatch {
+    const { name, terms: { store } } = job;
+    const host = this.#host;
+    const watch = this.#watches.get(store) ?? new CommandWatch(host, store, (commands) => host.publish({ commands }));
+    this.#watches.set(store, watch);
+    this.#jobs.set(name, job);
+    watch.add(job, poll);
+    job.onStored = () => this.#tell(name, job.store.known!.text!);
+    onAbort(job.signal, () => {
+      this.#jobs.delete(name);
+      if (!watch.delete(job)) this.#watches.delete(store);
+    });
+    return watch;
+  }
+
+  /** Tells the peers of a command. Resolves once this member's own schedules know of it, or the store has failed. */
+  async announce(store: Witness, serial: number): Promise<void> {
+    const { clock, over, publish, roster } = this.#host;
+    const repeat = async (): Promise<void> => {
+      for (const ms of COMMAND_REPEATS) {
+        if (ms > 0) await pause(clock, ms, over);
+        publish({ commands: { serial } });
+      }
+    };
+    if (roster.size > 1) void repeat();
+    await this.#watches.get(store)?.refresh(clock.now()).catch(() => {});
+  }
+
+  #tell(name: string, text: string): void {
+    if (this.#host.roster.size === 1 || this.#host.isFake) return;
+    const isIdle = this.#untold.size === 0;
+    this.#untold.set(name, text);
+    if (isIdle) void this.#send();
+  }
+
+  async #send(): Promise<void> {
+    const { clock, over, publish } = this.#host;
+    for (let ms: number = NEWS_PACE.first; this.#untold.size > 0; ms = NEWS_PACE.between) {
+      await pause(clock, ms, over);
+      const records: [name: string, text: string][] = [];
+      let size = 0;
+      for (const [name, text] of this.#untold) {
+        records.push([name, text]);
+        this.#untold.delete(name);
+        if ((size += text.length) > NEWS_SIZE) break;
+      }
+      publish({ records });
+    }
+  }
+
+  #hear({ records, commands }: Record<string, unknown>, from: string): void {
+    if (shaped({ serial: isWhole, store: optional(isText) })(commands)) {
+      for (const watch of this.#watches.values()) watch.hear(commands as CommandNews, from);
+    }
+    if (!listOf(listOf(isText))(records)) return;
+    for (const [name = "", text = ""] of records as string[][]) {
+      const job = this.#jobs.get(name);
+      // Only the job's leader is believed. It could write the record anyway.
+      if (job === undefined || job.current !== undefined || job.leader() !== from) continue;
+      try {
+        if (job.store.hear(text)) job.wake();
+      } catch {
+        // The next read tells what is wrong with this text, if it is stored.
+      }
+    }
+  }
+}
