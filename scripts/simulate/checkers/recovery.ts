@@ -81,6 +81,12 @@ function flawOf<MemberState>(
   const isOnTwo = all.size === 2 && [...all.values()].every(({ length }) => length >= 2);
   if (voters.length !== (isOnTwo ? 4 : usual)) return count;
   if (voting.size < Math.min(all.size, voters.length)) return `the voters run on ${voting.size} of ${all.size} hosts`;
+  const most = Math.max(...[...voting.values()].map(({ length }) => length));
+  for (const [host, { length }] of voting) {
+    if (length < Math.min(most - 1, all.get(host)!.length)) {
+      return `${most} voters share a host, and ${host} has ${length}`;
+    }
+  }
   const earned = all.size > 1 ? outages[0]!.outage : outages[0]!.shortOutage;
   return outage === earned ? undefined : `voters on ${all.size} hosts have an outage of ${outage} ms`;
 }
