@@ -24,7 +24,7 @@ export interface PageStore {
   readonly store: Witness;
 }
 
-const VOTING: readonly string[] = ["votes", "quarantined"];
+const PRESENT_STATES: readonly string[] = ["votes", "quarantined"];
 
 /** Reads only while somebody asks, and no more for many viewers than for one. */
 export class Board {
@@ -121,7 +121,7 @@ export function isMember(source: unknown): source is Democracy {
 }
 
 function absentVoters(democracy: Democracy): string[] {
-  return democracy.quorum().voters.filter(({ state }) => !VOTING.includes(state))
+  return democracy.quorum().voters.filter(({ state }) => !PRESENT_STATES.includes(state))
     .map(({ id, source, state }) => `${id ?? source} (${state})`);
 }
 

@@ -20,15 +20,30 @@ export interface NodeRequest {
 export interface NodeResponse {
   /** Whether the connection is gone. */
   readonly destroyed?: boolean;
-  /** Sends the status and the headers. */
+  /**
+   * Begins the response.
+   *
+   * @param status Its status code.
+   * @param headers Its headers.
+   */
   writeHead(status: number, headers: Record<string, string>): unknown;
-  /** Sends a part of the body. Returns false if the client is behind. */
+  /**
+   * Sends a part of the body.
+   *
+   * @param chunk The part.
+   * @returns False if the client is behind.
+   */
   write(chunk: Uint8Array): boolean;
   /** Ends the response. */
   end(): unknown;
   /** Cuts the connection. */
   destroy(): unknown;
-  /** Adds a listener. */
+  /**
+   * Adds a listener.
+   *
+   * @param event The event's name.
+   * @param listener Called at each such event.
+   */
   on(event: "close" | "drain", listener: () => void): unknown;
 }
 
@@ -50,8 +65,8 @@ export async function sendTo(target: NodeResponse, { status, headers, body }: Re
   // The stream fails when its client has stopped reading, and then no drain comes.
   reader?.closed.catch(() => target.destroy());
   target.writeHead(status, Object.fromEntries(headers));
-  for (let part; (part = await reader?.read())?.value !== undefined;) {
-    if (!target.write(part.value)) await new Promise<void>((resolve) => resume = resolve);
+  for (let chunk; (chunk = (await reader?.read())?.value) !== undefined;) {
+    if (!target.write(chunk)) await new Promise<void>((resolve) => resume = resolve);
   }
   target.end();
 }

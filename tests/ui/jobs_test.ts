@@ -1,7 +1,9 @@
 /** Tests what the page says of jobs, and what that costs the store. */
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { formatJob, formatNames, jobKey } from "../../src/jobs/record.ts";
+import { NO_MEMBER, StoreCalls } from "../../src/jobs/calls.ts";
+import { addName } from "../../src/jobs/names.ts";
+import { formatJob, jobKey } from "../../src/jobs/record.ts";
 import { page } from "../../src/ui/mod.ts";
 import { jobTextsOf } from "../../src/ui/page/job_words.ts";
 import type { JobReport } from "../../src/ui/page/overview.ts";
@@ -12,11 +14,11 @@ import { LoggedStore, MARKUP, overviewFrom, troubledCluster } from "./troubled_c
 const RUN = { at: 0, startedAt: 1000, duration: 1500, runner: "m1", attempt: 1, token: 1, error: null };
 
 /** Holds `count` daily jobs, of which tenant-700 is failing and tenant-800 overdue. */
-function tenants(count: number): LoggedStore {
+async function tenants(count: number): Promise<LoggedStore> {
   const store = new LoggedStore();
   const names = Array.from({ length: count }, (_, index) => `tenant-${index}`);
-  store.texts.set(jobKey("shop"), formatNames(names));
   for (const name of names) {
+    await addName(new StoreCalls(NO_MEMBER, store), "shop", name, new AbortController().signal);
     const plan = { pattern: "0 3 * * *", timezone: "UTC", since: name === "tenant-800" ? 1000 : Date.now() };
     const failures = Number(name === "tenant-700");
     const last = { ...RUN, outcome: failures > 0 ? "failed" : "succeeded" } as const;
@@ -24,6 +26,8 @@ function tenants(count: number): LoggedStore {
   }
   return store;
 }
+
+const THOUSAND = await tenants(1000);
 
 Deno.test("troubled jobs come first with their runs, and a paused one is no fault", async () => {
   await using cluster = await troubledCluster();
@@ -42,11 +46,11 @@ Deno.test("troubled jobs come first with their runs, and a paused one is no faul
 
 Deno.test("of 1000 jobs, only those shown have their history read, and once for all viewers", async () => {
   const readsBy = async (viewers: number): Promise<string[]> => {
-    const store = tenants(1000);
-    const handler = page({ cluster: "shop", store });
+    THOUSAND.reads = [];
+    const handler = page({ cluster: "shop", store: THOUSAND });
     await Promise.all(Array.from({ length: viewers }, () => overviewFrom(handler)));
     for (let again = 1; again < viewers; again++) await overviewFrom(handler);
-    return store.reads;
+    return THOUSAND.reads;
   };
   const reads = await readsBy(1);
   assertEquals((await readsBy(10)).length, reads.length);
@@ -56,7 +60,7 @@ Deno.test("of 1000 jobs, only those shown have their history read, and once for 
 });
 
 Deno.test("jobs are found by name or state, and the faults count those that are not shown", async () => {
-  const handler = page({ cluster: "shop", store: tenants(1000) });
+  const handler = page({ cluster: "shop", store: THOUSAND });
   const namesFor = async (query: string): Promise<string[]> =>
     (await overviewFrom(handler, query)).jobs.map(({ name }) => name.slice("tenant-".length));
   assertEquals((await namesFor("offset=nonsense")).slice(0, 5), ["800", "700", "0", "1", "2"]);
@@ -69,7 +73,7 @@ Deno.test("jobs are found by name or state, and the faults count those that are 
 });
 
 Deno.test("the top line is green only if there is something to see, and nothing is wrong", async () => {
-  const store = tenants(1);
+  const store = await tenants(1);
   const overview = await overviewFrom(page({ cluster: "shop", store }));
   const said = (findings: Partial<Findings>): string => {
     const { tone, title } = verdictOf({ overview, isLost: false, ...findings });
