@@ -31,7 +31,7 @@ export class LoggedStore implements Witness {
 
 /** The member has an id of the greatest length. Its failing job is named {@linkcode MARKUP}, as is the error. */
 export async function troubledCluster(): Promise<{ democracy: FakeDemocracy; runs: string[] } & AsyncDisposable> {
-  const democracy = new FakeDemocracy({ id: "h".repeat(64), cluster: "billing", logger: quiet });
+  const democracy = new FakeDemocracy({ id: "h".repeat(64), logger: quiet });
   const runs: string[] = [];
   const hang = Promise.withResolvers<void>();
   await democracy.elect();

@@ -69,7 +69,8 @@ export class Jobs {
 
   async #act(deed: JobDeed, name: string): Promise<void> {
     const trouble = await commandJob(deed, name);
-    setText(byId("jobs-answer"), trouble ?? `${name} ${DEEDS_DONE[deed]}.`);
+    const delay = this.overview?.voters ? " The members learn of it within 25 s." : "";
+    setText(byId("jobs-answer"), trouble ?? `${name} ${DEEDS_DONE[deed]}.${delay}`);
     setAttribute(byId("jobs-answer"), "data-tone", trouble === undefined ? "good" : "bad");
     await this.#ask();
   }

@@ -17,11 +17,11 @@ import {
   type PageOptions,
   type PageStore,
 } from "@polis/democracy/ui";
-import { localWitness } from "@polis/democracy/witness";
+import { local } from "@polis/democracy/witness";
 
 const directory = mkdtempSync(`${tmpdir()}/democracy_consumer_`);
-const place: PageStore = { cluster: "billing", store: localWitness({ directory }) };
-const democracy = new FakeDemocracy({ cluster: "billing" });
+const place: PageStore = { cluster: "democracy", store: local("democracy", { directory }).witness };
+const democracy = new FakeDemocracy();
 await runOnce(democracy, "migration", () => {}, { store: place.store });
 
 const options: PageOptions = { actions: true };
@@ -42,7 +42,7 @@ await once(server.close(), "close");
 await democracy.close();
 
 const flags = ["--http", address, "--http-hosts", "app.example", "--actions"];
-const exit = main(["ui", "--witness", "local:billing", "--witness-directory", directory, ...flags]);
+const exit = main(["ui", "--witness", "local:democracy", "--witness-directory", directory, ...flags]);
 let text = "";
 for (let tries = 0; text === "" && tries < 200; tries++) {
   await sleep(50);
