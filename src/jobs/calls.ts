@@ -142,18 +142,18 @@ export class StoreCalls {
   /** A slow answer is no failure. Another member would wait as long, and moving the job would only delay it. */
   #noteAnswer(kind: CallKind): void {
     this.#failing.delete(kind);
-    this.#review();
+    this.review();
   }
 
   #noteFailure(kind: CallKind, sentAt: number, error: unknown): void {
     const [last, message] = [this.#host.clock.now(), Object(error).message || describe(error)];
     this.trouble = { at: last, what: `failed: ${message}` };
     this.#failing.set(kind, { since: this.#failing.get(kind)?.since ?? sentAt, last });
-    if (this.#review()) this.#report(message, error);
+    if (this.review()) this.#report(message, error);
   }
 
   /** Tells and returns whether the store is away. */
-  #review(): boolean {
+  review(): boolean {
     const { clock, settings: { timeout } } = this.#host;
     // A member that does not lead the job has nothing to write, and would never learn that it can again.
     if (clock.now() - (this.#failing.get("swap")?.last ?? Infinity) >= WRITES_AGAIN) this.#failing.delete("swap");

@@ -57,6 +57,8 @@ export class Turns {
   #plannedFor: Version | undefined;
   /** When this member's last run ended, in monotonic ms. */
   #ranAt = -Infinity;
+  /** The version whose runner was given time after a failure of the store, and since when. */
+  #waited: { readonly base: Version; readonly since: number } | undefined;
   /** A change whose write has failed, and may be stored all the same. */
   #unanswered: { readonly text: string; onStored?(): void } | undefined;
 
@@ -68,6 +70,8 @@ export class Turns {
   /** Returns the record, after a read if one is due. Rejects when the job ends, or with a JobError. */
   async look(): Promise<Version> {
     const { store, signal, host: { clock } } = this.#job;
+    // A member that hears of the record makes no call that would show that its failures are long past.
+    this.#job.calls.review();
     if (store.known !== this.#plannedFor && !store.isDoubtful) this.#planRead();
     if (store.isDoubtful || clock.now() >= this.#readsAt) {
       store.isDoubtful = true;
@@ -104,7 +108,8 @@ export class Turns {
 
   #untilTurn(base: Version, step: Step, isLeader: boolean): number {
     const age = this.#job.host.clock.now() - base.seenAt;
-    const takeover = Math.max(takeoverAfter(base.record, isLeader), this.#runnerWait(base)) - age;
+    const stands = takeoverAfter(base.record, isLeader) - age;
+    const takeover = stands > 0 ? stands : this.#untilRunnerHadTime(base);
     // A leader defers too, because members that it cannot reach may be better off.
     const defers = this.#job.isHindered && !this.#job.host.isFake;
     const deference = defers ? this.#agenda.deference - Math.min(age, step.lateBy ?? Infinity) : 0;
@@ -115,12 +120,18 @@ export class Turns {
    * A live member may have lost the lead only because the store was away, and have begun no work or finished it. It may
    * also remember a later run than the member that has restored the record.
    */
-  #runnerWait({ record }: Version): number {
+  #untilRunnerHadTime(base: Version): number {
     const { calls: { trouble }, host: { clock, roster, settings: { id } } } = this.#job;
-    if (record?.isRestored && record.last?.runner !== id) return RUNNER_WAIT;
-    if (!isRunning(record)) return 0;
-    const wasAway = trouble !== undefined && clock.now() - trouble.at < 2 * RUNNER_WAIT;
-    return wasAway || (this.#agenda.isLossFinal && roster.has(record!.last!.runner)) ? RUNNER_WAIT : 0;
+    const [{ record, seenAt }, now] = [base, clock.now()];
+    if (isRunning(record) && trouble !== undefined && now - trouble.at < RUNNER_WAIT && this.#waited?.base !== base) {
+      // It counts from the store's return, and only once, or a store that keeps failing would prevent a takeover.
+      this.#waited = { base, since: now };
+    }
+    if (this.#waited?.base === base) return this.#waited.since + RUNNER_WAIT - now;
+    const mayKnowMore = record?.isRestored
+      ? record.last?.runner !== id
+      : isRunning(record) && this.#agenda.isLossFinal && roster.has(record!.last!.runner);
+    return mayKnowMore ? seenAt + RUNNER_WAIT - now : 0;
   }
 
   /** Returns the ms until this member may act without the lead. */

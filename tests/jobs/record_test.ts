@@ -1,6 +1,7 @@
 import { assert, assertEquals, assertLess, assertMatch, assertRejects, assertThrows } from "@std/assert";
+import { JOB_ROOM } from "../../src/host/job_host.ts";
 import { readJobs } from "../../src/jobs/listing.ts";
-import { JobError, runOnce, schedule } from "../../src/jobs/mod.ts";
+import { jobAdmin, JobError, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { formatNames, parseNames } from "../../src/jobs/names.ts";
 import { formatJob, parseJob, recordedError } from "../../src/jobs/record.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
@@ -50,14 +51,27 @@ Deno.test("a record that cannot be read, or is of the other kind, is left as it 
   }
 });
 
-Deno.test("at the limit a new name is refused, and every success stays", async () => {
+Deno.test("a store with little room refuses a new name, keeps every success, and has room after a removal", async () => {
   for (const [pad, room] of [[0, 200], [60, 129]]) {
     await using fake = new FakeDemocracy();
+    const store = Object.assign(storeWith({}), { [JOB_ROOM]: 200 });
     const names = Array.from({ length: room }, (_, index) => String(index).padEnd(pad, "x"));
-    await Promise.all(names.map((name) => runOnce(fake, name, () => {})));
-    await assertRejects(() => runOnce(fake, "y".repeat(60), never), JobError, `has ${room} jobs`);
-    await Promise.all(names.map((name) => runOnce(fake, name, never)));
+    await Promise.all(names.map((name) => runOnce(fake, name, () => {}, { store })));
+    await assertRejects(() => runOnce(fake, "y".repeat(60), never, { store }), JobError, "has room for 200 jobs");
+    await Promise.all(names.map((name) => runOnce(fake, name, never, { store })));
+    await jobAdmin(fake).remove(names[0]);
+    await runOnce(fake, "y".repeat(60), () => {}, { store });
   }
+});
+
+Deno.test("any other store takes more jobs than one list holds, one by one and all at once", async () => {
+  await using fake = new FakeDemocracy();
+  const store = storeWith({});
+  const names = Array.from({ length: 1000 }, (_, index) => String(index).padStart(60, "0"));
+  await Promise.all(names.slice(0, 700).map((name) => runOnce(fake, name, () => {}, { store })));
+  for (const name of names.slice(700)) await runOnce(fake, name, () => {}, { store });
+  assertEquals((await jobAdmin({ cluster: "democracy", store }).list()).map(({ name }) => name), names);
+  assertLess(Math.max(...Object.values(store.texts).map((text) => text.length)), 8193);
 });
 
 Deno.test("whatever is thrown is recorded as a short, printable text", () => {
@@ -80,10 +94,11 @@ Deno.test("an invalid argument throws at once, and declares nothing", async () =
     [() => runOnce(fake, "a", never, { timezone: "UTC" }), '"timezone"'],
     [() => runOnce(fake, "a", never, { store: "postgres://a:secret@b" }), "got string"],
     ...["5s", -1, NaN].map((patience) => [() => runOnce(fake, "a", never, { patience }), '"patience"']),
-    ...[{ catchUp: true }, { rerun: "no" }, { onError: 1 }].map((options) => [
-      () => schedule(fake, "a", "* * * * *", never, options),
-      `"${Object.keys(options)}"`,
-    ]),
+    ...[{ catchUp: true }, { rerun: "no" }, { onError: 1 }, { timeLimit: 0 }, { timeLimit: "5s" }, { retries: 1.5 }]
+      .concat([{ retries: -1 }, { backoff: NaN }, { jitter: -1 }, { poll: 10 }]).map((options) => [
+        () => schedule(fake, "a", "* * * * *", never, options),
+        `"${Object.keys(options)}"`,
+      ]),
     [() => schedule(fake, "a", "often", never), '"pattern"'],
   ];
   for (const [call, text] of wrong) assertThrows(call, Error, text);

@@ -12,7 +12,7 @@ function onAll(scene, runs, { pattern = EVERY_MINUTE, ms = 0, members = scene.me
 
 const runUntil = (scene, minute) => scene.run(minute * MINUTE - scene.network.now);
 
-Deno.test("each firing runs once and on time, costs two writes, and an idle job none", async () => {
+Deno.test("each firing runs once and on time, costs two writes and one for the history, and an idle job none", async () => {
   await using scene = await cluster(3);
   const runs = [];
   const [report] = onAll(scene, runs);
@@ -22,7 +22,7 @@ Deno.test("each firing runs once and on time, costs two writes, and an idle job 
   await runUntil(scene, 0.99);
   assertEquals([scene.jobs.writes, runs], [writes, []]);
   await runUntil(scene, 3.5);
-  assertEquals([minutes(runs), scene.jobs.writes - writes, scene.warnings], [[1, 2, 3], 6, []]);
+  assertEquals([minutes(runs), scene.jobs.writes - writes, scene.warnings], [[1, 2, 3], 9, []]);
   for (const { at, from } of runs) assertLess(EPOCH + from - at, 10);
   for (const member of scene.members()) {
     const [{ last, next, overdueSince }] = jobsOf(member);

@@ -73,11 +73,19 @@ Deno.test("members that cannot reach each other each read, and take minutes to f
   assert(vacancy > 10 * SECOND && vacancy < 20 * MINUTE, `${vacancy} ms without a leader`);
 });
 
-Deno.test("a firing costs two writes, and up to two reads for each member", async () => {
-  await using scene = await cluster(3, HOURLY);
-  for (const member of scene.members()) schedule(member, "report", EVERY_MINUTE, () => {});
-  await scene.run(90 * SECOND);
-  const { reads, writes } = await callsTo(scene.jobs, () => scene.network.advance(5 * MINUTE));
-  assertEquals(writes, 5 * 2);
-  assertLessOrEqual(reads, 5 * 3 * 2);
+for (const size of [1, 5]) {
+  Deno.test(`among ${size} members a firing costs three writes and two reads, and all jobs one poll in 24 s`, async () => {
+    await using scene = await cluster(size, { ...HOURLY, interval: 300 });
+    for (const member of scene.members()) for (const name of "abcd") schedule(member, name, EVERY_MINUTE, () => {});
+    await scene.run(70 * SECOND);
+    const calls = await callsTo(scene.jobs, () => scene.network.advance(2 * MINUTE));
+    assertEquals(calls, { writes: 8 * 3, reads: 8 * 2 + 5 });
+  });
+}
+
+Deno.test("with a long poll, an idle schedule lets the store sleep for ten minutes", async () => {
+  await using scene = await cluster(1, HOURLY);
+  schedule(scene.leader(), "report", "0 12 * * *", () => {}, { poll: HOUR });
+  await scene.run(MINUTE);
+  assertEquals(await callsTo(scene.jobs, () => scene.network.advance(10 * MINUTE)), { reads: 2, writes: 0 });
 });

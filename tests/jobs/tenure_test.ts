@@ -73,11 +73,11 @@ Deno.test("a run outlives its election's lease, while the new leader waits, and 
   ]);
 });
 
-Deno.test("a long steady run costs two writes", async () => {
+Deno.test("a long steady run renews nothing", async () => {
   await using scene = await running(30 * SECOND);
   const { writes } = scene.jobs;
   await scene.run(31 * SECOND);
-  assertEquals(scene.jobs.writes - writes, 1, "the outcome follows the claim");
+  assertEquals(scene.jobs.writes - writes, 2, "the outcome and the history follow the claim");
 });
 
 Deno.test("once its lead is healthy again, a run drops the record's lease, and is replaced in a second", async () => {
