@@ -4,40 +4,40 @@
  * @module
  */
 
-import { Cron } from "croner";
 import { BOUNDS } from "../base/limits.ts";
 import { textBytes } from "../core/message/size.ts";
 import { invalid } from "./options.ts";
+import { cronTimes, isPlainCron } from "./patterns/cron_times.ts";
+import { otherReading } from "./patterns/dialects.ts";
+import { faultIn, hintFor } from "./patterns/hints.ts";
+import { isInterval } from "./patterns/interval_text.ts";
+import { intervalTimes } from "./patterns/interval_times.ts";
+import { lineOf, singleSpaced } from "./patterns/line.ts";
+import type { Times } from "./patterns/times.ts";
+import { chooseZone } from "./patterns/zones.ts";
 import type { Plan } from "./record.ts";
 
 /** No pattern fires twice within this many ms. */
 const FIRING_GRAIN = 1000;
-/** The least by which a time zone's clocks are set back, in ms. */
-const CLOCK_CHANGE = 1_800_000;
+const A_CRON_PATTERN = 'a cron pattern such as "0 3 * * *"';
 
-/** A pattern in a time zone. */
+/** A cron pattern or an interval, in a time zone. */
 export class Firings {
+  /** As it was written, with single spaces. */
   readonly pattern: string;
   readonly timezone: string;
-  readonly #cron: Cron;
+  readonly #times: Times;
 
   /** Throws a TypeError or a RangeError if either is invalid. */
-  constructor(pattern: unknown, timezone: unknown = "UTC") {
-    const example = 'a cron pattern such as "0 3 * * *"';
-    // To croner, a text with a colon is a date.
-    if (typeof pattern !== "string" || pattern.includes(":")) throw invalid("pattern", example, pattern);
-    this.pattern = pattern.trim().replaceAll(/\s+/gu, " ");
+  constructor(pattern: unknown, timezone?: unknown) {
+    if (typeof pattern !== "string") throw invalid("pattern", A_CRON_PATTERN, pattern);
+    this.pattern = singleSpaced(pattern);
     if (textBytes(this.pattern) > BOUNDS.maxPatternBytes) {
       throw invalid("pattern", `at most ${BOUNDS.maxPatternBytes} bytes`, pattern, RangeError);
     }
-    this.timezone = checkTimezone(timezone);
-    try {
-      // An offset spares croner the slow conversions of a named zone.
-      this.#cron = new Cron(this.pattern, this.timezone === "UTC" ? { utcOffset: 0 } : { timezone: this.timezone });
-    } catch (error) {
-      throw invalid("pattern", `${example} (${(error as Error).message})`, pattern);
-    }
-    if (this.after(0) === Infinity) throw invalid("pattern", "one that fires at some time", pattern, RangeError);
+    const { zone, body } = lineOf(this.pattern);
+    this.timezone = chooseZone(zone, timezone);
+    this.#times = isInterval(body) ? intervalTimes(body) : this.#readCron(body);
   }
 
   /** Returns the firings of a recorded plan, or undefined if this version cannot read its pattern. */
@@ -56,11 +56,7 @@ export class Firings {
 
   /** Returns the first firing after `time`, or Infinity. */
   after(time: number): number {
-    // In the hour that summer time's end repeats, the answer may lie in its first pass.
-    for (let from = time;; from += CLOCK_CHANGE) {
-      const next = this.#cron.nextRun(new Date(from))?.getTime() ?? Infinity;
-      if (next > time) return next;
-    }
+    return this.#times.after(time);
   }
 
   /** Returns the last firing after `since` and up to `until`, if any. It bisects, because there may be millions. */
@@ -80,19 +76,25 @@ export class Firings {
   limit(since: number, until: number, count: number): number {
     let time = since;
     for (let left = count; left >= 0; left--) if ((time = this.after(time)) > until) return since;
-    return Math.max(since, (this.#cron.previousRuns(count, new Date(until)).at(-1)?.getTime() ?? until) - 1);
+    return Math.max(since, (this.#times.before(until, count) ?? until) - 1);
   }
-}
 
-function checkTimezone(timezone: unknown): string {
-  const must = 'the name of a time zone such as "Europe/Berlin"';
-  if (typeof timezone !== "string") throw invalid("timezone", must, timezone);
-  const timeZone = timezone.trim();
-  if (timeZone === "UTC") return timeZone;
-  try {
-    new Intl.DateTimeFormat("en", { timeZone });
-    return timeZone;
-  } catch {
-    throw invalid("timezone", must, timezone, RangeError);
+  #readCron(body: string): Times {
+    let times: Times | undefined;
+    try {
+      times = cronTimes(body, this.timezone);
+    } catch (error) {
+      throw this.#refusal(`${A_CRON_PATTERN} (${faultIn(body, error)})`, TypeError);
+    }
+    if (times === undefined) throw this.#refusal("one that fires at some time", RangeError);
+    // A plain line with two meanings only gets a warning, because running services have such lines.
+    if (otherReading(body) && !isPlainCron(body)) throw this.#refusal("a cron pattern with one meaning", TypeError);
+    return times;
+  }
+
+  #refusal(must: string, Type: new (text: string) => Error): Error {
+    const { message } = invalid("pattern", must, this.pattern);
+    const hint = hintFor(this.pattern, this.timezone);
+    return new Type(hint === undefined ? message : `${message}. ${hint}`);
   }
 }

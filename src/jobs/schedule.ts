@@ -9,6 +9,7 @@ import { ClosedError, describe } from "../base/errors.ts";
 import { Firings } from "./firings.ts";
 import { Job } from "./job.ts";
 import { invalid, type JobOptions, readJob } from "./options.ts";
+import { warnOfPattern } from "./patterns/warnings.ts";
 import { Scheduler } from "./scheduler.ts";
 import { type Declared, declaredBy } from "./status.ts";
 import type { JobContext } from "./context.ts";
@@ -104,6 +105,7 @@ export function schedule(
   const declared = declaredBy(host);
   if (declared.get(name)?.isActive()) throw invalid("name", "one that no other job of this member has", name);
   const job = new Job(terms);
+  warnOfPattern(job, firings, options.timezone);
   // A signal may have closed the member during the runOnce before this call.
   if (!host.isLeaving() || (host.over.aborted && host.over.reason.code !== "closed")) job.enter();
   const report = (error: unknown, at: Date): void =>

@@ -6,6 +6,7 @@
 
 import { intervalIn, isInterval } from "./interval_text.ts";
 import { type CronFields, cronFieldsOf, isAnyDay, lineOf, MONTH_NAMES, WEEKDAY_NAMES, withShortNames } from "./line.ts";
+import { valuesIn, withNumbers } from "./values.ts";
 
 const NICKNAMES: ReadonlyMap<string, string> = new Map([
   ["@yearly", "0 0 1 1 *"],
@@ -59,15 +60,9 @@ function cronWords(fields: CronFields, zone: string): string {
     return `at ${listed(times)} ${date || "every day"} (${zone})`;
   }
   const pace = paceWords(seconds, minutes);
-  const words = [pace, hours.length === 24 ? "" : hourWords(hours), date].filter((part) => part !== "").join(" ");
   // Every zone is a multiple of 15 minutes from UTC.
-  const isSameEverywhere = words === pace && 15 % (stepOf(minutes, 60) ?? 60) === 0;
-  if (isSameEverywhere) return words;
-  const step = stepOf(hours, 24);
-  if (pace === "every hour" && step !== undefined) {
-    return `${`every ${counted(step, "hour")} ${date}`.trim()} (${zone})`;
-  }
-  return `${words} (${zone})`;
+  if (hours.length === 24 && date === "" && 15 % (stepOf(minutes, 60) ?? 60) === 0) return pace;
+  return `${withHours(pace, hours)}${date && ` ${date}`} (${zone})`;
 }
 
 /** Says when a pattern fires within an hour. */
@@ -84,9 +79,17 @@ function paceWords(seconds: number[], minutes: number[]): string {
   return `${within} of ${numbered("minute", minutes)} of every hour`;
 }
 
-function hourWords(hours: number[]): string {
-  const spans = runsOf(hours).map(([first, last]) => `from ${clockText([first, 0])} to ${clockText([last, 59])}`);
-  return spans.length <= 2 ? listed(spans) : `within ${numbered("hour", hours)}`;
+function withHours(pace: string, hours: number[]): string {
+  if (hours.length === 24) return pace;
+  const [step, runs, isHourly] = [stepOf(hours, 24), runsOf(hours), pace === "every hour"];
+  if (isHourly && step !== undefined) return `every ${counted(step, "hour")}`;
+  if (runs.length <= 2) {
+    const spans = runs.map(([first, last]) =>
+      `from ${clockText([first, 0])} to ${clockText([last, isHourly ? 0 : 59])}`
+    );
+    return `${pace} ${listed(spans)}`;
+  }
+  return `${isHourly ? "at minute 0" : pace.replace(" of every hour", "")} of ${numbered("hour", hours)}`;
 }
 
 /** Returns the empty text for every day. */
@@ -94,18 +97,17 @@ function dateWords({ day, month, weekday, year }: CronFields): string {
   const needsBoth = weekday.startsWith("+");
   const weekdays = needsBoth ? weekday.slice(1) : weekday;
   const [ofMonth, ofWeek] = [isAnyDay(day) ? "" : dayWords(day), isAnyDay(weekdays) ? "" : weekdayWords(weekdays)];
-  const days = ofMonth && ofWeek
-    ? `${ofMonth}${needsBoth ? " if it falls" : " and also"} on ${ofWeek}`
-    : ofMonth || ofWeek;
+  const hasBoth = ofMonth !== "" && ofWeek !== "";
+  const days = hasBoth ? `${ofMonth}${needsBoth ? " if it falls" : " and also"} on ${ofWeek}` : ofMonth || ofWeek;
   const months = valuesOf(withNumbers(month, MONTH_NAMES, 1), 1, 12);
-  // croner counts a step of years from the year 0.
-  if (year !== "*" && /[*/]/u.test(year)) unreadable();
-  return [
-    days && `on ${days}`,
-    months.length < 12 &&
-    `${days && ofMonth && ofWeek ? "but only " : ""}in ${spanned(months, (value) => MONTH_NAMES[value - 1]!)}`,
-    year !== "*" && `in ${spanned(valuesOf(year, 1, 9999), String)}`,
-  ].filter(Boolean).join(" ").replace(/^in /u, "every day in ");
+  const periods = months.length < 12 ? [`in ${spanned(months, (value) => MONTH_NAMES[value - 1]!)}`] : [];
+  if (year !== "*") {
+    // croner counts a step of years from the year 0.
+    if (/[*/]/u.test(year)) unreadable();
+    periods.push(`in ${spanned(valuesOf(year, 1, 9999), String)}`);
+  }
+  if (periods.length === 0) return days && `on ${days}`;
+  return `${days ? `on ${days}` : "every day"}${hasBoth ? ", only" : ""} ${periods.join(" ")}`;
 }
 
 function dayWords(field: string): string {
@@ -131,28 +133,13 @@ function weekdayWords(field: string): string {
   });
   if (plain.length === 0) return listed(special);
   // An open step ends on Saturday. Sunday is named last.
-  const closed = plain.join().replaceAll(/(?<=^|,)([0-6])\//gu, "$1-6/").replaceAll(/(?<=^|,)\*?\//gu, "0-6/");
+  const closed = plain.join().replaceAll(/(?<=^|,)0*([0-6])\//gu, "$1-6/").replaceAll(/(?<=^|,)\*?\//gu, "0-6/");
   const days = [...new Set(valuesOf(closed, 0, 7).map((day) => day || 7))].sort();
   return listed([spanned(days, (day) => WEEKDAY_NAMES[day % 7]!), ...special]);
 }
 
-function withNumbers(field: string, names: readonly string[], first: number): string {
-  return names.reduce(
-    (text, name, index) => text.replaceAll(RegExp(name.slice(0, 3), "giu"), `${first + index}`),
-    field,
-  );
-}
-
-/** Returns the values that a field of numbers, ranges and steps matches, in order. */
 function valuesOf(field: string, min: number, max: number): number[] {
-  const values = new Set<number>();
-  for (const part of field.split(",")) {
-    const [, from, to, step] = /^(?:\*|(\d+)(?:-(\d+))?|(?=\/))(?:\/(\d+))?$/u.exec(part) ?? unreadable();
-    const [first, last, stride] = [Number(from ?? min), Number(to ?? (step ? max : from ?? max)), Number(step ?? 1)];
-    if (first < min || last > max || first > last || stride < 1 || stride > max - min + 1) unreadable();
-    for (let value = first; value <= last; value += stride) values.add(value);
-  }
-  return [...values].sort((a, b) => a - b);
+  return valuesIn(field, min, max) ?? unreadable();
 }
 
 /** Returns the distance of values that begin at 0 and divide a cycle evenly. */

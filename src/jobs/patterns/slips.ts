@@ -1,0 +1,59 @@
+/**
+ * Recognizes common slips in a line that is refused, and mends them.
+ *
+ * @module
+ */
+
+import type { Reading } from "./dialects.ts";
+import { intervalIn } from "./interval_text.ts";
+import { MONTH_NAMES, WEEKDAY_NAMES, withShortNames } from "./line.ts";
+import { withNumbers } from "./values.ts";
+
+/** The first and the last value of each field, from the second to the weekday. */
+const FIELD_ENDS = [[0, 59], [0, 59], [0, 23], [1, 31], [1, 12], [0, 6]] as const;
+
+/** Returns the slip in a line, if it is a known one. The mended line may still be invalid. */
+export function slipIn(body: string): Reading | undefined {
+  const unquoted = /^["'`“‘](.*)["'`”’]$/u.exec(body)?.[1];
+  if (unquoted) return { cause: "The quotes are part of the text.", meant: unquoted.trim() };
+  const beforeCommand = /^((?:\S+ ){4}\S+|@\w+) (?:[a-z][\w-]* )*[.~]?\/[a-z]/iu.exec(body)?.[1];
+  if (beforeCommand) return { cause: "A pattern has no command.", meant: beforeCommand };
+  const [, hour, minute] = /^(\d\d?):(\d\d)$/u.exec(body) ?? [];
+  if (hour) return { cause: "This is a time of day.", meant: `${Number(minute)} ${Number(hour)} * * *` };
+  const interval = `@every ${body.replace(/^@?every ?/iu, "")}`;
+  if (intervalIn(interval) !== undefined) return { cause: 'An interval begins with "@every".', meant: interval };
+  return longStep(body) ?? backwardRange(body);
+}
+
+function longStep(body: string): Reading | undefined {
+  const shapes = [
+    [/^[*0]\/(\d+)( \*){5}$/u, "s"],
+    [/^(?:0 )?[*0]\/(\d+)( \*){4}$/u, "m"],
+    [/^(?:0 ){1,2}[*0]\/(\d+)( \*){3}$/u, "h"],
+    [/^(?:0 ){2,3}[*1]\/(\d+)( \*){2}$/u, "d"],
+  ] as const;
+  for (const [shape, unit] of shapes) {
+    const step = shape.exec(body)?.[1];
+    if (step) return { cause: "A step cannot be longer than its field.", meant: `@every ${step}${unit}` };
+  }
+  return undefined;
+}
+
+function backwardRange(body: string): Reading | undefined {
+  const parts = withShortNames(body).split(" ");
+  const mended = parts.map((field, index) => {
+    const place = parts.length === 5 ? index + 1 : index;
+    const [min, max] = FIELD_ENDS[place] ?? [];
+    const names = place === 4 ? MONTH_NAMES : place === 5 ? WEEKDAY_NAMES : [];
+    if (min === undefined || max === undefined) return field;
+    return field.replaceAll(/(?<=^|,)(\w+)-(\w+)(?=,|$)/gu, (range, from, to) => {
+      const [first = NaN, last = NaN] = [from, to].map((end) => Number(withNumbers(end, names, min)));
+      if (!(first > last) || /^sun$/iu.test(to)) return range;
+      const spell = (value: number): string =>
+        /^\d/u.test(from) ? String(value) : names[value - min]!.slice(0, 3).toUpperCase();
+      return `${first >= max ? from : `${from}-${spell(max)}`},${last === min ? to : `${spell(min)}-${to}`}`;
+    });
+  });
+  const meant = mended.join(" ");
+  return meant === parts.join(" ") ? undefined : { cause: "A range cannot wrap around.", meant };
+}

@@ -1,0 +1,54 @@
+/**
+ * The warnings that a schedule may not fire when its author thinks.
+ *
+ * @module
+ */
+
+import { describe } from "../../base/errors.ts";
+import type { JobHost } from "../../host/job_host.ts";
+import type { Firings } from "../firings.ts";
+import type { Job } from "../job.ts";
+import { otherReading } from "./dialects.ts";
+import { hintFor } from "./hints.ts";
+import { intervalIn, isInterval } from "./interval_text.ts";
+import { lineOf } from "./line.ts";
+import { zoneVariable } from "./zones.ts";
+
+const SHOWN_FIRINGS = 3;
+
+const toldOfZone = new WeakSet<JobHost>();
+
+/** Warns of a line that has another meaning, and of a time zone that does not apply. `timezone` is the job's option. */
+export function warnOfPattern(job: Job, firings: Firings, timezone: string | undefined): void {
+  const { zone, body } = lineOf(firings.pattern);
+  const outlook = (): string => `has the pattern ${describe(firings.pattern)}, which ${nextFirings(job, firings)}.`;
+  if (isInterval(body)) {
+    // Only with whole days does the author expect a time of day.
+    if (firings.timezone === "UTC" || intervalIn(body)! % 86_400_000 !== 0) return;
+    return job.warn(
+      `${outlook()} An interval ignores the time zone. For a local time, write a line such as "0 0 * * *".`,
+    );
+  }
+  const reading = otherReading(body);
+  if (reading) job.warn(`${outlook()} ${hintFor(firings.pattern, firings.timezone) ?? reading.cause}`);
+  if (zone === undefined && timezone === undefined) warnOfZoneVariable(job);
+}
+
+function warnOfZoneVariable(job: Job): void {
+  const found = toldOfZone.has(job.host) ? undefined : zoneVariable();
+  if (found === undefined) return;
+  toldOfZone.add(job.host);
+  job.warn(
+    `fires by UTC, like every job that names no time zone, although ${found.variable} is ${describe(found.value)}. ` +
+      `Set its "timezone" (--timezone) to ${found.zone ? describe(found.zone) : 'a name such as "Europe/Berlin"'}, ` +
+      'or to "UTC" to end this warning.',
+  );
+}
+
+function nextFirings(job: Job, firings: Firings): string {
+  const times: string[] = [];
+  for (let at = firings.after(job.host.clock.wall()); at < Infinity; at = firings.after(at)) {
+    if (times.push(new Date(at).toISOString().replace(".000", "")) === SHOWN_FIRINGS) break;
+  }
+  return times.length === 0 ? "will never fire again" : `fires next at ${times.join(", ")}`;
+}

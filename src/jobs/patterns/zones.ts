@@ -1,0 +1,63 @@
+/**
+ * The names of time zones, in a job's arguments and in the environment.
+ *
+ * @module
+ */
+
+import process from "node:process";
+import { describe } from "../../base/errors.ts";
+import { optional } from "../../base/permission.ts";
+import { invalid } from "../options.ts";
+import { Recent } from "./recent.ts";
+
+const UTC_ALIAS = /^(?:(?:Etc\/)?(?:UTC|UCT|GMT|Greenwich|Universal|Zulu|Z)(?:[+-]?0+(?::00)*)?)?$/iu;
+
+/** Asking Intl is slow. */
+const canonicalZones = new Recent<string>(1024);
+
+/** A variable that names a time zone. */
+export interface ZoneVariable {
+  readonly variable: string;
+  readonly value: string;
+  /** The name to give to a job, unless the value is a rule such as `JST-9`. */
+  readonly zone: string | undefined;
+}
+
+/** Returns the zone that a line or an option names, and otherwise UTC. Throws a TypeError or a RangeError. */
+export function chooseZone(ofLine: string | undefined, option: unknown): string {
+  const given = option === undefined ? undefined : checkZone("timezone", option);
+  if (ofLine === undefined) return given ?? "UTC";
+  const zone = checkZone("CRON_TZ", ofLine);
+  if (given === undefined || canonicalZone(given) === canonicalZone(zone)) return zone;
+  throw invalid("timezone", `left out, because the pattern names ${describe(zone)}`, option, RangeError);
+}
+
+/** Returns the variable by which cron would choose its zone, unless that is UTC. */
+export function zoneVariable(): ZoneVariable | undefined {
+  for (const variable of ["CRON_TZ", "TZ"]) {
+    const value = optional({ name: "env", variable }, () => process.env[variable])?.trim();
+    if (!value) continue;
+    const path = value.replace(/^:/u, "");
+    const name = path === "/etc/localtime"
+      ? new Intl.DateTimeFormat().resolvedOptions().timeZone ?? ""
+      : path.replace(/^.*\/zoneinfo\//u, "");
+    return UTC_ALIAS.test(name) ? undefined : { variable, value, zone: canonicalZone(name) && name };
+  }
+  return undefined;
+}
+
+function checkZone(label: string, value: unknown): string {
+  const must = 'the name of a time zone such as "Europe/Berlin"';
+  if (typeof value !== "string") throw invalid(label, must, value);
+  if (canonicalZone(value.trim()) === undefined) throw invalid(label, must, value, RangeError);
+  return value.trim();
+}
+
+function canonicalZone(timeZone: string): string | undefined {
+  if (timeZone === "UTC") return timeZone;
+  try {
+    return canonicalZones.get(timeZone, () => new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone);
+  } catch {
+    return undefined;
+  }
+}
