@@ -50,7 +50,7 @@ export class DemocracyError extends Error {
   }
 }
 
-/** A job has failed three times, or its record cannot be read or added. */
+/** A job has failed in its last attempt, its record cannot be read or added, or a command to it cannot be carried out. */
 export class JobError extends DemocracyError {
   /**
    * Creates the error.

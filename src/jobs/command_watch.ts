@@ -42,7 +42,7 @@ export class CommandWatch {
   #confirmedAt = -Infinity;
   #reading: { readonly sentAt: number; readonly done: Promise<void> } | undefined;
   #poll = Infinity;
-  #timer: { readonly at: number; cancel(): void } | undefined;
+  #timer: { readonly at: number; readonly isPoll: boolean; cancel(): void } | undefined;
   #warning: string | undefined;
 
   constructor(host: JobHost, witness: Witness, tell: (news: CommandNews) => void) {
@@ -133,7 +133,7 @@ export class CommandWatch {
     } else if (store !== undefined && [...this.#jobs.values()].some(({ job }) => job.leader() === from)) {
       this.#confirmedAt = clock.now();
       // A read that an earlier message has asked for stays.
-      if ((this.#timer?.at ?? Infinity) > clock.now() + HEARD_GAP) this.#plan(this.#poll + this.#lag());
+      if (this.#timer?.isPoll) this.#plan(this.#poll + this.#lag());
     }
   }
 
@@ -150,7 +150,7 @@ export class CommandWatch {
       this.#plan(this.#poll + (isPoll ? 0 : this.#lag()));
       this.refresh(clock.now() - (isPoll ? this.#poll : 0)).then(() => isPoll && this.#tellOfPoll(), () => {});
     });
-    this.#timer = { at: clock.now() + ms, cancel };
+    this.#timer = { at: clock.now() + ms, isPoll, cancel };
   }
 
   #tellOfPoll(): void {
