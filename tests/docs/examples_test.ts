@@ -93,6 +93,7 @@ const SETTINGS: Readonly<Record<string, Parameters<typeof optionsOf>[0]>> = {
   sidecar: [...cli.MEMBER_SETTINGS, ...cli.SIDECAR_SETTINGS],
   manifests: MANIFEST_SETTINGS,
   status: cli.STATUS_SETTINGS,
+  ui: cli.UI_SETTINGS,
 };
 
 Deno.test("the documented commands and the sidecar container use only flags that exist", async () => {
