@@ -188,7 +188,9 @@ export class Scheduler implements Agenda {
     const { rerun, starts: { firings } } = this.#terms;
     const { at = null, outcome } = record.last ?? {};
     const next = this.#attempts.after(record);
-    if (next === undefined || at === null || (outcome === "lost" ? !rerun : firings.after(at) <= now)) return undefined;
+    if (next === undefined || at === null) return undefined;
+    if (outcome === "lost" && !rerun) return undefined;
+    if (outcome === "failed" && firings.after(at) <= now) return undefined;
     const lateBy = this.#attempts.lateBy(record, this.#job.store.known!.seenAt);
     return { ...next, at, lateBy, cause: "earlier attempt" };
   }

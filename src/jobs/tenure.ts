@@ -97,11 +97,13 @@ export class Tenure {
   async claim(base: Version, record: JobRecord): Promise<boolean> {
     const { store, host } = this.#job;
     const [sentAt, ms] = [this.#moment(), this.#duration()];
-    const claim = this.token === null ? { ...record, lease: { duration: ms, renewals: 0 } } : record;
+    const lease = this.#nextLease(ms, 0);
+    const claim = { ...record, lease };
+    this.#needsWinner = needsWinner(lease);
     if (!await store.propose(base, claim, host.over)) return false;
-    if (this.token === null) this.#lease = { sentAt, ms };
-    // After a slow answer, the first renewal would come too late. The next claim asks for a longer lease.
-    if (this.signal.aborted || (this.#leftOfLead() <= 0 && this.#leftOfLease() < ms / 2)) {
+    this.#lease = lease && { sentAt, ms };
+    // The first renewal would come too late. The next claim asks for a lease in the record, or for a longer one.
+    if (this.signal.aborted || (!this.#isLeadHealthy() && this.#leftOfLease() < ms / 2)) {
       store.withdraw(base, claim);
       return false;
     }
@@ -204,8 +206,7 @@ export class Tenure {
     const { store, host: { clock, over } } = this.#job;
     const [sentAt, ms, renewals, record] = [this.#moment(), this.#duration(), ++this.#renewals, this.#record!];
     const lease = this.#nextLease(ms, renewals);
-    const needsWinner = lease === undefined || lease.leaderWaits !== undefined;
-    this.#needsWinner &&= needsWinner;
+    this.#needsWinner &&= needsWinner(lease);
     if (lease === undefined) this.#lease = undefined;
     try {
       if (!await store.amend(lease === undefined ? { ...record, renewals } : { ...record, lease }, over)) {
@@ -217,7 +218,7 @@ export class Tenure {
     }
     this.#backoff.reset();
     this.#isChanged &&= record !== this.#record;
-    this.#needsWinner = needsWinner;
+    this.#needsWinner = needsWinner(lease);
     this.#lease = lease && { sentAt, ms };
   }
 
@@ -243,4 +244,9 @@ export class Tenure {
     const { clock } = this.#job.host;
     return { now: clock.now(), wall: clock.wall() };
   }
+}
+
+/** Whether only the election's winner may take over a run with this lease in its record. */
+function needsWinner(lease: RecordLease | undefined): boolean {
+  return lease === undefined || lease.leaderWaits !== undefined;
 }

@@ -27,7 +27,7 @@ async function loadRelease() {
 async function textsOfRun(declare) {
   await using network = memoryNetwork();
   const [shared, texts] = [network.witness(), []];
-  const swap = (key, expected, next) => (key.endsWith("/a") && texts.push(next), shared.swap(key, expected, next));
+  const swap = (key, expected, next) => (key.endsWith("/jobs/a") && texts.push(next), shared.swap(key, expected, next));
   const members = network.cluster(3, { logger: quiet });
   await network.advance(3 * SECOND);
   let runner;

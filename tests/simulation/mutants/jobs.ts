@@ -47,7 +47,7 @@ export const JOBS: readonly (Mutant & { readonly check: Check })[] = [
   },
   {
     bug: "a lost firing runs again although rerun is false",
-    changes: [{ of: "Scheduler.#rerunIn", without: ["rerun"] }],
+    changes: [{ of: "Scheduler.#attemptAfter", without: ["rerun"] }],
     check: "repeat",
     first: [5_000_003],
   },
