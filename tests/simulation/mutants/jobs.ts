@@ -47,7 +47,7 @@ export const JOBS: readonly (Mutant & { readonly check: Check })[] = [
   },
   {
     bug: "a lost firing runs again although rerun is false",
-    changes: [{ of: "Scheduler.#attemptAfter", without: ["rerun"] }],
+    changes: [{ of: "Scheduler.#attemptAfter", without: ["rerun", "outcome"] }],
     check: "repeat",
     first: [5_000_003],
   },
@@ -55,7 +55,7 @@ export const JOBS: readonly (Mutant & { readonly check: Check })[] = [
     bug: "a member forgets its finished runs when the store does",
     changes: [{ of: "isBehind", instead: "() => false" }],
     check: "repeat",
-    first: [5_000_009],
+    first: [5_000_117],
   },
   {
     bug: "work that returns after its signal has aborted counts as a success",
