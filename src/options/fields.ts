@@ -5,6 +5,7 @@
  */
 
 import { resolve } from "node:path";
+import process from "node:process";
 import { builtin } from "../base/builtin.ts";
 import { isOnMainThread } from "../base/main_thread.ts";
 import { describe } from "../base/errors.ts";
@@ -12,8 +13,12 @@ import type { Fencing } from "../host/fencing.ts";
 import { checkMessageName } from "../base/message_name.ts";
 import { BOUNDS, DEFAULTS } from "../base/limits.ts";
 import { defaultLogger, isLogger, type Logger } from "../base/logger.ts";
+import { optional } from "../base/permission.ts";
 import type { Secrets } from "../wire/wire.ts";
 import { checkBoolean, checkChoice, checkNumber, checkText, notNumber, outOfRange, wrongType } from "./checks.ts";
+
+/** The characters of a host name that a default id keeps. Every heartbeat carries the id. */
+const HOST_IN_ID = { most: 40, start: 26, end: 12 };
 
 /** A member's identity. */
 export interface Identity {
@@ -27,7 +32,7 @@ export interface Identity {
 
 /** Reads `id`, `weight`, `cluster` and `eligible`. */
 export function readIdentity(given: { readonly [Name in Exclude<keyof Identity, "anonymous">]?: unknown }): Identity {
-  const { id = randomId(), weight = randomWeight(), cluster = DEFAULTS.cluster, eligible = true } = given;
+  const { id = defaultId(), weight = randomWeight(), cluster = DEFAULTS.cluster, eligible = true } = given;
   return {
     id: checkText("id", id, BOUNDS.maxNameBytes),
     anonymous: given.id === undefined,
@@ -45,9 +50,23 @@ export function readWeight(weight: unknown): number {
   return weight + 0;
 }
 
-function randomId(): string {
-  const bytes = crypto.getRandomValues(new Uint8Array(8));
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+/** Returns `HOST-PID-RANDOM`. Containers may share a host name and a pid, and a process may hold several members. */
+function defaultId(): string {
+  const [bits = 0] = crypto.getRandomValues(new Uint32Array(1));
+  // Deno takes 20 ms and 1 MB to load node:os.
+  const host = optional(
+    { name: "sys", kind: "hostname" },
+    (): string => (Reflect.get(globalThis, "Deno") ?? builtin("node:os")).hostname(),
+  );
+  return [shortHost(host ?? ""), String(process.pid), bits.toString(16).padStart(8, "0")].filter(Boolean).join("-");
+}
+
+/** Returns a host name without its domain, in ASCII. A long one loses its middle, because pods differ at the end. */
+export function shortHost(name: string): string {
+  const label = /^[\d.]+$/u.test(name) ? name : name.replace(/\..*/su, "");
+  const plain = label.match(/[\w.]+/gu)?.join("-") ?? "";
+  const { most, start, end } = HOST_IN_ID;
+  return plain.length <= most ? plain : `${plain.slice(0, start)}..${plain.slice(-end)}`;
 }
 
 /** Returns a weight from 32 random bits, offset by half a step to exclude 0 and 1. */

@@ -92,7 +92,7 @@ export interface Options {
   /**
    * This member's id, at most 128 bytes. It must be unique in the cluster.
    *
-   * @default A random id
+   * @default The host name, the pid and eight random hex digits, as in "web-1-4242-9f3c01ab"
    */
   id?: string;
   /**

@@ -46,7 +46,7 @@ Deno.test("two options are enough, and the rest has its default", () => {
     broadcast: "democracy",
     isolation: "worker",
   });
-  assertMatch(id, /^[0-9a-f]{16}$/);
+  assertMatch(id, /-[0-9a-f]{8}$/);
   assert(weight > 0 && weight < 1);
   assertInstanceOf(discovery, StaticPeers);
   assertEquals([signal, workerUrl], [undefined, undefined]);
