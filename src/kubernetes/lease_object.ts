@@ -10,7 +10,8 @@ import { at, isObject, type JsonObject } from "./json.ts";
 
 /** The fields of a Lease to set. All others stay as they are. */
 export interface LeaseChange {
-  readonly annotations: Readonly<Record<string, string>>;
+  /** `undefined` deletes one. */
+  readonly annotations: Readonly<Record<string, string | undefined>>;
   readonly spec?: JsonObject;
 }
 

@@ -8,7 +8,6 @@
  * @module
  */
 
-import { Buffer } from "node:buffer";
 import { onAbort } from "../base/abort.ts";
 import { Backoff } from "../base/backoff.ts";
 import { WitnessError } from "../base/errors.ts";
@@ -17,8 +16,9 @@ import { OF_ONE_SERVICE } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
 import type { ApiClient } from "./api_client.ts";
 import type { JsonObject } from "./json.ts";
+import { LeaseDraft } from "./lease_draft.ts";
 import { STORE_LIMITS } from "./limits.ts";
-import { annotationBytesOf, annotationOf, RecordLease, textIn } from "./record_lease.ts";
+import { RecordLease, textIn } from "./record_lease.ts";
 
 /** A read, or a swap if it has `next`. */
 interface Call {
@@ -95,11 +95,11 @@ export class LeaseStore implements Witness {
   /** Serves a batch. Returns false if its write met a conflict, and its swaps have to be tried again. */
   async #attempt(batch: readonly Call[], signal: AbortSignal): Promise<boolean> {
     const lease = await this.#lease.read(signal);
-    const swaps = this.#answer(batch.filter((call) => this.#calls.has(call)), lease);
-    if (swaps.size === 0) return true;
-    const texts = Array.from(swaps, ([call, next]) => [call.key, next] as const);
-    const isWritten = await this.#lease.write(lease, texts, signal) !== undefined;
-    for (const call of swaps.keys()) {
+    const draft = new LeaseDraft(lease);
+    const swaps = this.#answer(batch.filter((call) => this.#calls.has(call)), lease, draft);
+    if (swaps.length === 0) return true;
+    const isWritten = await this.#lease.annotate(lease, draft.changes, signal) !== undefined;
+    for (const call of swaps) {
       if (isWritten) call.resolve(call.expected);
       else if (++call.conflicts >= STORE_LIMITS.attempts) {
         const { title } = this.#lease;
@@ -109,27 +109,19 @@ export class LeaseStore implements Witness {
     return isWritten;
   }
 
-  /** Ends the calls that need no write. Returns the swaps to write, with their texts: the first one for each key. */
-  #answer(batch: readonly Call[], lease: JsonObject | undefined): Map<Call, string> {
-    const swaps = new Map<Call, string>();
-    const keys = new Set<string>();
-    let bytes = annotationBytesOf(lease);
+  /** Ends the calls that need no write. Returns the swaps that `draft` has taken: the first one for each key. */
+  #answer(batch: readonly Call[], lease: JsonObject | undefined, draft: LeaseDraft): Call[] {
+    const swaps = new Map<string, Call>();
     for (const call of batch) {
       const { key, expected, next } = call;
       const found = textIn(lease, key);
       if (next === undefined || found !== expected) call.resolve(found);
-      else if (!keys.has(key)) {
-        const growth = bytesOf(key, next) - bytesOf(key, found);
-        // The server would refuse the whole batch.
-        if (bytes + growth > STORE_LIMITS.annotationBytes) call.reject(this.#full());
-        else {
-          bytes += growth;
-          keys.add(key);
-          swaps.set(call, next);
-        }
-      }
+      else if (swaps.has(key)) continue;
+      else if (draft.put(key, next)) swaps.set(key, call);
+      // The server would refuse the whole batch.
+      else call.reject(this.#full());
     }
-    return swaps;
+    return [...swaps.values()];
   }
 
   #full(): WitnessError {
@@ -138,8 +130,4 @@ export class LeaseStore implements Witness {
         "That suffices for the jobs of one cluster, so give each cluster its own with DEMOCRACY_JOBS_LEASE=NAME",
     );
   }
-}
-
-function bytesOf(key: string, text: string | undefined): number {
-  return text === undefined ? 0 : Buffer.byteLength(annotationOf(key) + text);
 }

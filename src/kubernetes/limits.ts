@@ -33,6 +33,8 @@ export const LONGEST_NAME = 253;
 export const STORE_LIMITS = {
   /** What Kubernetes allows for the names and values of all annotations of one object. */
   annotationBytes: 262_144,
+  /** The room that histories leave free, for members of an earlier release, which delete none. */
+  spareBytes: 16_384,
   /** Delay after a write that conflicts with another member's. */
   retry: 20,
   longestRetry: 1000,

@@ -11,7 +11,7 @@ import type { ApiClient } from "./api_client.ts";
 import { type ApiError, hasStatus } from "./api_error.ts";
 import { at, isObject, type JsonObject, textAt } from "./json.ts";
 import { FORMER, RECORD, TOKEN } from "./labels.ts";
-import { isConflict, LeaseObject, remedyFor } from "./lease_object.ts";
+import { isConflict, type LeaseChange, LeaseObject, remedyFor } from "./lease_object.ts";
 
 /** Which Lease it is. */
 export interface RecordLeaseOptions {
@@ -50,12 +50,21 @@ export class RecordLease {
   }
 
   /** Stores texts by key and returns the Lease, or returns undefined if anything in it has changed since `before`. */
-  async write(
+  write(
     before: JsonObject | undefined,
     texts: Iterable<readonly [key: string, text: string]>,
     signal: AbortSignal,
   ): Promise<JsonObject | undefined> {
     const annotations = Object.fromEntries(Array.from(texts, ([key, text]) => [annotationOf(key), text]));
+    return this.annotate(before, annotations, signal);
+  }
+
+  /** Like {@linkcode RecordLease.write}, but by the names of annotations. */
+  async annotate(
+    before: JsonObject | undefined,
+    annotations: LeaseChange["annotations"],
+    signal: AbortSignal,
+  ): Promise<JsonObject | undefined> {
     try {
       return await this.#lease.replace(before, { annotations }, signal);
     } catch (error) {
@@ -89,7 +98,8 @@ export function annotationBytesOf(lease: JsonObject | undefined): number {
   return Buffer.byteLength(Object.entries(annotationsOf(lease)).flat().join(""));
 }
 
-function annotationsOf(lease: JsonObject | undefined): JsonObject {
+/** Returns a Lease's annotations by name. */
+export function annotationsOf(lease: JsonObject | undefined): JsonObject {
   const annotations = at(lease, "metadata", "annotations");
   return isObject(annotations) ? annotations : {};
 }

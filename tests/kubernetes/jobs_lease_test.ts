@@ -149,3 +149,53 @@ Deno.test("kubernetesStore says what is missing or wrong", () => {
   ] as const;
   for (const [options, text] of cases) assertThrows(() => kubernetesStore({ ...NOWHERE, ...options }), TypeError, text);
 });
+
+const historyOf = (bytes: number): string => '{"democracy-history":'.padEnd(bytes, "1");
+
+Deno.test("histories give way to the records and commands of 200 jobs, and leave room for older members", async () => {
+  await using api = await FakeApiServer.start();
+  const store = storeAt(api);
+  const names = Array.from({ length: 200 }, (_, index) => `job-${index}`);
+  const writeHistories = () =>
+    Promise.allSettled(names.map((name) => store.swap(`new/${name}`, undefined, historyOf(6000), signal)));
+  const refusals = (await writeHistories()).filter((result) => result.status === "rejected");
+  assertEquals(refusals.length, 160);
+  assert(refusals.every(({ reason }) => reason instanceof WitnessError && reason.message.includes("is full")));
+  assertLess(annotationBytesOf(api.get(JOBS)), STORE_LIMITS.annotationBytes - STORE_LIMITS.spareBytes);
+
+  const texts = [
+    ...names.map((name) => [name, largestRecord(name)]),
+    ...names.slice(0, 100).map((name) => [`command/${name}`, "c".repeat(150)]),
+    ["names", "n".repeat(LIMITS.recordBytes)],
+    ["commands", "c".repeat(LIMITS.recordBytes)],
+  ];
+  // In one batch, behind histories that ask for the same room.
+  const [, stored] = await Promise.all([
+    writeHistories(),
+    Promise.all(texts.map(([key, text]) => store.swap(key, undefined, text, signal))),
+  ]);
+  assertEquals(new Set(stored), new Set([true]));
+  assertEquals(await Promise.all(texts.map(([key]) => store.read(key, signal))), texts.map(([, text]) => text));
+  assertLess(annotationBytesOf(api.get(JOBS)), STORE_LIMITS.annotationBytes);
+});
+
+Deno.test("only the largest histories give way, and none for a text that cannot fit anyway", async () => {
+  await using api = await FakeApiServer.start();
+  const sizes = { small: 100, large: 3000, middle: 2000 };
+  const annotations = Object.fromEntries(
+    Object.entries(sizes).map(([key, bytes]) => [annotationOf(key), historyOf(bytes)]),
+  );
+  const room = STORE_LIMITS.annotationBytes - STORE_LIMITS.spareBytes -
+    annotationBytesOf({ metadata: { annotations } });
+  // Another program's annotation stays, whatever it looks like.
+  api.put(JOBS, { metadata: { name: "app.jobs", annotations: { ...annotations, x: historyOf(room - 1) } } });
+  const store = storeAt(api);
+  const lengths = () => Promise.all(Object.keys(sizes).map(async (key) => (await store.read(key, signal))?.length));
+  await assertRejects(() => store.swap("huge", undefined, "r".repeat(30_000), signal), WitnessError, "is full");
+  await assertRejects(() => store.swap("small", historyOf(100), historyOf(101), signal), WitnessError, "is full");
+  assertEquals(await store.swap("small", historyOf(100), historyOf(99), signal), true);
+  assertEquals(await lengths(), [99, 3000, 2000]);
+  assertEquals(await store.swap("record", undefined, "r".repeat(1000), signal), true);
+  assertEquals(await lengths(), [99, undefined, 2000]);
+  assertEquals(await store.swap("large", undefined, historyOf(1000), signal), true);
+});

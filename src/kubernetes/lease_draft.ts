@@ -1,0 +1,69 @@
+/**
+ * Divides the room in the jobs' Lease. Histories give way to every other text, because a job runs without its history.
+ *
+ * @module
+ */
+
+import { Buffer } from "node:buffer";
+import type { JsonObject } from "./json.ts";
+import { RECORD } from "./labels.ts";
+import { STORE_LIMITS } from "./limits.ts";
+import { annotationBytesOf, annotationOf, annotationsOf } from "./record_lease.ts";
+
+/** An annotation's name has only a hash of its key, so a history is known by how its text begins. */
+const HISTORY_START = '{"democracy-history":';
+/** The size of all annotations beyond which histories give way. */
+const ROOM_WITH_HISTORIES = STORE_LIMITS.annotationBytes - STORE_LIMITS.spareBytes;
+
+/** The annotations of the next write to a Lease. */
+export class LeaseDraft {
+  /** The new texts by annotation, and `undefined` for each history that has given way. */
+  readonly changes: Record<string, string | undefined> = {};
+  readonly #texts: Map<string, string>;
+  #bytes: number;
+
+  constructor(lease: JsonObject | undefined) {
+    this.#texts = new Map(Object.entries(annotationsOf(lease)).map(([name, text]) => [name, String(text)]));
+    this.#bytes = annotationBytesOf(lease);
+  }
+
+  /** Stores a text under a key. Returns false, and changes nothing, if there is no room for it. */
+  put(key: string, text: string): boolean {
+    const name = annotationOf(key);
+    const growth = bytesOf(name, text) - bytesOf(name, this.#texts.get(name));
+    let bytes = this.#bytes + growth;
+    if (growth > 0 && bytes > ROOM_WITH_HISTORIES) {
+      if (text.startsWith(HISTORY_START)) return false;
+      const evicted: string[] = [];
+      for (const [other, size] of this.#histories()) {
+        if (bytes <= ROOM_WITH_HISTORIES) break;
+        if (other === name) continue;
+        evicted.push(other);
+        bytes -= size;
+      }
+      if (bytes > STORE_LIMITS.annotationBytes) return false;
+      for (const other of evicted) this.#set(other, undefined);
+    }
+    this.#set(name, text);
+    return true;
+  }
+
+  /** Returns the annotations that hold histories, with their sizes, the largest first. */
+  #histories(): [name: string, bytes: number][] {
+    return [...this.#texts]
+      .filter(([name, text]) => name.startsWith(RECORD) && text.startsWith(HISTORY_START))
+      .map(([name, text]): [string, number] => [name, bytesOf(name, text)])
+      .sort(([, one], [, other]) => other - one);
+  }
+
+  #set(name: string, text: string | undefined): void {
+    this.#bytes += bytesOf(name, text) - bytesOf(name, this.#texts.get(name));
+    this.changes[name] = text;
+    if (text === undefined) this.#texts.delete(name);
+    else this.#texts.set(name, text);
+  }
+}
+
+function bytesOf(name: string, text: string | undefined): number {
+  return text === undefined ? 0 : Buffer.byteLength(name + text);
+}
