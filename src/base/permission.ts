@@ -4,6 +4,8 @@
  * @module
  */
 
+import { builtin } from "./builtin.ts";
+
 /** One of Deno's permission descriptors. */
 export interface Permission {
   readonly name: "env" | "net" | "read" | "run" | "sys" | "write";
@@ -25,4 +27,11 @@ export function optional<Fact>(permission: Permission, find: () => Fact): Fact |
   } catch {
     return undefined;
   }
+}
+
+/** Returns this machine's host name, or "" if it is withheld. */
+export function ownHostName(): string {
+  // Deno takes 20 ms and 1 MB to load node:os.
+  const find = (): string => (Reflect.get(globalThis, "Deno") ?? builtin("node:os")).hostname();
+  return optional({ name: "sys", kind: "hostname" }, find) ?? "";
 }

@@ -23,6 +23,7 @@ Examples:
   democracy exec --config /etc/democracy.yaml -- node scheduler.js
   democracy sidecar --config /etc/democracy.yaml --http :4040
   democracy status
+  democracy jobs trigger report --witness local:billing
   democracy manifests --name app --image registry.example/app:1 --witness | kubectl apply -f -
 
 You can also set each option in an environment variable, or in a YAML or JSON file named by --config: --cluster-size 3
@@ -41,9 +42,10 @@ Exits with the command's exit code, 128 plus the number of the signal that ended
 Every member runs the command when its turn comes, also with --once: when the command exits, the next member starts it.
 That suits a service. For a command that must run only once in the cluster, use --job.
 
-With --job, every member exits with 0 once the command has succeeded on one, or with 70 after three failed attempts.
+With --job, every member exits with 0 once the command has succeeded on one, or with 70 after its last retry.
 With --schedule too, it runs on one member at each firing, and a failure does not stop the schedule. The command also gets
 DEMOCRACY_ATTEMPT, and with a schedule DEMOCRACY_DUE_AT. After SIGTERM or Ctrl-C it has --patience to finish.
+At --time-limit it gets SIGTERM, and SIGKILL after four fifths of --patience.
 
 Examples:
   democracy exec --source 10.0.0.7:12345 --peers ${PEERS} -- ./consumer.sh --all
@@ -68,6 +70,15 @@ Examples:
   democracy status 10.0.0.7:4040 --json
   democracy status --witness local:billing
   DEMOCRACY_WITNESS="$DATABASE_URL" democracy status --witness --cluster billing`,
+  jobs: `
+trigger, pause and resume are stored, and the members act on them within 25 s. After remove, a job that runs once would
+run again. Exits with 0 on success, 1 if the action is refused, 3 if there is no such job or none at all, 65 if a record
+is damaged, and 69 if the store refuses or does not answer.
+
+Examples:
+  democracy jobs --witness local:billing
+  democracy jobs history report --witness local:billing --json
+  DEMOCRACY_WITNESS="$DATABASE_URL" democracy jobs pause report --cluster billing`,
   cordon: cordonHelp("cordon"),
   uncordon: cordonHelp("uncordon"),
   manifests: `

@@ -16,17 +16,21 @@ export function jobLines(jobs: readonly JobStatus[], now: number): string[] {
   if (jobs.length === 0) return [];
   const overdue = jobs.filter(({ overdueSince }) => overdueSince !== null).length;
   const failing = jobs.filter(({ failures }) => failures > 0).length;
+  const paused = jobs.filter(({ isPaused }) => isPaused).length;
   const width = Math.max(...jobs.map(({ name }) => escapeUnprintable(name).length));
   const lines = jobs.flatMap((job) => [
     `  ${escapeUnprintable(job.name).padEnd(width)}  ${factsOf(job, now).join("; ")}`,
     ...(job.last?.error ? [`  ${"".padEnd(width)}  error: ${job.last.error}`] : []),
   ]);
-  return [`jobs: ${jobs.length}, overdue: ${overdue}, failing: ${failing}`, ...lines.map(escapeUnprintable)];
+  const summary = `jobs: ${jobs.length}, overdue: ${overdue}, failing: ${failing}`;
+  return [paused === 0 ? summary : `${summary}, paused: ${paused}`, ...lines.map(escapeUnprintable)];
 }
 
-function factsOf({ last, failures, overdueSince, next, pattern, timezone }: JobStatus, now: number): string[] {
-  const firing = next === null ? "no next firing" : `next at ${instantOf(next)}`;
+function factsOf(job: JobStatus, now: number): string[] {
+  const { last, failures, overdueSince, next, pattern, timezone, isPaused } = job;
+  const firing = next === null || isPaused ? "no next firing" : `next at ${instantOf(next)}`;
   return [
+    ...(isPaused ? ["PAUSED"] : []),
     ...(overdueSince === null ? [] : [`OVERDUE by ${formatDuration(now - overdueSince)}`]),
     last === null ? "has not run" : runOf(last, now),
     ...(failures > 1 ? [`${failures} failures in a row`] : []),
@@ -45,7 +49,7 @@ function runOf({ outcome, runner, startedAt, duration, attempt }: NonNullable<Jo
 }
 
 /** Formats Unix ms in UTC, to the second. */
-function instantOf(at: number): string {
+export function instantOf(at: number): string {
   const date = new Date(at);
   return Number.isNaN(date.getTime()) ? "an unknown time" : date.toISOString().replace(/\.\d+Z$/u, "Z");
 }

@@ -5,7 +5,7 @@
  */
 
 import type { Setting } from "./setting.ts";
-import { parseBoolean } from "./values.ts";
+import { parseBoolean, parseDuration, parseNumber } from "./values.ts";
 import { parseWitness } from "./witness/choice.ts";
 
 /** Settings that only a job with a schedule reads. */
@@ -23,6 +23,12 @@ export const SCHEDULE_SETTINGS: readonly Setting[] = [
     help: "false: skips a firing of --schedule whose runner died, instead of running it again",
     parse: parseBoolean,
   },
+  {
+    name: "jitter",
+    value: "<duration>",
+    help: "delays each firing of --schedule by up to this long",
+    parse: parseDuration,
+  },
 ];
 
 /** All settings of a job. */
@@ -38,6 +44,24 @@ export const JOB_SETTINGS: readonly Setting[] = [
     help: 'runs --job on one member at each firing of a cron pattern, such as "0 3 * * *"',
   },
   ...SCHEDULE_SETTINGS,
+  {
+    name: "timeLimit",
+    value: "<duration>",
+    help: "how long an attempt of --job may take; then it has failed, and the command gets SIGTERM",
+    parse: parseDuration,
+  },
+  {
+    name: "retries",
+    value: "<number>",
+    help: "further attempts after --job fails or runs out of time; default 2, or 0 with --schedule",
+    parse: parseNumber,
+  },
+  {
+    name: "backoff",
+    value: "<duration>",
+    help: "the wait before the first retry of --job; it doubles with each; default: two timeouts",
+    parse: parseDuration,
+  },
   {
     name: "store",
     value: "<where>",

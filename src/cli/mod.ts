@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /**
- * The command-line interface: `democracy join`, `exec`, `sidecar`, `status`, `cordon` and `manifests`.
+ * The command-line interface: `democracy join`, `exec`, `sidecar`, `status`, `jobs`, `cordon` and `manifests`.
  *
  * Run it with `npx @polis/democracy`, with `deno run -A jsr:@polis/democracy/cli`, or as `democracy` after installing
  * the npm package. Importing the library does not load it.

@@ -13,6 +13,7 @@ import { Argument, Command, CommanderError } from "commander";
 import { readExecSettings } from "./exec_settings.ts";
 import { optionsOf } from "./flags.ts";
 import { HELP } from "./help.ts";
+import { JOB_ACTIONS, JOBS_SETTINGS, readJobsRequest } from "./jobs/request.ts";
 import { MANIFEST_SETTINGS } from "./manifest_settings.ts";
 import { withoutLogins } from "./passwords.ts";
 import { misspeltVariables, readSettings } from "./read_settings.ts";
@@ -69,6 +70,7 @@ function build(args: readonly string[], environment: Environment, start: Start):
   addJoining(program, environment, start);
   addExec(program, environment, start);
   addStatus(program, environment, start);
+  addJobs(program, environment, start);
   addCordon(program, environment, start);
   addManifests(program, environment, start);
   complete(program);
@@ -151,6 +153,30 @@ async function readRecord(flags: Values, environment: Environment): Promise<numb
   }
   const { recordStatus } = await import("./record_status.ts");
   return recordStatus(values, environment);
+}
+
+function addJobs(program: Command, environment: Environment, start: Start): void {
+  const command = add(
+    program,
+    "jobs",
+    "lists, triggers, pauses, resumes or removes the jobs in a store, without joining",
+  )
+    .addArgument(
+      new Argument("[action]", "what to do; trigger, pause and resume need a schedule").choices(JOB_ACTIONS).default(
+        "list",
+      ),
+    )
+    .addArgument(new Argument("[name]", "the job; every action but list needs one"));
+  for (const option of optionsOf(JOBS_SETTINGS)) command.addOption(option);
+  command.option("--force", "lets remove forget a job that is recorded as running");
+  command.action((action, name: string | undefined, flags) =>
+    start(async () => {
+      misspeltVariables(environment).forEach(complain);
+      const request = readJobsRequest({ action, name, flags }, environment, complain);
+      const { operateJobs } = await import("./jobs/operate.ts");
+      return operateJobs(request, environment);
+    })
+  );
 }
 
 function addCordon(program: Command, environment: Environment, start: Start): void {

@@ -12,22 +12,21 @@ import type { JobStatus } from "../jobs/status.ts";
 import { sidecarJobOf } from "../sidecar/jobs.ts";
 import { parseRecord } from "../wire/record_text.ts";
 import { jobLines } from "./job_lines.ts";
-import { clusterOf, readPlace } from "./place.ts";
 import type { Environment, Values } from "./settings.ts";
 import { UNAVAILABLE } from "./sidecar_client.ts";
 import { complain, say } from "./terminal.ts";
+import { nearbyPids } from "./witness/nearby_pids.ts";
+import { openOutside, UNREADABLE } from "./witness/outside_store.ts";
 
 /** The exit code when no voters are recorded, unless the store holds only jobs. */
 const VOTERLESS = 3;
-/** The exit code for a record that cannot be read: `EX_DATAERR` of sysexits.h. */
-const UNREADABLE = 65;
-/** How long the witness has to answer each read, in ms. */
-const READING_TIME = 5000;
 
 /** A voter as it is shown. */
 interface ShownVoter {
   readonly source: string;
   readonly boot: string;
+  /** Null unless it has registered on this host. */
+  readonly pid: number | null;
   readonly ended: boolean;
 }
 
@@ -49,13 +48,8 @@ interface Listing {
 }
 
 /** Reads and prints the record; resolves with the exit code. */
-export async function recordStatus(given: Values, environment: Environment): Promise<number> {
-  // `local:NAME` names the cluster, so `election` can only be the named election of an `exec`.
-  const values: Values = Object(given.witness).kind === "local" ? { ...given, election: undefined } : given;
-  const { options, store } = await readPlace(values, environment);
-  const cluster = clusterOf(values, options);
-  const witness = options.witness as Witness;
-  const reader = readerOf(store === undefined ? witness : { ...witness, read: store.peek });
+export async function recordStatus(values: Values, environment: Environment): Promise<number> {
+  const { cluster, witness: reader, close } = await openOutside(values, environment);
   const { signal } = new AbortController();
   let text: string | undefined;
   let listing: Listing;
@@ -66,11 +60,12 @@ export async function recordStatus(given: Values, environment: Environment): Pro
     complain(`Cannot read the witness: ${Object(error).message}`);
     return UNAVAILABLE;
   } finally {
-    await store?.close();
+    await close();
   }
   let shown: Shown;
   try {
-    shown = shownOf(cluster, text === undefined ? undefined : parseRecord(text, cluster).record);
+    const record = text === undefined ? undefined : parseRecord(text, cluster).record;
+    shown = shownOf(cluster, record, await nearbyPids(values, cluster));
   } catch (error) {
     complain(Object(error).message);
     return UNREADABLE;
@@ -92,25 +87,16 @@ async function listJobs(reader: Witness, cluster: string, signal: AbortSignal): 
   }
 }
 
-/** Returns the witness with a time limit on each read. */
-function readerOf(witness: Witness): Witness {
-  return {
-    ...witness,
-    jobs: witness.jobs && readerOf(witness.jobs),
-    read(key): Promise<string | undefined> {
-      const signal = AbortSignal.timeout(READING_TIME);
-      return witness.read(key, signal).catch((error) => {
-        throw signal.aborted ? new Error(`no answer within ${READING_TIME} ms`) : error;
-      });
-    },
-  };
-}
-
-function shownOf(cluster: string, record: WitnessRecord | undefined): Shown {
+function shownOf(cluster: string, record: WitnessRecord | undefined, pids: ReadonlyMap<string, number>): Shown {
   const { version, notice = false, sets = [], ended = [] }: Partial<WitnessRecord> = record ?? {};
   const votersOf = (some: readonly RecordedSet[]): ShownVoter[] => {
-    const addresses = new Map(some.flatMap(({ voters }) => voters.map(({ boot, address }) => [boot, address])));
-    return [...addresses].map(([boot, source]) => ({ source, boot, ended: ended.includes(boot) }));
+    const byBoot = new Map(some.flatMap(({ voters }) => voters.map((voter) => [voter.boot, voter])));
+    return [...byBoot.values()].map(({ address, boot, place }) => ({
+      source: address,
+      boot,
+      pid: pids.get(place) ?? null,
+      ended: ended.includes(boot),
+    }));
   };
   const voters = votersOf(sets.slice(-1));
   const outgoing = votersOf(sets.slice(0, -1)).filter(({ boot }) => !voters.some((voter) => voter.boot === boot));
@@ -122,8 +108,8 @@ function linesOf({ cluster, version, notice, voters, outgoing }: Shown): string[
   if (version === null) return [`no record for the cluster ${name}: no member has written one, or it has another name`];
   const title = `version ${version} of the record for the cluster ${name}`;
   if (voters.length === 0) return [`${title} is blank: a running member becomes a voter after one outage`];
-  const line = (role: string) => ({ source, boot, ended }: ShownVoter): string =>
-    `  ${role}  ${source}  boot ${boot}${ended ? "  ended" : ""}`;
+  const line = (role: string) => ({ source, boot, pid, ended }: ShownVoter): string =>
+    `  ${role}  ${source}${pid === null ? "" : `  pid ${pid} on this host`}  boot ${boot}${ended ? "  ended" : ""}`;
   return [
     title,
     ...voters.map(line("voter")),

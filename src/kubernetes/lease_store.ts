@@ -11,8 +11,9 @@
 import { onAbort } from "../base/abort.ts";
 import { Backoff } from "../base/backoff.ts";
 import { WitnessError } from "../base/errors.ts";
+import { LIMITS } from "../base/limits.ts";
 import { sleep } from "../base/sleep.ts";
-import { OF_ONE_SERVICE } from "../host/job_host.ts";
+import { JOB_ROOM, OF_ONE_SERVICE } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
 import type { ApiClient } from "./api_client.ts";
 import type { JsonObject } from "./json.ts";
@@ -41,6 +42,7 @@ export class LeaseStore implements Witness {
 
   constructor(client: ApiClient, namespace: string, name: string) {
     Object.defineProperty(this, OF_ONE_SERVICE, { value: true });
+    Object.defineProperty(this, JOB_ROOM, { value: LIMITS.jobs });
     this.#lease = new RecordLease(client, { name, namespace, setting: "DEMOCRACY_JOBS_LEASE=NAME" });
   }
 

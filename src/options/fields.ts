@@ -5,15 +5,14 @@
  */
 
 import { resolve } from "node:path";
-import process from "node:process";
-import { builtin } from "../base/builtin.ts";
+import { builtin, OWN_PID } from "../base/builtin.ts";
 import { isOnMainThread } from "../base/main_thread.ts";
 import { describe } from "../base/errors.ts";
 import type { Fencing } from "../host/fencing.ts";
 import { checkMessageName } from "../base/message_name.ts";
 import { BOUNDS, DEFAULTS } from "../base/limits.ts";
 import { defaultLogger, isLogger, type Logger } from "../base/logger.ts";
-import { optional } from "../base/permission.ts";
+import { ownHostName } from "../base/permission.ts";
 import type { Secrets } from "../wire/wire.ts";
 import { checkBoolean, checkChoice, checkNumber, checkText, notNumber, outOfRange, wrongType } from "./checks.ts";
 
@@ -53,12 +52,7 @@ export function readWeight(weight: unknown): number {
 /** Returns `HOST-PID-RANDOM`. Containers may share a host name and a pid, and a process may hold several members. */
 function defaultId(): string {
   const [bits = 0] = crypto.getRandomValues(new Uint32Array(1));
-  // Deno takes 20 ms and 1 MB to load node:os.
-  const host = optional(
-    { name: "sys", kind: "hostname" },
-    (): string => (Reflect.get(globalThis, "Deno") ?? builtin("node:os")).hostname(),
-  );
-  return [shortHost(host ?? ""), String(process.pid), bits.toString(16).padStart(8, "0")].filter(Boolean).join("-");
+  return [shortHost(ownHostName()), String(OWN_PID), bits.toString(16).padStart(8, "0")].filter(Boolean).join("-");
 }
 
 /** Returns a host name without its domain, in ASCII. A long one loses its middle, because pods differ at the end. */

@@ -7,7 +7,7 @@ import { runCli } from "../../scripts/harness/command.ts";
 
 const AT = Date.parse("2020-01-01T03:00:00Z");
 const NOW = AT + 90_000;
-const ONCE = { pattern: null, timezone: null, next: null, overdueSince: null, failures: 0 };
+const ONCE = { pattern: null, timezone: null, next: null, overdueSince: null, failures: 0, isPaused: false };
 const DAILY = { ...ONCE, pattern: "0 4 * * *", timezone: "Europe/Berlin", next: AT + 86_400_000 };
 const RUN = { at: AT, startedAt: AT + 7, duration: 1500, runner: "m1", attempt: 1, token: 7, error: null };
 
@@ -31,6 +31,13 @@ const LINES = [
 Deno.test("each job has a line, its name and error stay text, and no jobs give no lines", () => {
   assertEquals(jobLines(JOBS, NOW), LINES);
   assertEquals(jobLines([], NOW), []);
+});
+
+Deno.test("a paused job says so, and promises no firing", () => {
+  assertEquals(jobLines([{ ...DAILY, name: "report", last: null, isPaused: true }], NOW), [
+    "jobs: 1, overdue: 0, failing: 0, paused: 1",
+    "  report  PAUSED; has not run; no next firing (0 4 * * *, Europe/Berlin)",
+  ]);
 });
 
 Deno.test("status lists a sidecar's jobs by the sidecar's clock", async () => {

@@ -21,6 +21,9 @@ Deno.test("flags that make no sense together are refused by name", () => {
     [{ job: "a", timezone: "UTC" }, "--timezone needs --schedule"],
     [{ job: "a", catchUp: "all" }, "--catch-up needs --schedule"],
     [{ job: "a", rerun: "false" }, "--rerun needs --schedule"],
+    [{ job: "a", jitter: "1s" }, "--jitter needs --schedule"],
+    [{ timeLimit: "1s" }, "--time-limit needs --job"],
+    [{ job: "a", backoff: "soon" }, "--backoff must be"],
     [{ job: "a", once: true }, "--once must be left out"],
     [{ job: "a", election: "b" }, "--election must be left out"],
     [{ job: "a", ui: true }, "--ui needs --http"],
@@ -50,7 +53,7 @@ Deno.test("the values of an env file are read as they are meant", () => {
   );
 });
 
-Deno.test("an invalid name, pattern, time zone or patience is refused before a store is looked for", UNIX, async () => {
+Deno.test("an invalid name, pattern or option is refused before a store is looked for", UNIX, async () => {
   const cases: [Values, string][] = [
     [{ job: "" }, "must not be empty"],
     [{ job: "n".repeat(61) }, "60"],
@@ -58,6 +61,10 @@ Deno.test("an invalid name, pattern, time zone or patience is refused before a s
     [{ job: "a", schedule: "" }, "pattern"],
     [{ job: "a", schedule: "@daily", timezone: "Europe/Atlantis" }, "Europe/Atlantis"],
     [{ job: "a", patience: "1000h" }, "patience"],
+    [{ job: "a", timeLimit: "0" }, "timeLimit"],
+    [{ job: "a", retries: "1.5" }, "retries"],
+    [{ job: "a", backoff: -1 }, "backoff"],
+    [{ job: "a", schedule: "@daily", jitter: -1 }, "jitter"],
     [{ job: "a" }, "pass --witness local:NAME"],
   ];
   for (const [flags, message] of cases) await assertRejects(() => exec(["true"], read(flags), {}), Error, message);

@@ -41,6 +41,9 @@ Deno.test("a schedule survives a failure, is served over HTTP, and finishes its 
   assertEquals([name, last.outcome, Date.parse(last.at)], ["work", "running", Date.parse(second)]);
   assertMatch(await pageOf(member, "/metrics"), /^democracy_job.*"work"/mu);
 
+  const { stdout: status } = await stage.run("status", "--witness");
+  assertMatch(status, new RegExp(`voter .* pid ${member.pid} on this host .*running on \\S+-${member.pid}-`, "su"));
+
   member.signal("SIGTERM");
   await stage.until("it waits", () => member.stderr.includes("Waiting up to"));
   stage.allow();

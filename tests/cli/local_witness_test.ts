@@ -99,7 +99,12 @@ Deno.test("status --witness tells a missing, blank, full and damaged record apar
   }
   const runs = await Promise.all([status("full"), status("full", "--json"), status("blank"), status("damaged")]);
   assertEquals(runs.map(({ code }) => code), [0, 0, 3, 65], commands.output);
-  const shown = (digit: string, ended = false) => ({ source: voter(digit).address, boot: voter(digit).boot, ended });
+  const shown = (digit: string, ended = false) => ({
+    source: voter(digit).address,
+    boot: voter(digit).boot,
+    pid: null,
+    ended,
+  });
   assertEquals(JSON.parse(runs[1].stdout), {
     ...{ cluster: "full", version: 7, notice: true, jobs: [] },
     ...{ voters: [shown("2"), shown("3")], outgoing: [shown("1", true)] },

@@ -12,7 +12,18 @@ Deno.test("--help names the commands, and each has examples", async () => {
   assertEquals(code, 0);
   const commands =
     /^Commands:\n((?: {2}.*\n)+)/mu.exec(stdout)?.[1]?.match(/^ {2}[a-z]+/gmu)?.map((name) => name.trim()) ?? [];
-  assertEquals(commands, ["join", "sidecar", "exec", "status", "cordon", "uncordon", "manifests", "complete", "help"]);
+  assertEquals(commands, [
+    "join",
+    "sidecar",
+    "exec",
+    "status",
+    "jobs",
+    "cordon",
+    "uncordon",
+    "manifests",
+    "complete",
+    "help",
+  ]);
   for (const command of commands.filter((name) => name !== "help")) {
     const help = await runCli([command, "--help"]);
     assertEquals(help.code, 0, command);

@@ -2,10 +2,12 @@ import { assert, assertEquals, assertLess, assertRejects, assertStringIncludes, 
 import { Democracy } from "../../mod.ts";
 import { QUICK, quiet } from "../../scripts/harness/members.ts";
 import { until } from "../../scripts/harness/waiting.ts";
-import { PermissionError, WitnessError } from "../../src/base/errors.ts";
+import { JobError, PermissionError, WitnessError } from "../../src/base/errors.ts";
 import { LIMITS } from "../../src/base/limits.ts";
 import type { Witness } from "../../src/host/witness.ts";
+import { NO_MEMBER, StoreCalls } from "../../src/jobs/calls.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
+import { addName } from "../../src/jobs/names.ts";
 import { jobsLeaseOf } from "../../src/kubernetes/jobs_lease.ts";
 import { STORE_LIMITS } from "../../src/kubernetes/limits.ts";
 import { kubernetes, kubernetesStore } from "../../src/kubernetes/mod.ts";
@@ -198,4 +200,11 @@ Deno.test("only the largest histories give way, and none for a text that cannot 
   assertEquals(await store.swap("record", undefined, "r".repeat(1000), signal), true);
   assertEquals(await lengths(), [99, undefined, 2000]);
   assertEquals(await store.swap("large", undefined, historyOf(1000), signal), true);
+});
+
+Deno.test("the jobs' Lease refuses a 201st name", async () => {
+  await using api = await FakeApiServer.start();
+  const calls = new StoreCalls(NO_MEMBER, storeAt(api));
+  await Promise.all(Array.from({ length: 200 }, (_, index) => addName(calls, "app", `job-${index}`, signal)));
+  await assertRejects(() => addName(calls, "app", "more", signal), JobError, "room for 200 jobs");
 });

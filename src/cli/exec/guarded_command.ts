@@ -105,11 +105,11 @@ export class GuardedCommand {
     if (ends) setTimeout(() => this.#started || this.kill(), OBEDIENCE_TIME).unref();
   }
 
-  /** Stops the command as if leadership were lost: SIGTERM, then SIGKILL after the grace period. */
-  terminate(): Promise<Outcome> {
+  /** Stops the command as if leadership were lost: SIGTERM, then SIGKILL after `grace` ms. */
+  terminate(grace: number = this.#grace): Promise<Outcome> {
     if (this.#said === undefined && !this.#justGot("SIGTERM")) this.#forward("SIGTERM", true);
     this.#said ??= { kind: "lost" };
-    const limit = setTimeout(() => this.kill(), this.#grace);
+    const limit = setTimeout(() => this.kill(), grace);
     return this.outcome.finally(() => clearTimeout(limit));
   }
 

@@ -10,6 +10,7 @@ import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 import { jobHostOf } from "../../host/job_host.ts";
 import type { Witness } from "../../host/witness.ts";
 import { Firings } from "../../jobs/firings.ts";
+import { readJitter, readRetryOptions } from "../../jobs/options.ts";
 import { runOnce } from "../../jobs/run_once.ts";
 import { schedule, type ScheduleOptions } from "../../jobs/schedule.ts";
 import { declaredBy } from "../../jobs/status.ts";
@@ -31,7 +32,9 @@ export interface JobPlan {
   /** Undefined for a job that runs once. */
   readonly pattern: string | undefined;
   readonly patience: number;
-  readonly options: Pick<ScheduleOptions, "timezone" | "catchUp" | "rerun">;
+  readonly retrying: Pick<ScheduleOptions, "timeLimit" | "retries" | "backoff">;
+  /** What only a schedule takes. */
+  readonly options: Pick<ScheduleOptions, "timezone" | "catchUp" | "rerun" | "jitter">;
 }
 
 /** A job, its command and its member. */
@@ -44,18 +47,23 @@ export interface JobExecution extends JobCommandOptions {
 }
 
 /** Validates a job before there is a member. Throws a TypeError or a RangeError. */
-export function planOf({ job, schedule, timezone, catchUp, rerun, patience }: Values): JobPlan {
+export function planOf(values: Values): JobPlan {
+  const { job, schedule, timezone, catchUp, rerun, jitter, patience, timeLimit, retries, backoff } = values;
+  const retrying = { timeLimit, retries, backoff } as JobPlan["retrying"];
+  readRetryOptions(retrying);
+  readJitter(jitter);
   return {
     name: checkText("job", job, BOUNDS.maxJobBytes),
     pattern: schedule === undefined ? undefined : new Firings(schedule, timezone).pattern,
     patience: checkNumber("patience", patience ?? DEFAULTS.jobPatience, { min: 0, max: BOUNDS.maxTimeout, unit: "ms" }),
-    options: { timezone, catchUp, rerun } as JobPlan["options"],
+    retrying,
+    options: { timezone, catchUp, rerun, jitter } as JobPlan["options"],
   };
 }
 
 /** Resolves with the exit code once the job is settled, or a signal has closed the member. */
 export async function executeJob(execution: JobExecution): Promise<number> {
-  const command = new JobCommand(execution);
+  const command = new JobCommand(execution, execution.plan.patience);
   const stopped = closeOnSignal(execution, command);
   // A loop that has ended makes this member a last resort, so that a service in its cluster gets the default election.
   execution.democracy.whileLeading(() => {}, { signal: AbortSignal.abort() }).catch(() => {});
@@ -74,8 +82,8 @@ export async function executeJob(execution: JobExecution): Promise<number> {
 }
 
 async function runToSuccess({ democracy, plan, store, tell }: JobExecution, command: JobCommand): Promise<void> {
-  const { name, patience } = plan;
-  const result = runOnce(democracy, name, (context) => command.run(context), { store, patience });
+  const { name, patience, retrying } = plan;
+  const result = runOnce(democracy, name, (context) => command.run(context), { ...retrying, store, patience });
   democracy.ready.then(() => tell(`Waiting for the job ${describe(name)} as ${democracy.id}`), () => {});
   await Promise.race([result, refusalOf(democracy, name, "run")]);
   tell(`The job ${describe(name)} has succeeded`);
@@ -83,11 +91,11 @@ async function runToSuccess({ democracy, plan, store, tell }: JobExecution, comm
 
 /** Never resolves. Rejects if the member fails, and with a JobError if the job can never be recorded. */
 async function runOnSchedule(execution: JobExecution, pattern: string, command: JobCommand): Promise<never> {
-  const { democracy, plan: { name, patience, options }, store, tell } = execution;
+  const { democracy, plan: { name, patience, retrying, options }, store, tell } = execution;
   const failed = new Promise<Error>((resolve) => democracy.once("error", resolve));
   await democracy.ready;
-  const next = schedule(democracy, name, pattern, (context) => command.run(context), { ...options, store, patience })
-    .next();
+  const terms: ScheduleOptions = { ...retrying, ...options, store, patience };
+  const next = schedule(democracy, name, pattern, (context) => command.run(context), terms).next();
   const outlook = next === null ? "it will never fire again" : `its next firing is at ${timeOf(next)}`;
   tell(`Scheduled the job ${describe(name)} as ${democracy.id}; ${outlook}`);
   throw await Promise.race([failed, refusalOf(democracy, name, "schedule")]);

@@ -10,14 +10,17 @@ import { type JobContext, StoppedRun } from "../../jobs/context.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
 import type { Execution } from "./execute.ts";
 import { GuardedCommand, type Outcome } from "./guarded_command.ts";
-import { renewalsOf, supervise, whyUnstarted } from "./supervise.ts";
+import { isOutOfTime, renewalsOf, supervise, whyUnstarted } from "./supervise.ts";
+
+/** The share of `patience` that a command has after its time limit. It must be gone when the job goes on without it. */
+const OVERTIME_SHARE = 0.8;
 
 /** The command and its settings. */
 export type JobCommandOptions = Pick<Execution, "command" | "environment" | "timing" | "leave" | "tell">;
 
-/** Formats a firing for the command and the log. Firings fall on whole seconds, and some parsers refuse a fraction. */
+/** Formats a firing for the command and the log. Some parsers refuse a fraction of a second. */
 export function timeOf(at: Date): string {
-  return at.toISOString().replace(".000Z", "Z");
+  return at.toISOString().replace(/\.\d+Z$/u, "Z");
 }
 
 /** The runs of a job's command on this member. They never overlap. */
@@ -27,11 +30,14 @@ export class JobCommand {
   /** Whether a run has begun and not ended. */
   isRunning = false;
   readonly #options: JobCommandOptions;
+  readonly #overtime: number;
   #isStopped = false;
   #token: number | undefined;
 
-  constructor(options: JobCommandOptions) {
+  /** `patience` is the job's, in ms. */
+  constructor(options: JobCommandOptions, patience: number) {
     this.#options = options;
+    this.#overtime = Math.floor(OVERTIME_SHARE * patience);
   }
 
   /** Runs the command. Rejects unless it exits with 0 of its own accord. */
@@ -48,6 +54,7 @@ export class JobCommand {
       if (!isCalledOff) tell(`Running ${run} with token ${token}: ${command.map(withoutPasswords).join(" ")}`);
       const outcome: Outcome = isCalledOff ? { kind: "lost" } : await this.#guard(context);
       if (outcome.kind === "failed") throw new Error(whyUnstarted(command, outcome));
+      if (isOutOfTime(signal)) throw signal.reason;
       if (outcome.kind === "lost") throw new StoppedRun(await this.#tellOfStop(context));
       if (outcome.code === null) throw new Error(`The command was ended by ${outcome.signal}`);
       if (outcome.code !== 0) throw new Error(`The command exited with ${outcome.code}`);
@@ -68,7 +75,7 @@ export class JobCommand {
     if (at === undefined) delete variables.DEMOCRACY_DUE_AT;
     const renewals = renewalsOf({ token, signal, remaining }, leave);
     const guarded = this.guarded = new GuardedCommand({ member: process.pid, command, timing }, variables, renewals);
-    const outcome = await supervise(guarded, { signal, renewals }, timing, tell);
+    const outcome = await supervise(guarded, { signal, renewals, overtime: this.#overtime }, timing, tell);
     this.guarded = undefined;
     return outcome;
   }

@@ -41,14 +41,33 @@ function isHandOver({ aborted, reason }: AbortSignal): boolean {
   return aborted && reason instanceof Error && HAND_OVERS.some((each) => reason.message.endsWith(`: ${each}`));
 }
 
+/** Whether a job's signal has aborted at its time limit. Its lease goes on. */
+export function isOutOfTime({ aborted, reason }: AbortSignal): boolean {
+  return aborted && Object(reason).name === "TimeoutError";
+}
+
+/** One run of a command under a lease. */
+interface Supervised {
+  readonly signal: AbortSignal;
+  readonly renewals: () => Renewal;
+  /** The ms between SIGTERM and SIGKILL at a job's time limit. The end of the lease cuts them short. */
+  readonly overtime?: number;
+}
+
 /** Lets the command start, stops it when `signal` aborts, and resolves once its process group is gone. */
 export async function supervise(
   guarded: GuardedCommand,
-  { signal, renewals }: { readonly signal: AbortSignal; readonly renewals: () => Renewal },
+  { signal, renewals, overtime }: Supervised,
   timing: Timing,
   tell: (message: string) => void,
 ): Promise<Outcome> {
-  const callOff = onAbort(signal, () => isHandOver(signal) ? void guarded.terminate() : guarded.kill());
+  const callOff = onAbort(signal, () => {
+    if (isOutOfTime(signal)) {
+      tell(`The command has run out of time: it gets SIGTERM, and SIGKILL after ${overtime} ms`);
+      void guarded.terminate(overtime);
+    } else if (isHandOver(signal)) void guarded.terminate();
+    else guarded.kill();
+  });
   // A member that crashes hands over on its way out, which leaves no time for a grace period.
   const kill = (): void => guarded.kill();
   process.prependListener("exit", kill);

@@ -6,11 +6,10 @@
 
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, readlinkSync } from "node:fs";
-import { hostname } from "node:os";
 import process from "node:process";
 import { linuxBootId } from "../../base/boot_id.ts";
 import { codeOf } from "../../base/error_code.ts";
-import { isGranted, optional } from "../../base/permission.ts";
+import { isGranted, optional, ownHostName } from "../../base/permission.ts";
 
 /** Digests of what tells one kernel from another. Each is empty if it is unknown. */
 export interface Machine {
@@ -42,7 +41,7 @@ export function digestOf(text: string): string {
 /** Describes the machine that this process runs on. */
 export function thisMachine(): Machine {
   const bootId = linuxBootId();
-  const hostName = optional({ name: "sys", kind: "hostname" }, hostname);
+  const hostName = ownHostName();
   return { bootId: bootId ? digestOf(bootId) : "", hostName: hostName ? digestOf(hostName) : "" };
 }
 

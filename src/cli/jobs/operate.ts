@@ -1,0 +1,73 @@
+/**
+ * `democracy jobs`: lists and controls a cluster's jobs through its store.
+ *
+ * @module
+ */
+
+import { describe, JobError } from "../../base/errors.ts";
+import { type JobAdmin, jobAdmin } from "../../jobs/admin.ts";
+import { timeOf } from "../../sidecar/iso_time.ts";
+import { sidecarJobOf } from "../../sidecar/jobs.ts";
+import type { Environment } from "../settings.ts";
+import { UNAVAILABLE } from "../sidecar_client.ts";
+import { complain, say } from "../terminal.ts";
+import { openOutside, UNREADABLE } from "../witness/outside_store.ts";
+import type { JobsRequest } from "./request.ts";
+import { jobTable, runTable } from "./tables.ts";
+
+/** The exit code for an unknown job, and for a cluster without jobs. */
+const NO_SUCH_JOB = 3;
+/** The exit code for an action that the job does not allow. */
+const ACTION_REFUSED = 1;
+
+/** What follows the job's name once an action is stored. */
+const ACTION_RECEIPTS = {
+  trigger: "is triggered; a running member begins it within 25 s, or after its current run",
+  pause: "is paused; running members learn of that within 25 s, and a current run goes on",
+  resume: "is resumed; running members learn of that within 25 s",
+  remove: "is removed; a member that declares it records it again",
+} as const;
+
+/** Carries out the request, prints the result, and resolves with the exit code. */
+export async function operateJobs(request: JobsRequest, environment: Environment): Promise<number> {
+  const { cluster, witness, close } = await openOutside(request.values, environment);
+  try {
+    return await carryOut(jobAdmin({ cluster, store: witness }), cluster, request);
+  } catch (error) {
+    if (!(error instanceof JobError)) throw error;
+    complain(error.message.replace(/"force"$/u, "--force"));
+    return exitCodeFor(error);
+  } finally {
+    await close();
+  }
+}
+
+async function carryOut(admin: JobAdmin, cluster: string, request: JobsRequest): Promise<number> {
+  const { action, name, force } = request;
+  const asJson = request.values.json === true;
+  if (action === "list") {
+    const jobs = await admin.list();
+    if (asJson) say(JSON.stringify(jobs.map(sidecarJobOf)));
+    else if (jobs.length > 0) say(...jobTable(jobs, Date.now()));
+    else say(`no jobs in the cluster ${describe(cluster)}: no member has recorded one, or it has another name`);
+    return jobs.length > 0 ? 0 : NO_SUCH_JOB;
+  }
+  if (action === "history") {
+    const runs = await admin.history(name);
+    if (asJson) {
+      say(JSON.stringify(runs.map((run) => ({ ...run, at: timeOf(run.at), startedAt: timeOf(run.startedAt) }))));
+    } else if (runs.length > 0) say(...runTable(runs, Date.now()));
+    else say(`the job ${describe(name)} has not run`);
+    return 0;
+  }
+  await (action === "remove" ? admin.remove(name, { force }) : admin[action](name));
+  say(asJson ? JSON.stringify({ cluster, name, action }) : `the job ${describe(name)} ${ACTION_RECEIPTS[action]}`);
+  return 0;
+}
+
+/** All of these failures share one `code`. Only a store's has a cause, and the others differ in their words. */
+function exitCodeFor({ cause, message }: JobError): number {
+  if (cause !== undefined) return UNAVAILABLE;
+  if (/" has no (?:such job|jobs)\b/u.test(message)) return NO_SUCH_JOB;
+  return /": it (?:has no schedule|is running)\b/u.test(message) ? ACTION_REFUSED : UNREADABLE;
+}

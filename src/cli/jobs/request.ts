@@ -1,0 +1,88 @@
+/**
+ * Reads the arguments and settings of `democracy jobs`.
+ *
+ * @module
+ */
+
+import { refuseLogin } from "../passwords.ts";
+import { readSettings } from "../read_settings.ts";
+import type { Setting } from "../setting.ts";
+import { type Environment, RECORD_SETTINGS, type Values } from "../settings.ts";
+import { UsageError } from "../usage_error.ts";
+import { parseBoolean, type Warn } from "../values.ts";
+import { isStore, parseWitness } from "../witness/choice.ts";
+
+/** The first argument. */
+export const JOB_ACTIONS = ["list", "history", "trigger", "pause", "resume", "remove"] as const;
+
+/** One of {@linkcode JOB_ACTIONS}. */
+export type JobAction = typeof JOB_ACTIONS[number];
+
+/** The settings. `--force` is none, because a variable must not turn it on for every call. */
+export const JOBS_SETTINGS: readonly Setting[] = [
+  {
+    name: "witness",
+    value: "[where]",
+    help: "the members' witness, which records their jobs; alone, it takes the variable or the file",
+    parse: parseWitness,
+  },
+  {
+    name: "store",
+    value: "<where>",
+    help: "the store of the jobs, if that is not the witness; takes the values of --witness",
+    parse: parseWitness,
+  },
+  ...RECORD_SETTINGS.filter(({ name }) => name !== "witness"),
+  { name: "json", value: "[boolean]", help: "prints JSON", parse: parseBoolean },
+];
+
+/** What to do, and where. */
+export interface JobsRequest {
+  readonly action: JobAction;
+  /** Empty for `list`. */
+  readonly name: string;
+  readonly force: boolean;
+  /** The settings, with the jobs' store as `witness`. */
+  readonly values: Values;
+}
+
+/** Throws a UsageError if the arguments conflict, or nothing names a store. */
+export function readJobsRequest(
+  { action, name, flags }: { readonly action: JobAction; readonly name: string | undefined; readonly flags: Values },
+  environment: Environment,
+  warn: Warn,
+): JobsRequest {
+  refuseLogin(name, "The job's name");
+  if (action === "list" && name !== undefined) throw new UsageError('"list" takes no name; "history" shows one job');
+  if (action !== "list" && !name) throw new UsageError(`"${action}" needs the name of a job`);
+  const force = flags.force === true;
+  if (force && action !== "remove") throw new UsageError('--force needs "remove"');
+  const given = readSettings(
+    JOBS_SETTINGS,
+    flags.witness === true ? { ...flags, witness: undefined } : flags,
+    environment,
+    warn,
+  );
+  // A store overrides a witness, as for `exec`. But a command must go where the flag says, whatever a variable does.
+  const isWitnessMeant = typeof flags.witness === "string" && flags.store === undefined;
+  const values = given.store && !isWitnessMeant ? withStoreAsWitness(given) : given;
+  if (!values.witness) {
+    throw new UsageError(
+      "Cannot find the jobs: pass the members' --witness or --store, or set DEMOCRACY_WITNESS or DEMOCRACY_STORE",
+    );
+  }
+  return { action, name: name ?? "", force, values };
+}
+
+function withStoreAsWitness(values: Values): Values {
+  const { witness, store, cluster, witnessDirectory } = values;
+  const localName = isStore(witness) && witness.kind === "local" ? witness.name : undefined;
+  return {
+    ...values,
+    witness: store,
+    // The witness may still name the cluster, and be the reason for a table or a directory.
+    store: witness,
+    cluster: cluster ?? localName,
+    witnessDirectory: isStore(store) ? witnessDirectory : undefined,
+  };
+}

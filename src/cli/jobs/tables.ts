@@ -1,0 +1,63 @@
+/**
+ * The tables of `democracy jobs`. Times are in Unix ms.
+ *
+ * @module
+ */
+
+import { escapeUnprintable } from "../../base/printable.ts";
+import type { RunInfo } from "../../jobs/record.ts";
+import type { JobStatus } from "../../jobs/status.ts";
+import { formatDuration } from "../../ui/page/layout.ts";
+import { instantOf } from "../job_lines.ts";
+
+const NO_VALUE = "-";
+
+/** Returns a row for each job, and below them the errors of their last runs. */
+export function jobTable(jobs: readonly JobStatus[], now: number): string[] {
+  const rows = jobs.map((job) => [
+    job.name,
+    stateOf(job, now),
+    job.pattern === null ? "once" : `${job.pattern} (${job.timezone ?? "UTC"})`,
+    job.next === null || job.isPaused ? NO_VALUE : instantOf(job.next),
+    job.last === null ? NO_VALUE : instantOf(job.last.startedAt),
+    job.last === null ? NO_VALUE : lengthOf(job.last, now),
+    job.last?.runner ?? NO_VALUE,
+  ]);
+  const errors = jobs.flatMap(({ name, last }) => last?.error ? [escapeUnprintable(`${name}: ${last.error}`)] : []);
+  const table = aligned([["NAME", "STATE", "SCHEDULE", "NEXT", "LAST RUN", "TOOK", "RUNNER"], ...rows]);
+  return errors.length === 0 ? table : [...table, "", ...errors];
+}
+
+/** Returns a row for each run. */
+export function runTable(runs: readonly RunInfo[], now: number): string[] {
+  const rows = runs.map((run) => [
+    instantOf(run.startedAt),
+    run.outcome,
+    lengthOf(run, now),
+    String(run.attempt),
+    run.at === null ? NO_VALUE : instantOf(run.at),
+    run.runner,
+    run.error ?? "",
+  ]);
+  return aligned([["STARTED", "OUTCOME", "TOOK", "ATTEMPT", "DUE", "RUNNER", "ERROR"], ...rows]);
+}
+
+function stateOf({ isPaused, overdueSince, last, failures }: JobStatus, now: number): string {
+  return [
+    ...(isPaused ? ["PAUSED"] : []),
+    ...(overdueSince === null ? [] : [`OVERDUE by ${formatDuration(now - overdueSince)}`]),
+    last?.outcome ?? "has not run",
+    ...(failures > 1 ? [`${failures} failures in a row`] : []),
+  ].join(", ");
+}
+
+function lengthOf({ outcome, startedAt, duration }: RunInfo, now: number): string {
+  if (outcome === "running") return `${formatDuration(Math.max(0, now - startedAt))} so far`;
+  return duration === null ? NO_VALUE : formatDuration(duration);
+}
+
+function aligned(rows: readonly (readonly string[])[]): string[] {
+  const cells = rows.map((row) => row.map(escapeUnprintable));
+  const widths = cells[0]!.map((_, column) => cells.reduce((most, row) => Math.max(most, row[column]!.length), 0));
+  return cells.map((row) => row.map((cell, column) => cell.padEnd(widths[column]!)).join("  ").trimEnd());
+}

@@ -1,0 +1,146 @@
+/** `democracy jobs`, in this process, on records in a folder. */
+
+import { existsSync } from "node:fs";
+import process from "node:process";
+import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { run } from "../../src/cli/program.ts";
+import { formatNames } from "../../src/jobs/names.ts";
+import { formatJob, jobKey, type RunInfo } from "../../src/jobs/record.ts";
+import { local } from "../../src/witness/local.ts";
+import { commandsLike } from "../doc_pages.ts";
+import { temporaryFolder } from "../repository_copy.ts";
+
+const AT = Date.parse("2020-01-01T03:00:00Z");
+const FAILED: RunInfo = {
+  at: AT,
+  startedAt: AT + 7,
+  duration: 1500,
+  runner: "web-1-7-9f3c01ab",
+  attempt: 2,
+  token: 7,
+  outcome: "failed",
+  error: "no\u202e disk",
+};
+
+/** Returns the exit code and the output of one call. */
+async function call(args: string[], environment = {}): Promise<{ code: number; stdout: string; stderr: string }> {
+  const output = { stdout: "", stderr: "" };
+  const writes = [process.stdout.write, process.stderr.write];
+  process.stdout.write = (text) => Boolean(output.stdout += text);
+  process.stderr.write = (text) => Boolean(output.stderr += text);
+  try {
+    return { code: await run(["jobs", ...args], environment), ...output };
+  } finally {
+    [process.stdout.write, process.stderr.write] = writes;
+  }
+}
+
+/** Records the schedule "report", whose last run has failed, and the running job "seed". */
+async function recorded(directory: string, more: Record<string, string> = {}) {
+  const plan = { pattern: "0 3 1 1 *", timezone: "UTC", since: AT };
+  const running: RunInfo = { ...FAILED, at: null, duration: null, outcome: "running", error: null };
+  const texts = {
+    [jobKey("billing")]: formatNames(["report", "seed"]),
+    [jobKey("billing", "report")]: formatJob({ plan, last: FAILED, failures: 2 }),
+    [jobKey("billing", "seed")]: formatJob({ plan: null, last: running, failures: 0 }),
+    ...more,
+  };
+  const { witness } = local("billing", { directory });
+  for (const [key, text] of Object.entries(texts)) {
+    await witness.swap(key, undefined, text, new AbortController().signal);
+  }
+  return (...args: string[]) =>
+    call(args, { DEMOCRACY_WITNESS: "local:billing", DEMOCRACY_WITNESS_DIRECTORY: directory });
+}
+
+Deno.test("jobs lists, pauses and resumes, and escapes what it prints", async () => {
+  using folder = temporaryFolder();
+  const jobs = await recorded(folder.cwd);
+  assertMatch(
+    (await jobs()).stdout,
+    /^report +OVERDUE by .*, failed, 2 failures in a row .* \d{4}-01-01T03:00:00Z +2020/mu,
+  );
+  assertEquals(JSON.parse((await jobs("pause", "report", "--json")).stdout), {
+    cluster: "billing",
+    name: "report",
+    action: "pause",
+  });
+  const { code, stdout } = await jobs("list");
+  const [head, report, seed, ...rest] = stdout.split("\n");
+  assertEquals(report.split(/ {2,}/u), [
+    "report",
+    "PAUSED, failed, 2 failures in a row",
+    "0 3 1 1 * (UTC)",
+    "-",
+    "2020-01-01T03:00:00Z",
+    "1.5 s",
+    FAILED.runner,
+  ]);
+  assertMatch(seed, /^seed +running +once .* so far /u);
+  assertEquals([report, seed].map((row) => row.indexOf(FAILED.runner)), Array(2).fill(head.indexOf("RUNNER")));
+  assertEquals([code, rest], [0, ["", "report: no\\u202e disk", ""]]);
+  await jobs("resume", "report");
+  const [{ isPaused, last }] = JSON.parse((await jobs("--json")).stdout);
+  assertEquals([isPaused, last.at, last.error], [false, "2020-01-01T03:00:00.000Z", FAILED.error]);
+});
+
+Deno.test("jobs history prints the runs, the newest first", async () => {
+  using folder = temporaryFolder();
+  const earlier = { ...FAILED, startedAt: AT - 5000, token: 6, attempt: 1, outcome: "succeeded", error: null };
+  const history = JSON.stringify({ "democracy-history": 1, runs: [earlier] });
+  const jobs = await recorded(folder.cwd, { "billing/jobs-history/report": history });
+  assertEquals((await jobs("history", "report")).stdout.split("\n"), [
+    "STARTED               OUTCOME    TOOK   ATTEMPT  DUE                   RUNNER            ERROR",
+    "2020-01-01T03:00:00Z  failed     1.5 s  2        2020-01-01T03:00:00Z  web-1-7-9f3c01ab  no\\u202e disk",
+    "2020-01-01T02:59:55Z  succeeded  1.5 s  1        2020-01-01T03:00:00Z  web-1-7-9f3c01ab",
+    "",
+  ]);
+  const runs = JSON.parse((await jobs("history", "report", "--json")).stdout);
+  assertEquals(runs.map(({ startedAt }) => startedAt), ["2020-01-01T03:00:00.007Z", "2020-01-01T02:59:55.000Z"]);
+});
+
+Deno.test("the exit code of jobs tells its failures apart", async () => {
+  using folder = temporaryFolder();
+  const jobs = await recorded(folder.cwd, { "billing/jobs-history/report": "{" });
+  const cases: [string[], number, string][] = [
+    [["trigger", "reprot"], 3, 'Did you mean "report"?'],
+    [["trigger", "report", "--witness", "local:other"], 3, "has no jobs"],
+    [["pause", "seed"], 1, "it has no schedule"],
+    [["remove", "seed"], 1, "with --force"],
+    [["history", "report"], 65, "billing/jobs-history/report"],
+    [["--witness-directory", import.meta.filename!], 69, "not a directory"],
+    [["pause"], 2, "needs the name"],
+    [["list", "report"], 2, "takes no name"],
+    [["report"], 2, "Allowed choices are list,"],
+    [["pause", "report", "--force"], 2, '--force needs "remove"'],
+    [["--witness", "false"], 2, "Cannot find the jobs"],
+    [["--store", "redis://127.0.0.1:1", "--witness", "false"], 2, "without a name for the cluster"],
+  ];
+  for (const [args, expected, message] of cases) {
+    const { code, stdout, stderr } = await jobs(...args);
+    assertStringIncludes(stderr, message);
+    assertEquals([code, stdout], [expected, ""], stderr);
+  }
+  assertEquals((await jobs("remove", "seed", "--force")).code, 0);
+  assertEquals(JSON.parse((await jobs("--json")).stdout).map(({ name }) => name), ["report"]);
+});
+
+Deno.test("a store overrides a witness unless only that is a flag, and listing creates nothing", async () => {
+  using folder = temporaryFolder();
+  const directory = `${folder.cwd}/witness`;
+  const variables = { DEMOCRACY_WITNESS_DIRECTORY: directory, DEMOCRACY_STORE: "local:billing" };
+  const empty = await call(["--json"], variables);
+  assertEquals([empty.code, empty.stdout, existsSync(directory)], [3, "[]\n", false]);
+  await recorded(directory);
+  assertEquals((await call([], { ...variables, DEMOCRACY_WITNESS: "kubernetes" })).code, 0);
+  assertStringIncludes((await call(["--witness", "local:other"], variables)).stdout, 'no jobs in the cluster "other"');
+});
+
+Deno.test("the documented jobs commands with local: succeed", async () => {
+  using folder = temporaryFolder();
+  const jobs = await recorded(folder.cwd);
+  for (const command of await commandsLike(/^democracy jobs .*local:billing/u)) {
+    const { code, stderr } = await jobs(...command.split(" ").slice(2));
+    assertEquals(code, 0, stderr);
+  }
+});
