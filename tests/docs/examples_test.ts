@@ -16,6 +16,7 @@ import { parseArguments as parseSimulate } from "../../scripts/simulate.ts";
 import { parseScale } from "../../scripts/simulate/scale/arguments.ts";
 import { isIn, modulesIn, testFiles } from "../../scripts/test/groups.ts";
 import { optionsOf } from "../../src/cli/flags.ts";
+import { JOBS_SETTINGS } from "../../src/cli/jobs/request.ts";
 import { MANIFEST_SETTINGS } from "../../src/cli/manifest_settings.ts";
 import * as cli from "../../src/cli/settings.ts";
 import { type Block, commandsLike, docBlock, docBlocks, docCommands, readPages } from "../doc_pages.ts";
@@ -93,6 +94,7 @@ const SETTINGS: Readonly<Record<string, Parameters<typeof optionsOf>[0]>> = {
   sidecar: [...cli.MEMBER_SETTINGS, ...cli.SIDECAR_SETTINGS],
   manifests: MANIFEST_SETTINGS,
   status: cli.STATUS_SETTINGS,
+  jobs: JOBS_SETTINGS,
 };
 
 Deno.test("the documented commands and the sidecar container use only flags that exist", async () => {
