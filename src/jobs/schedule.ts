@@ -11,6 +11,7 @@ import { COMMAND_POLL } from "./command_watch.ts";
 import { Firings } from "./firings.ts";
 import { Job } from "./job.ts";
 import { checkDuration, invalid, type JobOptions, readJitter, readJob } from "./options.ts";
+import { warnOfPattern } from "./patterns/warnings.ts";
 import { Scheduler } from "./scheduler.ts";
 import { Starts } from "./starts.ts";
 import { type Declared, declaredBy } from "./status.ts";
@@ -124,6 +125,7 @@ export function schedule(
   const declared = declaredBy(host);
   if (declared.get(name)?.isActive()) throw invalid("name", "one that no other job of this member has", name);
   const job = new Job(terms);
+  warnOfPattern(job, firings, options.timezone);
   // A signal may have closed the member during the runOnce before this call.
   if (!host.isLeaving() || (host.over.aborted && host.over.reason.code !== "closed")) job.enter();
   const report = (error: unknown, at: Date): void =>
