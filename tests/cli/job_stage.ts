@@ -5,8 +5,8 @@ import type { Command } from "../../scripts/harness/command.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { Commands } from "./commands.ts";
 
-/** A lease that outlasts a busy machine. */
-const CALM = { DEMOCRACY_TIMEOUT: "3s" };
+/** A lease that outlasts a busy machine, and retries that do not wait for two such leases. */
+const CALM = { DEMOCRACY_TIMEOUT: "3s", DEMOCRACY_BACKOFF: "10ms" };
 
 /** A script's wait for {@linkcode JobStage.allow}. */
 export const UNTIL_ALLOWED = "until [ -e go ]; do sleep 0.02; done";
