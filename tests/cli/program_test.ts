@@ -17,6 +17,7 @@ Deno.test("--help names the commands, and each has examples", async () => {
     "sidecar",
     "exec",
     "status",
+    "jobs",
     "cordon",
     "uncordon",
     "manifests",
