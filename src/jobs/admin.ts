@@ -124,6 +124,16 @@ export function jobAdmin(source: Democracy | JobAdminOptions): JobAdmin {
   };
 }
 
+/** The failure of a method of `JobAdmin`. The command line turns its reason into an exit code. */
+export class AdminError extends JobError {
+  readonly reason: "unknown" | "refused" | "unreadable" | "store";
+
+  constructor(reason: AdminError["reason"], message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.reason = reason;
+  }
+}
+
 /** A job, and the store that has it. A job that a member has only just declared has no record. */
 interface Found {
   readonly calls: StoreCalls;
@@ -180,7 +190,9 @@ class Admin {
     return explained(`${verb} the job ${describe(name)}`, async () => {
       const { calls, record } = await this.#find(name);
       const isSchedule = record === undefined ? this.#declared().get(name)?.status().pattern : record.plan;
-      if (!isSchedule) throw new JobError("it has no schedule. To let a job of runOnce run again, remove it");
+      if (!isSchedule) {
+        throw new AdminError("refused", "it has no schedule. To let a job of runOnce run again, remove it");
+      }
       await this.#change(calls, name, (control) => change(control, this.#now(), record));
     });
   }
@@ -194,7 +206,10 @@ class Admin {
         const record = text === undefined ? undefined : parseJob(text, key);
         if (isRunning(record) && !force) {
           const runner = describe(record!.last!.runner);
-          throw new JobError(`it is running on ${runner}. If that member is gone for good, remove it with "force"`);
+          throw new AdminError(
+            "refused",
+            `it is running on ${runner}. If that member is gone for good, remove it with "force"`,
+          );
         }
         return record && formatJob(tombstoneOf(record, this.#now()));
       }, UNENDING);
@@ -230,7 +245,8 @@ class Admin {
     }
     const closest = closestTo(name, names);
     const hint = closest === undefined ? "" : `. Did you mean ${describe(closest)}?`;
-    throw new JobError(
+    throw new AdminError(
+      "unknown",
       `the cluster ${describe(this.#cluster)} has ${names.length > 0 ? "no such job" : "no jobs"}${hint}`,
     );
   }
@@ -271,7 +287,13 @@ async function explained<Result>(action: string, act: () => Promise<Result>): Pr
   try {
     return await act();
   } catch (cause) {
-    if (cause instanceof JobError) throw new JobError(`Cannot ${action}: ${cause.message}`);
-    throw new JobError(`Cannot ${action}: its store fails: ${Object(cause).message || describe(cause)}`, { cause });
+    if (cause instanceof JobError) {
+      throw new AdminError(
+        cause instanceof AdminError ? cause.reason : "unreadable",
+        `Cannot ${action}: ${cause.message}`,
+      );
+    }
+    const failure = Object(cause).message || describe(cause);
+    throw new AdminError("store", `Cannot ${action}: its store fails: ${failure}`, { cause });
   }
 }

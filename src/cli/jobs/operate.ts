@@ -4,8 +4,8 @@
  * @module
  */
 
-import { describe, JobError } from "../../base/errors.ts";
-import { type JobAdmin, jobAdmin } from "../../jobs/admin.ts";
+import { describe } from "../../base/errors.ts";
+import { AdminError, type JobAdmin, jobAdmin } from "../../jobs/admin.ts";
 import { timeOf } from "../../sidecar/iso_time.ts";
 import { sidecarJobOf } from "../../sidecar/jobs.ts";
 import type { Environment } from "../settings.ts";
@@ -34,7 +34,7 @@ export async function operateJobs(request: JobsRequest, environment: Environment
   try {
     return await carryOut(jobAdmin({ cluster, store: witness }), cluster, request);
   } catch (error) {
-    if (!(error instanceof JobError)) throw error;
+    if (!(error instanceof AdminError)) throw error;
     complain(error.message.replace(/"force"$/u, "--force"));
     return exitCodeFor(error);
   } finally {
@@ -65,9 +65,6 @@ async function carryOut(admin: JobAdmin, cluster: string, request: JobsRequest):
   return 0;
 }
 
-/** All of these failures share one `code`. Only a store's has a cause, and the others differ in their words. */
-function exitCodeFor({ cause, message }: JobError): number {
-  if (cause !== undefined) return UNAVAILABLE;
-  if (/" has no (?:such job|jobs)\b/u.test(message)) return NO_SUCH_JOB;
-  return /": it (?:has no schedule|is running)\b/u.test(message) ? ACTION_REFUSED : UNREADABLE;
+function exitCodeFor({ reason }: AdminError): number {
+  return { unknown: NO_SUCH_JOB, refused: ACTION_REFUSED, unreadable: UNREADABLE, store: UNAVAILABLE }[reason];
 }
