@@ -34,6 +34,8 @@ export interface JobHost {
   readonly jobs: Map<string, unknown>;
   /** Whatever its schedules share. */
   news?: unknown;
+  /** Called when a test lets the time of a fake pass. */
+  onAdvance?: () => void;
   isLeaving(): boolean;
   /** Whether the voters run beyond its reach. */
   isCutOff(): boolean;

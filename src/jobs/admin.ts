@@ -107,18 +107,15 @@ export function jobAdmin(source: Democracy | JobAdminOptions): JobAdmin {
   return {
     list: () => admin.list(),
     history: (name) => admin.history(name),
-    trigger: (name) =>
-      admin.command("trigger", name, (control, now, record) => ({
-        ...control,
-        trigger: Math.max(now, (control.trigger ?? 0) + 1, (record?.trigger ?? 0) + 1),
-      })),
-    pause: (name) =>
-      admin.command("pause", name, (control) => control.isPaused ? undefined : { ...control, isPaused: true }),
+    trigger: (name) => admin.trigger(name),
+    // Both write even if nothing seems to change, because members may remember a command that the store has lost.
+    pause: (name) => admin.command("pause", name, (control) => ({ ...control, isPaused: true, exempt: undefined })),
     resume: (name) =>
       admin.command(
         "resume",
         name,
-        (control, now) => control.isPaused && { ...control, isPaused: undefined, resumedAt: now },
+        (control, now) =>
+          control.isPaused ? { ...control, isPaused: undefined, exempt: undefined, resumedAt: now } : control,
       ),
     remove: (name, options) => admin.remove(name, options?.force === true),
   };
@@ -182,10 +179,23 @@ class Admin {
     });
   }
 
+  trigger(name: string): Promise<void> {
+    let trigger: number | undefined;
+    return this.command("trigger", name, async (control, now, calls) => {
+      const latest = Math.max(
+        control.trigger ?? 0,
+        (await readRecord(calls, this.#cluster, name, UNENDING))?.trigger ?? 0,
+      );
+      trigger ??= Math.max(now, latest + 1);
+      // A swap whose answer was lost may have been stored, and even carried out.
+      return latest >= trigger ? undefined : { ...control, trigger, exempt: control.isPaused && trigger };
+    });
+  }
+
   command(
     verb: string,
     name: string,
-    change: (control: Control, now: number, record: JobRecord | undefined) => Control | undefined,
+    change: (control: Control, now: number, calls: StoreCalls) => Control | Promise<Control | undefined>,
   ): Promise<void> {
     return explained(`${verb} the job ${describe(name)}`, async () => {
       const { calls, record } = await this.#find(name);
@@ -193,7 +203,7 @@ class Admin {
       if (!isSchedule) {
         throw new AdminError("refused", "it has no schedule. To let a job of runOnce run again, remove it");
       }
-      await this.#change(calls, name, (control) => change(control, this.#now(), record));
+      await this.#change(calls, name, (control) => change(control, this.#now(), calls));
     });
   }
 
@@ -214,24 +224,33 @@ class Admin {
         return record && formatJob(tombstoneOf(record, this.#now()));
       }, UNENDING);
       await clearHistory(calls, cluster, name, UNENDING);
+      await this.#change(calls, name, () => ({}));
+      // The name goes last, so that a removal that has failed can be repeated.
       await dropName(calls, cluster, name, UNENDING);
       // A member that still declares the job may have recorded it again, and found its name listed.
       if (unlessRemoved(await readRecord(calls, cluster, name, UNENDING))) {
         await addName(calls, cluster, name, UNENDING);
       }
-      await this.#change(calls, name, () => ({}));
     });
   }
 
-  async #change(calls: StoreCalls, name: string, change: (control: Control) => Control | undefined): Promise<void> {
-    const serial = await new CommandStore(calls, this.#cluster).change(name, this.#now(), change, UNENDING);
-    if (this.#host !== undefined) await News.of(this.#host).announce(calls.witness, serial);
+  async #change(calls: StoreCalls, name: string, change: Parameters<CommandStore["change"]>[2]): Promise<void> {
+    const news = this.#host && News.of(this.#host);
+    await news?.reread(calls.witness);
+    const version = await new CommandStore(calls, this.#cluster).change(name, this.#now(), change, UNENDING);
+    await news?.announce(calls.witness, version);
   }
 
   async #find(name: string): Promise<Found> {
     if (typeof name !== "string") throw new TypeError(`The name of a job must be a string, got ${describe(name)}`);
     const declared = this.#declared().get(name);
     const stores = declared === undefined ? this.#stores() : [this.#callsTo(declared.store)];
+    if (stores.length === 0) {
+      throw new AdminError(
+        "unknown",
+        "this member has no witness and no job with a store. Use jobAdmin({ cluster, store })",
+      );
+    }
     const mayExist = isPrintable(name) && textBytes(name) <= BOUNDS.maxJobBytes;
     for (const calls of mayExist ? stores : []) {
       const record = unlessRemoved(await readRecord(calls, this.#cluster, name, UNENDING));
@@ -272,12 +291,13 @@ class Admin {
 }
 
 /** It keeps a schedule's plan, or a member of commit 0becef5 would take it for the record of a `runOnce`. */
-function tombstoneOf({ plan, removedAt = 0 }: JobRecord, now: number): JobRecord {
+function tombstoneOf({ plan, last, floor, removedAt = 0 }: JobRecord, now: number): JobRecord {
   return {
     plan: plan && { ...plan, since: now },
     last: null,
     failures: 0,
     removedAt: Math.max(now, removedAt + 1),
+    floor: last?.token ?? floor,
     isRemoved: true,
   };
 }

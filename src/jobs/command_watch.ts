@@ -8,9 +8,10 @@
 import { JobError } from "../base/errors.ts";
 import type { JobHost } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
-import { StoreCalls } from "./calls.ts";
-import { type Commands, CommandStore, type Control, serialOf } from "./commands.ts";
+import { STORE_RETRY, StoreCalls } from "./calls.ts";
+import { type Commands, CommandStore, type Control, type Entry, versionOf } from "./commands.ts";
 import type { Job } from "./job.ts";
+import { pause } from "./pause.ts";
 
 /** The default time between two polls, in ms. */
 export const COMMAND_POLL = 24_000;
@@ -23,9 +24,20 @@ const HEARD_GAP = 250;
 
 /** What a member tells its peers of commands. */
 export interface CommandNews {
-  readonly serial: number;
+  readonly version: number;
   /** Set after a poll: "" for the member's own store, and for any other the name of a job in it. */
   readonly store?: string;
+}
+
+/** A job whose commands are followed. */
+interface Watched {
+  readonly job: Job;
+  /** As this member obeys it. */
+  control: Control;
+  /** Whether the job's own key may have a later one. */
+  isUnknown: boolean;
+  /** The stored `resumedAt` from which that of `control` comes. */
+  resumedAt?: number;
 }
 
 /** One member's view of the commands in one store. */
@@ -33,14 +45,17 @@ export class CommandWatch {
   readonly #host: JobHost;
   readonly #witness: Witness;
   readonly #tell: (news: CommandNews) => void;
-  readonly #jobs = new Map<string, { readonly job: Job; readonly poll: number; control?: Control }>();
+  readonly #jobs = new Map<string, Watched>();
   /** The triggers whose confirmation is being written. */
   readonly #confirming = new Set<string>();
   #latest: Commands | undefined;
+  #version = 0;
   /** When this member sent its last read that was answered, and when a read last confirmed `#latest`, in monotonic ms. */
   #readAt = -Infinity;
   #confirmedAt = -Infinity;
   #reading: { readonly sentAt: number; readonly done: Promise<void> } | undefined;
+  /** How often this member was told of other commands, and how often before it sent its last read that was answered. */
+  readonly #told = { ever: 0, read: 0 };
   #poll = Infinity;
   #timer: { readonly at: number; readonly isPoll: boolean; cancel(): void } | undefined;
   #warning: string | undefined;
@@ -53,7 +68,7 @@ export class CommandWatch {
 
   /** Follows the commands to a job, at least every `poll` ms. */
   add(job: Job, poll: number): void {
-    this.#jobs.set(job.name, { job, poll });
+    this.#jobs.set(job.name, { job, control: {}, isUnknown: true });
     if (poll >= this.#poll) return;
     this.#poll = poll;
     this.#plan(poll);
@@ -71,28 +86,42 @@ export class CommandWatch {
     return this.#jobs.get(name)?.control ?? {};
   }
 
-  /** Resolves once the job's control is known, and fit to decide on its known record. Rejects when the job ends. */
+  /**
+   * Reads what is needed to decide on the job's known record. If that fails, the record becomes doubtful, so that nothing
+   * is decided, and the job's next read shows whether the store is away.
+   */
   async prepare(job: Job): Promise<void> {
-    const { name, calls, signal, store } = job;
-    const { clock } = this.#host;
-    // The store may be away. The job's own calls then show that, and move the job to another member.
-    if (this.#latest !== undefined && clock.now() - this.#confirmedAt > COMMANDS_STALE) {
-      await this.refresh(clock.now() - COMMANDS_STALE).catch(() => {});
+    const { calls, signal, store } = job;
+    const { clock, isFake, settings: { timeout } } = this.#host;
+    try {
+      for (;;) {
+        signal.throwIfAborted();
+        const [own, latest, now] = [this.#jobs.get(job.name)!, this.#latest, clock.now()];
+        const { record, seenAt } = store.known!;
+        // An older member drops the record's `trigger`, so only later commands show that this one is still to run.
+        const isTriggered = own.control.trigger !== undefined && own.control.trigger !== record?.trigger;
+        const isStale = this.#told.read < this.#told.ever || (!isFake && now - this.#confirmedAt > COMMANDS_STALE);
+        if (latest === undefined || isStale || (isTriggered && this.#readAt < seenAt)) {
+          const told = this.#told.ever;
+          await this.refresh(-Infinity, calls);
+          // Messages must not keep a job from ever deciding.
+          if (this.#told.read >= told && !own.isUnknown && (!isTriggered || this.#readAt >= seenAt)) return;
+        } else if (own.isUnknown) {
+          const control = await this.#storeOn(calls).controlOf(job.name, latest, signal);
+          if (latest === this.#latest) this.#obey(own, control);
+        } else return;
+      }
+    } catch (error) {
+      if (signal.aborted || error instanceof JobError) throw error;
+      store.isDoubtful = true;
+      await pause(clock, timeout, signal);
     }
-    for (;;) {
-      signal.throwIfAborted();
-      const own = this.#jobs.get(name)!;
-      const { record, seenAt } = store.known!;
-      // An older member drops the record's `trigger`, so only later commands show that this one is still to run.
-      const isTriggered = own.control?.trigger !== undefined && own.control.trigger !== record?.trigger;
-      if (this.#latest === undefined || (isTriggered && this.#readAt < seenAt)) {
-        await calls.persist(signal, () => this.refresh(isTriggered ? seenAt : -Infinity, calls));
-      } else if (own.control === undefined) {
-        const latest = this.#latest;
-        const control = await calls.persist(signal, () => this.#storeOn(calls).controlOf(name, latest, signal));
-        if (latest === this.#latest) own.control = control;
-      } else return;
-    }
+  }
+
+  /** Notes that the commands may have changed. Resolves once they are read, or that has failed. */
+  async reread(): Promise<void> {
+    this.#told.ever += 1;
+    await this.refresh(this.#host.clock.now()).catch(() => {});
   }
 
   /** Resolves once a read has been answered that was sent at the monotonic time `since` or later. */
@@ -123,11 +152,12 @@ export class CommandWatch {
   }
 
   /** Takes what the member `from` tells. */
-  hear({ serial, store }: CommandNews, from: string): void {
+  hear({ version, store }: CommandNews, from: string): void {
     const { clock } = this.#host;
     const isOurs = store === "" ? this.#witness === this.#host.store : store === undefined || this.#jobs.has(store);
     if (!isOurs || this.#latest === undefined) return;
-    if (serial !== serialOf(this.#latest)) {
+    if (version !== this.#version) {
+      this.#told.ever += 1;
       const wait = Math.max(0, this.#readAt + HEARD_GAP - clock.now());
       if (clock.now() + wait < (this.#timer?.at ?? Infinity)) this.#plan(wait, false);
     } else if (store !== undefined && [...this.#jobs.values()].some(({ job }) => job.leader() === from)) {
@@ -142,45 +172,64 @@ export class CommandWatch {
   }
 
   #plan(ms: number, isPoll = true): void {
-    const { clock, isFake, store } = this.#host;
+    const { clock, isFake } = this.#host;
     this.#timer?.cancel();
-    // Nothing but the fake itself reaches its own store, and a test may let years pass.
-    if (this.#jobs.size === 0 || (isFake && this.#witness === store)) return;
+    // A test may let years pass, so a fake reads once in each `advance` instead.
+    if (this.#jobs.size === 0 || isFake) return;
     const cancel = clock.after(ms, () => {
       this.#plan(this.#poll + (isPoll ? 0 : this.#lag()));
-      this.refresh(clock.now() - (isPoll ? this.#poll : 0)).then(() => isPoll && this.#tellOfPoll(), () => {});
+      this.refresh(clock.now() - (isPoll ? this.#poll : 0))
+        .then(() => isPoll && this.#tellOfPoll(), () => this.#plan(isPoll ? STORE_RETRY.longest : HEARD_GAP * 2));
     });
     this.#timer = { at: clock.now() + ms, isPoll, cancel };
   }
 
   #tellOfPoll(): void {
     const store = this.#witness === this.#host.store ? "" : this.#jobs.keys().next().value;
-    if (store !== undefined) this.#tell({ serial: serialOf(this.#latest!), store });
+    if (store !== undefined) this.#tell({ version: this.#version, store });
   }
 
   async #read(calls: StoreCalls, sentAt: number): Promise<void> {
-    const before = this.#latest;
+    const [before, told] = [this.#latest, this.#told.ever];
     const latest = await this.#storeOn(calls).read(this.#host.over, before).catch((error) => {
       // Without the commands, a job that is paused could run.
       if (!(error instanceof JobError) || before === undefined) throw error;
       if (error.message !== this.#warning) this.#host.warn(`Jobs take no commands. ${this.#warning = error.message}`);
       return before;
     });
+    const version = versionOf(latest);
+    if (before === undefined || version !== this.#version) this.#adopt(latest, before);
+    this.#version = version;
     this.#readAt = this.#confirmedAt = sentAt;
-    if (before !== undefined && serialOf(latest) === serialOf(before)) return;
+    this.#told.read = told;
+  }
+
+  #adopt(latest: Commands, before: Commands | undefined): void {
     this.#latest = latest;
-    if (before === undefined) return;
-    const changed = new Map(
-      latest.entries.filter(({ serial }) => serial > serialOf(before)).map((each) => [each.name, each]),
-    );
-    for (const own of this.#jobs.values()) {
-      const entry = changed.get(own.job.name);
-      if (entry === undefined && latest.moved <= serialOf(before)) continue;
-      own.control = entry;
+    const byName = (commands?: Commands): Map<string, Entry> =>
+      new Map(commands?.entries.map((each) => [each.name, each]));
+    const [entries, earlier] = [byName(latest), byName(before)];
+    const mayHaveMissed = latest.moved > (before?.entries.at(-1)?.serial ?? 0);
+    for (const [name, own] of this.#jobs) {
+      const entry = entries.get(name);
+      if (entry === undefined ? !mayHaveMissed : entry.serial === earlier.get(name)?.serial) continue;
+      if (entry === undefined) own.isUnknown = true;
+      else this.#obey(own, entry);
+      if (before === undefined) continue;
       // The job may have been removed.
       own.job.store.isDoubtful = true;
       own.job.wake();
     }
+  }
+
+  /** The operator's clock may be wrong. A pause has ended between the last read that showed it and now. */
+  #obey(own: Watched, { isPaused, trigger, exempt, resumedAt }: Control): void {
+    const { clock } = this.#host;
+    const [now, hasEnded] = [Math.floor(clock.wall()), own.control.isPaused === true && !isPaused];
+    const earliest = hasEnded ? Math.floor(now - (clock.now() - this.#confirmedAt)) : 0;
+    const isSame = resumedAt === own.resumedAt;
+    const ended = isSame && !hasEnded ? own.control.resumedAt : Math.min(now, Math.max(earliest, resumedAt ?? 0));
+    Object.assign(own, { control: { isPaused, trigger, exempt, resumedAt: ended }, isUnknown: false, resumedAt });
   }
 
   #storeOn(calls: StoreCalls): CommandStore {

@@ -7,6 +7,7 @@
 
 import { LIMITS } from "../base/limits.ts";
 import { textBytes } from "../core/message/size.ts";
+import { hashOf } from "../core/util/hash.ts";
 import type { StoreCalls } from "./calls.ts";
 import { isText, isTime, isTrue, isWhole, listOf, optional, parseStored, shaped } from "./format.ts";
 import { jobKey } from "./record.ts";
@@ -21,6 +22,8 @@ export interface Control {
   readonly resumedAt?: number;
   /** When a run was asked for, until it is known to have begun. */
   readonly trigger?: number;
+  /** The last trigger since the pause. Only its run gets further attempts meanwhile. */
+  readonly exempt?: number;
 }
 
 /** A job's control as of one change. */
@@ -38,8 +41,13 @@ export interface Commands {
 }
 
 /** Returns the serial of the latest change, or 0. */
-export function serialOf({ entries }: Commands): number {
+function serialOf({ entries }: Commands): number {
   return entries.at(-1)?.serial ?? 0;
+}
+
+/** Returns a number by which members compare their commands. */
+export function versionOf(commands: Commands): number {
+  return hashOf(formatCommands(commands));
 }
 
 /** The commands of one cluster in one store. Each method rejects if a call fails, or with a JobError. */
@@ -52,11 +60,18 @@ export class CommandStore {
     this.#key = `${jobKey(cluster)}-commands`;
   }
 
-  /** Reads the latest commands. If the store has lost the `remembered` ones, writes them back. */
+  /** Reads the latest commands. Writes back those of the `remembered` entries that the store has lost. */
   async read(signal: AbortSignal, remembered?: Commands): Promise<Commands> {
     const key = this.#key;
-    const restore = (text: string | undefined): string | undefined =>
-      remembered && serialOf(parseCommands(text, key)) < serialOf(remembered) ? formatCommands(remembered) : undefined;
+    const restore = (text: string | undefined): Promise<string> | undefined => {
+      const { entries, moved } = parseCommands(text, key);
+      const isStored = ({ name, serial }: Entry): boolean =>
+        serial <= moved || entries.some((each) => each.name === name && each.serial >= serial);
+      const lost = remembered?.entries.filter((entry) => !isStored(entry)) ?? [];
+      return lost.length === 0
+        ? undefined
+        : this.#with({ entries, moved: Math.max(moved, remembered!.moved) }, lost, signal);
+    };
     return parseCommands(await this.#calls.update(key, await this.#calls.get(key, signal), restore, signal), key);
   }
 
@@ -68,28 +83,41 @@ export class CommandStore {
     return parseCommands(await this.#calls.get(key, signal), key).entries[0] ?? {};
   }
 
-  /** Stores what `change` makes of a job's control, unless it returns undefined. Returns the serial of the latest change. */
+  /** Stores what `change` makes of a job's control, unless it returns undefined. Returns the new version. */
   async change(
     name: string,
     now: number,
-    change: (control: Control) => Control | undefined,
+    change: (control: Control) => Control | undefined | Promise<Control | undefined>,
     signal: AbortSignal,
   ): Promise<number> {
     const key = this.#key;
     const stored = await this.#calls.update(key, await this.#calls.get(key, signal), async (text) => {
       const before = parseCommands(text, key);
-      const control = change(await this.controlOf(name, before, signal));
+      const control = await change(await this.controlOf(name, before, signal));
       if (control === undefined) return undefined;
-      const { isPaused, resumedAt, trigger } = control;
-      const entry = { name, serial: Math.max(serialOf(before) + 1, Math.floor(now)), isPaused, resumedAt, trigger };
-      const entries = [...before.entries.filter((each) => each.name !== name), entry];
-      let { moved } = before;
-      while (textBytes(formatCommands({ entries, moved })) > LIMITS.recordBytes) {
-        moved = await this.#move(entries.shift()!, signal);
-      }
-      return formatCommands({ entries, moved });
+      const { isPaused, resumedAt, trigger, exempt } = control;
+      const entry = {
+        name,
+        serial: Math.max(serialOf(before) + 1, Math.floor(now)),
+        isPaused,
+        resumedAt,
+        trigger,
+        exempt,
+      };
+      return await this.#with(before, [entry], signal);
     }, signal);
-    return serialOf(parseCommands(stored, key));
+    return versionOf(parseCommands(stored, key));
+  }
+
+  /** Returns the text with these entries in place of their jobs' earlier ones. Moves the oldest until it fits. */
+  async #with(before: Commands, added: readonly Entry[], signal: AbortSignal): Promise<string> {
+    const kept = before.entries.filter(({ name }) => !added.some((each) => each.name === name));
+    const entries = [...kept, ...added].sort((one, other) => one.serial - other.serial);
+    let { moved } = before;
+    while (textBytes(formatCommands({ entries, moved })) > LIMITS.recordBytes) {
+      moved = Math.max(moved, await this.#move(entries.shift()!, signal));
+    }
+    return formatCommands({ entries, moved });
   }
 
   /** Copies an entry to its job's key, unless that has a later one. Returns its serial. */
@@ -114,6 +142,7 @@ function parseCommands(text: string | undefined, key: string): Commands {
     isPaused: optional(isTrue),
     resumedAt: optional(isTime),
     trigger: optional(isTime),
+    exempt: optional(isTime),
   });
   const kind = { field: COMMANDS_FIELD, newest: COMMANDS_FORMAT };
   return parseStored(text, key, kind, { moved: isWhole, entries: listOf(isEntry) });

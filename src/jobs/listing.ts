@@ -16,18 +16,19 @@ import { type JobStatus, statusFrom } from "./status.ts";
 /** The records that are read at once. */
 const LISTING_READS = 8;
 
-/** Returns the status at `now` of a schedule whose firings after `since` have not begun. */
+/** Returns the status at `now` of a schedule whose firings after `since` have not begun. `begun` is its last trigger. */
 export function scheduleStatus(
-  status: JobStatus,
+  recorded: JobStatus,
   starts: Starts,
-  { isPaused, resumedAt = 0 }: Control,
-  { since, now }: { readonly since: number; readonly now: number },
+  { isPaused, trigger, resumedAt = 0 }: Control,
+  { since, now, begun }: { readonly since: number; readonly now: number; readonly begun: number | undefined },
 ): JobStatus {
   const { firings, firings: { pattern, timezone } } = starts;
-  if (isPaused) return { ...status, pattern, timezone, isPaused };
+  const status = { ...recorded, pattern, timezone, isTriggered: trigger !== undefined && trigger !== begun };
+  if (isPaused) return { ...status, isPaused };
   const [oldest, next] = [firings.after(Math.max(since, resumedAt)), firings.after(Math.max(since, now))];
   const overdueSince = now - starts.of(oldest) > MISSED_AFTER ? oldest : null;
-  return { ...status, pattern, timezone, next: next === Infinity ? null : next, overdueSince };
+  return { ...status, next: next === Infinity ? null : next, overdueSince };
 }
 
 /** Reads all of a cluster's jobs without a member, sorted by name. Rejects with a JobError if a record is unreadable. */
@@ -55,7 +56,7 @@ export async function listJobs(
     const { pattern, timezone, since, jitter = 0 } = record.plan;
     const [firings, control] = [Firings.of(record.plan), await commands.controlOf(name, latest, signal)];
     if (firings === undefined) return { ...status, pattern, timezone, isPaused: control.isPaused === true };
-    return scheduleStatus(status, new Starts(firings, name, jitter), control, { since, now });
+    return scheduleStatus(status, new Starts(firings, name, jitter), control, { since, now, begun: record.trigger });
   };
   const jobs: JobStatus[] = [];
   for (let from = 0; from < names.length; from += LISTING_READS) {

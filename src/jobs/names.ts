@@ -20,7 +20,8 @@ const NAMES_FORMAT = 1;
 
 /** The names that a process is about to add. One write takes many, and its jobs do not spoil each other's swaps. */
 interface Additions {
-  readonly waiting: Set<string>;
+  /** One object for each call, so that the failure of one is not taken for the success of another. */
+  readonly waiting: Set<{ readonly name: string }>;
   last: Promise<unknown>;
 }
 
@@ -43,10 +44,11 @@ export function addName(calls: StoreCalls, cluster: string, name: string, signal
   const own = clusters.get(cluster) ?? { waiting: new Set(), last: Promise.resolve() };
   additions.set(calls.witness, clusters.set(cluster, own));
   const { waiting } = own;
-  waiting.add(name);
+  const call = { name };
+  waiting.add(call);
   const add = async (): Promise<void> => {
-    if (waiting.has(name)) await fill(calls, listKey(cluster, 1), waiting, signal);
-    if (!waiting.has(name)) return;
+    if (waiting.has(call)) await fill(calls, listKey(cluster, 1), waiting, signal);
+    if (!waiting.has(call)) return;
     if (JOB_ROOM in calls.witness) {
       throw new JobError(
         `Cannot record the job ${describe(name)}: its store has room for ${LIMITS.jobs} jobs whose names take ` +
@@ -55,13 +57,13 @@ export function addName(calls: StoreCalls, cluster: string, name: string, signal
       );
     }
     const last = await lastList(calls, cluster, signal);
-    for (let list = Math.max(2, last); waiting.has(name); list++) {
+    for (let list = Math.max(2, last); waiting.has(call); list++) {
       await fill(calls, listKey(cluster, list), waiting, signal);
     }
   };
   // A name that failed is asked for again. Until then it must not take another's room.
   const added = own.last.then(add).catch((error) => {
-    waiting.delete(name);
+    waiting.delete(call);
     throw error;
   });
   own.last = added.catch(() => {});
@@ -116,12 +118,12 @@ async function lastList(calls: StoreCalls, cluster: string, signal: AbortSignal)
 }
 
 /** Moves as many of the waiting names to one list as fit. */
-async function fill(calls: StoreCalls, key: string, waiting: Set<string>, signal: AbortSignal): Promise<void> {
+async function fill(calls: StoreCalls, key: string, waiting: Additions["waiting"], signal: AbortSignal): Promise<void> {
   const text = await calls.update(key, await calls.get(key, signal), (stored) => {
     const names = new Set(parseNames(stored, key));
     const before = names.size;
     let bytes = textBytes(formatNames([...names]));
-    for (const name of waiting) {
+    for (const { name } of waiting) {
       if (names.has(name)) continue;
       const more = textBytes(JSON.stringify(name)) + Math.min(1, names.size);
       if (names.size >= LIMITS.jobs || bytes + more > LIMITS.recordBytes) break;
@@ -130,5 +132,6 @@ async function fill(calls: StoreCalls, key: string, waiting: Set<string>, signal
     }
     return names.size === before ? undefined : formatNames([...names]);
   }, signal);
-  for (const name of parseNames(text, key)) waiting.delete(name);
+  const listed = new Set(parseNames(text, key));
+  for (const call of waiting) if (listed.has(call.name)) waiting.delete(call);
 }

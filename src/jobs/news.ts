@@ -19,6 +19,8 @@ const NEWS_PACE = { first: 300, between: 25 } as const;
 const NEWS_SIZE = 4000;
 /** The pauses before each sending of the news of a command, in ms. */
 const COMMAND_REPEATS = [0, 200, 300] as const;
+/** A member with more stores probably creates one for each job. */
+const USUAL_STORES = 3;
 
 /** The news of one member. */
 export class News {
@@ -27,6 +29,7 @@ export class News {
   readonly #watches = new Map<Witness, CommandWatch>();
   /** The texts that are still to be told, by job. */
   readonly #untold = new Map<string, string>();
+  #hasWarned = false;
 
   /** Returns a member's news. */
   static of(host: JobHost): News {
@@ -36,6 +39,7 @@ export class News {
   private constructor(host: JobHost) {
     this.#host = host;
     host.subscribe((value, from) => this.#hear(Object(value), from));
+    host.onAdvance = () => this.#watches.forEach((watch) => void watch.reread());
   }
 
   /** Shares a schedule's news until it ends. Returns the watch of its commands. */
@@ -44,6 +48,12 @@ export class News {
     const host = this.#host;
     const watch = this.#watches.get(store) ?? new CommandWatch(host, store, (commands) => host.publish({ commands }));
     this.#watches.set(store, watch);
+    if (this.#watches.size > USUAL_STORES && !this.#hasWarned) {
+      this.#hasWarned = true;
+      host.warn(
+        'Many schedules have a "store" object of their own, and each is polled. Create one, and give it to all',
+      );
+    }
     this.#jobs.set(name, job);
     watch.add(job, poll);
     job.onStored = () => this.#tell(name, job.store.known!.text!);
@@ -55,16 +65,21 @@ export class News {
   }
 
   /** Tells the peers of a command. Resolves once this member's own schedules know of it, or the store has failed. */
-  async announce(store: Witness, serial: number): Promise<void> {
+  async announce(store: Witness, version: number): Promise<void> {
     const { clock, over, publish, roster } = this.#host;
     const repeat = async (): Promise<void> => {
       for (const ms of COMMAND_REPEATS) {
         if (ms > 0) await pause(clock, ms, over);
-        publish({ commands: { serial } });
+        publish({ commands: { version } });
       }
     };
     if (roster.size > 1) void repeat();
-    await this.#watches.get(store)?.refresh(clock.now()).catch(() => {});
+    await this.reread(store);
+  }
+
+  /** Makes this member's schedules read the commands in a store, and write back those that it has lost. */
+  async reread(store: Witness): Promise<void> {
+    await this.#watches.get(store)?.reread();
   }
 
   #tell(name: string, text: string): void {
@@ -90,16 +105,16 @@ export class News {
   }
 
   #hear({ records, commands }: Record<string, unknown>, from: string): void {
-    if (shaped({ serial: isWhole, store: optional(isText) })(commands)) {
+    if (shaped({ version: isWhole, store: optional(isText) })(commands)) {
       for (const watch of this.#watches.values()) watch.hear(commands as CommandNews, from);
     }
     if (!listOf(listOf(isText))(records)) return;
     for (const [name = "", text = ""] of records as string[][]) {
       const job = this.#jobs.get(name);
-      // Only the job's leader is believed. It could write the record anyway.
+      // Only the job's leader is believed.
       if (job === undefined || job.current !== undefined || job.leader() !== from) continue;
       try {
-        if (job.store.hear(text)) job.wake();
+        if (job.store.hear(text, job.enter().leader()!.token)) job.wake();
       } catch {
         // The next read tells what is wrong with this text, if it is stored.
       }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { closestTo } from "../base/closest.ts";
 import { describe } from "../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../base/limits.ts";
 import { isPrintable } from "../base/printable.ts";
@@ -53,6 +54,8 @@ export type RetryOptions = Pick<JobOptions, "timeLimit" | "retries" | "backoff">
 /** The longest wait of a timer, in ms. */
 const LONGEST_TIME_LIMIT = 2 ** 31 - 1;
 const MOST_RETRIES = 1000;
+/** What other schedulers call these options. */
+const OTHER_NAMES = new Map([["timeout", "timeLimit"], ["retry", "retries"], ["attempts", "retries"]]);
 
 /** A job's validated arguments. */
 export interface JobTerms extends RetryOptions {
@@ -93,7 +96,11 @@ export function readJob(
   if (typeof options !== "object" || options === null) throw invalid("options", "an object", options);
   const known = ["store", "patience", "timeLimit", "retries", "backoff", ...more];
   const unknown = Object.keys(options).find((key) => !known.includes(key));
-  if (unknown !== undefined) throw invalid("options", `among ${known.join(", ")}`, unknown);
+  if (unknown !== undefined) {
+    const meant = OTHER_NAMES.get(unknown) ?? closestTo(unknown, known);
+    const error = invalid("options", `among ${known.join(", ")}`, unknown);
+    throw meant === undefined ? error : new TypeError(`${error.message}. Did you mean "${meant}"?`);
+  }
   const { store = host.store, patience = DEFAULTS.jobPatience } = options;
   if (store === undefined) {
     throw new TypeError(

@@ -79,6 +79,8 @@ export interface JobRecord {
   readonly trigger?: number;
   /** When the job was last removed. Members forget what they remember from before. */
   readonly removedAt?: number;
+  /** After a removal, until the next run: the last token. */
+  readonly floor?: number;
   /** Marks the text that stands for no record, since a store cannot delete one. */
   readonly isRemoved?: true;
 }
@@ -126,10 +128,23 @@ export function jobKey(cluster: string, name?: string): string {
 }
 
 export function formatJob(record: JobRecord): string {
-  const { plan, last, failures, lease, renewals, used, reported, isRestored, thrown, trigger, removedAt, isRemoved } =
-    record;
+  const {
+    plan,
+    last,
+    failures,
+    lease,
+    renewals,
+    used,
+    reported,
+    isRestored,
+    thrown,
+    trigger,
+    removedAt,
+    floor,
+    isRemoved,
+  } = record;
   const format = plan !== null && lease !== undefined ? LEASED_FORMAT : JOB_FORMAT;
-  const more = { lease, renewals, used, reported, isRestored, thrown, trigger, removedAt, isRemoved };
+  const more = { lease, renewals, used, reported, isRestored, thrown, trigger, removedAt, floor, isRemoved };
   return JSON.stringify({ [JOB_FIELD]: format, plan, last, failures, ...more });
 }
 
@@ -162,6 +177,7 @@ export function parseJob(text: string, key: string): JobRecord {
     thrown: optional(isWhole),
     trigger: optional(isTime),
     removedAt: optional(isTime),
+    floor: optional(isWhole),
     isRemoved: optional(isTrue),
   });
 }

@@ -142,7 +142,8 @@ class Run {
   #claimAfter(before: JobRecord | undefined): JobRecord {
     const { clock, settings: { id } } = this.#job.host;
     const { plan, at, attempt, thrown, trigger = before?.trigger } = this.#task;
-    const token = tokenAfter(before?.last ?? null, id, this.tenure.token ?? Math.floor(clock.wall()));
+    const wanted = this.tenure.token ?? Math.floor(clock.wall());
+    const token = tokenAfter(before?.last ?? null, id, Math.max(wanted, (before?.floor ?? 0) + 1));
     return {
       plan,
       last: {
@@ -215,6 +216,8 @@ class Run {
     }
     if (!tenure.signal.aborted) {
       this.#timeout = new DOMException(`The run has reached its time limit of ${timeLimit} ms`, "TimeoutError");
+      // Its frames would show only this timer.
+      Object.defineProperty(this.#timeout, "stack", { value: String(this.#timeout) });
       tenure.abort(this.#timeout);
     }
     this.isAbandoned = !await endsWithin(ended, patience, clock);

@@ -52,7 +52,7 @@ export interface ScheduleOptions extends JobOptions {
   readonly jitter?: number;
   /**
    * How often the cluster reads the store for commands that did not come through a member, in ms. The shortest among a
-   * store's schedules holds. Raise it for a store that should sleep. A pause still holds from the next firing on.
+   * store's schedules holds. Raise it for a store that should sleep. A pause still holds after 35 s at most.
    *
    * @default 24_000
    */
@@ -113,13 +113,16 @@ export function schedule(
 ): Schedule {
   const terms = readJob(democracy, name, work, options, ["timezone", "catchUp", "rerun", "onError", "jitter", "poll"]);
   const { host } = terms;
-  const warn = (error: unknown, at: Date): void =>
-    host.warn(`The job ${describe(name)} has failed for ${at.toISOString()}`, error);
-  const { timezone, catchUp = "last", rerun = true, onError = warn } = options;
+  const warn = (error: unknown, at: Date, attempt?: string): void =>
+    host.warn(
+      `The job ${describe(name)} has failed for ${at.toISOString()}${attempt ? ` in attempt ${attempt}` : ""}`,
+      error,
+    );
+  const { timezone, catchUp = "last", rerun = true, onError } = options;
   const firings = new Firings(pattern, timezone);
   if (!["none", "last", "all"].includes(catchUp)) throw invalid("catchUp", '"none", "last" or "all"', catchUp);
   if (typeof rerun !== "boolean") throw invalid("rerun", "true or false", rerun);
-  if (typeof onError !== "function") throw invalid("onError", "a function", onError);
+  if (onError !== undefined && typeof onError !== "function") throw invalid("onError", "a function", onError);
   const starts = new Starts(firings, name, readJitter(options.jitter));
   const poll = checkDuration("poll", options.poll ?? COMMAND_POLL, 1000, BOUNDS.maxBackoff);
   const declared = declaredBy(host);
@@ -128,8 +131,10 @@ export function schedule(
   warnOfPattern(job, firings, options.timezone);
   // A signal may have closed the member during the runOnce before this call.
   if (!host.isLeaving() || (host.over.aborted && host.over.reason.code !== "closed")) job.enter();
-  const report = (error: unknown, at: Date): void =>
-    void new Promise((resolve) => resolve(onError(error, at))).catch((failure) => warn(failure, at));
+  const report = (error: unknown, at: Date, attempt: string | undefined): void => {
+    if (onError === undefined) return warn(error, at, attempt);
+    new Promise((resolve) => resolve(onError(error, at))).catch((failure) => warn(failure, at));
+  };
   const scheduler = new Scheduler(job, { starts, catchUp, rerun, poll, work, onError: report });
   const entry: Declared = {
     store: terms.store,

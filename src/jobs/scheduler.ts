@@ -51,7 +51,8 @@ export interface ScheduleTerms {
   readonly rerun: boolean;
   readonly poll: number;
   work(context: JobContext & { readonly at: Date }): unknown;
-  onError(error: unknown, at: Date): void;
+  /** `attempt` is set if the job has retries, and is such as "2 of 3". */
+  onError(error: unknown, at: Date, attempt: string | undefined): void;
 }
 
 /** A run that is due, or will be if `lateBy` is negative. */
@@ -88,7 +89,7 @@ export class Scheduler implements Agenda {
 
   status(): JobStatus {
     const { name, store: { known }, host: { clock } } = this.#job;
-    const times = { since: this.#sinceIn(known?.record), now: clock.wall() };
+    const times = { since: this.#sinceIn(known?.record), now: clock.wall(), begun: known?.record?.trigger };
     return scheduleStatus(statusFrom(name, known?.record), this.#terms.starts, this.#commands.controlOf(name), times);
   }
 
@@ -139,15 +140,17 @@ export class Scheduler implements Agenda {
     if (stored?.plan === null) throw new JobError("runOnce has recorded that name");
     const [since, now] = [this.#sinceIn(found), job.host.clock.wall()];
     const plan: Plan = { pattern, timezone, since, jitter: jitter || undefined };
-    if (stored === undefined) return { record: { plan, last: null, failures: 0, removedAt: found?.removedAt } };
-    const { isPaused, trigger } = this.#commands.controlOf(job.name);
+    if (stored === undefined) {
+      return { record: { plan, last: null, failures: 0, removedAt: found?.removedAt, floor: found?.floor } };
+    }
+    const { isPaused, trigger, exempt } = this.#commands.controlOf(job.name);
     const isLeader = job.enter().token !== null;
     if (isLeader && trigger !== undefined && trigger === stored.trigger && !isRunning(stored)) {
       this.#commands.confirm(job.name, trigger);
     }
     this.#rotation.review(isPaused ? 0 : now - starts.of(firings.after(since)));
     const record = withoutRun(stored);
-    if (isPaused && record.last?.at !== record.trigger && this.#attemptAfter(record, now) !== undefined) {
+    if (isPaused && record.last?.at !== exempt && this.#attemptAfter(record, now) !== undefined) {
       const onStored = (): void => this.#reportLoss(record, "since it is paused");
       return { record: { ...record, used: JOB_ATTEMPTS, thrown: undefined }, onStored };
     }
@@ -190,7 +193,8 @@ export class Scheduler implements Agenda {
     const next = this.#attempts.after(record);
     if (next === undefined || at === null) return undefined;
     if (outcome === "lost" && !rerun) return undefined;
-    if (outcome === "failed" && firings.after(at) <= now) return undefined;
+    // A triggered run may have waited past a firing, or fall into a pause. A firing that is due replaces it anyway.
+    if (outcome === "failed" && at !== record.trigger && firings.after(at) <= now) return undefined;
     const lateBy = this.#attempts.lateBy(record, this.#job.store.known!.seenAt);
     return { ...next, at, lateBy, cause: "earlier attempt" };
   }
@@ -225,7 +229,8 @@ export class Scheduler implements Agenda {
         if (cause === "trigger") this.#commands.confirm(job.name, at);
       },
       work: (context) => watchOverrun(job, firings, at, () => work({ ...context, at: new Date(at) })),
-      onError: (error) => onError(error, new Date(at)),
+      onError: (error) =>
+        onError(error, new Date(at), job.terms.retries ? this.#attempts.describe(attempt) : undefined),
     };
     // A leader with another pattern or another time has its own firings.
     if (!this.#isCurrent(stored) || !this.#agreesWith(stored.last)) return { task, lateBy };

@@ -27,6 +27,8 @@ export interface JobStatus {
   readonly last: RunInfo | null;
   /** Whether an operator has paused it. */
   readonly isPaused: boolean;
+  /** Whether an operator has triggered a run that has not begun. */
+  readonly isTriggered: boolean;
 }
 
 /** What this member has reported about a job. */
@@ -60,7 +62,17 @@ export function declaredBy(host: JobHost): Map<string, Declared> {
 /** Returns the status of a job without a schedule. */
 export function statusFrom(name: string, record: JobRecord | undefined): JobStatus {
   const { failures = 0, last = null } = record ?? {};
-  return { name, pattern: null, timezone: null, next: null, overdueSince: null, failures, last, isPaused: false };
+  return {
+    name,
+    pattern: null,
+    timezone: null,
+    next: null,
+    overdueSince: null,
+    failures,
+    last,
+    isPaused: false,
+    isTriggered: false,
+  };
 }
 
 /**

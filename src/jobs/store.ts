@@ -82,11 +82,17 @@ export class JobStore {
     return false;
   }
 
-  /** Takes a text that the job's leader has stored, if it is later than the known one. Returns whether it was. */
-  hear(text: string): boolean {
+  /** Takes a text that the leader with this token has stored, if it is later than the known one. Returns whether it was. */
+  hear(text: string, token: number): boolean {
     if (this.isDoubtful) return false;
     const [known, heard] = [this.known!.record, parseJob(text, this.#key)];
     const [before, run] = [known?.last, heard.last];
+    const latest = this.#host.clock.wall() + MISSED_AFTER;
+    // This member may write the text back, so it must not be able to stop the job. A read shows any other.
+    const isPlausible = heard.plan !== null && heard.plan.since <= latest && heard.removedAt === known?.removedAt &&
+      (run?.token ?? 0) <= Math.max(token, latest, (before?.token ?? 0) + 1) && heard.floor === undefined &&
+      heard.lease === undefined;
+    if (!isPlausible) return false;
     // A retry or a triggered run can have the token and the plan of the run before.
     const isNext = before && run && run.token === before.token && run.startedAt > before.startedAt;
     if (!isNext && !isBehind(known, heard)) return false;

@@ -1,5 +1,6 @@
 /**
  * Divides the room in the jobs' Lease. Histories give way to every other text, because a job runs without its history.
+ * So does what a removed job leaves behind.
  *
  * @module
  */
@@ -12,12 +13,15 @@ import { annotationBytesOf, annotationOf, annotationsOf } from "./record_lease.t
 
 /** An annotation's name has only a hash of its key, so a history is known by how its text begins. */
 const HISTORY_START = '{"democracy-history":';
+/** The record of a removed job, and a job's own text of commands that asks for nothing. */
+const LEFTOVER =
+  /^\{"democracy-job":1,.*,"isRemoved":true\}$|^\{"democracy-commands":1,"moved":0,"entries":\[\{"name":"(?:[^"\\]|\\.)*","serial":\d+\}\]\}$/su;
 /** The size of all annotations beyond which histories give way. */
 const ROOM_WITH_HISTORIES = STORE_LIMITS.annotationBytes - STORE_LIMITS.spareBytes;
 
 /** The annotations of the next write to a Lease. */
 export class LeaseDraft {
-  /** The new texts by annotation, and `undefined` for each history that has given way. */
+  /** The new texts by annotation, and `undefined` for each one that has given way. */
   readonly changes: Record<string, string | undefined> = {};
   readonly #texts: Map<string, string>;
   #bytes: number;
@@ -35,7 +39,7 @@ export class LeaseDraft {
     if (growth > 0 && bytes > ROOM_WITH_HISTORIES) {
       if (text.startsWith(HISTORY_START)) return false;
       const evicted: string[] = [];
-      for (const [other, size] of this.#histories()) {
+      for (const [other, size] of this.#expendable()) {
         if (bytes <= ROOM_WITH_HISTORIES) break;
         if (other === name) continue;
         evicted.push(other);
@@ -48,10 +52,10 @@ export class LeaseDraft {
     return true;
   }
 
-  /** Returns the annotations that hold histories, with their sizes, the largest first. */
-  #histories(): [name: string, bytes: number][] {
+  /** Returns the annotations that may give way, with their sizes, the largest first. */
+  #expendable(): [name: string, bytes: number][] {
     return [...this.#texts]
-      .filter(([name, text]) => name.startsWith(RECORD) && text.startsWith(HISTORY_START))
+      .filter(([name, text]) => name.startsWith(RECORD) && (text.startsWith(HISTORY_START) || LEFTOVER.test(text)))
       .map(([name, text]): [string, number] => [name, bytesOf(name, text)])
       .sort(([, one], [, other]) => other - one);
   }

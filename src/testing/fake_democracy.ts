@@ -15,6 +15,7 @@ import type { ElectionOptions } from "../options/election_options.ts";
 import { readUpdate, type UpdateOptions } from "../options/update.ts";
 import type { Spread, SpreadHandlers, SpreadOptions } from "../api/spread.ts";
 import { decodeValue, encodeValue } from "../wire/value.ts";
+import { jobHostOf } from "../host/job_host.ts";
 import { onPlatform } from "../host/platform.ts";
 import { localPorts } from "../ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
@@ -253,6 +254,7 @@ export class FakeDemocracy extends Democracy {
   async advance(ms: number): Promise<void> {
     checkRange("ms", ms, 0, LONGEST_SPAN);
     for (const election of this.#jobs) this.#loop().fill(election);
+    jobHostOf(this)!.onAdvance?.();
     await this.#clock.run(ms, () => false);
   }
 

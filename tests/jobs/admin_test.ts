@@ -3,8 +3,10 @@
 import { assert, assertEquals, assertLess, assertRejects, assertThrows } from "@std/assert";
 import { jobHostOf } from "../../src/host/job_host.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
+import { StoreCalls } from "../../src/jobs/calls.ts";
+import { addName } from "../../src/jobs/names.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
-import { cluster, logged, recordOf, said, SECOND } from "./scene.ts";
+import { cluster, logged, recordOf, refusal, said, SECOND, skew, through, watched } from "./scene.ts";
 
 const EPOCH = Date.UTC(2100, 0);
 const NEVER_SOON = "0 12 * * *";
@@ -217,4 +219,135 @@ Deno.test("the messages of jobs reach no listener, and only the job's leader is 
   }
   await scene.run(SECOND);
   assertEquals([jobsOf(listener)[0].last, heard], [record.last, []]);
+});
+
+for (const way of ["admin", "outside"]) {
+  Deno.test(`a command from ${way} just after a flush neither loses another job's pause nor fails to resume`, async () => {
+    await using scene = await scheduled(EVERY_5_S, { catchUp: "all" });
+    for (const member of scene.members()) schedule(member, "other", NEVER_SOON, () => {});
+    await scene.admin.pause("report");
+    await scene.run(2 * SECOND);
+    const before = scene.runs.length;
+    const loseCommands = async () => {
+      const key = "billing/jobs-commands";
+      await scene.jobs.swap(key, await scene.jobs.read(key), '{"democracy-commands":1,"moved":0,"entries":[]}');
+    };
+    await loseCommands();
+    await scene[way].trigger("other");
+    await scene.run(26 * SECOND);
+    assertEquals([scene.runs.length, (await scene.outside.list()).map(({ isPaused }) => isPaused)], [before, [
+      false,
+      true,
+    ]]);
+    await loseCommands();
+    const resumedAt = EPOCH + scene.network.now;
+    // A program outside has the real time, which is long before that of the members.
+    await (way === "admin" ? scene.admin : jobAdmin(scene.start())).resume("report");
+    await scene.until(() => scene.runs.length > before, 30 * SECOND);
+    assertLess(resumedAt - 25 * SECOND, scene.runs[before].at);
+  });
+}
+
+Deno.test("a paused job does not fire while its leader cannot read the commands", async () => {
+  await using scene = await cluster(2, { interval: 300 });
+  const runs = [];
+  let victim = null;
+  for (const member of scene.members()) {
+    const store = through(scene, (_, [key]) => member === victim && key.endsWith("commands") ? refusal() : undefined);
+    schedule(member, "report", EVERY_5_S, logged(scene, runs, member), { store });
+  }
+  await scene.until(() => runs.length === 2);
+  await scene.run(SECOND);
+  victim = runs[1].member;
+  await jobAdmin(scene.members().find((member) => member !== victim)).pause("report");
+  await scene.run(12 * SECOND);
+  assertEquals(runs.length, 2);
+});
+
+for (const hours of [1, -1]) {
+  Deno.test(`a resume by a clock that is off by ${hours} h makes up nothing, and delays nothing`, async () => {
+    await using scene = await scheduled(EVERY_5_S, { size: 1, catchUp: "all" });
+    const [operator] = scene.add(1);
+    await scene.admin.pause("report");
+    await scene.run(60 * SECOND);
+    skew(operator, hours * 3600 * SECOND);
+    const before = scene.runs.length;
+    await jobAdmin(operator).resume("report");
+    await scene.run(6 * SECOND);
+    assert(scene.runs.length > before && scene.runs.length <= before + 6, `${scene.runs.length - before} runs`);
+  });
+}
+
+Deno.test("a trigger whose answer is lost runs once", async () => {
+  await using scene = await scheduled(NEVER_SOON, { size: 2 });
+  const [operator] = scene.add(1);
+  let isArmed = true;
+  const lost = (args) => (isArmed = false, scene.jobs.swap(...args).then(() => new Promise(() => {})));
+  const store = through(scene, (call, args) => isArmed && call === "swap" ? lost(args) : undefined);
+  jobHostOf(operator).store = store;
+  await scene.run(17 * SECOND);
+  const call = watched(jobAdmin(operator).trigger("report"));
+  await scene.run(40 * SECOND);
+  assertEquals([call.state, scene.runs.length], ["resolved", 1]);
+});
+
+Deno.test("a triggered run of a paused job gets its retries, and a removal lets no token fall", async () => {
+  await using fake = new FakeDemocracy({ logger: quiet });
+  const [admin, { store }, tokens] = [jobAdmin(fake), jobHostOf(fake), []];
+  schedule(fake, "report", "* * * * * *", ({ token }) => (tokens.push(token), refusal()), {
+    retries: 2,
+    backoff: 5000,
+  });
+  await admin.pause("report");
+  await fake.advance(SECOND);
+  await admin.trigger("report");
+  await fake.advance(60 * SECOND);
+  assertEquals(tokens.length, 3);
+  const key = "democracy/jobs/report";
+  await store.swap(key, await store.read(key), (await store.read(key)).replace(/"token":\d+/u, '"token":500'));
+  await admin.remove("report");
+  await fake.advance(1500);
+  assertEquals(tokens[3], 501);
+});
+
+Deno.test("a name is listed although an earlier attempt to list it has failed", async () => {
+  await using scene = await cluster(2);
+  let failures = 1;
+  const store = through(scene, (_, [key]) => key === "billing/jobs" && failures-- > 0 ? refusal() : undefined);
+  const calls = [1, 2].map(() =>
+    addName(new StoreCalls(jobHostOf(scene.leader()), store), "billing", "a", AbortSignal.any([]))
+  );
+  assertEquals((await Promise.allSettled(calls)).map(({ status }) => status), ["rejected", "fulfilled"]);
+  assert((await scene.jobs.read("billing/jobs")).includes('"a"'));
+});
+
+Deno.test("a record with an absurd token is not believed, even from the job's leader", async () => {
+  await using scene = await scheduled("10 0 * * * *");
+  await scene.until(() => scene.runs.length === 1);
+  await scene.run(SECOND);
+  const record = await recordOf(scene, "report");
+  const forged = JSON.stringify({ ...record, last: { ...record.last, token: Number.MAX_SAFE_INTEGER } });
+  jobHostOf(scene.runs[0].member).publish({ records: [["report", forged]] });
+  await scene.run(SECOND);
+  await scene.kill([scene.runs[0].member]);
+  await scene.run(5 * SECOND);
+  assertEquals(await recordOf(scene, "report"), record);
+});
+
+Deno.test("a waiting trigger shows in the status, and a later pause ends its retries", async () => {
+  await using fake = new FakeDemocracy({ logger: quiet });
+  const admin = jobAdmin(fake);
+  let runs = 0;
+  const { promise, reject } = Promise.withResolvers();
+  schedule(fake, "report", NEVER_SOON, () => (runs++, promise), { retries: 2 });
+  const waiting = [];
+  for (const _ of [1, 2]) {
+    await admin.trigger("report");
+    await fake.advance(SECOND);
+    waiting.push((await admin.list())[0].isTriggered, jobsOf(fake)[0].isTriggered);
+  }
+  await admin.pause("report");
+  reject(new Error("no"));
+  await fake.advance(60 * SECOND);
+  assertEquals([waiting, runs], [[false, false, true, true], 2]);
 });
