@@ -32,11 +32,10 @@ export class Firings {
   constructor(pattern: unknown, timezone?: unknown) {
     if (typeof pattern !== "string") throw invalid("pattern", A_CRON_PATTERN, pattern);
     this.pattern = singleSpaced(pattern);
-    if (textBytes(this.pattern) > BOUNDS.maxPatternBytes) {
-      throw invalid("pattern", `at most ${BOUNDS.maxPatternBytes} bytes`, pattern, RangeError);
-    }
-    const { zone, body } = lineOf(this.pattern);
+    const isTooLong = textBytes(this.pattern) > BOUNDS.maxPatternBytes;
+    const { zone, body } = lineOf(isTooLong ? "" : this.pattern);
     this.timezone = chooseZone(zone, timezone);
+    if (isTooLong) throw this.#refusal(`at most ${BOUNDS.maxPatternBytes} bytes`, RangeError);
     this.#times = isInterval(body) ? intervalTimes(body) : this.#readCron(body);
   }
 

@@ -19,7 +19,7 @@ export interface Reading {
 
 /** Returns the other meaning of a line, if it has one. */
 export function otherReading(body: string): Reading | undefined {
-  return awsReading(body) ?? quartzReading(body) ?? crontabReading(body);
+  return awsReading(body) ?? quartzReading(body) ?? crontabReading(body) ?? spacedStepReading(body);
 }
 
 function awsReading(body: string): Reading | undefined {
@@ -44,8 +44,10 @@ function quartzReading(body: string): Reading | undefined {
   const [, , , day, , weekday = ""] = parts;
   if (parts.length < 6 || parts.length > 7 || day !== "?") return undefined;
   const named = withQuartzNames(weekday);
-  // Quartz has no day 0 and no "+", and all seven days are the same in both.
-  if (named === weekday || /(?<![\d/#])0|\+/u.test(weekday) || valuesIn(weekday, 1, 7)?.length === 7) return undefined;
+  // All seven days are the same in both, but here "1/1" ends on Saturday.
+  const isEveryDay = valuesIn(weekday, 1, 7)?.length === 7 && !/(?:^|,)\d+\//u.test(weekday);
+  // Quartz has no day 0 and no "+".
+  if (named === weekday || /(?<![\d/#])0|\+/u.test(weekday) || isEveryDay) return undefined;
   return {
     cause: "In Quartz the weekday 1 is Sunday, but here it is Monday.",
     meant: parts.with(5, named).join(" "),
@@ -64,6 +66,13 @@ function crontabReading(body: string): Reading | undefined {
     meant: parts.with(4, `+${weekday}`).join(" "),
     literal: parts.with(2, day.replace(/^\*/u, "1-31")).with(4, weekday.replace(/^\*/u, "0-6")).join(" "),
   };
+}
+
+/** A formatter, or a comment that must not end, splits a step. The extra field would make it fire every second. */
+function spacedStepReading(body: string): Reading | undefined {
+  const meant = body.replaceAll(/(?<=^| )\* \/(?=\d)/gu, "*/");
+  if (meant === body || cronFieldsOf(meant) === undefined) return undefined;
+  return { cause: 'A space before a "/" begins a new field.', meant, literal: body.replaceAll(" /", " */") };
 }
 
 /** Names the weekdays that Quartz and AWS count from Sunday as 1. */

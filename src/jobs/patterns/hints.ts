@@ -13,24 +13,26 @@ import { intervalTimes } from "./interval_times.ts";
 import { cronFieldsOf, lineOf, singleSpaced } from "./line.ts";
 import { slipIn } from "./slips.ts";
 import { wordsOf } from "./words.ts";
+import { chooseZone } from "./zones.ts";
 
 /** How many slips and translations one hint may combine, as for a line of AWS in quotes. */
-const MOST_MENDS = 3;
+const MOST_MENDS = 4;
+/** A crontab's line with its command may be longer than a pattern. */
+const MOST_HINTED_LENGTH = 1000;
 
 /** Returns sentences with the line that the author probably wants, or undefined if there is no such line. */
 export function hintFor(pattern: string, timezone: string): string | undefined {
-  const { body } = lineOf(pattern);
-  const prefix = singleSpaced(pattern).slice(0, -body.length);
+  if (pattern.length > MOST_HINTED_LENGTH) return undefined;
   const readings: Reading[] = [];
-  for (let line = body; readings.length < MOST_MENDS;) {
-    const reading = otherReading(line) ?? (isReadable(line) ? undefined : slipIn(line));
+  for (let line = pattern; readings.length < MOST_MENDS;) {
+    const reading = readingOf(line);
     if (reading === undefined) break;
     readings.push(reading);
     line = reading.meant;
   }
   const [meant, literal] = [readings.at(-1)?.meant, readings[0]?.literal];
   if (meant === undefined || !isReadable(meant)) return undefined;
-  const offer = (line: string): string => `${describe(prefix + line)}: ${wordsOf(line, timezone)}.`;
+  const offer = (line: string): string => `${describe(line)}: ${wordsOf(line, timezone)}.`;
   const sentences = [...readings.map(({ cause }) => cause), `You probably want ${offer(meant)}`];
   if (literal !== undefined && isReadable(literal)) sentences.push(`Otherwise write ${offer(literal)}`);
   return sentences.join(" ");
@@ -40,7 +42,7 @@ export function hintFor(pattern: string, timezone: string): string | undefined {
 export function faultIn(body: string, error: unknown): string {
   const { message, field } = Object(error);
   const fields = cronFieldsOf(body);
-  if (body.toLowerCase() === "@reboot") return "a cluster has no reboot; call the work at the start, or use runOnce";
+  if (/^@reboot\b/iu.test(body)) return "a cluster has no reboot; call the work at the start, or use runOnce";
   if (/^@\S*$/u.test(body)) return "the names are @hourly, @daily, @midnight, @weekly, @monthly, @yearly and @annually";
   if (fields === undefined) return `it needs 5 to 7 fields, and has ${body === "" ? 0 : body.split(" ").length}`;
   const name = field === "dayOfWeek" ? "weekday" : field;
@@ -53,8 +55,18 @@ export function faultIn(body: string, error: unknown): string {
   return value === undefined ? reason : `the ${name} is ${describe(value)}: ${reason}`;
 }
 
-function isReadable(body: string): boolean {
+/** Returns a line's other meaning or its slip. The lines that it offers keep the time zone. */
+function readingOf(line: string): Reading | undefined {
+  const { body } = lineOf(line);
+  const prefix = singleSpaced(line).slice(0, -body.length);
+  const reading = otherReading(body) ?? (isReadable(body) ? undefined : slipIn(body));
+  return reading && { ...reading, meant: prefix + reading.meant, literal: reading.literal && prefix + reading.literal };
+}
+
+function isReadable(line: string): boolean {
+  const { zone, body } = lineOf(line);
   try {
+    chooseZone(zone, undefined);
     return (isInterval(body) ? intervalTimes(body) : cronTimes(body, "UTC")) !== undefined;
   } catch {
     return false;

@@ -33,7 +33,7 @@ export interface CronFields {
 
 /** Returns the text with one space between its words, and none around them. */
 export function singleSpaced(text: string): string {
-  return text.trim().replaceAll(/\s+/gu, " ");
+  return text.trim().replaceAll(/\s{2,}|[^\S ]/gu, " ");
 }
 
 /** Takes the time zone off the front of a line. */

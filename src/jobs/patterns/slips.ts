@@ -11,18 +11,37 @@ import { withNumbers } from "./values.ts";
 
 /** The first and the last value of each field, from the second to the weekday. */
 const FIELD_ENDS = [[0, 59], [0, 59], [0, 23], [1, 31], [1, 12], [0, 6]] as const;
+const FIELD_START = /^(?:[\d*?+,-]|\/\d|(?:sun|mon|tue|wed|thu|fri|sat)L?\b)/iu;
 
 /** Returns the slip in a line, if it is a known one. The mended line may still be invalid. */
 export function slipIn(body: string): Reading | undefined {
-  const unquoted = /^["'`“‘](.*)["'`”’]$/u.exec(body)?.[1];
+  const value = /^(?:- )?(?:schedule|cron) ?[:=] ?(.+)$/iu.exec(body)?.[1];
+  if (value) return { cause: "The name of the setting is part of the text.", meant: value };
+  const unquoted = /^["'`\p{Pi}\p{Pf}„‚](.*)["'`\p{Pi}\p{Pf}]$/u.exec(body)?.[1];
   if (unquoted) return { cause: "The quotes are part of the text.", meant: unquoted.trim() };
-  const beforeCommand = /^((?:\S+ ){4}\S+|@\w+) (?:[a-z][\w-]* )*[.~]?\/[a-z]/iu.exec(body)?.[1];
-  if (beforeCommand) return { cause: "A pattern has no command.", meant: beforeCommand };
+  const plain = body.replaceAll(/[\p{Pd}−]/gu, "-").replaceAll(/[∗＊]/gu, "*").replaceAll(/\p{Cf}/gu, "");
+  if (plain !== body) return { cause: "It has a typographic or an invisible character.", meant: plain };
+  const [, line, zone] = /^(.+) (UTC|[A-Z][a-z]+\/[A-Z][\w/+-]+)$/u.exec(body) ?? [];
+  if (zone) return { cause: "A time zone comes first.", meant: `CRON_TZ=${zone} ${line}` };
+  const beforeCommand = withoutCommand(body);
+  if (beforeCommand) return { cause: "A pattern has no command or comment.", meant: beforeCommand };
+  const joined = body.replaceAll(/ ?([,-]) ?/gu, "$1");
+  if (joined !== body) return { cause: "A list or a range has no spaces.", meant: joined };
   const [, hour, minute] = /^(\d\d?):(\d\d)$/u.exec(body) ?? [];
   if (hour) return { cause: "This is a time of day.", meant: `${Number(minute)} ${Number(hour)} * * *` };
   const interval = `@every ${body.replace(/^@?every ?/iu, "")}`;
   if (intervalIn(interval) !== undefined) return { cause: 'An interval begins with "@every".', meant: interval };
   return longStep(body) ?? backwardRange(body);
+}
+
+/** A single plain word is no command, because it may be a misspelt weekday. */
+function withoutCommand(body: string): string | undefined {
+  const parts = body.split(" ");
+  const count = (body.startsWith("@") ? [1] : [5, 6, 7]).find((count) => {
+    const rest = withShortNames(parts.slice(count).join(" "));
+    return !FIELD_START.test(rest) && /^#|[ ./$_][a-z]| .*[a-z]/iu.test(rest);
+  });
+  return count === undefined ? undefined : parts.slice(0, count).join(" ");
 }
 
 function longStep(body: string): Reading | undefined {

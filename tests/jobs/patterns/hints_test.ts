@@ -56,6 +56,17 @@ Deno.test("a refusal offers the line that is probably meant", async () => {
     "0 0/5 9 ? * 2": "0 0/5 9 ? * MON",
     "0 0 12 ? * L": "0 0 12 ? * SAT",
     "0 3 * * * root /usr/bin/backup": "0 3 * * *",
+    "0 3 * * * php artisan schedule:run": "0 3 * * *",
+    "0 3 * * * monitor.sh": "0 3 * * *",
+    "0 0 3 * * Monday $HOME/backup": "0 0 3 * * Monday",
+    "0 3 * * * # nightly": "0 3 * * *",
+    "0 3 * * * Europe/Berlin": "CRON_TZ=Europe/Berlin 0 3 * * *",
+    '- cron: "TZ=Asia/Tokyo 0 3 * * *"': "TZ=Asia/Tokyo 0 3 * * *",
+    "„0 3 * * 1–5\u200b“": "0 3 * * 1-5",
+    "0 9 - 17 * * 1, 3": "0 9-17 * * 1,3",
+    "* /5 * * * *": "*/5 * * * *",
+    "0 * /2 * * *": "0 */2 * * *",
+    "0 0 12 ? * 1/1": "0 0 12 ? * SUN/1",
     "*/90 * * * *": "@every 90m",
     "0 */36 * * *": "@every 36h",
     "0 22-2 * NOV-JAN FRI-SUN": "0 22-23,0-2 * NOV-DEC,JAN FRI-SUN",
@@ -65,6 +76,8 @@ Deno.test("a refusal offers the line that is probably meant", async () => {
   for (const [pattern, meant] of Object.entries(cases)) {
     assertThrows(() => schedule(member, "report", pattern, () => {}), TypeError, `You probably want "${meant}"`);
   }
+  const long = `0 3 * * * /usr/bin/backup${" --verbose".repeat(10)}`;
+  assertThrows(() => schedule(member, "report", long, () => {}), RangeError, 'You probably want "0 3 * * *"');
 });
 
 Deno.test("a refusal names its cause, and offers no line that would be refused too", async () => {
@@ -72,10 +85,12 @@ Deno.test("a refusal names its cause, and offers no line that would be refused t
   const cases = {
     "0 24 * * *": 'the hour is "24"',
     "0 0 3 * * MOM": 'the weekday is "MOM"',
+    "0 0 3 * * MOM 2030": 'the weekday is "MOM"',
+    "0 3 * * * Europe/Berlim": 'the weekday is "Europe/Berlim"',
     "H * * * *": "Jenkins",
     "0 3 * *": "has 4",
     "@dayly": "@daily",
-    "@reboot": "runOnce",
+    "@reboot /usr/bin/backup": "runOnce",
     "0 25 ? * MON *": 'the month is "MON"',
   };
   for (const [pattern, cause] of Object.entries(cases)) {
