@@ -10,10 +10,11 @@
 
 import complete from "@bomb.sh/tab/commander";
 import { Argument, Command, CommanderError } from "commander";
+import { escapeUnprintable } from "../base/printable.ts";
 import { readExecSettings } from "./exec_settings.ts";
 import { optionsOf } from "./flags.ts";
 import { HELP } from "./help.ts";
-import { JOB_ACTIONS, JOBS_SETTINGS, readJobsRequest } from "./jobs/request.ts";
+import { JOB_ACTIONS, JOBS_SETTINGS, readJobsRequest, withBareFlags } from "./jobs/request.ts";
 import { MANIFEST_SETTINGS } from "./manifest_settings.ts";
 import { withoutLogins } from "./passwords.ts";
 import { misspeltVariables, readSettings } from "./read_settings.ts";
@@ -46,7 +47,7 @@ export async function run(args: readonly string[], environment: Environment): Pr
   let code: Promise<number> | undefined;
   const program = build(args, environment, (work) => code = work());
   try {
-    await program.parseAsync([...args], { from: "user" });
+    await program.parseAsync(args[0] === "jobs" ? withBareFlags(args) : [...args], { from: "user" });
     return await code ?? 0;
   } catch (error) {
     return explain(error, args[0]);
@@ -64,7 +65,10 @@ function build(args: readonly string[], environment: Environment, start: Start):
     .description("Leader election among processes, without a lock server")
     .version(VERSION, "--version", "prints the version")
     .enablePositionalOptions()
-    .configureOutput({ outputError: (message, write) => write(withoutLogins(message, args)) })
+    .configureOutput({
+      outputError: (message, write) =>
+        write(withoutLogins(message, args).split("\n").map(escapeUnprintable).join("\n")),
+    })
     .exitOverride()
     .showHelpAfterError('Try "democracy --help".')
     .addHelpText("after", HELP.program);

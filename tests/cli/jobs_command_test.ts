@@ -144,3 +144,13 @@ Deno.test("the documented jobs commands with local: succeed", async () => {
     assertEquals(code, 0, stderr);
   }
 });
+
+Deno.test("a bare flag may stand before the action or the name, and a wrong action is escaped", async () => {
+  using folder = temporaryFolder();
+  const jobs = await recorded(folder.cwd);
+  for (const line of ["--json pause report", "pause --json report", "--json true --witness pause report"]) {
+    assertEquals(JSON.parse((await jobs(...line.split(" "))).stdout).action, "pause", line);
+  }
+  assertMatch((await jobs("--json", "false", "list")).stdout, /^NAME/u);
+  assertStringIncludes((await jobs("a\x1b[2J")).stderr, "a\\u001b[2J");
+});

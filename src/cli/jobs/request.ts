@@ -4,6 +4,7 @@
  * @module
  */
 
+import { booleanIn } from "../../options/typed_text.ts";
 import { refuseLogin } from "../passwords.ts";
 import { readSettings } from "../read_settings.ts";
 import type { Setting } from "../setting.ts";
@@ -44,6 +45,16 @@ export interface JobsRequest {
   readonly force: boolean;
   /** The settings, with the jobs' store as `witness`. */
   readonly values: Values;
+}
+
+/** Keeps a bare `--json` or `--witness` from taking the action or the name after it as its value. */
+export function withBareFlags(args: readonly string[]): string[] {
+  return args.flatMap((arg, index) => {
+    const next = args[index + 1] ?? "";
+    if (arg === "--json" && booleanIn(next) === undefined) return "--json=true";
+    // Without a value, it changes nothing here.
+    return arg === "--witness" && JOB_ACTIONS.some((action) => action === next) ? [] : arg;
+  });
 }
 
 /** Throws a UsageError if the arguments conflict, or nothing names a store. */
