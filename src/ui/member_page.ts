@@ -9,6 +9,7 @@ import type { LeaderInfo } from "../core/effect.ts";
 import type { Democracy } from "../api/democracy.ts";
 import { type LifecycleEvents, onEach } from "../host/events/events.ts";
 import type { NodeInfo } from "../host/roster.ts";
+import { jobsOf } from "../jobs/status.ts";
 import { Chronicle } from "./chronicle.ts";
 import type { Change } from "./page/change.ts";
 import { pageResponse } from "./respond.ts";
@@ -19,6 +20,8 @@ export interface MemberPageOptions {
   readonly cluster: string;
   /** The member's own `timeout`, in ms. */
   readonly timeout: number;
+  /** Whether the stream has the member's jobs, as a sidecar's does. An application may have thousands. */
+  readonly streamsJobs?: boolean;
 }
 
 /** The polling interval for the lease and heartbeats, which have no events, in ms. */
@@ -51,13 +54,16 @@ export class MemberPage {
   readonly #elections = new Map<string, string>();
   #why: string | null = null;
   #witness = "";
+  /** Undefined if the stream has no jobs. */
+  #jobs: string | undefined;
   #isAway = false;
   #leader: (LeaderInfo & { readonly from: number }) | null = null;
   #packets = { sent: 0, received: 0 };
 
   /** Starts watching the member. */
-  constructor({ democracy, cluster, timeout }: MemberPageOptions) {
+  constructor({ democracy, cluster, timeout, streamsJobs }: MemberPageOptions) {
     this.#democracy = democracy;
+    if (streamsJobs) this.#jobs = "[]";
     const detail = `as ${democracy.id} sees it`;
     this.#chronicle = new Chronicle({ title: cluster, detail, timeout, exclusive: true, observer: democracy.id });
     this.#stopListening = onEach(democracy, {
@@ -117,6 +123,7 @@ export class MemberPage {
       this.#reasons(at),
       this.#contact(at),
       this.#named(at),
+      this.#declared(at),
       notes,
     ].flat();
     if (changes.length > 0) this.#chronicle.tell(changes);
@@ -163,6 +170,16 @@ export class MemberPage {
       changes.push({ kind: "election", at, id, leader, token });
     }
     return changes;
+  }
+
+  /** Reports the jobs if any has changed. */
+  #declared(at: number): Change[] {
+    if (this.#jobs === undefined) return [];
+    const jobs = jobsOf(this.#democracy);
+    const facts = JSON.stringify(jobs);
+    if (facts === this.#jobs) return [];
+    this.#jobs = facts;
+    return [{ kind: "jobs", at, id: this.#democracy.id, jobs }];
   }
 
   /** Reports why there is no leader. The text contains durations, so it is republished as time passes. */

@@ -1,5 +1,6 @@
 import { assert, assertEquals, assertExists } from "@std/assert";
 import { Democracy } from "../../mod.ts";
+import { jobsOf, schedule } from "../../src/jobs/mod.ts";
 import { Board } from "../../src/ui/board.ts";
 import { MemberPage } from "../../src/ui/member_page.ts";
 import { mountPage } from "../../src/ui/mount.ts";
@@ -123,5 +124,20 @@ Deno.test("member page: it has the voters and the witness's times, and logs an o
     ]);
   } finally {
     page.stop();
+  }
+});
+
+Deno.test("member page: only a sidecar's stream has the member's jobs", async () => {
+  await using democracy = new FakeDemocracy();
+  schedule(democracy, "report", "0 3 * * *", () => {});
+  for (const streamsJobs of [true, false]) {
+    const page = new MemberPage({ democracy, cluster: "test", timeout: 1000, streamsJobs });
+    const expected = streamsJobs ? [jobsOf(democracy)] : [];
+    const reader = page.respond("changes", "10.0.0.7").body.getReader();
+    const { value } = await reader.read();
+    await reader.cancel();
+    page.stop();
+    const { changes } = readStory(/^data: (.*)$/mu.exec(new TextDecoder().decode(value))[1]);
+    assertEquals(changes.filter(({ kind }) => kind === "jobs").map(({ jobs }) => jobs), expected);
   }
 });

@@ -57,6 +57,8 @@ export type Change =
     readonly lastContact: number | null;
     readonly lastsUntil: number | null;
   }
+  /** The member's jobs, as `jobsOf` gives them. The page ignores them, but commit 0becef5 sent them to programs too. */
+  | { readonly kind: "jobs"; readonly at: number; readonly id: string; readonly jobs: readonly object[] }
   /** The leader that the member recognizes. */
   | { readonly kind: "follow"; readonly at: number; readonly id: string; readonly leader: string | null }
   /** The link from one member to another was cut or restored. */
@@ -119,6 +121,7 @@ const CHANGE_FIELDS: Readonly<Record<Change["kind"], Readonly<Record<string, Che
     voters: (value) => Array.isArray(value) && value.every((voter) => fits(voter, { name: text, state: text })),
     ...{ isAway: truth, error: orNull(text), lastContact: orNull(time), lastsUntil: orNull(time) },
   },
+  jobs: { jobs: Array.isArray },
   follow: { leader: orNull(text) },
   link: { to: text, cut: truth },
   apart: { apart: truth },
