@@ -9,6 +9,7 @@ import { jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
 import type { JobAdmin } from "../jobs/admin.ts";
 import { wordsOf } from "../jobs/patterns/words.ts";
+import { unlessAborted } from "../jobs/pause.ts";
 import type { RunInfo } from "../jobs/record.ts";
 import { parseRecord } from "../wire/record_text.ts";
 import { judge, type Judged } from "./job_states.ts";
@@ -127,7 +128,11 @@ function absentVoters(democracy: Democracy): string[] {
 
 /** Returns the addresses of the newest set of voters. The record's key stays here. */
 async function recordedVoters({ cluster, store }: PageStore): Promise<string[]> {
-  const text = await store.read(cluster, AbortSignal.timeout(BOARD_LIMITS.patience)) ?? undefined;
+  const signal = AbortSignal.timeout(BOARD_LIMITS.patience);
+  // A store may ignore the signal, and no further read begins until this one has ended.
+  const text = await unlessAborted(Promise.resolve(store.read(cluster, signal)), signal).catch((error) => {
+    throw signal.aborted ? new Error(`The store has not answered within ${BOARD_LIMITS.patience / 1000} s`) : error;
+  }) ?? undefined;
   const record = text === undefined ? undefined : parseRecord(text, cluster).record;
   const voters = record?.sets.at(-1)?.voters ?? [];
   return voters.filter(({ boot }) => !record?.ended.includes(boot)).map(({ address }) => address);

@@ -16,7 +16,7 @@ export function whyCrossSite(header: HeaderOf): string | undefined {
   // Browsers send that header only over HTTPS and to localhost.
   const origin = header("origin");
   if (!origin) return undefined;
-  const hosts = [header("host"), header("x-forwarded-host")?.split(",")[0]?.trim()];
-  if (URL.canParse(origin) && hosts.includes(new URL(origin).host)) return undefined;
-  return "A command must come from this page, not from another site. A proxy must pass on Host or X-Forwarded-Host";
+  // X-Forwarded-Host proves nothing, because such a script can set it too.
+  if (URL.canParse(origin) && new URL(origin).host === header("host")) return undefined;
+  return "A command must come from this page, not from another site. Without HTTPS, a proxy must pass on Host";
 }

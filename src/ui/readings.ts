@@ -5,6 +5,7 @@
  */
 
 import { clearTimeout, setTimeout } from "node:timers";
+import { escapeUnprintable } from "../base/printable.ts";
 
 /** The last value that could be read, and why a later read has failed. */
 export interface Reading<Value> {
@@ -65,7 +66,8 @@ export class SharedReading<Value> {
     };
     const done = this.#read().then(
       (value) => settle({ value, at: since, error: null }),
-      (error) => settle({ ...this.#last, error: error instanceof Error ? error.message : String(error) }),
+      (error) =>
+        settle({ ...this.#last, error: escapeUnprintable(error instanceof Error ? error.message : String(error)) }),
     );
     const pending = { done, since, waitsUntil: since + (since - this.#goodUntil < patience ? wait : patience) };
     return pending;

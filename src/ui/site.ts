@@ -6,7 +6,7 @@
  */
 
 import type { Democracy } from "../api/democracy.ts";
-import { JobError } from "../base/errors.ts";
+import { escapeUnprintable } from "../base/printable.ts";
 import { jobHostOf } from "../host/job_host.ts";
 import { Board, isMember, type PageStore } from "./board.ts";
 import { type HeaderOf, whyCrossSite } from "./cross_site.ts";
@@ -76,10 +76,9 @@ export class Site {
     try {
       await this.#board.command(deed, name);
     } catch (error) {
-      return textResponse(
-        error instanceof JobError ? 409 : 503,
-        error instanceof Error ? error.message : String(error),
-      );
+      const text = error instanceof Error ? error.message : String(error);
+      const isRefused = ["unknown", "refused"].includes(Object(error).reason);
+      return textResponse(isRefused ? 409 : 503, escapeUnprintable(text));
     }
     return textResponse(200, "Stored");
   }

@@ -39,19 +39,49 @@ Deno.test("commands are off by default, and only the page itself or a program ma
     send({ ...OWN, origin: "http://other.example" }),
     send({ ...OWN, origin: "http://app.example:8080" }),
     send({ ...OWN, origin: "null" }),
+    send({ ...OWN, origin: "http://other.example", "x-forwarded-host": "other.example" }),
     send(OWN, { method: "GET" }),
     send(OWN, { query: "deed=remove&job=healthy" }),
     send(OWN, { query: "deed=pause&job=migration" }),
   ];
   const statuses = (await Promise.all(refused)).map(({ status }) => status);
-  assertEquals(statuses, [403, 403, 403, 403, 403, 403, 403, 405, 400, 409]);
+  assertEquals(statuses, [403, 403, 403, 403, 403, 403, 403, 403, 405, 400, 409]);
   assertStringIncludes(await (await send(OWN, { query: "deed=pause&job=helthy" })).text(), "healthy");
   assertEquals((await overviewFrom(handler)).paused, 1);
-  const proxied = { origin: "http://public.example", "x-forwarded-host": "public.example" };
+  const proxied = { origin: "http://public.example", host: "public.example" };
   for (const headers of [{}, { "sec-fetch-site": "same-origin" }, { origin: "http://app.example" }, proxied]) {
     assertEquals((await send({ ...OWN, ...headers })).status, 200);
   }
   assertEquals((await overviewFrom(handler)).paused, 2);
+});
+
+Deno.test("a store's failure is a 503, and its error has no control or bidi characters", async () => {
+  const store = new LoggedStore();
+  store.read = () => Promise.reject(new Error("no\u202e\x1b"));
+  const handler = page({ cluster: "shop", store }, { actions: true });
+  const request = new Request("http://app.example/?part=command&deed=pause&job=a", { method: "POST", headers: OWN });
+  const response = await handler(request);
+  assertEquals(response.status, 503);
+  for (const text of [await response.text(), (await overviewFrom(handler)).error]) {
+    assertStringIncludes(text, "no\\u202e\\u001b");
+  }
+});
+
+Deno.test("a read of the voters ends at its deadline, also if the store ignores its signal", async () => {
+  const store = new LoggedStore();
+  const deadline = new AbortController();
+  const { timeout } = AbortSignal;
+  AbortSignal.timeout = () => deadline.signal;
+  try {
+    store.read = (key) => key === "shop" ? new Promise(() => {}) : Promise.resolve(undefined);
+    const asked = overviewFrom(page({ cluster: "shop", store }));
+    const began = performance.now();
+    deadline.abort();
+    assertStringIncludes((await asked).error, "has not answered");
+    assert(performance.now() - began < 9000);
+  } finally {
+    AbortSignal.timeout = timeout;
+  }
 });
 
 Deno.test("as the documented middleware it streams, and its streams end with the member", async () => {
