@@ -48,7 +48,7 @@ export class LocalMember {
   readonly handle: ElectionHandle;
   readonly named: NamedHandles;
   /** The library's own channels, whose messages the application does not see. */
-  readonly channels = new Map<string, (body: Uint8Array, from: string) => void>();
+  readonly channels: Map<string, (body: Uint8Array, from: string) => void> = new Map();
   readonly #owner: HandleOwner;
   readonly #listener: Listener;
   readonly #following: Following;
