@@ -48,7 +48,8 @@ export class Calls {
   }
 
   #overdue(): Promise<unknown>[] {
-    return [...this.#open].filter(([, from]) => from <= this.#now()).map(([call]) => call);
+    const now = this.#now();
+    return [...this.#open].filter(([, from]) => from <= now).map(([call]) => call);
   }
 
   /** A client can also lose a call for good, so further ones get through at doubling intervals. */

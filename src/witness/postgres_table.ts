@@ -10,12 +10,13 @@ import { type Attachment, withAttach } from "../host/attachment.ts";
 import type { Witness } from "../host/witness.ts";
 import { Calls } from "./calls.ts";
 import type { Query } from "./postgres_client.ts";
+import { Batches, type Call, type Send, sendAlone } from "./table/batches.ts";
 import { creationSql } from "./table/creation.ts";
 import { explained, FALLBACK_WARNING, replicaError, rivalError, SQLSTATE, twoTablesError } from "./table/errors.ts";
 import { type Layout, layoutOf, layoutSql } from "./table/layout.ts";
 import { readTableOptions, type TableOptions } from "./table/options.ts";
 import { type Plan, planOf } from "./table/places.ts";
-import { type Action, ACTIONS, guardedSql } from "./table/statements.ts";
+import { type Action, type Form, guardedSql } from "./table/statements.ts";
 
 export { readTableOptions, TABLE_OPTIONS, type TableOptions } from "./table/options.ts";
 
@@ -31,16 +32,17 @@ export function tableWitness(query: Query, options: TableOptions = {}): Witness 
   const members = new Set<Attachment>();
   const warnOfFallback = (): void => members.forEach(({ warn }) => warn(FALLBACK_WARNING));
   const table = new Table(query, planOf(readTableOptions(options)), warnOfFallback);
-  const run = (action: Action, values: string[], signal: AbortSignal): Promise<string | undefined> =>
-    calls.run(signal, () => table.run(action, values, signal));
+  const send: Send = (form, action, values, signal) => calls.run(signal, () => table.run(form, action, values, signal));
+  const batches = new Batches(send);
+  // Leases depend on the voters' record, so it never waits behind the jobs.
+  const run = (call: Call): Promise<string | undefined> =>
+    [...members].some(({ key }) => key === call.key) ? sendAlone(send, call) : batches.run(call);
   const witness: Witness = {
     adaptiveOutage: true,
-    read: (key, signal) => run(ACTIONS.read, [key], signal),
+    read: (key, signal) => run({ action: "read", key, signal }),
     async swap(key, expected, next, signal) {
-      const changed = expected === undefined
-        ? await run(ACTIONS.insert, [key, next], signal)
-        : await run(ACTIONS.update, [key, next, expected], signal);
-      return changed !== undefined;
+      const action = expected === undefined ? "insert" : "update";
+      return await run({ action, key, next, expected, signal }) !== undefined;
     },
   };
   return withAttach(witness, (member) => {
@@ -78,17 +80,17 @@ class Table {
   }
 
   /** Returns the action's text. Repeats it only after an outcome that proves that it had no effect. */
-  async run(action: Action, values: string[], signal: AbortSignal): Promise<string | undefined> {
+  async run(form: Form, action: Action, values: string[], signal: AbortSignal): Promise<string | undefined> {
     for (let attempt = 1; attempt <= CALL_ATTEMPTS; attempt++) {
       const layout = this.#layout?.tables.length === 1 ? this.#layout : await this.#look(signal);
       if (layout.tables.length > 1) throw twoTablesError();
       try {
         if (layout.tables.length === 0) {
           // With a rival, a new table would only be in the way of the move that cures it.
-          if (await this.#act(layout, ACTIONS.none, values.slice(0, 1), signal)) await this.#create(signal);
+          if (await this.#act(layout, form, "none", values.slice(0, 1), signal)) await this.#create(signal);
           continue;
         }
-        const outcome = await this.#act(layout, action, values, signal);
+        const outcome = await this.#act(layout, form, action, values, signal);
         if (outcome !== undefined) return outcome.text;
       } catch (error) {
         if (await this.#isPassing(error, layout, signal) && attempt < CALL_ATTEMPTS) continue;
@@ -105,11 +107,12 @@ class Table {
   /** Returns undefined if the layout has changed, and the action has therefore not run. */
   async #act(
     layout: Layout,
+    form: Form,
     action: Action,
     values: string[],
     signal: AbortSignal,
   ): Promise<{ readonly text: string | undefined } | undefined> {
-    const row = await this.#query(guardedSql(this.#plan, layout, action), values, signal);
+    const row = await this.#query(guardedSql(this.#plan, layout, form, action), values, signal);
     const [isReplica, code = "", rival, text] = row ?? [];
     if (isReplica !== "false") throw replicaError();
     if (code !== layout.code) {

@@ -118,7 +118,8 @@ export class StoreConnection implements Witness {
   #isOverdue(link: Link): boolean {
     const timeouts = [...this.#usage.members].map(({ timeout }) => timeout);
     const limit = this.#now() - OVERDUE_SHARE * (timeouts.length === 0 ? DEFAULTS.timeout : Math.min(...timeouts));
-    return [...this.#calls.get(link) ?? []].some(({ start }) => start <= limit);
+    const [oldest] = this.#calls.get(link) ?? [];
+    return oldest !== undefined && oldest.start <= limit;
   }
 
   #open(connect: Connect): Link {
