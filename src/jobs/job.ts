@@ -13,7 +13,6 @@ import { StoreCalls } from "./calls.ts";
 import { History } from "./history.ts";
 import { warnOfKilledJob } from "./kill_timeout.ts";
 import type { JobTerms } from "./options.ts";
-import { pause } from "./pause.ts";
 import { isRunning } from "./record.ts";
 import { warnOfSharedKeys } from "./shared_keys.ts";
 import type { Counts } from "./status.ts";
@@ -55,8 +54,9 @@ export class Job {
   #working = 0;
   /** Since when this member has known no leader of the job, in monotonic ms. */
   #vacantSince: number | undefined;
-  /** Aborts at the next call of `wake`. */
-  #news = new AbortController();
+  /** The number of calls of `wake`, and the waits that the next one ends. A signal for each would slow a burst of jobs. */
+  #wakes = 0;
+  readonly #sleepers = new Set<() => void>();
 
   constructor(terms: JobTerms) {
     const { host, name, store, patience } = this.terms = terms;
@@ -71,6 +71,7 @@ export class Job {
     });
     this.store = new JobStore(host, this.calls, name);
     this.history = new History(new StoreCalls(host, store), host.settings.cluster, name, host.over);
+    onAbort(this.signal, () => this.wake());
     this.#callOff = onAbort(host.over, () => this.#ended.abort(host.over.reason));
   }
 
@@ -142,8 +143,8 @@ export class Job {
 
   /** Ends the current wait of the job's loop. */
   wake(): void {
-    this.#news.abort();
-    this.#news = new AbortController();
+    this.#wakes++;
+    for (const end of this.#sleepers) end();
   }
 
   /** Calls the application's work. If it outlives its signal by `graceMs()`, this member cannot begin the next run. */
@@ -191,8 +192,18 @@ export class Job {
 
   /** Returns a function that waits for some ms, or until anything has called `wake` since now. */
   alarm(): (ms: number) => Promise<void> {
-    const { signal } = this.#news;
-    return (ms) => pause(this.host.clock, ms, signal, this.signal);
+    const wakes = this.#wakes;
+    return (ms) =>
+      new Promise((resolve) => {
+        if (wakes !== this.#wakes || this.signal.aborted) return resolve();
+        const end = (): void => {
+          cancel();
+          this.#sleepers.delete(end);
+          resolve();
+        };
+        const cancel = this.host.clock.after(ms, end);
+        this.#sleepers.add(end);
+      });
   }
 
   /** Leaves the election, once a run has finished or had its patience. */
