@@ -20,6 +20,7 @@ import { PROCESSES } from "./bench/scale/processes.ts";
 import { QUOTAS } from "./bench/latency/quotas.ts";
 import { benchRecovery } from "./bench/recovery/recovery.ts";
 import { benchScale } from "./bench/scale/scale.ts";
+import { benchSchedules } from "./bench/schedules/schedules.ts";
 import { STATE } from "./bench/latency/state.ts";
 import { UnavailableError } from "./bench/unavailable.ts";
 import { SMOKE_HELP, SMOKE_NOTICE } from "./harness/smoke.ts";
@@ -56,6 +57,7 @@ const USAGE = `Usage: deno task bench [--quick] [--smoke] [--only NAME]... [--js
        deno task bench --scale [--help]
        deno task bench --peers [--help]
        deno task bench --recovery [--help]
+       deno task bench --schedules [--help]
        deno task bench --footprint [--help]
        deno task bench --elections [--quick] [--smoke]
 
@@ -145,6 +147,7 @@ async function main(args: readonly string[]): Promise<number> {
   if (args.includes("--scale")) return await benchScale(args);
   if (args.includes("--peers")) return await benchPeers(args.filter((each) => each !== "--peers"));
   if (args.includes("--recovery")) return await benchRecovery(args);
+  if (args.includes("--schedules")) return await benchSchedules(args);
   const wanted = readWanted(parseArguments, args, USAGE);
   if (typeof wanted === "number") return wanted;
   return await measure(wanted) ? 0 : 1;

@@ -7,6 +7,7 @@ import { parsePeersArguments } from "../../scripts/bench/peers/arguments.ts";
 import { labelOf } from "../../scripts/bench/peers/contender.ts";
 import type { Row } from "../../scripts/bench/peers/outcome.ts";
 import { parseRecoveryArguments } from "../../scripts/bench/recovery/arguments.ts";
+import { parseSchedulesArguments } from "../../scripts/bench/schedules/arguments.ts";
 import { subLane } from "../../scripts/harness/addresses.ts";
 import { follow, mustRun } from "../../scripts/harness/process.ts";
 import { SMOKE_NOTICE } from "../../scripts/harness/smoke.ts";
@@ -75,12 +76,21 @@ function checkScale({ read }: Run): void {
   for (const file of ["report.html", "cpu.svg"]) assertStringIncludes(read(`bench_scale/${file}`), "<svg");
 }
 
+function checkSchedules({ args, output }: Run): void {
+  if (output.includes("schedules: skipped: ")) return;
+  for (const { system: { name } } of parseSchedulesArguments(args).trials) {
+    const row = output.split("\n").find((line) => line.startsWith(`${name}  `)) ?? "";
+    assertMatch(row.slice(name.length), /^( +([\d.]+|-))+$/u, `the table should have figures for ${name}`);
+  }
+}
+
 /** The first flag that a command has selects its check. */
 const CHECKS = Object.entries({
   "--footprint": checkFootprint,
   "--peers": checkPeers,
   "--recovery": checkRecovery,
   "--scale": checkScale,
+  "--schedules": checkSchedules,
 });
 
 async function smoke(command: string, cwd: string, lane: number): Promise<void> {

@@ -112,6 +112,11 @@ export class Rival {
     return await this.#conversation.ask({ name: "isWhole" }, PATIENCE) as boolean;
   }
 
+  /** Sends a command that only one benchmark's members know. */
+  async ask<Result>(name: string, values: object = {}): Promise<Result> {
+    return await this.#conversation.ask({ name, ...values }, PATIENCE) as Result;
+  }
+
   /** Sends a signal and returns the time in Unix ms. */
   signal(name: Deno.Signal): number {
     const at = Date.now();

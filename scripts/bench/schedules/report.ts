@@ -1,0 +1,74 @@
+/**
+ * The table of `deno task bench --schedules`, and this library's targets.
+ *
+ * @module
+ */
+
+import { greatest, median, percentile } from "../../harness/statistics.ts";
+import { table } from "../../harness/table.ts";
+import type { Cost, Outcome, Trial } from "./trial.ts";
+
+/** The bound for the 99th percentile of lateness, in ms. */
+const LATENESS = 1000;
+/** The bound for the calls per firing, as a multiple of a lone member's. */
+const GROWTH = 1.25;
+
+const COSTS = ["statements", "calls", "CPU", "server CPU"];
+const HEAD = [
+  ...["system", "schedules", "members", "start s", "late median", "p99", "max"],
+  ...COSTS.map((name) => `${name}/firing`),
+  ...COSTS.map((name) => `idle ${name}/s`),
+  "MiB",
+];
+
+/** A trial and what it has found. */
+export type Row = Trial & Outcome;
+
+/** Names a trial. */
+export function titleOf({ system, schedules, members }: Trial): string {
+  return `${system.name}, ${schedules} schedules on ${members}`;
+}
+
+/** Formats the figures. */
+export function tableOf(rows: readonly Row[]): string {
+  const lines = table(HEAD, rows.map(cellsOf));
+  return [...lines, "", "Lateness and CPU are in ms. Costs are the cluster's, and MiB the largest member's."].join(
+    "\n",
+  );
+}
+
+/** Returns the targets that this library has missed. */
+export function missesOf(rows: readonly Row[]): string[] {
+  return rows.filter(({ system }) => system.kind === "democracy").flatMap((row) => {
+    const lone = rows.find(({ system, schedules, members }) =>
+      system === row.system && schedules === row.schedules && members === 1
+    );
+    return [
+      ...percentile(row.lateness, 0.99) <= LATENESS ? [] : [`p99 of lateness within ${LATENESS} ms`],
+      ...row.perFiring.calls <= GROWTH * (lone?.perFiring.calls ?? Infinity) ? [] : ["as few calls as a lone member"],
+      ...row.flaws.length === 0 ? [] : ["each firing once, under one lead and without a warning"],
+    ].map((target) => `${titleOf(row)}: ${target}`);
+  });
+}
+
+function cellsOf({ system, schedules, members, start, lateness, perFiring, perIdleSecond, memory }: Row): string[] {
+  const costs = ({ statements, calls, memberCpu, serverCpu }: Cost): string[] => [
+    rounded(statements),
+    system.kind === "democracy" ? rounded(calls) : "-",
+    rounded(memberCpu),
+    rounded(serverCpu),
+  ];
+  return [
+    system.name,
+    ...[schedules, members].map(String),
+    (start / 1000).toFixed(1),
+    ...[median(lateness), percentile(lateness, 0.99), greatest(lateness)].map(String),
+    ...costs(perFiring),
+    ...costs(perIdleSecond),
+    memory.toFixed(0),
+  ];
+}
+
+function rounded(value: number): string {
+  return value.toFixed(value < 1 ? 2 : value < 10 ? 1 : 0);
+}

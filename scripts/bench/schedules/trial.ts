@@ -1,0 +1,138 @@
+/**
+ * One cluster of a scheduler: its start, its bursts, and an idle time.
+ *
+ * @module
+ */
+
+import { fileURLToPath } from "node:url";
+import { greatest } from "../../harness/statistics.ts";
+import { sleep } from "../../harness/waiting.ts";
+import type { Effort } from "../effort.ts";
+import { Rival } from "../peers/rival.ts";
+import { cpuOf, memoryOf } from "../peers/usage.ts";
+import { serverCpuOf, startCounting, statementsOf } from "./database.ts";
+import { type Cluster, STARTING, type System } from "./systems.ts";
+
+const MEMBER = fileURLToPath(new URL("./members/member.mjs", import.meta.url));
+/** In ms: the idle time, which spans one look for commands, and the gap between a reading and the first burst. */
+const [IDLE, MARGIN] = [24_000, 1000];
+/** How long runs may be missing after their bursts should be over, in ms. */
+const STRAGGLING = 120_000;
+
+/** What to measure. */
+export interface Trial {
+  readonly system: System;
+  readonly schedules: number;
+  readonly members: number;
+}
+
+/** Totals of a whole cluster. CPU is in ms. */
+export interface Cost {
+  readonly statements: number;
+  /** Calls to the witness, of which one statement may carry many. */
+  readonly calls: number;
+  readonly memberCpu: number;
+  readonly serverCpu: number;
+}
+
+/** What a trial has found. */
+export interface Outcome {
+  /** The ms from the launch until any schedule could fire. */
+  readonly start: number;
+  /** The ms from each firing until its work began. */
+  readonly lateness: readonly number[];
+  readonly perFiring: Cost;
+  readonly perIdleSecond: Cost;
+  /** Of the largest member after the bursts, in MiB. */
+  readonly memory: number;
+  /** Warnings, and whatever was wrong with the runs. */
+  readonly flaws: readonly string[];
+}
+
+interface Run {
+  readonly name: string;
+  readonly at: number;
+  readonly begunAt: number;
+  readonly token?: number;
+}
+
+type Reading = Cost & { readonly at: number };
+
+/** Runs a trial on a server of its own. `packages` is a path from which `require` finds pg-boss and the driver. */
+export async function runTrial(trial: Trial, packages: string, effort: Effort): Promise<Outcome> {
+  const { system, schedules } = trial;
+  await using stack = new AsyncDisposableStack();
+  const server = stack.use(await startCounting());
+  const folder = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
+  const course = await system.course();
+  const [members, launchedAt] = [[] as Rival[], Date.now()];
+  while (members.length < trial.members) {
+    const settings = { ...course.settings, url: server.url, folder, packages, schedules, isFirst: !members.length };
+    const member = new Rival({ program: "node", args: [MEMBER, system.kind, JSON.stringify(settings)] });
+    members.push(stack.adopt(member, () => member.end()));
+    if (system.kind === "pg_boss" && settings.isFirst) await member.started(STARTING);
+  }
+  await Promise.all(members.map((member) => member.started(STARTING)));
+  const cluster = { server, members, schedules };
+  await course.settle(cluster);
+  const start = Date.now() - launchedAt;
+
+  const { bursts, end } = await course.arm(cluster);
+  const firings = bursts.length * schedules;
+  await sleep(bursts[0]! - MARGIN - Date.now());
+  const [before, earlier] = [await read(cluster), await sumOf(members, "runs")];
+  await sleep(end - MARGIN - Date.now());
+  while (await sumOf(members, "runs") - earlier < firings && Date.now() < end + STRAGGLING) await sleep(250);
+  const after = await read(cluster);
+  const memory = greatest(members.map(({ pid }) => memoryOf(pid)));
+  await sleep(effort.ms(IDLE));
+  const idle = await read(cluster);
+
+  const tallies = await Promise.all(members.map((member) => member.ask<{ runs: Run[]; warnings: string[] }>("tally")));
+  const runs = tallies.flatMap(({ runs }) => runs).filter(({ at }) => bursts.includes(at));
+  return {
+    start,
+    lateness: runs.map(({ at, begunAt }) => begunAt - at),
+    perFiring: costBetween(before, after, firings),
+    perIdleSecond: costBetween(after, idle, (idle.at - after.at) / 1000),
+    memory,
+    flaws: [...flawsOf(runs, firings), ...tallies.flatMap(({ warnings }) => warnings)],
+  };
+}
+
+async function sumOf(members: readonly Rival[], count: "runs" | "calls"): Promise<number> {
+  const counts = await Promise.all(members.map((member) => member.ask<Record<typeof count, number>>("counts")));
+  return counts.reduce((sum, each) => sum + each[count], 0);
+}
+
+async function read({ server, members }: Cluster): Promise<Reading> {
+  return {
+    statements: await statementsOf(server),
+    calls: await sumOf(members, "calls"),
+    memberCpu: members.reduce((sum, { pid }) => sum + cpuOf(pid), 0),
+    serverCpu: serverCpuOf(server),
+    at: Date.now(),
+  };
+}
+
+function costBetween(before: Cost, after: Cost, units: number): Cost {
+  const share = (name: keyof Cost): number => (after[name] - before[name]) / units;
+  return {
+    statements: share("statements"),
+    calls: share("calls"),
+    memberCpu: share("memberCpu"),
+    serverCpu: share("serverCpu"),
+  };
+}
+
+/** A job's token changes with its lead, so a second token shows a lease that was lost or handed over. */
+function flawsOf(runs: readonly Run[], firings: number): string[] {
+  const distinct = (keyOf: (run: Run) => string): number => new Set(runs.map(keyOf)).size;
+  const begun = distinct(({ name, at }) => `${name} ${at}`);
+  const counts = {
+    "firings did not run": firings - begun,
+    "runs were repeats": runs.length - begun,
+    "leads changed between bursts": distinct(({ name, token }) => `${name} ${token}`) - distinct(({ name }) => name),
+  };
+  return Object.entries(counts).filter(([, count]) => count > 0).map(([what, count]) => `${count} ${what}`);
+}
