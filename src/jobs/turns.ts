@@ -18,6 +18,8 @@ import { takeoverAfter } from "./takeover.ts";
 const VACANCY_WAIT = 2000;
 /** How long a leader can leave a run unclaimed before any other member claims it, in ms. */
 const LEADER_WAIT = 4000;
+/** A follower wakes this many ms after a step is due, which leaves a burst to the leaders. A change of leader wakes it. */
+const FOLLOWER_LAG = 1500;
 /** The time that a live member gets to withdraw a claim or record an outcome, in ms. It exceeds its longest retry. */
 const RUNNER_WAIT = 5000;
 
@@ -102,7 +104,7 @@ export class Turns {
       if (token === null && handle.known?.id === job.host.settings.id) wait = Math.min(wait, interval);
       // The leader must notice soon when a run under a lease in the record ends.
       if (token !== null) this.#readsAt = Math.min(this.#readsAt, base.readAt + timeout);
-    }
+    } else if ((job.leader() ?? job.host.settings.id) !== job.host.settings.id) wait += FOLLOWER_LAG;
     await sleep(Math.max(1, Math.min(wait, this.#readsAt - clock.now(), LONGEST_SLEEP)));
   }
 
