@@ -23,7 +23,7 @@ await democracy.advance(10_000);
 const outside: JobAdminOptions = { cluster: "democracy", store };
 const runs = await jobAdmin(outside).history("report");
 assert.deepEqual(runs.map(({ attempt, outcome }) => `${attempt} ${outcome}`), ["2 failed", "1 failed"]);
-assert.deepEqual((await admin.list()).map(({ isPaused }) => isPaused), [false, true]);
+assert.deepEqual((await admin.list()).map(({ isPaused, isTriggered }) => isPaused && !isTriggered), [false, true]);
 await admin.resume("report");
 assert(report.next() !== null);
 await admin.remove("migration", { force: true });
