@@ -31,6 +31,7 @@ function factsOf(job: JobStatus, now: number): string[] {
   const firing = next === null || isPaused ? "no next firing" : `next at ${instantOf(next)}`;
   return [
     ...(isPaused ? ["PAUSED"] : []),
+    ...(job.isTriggered ? ["TRIGGERED"] : []),
     ...(overdueSince === null ? [] : [`OVERDUE by ${formatDuration(now - overdueSince)}`]),
     last === null ? "has not run" : runOf(last, now),
     ...(failures > 1 ? [`${failures} failures in a row`] : []),

@@ -89,9 +89,20 @@ export class Board {
   }
 
   async #report({ job, state }: Judged, listError: string | null): Promise<JobReport> {
-    const { name, pattern, timezone, next, overdueSince, failures, last } = job;
+    const { name, pattern, timezone, next, overdueSince, failures, last, isTriggered } = job;
     const words = pattern === null ? "Once" : wordsOf(pattern, timezone ?? "UTC");
-    const report = { name, state, pattern, words, next, overdueSince, failures, runs: [], historyError: null };
+    const report = {
+      name,
+      state,
+      pattern,
+      words,
+      next,
+      overdueSince,
+      failures,
+      isTriggered,
+      runs: [],
+      historyError: null,
+    };
     if (last === null) return report;
     if (listError !== null) return { ...report, runs: [last], historyError: listError };
     const { value = [], error } = await this.#historyOf(name, last).get();

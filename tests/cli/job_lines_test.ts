@@ -7,7 +7,8 @@ import { runCli } from "../../scripts/harness/command.ts";
 
 const AT = Date.parse("2020-01-01T03:00:00Z");
 const NOW = AT + 90_000;
-const ONCE = { pattern: null, timezone: null, next: null, overdueSince: null, failures: 0, isPaused: false };
+const FLAGS = { isPaused: false, isTriggered: false };
+const ONCE = { ...FLAGS, pattern: null, timezone: null, next: null, overdueSince: null, failures: 0 };
 const DAILY = { ...ONCE, pattern: "0 4 * * *", timezone: "Europe/Berlin", next: AT + 86_400_000 };
 const RUN = { at: AT, startedAt: AT + 7, duration: 1500, runner: "m1", attempt: 1, token: 7, error: null };
 
@@ -51,4 +52,9 @@ Deno.test("status lists a sidecar's jobs by the sidecar's clock", async () => {
   } finally {
     await close();
   }
+});
+
+Deno.test("a trigger that waits is shown", () => {
+  const [, line] = jobLines([{ ...DAILY, name: "report", last: null, isTriggered: true }], NOW);
+  assertEquals(line.split("; ")[0], "  report  TRIGGERED");
 });

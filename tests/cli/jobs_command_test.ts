@@ -154,3 +154,11 @@ Deno.test("a bare flag may stand before the action or the name, and a wrong acti
   assertMatch((await jobs("--json", "false", "list")).stdout, /^NAME/u);
   assertStringIncludes((await jobs("a\x1b[2J")).stderr, "a\\u001b[2J");
 });
+
+Deno.test("a trigger that waits is listed", async () => {
+  using folder = temporaryFolder();
+  const jobs = await recorded(folder.cwd);
+  await jobs("trigger", "report");
+  assertMatch((await jobs()).stdout, /^report +TRIGGERED, /mu);
+  assertEquals(JSON.parse((await jobs("--json")).stdout).map(({ isTriggered }) => isTriggered), [true, false]);
+});

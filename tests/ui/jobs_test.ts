@@ -1,6 +1,7 @@
 /** Tests what the page says of jobs, and what that costs the store. */
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { jobAdmin } from "../../src/jobs/admin.ts";
 import { NO_MEMBER, StoreCalls } from "../../src/jobs/calls.ts";
 import { addName } from "../../src/jobs/names.ts";
 import { formatJob, jobKey } from "../../src/jobs/record.ts";
@@ -135,4 +136,11 @@ Deno.test("a job's row has its next firing, its last run and its latest error", 
     "Running for 30 s",
     "3 failures in a row: no",
   ]);
+});
+
+Deno.test("a job's row shows a trigger that waits", async () => {
+  const source = { cluster: "shop", store: await tenants(2) };
+  await jobAdmin(source).trigger("tenant-1");
+  const { jobs, now } = await overviewFrom(page(source));
+  assertEquals(jobs.map((job) => jobTextsOf(job, now).trigger), ["", "Triggered, not yet begun"]);
 });

@@ -42,9 +42,10 @@ export function runTable(runs: readonly RunInfo[], now: number): string[] {
   return aligned([["STARTED", "OUTCOME", "TOOK", "ATTEMPT", "DUE", "RUNNER", "ERROR"], ...rows]);
 }
 
-function stateOf({ isPaused, overdueSince, last, failures }: JobStatus, now: number): string {
+function stateOf({ isPaused, isTriggered, overdueSince, last, failures }: JobStatus, now: number): string {
   return [
     ...(isPaused ? ["PAUSED"] : []),
+    ...(isTriggered ? ["TRIGGERED"] : []),
     ...(overdueSince === null ? [] : [`OVERDUE by ${formatDuration(now - overdueSince)}`]),
     last?.outcome ?? "has not run",
     ...(failures > 1 ? [`${failures} failures in a row`] : []),

@@ -16,6 +16,7 @@ export class JobRow {
     badge: html("span", { class: "job-badge" }),
     next: html("p"),
     nextDate: html("p", { class: "quiet" }),
+    trigger: html("p"),
     last: html("span", { class: "quiet" }),
     error: html("p", { class: "job-error" }),
   };
@@ -31,13 +32,13 @@ export class JobRow {
   #isPaused = false;
 
   constructor(name: string, act: (deed: JobDeed) => Promise<void>) {
-    const { badge, next, nextDate, last, error } = this.#texts;
+    const { badge, next, nextDate, trigger, last, error } = this.#texts;
     this.#opener.append(html("span", { class: "unseen" }, `Runs of ${name}`), this.#strip, last);
     this.item = html(
       "li",
       { class: "job" },
       html("div", { class: "job-name" }, html("div", { class: "job-head" }, html("h3", {}, name), badge), this.#words),
-      html("div", { class: "job-next numbers" }, next, nextDate),
+      html("div", { class: "job-next numbers" }, next, nextDate, trigger),
       this.#opener,
       this.#buttons,
       error,

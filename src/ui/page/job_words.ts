@@ -22,7 +22,7 @@ const STATE_LABELS: Readonly<Record<JobState, string>> = {
 export function jobTextsOf(
   job: JobReport,
   at: number,
-): Readonly<Record<"badge" | "next" | "nextDate" | "last" | "error", string>> {
+): Readonly<Record<"badge" | "next" | "nextDate" | "trigger" | "last" | "error", string>> {
   const { state, next, overdueSince, failures, runs } = job;
   const failed = failures > 0 ? runs.find(({ outcome }) => outcome !== "running") : undefined;
   const streak = failures > 1 ? `${failures} failures in a row: ` : "";
@@ -31,6 +31,7 @@ export function jobTextsOf(
     badge: STATE_LABELS[state],
     next: firingOf(job, at),
     nextDate: date === null ? "" : dateOf(date),
+    trigger: job.isTriggered ? "Triggered, not yet begun" : "",
     last: lastOf(runs[0], at),
     error: failed === undefined ? "" : `${streak}${errorOf(failed)}`,
   };

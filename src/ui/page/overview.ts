@@ -33,6 +33,7 @@ export interface JobReport {
   readonly next: number | null;
   readonly overdueSince: number | null;
   readonly failures: number;
+  readonly isTriggered: boolean;
   /** The newest first. */
   readonly runs: readonly RunReport[];
   /** Why `runs` has only the last run, or null. */
