@@ -5,8 +5,10 @@
  */
 
 import { escapeUnprintable } from "../base/printable.ts";
+import type { RunInfo } from "../jobs/record.ts";
 import type { JobStatus } from "../jobs/status.ts";
 import { formatDuration } from "../ui/page/layout.ts";
+import { isRetry } from "../ui/page/overview.ts";
 
 /**
  * Returns a summary, a line for each job and one for each error, or nothing if there are no jobs. `now` is in Unix ms.
@@ -15,7 +17,7 @@ import { formatDuration } from "../ui/page/layout.ts";
 export function jobLines(jobs: readonly JobStatus[], now: number): string[] {
   if (jobs.length === 0) return [];
   const overdue = jobs.filter(({ overdueSince }) => overdueSince !== null).length;
-  const failing = jobs.filter(({ failures }) => failures > 0).length;
+  const failing = jobs.filter(({ failures, last }) => failures > 0 && !isRetry(last)).length;
   const paused = jobs.filter(({ isPaused }) => isPaused).length;
   const width = Math.max(...jobs.map(({ name }) => escapeUnprintable(name).length));
   const lines = jobs.flatMap((job) => [
@@ -34,18 +36,24 @@ function factsOf(job: JobStatus, now: number): string[] {
     ...(job.isTriggered ? ["TRIGGERED"] : []),
     ...(overdueSince === null ? [] : [`OVERDUE by ${formatDuration(now - overdueSince)}`]),
     last === null ? "has not run" : runOf(last, now),
-    ...(failures > 1 ? [`${failures} failures in a row`] : []),
+    ...(failures > 1 ? [`${failures} failed attempts in a row`] : []),
     pattern === null ? "runs once" : `${firing} (${pattern}, ${timezone ?? "UTC"})`,
   ];
 }
 
-function runOf({ outcome, runner, startedAt, duration, attempt }: NonNullable<JobStatus["last"]>, now: number): string {
+/** Returns a run's outcome, or which attempt it is if it is a retry in progress. */
+export function outcomeOf(run: RunInfo): string {
+  return isRetry(run) ? `retrying, attempt ${run.attempt}` : run.outcome;
+}
+
+function runOf(run: RunInfo, now: number): string {
+  const { outcome, runner, startedAt, duration, attempt } = run;
   return [
-    `${outcome} on ${runner}`,
+    `${outcomeOf(run)} on ${runner}`,
     `started ${instantOf(startedAt)}`,
     ...(outcome === "running" ? [`${formatDuration(now - startedAt)} ago`] : []),
     ...(duration === null ? [] : [`took ${formatDuration(duration)}`]),
-    ...(attempt > 1 ? [`attempt ${attempt}`] : []),
+    ...(attempt > 1 && !isRetry(run) ? [`attempt ${attempt}`] : []),
   ].join(", ");
 }
 

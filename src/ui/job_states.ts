@@ -5,7 +5,7 @@
  */
 
 import type { JobStatus } from "../jobs/status.ts";
-import { FAULTS, type JobState } from "./page/overview.ts";
+import { FAULTS, isRetry, type JobState } from "./page/overview.ts";
 
 /** A job and its state. */
 export interface Judged {
@@ -19,6 +19,7 @@ export function jobStateOf({ isPaused, pattern, overdueSince, failures, last }: 
   if (isPaused) return "paused";
   const isRunning = last?.outcome === "running";
   if (overdueSince !== null) return isRunning ? "hung" : "overdue";
+  if (isRetry(last)) return "retrying";
   if (failures > 0) return "failing";
   if (isRunning) return "running";
   if (last === null) return "waiting";
@@ -27,7 +28,7 @@ export function jobStateOf({ isPaused, pattern, overdueSince, failures, last }: 
 
 /** Healthy schedules share one rank, so that a row does not move whenever its job runs. */
 function rankOf(state: JobState): number {
-  const first: readonly JobState[] = [...FAULTS, "paused"];
+  const first: readonly JobState[] = [...FAULTS, "retrying", "paused"];
   return first.includes(state) ? first.indexOf(state) : first.length + Number(state === "done");
 }
 

@@ -24,7 +24,7 @@ const LINES = [
   "  report     succeeded on m1, started 2020-01-01T03:00:00Z, took 1.5 s; " +
   "next at 2020-01-02T03:00:00Z (0 4 * * *, Europe/Berlin)",
   "  late       OVERDUE by 1 min 30 s; has not run; next at 2020-01-02T03:00:00Z (0 4 * * *, Europe/Berlin)",
-  "  m\\u000a42  failed on m1, started 2020-01-01T03:00:00Z, took 1.5 s, attempt 3; 3 failures in a row; runs once",
+  "  m\\u000a42  failed on m1, started 2020-01-01T03:00:00Z, took 1.5 s, attempt 3; 3 failed attempts in a row; runs once",
   "             error: no\\u000ajobs: 0\\u001b[2J",
   "  seed       running on m1, started 2020-01-01T03:00:00Z, 1 min 29 s ago; runs once",
 ];
@@ -57,4 +57,12 @@ Deno.test("status lists a sidecar's jobs by the sidecar's clock", async () => {
 Deno.test("a trigger that waits is shown", () => {
   const [, line] = jobLines([{ ...DAILY, name: "report", last: null, isTriggered: true }], NOW);
   assertEquals(line.split("; ")[0], "  report  TRIGGERED");
+});
+
+Deno.test("a later attempt that runs is retrying, not failing", () => {
+  const last = { ...RUN, attempt: 2, duration: null, outcome: "running" } as const;
+  assertEquals(jobLines([{ ...ONCE, name: "seed", failures: 1, last }], NOW), [
+    "jobs: 1, overdue: 0, failing: 0",
+    "  seed  retrying, attempt 2 on m1, started 2020-01-01T03:00:00Z, 1 min 29 s ago; runs once",
+  ]);
 });

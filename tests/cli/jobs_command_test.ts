@@ -58,7 +58,7 @@ Deno.test("jobs lists, pauses and resumes, and escapes what it prints", async ()
   const jobs = await recorded(folder.cwd);
   assertMatch(
     (await jobs()).stdout,
-    /^report +OVERDUE by .*, failed, 2 failures in a row .* \d{4}-01-01T03:00:00Z +2020/mu,
+    /^report +OVERDUE by .*, failed, 2 failed attempts in a row .* \d{4}-01-01T03:00:00Z +2020/mu,
   );
   assertEquals(JSON.parse((await jobs("pause", "report", "--json")).stdout), {
     cluster: "billing",
@@ -69,14 +69,14 @@ Deno.test("jobs lists, pauses and resumes, and escapes what it prints", async ()
   const [head, report, seed, ...rest] = stdout.split("\n");
   assertEquals(report.split(/ {2,}/u), [
     "report",
-    "PAUSED, failed, 2 failures in a row",
+    "PAUSED, failed, 2 failed attempts in a row",
     "0 3 1 1 * (UTC)",
     "-",
     "2020-01-01T03:00:00Z",
     "1.5 s",
     FAILED.runner,
   ]);
-  assertMatch(seed, /^seed +running +once .* so far /u);
+  assertMatch(seed, /^seed +retrying, attempt 2 +once .* so far /u);
   assertEquals([report, seed].map((row) => row.indexOf(FAILED.runner)), Array(2).fill(head.indexOf("RUNNER")));
   assertEquals([code, rest], [0, ["", "report: no\\u202e disk", ""]]);
   await jobs("resume", "report");

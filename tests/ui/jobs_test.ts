@@ -134,7 +134,7 @@ Deno.test("a job's row has its next firing, its last run and its latest error", 
   assertEquals(textsOf({ overdueSince: 11_000, failures: 3, runs }), [
     "Due 20 s ago",
     "Running for 30 s",
-    "3 failures in a row: no",
+    "3 failed attempts in a row: no",
   ]);
 });
 
@@ -143,4 +143,13 @@ Deno.test("a job's row shows a trigger that waits", async () => {
   await jobAdmin(source).trigger("tenant-1");
   const { jobs, now } = await overviewFrom(page(source));
   assertEquals(jobs.map((job) => jobTextsOf(job, now).trigger), ["", "Triggered, not yet begun"]);
+});
+
+Deno.test("a later attempt that runs is retrying, and no fault", async () => {
+  const store = await tenants(1);
+  const last = { ...RUN, attempt: 2, duration: null, outcome: "running" } as const;
+  store.texts.set(jobKey("shop", "tenant-0"), formatJob({ plan: null, last, failures: 1 }));
+  const overview = await overviewFrom(page({ cluster: "shop", store }));
+  assertEquals(jobTextsOf(overview.jobs[0], overview.now).badge, "Retrying, attempt 2");
+  assertEquals(verdictOf({ overview, isLost: false }).tone, "good");
 });

@@ -8,7 +8,7 @@ import { escapeUnprintable } from "../../base/printable.ts";
 import type { RunInfo } from "../../jobs/record.ts";
 import type { JobStatus } from "../../jobs/status.ts";
 import { formatDuration } from "../../ui/page/layout.ts";
-import { instantOf } from "../job_lines.ts";
+import { instantOf, outcomeOf } from "../job_lines.ts";
 
 const NO_VALUE = "-";
 
@@ -47,8 +47,8 @@ function stateOf({ isPaused, isTriggered, overdueSince, last, failures }: JobSta
     ...(isPaused ? ["PAUSED"] : []),
     ...(isTriggered ? ["TRIGGERED"] : []),
     ...(overdueSince === null ? [] : [`OVERDUE by ${formatDuration(now - overdueSince)}`]),
-    last?.outcome ?? "has not run",
-    ...(failures > 1 ? [`${failures} failures in a row`] : []),
+    last === null ? "has not run" : outcomeOf(last),
+    ...(failures > 1 ? [`${failures} failed attempts in a row`] : []),
   ].join(", ");
 }
 

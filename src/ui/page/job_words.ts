@@ -12,6 +12,7 @@ const STATE_LABELS: Readonly<Record<JobState, string>> = {
   overdue: "Overdue",
   failing: "Failing",
   paused: "Paused",
+  retrying: "Retrying",
   running: "Running",
   ok: "OK",
   waiting: "Waiting",
@@ -25,10 +26,10 @@ export function jobTextsOf(
 ): Readonly<Record<"badge" | "next" | "nextDate" | "trigger" | "last" | "error", string>> {
   const { state, next, overdueSince, failures, runs } = job;
   const failed = failures > 0 ? runs.find(({ outcome }) => outcome !== "running") : undefined;
-  const streak = failures > 1 ? `${failures} failures in a row: ` : "";
+  const streak = failures > 1 ? `${failures} failed attempts in a row: ` : "";
   const date = state === "paused" ? null : overdueSince ?? next;
   return {
-    badge: STATE_LABELS[state],
+    badge: state === "retrying" ? `${STATE_LABELS[state]}, attempt ${runs[0]?.attempt}` : STATE_LABELS[state],
     next: firingOf(job, at),
     nextDate: date === null ? "" : dateOf(date),
     trigger: job.isTriggered ? "Triggered, not yet begun" : "",

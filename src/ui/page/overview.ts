@@ -8,7 +8,7 @@
 export const FAULTS = ["hung", "overdue", "failing"] as const;
 
 export type Fault = typeof FAULTS[number];
-export type JobState = Fault | "paused" | "running" | "ok" | "waiting" | "done";
+export type JobState = Fault | "paused" | "retrying" | "running" | "ok" | "waiting" | "done";
 
 /** How many jobs are shown at once. Only their histories are read. */
 export const JOBS_SHOWN = 20;
@@ -62,4 +62,9 @@ export interface Overview {
   readonly found: number;
   readonly offset: number;
   readonly jobs: readonly JobReport[];
+}
+
+/** Whether the run is a later attempt that is in progress. */
+export function isRetry(run: RunReport | null | undefined): boolean {
+  return run?.outcome === "running" && run.attempt > 1;
 }
