@@ -8,7 +8,7 @@ import { escapeUnprintable } from "../base/printable.ts";
 import type { RunInfo } from "../jobs/record.ts";
 import type { JobStatus } from "../jobs/status.ts";
 import { formatDuration } from "../ui/page/layout.ts";
-import { isRetry } from "../ui/page/overview.ts";
+import { isRetry, UNDECLARED_HINT } from "../ui/page/overview.ts";
 
 /**
  * Returns a summary, a line for each job and one for each error, or nothing if there are no jobs. `now` is in Unix ms.
@@ -25,7 +25,13 @@ export function jobLines(jobs: readonly JobStatus[], now: number): string[] {
     ...(job.last?.error ? [`  ${"".padEnd(width)}  error: ${job.last.error}`] : []),
   ]);
   const summary = `jobs: ${jobs.length}, overdue: ${overdue}, failing: ${failing}`;
-  return [paused === 0 ? summary : `${summary}, paused: ${paused}`, ...lines.map(escapeUnprintable)];
+  return [paused === 0 ? summary : `${summary}, paused: ${paused}`, ...lines.map(escapeUnprintable), ...hintsFor(jobs)];
+}
+
+/** Returns one line of advice if any job is overdue and not running. */
+export function hintsFor(jobs: readonly JobStatus[]): string[] {
+  const isUnattended = jobs.some(({ overdueSince, last }) => overdueSince !== null && last?.outcome !== "running");
+  return isUnattended ? [UNDECLARED_HINT] : [];
 }
 
 function factsOf(job: JobStatus, now: number): string[] {

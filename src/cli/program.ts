@@ -9,12 +9,12 @@
  */
 
 import complete from "@bomb.sh/tab/commander";
-import { Argument, Command, CommanderError } from "commander";
+import { Argument, Command, CommanderError, InvalidArgumentError } from "commander";
 import { escapeUnprintable } from "../base/printable.ts";
 import { readExecSettings } from "./exec_settings.ts";
 import { optionsOf } from "./flags.ts";
 import { HELP } from "./help.ts";
-import { JOB_ACTIONS, JOBS_SETTINGS, readJobsRequest, withBareFlags } from "./jobs/request.ts";
+import { actionHint, JOB_ACTIONS, JOBS_SETTINGS, readJobsRequest, withBareFlags } from "./jobs/request.ts";
 import { MANIFEST_SETTINGS } from "./manifest_settings.ts";
 import { withoutLogins } from "./passwords.ts";
 import { misspeltVariables, readSettings } from "./read_settings.ts";
@@ -161,6 +161,12 @@ async function readRecord(flags: Values, environment: Environment): Promise<numb
   return recordStatus(values, environment);
 }
 
+/** Replaces the check of `choices`, which still serves the help and the completion. */
+function parseAction(word: string): string {
+  if (JOB_ACTIONS.some((action) => action === word)) return word;
+  throw new InvalidArgumentError(`Allowed choices are ${JOB_ACTIONS.join(", ")}. ${actionHint(word)}`);
+}
+
 function addJobs(program: Command, environment: Environment, start: Start): void {
   const command = add(
     program,
@@ -170,7 +176,7 @@ function addJobs(program: Command, environment: Environment, start: Start): void
     .addArgument(
       new Argument("[action]", "what to do; trigger, pause and resume need a schedule").choices(JOB_ACTIONS).default(
         "list",
-      ),
+      ).argParser(parseAction),
     )
     .addArgument(new Argument("[name]", "the job; every action but list needs one"));
   for (const option of optionsOf(JOBS_SETTINGS)) command.addOption(option);

@@ -3,6 +3,7 @@ import { jobLines } from "../../src/cli/job_lines.ts";
 import type { JobStatus } from "../../src/jobs/status.ts";
 import { listen } from "../../src/sidecar/mod.ts";
 import { sidecarJobOf } from "../../src/sidecar/jobs.ts";
+import { UNDECLARED_HINT } from "../../src/ui/page/overview.ts";
 import { runCli } from "../../scripts/harness/command.ts";
 
 const AT = Date.parse("2020-01-01T03:00:00Z");
@@ -27,6 +28,7 @@ const LINES = [
   "  m\\u000a42  failed on m1, started 2020-01-01T03:00:00Z, took 1.5 s, attempt 3; 3 failed attempts in a row; runs once",
   "             error: no\\u000ajobs: 0\\u001b[2J",
   "  seed       running on m1, started 2020-01-01T03:00:00Z, 1 min 29 s ago; runs once",
+  UNDECLARED_HINT,
 ];
 
 Deno.test("each job has a line, its name and error stay text, and no jobs give no lines", () => {

@@ -109,6 +109,8 @@ Deno.test("the exit code of jobs tells its failures apart", async () => {
     [["remove", "seed"], 1, "with --force"],
     [["history", "report"], 65, "billing/jobs-history/report"],
     [["--witness-directory", import.meta.filename!], 69, "not a directory"],
+    [["report"], 2, "jobs history NAME"],
+    [["run", "report"], 2, "jobs trigger NAME"],
     [["pause"], 2, "needs the name"],
     [["list", "report"], 2, "takes no name"],
     [["report"], 2, "Allowed choices are list,"],
@@ -161,4 +163,19 @@ Deno.test("a trigger that waits is listed", async () => {
   await jobs("trigger", "report");
   assertMatch((await jobs()).stdout, /^report +TRIGGERED, /mu);
   assertEquals(JSON.parse((await jobs("--json")).stdout).map(({ isTriggered }) => isTriggered), [true, false]);
+});
+
+Deno.test("an overdue job has a hint, and each receipt says what follows", async () => {
+  using folder = temporaryFolder();
+  const jobs = await recorded(folder.cwd);
+  const cases = [
+    ["list", "may no longer be declared by any member"],
+    ["trigger report", "member that declares the job begins it"],
+    ["resume report", "is not paused"],
+    ["pause report", "is paused"],
+    ["resume report", "is resumed"],
+    ["remove seed --force", "so it will run again at its next call"],
+    ["remove report", "a member that declares it records it again\n"],
+  ];
+  for (const [line, text] of cases) assertStringIncludes((await jobs(...line.split(" "))).stdout, text);
 });

@@ -22,7 +22,7 @@ const ACTION_REFUSED = 1;
 
 /** What follows the job's name once an action is stored. */
 const ACTION_RECEIPTS = {
-  trigger: "is triggered; a running member begins it within 25 s, or after its current run",
+  trigger: "is triggered; a running member that declares the job begins it within 25 s, or after its current run",
   pause: "is paused; running members learn of that within 25 s, and a current run goes on",
   resume: "is resumed; running members learn of that within 25 s",
   remove: "is removed; a member that declares it records it again",
@@ -60,9 +60,28 @@ async function carryOut(admin: JobAdmin, cluster: string, request: JobsRequest):
     else say(`the job ${describe(name)} has not run`);
     return 0;
   }
+  const receipt = asJson ? "" : await receiptOf(admin, action, name);
   await (action === "remove" ? admin.remove(name, { force }) : admin[action](name));
-  say(asJson ? JSON.stringify({ cluster, name, action }) : `the job ${describe(name)} ${ACTION_RECEIPTS[action]}`);
+  say(asJson ? JSON.stringify({ cluster, name, action }) : `the job ${describe(name)} ${receipt}`);
   return 0;
+}
+
+/** Call it before the action, which changes what it reads. */
+async function receiptOf(admin: JobAdmin, action: keyof typeof ACTION_RECEIPTS, name: string): Promise<string> {
+  if (action !== "resume" && action !== "remove") return ACTION_RECEIPTS[action];
+  // Another job's damaged record must not stop the action, which reports its own failures.
+  const jobs = await admin.list().catch((error) => {
+    if (error instanceof AdminError && error.reason === "unreadable") return [];
+    throw error;
+  });
+  const job = jobs.find((each) => each.name === name);
+  if (action === "resume") {
+    return job?.isPaused === false ? "is not paused; nothing has changed" : ACTION_RECEIPTS.resume;
+  }
+  if (job === undefined) return `${ACTION_RECEIPTS.remove}, and without a schedule it will run again at its next call`;
+  return job.pattern === null
+    ? "is removed; it has no schedule, so it will run again at its next call"
+    : ACTION_RECEIPTS.remove;
 }
 
 function exitCodeFor({ reason }: AdminError): number {

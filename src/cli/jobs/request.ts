@@ -47,6 +47,13 @@ export interface JobsRequest {
   readonly values: Values;
 }
 
+/** Returns advice for a first argument that is no action. It may be a job's name, or another word for `trigger`. */
+export function actionHint(word: string): string {
+  return ["run", "start", "exec", "fire"].includes(word)
+    ? 'To run a job now, use "democracy jobs trigger NAME".'
+    : 'To see the runs of a job, use "democracy jobs history NAME".';
+}
+
 /** Keeps a bare `--json` or `--witness` from taking the action or the name after it as its value. */
 export function withBareFlags(args: readonly string[]): string[] {
   return args.flatMap((arg, index) => {

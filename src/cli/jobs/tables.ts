@@ -8,11 +8,11 @@ import { escapeUnprintable } from "../../base/printable.ts";
 import type { RunInfo } from "../../jobs/record.ts";
 import type { JobStatus } from "../../jobs/status.ts";
 import { formatDuration } from "../../ui/page/layout.ts";
-import { instantOf, outcomeOf } from "../job_lines.ts";
+import { hintsFor, instantOf, outcomeOf } from "../job_lines.ts";
 
 const NO_VALUE = "-";
 
-/** Returns a row for each job, and below them the errors of their last runs. */
+/** Returns a row for each job, and below them the errors of their last runs and any advice. */
 export function jobTable(jobs: readonly JobStatus[], now: number): string[] {
   const rows = jobs.map((job) => [
     job.name,
@@ -25,7 +25,8 @@ export function jobTable(jobs: readonly JobStatus[], now: number): string[] {
   ]);
   const errors = jobs.flatMap(({ name, last }) => last?.error ? [escapeUnprintable(`${name}: ${last.error}`)] : []);
   const table = aligned([["NAME", "STATE", "SCHEDULE", "NEXT", "LAST RUN", "TOOK", "RUNNER"], ...rows]);
-  return errors.length === 0 ? table : [...table, "", ...errors];
+  const notes = [...errors, ...hintsFor(jobs)];
+  return notes.length === 0 ? table : [...table, "", ...notes];
 }
 
 /** Returns a row for each run. */

@@ -16,7 +16,7 @@ const ASKING = { regular: 1000, typing: 150 } as const;
 const NOTABLE_AGE = 5000;
 
 const DEEDS_DONE: Readonly<Record<JobDeed, string>> = {
-  trigger: "will run once more",
+  trigger: "is triggered; a member that declares it begins it",
   pause: "is paused",
   resume: "is resumed",
 };

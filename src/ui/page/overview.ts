@@ -68,3 +68,7 @@ export interface Overview {
 export function isRetry(run: RunReport | null | undefined): boolean {
   return run?.outcome === "running" && run.attempt > 1;
 }
+
+/** The advice for jobs that are overdue and not running. A store does not record who declares a job. */
+export const UNDECLARED_HINT =
+  'An overdue job may no longer be declared by any member. If it is gone from the code, run "democracy jobs remove NAME".';

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Fault, Overview } from "./overview.ts";
+import { type Fault, type Overview, UNDECLARED_HINT } from "./overview.ts";
 import type { Scene } from "./trace.ts";
 
 /** What the page knows. */
@@ -57,9 +57,10 @@ function overviewProblems({ error, faults, absent }: Overview): Problem[] {
   }
   for (const { fault, count, names } of faults) {
     const more = count > names.length ? ` and ${count - names.length} more` : "";
+    const hint = fault === "overdue" ? `\n${UNDECLARED_HINT}` : "";
     problems.push({
       brief: `${are(count, "job")} ${fault}`,
-      detail: `${FAULT_LABELS[fault]}: ${names.join(", ")}${more}`,
+      detail: `${FAULT_LABELS[fault]}: ${names.join(", ")}${more}${hint}`,
     });
   }
   return problems;
