@@ -161,13 +161,14 @@ export class MemberPage {
   #named(at: number): Change[] {
     const changes: Change[] = [];
     const elections = this.#democracy.elections();
-    for (const name of this.#elections.keys()) elections[name] ??= null;
-    for (const [id, lead] of Object.entries(elections)) {
+    for (const id of new Set([...Object.keys(elections), ...this.#elections.keys()])) {
+      const lead = elections[id];
+      const isIdle = lead === undefined;
       const [leader, token] = [lead?.id ?? null, lead?.token ?? null];
-      const facts = `${leader} ${token}`;
+      const facts = `${leader} ${token} ${isIdle}`;
       if (this.#elections.get(id) === facts) continue;
       this.#elections.set(id, facts);
-      changes.push({ kind: "election", at, id, leader, token });
+      changes.push({ kind: "election", at, id, leader, token, ...(isIdle && { isIdle }) });
     }
     return changes;
   }

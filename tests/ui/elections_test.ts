@@ -72,6 +72,7 @@ Deno.test("a member's page reports its named elections, including leaderless one
     await invoices.withdraw();
     await until("nobody leads it", () => democracy.elections()["invoices"] === undefined);
     assertEquals((await told()).get("invoices")?.leader, null);
+    assertEquals((await told()).get("invoices")?.isIdle, true);
   } finally {
     page.stop();
   }

@@ -155,3 +155,10 @@ Deno.test("words: the screen reader text has no times, and changes only with the
   assertEquals(announcementOf(trace.sceneAt(240)), "m1 leads.");
   assertEquals(announcementOf(trace.sceneAt(1000)), "Nobody leads. Away: m1.");
 });
+
+Deno.test("a departed member soon leaves the scene, and stays on the timeline", () => {
+  const trace = new Trace();
+  trace.apply({ kind: "phase", at: 0, id: "old", phase: "gone" });
+  assertEquals([9000, 10_000].map((at) => trace.sceneAt(at).members.length), [1, 0]);
+  assertEquals(trace.members(70_000).length, 1);
+});

@@ -43,6 +43,8 @@ export type Change =
     readonly id: string;
     readonly leader: string | null;
     readonly token: number | null;
+    /** Set once nobody stands in it any more. */
+    readonly isIdle?: boolean;
   }
   /** The member's explanation for a missing leader, or null if there is a leader. */
   | { readonly kind: "why"; readonly at: number; readonly id: string; readonly text: string | null }
@@ -115,7 +117,7 @@ const CHANGE_FIELDS: Readonly<Record<Change["kind"], Readonly<Record<string, Che
   phase: { phase: among("up", "down", "gone", "blocked", "paused", "suspended", "starting") },
   lead: { token: time, from: time, until: orNull(time) },
   yield: {},
-  election: { leader: orNull(text), token: orNull(time) },
+  election: { leader: orNull(text), token: orNull(time), isIdle: (value) => value === undefined || truth(value) },
   why: { text: orNull(text) },
   witness: {
     voters: (value) => Array.isArray(value) && value.every((voter) => fits(voter, { name: text, state: text })),

@@ -57,12 +57,12 @@ export class Elections {
     const led = shares.map(([id, count]) => `${id === "" ? "nobody" : id} ${count}`).join(" · ");
     setText(byId("elections-shares"), `${elections.size}: ${led}`);
     setText(byId("elections-found"), found > rows.length ? `${rows.length} of ${found} are shown.` : "");
-    this.#rows.replaceChildren(...rows.map(({ name, leader, token, at }) =>
+    this.#rows.replaceChildren(...rows.map(({ name, leader, token, isIdle, at }) =>
       html(
         "tr",
-        { "data-tone": leader === null ? "bad" : "plain" },
+        { "data-tone": leader === null && !isIdle ? "bad" : "plain" },
         html("th", { scope: "row" }, name),
-        html("td", {}, leader ?? "nobody"),
+        html("td", {}, leader ?? (isIdle ? "nobody stands" : "nobody")),
         html("td", { class: "numbers" }, token === null ? "" : String(token)),
         html("td", { class: "numbers" }, html("time", {}, formatTime(at, clock))),
       )

@@ -48,6 +48,8 @@ export interface NamedLead {
   readonly name: string;
   readonly leader: string | null;
   readonly token: number | null;
+  /** Whether nobody stands in it any more, so that it needs no leader. */
+  readonly isIdle?: boolean;
   readonly at: number;
 }
 
@@ -90,8 +92,8 @@ export interface Scene {
   readonly vacantSince: number | undefined;
 }
 
-/** How long a departed member stays visible, in ms. A replaced member never returns. */
-const LINGER = 600_000;
+/** How long a departed member stays in a scene and on the timeline, in ms. A replaced member never returns. */
+const LINGER = { scene: 10_000, timeline: 600_000 } as const;
 
 /** Retention limits. The oldest entries are evicted first. */
 const KEPT = { members: 256, elections: 10_000, steps: 20_000, beliefs: 5_000, notes: 20_000, links: 20_000 } as const;
@@ -144,17 +146,17 @@ export class Trace {
   }
 
   /** Returns the members at time `at`, sorted by id. */
-  members(at: number): Track[] {
+  members(at: number, linger: number = LINGER.timeline): Track[] {
     const here = [...this.tracks.values()].filter(({ phases }) => {
       const phase = stepAt(phases, at);
-      return phase?.value !== "gone" || at - phase.at < LINGER;
+      return phase?.value !== "gone" || at - phase.at < linger;
     });
     return here.sort((one, other) => one.id.localeCompare(other.id, "en", { numeric: true }));
   }
 
   /** Returns the state at time `at`. */
   sceneAt(at: number): Scene {
-    const members = this.members(at).map((track) => memberAt(track, at));
+    const members = this.members(at, LINGER.scene).map((track) => memberAt(track, at));
     const leaders = members.filter(({ belief }) => belief !== undefined);
     leaders.sort((one, other) => (other.belief?.token ?? 0) - (one.belief?.token ?? 0));
     const [leader] = leaders;
@@ -162,9 +164,9 @@ export class Trace {
     return { at, members, cuts: this.#cutsAt(at), leaders, leader, vacantSince };
   }
 
-  #elect({ id: name, leader, token, at }: Extract<Change, { kind: "election" }>): void {
+  #elect({ id: name, leader, token, isIdle, at }: Extract<Change, { kind: "election" }>): void {
     this.electionChanges++;
-    this.elections.set(name, { name, leader, token, at });
+    this.elections.set(name, { name, leader, token, isIdle, at });
     const [first] = this.elections.keys();
     if (this.elections.size > KEPT.elections && first !== undefined) this.elections.delete(first);
   }
