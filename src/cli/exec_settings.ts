@@ -15,6 +15,9 @@ import type { Warn } from "./values.ts";
 /** Settings that do not apply, and the end of the error for such a flag. */
 type Exclusion = readonly [names: readonly string[], why: string];
 
+/** A timeout of this many ms or more was probably meant as the time limit of a job. */
+const SUSPECT_TIMEOUT = 60_000;
+
 /** Returns the settings that apply. Throws a UsageError if a value is invalid, or flags conflict. */
 export function readExecSettings(flags: Values, environment: Environment, warn: Warn): Values {
   const deciding = JOB_SETTINGS.filter(({ name }) => name === "job" || name === "schedule");
@@ -42,6 +45,9 @@ export function readExecSettings(flags: Values, environment: Environment, warn: 
   const settings = [...MEMBER_SETTINGS, ...EXEC_SETTINGS].filter(({ name }) => !excluded.includes(name));
   const values = readSettings(settings, flags, environment, warn);
   if (values.http === undefined) refuse(flags, [namesOf(WATCH_SETTINGS), "needs --http"]);
+  if (job !== undefined && values.timeLimit === undefined && Number(values.timeout) >= SUSPECT_TIMEOUT) {
+    warn("--timeout is the election's lease, so a failover takes that long; to limit the job's run, use --time-limit");
+  }
   return values;
 }
 

@@ -4,8 +4,9 @@
  * @module
  */
 
+import { numberIn } from "../options/typed_text.ts";
 import type { Setting } from "./setting.ts";
-import { parseBoolean, parseDuration, parseNumber } from "./values.ts";
+import { parseBoolean, parseDuration, parseNumber, type Warn } from "./values.ts";
 import { parseWitness } from "./witness/choice.ts";
 
 /** Settings that only a job with a schedule reads. */
@@ -48,7 +49,7 @@ export const JOB_SETTINGS: readonly Setting[] = [
     name: "timeLimit",
     value: "<duration>",
     help: "how long an attempt of --job may take; then it has failed, and the command gets SIGTERM",
-    parse: parseDuration,
+    parse: parseTimeLimit,
   },
   {
     name: "retries",
@@ -70,3 +71,11 @@ export const JOB_SETTINGS: readonly Setting[] = [
     parse: parseWitness,
   },
 ];
+
+/** Warns of a small number without a unit, which was probably meant as seconds. */
+function parseTimeLimit(value: unknown, label: string, warn: Warn): number {
+  const ms = parseDuration(value, label);
+  const isBare = numberIn(String(value)) !== undefined;
+  if (isBare && ms > 0 && ms < 1000) warn(`${label} has no unit, so it means ${ms} ms; for seconds, write ${ms}s`);
+  return ms;
+}

@@ -111,3 +111,20 @@ Deno.test("neither the command nor an error gets the password of --store", () =>
     assert(!message.includes("hunter2"), message);
   }
 });
+
+Deno.test("a small time limit without a unit, and a long timeout in its place, get a warning", () => {
+  const warningsFor = (flags: Values): string[] => {
+    const warnings: string[] = [];
+    readExecSettings({ job: "a", ...flags }, {}, (text) => warnings.push(text));
+    return warnings;
+  };
+  assertEquals(warningsFor({ timeLimit: "30" }), [
+    "--time-limit has no unit, so it means 30 ms; for seconds, write 30s",
+  ]);
+  assertEquals(warningsFor({ timeout: "1m" }).map((text) => text.includes("--time-limit")), [true]);
+  const harmless = [{ timeLimit: "30ms" }, { timeLimit: "1000" }, { timeout: "59s" }, {
+    timeout: "1m",
+    timeLimit: "1h",
+  }, { timeout: "1m", job: undefined }];
+  assertEquals(harmless.flatMap(warningsFor), []);
+});
