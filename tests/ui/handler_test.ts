@@ -124,3 +124,20 @@ Deno.test("wrong arguments are refused at once, without quoting a URL", () => {
   assertThrows(() => page(source, { actions: "false" } as never), TypeError, '"actions" must be true or false');
   assertThrows(() => page(source, { action: true } as never), TypeError, '"action"');
 });
+
+Deno.test("the documented Fastify route serves the page through the raw request and reply", async () => {
+  await using democracy = new FakeDemocracy();
+  const server = createServer();
+  const fastify = {
+    all: (_path, _options, route) => server.on("request", (raw, reply) => route({ raw }, { raw: reply, hijack() {} })),
+  };
+  const example = await docBlock("js", "const handler = page(democracy);\nfastify");
+  new Function("fastify", "requireLogin", "page", "democracy", example)(fastify, undefined, page, democracy);
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  try {
+    const response = await fetch(`http://127.0.0.1:${Object(server.address()).port}/admin/cluster`);
+    assertStringIncludes(await response.text(), "<html");
+  } finally {
+    await new Promise((resolve) => server.close(resolve));
+  }
+});

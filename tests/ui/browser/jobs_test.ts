@@ -47,7 +47,7 @@ browserTest("a mounted page shows what is wrong with the jobs, and its buttons w
     await press("Resume: resting");
     await verdict("1 job is failing");
     await press("Run now: yearly");
-    await page.getByText("yearly will run once more.").waitFor();
+    await page.getByText("yearly is triggered; a member that declares it begins it.").waitFor();
     await democracy.advance(2000);
     assertEquals(cluster.runs, ["yearly"]);
     await page.locator("#jobs-filter").fill("year");
