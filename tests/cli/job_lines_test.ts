@@ -3,11 +3,13 @@ import { jobLines } from "../../src/cli/job_lines.ts";
 import type { JobStatus } from "../../src/jobs/status.ts";
 import { listen } from "../../src/sidecar/mod.ts";
 import { sidecarJobOf } from "../../src/sidecar/jobs.ts";
+import { UNDECLARED_HINT } from "../../src/ui/page/overview.ts";
 import { runCli } from "../../scripts/harness/command.ts";
 
 const AT = Date.parse("2020-01-01T03:00:00Z");
 const NOW = AT + 90_000;
-const ONCE = { pattern: null, timezone: null, next: null, overdueSince: null, failures: 0, isPaused: false };
+const FLAGS = { isPaused: false, isTriggered: false };
+const ONCE = { ...FLAGS, pattern: null, timezone: null, next: null, overdueSince: null, failures: 0 };
 const DAILY = { ...ONCE, pattern: "0 4 * * *", timezone: "Europe/Berlin", next: AT + 86_400_000 };
 const RUN = { at: AT, startedAt: AT + 7, duration: 1500, runner: "m1", attempt: 1, token: 7, error: null };
 
@@ -23,9 +25,10 @@ const LINES = [
   "  report     succeeded on m1, started 2020-01-01T03:00:00Z, took 1.5 s; " +
   "next at 2020-01-02T03:00:00Z (0 4 * * *, Europe/Berlin)",
   "  late       OVERDUE by 1 min 30 s; has not run; next at 2020-01-02T03:00:00Z (0 4 * * *, Europe/Berlin)",
-  "  m\\u000a42  failed on m1, started 2020-01-01T03:00:00Z, took 1.5 s, attempt 3; 3 failures in a row; runs once",
+  "  m\\u000a42  failed on m1, started 2020-01-01T03:00:00Z, took 1.5 s, attempt 3; 3 failed attempts in a row; runs once",
   "             error: no\\u000ajobs: 0\\u001b[2J",
   "  seed       running on m1, started 2020-01-01T03:00:00Z, 1 min 29 s ago; runs once",
+  UNDECLARED_HINT,
 ];
 
 Deno.test("each job has a line, its name and error stay text, and no jobs give no lines", () => {
@@ -51,4 +54,17 @@ Deno.test("status lists a sidecar's jobs by the sidecar's clock", async () => {
   } finally {
     await close();
   }
+});
+
+Deno.test("a trigger that waits is shown", () => {
+  const [, line] = jobLines([{ ...DAILY, name: "report", last: null, isTriggered: true }], NOW);
+  assertEquals(line.split("; ")[0], "  report  TRIGGERED");
+});
+
+Deno.test("a later attempt that runs is retrying, not failing", () => {
+  const last = { ...RUN, attempt: 2, duration: null, outcome: "running" } as const;
+  assertEquals(jobLines([{ ...ONCE, name: "seed", failures: 1, last }], NOW), [
+    "jobs: 1, overdue: 0, failing: 0",
+    "  seed  retrying, attempt 2 on m1, started 2020-01-01T03:00:00Z, 1 min 29 s ago; runs once",
+  ]);
 });

@@ -58,7 +58,7 @@ Deno.test("jobs lists, pauses and resumes, and escapes what it prints", async ()
   const jobs = await recorded(folder.cwd);
   assertMatch(
     (await jobs()).stdout,
-    /^report +OVERDUE by .*, failed, 2 failures in a row .* \d{4}-01-01T03:00:00Z +2020/mu,
+    /^report +OVERDUE by .*, failed, 2 failed attempts in a row .* \d{4}-01-01T03:00:00Z +2020/mu,
   );
   assertEquals(JSON.parse((await jobs("pause", "report", "--json")).stdout), {
     cluster: "billing",
@@ -69,14 +69,14 @@ Deno.test("jobs lists, pauses and resumes, and escapes what it prints", async ()
   const [head, report, seed, ...rest] = stdout.split("\n");
   assertEquals(report.split(/ {2,}/u), [
     "report",
-    "PAUSED, failed, 2 failures in a row",
+    "PAUSED, failed, 2 failed attempts in a row",
     "0 3 1 1 * (UTC)",
     "-",
     "2020-01-01T03:00:00Z",
     "1.5 s",
     FAILED.runner,
   ]);
-  assertMatch(seed, /^seed +running +once .* so far /u);
+  assertMatch(seed, /^seed +retrying, attempt 2 +once .* so far /u);
   assertEquals([report, seed].map((row) => row.indexOf(FAILED.runner)), Array(2).fill(head.indexOf("RUNNER")));
   assertEquals([code, rest], [0, ["", "report: no\\u202e disk", ""]]);
   await jobs("resume", "report");
@@ -109,6 +109,8 @@ Deno.test("the exit code of jobs tells its failures apart", async () => {
     [["remove", "seed"], 1, "with --force"],
     [["history", "report"], 65, "billing/jobs-history/report"],
     [["--witness-directory", import.meta.filename!], 69, "not a directory"],
+    [["report"], 2, "jobs history NAME"],
+    [["run", "report"], 2, "jobs trigger NAME"],
     [["pause"], 2, "needs the name"],
     [["list", "report"], 2, "takes no name"],
     [["report"], 2, "Allowed choices are list,"],
@@ -153,4 +155,27 @@ Deno.test("a bare flag may stand before the action or the name, and a wrong acti
   }
   assertMatch((await jobs("--json", "false", "list")).stdout, /^NAME/u);
   assertStringIncludes((await jobs("a\x1b[2J")).stderr, "a\\u001b[2J");
+});
+
+Deno.test("a trigger that waits is listed", async () => {
+  using folder = temporaryFolder();
+  const jobs = await recorded(folder.cwd);
+  await jobs("trigger", "report");
+  assertMatch((await jobs()).stdout, /^report +TRIGGERED, /mu);
+  assertEquals(JSON.parse((await jobs("--json")).stdout).map(({ isTriggered }) => isTriggered), [true, false]);
+});
+
+Deno.test("an overdue job has a hint, and each receipt says what follows", async () => {
+  using folder = temporaryFolder();
+  const jobs = await recorded(folder.cwd);
+  const cases = [
+    ["list", "may no longer be declared by any member"],
+    ["trigger report", "member that declares the job begins it"],
+    ["resume report", "is not paused"],
+    ["pause report", "is paused"],
+    ["resume report", "is resumed"],
+    ["remove seed --force", "so it will run again at its next call"],
+    ["remove report", "a member that declares it records it again\n"],
+  ];
+  for (const [line, text] of cases) assertStringIncludes((await jobs(...line.split(" "))).stdout, text);
 });

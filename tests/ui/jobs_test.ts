@@ -1,6 +1,7 @@
 /** Tests what the page says of jobs, and what that costs the store. */
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { jobAdmin } from "../../src/jobs/admin.ts";
 import { NO_MEMBER, StoreCalls } from "../../src/jobs/calls.ts";
 import { addName } from "../../src/jobs/names.ts";
 import { formatJob, jobKey } from "../../src/jobs/record.ts";
@@ -71,6 +72,7 @@ Deno.test("jobs are found by name or state, and the faults count those that are 
   const overview = await overviewFrom(handler, "find=nothing");
   assertEquals([overview.found, overview.total], [0, 1000]);
   assertEquals(verdictOf({ overview, isLost: false }).title, "1 job is overdue, 1 job is failing");
+  assertStringIncludes(verdictOf({ overview, isLost: false }).details[0], "democracy jobs remove NAME");
 });
 
 Deno.test("the top line is green only if there is something to see, and nothing is wrong", async () => {
@@ -133,6 +135,22 @@ Deno.test("a job's row has its next firing, its last run and its latest error", 
   assertEquals(textsOf({ overdueSince: 11_000, failures: 3, runs }), [
     "Due 20 s ago",
     "Running for 30 s",
-    "3 failures in a row: no",
+    "3 failed attempts in a row: no",
   ]);
+});
+
+Deno.test("a job's row shows a trigger that waits", async () => {
+  const source = { cluster: "shop", store: await tenants(2) };
+  await jobAdmin(source).trigger("tenant-1");
+  const { jobs, now } = await overviewFrom(page(source));
+  assertEquals(jobs.map((job) => jobTextsOf(job, now).trigger), ["", "Triggered, not yet begun"]);
+});
+
+Deno.test("a later attempt that runs is retrying, and no fault", async () => {
+  const store = await tenants(1);
+  const last = { ...RUN, attempt: 2, duration: null, outcome: "running" } as const;
+  store.texts.set(jobKey("shop", "tenant-0"), formatJob({ plan: null, last, failures: 1 }));
+  const overview = await overviewFrom(page({ cluster: "shop", store }));
+  assertEquals(jobTextsOf(overview.jobs[0], overview.now).badge, "Retrying, attempt 2");
+  assertEquals(verdictOf({ overview, isLost: false }).tone, "good");
 });

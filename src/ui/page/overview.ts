@@ -8,7 +8,7 @@
 export const FAULTS = ["hung", "overdue", "failing"] as const;
 
 export type Fault = typeof FAULTS[number];
-export type JobState = Fault | "paused" | "running" | "ok" | "waiting" | "done";
+export type JobState = Fault | "paused" | "retrying" | "running" | "ok" | "waiting" | "done";
 
 /** How many jobs are shown at once. Only their histories are read. */
 export const JOBS_SHOWN = 20;
@@ -33,6 +33,7 @@ export interface JobReport {
   readonly next: number | null;
   readonly overdueSince: number | null;
   readonly failures: number;
+  readonly isTriggered: boolean;
   /** The newest first. */
   readonly runs: readonly RunReport[];
   /** Why `runs` has only the last run, or null. */
@@ -62,3 +63,12 @@ export interface Overview {
   readonly offset: number;
   readonly jobs: readonly JobReport[];
 }
+
+/** Whether the run is a later attempt that is in progress. */
+export function isRetry(run: RunReport | null | undefined): boolean {
+  return run?.outcome === "running" && run.attempt > 1;
+}
+
+/** The advice for jobs that are overdue and not running. A store does not record who declares a job. */
+export const UNDECLARED_HINT =
+  'An overdue job may no longer be declared by any member. If it is gone from the code, run "democracy jobs remove NAME".';
