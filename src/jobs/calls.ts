@@ -15,7 +15,7 @@ import { pause, unlessAborted } from "./pause.ts";
 /** The first and the longest pause after a failed call, in ms. */
 export const STORE_RETRY = { first: 100, longest: 2000 } as const;
 /** Timeouts for which calls fail before the store counts as away. */
-const STORE_AWAY = 2;
+export const STORE_AWAY = 2;
 /** In ms: until a warning is repeated, and until a member whose writes fail may try to lead again. */
 const WARNS_AGAIN = 600_000;
 const WRITES_AGAIN = 30_000;

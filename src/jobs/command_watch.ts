@@ -8,7 +8,7 @@
 import { JobError } from "../base/errors.ts";
 import type { JobHost } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
-import { STORE_RETRY, StoreCalls } from "./calls.ts";
+import { STORE_AWAY, STORE_RETRY, StoreCalls } from "./calls.ts";
 import { type Commands, CommandStore, type Control, type Entry, versionOf } from "./commands.ts";
 import type { Job } from "./job.ts";
 import { pause } from "./pause.ts";
@@ -38,6 +38,8 @@ interface Watched {
   isUnknown: boolean;
   /** The stored `resumedAt` from which that of `control` comes. */
   resumedAt?: number;
+  /** Since when its commands cannot be read, in monotonic ms. */
+  failingSince?: number;
 }
 
 /** One member's view of the commands in one store. */
@@ -87,41 +89,58 @@ export class CommandWatch {
   }
 
   /**
-   * Reads what is needed to decide on the job's known record. If that fails, the record becomes doubtful, so that nothing
+   * Reads what is needed to decide on the job's known record, with a read that was sent at the monotonic time
+   * `readSince` or later. If that fails, the record becomes doubtful, so that nothing
    * is decided, and the job's next read shows whether the store is away.
    */
-  async prepare(job: Job): Promise<void> {
-    const { calls, signal, store } = job;
-    const { clock, isFake, settings: { timeout } } = this.#host;
+  async prepare(job: Job, readSince: number): Promise<void> {
+    const { clock, settings: { timeout } } = this.#host;
+    job.signal.throwIfAborted();
+    const own = this.#jobs.get(job.name)!;
     try {
-      for (;;) {
-        signal.throwIfAborted();
-        const [own, latest, now] = [this.#jobs.get(job.name)!, this.#latest, clock.now()];
-        const { record, seenAt } = store.known!;
-        // An older member drops the record's `trigger`, so only later commands show that this one is still to run.
-        const isTriggered = own.control.trigger !== undefined && own.control.trigger !== record?.trigger;
-        const isStale = this.#told.read < this.#told.ever || (!isFake && now - this.#confirmedAt > COMMANDS_STALE);
-        if (latest === undefined || isStale || (isTriggered && this.#readAt < seenAt)) {
-          const told = this.#told.ever;
-          await this.refresh(-Infinity, calls);
-          // Messages must not keep a job from ever deciding.
-          if (this.#told.read >= told && !own.isUnknown && (!isTriggered || this.#readAt >= seenAt)) return;
-        } else if (own.isUnknown) {
-          const control = await this.#storeOn(calls).controlOf(job.name, latest, signal);
-          if (latest === this.#latest) this.#obey(own, control);
-        } else return;
-      }
+      await this.#learn(own, readSince);
+      own.failingSince = undefined;
+      job.hinder(this, false);
     } catch (error) {
-      if (signal.aborted || error instanceof JobError) throw error;
-      store.isDoubtful = true;
-      await pause(clock, timeout, signal);
+      if (job.signal.aborted || error instanceof JobError) throw error;
+      if (clock.now() - (own.failingSince ??= clock.now()) >= STORE_AWAY * timeout) {
+        job.hinder(this, true);
+        job.onFailure?.(error);
+        this.#warn(`Schedules wait, because the store fails to give their commands: ${Object(error).message}`);
+      }
+      job.store.isDoubtful = true;
+      await pause(clock, timeout, job.signal);
     }
+  }
+
+  async #learn(own: Watched, readSince: number): Promise<void> {
+    const { clock, isFake } = this.#host;
+    const { name, calls, signal, store } = own.job;
+    // Later messages must not keep a job from ever deciding.
+    const [told, freshSince] = [this.#told.ever, isFake ? -Infinity : clock.now() - COMMANDS_STALE];
+    for (;;) {
+      signal.throwIfAborted();
+      const [latest, { record, seenAt }] = [this.#latest, store.known!];
+      // An older member drops the record's `trigger`, so only later commands show that this one is still to run.
+      const isTriggered = own.control.trigger !== undefined && own.control.trigger !== record?.trigger;
+      const isStale = this.#told.read < told || this.#confirmedAt < freshSince;
+      if (latest === undefined || isStale || this.#readAt < Math.max(readSince, isTriggered ? seenAt : -Infinity)) {
+        await this.refresh(-Infinity, calls);
+      } else if (own.isUnknown) {
+        const control = await this.#storeOn(calls).controlOf(name, latest, signal);
+        if (latest === this.#latest) this.#obey(own, control);
+      } else return;
+    }
+  }
+
+  #warn(text: string): void {
+    if (text !== this.#warning) this.#host.warn(this.#warning = text);
   }
 
   /** Notes that the commands may have changed. Resolves once they are read, or that has failed. */
   async reread(): Promise<void> {
     this.#told.ever += 1;
-    await this.refresh(this.#host.clock.now()).catch(() => {});
+    await this.refresh(this.#host.clock.now()).catch(() => this.#plan(HEARD_GAP * 2, false));
   }
 
   /** Resolves once a read has been answered that was sent at the monotonic time `since` or later. */
@@ -194,7 +213,7 @@ export class CommandWatch {
     const latest = await this.#storeOn(calls).read(this.#host.over, before).catch((error) => {
       // Without the commands, a job that is paused could run.
       if (!(error instanceof JobError) || before === undefined) throw error;
-      if (error.message !== this.#warning) this.#host.warn(`Jobs take no commands. ${this.#warning = error.message}`);
+      this.#warn(`Jobs take no commands. ${error.message}`);
       return before;
     });
     const version = versionOf(latest);

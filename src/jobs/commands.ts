@@ -124,7 +124,9 @@ export class CommandStore {
   async #move(entry: Entry, signal: AbortSignal): Promise<number> {
     const key = `${this.#key}/${entry.name}`;
     const replace = (text: string | undefined): string | undefined =>
-      serialOf(parseCommands(text, key)) < entry.serial ? formatCommands({ entries: [entry], moved: 0 }) : undefined;
+      serialOf(parseCommands(text, key)) < entry.serial
+        ? formatCommands({ entries: [entry], moved: entry.serial })
+        : undefined;
     await this.#calls.update(key, undefined, replace, signal);
     return entry.serial;
   }

@@ -114,7 +114,18 @@ export class Scheduler implements Agenda {
   }
 
   prepare(): Promise<void> {
-    return this.#commands.prepare(this.#job);
+    const job = this.#job;
+    const { record, readAt } = job.store.known!;
+    const { starts } = this.#terms;
+    // The leader may have left a firing because of a pause of which this member has not heard.
+    const mayStepIn = this.#isFollower() && !isRunning(record) &&
+      starts.of(starts.firings.after(this.#sinceIn(record))) + RECORD_LOOK.runner[0] <= job.host.clock.wall();
+    return this.#commands.prepare(job, mayStepIn && !this.#commands.controlOf(job.name).isPaused ? readAt : -Infinity);
+  }
+
+  #isFollower(): boolean {
+    const { id } = this.#job.host.settings;
+    return (this.#job.leader() ?? id) !== id;
   }
 
   readsIn(record: JobRecord | undefined, ranAgo: number): number {
@@ -129,8 +140,7 @@ export class Scheduler implements Agenda {
     const untilNext = starts.of(starts.firings.after(this.#sinceIn(record))) - job.host.clock.wall();
     if (untilNext < 0) return RECORD_LOOK.others + Math.min(-untilNext / 10, RECORD_LOOK.overdue);
     // One member is enough to notice that the store has lost the record of an idle job.
-    const isFollower = (job.leader() ?? job.host.settings.id) !== job.host.settings.id;
-    return Math.min(RECORD_LOOK.others + untilNext, isFollower ? Infinity : LONGEST_SLEEP);
+    return Math.min(RECORD_LOOK.others + untilNext, this.#isFollower() ? Infinity : LONGEST_SLEEP);
   }
 
   stepAfter(found: JobRecord | undefined): Step | number {

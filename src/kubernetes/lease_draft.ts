@@ -15,7 +15,7 @@ import { annotationBytesOf, annotationOf, annotationsOf } from "./record_lease.t
 const HISTORY_START = '{"democracy-history":';
 /** The record of a removed job, and a job's own text of commands that asks for nothing. */
 const LEFTOVER =
-  /^\{"democracy-job":1,.*,"isRemoved":true\}$|^\{"democracy-commands":1,"moved":0,"entries":\[\{"name":"(?:[^"\\]|\\.)*","serial":\d+\}\]\}$/su;
+  /^\{"democracy-job":1,.*,"isRemoved":true\}$|^\{"democracy-commands":1,"moved":(\d+),"entries":\[\{"name":"(?:[^"\\]|\\.)*","serial":\1\}\]\}$/su;
 /** The size of all annotations beyond which histories give way. */
 const ROOM_WITH_HISTORIES = STORE_LIMITS.annotationBytes - STORE_LIMITS.spareBytes;
 

@@ -351,3 +351,27 @@ Deno.test("a waiting trigger shows in the status, and a later pause ends its ret
   await fake.advance(60 * SECOND);
   assertEquals([waiting, runs], [[false, false, true, true], 2]);
 });
+
+Deno.test("a schedule leaves a member that can read its record but not the commands, and that member warns", async () => {
+  await using scene = await cluster(2, { interval: 300 });
+  const runs = [];
+  for (const member of scene.members()) {
+    const fails = (key) => member === runs[0]?.member && key.endsWith("commands");
+    const store = through(scene, (_, [key]) => fails(key) ? refusal() : undefined);
+    schedule(member, "report", EVERY_5_S, logged(scene, runs, member), { store, poll: 3600 * SECOND });
+  }
+  await scene.run(70 * SECOND);
+  assertLess(EPOCH + scene.network.now - runs.at(-1).at, 6 * SECOND);
+  assertEquals(said(scene, /fails to give their commands: refused/).length, 1);
+});
+
+Deno.test("a follower that has not heard of a pause does not run the job in its leader's place", async () => {
+  await using scene = await scheduled("*/10 * * * * *", { size: 2 });
+  await scene.until(() => scene.runs.length === 1);
+  await scene.run(SECOND);
+  const [{ member }] = scene.runs;
+  jobHostOf(member).publish = () => {};
+  await jobAdmin(member).pause("report");
+  await scene.run(30 * SECOND);
+  assertEquals(scene.runs.length, 1);
+});
