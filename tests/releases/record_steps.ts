@@ -52,7 +52,7 @@ const ELSEWHERE = [
   [/`\$\{words\}-/gu, "`${words}_"],
 ] as const;
 /** A package that records one firing more than it has begun. */
-const SKIPPING = [[/since: Math\.max\(since, due\?\.at \?\? 0\)/gu, "$& + 1000"]] as const;
+const SKIPPING = [[/\.\.\.plan, since: at/gu, "$& + 1000"]] as const;
 
 async function plantRecordBreaks(step: Beside, { commit, release, today, stores }: Recorder) {
   using elsewhere = withBreaks(today, ELSEWHERE);
@@ -69,7 +69,11 @@ async function plantRecordBreaks(step: Beside, { commit, release, today, stores 
       using broken = withBreaks(today, edits);
       return await recordBreaks({ commit, kind, end }, stores, { today: broken, ...more });
     };
-    const forgetful = [[/\?\.floor\?\?0/gu, "&&0||0"], [/\[\.\.\.names, /gu, "["], ...SKIPPING] as const;
+    const forgetful = [
+      [/\?\.floor\?\?0/gu, "&&0||0"],
+      [/: formatNames\(\[\.\.\.names\]/gu, "$&.slice(-1)"],
+      ...SKIPPING,
+    ] as const;
     const hasty = [
       [/outage:[\w$]+\([\w$]+,"outage",Number\.isFinite\)/gu, "outage:3000"],
       [/(?<=highestTerm\?\?0\)\+1,[\w$]+),Math\.floor\([\w$]+\)/gu, ""],

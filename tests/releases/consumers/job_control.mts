@@ -29,3 +29,4 @@ assert(report.next() !== null);
 await admin.remove("migration", { force: true });
 await assert.rejects(admin.history("migration"), JobError);
 await democracy.close();
+console.log("done");

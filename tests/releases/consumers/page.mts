@@ -38,7 +38,7 @@ const address = `127.0.0.1:${Object(server.address()).port}`;
 assert.match(await (await fetch(`http://${address}/admin`)).text(), /^<!doctype html>/u);
 handler.close();
 server.closeAllConnections();
-await once(server.close(), "close");
+await new Promise((resolve) => server.close(resolve));
 await democracy.close();
 
 const flags = ["--http", address, "--http-hosts", "app.example", "--actions"];

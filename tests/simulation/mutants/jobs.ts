@@ -37,7 +37,7 @@ export const JOBS: readonly (Mutant & { readonly check: Check })[] = [
     bug: "a token is not compared with the last one in the record",
     changes: [{ of: "tokenAfter", instead: "(real, last, runner, wanted) => wanted" }],
     check: "token",
-    first: [5_000_002],
+    first: [5_000_033],
   },
   {
     bug: "a member with fencing claims a job without the lead",
