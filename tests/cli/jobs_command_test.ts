@@ -110,7 +110,7 @@ Deno.test("the exit code of jobs tells its failures apart", async () => {
     [["history", "report"], 65, "billing/jobs-history/report"],
     [["--witness-directory", import.meta.filename!], 69, "not a directory"],
     [["report"], 2, "jobs history NAME"],
-    [["run", "report"], 2, "jobs trigger NAME"],
+    ["run report".split(" "), 2, "jobs trigger NAME"],
     [["pause"], 2, "needs the name"],
     [["list", "report"], 2, "takes no name"],
     [["report"], 2, "Allowed choices are list,"],

@@ -9,6 +9,7 @@ import { parseArguments as parseBench } from "../../scripts/bench.ts";
 import { parseFootprintArguments } from "../../scripts/bench/cost/footprint.ts";
 import { parsePeersArguments } from "../../scripts/bench/peers/arguments.ts";
 import { parseRecoveryArguments } from "../../scripts/bench/recovery/arguments.ts";
+import { parseSchedulesArguments } from "../../scripts/bench/schedules/arguments.ts";
 import { parseScaleBench } from "../../scripts/bench/scale/arguments.ts";
 import { parseArguments as parseDemo } from "../../scripts/demo.ts";
 import { capture, ROOT } from "../../scripts/harness/process.ts";
@@ -70,6 +71,7 @@ const PARSERS: Readonly<Record<string, (args: string[]) => unknown>> = {
   bench(args) {
     if (args.includes("--footprint")) return parseFootprintArguments(args);
     if (args.includes("--recovery")) return parseRecoveryArguments(args.filter((arg) => arg !== "--recovery"));
+    if (args.includes("--schedules")) return parseSchedulesArguments(args);
     if (args.includes("--scale")) return parseScaleBench(args);
     const rest = args.filter((arg) => arg !== "--peers");
     return args.includes("--peers") ? parsePeersArguments(rest) : parseBench(rest);

@@ -23,6 +23,12 @@ Deno.test("without Deno's permission, the default id leaves the host out", async
   const script = `import { readIdentity } from "${new URL("../../src/options/fields.ts", import.meta.url)}";
     console.log(readIdentity({}).id.replace(Deno.pid, "PID"));`;
   const url = `data:text/javascript,${encodeURIComponent(script)}`;
-  const { stdout, stderr } = await capture(Deno.execPath(), ["run", "-q", `--config=${ROOT}/deno.json`, "-R", url]);
+  const { stdout, stderr } = await capture(Deno.execPath(), [
+    "run",
+    "--quiet",
+    `--config=${ROOT}/deno.json`,
+    "-R",
+    url,
+  ]);
   assertMatch(stdout, /^PID-[0-9a-f]{8}\n$/u, stderr);
 });
