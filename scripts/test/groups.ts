@@ -58,6 +58,11 @@ export const REST: readonly Rest[] = [
   { path: "tests/netns", why: "two minutes of real faults", need: NAMESPACES },
   { path: "tests/netns/stores_long_test.ts", why: "more faults of Postgres and Redis", isNightly: true },
   { path: "tests/local/runtimes_long_test.ts", why: "local() in Deno and Bun, and under PM2", isNightly: true },
+  {
+    path: "tests/jobs/chaos_test.ts",
+    why: "a thousand firings under faults, beside the seeds with jobs",
+    isNightly: true,
+  },
   { path: "tests/cli/job_faults_test.ts", why: "a minute of commands that fail or are stopped", isNightly: true },
   { path: "tests/end_to_end/jobs_long_test.ts", why: "a hundred firings among real processes", isNightly: true },
   { path: "tests/recipes", why: "installs NestJS, Next.js, Bun, Prisma and others", isNightly: true },

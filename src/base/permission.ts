@@ -31,7 +31,15 @@ export function optional<Fact>(permission: Permission, find: () => Fact): Fact |
 
 /** Returns this machine's host name, or "" if it is withheld. */
 export function ownHostName(): string {
-  // Deno takes 20 ms and 1 MB to load node:os.
-  const find = (): string => (Reflect.get(globalThis, "Deno") ?? builtin("node:os")).hostname();
+  // Loading node:os takes up to 20 ms and 1 MB, and Deno and Linux tell without it.
+  const find = (): string => {
+    const deno = Reflect.get(globalThis, "Deno");
+    if (deno !== undefined) return deno.hostname();
+    try {
+      return builtin("node:fs").readFileSync("/proc/sys/kernel/hostname", "utf8").trim();
+    } catch {
+      return builtin("node:os").hostname();
+    }
+  };
   return optional({ name: "sys", kind: "hostname" }, find) ?? "";
 }

@@ -10,7 +10,7 @@ import { temporaryFolder } from "../repository_copy.ts";
 import type { Project } from "./projects.ts";
 import { type Firing, PERIOD, RecordedMember } from "./recorded_member.ts";
 import type { Store } from "./stores.ts";
-import { judge } from "./upgrade.ts";
+import { type Edge, judge } from "./upgrade.ts";
 
 const SIZE = 3;
 /** Each package has its own default `outage`. The work is long, so that hand-overs meet it. */
@@ -31,12 +31,21 @@ export function judgeFirings(firings: readonly Firing[], hasStalled = false): st
   });
 }
 
+/** Work stops if the lease seems to be over, and begins again if it was renewed at the last moment. That is one leadership. */
+function edgesOf(member: RecordedMember): Edge[] {
+  const [begins, ends] = [member.said("begin"), member.said("end")];
+  return [
+    ...begins.filter(({ token }, index) => token !== begins[index - 1]?.token),
+    ...ends.filter(({ token }, index) => token !== begins[index + 1]?.token),
+  ];
+}
+
 function breaksAmong(members: readonly RecordedMember[]): string[] {
   const all = <Type extends Parameters<RecordedMember["said"]>[0]>(type: Type) =>
     members.flatMap((member) => member.said(type));
   const [migrations, hasStalled] = [all("migration"), all("stall").length > 0];
   return [
-    ...judge([...all("begin"), ...all("end")]),
+    ...judge(members.flatMap(edgesOf)),
     ...judgeFirings(all("firing"), hasStalled),
     ...migrations.length > (hasStalled ? new Set(migrations.map(({ attempt }) => attempt)).size : 1)
       ? ["runOnce ran twice"]

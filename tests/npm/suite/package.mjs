@@ -191,7 +191,9 @@ describe("package", () => {
     skip: "Bun" in globalThis ? "Bun does not list its modules" : false,
   }, async () => {
     const { stdout } = await evaluate(
-      `const democracy = new Democracy({ source: "127.0.0.1:0", peers: [], quarantine: "until-idle" });
+      // Except on Linux, the host's name in the default id needs node:os.
+      `const id = process.platform === "linux" ? undefined : "alpha";
+      const democracy = new Democracy({ id, source: "127.0.0.1:0", peers: [], quarantine: "until-idle" });
       await democracy.lead(() => console.log(process.moduleLoadList.slice(loadedBefore).join("\\n")));
       await democracy.close();`,
     );

@@ -66,6 +66,7 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "a vote from an ended epoch counts",
+    first: [9],
     changes: [{ of: "acknowledge", swap: ["delete", "has"] }],
   },
   {

@@ -55,9 +55,13 @@ export const NAMED: readonly Mutant[] = [
   {
     bug: "terms of named elections are never released",
     changes: [{ of: "sendQueuedReleases", instead: "() => {}" }],
-    first: [7],
+    first: [2],
   },
-  { bug: "a candidate of a named election never gives up", changes: [{ of: "endExhausted", instead: "() => {}" }] },
+  {
+    bug: "a candidate of a named election never gives up",
+    first: [2],
+    changes: [{ of: "endExhausted", instead: "() => {}" }],
+  },
   {
     bug: "a member that is gone still leads named elections",
     changes: [{ of: "forgetGone", instead: "() => {}" }],
@@ -84,7 +88,7 @@ export const NAMED: readonly Mutant[] = [
   {
     bug: "a lead that was won out of turn is never rebalanced",
     changes: [{ of: "takeOffice", without: ["scheduleRebalance"] }],
-    first: [10, 148, 215],
+    first: [2],
   },
   {
     bug: "standing aside in the default election blocks the named ones",

@@ -82,7 +82,7 @@ export const VOTES: readonly Mutant[] = [
       of: "isHeldAgainst",
       instead: "(real, self, from, claim) => from !== self.context.config.boot && real(self, from, claim)",
     }],
-    first: [209],
+    byTests: "tests/core/vote_guards_test.ts",
   },
   {
     bug: "a self-vote skips the check for the current holder",
