@@ -49,7 +49,7 @@ export const REST: readonly Rest[] = [
     isNightly: true,
   },
   { path: "tests/docs/tasks_test.ts", why: "runs the documented tasks", isNightly: true },
-  { path: "tests/install_test.ts", why: "builds the package twice, and installs it in four ways" },
+  { path: "tests/install_test.ts", why: "builds the package twice, and installs it in four ways", isNightly: true },
   { path: "tests/releases", why: "builds each earlier release, and holds the package against it" },
   { path: "tests/end_to_end/long_flood_test.ts", why: "half a minute of forged datagrams, six times", isNightly: true },
   { path: "tests/end_to_end/fuzz_test.ts", why: "400 000 datagrams over real sockets", isNightly: true },

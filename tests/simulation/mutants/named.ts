@@ -88,7 +88,7 @@ export const NAMED: readonly Mutant[] = [
   {
     bug: "a lead that was won out of turn is never rebalanced",
     changes: [{ of: "takeOffice", without: ["scheduleRebalance"] }],
-    first: [2],
+    first: [110],
   },
   {
     bug: "standing aside in the default election blocks the named ones",
