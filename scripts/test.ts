@@ -1,5 +1,5 @@
 /**
- * `deno task test`: runs the tests required for every change, in a few minutes. It accepts files, folders and `deno
+ * `deno task test`: runs the tests required for every change. It accepts files, folders and `deno
  * test` flags, and then runs exactly that selection.
  *
  * @module
