@@ -1,5 +1,5 @@
 /**
- * Throw-away Postgres, PgBouncer and Redis servers. They ask for no password, and are removed with their data.
+ * Throw-away servers, and the recipes for Postgres, PgBouncer and Redis. These ask for no password, and are removed with their data.
  *
  * @module
  */
@@ -13,17 +13,24 @@ const NOBODY = 65_534;
 /** How long a server may take to accept connections, in ms. */
 const STARTING = 60_000;
 
-/** The program that each kind of server needs, and the Debian package that has it. */
+/** The program that each kind of server needs, and where to get it. */
 export const SERVER_TOOLS = {
-  postgres: { program: "initdb", probe: ["--version"], debian: "postgresql" },
-  pgbouncer: { program: "pgbouncer", probe: ["--version"], debian: "pgbouncer" },
-  redis: { program: "redis-server", probe: ["--version"], debian: "redis-server" },
+  postgres: { program: "initdb", source: "Debian's package postgresql" },
+  pgbouncer: { program: "pgbouncer", source: "Debian's package pgbouncer" },
+  redis: { program: "redis-server", source: "Debian's package redis-server" },
+  mariadb: { program: "mariadbd", source: "Debian's package mariadb-server" },
+  mysql: { program: "mysqld", source: "conda-forge's package mysql-server" },
+  mongodb: { program: "mongod", source: "conda-forge's package mongodb" },
+  minio: { program: "minio", source: "conda-forge's package minio-server" },
 } as const;
 
 /** Returns why one of these servers cannot be started, or undefined if all can. */
 export async function missingServer(...kinds: readonly (keyof typeof SERVER_TOOLS)[]): Promise<string | undefined> {
-  for (const { program, probe, debian } of kinds.map((kind) => SERVER_TOOLS[kind])) {
-    if (!(await capture(program, probe)).ok) return `${program} is not installed; it is in Debian's package ${debian}`;
+  for (const kind of kinds) {
+    const { program, source } = SERVER_TOOLS[kind];
+    const { ok, stdout } = await capture(program, ["--version"]);
+    // MariaDB installs itself under MySQL's name too.
+    if (!ok || kind === "mysql" && stdout.includes("MariaDB")) return `${program} is not installed; it is in ${source}`;
   }
   return undefined;
 }
@@ -40,13 +47,15 @@ export interface ServerOptions {
   readonly settings?: Readonly<Record<string, string>>;
 }
 
-interface Site {
+/** Where a server listens, and keeps its data. */
+export interface Site {
   readonly host: string;
   readonly port: number;
   readonly folder: string;
 }
 
-interface Recipe {
+/** How to run a server. */
+export interface Recipe {
   readonly url: string;
   readonly command: readonly string[];
   /** Matches the log line after which it accepts connections. */
@@ -115,7 +124,8 @@ export class Server implements AsyncDisposable {
   }
 }
 
-function unprivileged(...command: readonly string[]): string[] {
+/** Returns the command as one that does not run as root. */
+export function unprivileged(...command: readonly string[]): string[] {
   const drop = ["setpriv", `--reuid=${NOBODY}`, `--regid=${NOBODY}`, "--clear-groups"];
   return [...Deno.uid() === 0 ? drop : [], ...command];
 }
@@ -133,7 +143,11 @@ export async function freePort(): Promise<number> {
   }
 }
 
-async function launch(options: ServerOptions, prepare: (site: Site) => Recipe | Promise<Recipe>): Promise<Server> {
+/** Starts the server that `prepare` sets up in a new folder. */
+export async function launch(
+  options: ServerOptions,
+  prepare: (site: Site) => Recipe | Promise<Recipe>,
+): Promise<Server> {
   const { host = "127.0.0.1", port = await freePort(), enter = [] } = options;
   const site = { host, port, folder: await Deno.makeTempDir({ prefix: "democracy_server_" }) };
   try {

@@ -7,10 +7,9 @@
 import type { Witness } from "../host/witness.ts";
 import { poolWitness } from "./pools/pool_witness.ts";
 import type { PostgresClient } from "./postgres_client.ts";
+import { storeWitness } from "./store_witness.ts";
 import { readStoreOptions, type StoreOptions } from "./stores/options.ts";
-import { withProofs } from "./stores/with_proofs.ts";
 import { readTableOptions, TABLE_OPTIONS, type TableOptions } from "./table/options.ts";
-import { isMeantAsUrl, urlWitness } from "./urls/url_witness.ts";
 
 export type { PgClient, PostgresClient, PostgresJsClient } from "./postgres_client.ts";
 
@@ -50,6 +49,5 @@ export function postgres(
     ...readStoreOptions(options, TABLE_OPTIONS),
     ...readTableOptions(options),
   };
-  const witness = isMeantAsUrl(client) ? urlWitness("postgres", client, checked) : poolWitness(client, checked);
-  return withProofs(witness, checked, false);
+  return storeWitness("postgres", client, checked, (own) => poolWitness(own, checked));
 }

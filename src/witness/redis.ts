@@ -4,14 +4,11 @@
  * @module
  */
 
-import { attachOf, withAttach } from "../host/attachment.ts";
 import type { Witness } from "../host/witness.ts";
-import { warnOfKillTimeout } from "./pm2.ts";
 import { evaluateThrough, type RedisClient } from "./redis_client.ts";
 import { keyWitness } from "./redis_key.ts";
+import { storeWitness } from "./store_witness.ts";
 import { readStoreOptions, type StoreOptions } from "./stores/options.ts";
-import { withProofs } from "./stores/with_proofs.ts";
-import { isMeantAsUrl, urlWitness } from "./urls/url_witness.ts";
 
 export type { IoredisClient, NodeRedisClient, RedisClient } from "./redis_client.ts";
 
@@ -43,16 +40,5 @@ export type { IoredisClient, NodeRedisClient, RedisClient } from "./redis_client
  * ```
  */
 export function redis(client: string | URL | RedisClient | undefined, options: StoreOptions = {}): Witness {
-  const checked = readStoreOptions(options);
-  const witness = isMeantAsUrl(client) ? urlWitness("redis", client, checked) : clientWitness(client);
-  return withProofs(witness, checked, false);
-}
-
-function clientWitness(client: RedisClient): Witness {
-  const witness = keyWitness(evaluateThrough(client));
-  const attach = attachOf(witness);
-  return withAttach(witness, async (attachment) => {
-    warnOfKillTimeout(attachment);
-    await attach?.(attachment);
-  });
+  return storeWitness("redis", client, readStoreOptions(options), (own) => keyWitness(evaluateThrough(own)));
 }

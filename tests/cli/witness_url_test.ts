@@ -32,7 +32,7 @@ Deno.test("a store's URL comes from a flag, a variable or the file, as people ty
   const login = { user: "app", password: "hunter2" };
   const witness = {
     kind: "postgres",
-    isTls: false,
+    scheme: "postgres",
     ...login,
     host: "127.0.0.1",
     port: 1,
@@ -49,8 +49,8 @@ Deno.test("a store's URL comes from a flag, a variable or the file, as people ty
     assertEquals(read({ witness: text }), { witness });
   }
   assertEquals(parse(" Local:Billing\r"), { kind: "local", name: "Billing" });
-  const { isTls, host, database, user } = parse("rediss://:x@[::1]/2");
-  assertEquals([isTls, host, database, user], [true, "[::1]", "2", ""]);
+  const { scheme, host, database, user } = parse("rediss://:x@[::1]/2");
+  assertEquals([scheme, host, database, user], ["rediss", "[::1]", "2", ""]);
   assertEquals(parse("postgres://app:x@/shop?host=/run/postgresql").parameters, { host: "/run/postgresql" });
 });
 

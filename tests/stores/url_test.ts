@@ -9,7 +9,7 @@ import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres, redis } from "../../src/witness/mod.ts";
 import { loadDriver } from "../../src/witness/urls/drivers.ts";
 import { StoreConnection } from "../../src/witness/urls/store_connection.ts";
-import { storeUrlIn } from "../../src/witness/urls/store_url.ts";
+import { storeUrlIn } from "../../src/witness/urls/kinds.ts";
 import { openClient, pg } from "./postgres_clients.ts";
 import { io, ioredis6 } from "./redis_clients.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";

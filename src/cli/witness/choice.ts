@@ -6,7 +6,8 @@
 
 import { type LeaseChoice, leaseChoiceIn, plainWordOf } from "../../kubernetes/witness_choice.ts";
 import { cleaned } from "../../options/typed_text.ts";
-import { isStoreUrl, type StoreUrl, storeUrlIn } from "../../witness/urls/store_url.ts";
+import { isStoreUrl, storeUrlIn } from "../../witness/urls/kinds.ts";
+import type { StoreUrl } from "../../witness/urls/store_url.ts";
 import { UsageError } from "../usage_error.ts";
 
 /** A directory on this machine, for the cluster with this name. */

@@ -9,7 +9,7 @@ import type { Witness } from "../../host/witness.ts";
 import { localWitness } from "../../witness/local.ts";
 import { readStoreOptions } from "../../witness/stores/options.ts";
 import { withProofs } from "../../witness/stores/with_proofs.ts";
-import { readTableOptions } from "../../witness/table/options.ts";
+import { STORE_KINDS } from "../../witness/urls/kinds.ts";
 import { StoreConnection } from "../../witness/urls/store_connection.ts";
 import type { StoreUrl } from "../../witness/urls/store_url.ts";
 import type { Values } from "../settings.ts";
@@ -41,12 +41,12 @@ export async function openStore(
     proofs: values.witnessProofs as boolean | undefined,
     directory: values.witnessDirectory as string | undefined,
   });
-  const table = readTableOptions({
+  const table = STORE_KINDS[choice.kind].readTable?.({
     schema: values.witnessSchema as string | undefined,
     table: values.witnessTable as string | undefined,
   });
   const connect = await commandDriver(choice.kind);
-  const witness = new StoreConnection(choice, () => connect, table);
+  const witness = new StoreConnection(choice, () => connect, table ?? {});
   withProofs(witness, options, IS_OUTLIVED);
   return { options: { witness }, peek: (key, signal) => witness.peek(key, signal), close: () => witness.close() };
 }

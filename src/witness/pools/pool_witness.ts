@@ -8,7 +8,6 @@
 import { type Attachment, attachOf, withAttach } from "../../host/attachment.ts";
 import type { Witness } from "../../host/witness.ts";
 import { hasMethods } from "../clients.ts";
-import { warnOfKillTimeout } from "../pm2.ts";
 import { type PostgresClient, type Query, queryThrough } from "../postgres_client.ts";
 import { postgresStore } from "../postgres_store.ts";
 import type { StoreOptions } from "../stores/options.ts";
@@ -29,7 +28,6 @@ export function poolWitness(client: PostgresClient, options: StoreOptions & Tabl
   const { witness } = postgresStore(route.query, options);
   const attach = attachOf(witness);
   return withAttach(witness, async (attachment) => {
-    warnOfKillTimeout(attachment);
     await route.attach(attachment);
     await attach?.(attachment);
   });

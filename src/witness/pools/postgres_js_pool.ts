@@ -8,7 +8,8 @@ import { SYSTEM_CLOCK } from "../../base/clock.ts";
 import { endsWithin } from "../../base/within.ts";
 import type { PostgresJsClient, Query } from "../postgres_client.ts";
 import { type ParsedOptions, unheldOptions } from "../postgres_sockets.ts";
-import { exportsOf, importPackage, isPostgresJs } from "../urls/drivers.ts";
+import { exportsOf, importPackage } from "../urls/drivers.ts";
+import { isPostgresJs } from "../urls/postgres_links.ts";
 import { ignore } from "../urls/link.ts";
 import { type OpenSpare, PROBE_STATEMENT } from "./spare.ts";
 

@@ -30,6 +30,11 @@ const APPLICATION_NAME = "democracy";
 /** The modes to which `uselibpqcompat` gives the weaker meaning of libpq. */
 const LIBPQ_MODES = ["prefer", "require", "verify-ca"];
 
+/** Whether these are the exports of the package `postgres`. */
+export function isPostgresJs(driver: unknown): driver is PostgresJsDriver {
+  return typeof driver === "function" && "PostgresError" in driver && "toCamel" in driver;
+}
+
 /** Connects with the package `pg`. */
 export function throughPg(pg: PgDriver): Connect {
   return (url, options) => {

@@ -74,7 +74,7 @@ export function nodeRedisNodes(driver: NodeRedisDriver): OpenNode {
     const client = driver.createClient({
       ...loginOf(url),
       database: Number(url.database),
-      socket: { ...socket, tls: url.isTls, reconnectStrategy: false },
+      socket: { ...socket, tls: url.scheme === "rediss", reconnectStrategy: false },
     });
     client.on("error", ignore);
     client.unref?.();

@@ -1,5 +1,5 @@
 /**
- * A witness in Postgres or Redis whose client the library opens from a URL.
+ * A witness whose client the library opens from a URL.
  *
  * @module
  */
@@ -12,6 +12,7 @@ import { warnOfKillTimeout } from "../pm2.ts";
 import type { TableOptions } from "../table/options.ts";
 import { Usage } from "../usage.ts";
 import { storeFailure } from "./failures.ts";
+import { STORE_KINDS } from "./kinds.ts";
 import { type Connect, ignore, type Link } from "./link.ts";
 import type { StoreUrl } from "./store_url.ts";
 
@@ -49,7 +50,7 @@ export class StoreConnection implements Witness {
     options: TableOptions,
     now: () => number = () => performance.now(),
   ) {
-    this.patient = url.kind === "redis";
+    this.patient = STORE_KINDS[url.kind].isPatient ?? false;
     this.#url = url;
     this.#load = load;
     this.#options = options;

@@ -46,8 +46,8 @@ export function postgresTls(url: StoreUrl, isStrict: boolean): ConnectionOptions
 }
 
 /** Returns the TLS of a Redis URL for `host`, which may be another node of its cluster. */
-export function redisTls({ isTls, host: first, parameters }: StoreUrl, host: string): ConnectionOptions | undefined {
-  if (!isTls) return undefined;
+export function redisTls({ scheme, host: first, parameters }: StoreUrl, host: string): ConnectionOptions | undefined {
+  if (scheme !== "rediss") return undefined;
   // A cluster may announce addresses, while its certificate has only the name.
   const servername = [host, bareHost(first)].find((each) => each !== "" && isIP(each) === 0);
   const options: ConnectionOptions = { ...filesOf(parameters), servername };

@@ -1,0 +1,46 @@
+/**
+ * The stores that a URL can name.
+ *
+ * @module
+ */
+
+import type { StoreKind } from "./kind.ts";
+import { POSTGRES_KIND } from "./postgres_kind.ts";
+import { REDIS_KIND } from "./redis_kind.ts";
+import type { StoreUrl } from "./store_url.ts";
+
+/** Each store, by the name of its adapter. */
+export const STORE_KINDS: Readonly<Record<StoreUrl["kind"], StoreKind>> = {
+  postgres: POSTGRES_KIND,
+  redis: REDIS_KIND,
+};
+
+const LONGEST_STORE_URL = 8192;
+
+/** Whether the text begins like the URL of a store. */
+export function isStoreUrl(text: string): boolean {
+  return kindOfUrl(text) !== undefined;
+}
+
+/** Parses the URL of any store. Throws a TypeError that begins with `label`. */
+export function storeUrlIn(text: string, label: string): StoreUrl {
+  if (text.length > LONGEST_STORE_URL) {
+    throw new TypeError(`${label} must be a URL of at most ${LONGEST_STORE_URL} characters`);
+  }
+  const kind = kindOfUrl(text);
+  if (kind === undefined) throw new TypeError(`${label} must be the URL of a store`);
+  return kind.readUrl(text, label);
+}
+
+/** Returns the store whose URLs begin like the text, if any. */
+export function kindOfUrl(text: string): StoreKind | undefined {
+  return Object.values(STORE_KINDS).find(({ prefixes }) =>
+    prefixes.some((prefix) => text.slice(0, prefix.length).toLowerCase() === prefix)
+  );
+}
+
+/** Names the server for messages, without the login and the parameters. */
+export function titleOf({ kind, host, port, parameters }: StoreUrl): string {
+  const server = `${parameters.host ?? (host || "localhost")}${port === undefined ? "" : `:${port}`}`;
+  return `${STORE_KINDS[kind].title} at ${server}`;
+}

@@ -1,0 +1,64 @@
+/**
+ * The URLs and drivers of Postgres.
+ *
+ * @module
+ */
+
+import { codeOf } from "../../base/error_code.ts";
+import { hasMethods } from "../clients.ts";
+import { readTableOptions } from "../table/options.ts";
+import type { StoreKind } from "./kind.ts";
+import { isPostgresJs, type PgDriver, throughPg, throughPostgres } from "./postgres_links.ts";
+import { serverUrlIn, type UrlForm } from "./store_url.ts";
+import { certificateRemedy, NO_TLS, SSL_PARAMETERS } from "./tls_remedies.ts";
+
+/**
+ * The parameters of Prisma, of Supabase, and of libpq that no driver reads. The package `postgres` would send them to the
+ * server, which refuses them.
+ */
+const IGNORED_PARAMETERS = [
+  /^(?:schema|pgbouncer|connection_limit|(?:pool|socket)_timeout|statement_cache_size|max_(?:idle_)?connection_lifetime)$/u,
+  /^supa$/u,
+  /^(?:keepalives(?:_idle|_interval|_count)?|tcp_user_timeout|gssencmode|load_balance_hosts|target_session_attrs|client_encoding)$/u,
+];
+
+const POSTGRES_URL: UrlForm = {
+  kind: "postgres",
+  path: "DATABASE",
+  parameters:
+    /^(?:ssl\w*|host|port|user|db|dbname|database|options|application_name|connect_timeout|channel_binding|uselibpqcompat)$/u,
+  ignored: IGNORED_PARAMETERS,
+};
+
+/** A missing right, a refused login and an unknown database. */
+const DENIAL_CODES: readonly unknown[] = ["42501", "28000", "28P01", "3D000"];
+const DEMANDS_TLS = /no encryption|SSL off|(?:SSL|TLS)(?: connection)? (?:is )?required|connection is insecure/iu;
+const AUTHORITY_ONLY = "sslmode=verify-ca&uselibpqcompat=true&sslrootcert=FILE";
+
+/** Postgres, through the package `pg` or `postgres`. */
+export const POSTGRES_KIND: StoreKind = {
+  name: "postgres",
+  title: "Postgres",
+  prefixes: ["postgres://", "postgresql://"],
+  variable: "DATABASE_URL",
+  packages: ["pg", "postgres"],
+  fetched: "npm:pg@8",
+  readUrl: (text, label) => ({ ...serverUrlIn(text, label, POSTGRES_URL), scheme: "postgres" }),
+  readTable: readTableOptions,
+  through(driver) {
+    if (hasMethods(driver, "Pool")) return throughPg(driver as PgDriver);
+    return isPostgresJs(driver) ? throughPostgres(driver) : undefined;
+  },
+  isDenial: (error) => DENIAL_CODES.includes(codeOf(error)),
+  remedy: (_, reason) =>
+    certificateRemedy(reason, { ...SSL_PARAMETERS, authorityOnly: AUTHORITY_ONLY }) ?? postgresRemedy(reason),
+};
+
+function postgresRemedy(reason: string): string | undefined {
+  if (NO_TLS.test(reason)) return "if the server has no TLS, set sslmode=disable in the URL";
+  if (DEMANDS_TLS.test(reason)) return "if the server demands TLS, set sslmode=verify-full in the URL";
+  if (/unrecognized configuration parameter|unsupported startup parameter/u.test(reason)) {
+    return "remove that parameter from the URL";
+  }
+  return undefined;
+}
