@@ -21,3 +21,7 @@ export { type PgClient, postgres, type PostgresClient, type PostgresJsClient } f
 export { type IoredisClient, type NodeRedisClient, redis, type RedisClient } from "./redis.ts";
 export type { StoreOptions } from "./stores/options.ts";
 export type { TableOptions } from "./table/options.ts";
+export * from "./mysql.ts";
+export * from "./mongodb.ts";
+export * from "./deno_kv.ts";
+export * from "./s3.ts";

@@ -4,6 +4,10 @@
  * @module
  */
 
+import { MYSQL_KIND } from "../mysql/kind.ts";
+import { MONGODB_KIND } from "../mongodb/kind.ts";
+import { DENO_KV_KIND } from "../deno_kv/kind.ts";
+import { S3_KIND } from "../s3/kind.ts";
 import type { StoreKind } from "./kind.ts";
 import { POSTGRES_KIND } from "./postgres_kind.ts";
 import { REDIS_KIND } from "./redis_kind.ts";
@@ -13,6 +17,10 @@ import type { StoreUrl } from "./store_url.ts";
 export const STORE_KINDS: Readonly<Record<StoreUrl["kind"], StoreKind>> = {
   postgres: POSTGRES_KIND,
   redis: REDIS_KIND,
+  mysql: MYSQL_KIND,
+  mongodb: MONGODB_KIND,
+  denoKv: DENO_KV_KIND,
+  s3: S3_KIND,
 };
 
 const LONGEST_STORE_URL = 8192;

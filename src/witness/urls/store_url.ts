@@ -7,7 +7,7 @@
 
 /** A server and how to log in. All texts are decoded, and empty if they were left out. */
 export interface StoreUrl {
-  readonly kind: "postgres" | "redis";
+  readonly kind: "postgres" | "redis" | "mysql" | "mongodb" | "denoKv" | "s3";
   /** In lower case, without the colon. */
   readonly scheme: string;
   readonly user: string;
