@@ -12,9 +12,12 @@ declare -A debian=(
   [haproxy]=haproxy [promtool]=prometheus [docker-compose]=docker-compose [nft]=nftables [ip]=iproute2
   [containerd]=containerd [runc]=runc [/usr/lib/cni/bridge]=containernetworking-plugins [buildah]=buildah
   [chromium]=chromium [redis-server]=redis-server [etcd]=etcd-server [initdb]=postgresql
-  [pgbouncer]=pgbouncer
+  [pgbouncer]=pgbouncer [mariadbd]=mariadb-server
 )
-declare -A conda=([nomad]=nomad=1.11 [actionlint]=actionlint)
+# MariaDB installs itself as /usr/sbin/mysqld, so MySQL goes by a path that comes earlier.
+declare -A conda=(
+  [nomad]=nomad=1.11 [actionlint]=actionlint [mongod]=mongodb [minio]=minio-server [/usr/local/bin/mysqld]=mysql-server
+)
 
 missing() { # TABLE: prints the packages whose programs are not installed
   local -n table=$1
@@ -34,11 +37,13 @@ if [ -n "$(missing debian)" ]; then
   done
 fi
 
-if [ -n "$(missing conda)" ] && command -v micromamba >/dev/null; then
-  prefix=/opt/democracy-tools
-  quietly micromamba create -qy -p "$prefix" --override-channels -c conda-forge "${conda[@]}" &&
-    for program in "${!conda[@]}"; do command -v "$program" >/dev/null || ln -sf "$prefix/bin/$program" /usr/local/bin/; done
-fi
+# The servers want different versions of the same libraries, so each has its own folder.
+for program in "${!conda[@]}"; do
+  command -v micromamba >/dev/null && ! command -v "$program" >/dev/null || continue
+  prefix=/opt/democracy-tools/${program##*/}
+  quietly micromamba create -qy -p "$prefix" --override-channels -c conda-forge "${conda[$program]}" &&
+    ln -sf "$prefix/bin/${program##*/}" /usr/local/bin/
+done
 
 for package in $(missing debian) $(missing conda); do echo "tools: $package is missing, so its tests are skipped"; done
 echo "tools: done after $SECONDS s"

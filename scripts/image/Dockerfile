@@ -6,7 +6,7 @@
 # The application's folder has a package.json with the library among its dependencies, a package-lock.json, and main.mjs.
 # To use a packed tarball, put it into the build context. The application depends on it with "file:", and the sidecar
 # takes --build-arg 'PACKAGE=./*.tgz'.
-# A sidecar with a witness in Postgres or Redis needs a driver: --build-arg DRIVER=pg, or DRIVER=ioredis.
+# A sidecar with a witness in a store needs its driver, such as --build-arg DRIVER=pg.
 # Digests pin the base images: --build-arg NODE_DIGEST=sha256:... --build-arg RUNTIME_DIGEST=sha256:...
 
 ARG NODE=docker.io/library/node:22-slim

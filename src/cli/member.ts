@@ -97,7 +97,7 @@ export async function startMember(values: Values, environment: Environment, onLe
   if (!isComplete(options)) {
     throw new UsageError(
       'Cannot join without peers: set --peers alpha:12345,beta:12345,gamma:12345, DEMOCRACY_PEERS, or "peers" in the ' +
-        "configuration; in Kubernetes, --service is enough; --witness local:NAME, postgres://... or redis://... needs none",
+        "configuration; in Kubernetes, --service is enough; --witness local:NAME or the URL of a store needs none",
     );
   }
   const joining = withLeaveListener(options, onLeave);

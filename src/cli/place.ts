@@ -7,6 +7,7 @@
 import { DEFAULTS } from "../base/limits.ts";
 import type { Discovery } from "../discovery/discovery.ts";
 import type { LeaseChoice } from "../kubernetes/witness_choice.ts";
+import { STORE_KINDS } from "../witness/urls/kinds.ts";
 import { type Environment, type Values, withoutSecrets } from "./settings.ts";
 import { UsageError } from "./usage_error.ts";
 import { isStore } from "./witness/choice.ts";
@@ -19,14 +20,18 @@ export async function readPlace(
 ): Promise<{ readonly options: Values; readonly store?: OpenStore }> {
   const { witness, witnessDirectory, witnessProofs } = values;
   if (witnessDirectory !== undefined && !isStore(witness)) {
-    throw new UsageError("--witness-directory needs --witness local:NAME, postgres://... or redis://...");
+    throw new UsageError("--witness-directory needs --witness local:NAME, or --witness with the URL of a store");
   }
   if (witnessProofs !== undefined && (!isStore(witness) || witness.kind === "local")) {
-    throw new UsageError("--witness-proofs needs --witness postgres://... or redis://...");
+    throw new UsageError("--witness-proofs needs --witness with the URL of a store");
   }
-  const hasPostgres = [witness, values.store].some((place) => isStore(place) && place.kind === "postgres");
-  if ((values.witnessSchema ?? values.witnessTable) !== undefined && !hasPostgres) {
-    throw new UsageError("--witness-schema and --witness-table need --witness or --store postgres://...");
+  const hasTable = [witness, values.store].some((place) =>
+    isStore(place) && place.kind !== "local" && STORE_KINDS[place.kind].readTable !== undefined
+  );
+  if ((values.witnessSchema ?? values.witnessTable) !== undefined && !hasTable) {
+    throw new UsageError(
+      "--witness-schema and --witness-table need --witness or --store with a URL of Postgres, MySQL or MongoDB",
+    );
   }
   if (!isStore(witness)) return { options: await readPeers(values, environment) };
   const { openStore } = await import("./witness/open_store.ts");
@@ -39,7 +44,7 @@ export function clusterOf({ cluster, election, witness }: Values, found: Values)
   const name = cluster ?? election ?? found.cluster;
   if (name === undefined && isStore(witness)) {
     throw new UsageError(
-      'Cannot use Postgres or Redis without a name for the cluster: set --cluster, DEMOCRACY_CLUSTER, or "cluster" in ' +
+      'Cannot use a store without a name for the cluster: set --cluster, DEMOCRACY_CLUSTER, or "cluster" in ' +
         "the configuration. Two applications that share the store would otherwise share one record",
     );
   }

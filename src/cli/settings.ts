@@ -92,8 +92,8 @@ export const MEMBER_SETTINGS = [
     parse: parseNumber,
   },
   ...witnessSettings({
-    witness: "records the voters, so that any number of members can elect: local:NAME, postgres://..., redis://..., " +
-      "or in a pod kubernetes[:NAME]. Other users can see flags, so put a password in the variable or a file",
+    witness: "records the voters, so that any number of members can elect: local:NAME, postgres://..., mysql://..., " +
+      "mongodb://..., redis://..., s3://..., denokv:..., or in a pod kubernetes[:NAME]. Other users can see flags, so put a password in the variable or a file",
     outage: "how long the cluster outlives its witness, and waits when most voters vanish",
     patient:
       "whether to wait one outage if the witness has no record; default: with Redis, or while a listed pod is silent",
@@ -113,19 +113,20 @@ export const MEMBER_SETTINGS = [
   {
     name: "witnessProofs",
     value: "[boolean]",
-    help: "with Postgres or Redis, whether members on one machine prove each other's ends by sockets; default true",
+    help: "with the URL of a store, whether members on one machine prove each other's ends by sockets; default true",
     parse: parseBoolean,
   },
   {
     name: "witnessSchema",
     value: "<name>",
-    help: "with Postgres, the schema of the table; default _democracy, or public if the table is there",
+    help:
+      "the schema in Postgres, by default _democracy or public if the table is there; in MySQL and MongoDB, the database",
     parse: parseName,
   },
   {
     name: "witnessTable",
     value: "<name>",
-    help: "with Postgres, the name of the table; default democracy_witness",
+    help: "the table in Postgres or MySQL, or the collection in MongoDB; default democracy_witness",
     parse: parseName,
   },
   {
@@ -139,7 +140,7 @@ export const MEMBER_SETTINGS = [
   {
     name: "cluster",
     value: "<name>",
-    help: "name of the cluster; default democracy, but required with Postgres or Redis",
+    help: "name of the cluster; default democracy, but required with the URL of a store",
     parse: parseIdentity,
     isVerbatim: true,
   },

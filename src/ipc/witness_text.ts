@@ -66,7 +66,7 @@ export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number
           `this wait, give the copy another "cluster". If all should be one cluster, give them one database.${cause}`;
       }
       return `Nobody can be elected here yet: ${silenceText(wait)}. ${outage} To avoid this wait, let SIGTERM reach ` +
-        `the members, and let them close. With Postgres or Redis, a crash needs no wait if its successor has the same ` +
+        `the members, and let them close. With a database as the witness, a crash needs no wait if its successor has the same ` +
         `machine and the same "directory", such as a volume.${cause}`;
     case "ended":
       return `Nobody can be elected yet: the voters have ended, and their last votes run out. The cluster ${waits}.${cause}`;

@@ -25,12 +25,22 @@ export function plainWordOf(text: string): string {
   return /^[a-z]{0,16}$/iu.test(text) ? `, got ${describe(text)}` : "";
 }
 
+const OTHER_WITNESSES = [
+  { adapter: "local", prefix: /^local:/iu },
+  { adapter: "postgres", prefix: /^postgres(?:ql)?:/iu },
+  { adapter: "redis", prefix: /^rediss?:/iu },
+  { adapter: "mysql", prefix: /^(?:mysql|mariadb):/iu },
+  { adapter: "mongodb", prefix: /^mongodb(?:\+srv)?:/iu },
+  { adapter: "s3", prefix: /^s3:/iu },
+  { adapter: "denoKv", prefix: /^denokv:/iu },
+];
+
 /** Parses the choice for `kubernetes()`. Throws a TypeError that begins with `label` if the text is none. */
 export function witnessIn(text: string, label: string): LeaseChoice {
   const choice = leaseChoiceIn(text);
   if (choice !== undefined) return choice;
   const word = cleaned(text);
-  const store = /^(?:local|postgres|redis)(?=(?:ql|s)?:)/iu.exec(word)?.[0].toLowerCase();
+  const store = OTHER_WITNESSES.find(({ prefix }) => prefix.test(word))?.adapter;
   if (store !== undefined) {
     throw new TypeError(
       `${label} must be kubernetes or kubernetes:NAME, got a ${store} witness: kubernetes() can keep the record ` +

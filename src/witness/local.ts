@@ -81,7 +81,7 @@ export function localWitness(
     if (directory === undefined && isInContainer()) {
       attachment.warn(
         "local() runs in a container, so only the processes of this container take part, and every other container " +
-          "elects its own leader. Use Postgres, Redis or a Kubernetes Lease across containers, or set " +
+          "elects its own leader. Use a database or a Kubernetes Lease across containers, or set " +
           `${directoryLabel} if this is what you want`,
       );
     }

@@ -1,6 +1,6 @@
 /**
- * Witnesses for one machine, Postgres and Redis. They take a URL or the application's client, and load a driver only
- * for a witness that needs one. The main entry point does not load this module.
+ * Witnesses for one machine, Postgres, MySQL, MongoDB, Redis, Deno KV and S3. They take a URL or the application's
+ * client, and load a driver only for a witness that needs one. The main entry point does not load this module.
  *
  * @example One leader among the processes of a machine, or of a fleet with a database
  * ```ts

@@ -182,9 +182,9 @@ Deno.test("settings that conflict with a store are refused in the command line's
     [{ witness: "local:billing", cluster: "other" }, "--cluster must be left out or the same"],
     [{ witness: "local:billing", service: "app" }, "--service must be left out"],
     [{ peers: "127.0.0.1:1", witnessDirectory: "/tmp" }, "--witness-directory needs --witness local:NAME"],
-    [{ peers: "127.0.0.1:1", witnessProofs: "false" }, "--witness-proofs needs --witness postgres://"],
-    [{ witness: "local:billing", witnessTable: "leaders" }, "--witness-table need --witness or --store postgres://"],
-    [{ witness: "local:billing", witnessProofs: "false" }, "--witness-proofs needs --witness postgres://"],
+    [{ peers: "127.0.0.1:1", witnessProofs: "false" }, "--witness-proofs needs --witness with the URL"],
+    [{ witness: "local:billing", witnessTable: "leaders" }, "--witness-table need --witness or --store with a URL"],
+    [{ witness: "local:billing", witnessProofs: "false" }, "--witness-proofs needs --witness with the URL"],
   ];
   for (const [flags, message] of conflicts) {
     await assertRejects(() => startMember(read(flags), {}), UsageError, message);

@@ -90,8 +90,8 @@ Deno.test("a loop binds, leads alone, and leaves nothing", async () => {
   assertEquals(bench.sockets.map(({ closed }) => closed), [true]);
   assertEquals(bench.reports.map(({ type }) => type).filter((type) => type !== "leader" && type !== "tally"), [
     "ready",
-    "elected",
     "readiness",
+    "elected",
     "resigned",
     "readiness",
     "closed",

@@ -6,7 +6,7 @@
 
 import { type LeaseChoice, leaseChoiceIn, plainWordOf } from "../../kubernetes/witness_choice.ts";
 import { cleaned } from "../../options/typed_text.ts";
-import { isStoreUrl, storeUrlIn } from "../../witness/urls/kinds.ts";
+import { isStoreUrl, STORE_KINDS, storeUrlIn } from "../../witness/urls/kinds.ts";
 import type { StoreUrl } from "../../witness/urls/store_url.ts";
 import { UsageError } from "../usage_error.ts";
 
@@ -33,8 +33,9 @@ export function parseWitness(value: unknown, label: string): WitnessChoice {
   }
   const lease = leaseChoiceIn(text);
   if (lease !== undefined) return lease;
+  const prefixes = Object.values(STORE_KINDS).map(({ prefixes: [usual] }) => usual);
   throw new UsageError(
-    `${label} must be local:NAME, a URL that begins with postgres://, postgresql://, redis:// or rediss://, ` +
+    `${label} must be local:NAME, a URL that begins with ${prefixes.join(", ")}, ` +
       `kubernetes, kubernetes:NAME with lower-case letters, digits, "-" and ".", or false${plainWordOf(text)}`,
   );
 }

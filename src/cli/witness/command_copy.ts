@@ -4,14 +4,16 @@
  * @module
  */
 
+import { isStoreUrl } from "../../witness/urls/kinds.ts";
 import { decoded, type StoreUrl } from "../../witness/urls/store_url.ts";
 
-const STORE_IN_COMMAND = /(?:--|DEMOCRACY_)(?:witness|store)[\s="'\\]+(?:postgres(?:ql)?|rediss?):\/\//iu;
+const BEFORE_STORE = /(?:--|DEMOCRACY_)(?:witness|store)[\s="'\\]+/giu;
 
 /** Whether the text is a command line that gives this URL's password to a setting. npm and sudo keep such a copy. */
 export function isCommandWith(text: string, { host, password, parameters: { sslpassword = "" } }: StoreUrl): boolean {
-  const start = text.search(STORE_IN_COMMAND);
-  if (start === -1) return false;
+  const start = [...text.matchAll(BEFORE_STORE)].find((flag) => isStoreUrl(text.slice(flag.index + flag[0].length)))
+    ?.index;
+  if (start === undefined) return false;
   const unquoted = (part: string): string => part.replace(/["'\\]/gu, "");
   const typed = text.slice(start);
   const spellings = [typed, typed.replace(/(?:%[\da-f]{2})+/giu, decoded)].map(unquoted);

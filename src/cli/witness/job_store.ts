@@ -28,7 +28,7 @@ export async function openJobStore(values: Values, environment: Environment): Pr
   if (!store) {
     throw new UsageError(
       "Cannot run a job without a store that records what has run: pass --witness local:NAME for one machine, or " +
-        "--witness with a postgres:// or redis:// URL. With fixed voters, pass the same value to --store",
+        "--witness with a URL such as postgres://.... With fixed voters, pass the same value to --store",
     );
   }
   if (!isStore(store)) return { store: await leaseOf(values, environment), values };
@@ -65,7 +65,7 @@ function refuseSeveralMachines({ peers, source, advertise = source, witness, wit
   const others = new Set(hosts.filter((host) => !/^(?:127\.[\d.]+|::1|localhost)$/u.test(host)));
   if (isListed && others.size <= 1) return;
   throw new UsageError(
-    "--store local:NAME serves one machine, but the peers are on several, and each would run the job; use Postgres " +
-      "or Redis. If they are containers that share a volume, name it with --witness-directory",
+    "--store local:NAME serves one machine, but the peers are on several, and each would run the job; use a store " +
+      "such as Postgres. If they are containers that share a volume, name it with --witness-directory",
   );
 }

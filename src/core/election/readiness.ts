@@ -23,7 +23,10 @@ export function reviewReadiness(self: ElectionState): void {
   const ready = self.joined && !self.closing && !withholds;
   if (ready === self.ready) return;
   self.ready = ready;
-  self.context.effects.push({ kind: "readiness", ready });
+  const { effects } = self.context;
+  // Work that this step starts must not find the member unready.
+  const won = ready ? effects.findIndex(({ kind }) => kind === "elected") : -1;
+  effects.splice(won < 0 ? effects.length : won, 0, { kind: "readiness", ready });
 }
 
 /**

@@ -1,5 +1,5 @@
 /**
- * Registers a member of Postgres or Redis with the others of its machine.
+ * Registers a member of a store with the others of its machine.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * What proves an end among the members of Postgres or Redis. Nobody has promised that their directory stays on one
+ * What proves an end among the members of a store. Nobody has promised that their directory stays on one
  * machine, or that it is never copied.
  *
  * @module

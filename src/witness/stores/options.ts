@@ -1,5 +1,5 @@
 /**
- * The options that Postgres and Redis share.
+ * The options that all stores share.
  *
  * @module
  */
@@ -7,7 +7,7 @@
 import { checkBoolean, checkKnown, wrongType } from "../../options/checks.ts";
 import { checkDirectory } from "../proofs/folder.ts";
 
-/** Options for `postgres()` and `redis()`. */
+/** Options for every witness in a store, such as `postgres()`. */
 export interface StoreOptions {
   /**
    * Whether each member leaves a Unix socket in `directory`, by which the other processes of its machine can prove its
@@ -25,10 +25,10 @@ export interface StoreOptions {
    */
   readonly directory?: string;
   /**
-   * The imported package that opens the witness's own connection: `pg`, `postgres`, `ioredis` or `redis`. Pass it in a
+   * The imported package that opens the witness's own connection, such as `pg` or `mongodb`. Pass it in a
    * bundle that runs without `node_modules`, or to choose between two that are installed.
    *
-   * @default The first of these that is installed
+   * @default The first of the store's drivers that is installed
    */
   readonly driver?: object;
 }

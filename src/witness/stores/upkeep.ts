@@ -1,5 +1,5 @@
 /**
- * Keeps the folders of Postgres and Redis from growing. To remove an entry there is always safe, but can cost a
+ * Keeps the folders of the stores' members from growing. To remove an entry there is always safe, but can cost a
  * successor its proof.
  *
  * Clusters of one name in different stores share a folder, and each knows only its own record. So a member marks its

@@ -1,5 +1,5 @@
 /**
- * Adds the proofs of an end to the witness of Postgres or Redis.
+ * Adds the proofs of an end to the witness of a store.
  *
  * @module
  */

@@ -15,6 +15,8 @@ export interface OwnClient extends AsyncDisposable {
 export interface RunningStore extends AsyncDisposable {
   /** The value for `--witness`. */
   readonly url: string;
+  /** The variables that a command needs besides. */
+  readonly environment?: Readonly<Record<string, string>>;
   /** Returns a witness on the URL, without proofs. */
   byUrl(): Promise<Witness>;
   /** Opens a client as an application would, and returns a witness on it, without proofs. */

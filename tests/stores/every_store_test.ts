@@ -1,0 +1,4 @@
+import { LOCAL, POSTGRES, REDIS } from "./subjects/released.ts";
+import { testStore } from "./subjects/suite.ts";
+
+for (const subject of [LOCAL, POSTGRES, REDIS]) await testStore(subject);
