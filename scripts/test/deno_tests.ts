@@ -19,7 +19,7 @@ export async function runDenoTests(
   try {
     const live = new LiveReport();
     const { status, hung } = await watch(
-      [Deno.execPath(), ["test", "-A", NPM_IMPORTS, `--junit-path=${report}`, ...args], { env }],
+      [Deno.execPath(), ["test", "-A", "--unstable-kv", NPM_IMPORTS, `--junit-path=${report}`, ...args], { env }],
       live,
       watching,
     );

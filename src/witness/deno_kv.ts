@@ -1,1 +1,52 @@
-export {};
+/**
+ * A witness in Deno KV.
+ *
+ * @module
+ */
+
+import type { Witness } from "../host/witness.ts";
+import { clientError, hasMethods } from "./clients.ts";
+import type { DenoKvClient } from "./deno_kv/client.ts";
+import { entryWitness } from "./deno_kv/entries.ts";
+import { withKvScheme } from "./deno_kv/location.ts";
+import { clientRisk, warningOf } from "./deno_kv/sharing.ts";
+import { storeWitness } from "./store_witness.ts";
+import { readStoreOptions, type StoreOptions } from "./stores/options.ts";
+
+export type { DenoKvAtomic, DenoKvClient } from "./deno_kv/client.ts";
+
+/**
+ * Returns a witness that keeps each cluster's record under the key `["democracy", CLUSTER]`.
+ *
+ * All members must open the same database. A file serves the processes of one machine. With a file inside each
+ * container, or a database in memory, each replica elects its own leader. The member warns where it can see that, and
+ * it sees more of a URL than of an open database.
+ *
+ * With a URL, it opens the database itself, and closes it after the last member. That takes `--unstable-kv` in Deno,
+ * and the package `@deno/kv` in Node. Without them, `ready` rejects with a `WitnessError`. With an open database, await
+ * the member's `close()` before you close it.
+ *
+ * @param client An open `Deno.Kv`, that of `@deno/kv`, the path of a file, or the `https://` URL of a KV Connect server,
+ * whose token is in the variable `DENO_KV_ACCESS_TOKEN`. A path or URL may follow `denokv:`. The type allows `undefined`
+ * so that a variable of the environment fits.
+ * @param options The driver, and whether and where the members of one machine prove each other's ends.
+ * @returns The value for the option `witness`.
+ * @throws {TypeError | RangeError} If `client` is none of these or is `:memory:`, or the URL or an option is invalid.
+ *
+ * @example
+ * ```ts
+ * import { Democracy } from "@polis/democracy";
+ * import { denoKv } from "./deno_kv.ts";
+ *
+ * function join(url: string | undefined): Democracy {
+ *   return new Democracy({ cluster: "billing", witness: denoKv(url) });
+ * }
+ * ```
+ */
+export function denoKv(client: string | URL | DenoKvClient | undefined, options: StoreOptions = {}): Witness {
+  const given = typeof client === "string" || client instanceof URL ? withKvScheme(String(client)) : client;
+  return storeWitness<DenoKvClient>("denoKv", given, readStoreOptions(options), (kv) => {
+    if (!hasMethods(kv, "get", "atomic")) throw clientError("denoKv", "a path, or an open Deno.Kv", kv);
+    return warningOf(entryWitness(() => Promise.resolve(kv)), () => clientRisk(kv));
+  });
+}

@@ -16,8 +16,13 @@ export type Load = (name: string) => Promise<unknown>;
 /** The name is a variable, so that neither Deno nor a bundler looks for the package in advance. */
 export const importPackage: Load = (name) => import(/* webpackIgnore: true */ /* @vite-ignore */ name);
 
-/** Returns the way to connect with the first installed driver, if any. Throws a WitnessError if that one is broken. */
+/**
+ * Returns the way to connect with the runtime's own driver, or else the first installed one, if any. Throws a
+ * WitnessError if that one is switched off or broken.
+ */
 export async function findDriver(kind: StoreUrl["kind"], load: Load = importPackage): Promise<Connect | undefined> {
+  const builtIn = STORE_KINDS[kind].builtIn?.();
+  if (builtIn !== undefined) return throughDriver(kind, builtIn);
   for (const name of STORE_KINDS[kind].packages) {
     try {
       return throughDriver(kind, await load(name));

@@ -24,6 +24,8 @@ export interface StoreKind {
   readonly packages: readonly string[];
   /** A command that Deno runs straight from a registry has no project to install anything in, so it fetches this. */
   readonly fetched: string;
+  /** Returns the runtime's own driver, if it has one. Throws a WitnessError if that is switched off. */
+  builtIn?(): unknown;
   /** Parses a text that has one of the prefixes. Throws a TypeError that begins with `label` and quotes nothing. */
   readUrl(text: string, label: string): StoreUrl;
   /** Validates the names that place the records, or throws a TypeError or RangeError. Absent if the store takes none. */

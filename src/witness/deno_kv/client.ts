@@ -1,0 +1,26 @@
+/**
+ * The part of Deno KV's interface that the witness uses.
+ *
+ * @module
+ */
+
+/** An open `Deno.Kv`, or that of the package `@deno/kv`. */
+export interface DenoKvClient {
+  /** Reads an entry. Its versionstamp is `null` if there is none. */
+  get(
+    key: string[],
+    options: { consistency: "strong" },
+  ): Promise<{ readonly value: unknown; readonly versionstamp: string | null }>;
+  /** Begins an atomic operation. */
+  atomic(): DenoKvAtomic;
+}
+
+/** An atomic operation of Deno KV. */
+export interface DenoKvAtomic {
+  /** Makes the operation depend on an entry's versionstamp. */
+  check(check: { key: string[]; versionstamp: string | null }): DenoKvAtomic;
+  /** Adds a write. */
+  set(key: string[], value: unknown): DenoKvAtomic;
+  /** Applies the writes if the checks hold. */
+  commit(): Promise<{ readonly ok: boolean }>;
+}

@@ -1,0 +1,100 @@
+/**
+ * The entries of a witness in Deno KV, and the two calls on them.
+ *
+ * @module
+ */
+
+import { describe } from "../../base/errors.ts";
+import { sleep } from "../../base/sleep.ts";
+import type { Witness } from "../../host/witness.ts";
+import { Calls } from "../calls.ts";
+import type { DenoKvClient } from "./client.ts";
+import { JobQueue } from "./job_queue.ts";
+
+const KV_NAMESPACE = "democracy";
+/** Deno KV takes 2048 bytes, with the namespace and its own encoding. */
+const LONGEST_KV_KEY = 2000;
+/** How long a locked file is tried, and the longest pause between two attempts, in ms. */
+const KV_LOCK = { patience: 10_000, pause: 50 };
+/** No remote client repeats a request sooner than this many ms after the first. */
+const KV_RESEND_PAUSE = 200;
+const KV_ENCODER = new TextEncoder();
+const KV_DECODER = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+
+/** A text and its versionstamp, or the lack of both. */
+interface TextEntry {
+  readonly text: string | undefined;
+  readonly versionstamp: string | null;
+}
+
+/** Returns the two calls of a witness on the database that `database` gives. */
+export function entryWitness(database: () => Promise<DenoKvClient>, calls: Calls = new Calls("Deno KV")): Witness {
+  const queue = new JobQueue();
+  const run = <Value>(key: string, signal: AbortSignal, call: (kv: DenoKvClient) => Promise<Value>): Promise<Value> =>
+    queue.run(key, signal, () => calls.run(signal, () => whenUnlocked(signal, () => database().then(call))));
+  return {
+    adaptiveOutage: true,
+    read: (key, signal) => run(key, signal, async (kv) => (await readEntry(kv, key)).text),
+    swap: (key, expected, next, signal) => run(key, signal, (kv) => swapEntry(kv, key, expected, next, signal)),
+  };
+}
+
+/** Repeats an attempt that another process's write has made fail. SQLite has then changed nothing. */
+export async function whenUnlocked<Value>(signal: AbortSignal, attempt: () => Promise<Value>): Promise<Value> {
+  const end = performance.now() + KV_LOCK.patience;
+  for (let pause = 2;; pause = Math.min(2 * pause, KV_LOCK.pause)) {
+    signal.throwIfAborted();
+    try {
+      return await attempt();
+    } catch (error) {
+      if (!/^database is locked/u.test(Object(error).message) || performance.now() > end) throw error;
+    }
+    await sleep(Math.random() * pause, signal);
+  }
+}
+
+async function readEntry(kv: DenoKvClient, key: string): Promise<TextEntry> {
+  if (utf8Of(key, "key").length > LONGEST_KV_KEY) {
+    throw new RangeError(`a key in Deno KV must be at most ${LONGEST_KV_KEY} bytes long`);
+  }
+  const { value, versionstamp } = await kv.get([KV_NAMESPACE, key], { consistency: "strong" });
+  if (versionstamp === null) return { text: undefined, versionstamp };
+  try {
+    if (ArrayBuffer.isView(value)) return { text: KV_DECODER.decode(value as Uint8Array), versionstamp };
+  } catch {
+    // These bytes are no text.
+  }
+  throw new TypeError(`the key ["${KV_NAMESPACE}", ${describe(key)}] holds something else, which is left as it is`);
+}
+
+/** A commit compares versionstamps, and one text can have had several. So only a read can say that the text differs. */
+async function swapEntry(
+  kv: DenoKvClient,
+  key: string,
+  expected: string | undefined,
+  next: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const path = [KV_NAMESPACE, key];
+  // A string would be stored in V8's format, which an older V8 cannot read: Node 20 fails on what Deno has written.
+  const bytes = utf8Of(next, "text");
+  for (let mayBeStored = false;;) {
+    const { text, versionstamp } = await readEntry(kv, key);
+    if (text !== expected) {
+      // A remote client repeats a commit whose reply was lost, and the repetition fails because of the first.
+      if (mayBeStored && text === next) throw new Error("the text is stored, but another member may have written it");
+      return false;
+    }
+    signal.throwIfAborted();
+    const start = performance.now();
+    if ((await kv.atomic().check({ key: path, versionstamp }).set(path, bytes).commit()).ok) return true;
+    mayBeStored ||= performance.now() - start >= KV_RESEND_PAUSE;
+    signal.throwIfAborted();
+  }
+}
+
+/** UTF-8 turns all lone surrogates into one character. */
+function utf8Of(text: string, what: string): Uint8Array {
+  if (/\p{Surrogate}/u.test(text)) throw new TypeError(`a ${what} in Deno KV must have no lone surrogates`);
+  return KV_ENCODER.encode(text);
+}

@@ -1,0 +1,86 @@
+/**
+ * Opens a database of Deno KV from its URL.
+ *
+ * @module
+ */
+
+import { statSync } from "node:fs";
+import process from "node:process";
+import { onAbort } from "../../base/abort.ts";
+import { Calls } from "../calls.ts";
+import { CONNECTING_TIME, type Link } from "../urls/link.ts";
+import type { StoreUrl } from "../urls/store_url.ts";
+import type { DenoKvClient } from "./client.ts";
+import { entryWitness, whenUnlocked } from "./entries.ts";
+import { KV_TOKEN_VARIABLE } from "./location.ts";
+import { fileRisk, warningOf } from "./sharing.ts";
+
+type OpenKv = DenoKvClient & { close(): void };
+
+/** The namespace `Deno`, which ignores the options, or the package `@deno/kv`. */
+export interface KvDriver {
+  openKv(location: string, options: { maxRetries: number; fetcher: typeof fetch }): Promise<OpenKv>;
+}
+
+/** Deno's remote client repeats a call until the server answers, even once closed. So a witness's links count together. */
+const CALLS_BY_KV_URL = new WeakMap<StoreUrl, Calls>();
+
+/** Opens the database at the first call, because that creates a missing file. */
+export function kvLink(driver: KvDriver, url: StoreUrl): Link {
+  const closed = new AbortController();
+  const calls = CALLS_BY_KV_URL.get(url) ?? new Calls("Deno KV");
+  CALLS_BY_KV_URL.set(url, calls);
+  let opened: Promise<OpenKv> | undefined;
+  const witness = entryWitness(() => opened ??= openDatabase(driver, url, closed.signal), calls);
+  const isFile = url.scheme === "file";
+  return {
+    witness: isFile ? warningOf(witness, () => fileRisk(url.database)) : witness,
+    lacksTable: () => Promise.resolve(isFile && statSync(url.database, { throwIfNoEntry: false }) === undefined),
+    async close(): Promise<void> {
+      closed.abort();
+      (await opened)?.close();
+    },
+  };
+}
+
+async function openDatabase(driver: KvDriver, { scheme, database }: StoreUrl, signal: AbortSignal): Promise<OpenKv> {
+  if (scheme !== "file") await checkServer(database, signal);
+  const fetcher: typeof fetch = (input, init) => fetch(input, { ...init, signal });
+  try {
+    return await whenUnlocked(signal, () => driver.openKv(database, { maxRetries: 0, fetcher }));
+  } catch (error) {
+    // The package quotes an answer that it does not understand, with the token in it.
+    if (/^Bad DatabaseMetadata/u.test(Object(error).message)) throw new Error("its answer is not that of KV Connect");
+    throw error;
+  }
+}
+
+/** Makes the protocol's first request. Deno's client would never report a server that is down, nor let the process end. */
+async function checkServer(location: string, closed: AbortSignal): Promise<void> {
+  const token = process.env[KV_TOKEN_VARIABLE] ?? "";
+  // The error for a bad header would quote it.
+  if (!/^[ -~]+$/u.test(token)) {
+    throw new Error(`the variable ${KV_TOKEN_VARIABLE} must hold the access token, in ASCII and without a line break`);
+  }
+  const request = new AbortController();
+  const limit = setTimeout(() => request.abort(new Error(`no answer within ${CONNECTING_TIME} ms`)), CONNECTING_TIME);
+  const stopWatching = onAbort(closed, () => request.abort());
+  try {
+    const { status, body } = await fetch(location, {
+      method: "POST",
+      headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
+      body: JSON.stringify({ supportedVersions: [1, 2, 3] }),
+      redirect: "manual",
+      signal: request.signal,
+    }).catch((error) => {
+      // The cause of "fetch failed" has the reason.
+      throw error.cause ?? error;
+    });
+    await body?.cancel();
+    if (status === 401 || status === 403) throw new Error(`it refuses the token in ${KV_TOKEN_VARIABLE} (${status})`);
+    if (status >= 400) throw new Error(`it answers with status ${status}`);
+  } finally {
+    clearTimeout(limit);
+    stopWatching();
+  }
+}

@@ -1,0 +1,77 @@
+/**
+ * Reads where a database of Deno KV is. No error quotes any of it.
+ *
+ * @module
+ */
+
+import { resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { cleaned } from "../../options/typed_text.ts";
+import { serverUrlIn, type StoreUrl } from "../urls/store_url.ts";
+
+/** How the URLs of Deno KV begin. */
+export const KV_SCHEME = "denokv:";
+/** Where both clients look for the token of a server. */
+export const KV_TOKEN_VARIABLE = "DENO_KV_ACCESS_TOKEN";
+
+/** Turns what `Deno.openKv` takes into a URL of this store. An empty text stays empty. */
+export function withKvScheme(given: string): string {
+  const text = cleaned(given);
+  return text === "" || text.toLowerCase().startsWith(KV_SCHEME) ? text : KV_SCHEME + text;
+}
+
+/**
+ * Parses a text that begins with {@linkcode KV_SCHEME}. The result's `database` is the argument for `openKv`, and its
+ * `scheme` is "file" for a path. Throws a TypeError that begins with `label`.
+ */
+export function kvUrlIn(text: string, label: string): StoreUrl {
+  const given = text.slice(KV_SCHEME.length);
+  const location = /^file:\/\/\//iu.test(given) ? pathOfFileUrl(given, label) : given;
+  if (/^https?:\/\//iu.test(location)) return kvServerIn(location, label);
+  if (location === "" || location.startsWith(":")) {
+    throw new TypeError(
+      `${label} must name a file or a server that all members share: with :memory: or without a path, each may have ` +
+        "its own database, and so its own leader",
+    );
+  }
+  // One letter is a drive of Windows. Two slashes begin a host, and three a path.
+  if (/^(?:[a-z][a-z\d+.-]+:|\/\/(?!\/)|~)|\p{Cc}/iu.test(location)) {
+    throw new TypeError(
+      `${label} must look like ${KV_SCHEME}PATH or ${KV_SCHEME}https://HOST/PATH, with no ~ for the home directory`,
+    );
+  }
+  // A later change of the working directory must not lead to another file.
+  const path = resolve(location);
+  return {
+    kind: "denoKv",
+    scheme: "file",
+    user: "",
+    password: "",
+    host: path,
+    port: undefined,
+    database: path,
+    parameters: {},
+  };
+}
+
+function pathOfFileUrl(url: string, label: string): string {
+  try {
+    return fileURLToPath(url);
+  } catch {
+    throw new TypeError(`${label} must name a file, but its file: URL is malformed`);
+  }
+}
+
+function kvServerIn(location: string, label: string): StoreUrl {
+  if (/[@?#]/u.test(location)) {
+    throw new TypeError(`${label} must have no login, ? or #: the token belongs in the variable ${KV_TOKEN_VARIABLE}`);
+  }
+  if (!URL.canParse(location) || /^\w+:\/\/\//u.test(location)) {
+    throw new TypeError(
+      `${label} must look like ${KV_SCHEME}https://HOST:PORT/PATH, but its host or port is malformed`,
+    );
+  }
+  const url = serverUrlIn(location, label, { kind: "denoKv", path: "PATH", parameters: /^$/u });
+  // Deno takes a scheme in upper case for the name of a file.
+  return { ...url, database: new URL(location).href };
+}

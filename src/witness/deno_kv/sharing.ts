@@ -1,0 +1,65 @@
+/**
+ * The signs that other members cannot share a database.
+ *
+ * @module
+ */
+
+import { readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
+import { dirname } from "node:path";
+import { isGranted, optional } from "../../base/permission.ts";
+import { withAttach } from "../../host/attachment.ts";
+import type { Witness } from "../../host/witness.ts";
+import { DESCRIPTOR_LINKS, hasDescriptorLinks, isInContainer } from "../proofs/machine.ts";
+import { fileSystemTypeOf } from "../proofs/mounts.ts";
+import type { DenoKvClient } from "./client.ts";
+
+/** The types that `statfs` gives for NFS, CIFS, SMB2 and Ceph. */
+const NETWORK_TYPES = [0x6969, 0xff534d42, 0xfe534d42, 0x00c36400];
+/** Where `Deno.openKv()` puts a database without a path. */
+const DEFAULT_KV_FILE = /\/location_data\/[\da-f]+\/kv\.sqlite3$/u;
+const SHARED_KV = "Use a KV Connect server, or a file on a volume that all containers of one machine share";
+
+/** Returns the witness, changed so that each member warns of what `risk` finds. */
+export function warningOf(witness: Witness, risk: () => string | undefined | Promise<string | undefined>): Witness {
+  return withAttach(witness, async ({ warn }) => {
+    const warning = await risk();
+    if (warning !== undefined) warn(warning);
+  });
+}
+
+/** Says why a file may give two leaders, if there is a sign of that. */
+export async function fileRisk(
+  path: string,
+  typeOf: (path: string) => Promise<number> = fileSystemTypeOf,
+): Promise<string | undefined> {
+  if (isContainersOwn(path)) {
+    return `Deno KV's file ${path} is inside this container, so every other container elects its own leader. ${SHARED_KV}`;
+  }
+  const mayAsk = isGranted({ name: "sys", kind: "statfs" }) && isGranted({ name: "read", path: dirname(path) });
+  if (!mayAsk || !NETWORK_TYPES.includes(await typeOf(dirname(path)).catch(() => 0))) return undefined;
+  return `Deno KV's file ${path} is on a network file system. SQLite cannot share it between machines, so members on ` +
+    "two machines can both lead, and damage it. Use a KV Connect server";
+}
+
+/** Like {@linkcode fileRisk}, for an open database. Deno's does not tell where it is, but Linux lists the open files. */
+export function clientRisk(kv: DenoKvClient): string | undefined {
+  if (kv.constructor?.name === "InMemoryKv") {
+    return "denoKv() has a database in memory, so every other process elects its own leader. Give openKv() a path or a URL";
+  }
+  if (!("Deno" in globalThis) || !hasDescriptorLinks()) return undefined;
+  const files = readdirSync(DESCRIPTOR_LINKS).map((number) => `${DESCRIPTOR_LINKS}/${number}`)
+    .map((path) => optional({ name: "read", path }, () => readlinkSync(path)) ?? "");
+  if (!files.some((path) => DEFAULT_KV_FILE.test(path) && isContainersOwn(path))) return undefined;
+  return "Deno.openKv() without a path has opened a file inside this container. If denoKv() has that database, every " +
+    `other container elects its own leader. ${SHARED_KV}`;
+}
+
+/** A volume has another device than the root. Overlayfs gives its own device only to directories. */
+function isContainersOwn(file: string): boolean {
+  const deviceAt = (path: string): number | undefined => optional({ name: "read", path }, () => statSync(path).dev);
+  if (!isInContainer()) return false;
+  // The file may be a link to a volume, or not exist yet.
+  const real = optional({ name: "read", path: file }, () => realpathSync(file)) ?? file;
+  const root = deviceAt("/");
+  return root !== undefined && deviceAt(dirname(real)) === root;
+}
