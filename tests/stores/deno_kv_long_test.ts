@@ -1,0 +1,180 @@
+/// <reference lib="deno.unstable" />
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { freeAddresses } from "../../scripts/harness/addresses.ts";
+import { KV_TOKEN, startKvConnect } from "../../scripts/harness/deno_kv_servers.ts";
+import { capture, mustRun, NPM_IMPORTS, ROOT, type RunResult } from "../../scripts/harness/process.ts";
+import { bundle } from "../../scripts/npm/bundle.ts";
+import { rangesOf, readConfig } from "../../scripts/npm/manifest.ts";
+import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
+import { until } from "../../scripts/harness/waiting.ts";
+import { Democracy } from "../../mod.ts";
+import { denoKv } from "../../src/witness/deno_kv.ts";
+import { docBlock } from "../doc_pages.ts";
+import { DENO_KV_FILE } from "./subjects/deno_kv.ts";
+import { NEVER, serverTest } from "./support.ts";
+
+const PLAIN = { proofs: false };
+const INSTALLED = await install();
+const IN_DENO = [Deno.execPath(), "run", "-A", "--quiet", "--no-config", "--unstable-kv"];
+const IN_NODE = ["node"];
+
+/** Bundles the library into a temporary folder, beside `@deno/kv`. It is removed at exit. */
+async function install(): Promise<string> {
+  const folder = await Deno.makeTempDir({ prefix: "democracy_kv_" });
+  globalThis.addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
+  const inlined = Object.entries(rangesOf(await readConfig(), ["@logtape/logtape", "devalue"]));
+  const packages = [...inlined.map((each) => each.join("@")), "@deno/kv@^0.14"];
+  await mustRun(NPM, [...INSTALL, "--ignore-scripts", "--prefer-offline", "--prefix", folder, ...packages]);
+  const entries = { ".": "./mod.ts", "./worker": "./src/worker/main.ts", "./witness": "./src/witness/mod.ts" };
+  await bundle(entries, `${folder}/node_modules`, `${folder}/package`);
+  await Deno.writeTextFile(`${folder}/package/package.json`, '{ "type": "module" }');
+  return folder;
+}
+
+/** Runs a program that has `denoKv`, `Democracy` and `signal` of the bundled package. It must end by itself. */
+async function run(runtime: readonly string[], text: string, env: Record<string, string> = {}): Promise<RunResult> {
+  const file = `${INSTALLED}/${crypto.randomUUID()}.mjs`;
+  await Deno.writeTextFile(
+    file,
+    `import { Democracy } from "./package/mod.js";
+    import { denoKv } from "./package/witness.js";
+    const { signal } = new AbortController();
+    ${text}`,
+  );
+  const [program = "", ...args] = runtime;
+  const result = await capture(program, [...args, file], {
+    cwd: INSTALLED,
+    env: { DENO_KV_ACCESS_TOKEN: KV_TOKEN, ...env },
+    timeout: 60_000,
+  });
+  assert(result.ok, `${result.timedOut ? "it did not end: " : ""}${result.stderr}`);
+  return result;
+}
+
+await serverTest([], "denoKv: processes of Deno and Node open a new database at once, and lose no write", async () => {
+  await using file = await DENO_KV_FILE.start();
+  await using server = await startKvConnect();
+  Deno.env.set("DENO_KV_ACCESS_TOKEN", KV_TOKEN);
+  for (const url of [file.url, server.url]) {
+    const program = `const witness = denoKv(${JSON.stringify(url)}, { proofs: false });
+      for (let added = 0; added < 50;) {
+        const text = await witness.read("count", signal);
+        if (await witness.swap("count", text, (parseInt(text ?? "0") + 1) + " " + process.pid, signal)) added++;
+      }`;
+    await Promise.all([IN_DENO, IN_NODE, IN_DENO, IN_NODE].map((runtime) => run(runtime, program)));
+    assertMatch(await denoKv(url, PLAIN).read("count", NEVER) ?? "", /^200 /u);
+  }
+});
+
+await serverTest([], "denoKv: a server that is down keeps no process alive", async () => {
+  await using server = await startKvConnect();
+  await server.stop();
+  const program = `await denoKv("${server.url}").read("billing", signal).catch(({ message }) => console.log(message));`;
+  for (const runtime of [IN_DENO, IN_NODE]) assertMatch((await run(runtime, program)).stdout, /refused/iu);
+});
+
+await serverTest([], "denoKv: the calls that Deno repeats for ever do not pile up", async () => {
+  await using server = await startKvConnect();
+  const program = `const witness = denoKv("${server.url}", { proofs: false });
+    const read = (ms) => witness.read("billing", AbortSignal.timeout(ms)).then(() => "", ({ message }) => message);
+    await (await fetch("${server.url}fail")).text();
+    while (!(await read(200)).includes("has not answered 4 earlier calls"));
+    await (await fetch("${server.url}recover")).text();
+    while (await read(5000) !== "") await new Promise((resolve) => setTimeout(resolve, 20));`;
+  await run(IN_DENO, program);
+});
+
+await serverTest([], "denoKv: Deno names a missing flag or permission", async () => {
+  await using store = await DENO_KV_FILE.start();
+  const witness = `denoKv(${JSON.stringify(store.url)})`;
+  const join = `await new Democracy({ cluster: "billing", source: "127.0.0.1:0", witness: ${witness} }).ready
+    .catch(({ name, message }) => console.log(name, message));`;
+  assertMatch((await run(IN_DENO.slice(0, -1), join)).stdout, /^WitnessError .*--unstable-kv/u);
+  const read = `await ${witness}.read("billing", signal).catch(({ message }) => console.log(message));`;
+  assertStringIncludes((await run(IN_DENO.with(2, "--allow-read"), read)).stdout, "--allow-write");
+});
+
+/** Returns what a member with this argument for `denoKv` says in a container. */
+async function warningsOf(
+  runtime: readonly string[],
+  given: string,
+  env: Record<string, string> = {},
+): Promise<string> {
+  const program = `const witness = denoKv(${given}, { proofs: false });
+    const democracy = new Democracy({ cluster: "billing", source: "127.0.0.1:0", witness });
+    await democracy.lead(() => {});
+    await democracy.close();`;
+  return (await run(runtime, program, { container: "test", ...env })).stderr;
+}
+
+await serverTest([], "denoKv: a database in memory gets a warning in Node", async () => {
+  assertStringIncludes(await warningsOf(IN_NODE, 'await (await import("@deno/kv")).openKv()'), "in memory");
+});
+
+Deno.test({
+  name: "denoKv: a container's own file gets a warning, and one on a volume none (needs /var/tmp on the root's device)",
+  ignore: Deno.build.os !== "linux" || Deno.statSync("/var/tmp").dev !== Deno.statSync("/").dev,
+  async fn() {
+    for (const [dir, isOwn] of [["/var/tmp", true], ["/dev/shm", false]] as const) {
+      const folder = await Deno.makeTempDir({ dir, prefix: "democracy_kv_" });
+      try {
+        const warnings = await Promise.all([
+          warningsOf(IN_DENO, `"${folder}/deno"`),
+          warningsOf(IN_NODE, `"${folder}/node"`),
+          warningsOf(IN_DENO, "await Deno.openKv()", { DENO_DIR: folder }),
+        ]);
+        for (const text of warnings) assertMatch(text, isOwn ? /inside this container/u : /^$/u);
+      } finally {
+        await Deno.remove(folder, { recursive: true });
+      }
+    }
+  },
+});
+
+await serverTest([], "denoKv: a newcomer with another database warns, if it hears the leader", async () => {
+  using one = await Deno.openKv(":memory:");
+  using other = await Deno.openKv(":memory:");
+  const peers = await freeAddresses(2);
+  const join = (kv: Deno.Kv, source: string): Democracy =>
+    new Democracy({ cluster: "billing", source, peers, timeout: 1000, witness: denoKv(kv, PLAIN) });
+  const { warn } = console;
+  const warnings: string[] = [];
+  console.warn = (text) => warnings.push(text);
+  try {
+    await using first = join(one, peers[0]!);
+    await until("a leader", () => first.isLeader());
+    await using second = join(other, peers[1]!);
+    await until("a warning", () => warnings.some((text) => text.includes("witness does not hold")));
+    assertEquals(second.isLeader(), false);
+  } finally {
+    console.warn = warn;
+  }
+});
+
+await serverTest([], "denoKv: the types of both clients fit", async () => {
+  const file = `${INSTALLED}/types.ts`;
+  await Deno.writeTextFile(
+    file,
+    `/// <reference lib="deno.unstable" />
+    import { openKv } from "npm:@deno/kv@^0.14";
+    import { denoKv } from "${ROOT}/src/witness/deno_kv.ts";
+    denoKv(await openKv());
+    denoKv(await Deno.openKv());`,
+  );
+  const { ok, stderr } = await capture(Deno.execPath(), ["check", "-c", `${ROOT}/deno.json`, NPM_IMPORTS, file]);
+  assert(ok, stderr);
+});
+
+await serverTest([], "docs/deno-kv.md: the programs lead", async () => {
+  await using store = await DENO_KV_FILE.start();
+  const examples = [
+    await docBlock("js", 'import { denoKv } from "@polis/democracy/witness"; // run Deno'),
+    await docBlock("js", 'import { denoKv } from "@polis/democracy/witness"; // with an open'),
+  ];
+  for (const example of examples) {
+    const program = example.replace(/^import .*/gmu, "").replace('cluster: "billing"', 'source: "127.0.0.1:0", $&')
+      .replace(/denoKv\([\w.]+/u, "$&, { proofs: false }");
+    const { stdout } = await run(IN_DENO, program, { DENO_KV_URL: store.url.slice("denokv:".length) });
+    assertMatch(stdout, /Leading under token \d+/u);
+  }
+});

@@ -1,0 +1,168 @@
+/// <reference lib="deno.unstable" />
+import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
+import { DatabaseSync } from "node:sqlite";
+import { resolve } from "node:path";
+import { KV_TOKEN, startKvConnect } from "../../scripts/harness/deno_kv_servers.ts";
+import { sleep } from "../../scripts/harness/waiting.ts";
+import { checkWitness } from "../../src/testing/check_witness.ts";
+import { denoKv, type DenoKvClient } from "../../src/witness/deno_kv.ts";
+import { fileRisk } from "../../src/witness/deno_kv/sharing.ts";
+import { storeUrlIn } from "../../src/witness/urls/kinds.ts";
+import type { StoreConnection } from "../../src/witness/urls/store_connection.ts";
+import { DENO_KV_FILE } from "./subjects/deno_kv.ts";
+import { NEVER, serverTest } from "./support.ts";
+
+const PLAIN = { proofs: false };
+const KEY = ["democracy", "billing"];
+const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
+
+/** Returns a client on which `interfere` runs after the first read. */
+function interrupted(kv: Deno.Kv, interfere: () => Promise<unknown>): DenoKvClient {
+  let reads = 0;
+  return {
+    async get(key, options) {
+      assertEquals(options, { consistency: "strong" });
+      const entry = await kv.get(key, options);
+      if (reads++ === 0) await interfere();
+      return entry;
+    },
+    atomic: () => kv.atomic(),
+  };
+}
+
+Deno.test("denoKv: a URL names a file or a server", () => {
+  const locations = {
+    "denokv:data/kv #1.db": resolve("data/kv #1.db"),
+    "DenoKV:///data/kv.db": "/data/kv.db",
+    "denokv:file:///data/a%20b.db": "/data/a b.db",
+    "denokv:HTTPS://kv.example/databases/1/connect": "https://kv.example/databases/1/connect",
+    "denokv:http://[::1]:4512": "http://[::1]:4512/",
+  };
+  for (const [url, location] of Object.entries(locations)) assertEquals(storeUrlIn(url, "").database, location);
+});
+
+Deno.test("denoKv: a bad argument is refused, and not quoted", () => {
+  const refusals: [unknown, string][] = [
+    [undefined, "DENO_KV_URL not set"],
+    ["", "DENO_KV_URL not set"],
+    [":memory:", "its own leader"],
+    ["denokv:", "its own leader"],
+    ["file::memory:", "must look like"],
+    ["denokv://kv.example/hunter2", "must look like"],
+    ["~/kv.db", "home directory"],
+    ["file:///a%2Fb", "malformed"],
+    ["postgres://app:hunter2@db/app", "must look like"],
+    ["https://app:hunter2@kv.example", "DENO_KV_ACCESS_TOKEN"],
+    ["https://kv.example?token=hunter2", "DENO_KV_ACCESS_TOKEN"],
+    ["https://kv.example:hunter2", "malformed"],
+    [Promise.resolve(), "await it first"],
+    [null, "an open Deno.Kv"],
+  ];
+  for (const [given, reason] of refusals) {
+    const { message } = assertThrows(() => denoKv(given as string), TypeError, reason);
+    assert(!message.includes("hunter2"), message);
+  }
+});
+
+Deno.test("denoKv: a swap compares the text, whatever has happened since its read", async () => {
+  using kv = await Deno.openKv(":memory:");
+  const swapBeside = async (...texts: string[]): Promise<boolean> => {
+    await kv.set(KEY, bytes("A"));
+    const client = interrupted(kv, async () => {
+      for (const text of texts) await kv.set(KEY, bytes(text));
+    });
+    return await denoKv(client, PLAIN).swap("billing", "A", "C", NEVER);
+  };
+  assertEquals([await swapBeside("B"), (await kv.get(KEY)).value], [false, bytes("B")]);
+  assertEquals([await swapBeside("B", "A"), (await kv.get(KEY)).value], [true, bytes("C")]);
+});
+
+Deno.test("denoKv: a swap that is aborted during its read writes nothing", async () => {
+  using kv = await Deno.openKv(":memory:");
+  const stop = new AbortController();
+  const witness = denoKv(interrupted(kv, () => Promise.resolve(stop.abort())), PLAIN);
+  await assertRejects(() => witness.swap("billing", undefined, "A", stop.signal));
+  await sleep(20);
+  assertEquals((await kv.get(KEY)).versionstamp, null);
+});
+
+Deno.test("denoKv: another value is left as it is, and keys and texts are exact", async () => {
+  using kv = await Deno.openKv(":memory:");
+  const witness = denoKv(kv, PLAIN);
+  for (const value of [null, undefined, "A", { a: 1 }, new Uint8Array([0xff])]) {
+    await kv.set(KEY, value);
+    await assertRejects(() => witness.read("billing", NEVER), TypeError, "holds something else");
+    await assertRejects(() => witness.swap("billing", undefined, "B", NEVER), TypeError, "holds something else");
+    assertEquals((await kv.get(KEY)).value, value);
+  }
+  const keys = ["a", "A", "a ", "a\0", "\u00e9", "e\u0301", "\ufffd", "k".repeat(2000)];
+  for (const key of keys) assert(await witness.swap(key, undefined, `\ufeff${key}`, NEVER));
+  for (const key of keys) assertEquals(await witness.read(key, NEVER), `\ufeff${key}`);
+  await assertRejects(() => witness.read("\ud800", NEVER), TypeError, "lone surrogates");
+  await assertRejects(() => witness.swap("b", undefined, "\ud800", NEVER), TypeError, "lone surrogates");
+  await assertRejects(() => witness.read("k".repeat(2001), NEVER), RangeError, "at most 2000 bytes");
+});
+
+Deno.test("denoKv: the calls of jobs queue, and those for the record pass them", async () => {
+  using kv = await Deno.openKv(":memory:");
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
+  let started = 0;
+  const witness = denoKv({
+    async get(key, options) {
+      if (key[1] !== "billing" && ++started) await released;
+      return await kv.get(key, options);
+    },
+    atomic: () => kv.atomic(),
+  }, PLAIN);
+  const stop = new AbortController();
+  const swaps = Array.from({ length: 100 }, (_, n) => witness.swap(`billing/jobs/${n}`, undefined, "A", NEVER));
+  const abandoned = witness.read("billing/jobs/late", stop.signal);
+  assert(await witness.swap("billing", undefined, "A", NEVER));
+  assertEquals(started, 16);
+  stop.abort();
+  await assertRejects(() => abandoned);
+  release();
+  assertEquals([new Set(await Promise.all(swaps)), started], [new Set([true]), 100]);
+});
+
+await serverTest([], "denoKv: a file is created by no peek, keeps the contract, and is waited for", async () => {
+  await using store = await DENO_KV_FILE.start();
+  const path = store.url.slice("denokv:".length);
+  const witness = denoKv(path, PLAIN) as StoreConnection;
+  assertEquals(await witness.peek("billing", NEVER), undefined);
+  await assertRejects(() => Deno.stat(path), Deno.errors.NotFound);
+  await using own = await store.byClient();
+  await checkWitness(witness, { second: own.witness });
+  using other = new DatabaseSync(path);
+  other.exec("PRAGMA busy_timeout = 5000; BEGIN IMMEDIATE");
+  const [isStored] = await Promise.all([
+    witness.swap("billing", undefined, "A", NEVER),
+    sleep(200).then(() => other.exec("ROLLBACK")),
+  ]);
+  assert(isStored);
+  await witness.close();
+  await assertRejects(() => denoKv(`${path}.d/kv`, PLAIN).read("billing", NEVER), Error, "its directory must exist");
+});
+
+await serverTest([], "denoKv: a server's refusal, absence and lost reply are errors", async () => {
+  await using server = await startKvConnect();
+  const witness = denoKv(server.url, PLAIN) as StoreConnection;
+  const read = (): Promise<unknown> => witness.read("billing", AbortSignal.timeout(10_000));
+  for (const [token, reason] of [["", "must hold"], ["hunter2\nx", "must hold"], ["hunter2", "refuses the token"]]) {
+    Deno.env.set("DENO_KV_ACCESS_TOKEN", token!);
+    const error = await assertRejects(read, Error, reason);
+    assert(!Deno.inspect(error).includes("hunter2"));
+  }
+  Deno.env.set("DENO_KV_ACCESS_TOKEN", KV_TOKEN);
+  await (await fetch(`${server.url}lose-reply`)).text();
+  await assertRejects(() => witness.swap("billing", undefined, "A", NEVER), Error, "may have written it");
+  assertEquals(await read(), "A");
+  await witness.close();
+  await server.stop();
+  assertMatch((await assertRejects(read, Error)).message, /^Deno KV at 127.0.0.1:\d+: .*refused/u);
+});
+
+Deno.test("denoKv: a file on a network file system gets a warning", async () => {
+  assertMatch(await fileRisk("/missing/kv", () => Promise.resolve(0x6969)) ?? "", /network file system/u);
+  assertEquals(await fileRisk("/missing/kv", () => Promise.resolve(0xef53)), undefined);
+});
