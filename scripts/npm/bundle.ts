@@ -56,6 +56,9 @@ const GUARD_ENTRY_TEXT = `
     return new URL("./${GUARD.file}", import.meta.url).href;
   }`;
 
+/** With a literal name, which an application's bundler can follow. */
+const NEST_LOADER_TEXT = 'export const loadCore = () => import("@nestjs/core");';
+
 /** Replaces the contents of modules, given by root-relative path. */
 function replacing(texts: Readonly<Record<string, string>>): Plugin {
   return {
@@ -153,6 +156,7 @@ export async function bundle(
   const entriesOfThreads = replacing({
     ...loadersOf(await loopText()),
     "src/cli/exec/guard_entry.ts": GUARD_ENTRY_TEXT,
+    "src/nestjs/load.ts": NEST_LOADER_TEXT,
   });
   const outExtension = { ".js": ".mjs" };
   const shared = sharedNames(await Deno.readTextFile(resolve(ROOT, library)));

@@ -65,7 +65,8 @@ export const REST: readonly Rest[] = [
   },
   { path: "tests/cli/job_faults_test.ts", why: "a minute of commands that fail or are stopped", isNightly: true },
   { path: "tests/end_to_end/jobs_long_test.ts", why: "a hundred firings among real processes", isNightly: true },
-  { path: "tests/recipes", why: "installs NestJS, Next.js, Bun, Prisma and others", isNightly: true },
+  { path: "tests/nestjs/installed_long_test.ts", why: "installs NestJS 11 and 12", isNightly: true },
+  { path: "tests/recipes", why: "installs Next.js, Bun, Prisma and others", isNightly: true },
   { path: "tests/stores/tls_test.ts", why: "a hundred handshakes with servers that demand TLS" },
   { path: "tests/stores/types_long_test.ts", why: "the types of each version of the clients", isNightly: true },
   {

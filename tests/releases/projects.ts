@@ -15,7 +15,7 @@ import { type Folder, temporaryFolder } from "../repository_copy.ts";
 
 /** The package's folder in a project. */
 export const PACKAGE = "node_modules/@polis/democracy";
-const CONSUMERS_NEED = ["kubernetes-models@4", "@types/node@20"];
+const CONSUMERS_NEED = ["kubernetes-models@4", "@types/node@20", "@nestjs/core@11"];
 
 /** A project, and the Node that runs its programs. */
 export interface Project {

@@ -79,13 +79,13 @@ describe("package", () => {
     assert.deepEqual(Object.keys(await import("@polis/democracy/witness")), ["local", "postgres", "redis"]);
   });
 
-  it("loads croner only through the entry for jobs", async () => {
+  it("loads croner only through the entries for jobs and NestJS", async () => {
     for (const entry of entries) {
       const loaded = new Set([manifest.exports[entry].default.replace("./dist", ".")]);
       for (const name of loaded) {
         if (name.startsWith("./")) (await importsOf(`dist/${name}`)).forEach((each) => loaded.add(each));
       }
-      assert.equal(loaded.has("croner"), entry === "./jobs", entry);
+      assert.equal(loaded.has("croner"), ["./jobs", "./nestjs"].includes(entry), entry);
     }
   });
 
@@ -110,7 +110,14 @@ describe("package", () => {
     assert.equal(manifest.engines.node, ">=20");
     const programs = ["@hono/node-server", "@opentelemetry/api", "commander", "croner", "hono", "yaml"];
     assert.deepEqual(Object.keys(manifest.dependencies).sort(), programs);
-    const peers = { "kubernetes-models": "^4.5 || ^5", ioredis: "*", pg: "*", postgres: "*", redis: "*" };
+    const peers = {
+      "kubernetes-models": "^4.5 || ^5",
+      "@nestjs/core": "*",
+      ioredis: "*",
+      pg: "*",
+      postgres: "*",
+      redis: "*",
+    };
     assert.deepEqual(manifest.peerDependencies, peers);
     for (const name of Object.keys(peers)) assert.deepEqual(manifest.peerDependenciesMeta[name], { optional: true });
     assert.deepEqual(Object.keys(manifest.devDependencies), ["@types/node"]);

@@ -1,0 +1,14 @@
+/**
+ * A module for NestJS that provides the member, and decorators that make methods into jobs for the cluster.
+ *
+ * @module
+ */
+
+export { RunOnce, Scheduled, type ScheduledOptions, WhileLeading, type WorkDecorator } from "./decorators.ts";
+export {
+  DemocracyModule,
+  type DemocracyModuleAsyncOptions,
+  type DemocracyModuleOptions,
+  type DynamicDemocracyModule,
+} from "./module.ts";
+export type { JobDefaults } from "./start.ts";

@@ -1,0 +1,157 @@
+/**
+ * The module that an application imports.
+ *
+ * @module
+ */
+
+import { Democracy } from "../api/democracy.ts";
+import { describe } from "../base/errors.ts";
+import { chooseZone } from "../jobs/patterns/zones.ts";
+import { defaultSignals } from "../options/fields.ts";
+import type { Options, WitnessOptions } from "../options/options.ts";
+import { isObject, type NestModules } from "./container.ts";
+import { Lifecycle } from "./lifecycle.ts";
+import { loadCore } from "./load.ts";
+import type { JobDefaults } from "./start.ts";
+
+/** The options of the member, and the defaults of its jobs. `signals` defaults to SIGTERM and SIGINT. */
+export type DemocracyModuleOptions = (Options | WitnessOptions) & JobDefaults;
+
+/** Options for {@linkcode DemocracyModule.forRootAsync}. */
+export interface DemocracyModuleAsyncOptions {
+  /** The modules that export what `inject` lists. */
+  readonly imports?: readonly unknown[];
+  /** The tokens of the providers that `useFactory` gets. */
+  readonly inject?: readonly unknown[];
+  /** Returns the module's options. */
+  readonly useFactory: (...providers: never[]) => DemocracyModuleOptions | Promise<DemocracyModuleOptions>;
+}
+
+/** A `DynamicModule` of NestJS, for the `imports` of the root module. */
+export interface DynamicDemocracyModule {
+  /** The module's class. */
+  readonly module: typeof DemocracyModule;
+  /** Every module can inject the member. */
+  readonly global: true;
+}
+
+const MODULE_OPTIONS = Symbol("DemocracyModuleOptions");
+
+/** Holds the hooks that start and end the jobs. */
+class DemocracyJobsModule {}
+
+function checkOptions(options: DemocracyModuleOptions): DemocracyModuleOptions {
+  if (!isObject(options)) {
+    throw new TypeError(`Cannot join: the options of DemocracyModule must be an object, got ${describe(options)}`);
+  }
+  try {
+    chooseZone(undefined, options.timeZone);
+  } catch (error) {
+    const must = `"timeZone" must be a name such as "Europe/Berlin", got ${describe(options.timeZone)}`;
+    throw new (error instanceof RangeError ? RangeError : TypeError)(`Cannot join: ${must}`);
+  }
+  return options;
+}
+
+/**
+ * Puts the hooks of `DemocracyModule` first and those of the jobs last, and the reverse at the end. Nest offers no
+ * option for that, and would otherwise destroy the root module's providers while their jobs run.
+ */
+function orderHooks(modules: NestModules): void {
+  const ofClass = (type: unknown) => [...modules.values()].filter(({ metatype }) => metatype === type);
+  if (ofClass(DemocracyModule).length > 1) {
+    throw new TypeError("Cannot join: DemocracyModule is imported twice. Call forRoot() only in the root module");
+  }
+  for (const module of ofClass(DemocracyModule)) module.distance = Infinity;
+  for (const module of ofClass(DemocracyJobsModule)) module.distance = -1;
+}
+
+async function join({ timeZone: _zone, store: _store, ...options }: DemocracyModuleOptions): Promise<Democracy> {
+  // Nest handles signals only after enableShutdownHooks(). If it does, the member leaves the exit to it.
+  const democracy = new Democracy({ ...options, signals: options.signals ?? defaultSignals() });
+  await democracy.ready;
+  return democracy;
+}
+
+function firstHooks(lifecycle: Lifecycle): object {
+  return { onModuleInit: (): void => lifecycle.watch() };
+}
+
+function lastHooks(lifecycle: Lifecycle): object {
+  return {
+    // If this throws, `watch` has the member closed.
+    onApplicationBootstrap: (): Promise<void> => lifecycle.start(),
+    onModuleDestroy: (): Promise<void> => lifecycle.close(),
+  };
+}
+
+async function define({ imports = [], inject = [], useFactory }: DemocracyModuleAsyncOptions) {
+  const { ModulesContainer } = await loadCore();
+  const jobs = {
+    module: DemocracyJobsModule,
+    providers: [{ provide: "DemocracyLastHooks", inject: [Lifecycle], useFactory: lastHooks }],
+  };
+  const providers = [
+    {
+      provide: MODULE_OPTIONS,
+      inject: [ModulesContainer, ...inject],
+      async useFactory(modules: NestModules, ...injected: never[]): Promise<DemocracyModuleOptions> {
+        orderHooks(modules);
+        return checkOptions(await useFactory(...injected));
+      },
+    },
+    { provide: Democracy, inject: [MODULE_OPTIONS], useFactory: join },
+    {
+      provide: Lifecycle,
+      inject: [Democracy, ModulesContainer, MODULE_OPTIONS],
+      useFactory: (...args: ConstructorParameters<typeof Lifecycle>): Lifecycle => new Lifecycle(...args),
+    },
+    { provide: "DemocracyFirstHooks", inject: [Lifecycle], useFactory: firstHooks },
+  ];
+  const exports = [Democracy, Lifecycle];
+  return { module: DemocracyModule, global: true as const, imports: [...imports, jobs], providers, exports };
+}
+
+/**
+ * Provides the member to all modules under the token `Democracy`, and runs the decorated methods. They start after every
+ * other `onApplicationBootstrap`. They end, and the member closes, before any `onModuleDestroy`.
+ *
+ * @example
+ * ```ts ignore
+ * import { DemocracyModule } from "@polis/democracy/nestjs";
+ * import { local } from "@polis/democracy/witness";
+ *
+ * const imports = [DemocracyModule.forRoot(local("billing"))];
+ * ```
+ */
+export class DemocracyModule {
+  /**
+   * Configures the module. The member is created with the application.
+   *
+   * @param options The options of the member, and the defaults of its jobs.
+   * @returns The module, for `imports`.
+   * @throws {TypeError | RangeError} If `options` is not an object, or its `timeZone` is invalid.
+   */
+  static forRoot(options: DemocracyModuleOptions): Promise<DynamicDemocracyModule> {
+    checkOptions(options);
+    return define({ useFactory: () => options });
+  }
+
+  /**
+   * Configures the module from other providers, such as a configuration or a pool.
+   *
+   * @param options The function that returns the options, and what it needs.
+   * @returns The module, for `imports`.
+   * @throws {TypeError} If `useFactory` is not a function, or `imports` or `inject` is not an array.
+   */
+  static forRootAsync(options: DemocracyModuleAsyncOptions): Promise<DynamicDemocracyModule> {
+    const refuse = (name: string, must: string, value: unknown): never => {
+      throw new TypeError(`Cannot join: "${name}" of forRootAsync() must be ${must}, got ${describe(value)}`);
+    };
+    if (typeof options?.useFactory !== "function") refuse("useFactory", "a function", options?.useFactory);
+    for (const name of ["imports", "inject"] as const) {
+      if (options[name] !== undefined && !Array.isArray(options[name])) refuse(name, "an array", options[name]);
+    }
+    return define(options);
+  }
+}

@@ -1,0 +1,201 @@
+import { Scope } from "@nestjs/common";
+import { Test } from "@nestjs/testing";
+import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+import { ClosedError, Democracy, type LeadContext } from "../../mod.ts";
+import { JobError, jobsOf } from "../../src/jobs/mod.ts";
+import { DemocracyModule, RunOnce, Scheduled, WhileLeading, type WorkDecorator } from "../../src/nestjs/mod.ts";
+import { FakeDemocracy } from "../../src/testing/mod.ts";
+import { bootstrap, DAY, decorate } from "./application.ts";
+
+const DAILY = "0 3 * * *";
+const ALONE = { source: "127.0.0.1:0", peers: [], signals: [] };
+
+function serviceWith(...decorators: WorkDecorator<never>[]) {
+  class Service {
+    runs = 0;
+    run(): void {
+      this.runs++;
+    }
+  }
+  decorate(Service, "run", ...decorators);
+  return Service;
+}
+
+function namesOf(fake: FakeDemocracy): string[] {
+  return jobsOf(fake).map(({ name }) => name).sort();
+}
+
+Deno.test("work starts after every bootstrap hook, and ends before any provider is destroyed", async () => {
+  const steps: string[] = [];
+  const hooks = (provide: string) => ({
+    provide,
+    useValue: {
+      onApplicationBootstrap: () => steps.push(`${provide} is up`),
+      onModuleDestroy: () => steps.push(`${provide} is down`),
+    },
+  });
+  class Service {
+    migrate(): void {
+      steps.push("migrated");
+    }
+    seed(): void {
+      steps.push("seeded");
+    }
+    async relay({ signal }: LeadContext): Promise<void> {
+      await once(signal, "abort");
+      await sleep(5);
+      steps.push("relayed");
+    }
+  }
+  decorate(Service, "migrate", RunOnce("b"));
+  decorate(Service, "seed", RunOnce("a"));
+  decorate(Service, "relay", WhileLeading());
+  const { app, fake } = await bootstrap({
+    imports: [
+      { module: class Shared {}, global: true, providers: [hooks("global")] },
+      { module: class Feature {}, providers: [hooks("feature"), Service] },
+    ],
+    providers: [hooks("root")],
+  });
+  await app.init();
+  assertEquals(steps.splice(0), ["global is up", "feature is up", "root is up", "migrated", "seeded"]);
+  await fake.elect();
+  await app.close();
+  assertEquals(steps, ["relayed", "root is down", "feature is down", "global is down"]);
+  await app.close();
+});
+
+Deno.test("controllers, values and factories run, and an object under several tokens runs once", async () => {
+  const [Controller, Value, Made] = ["controller", "value", "made"].map((name) =>
+    serviceWith(Scheduled(DAILY, { name }))
+  );
+  const value = new Value!();
+  await using running = await bootstrap({
+    controllers: [Controller!],
+    providers: [
+      { provide: "value", useValue: value },
+      { provide: "again", useValue: value },
+      { provide: "alias", useExisting: "value" },
+      { provide: "made", useFactory: () => new Made!() },
+      { provide: "null", useValue: null },
+      { provide: "bare", useValue: Object.create(null) },
+    ],
+  });
+  await running.fake.advance(DAY);
+  assertEquals([running.app.get(Controller!).runs, value.runs, running.app.get("made").runs], [1, 1, 1]);
+});
+
+Deno.test("a subclass inherits a job under its own name, unless it overrides the method", async () => {
+  const Base = serviceWith(Scheduled(DAILY));
+  class Heir extends Base {}
+  class Overrider extends Base {
+    override run(): void {}
+  }
+  await using running = await bootstrap({ providers: [Base, Heir, Overrider] });
+  assertEquals(namesOf(running.fake), ["Heir.run", "Service.run"]);
+});
+
+Deno.test("a method takes several decorators, and runs with the wrappers of others", async () => {
+  const twice: WorkDecorator<never> = (_target, _key, descriptor: PropertyDescriptor) => {
+    const { value } = descriptor;
+    descriptor.value = function (): void {
+      value.call(this);
+      value.call(this);
+    };
+  };
+  const Service = serviceWith(twice, Scheduled(DAILY), Scheduled("0 4 * * *", { name: "later" }), twice);
+  await using running = await bootstrap({ providers: [Service] });
+  await running.fake.advance(DAY);
+  assertEquals(running.app.get(Service).runs, 8);
+});
+
+Deno.test("what cannot run fails the bootstrap, names the method, and closes the member", async () => {
+  const Daily = serviceWith(Scheduled(DAILY));
+  const scoped = { provide: "request", useFactory: () => 1, scope: Scope.REQUEST };
+  const Dependent = serviceWith(Scheduled(DAILY));
+  Reflect.defineMetadata("design:paramtypes", ["request"], Dependent);
+  const cases = [
+    [[Daily, serviceWith(RunOnce("Service.run"))], 'Service.run already has the name "Service.run"'],
+    [[serviceWith(Scheduled(DAILY), Scheduled("0 4 * * *"))], "already has the name"],
+    [[{ provide: "a", useClass: Daily, scope: Scope.REQUEST }], "Service.run: its class is request-scoped"],
+    [[Dependent, scoped], "injects a provider that is"],
+    [[{ provide: "a", useClass: Daily, scope: Scope.TRANSIENT }], "Service.run: its class is transient"],
+    [[{ provide: "a", useValue: new (class extends Daily {})() }], "nameless class"],
+    [[serviceWith(RunOnce(undefined as never))], "@RunOnce on Service.run is invalid"],
+    [[serviceWith(Scheduled(DAILY, { catchUp: "some" as never }))], "@Scheduled on Service.run is invalid"],
+    [[serviceWith(WhileLeading({ backoff: { first: "1" as never } }))], "@WhileLeading on Service.run is invalid"],
+  ] as const;
+  for (const [providers, message] of cases) {
+    const fake = new FakeDemocracy();
+    await assertRejects(() => bootstrap({ providers: [...providers] }, { timeZone: "UTC" }, fake), TypeError, message);
+    await assertRejects(() => fake.lead(() => {}), ClosedError);
+  }
+});
+
+Deno.test("a failed migration or hook fails the bootstrap, and closes the member", async () => {
+  const fail = (): never => {
+    throw new URIError("broken");
+  };
+  const Migration = serviceWith(RunOnce("migration", { retries: 0 }));
+  const cases = [
+    [Object.assign(new Migration(), { run: fail }), JobError],
+    [{ onModuleInit: fail }, URIError],
+    [{ onApplicationBootstrap: () => sleep(1).then(fail) }, URIError],
+  ] as const;
+  for (const [useValue, Type] of cases) {
+    const fake = new FakeDemocracy();
+    const imports = [{ module: class Shared {}, global: true, providers: [{ provide: "a", useValue }] }];
+    await assertRejects(() => bootstrap({ imports }, {}, fake), Type, "broken");
+    await assertRejects(() => fake.lead(() => {}), ClosedError);
+  }
+});
+
+Deno.test("the hooks of providers are left as they were", async () => {
+  const onModuleInit = (): void => {};
+  const [own, inherited] = [{ onModuleInit }, Object.create({ onModuleInit })];
+  await using _ = await bootstrap({
+    providers: [{ provide: "own", useValue: own }, { provide: "inherited", useValue: inherited }],
+  });
+  assertEquals(Object.entries(own), [["onModuleInit", onModuleInit]]);
+  assertEquals(Object.getOwnPropertyNames(inherited), []);
+});
+
+Deno.test("a real member with fixed voters uses the module's store, and a fake does not", async () => {
+  const texts = new Map<string, string>();
+  const store = {
+    read: (key: string) => Promise.resolve(texts.get(key)),
+    swap: (key: string, expected: string | undefined, next: string) =>
+      Promise.resolve(texts.get(key) === expected && Boolean(texts.set(key, next))),
+  };
+  const Service = serviceWith(RunOnce("migration"));
+  await using _ = await bootstrap({ providers: [Service] }, { store });
+  assertEquals(texts.size, 0);
+
+  const config = { module: class Config {}, providers: [{ provide: "name", useValue: "billing" }], exports: ["name"] };
+  const useFactory = (cluster: string) => Promise.resolve({ ...ALONE, cluster, store });
+  const imports = [DemocracyModule.forRootAsync({ imports: [config], inject: ["name"], useFactory })];
+  const app = await Test.createTestingModule({ imports, providers: [Service] }).compile();
+  await app.init();
+  await app.close();
+  assert(app.get(Democracy) instanceof Democracy);
+  assertEquals(app.get(Service).runs, 1);
+  assert(texts.has("billing/jobs/migration"));
+});
+
+Deno.test("a misused module or decorator throws", async () => {
+  assertThrows(() => DemocracyModule.forRoot(undefined as never), TypeError, "must be an object");
+  assertThrows(() => DemocracyModule.forRoot({ ...ALONE, timeZone: "Mars" }), RangeError, '"timeZone"');
+  assertThrows(() => DemocracyModule.forRootAsync({} as never), TypeError, '"useFactory"');
+  assertThrows(
+    () => DemocracyModule.forRootAsync({ useFactory: () => ALONE, inject: 1 as never }),
+    TypeError,
+    "inject",
+  );
+  await assertRejects(() => bootstrap({ imports: [DemocracyModule.forRoot(ALONE)] }), TypeError, "imported twice");
+  await assertRejects(() => bootstrap({}, {}, {} as never), TypeError, "a Democracy or a FakeDemocracy");
+  assertThrows(() => WhileLeading()(class {}, "run", {}), TypeError, "not static");
+  assertThrows(() => WhileLeading()({}, "field", undefined as never), TypeError, "named method");
+  assertThrows(() => WhileLeading()(() => {}, {} as never, {}), TypeError, "experimentalDecorators");
+});
