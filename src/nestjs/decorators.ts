@@ -51,14 +51,6 @@ export interface ScheduledOptions extends Omit<ScheduleOptions, "timezone"> {
  * @param pattern A cron pattern of five fields, or six with seconds first, or an interval such as `"@every 90m"`.
  * @param options The job's name and time zone, and the options of `schedule`.
  * @returns The decorator. It throws a `TypeError` on anything but a method of an instance.
- *
- * @example
- * ```ts ignore
- * class ReportService {
- *   @Scheduled("0 3 * * *", { name: "report", timeZone: "Europe/Berlin" })
- *   async send({ at, signal }: FiringContext) {}
- * }
- * ```
  */
 export function Scheduled(pattern: string, options: ScheduledOptions = {}): WorkDecorator<FiringContext> {
   return marking({ decorator: "Scheduled", argument: pattern, options });
@@ -71,14 +63,6 @@ export function Scheduled(pattern: string, options: ScheduledOptions = {}): Work
  * @param name Stands for this work for good, at most 60 bytes.
  * @param options The retries, the time limit, and where the record is kept.
  * @returns The decorator. It throws a `TypeError` on anything but a method of an instance.
- *
- * @example
- * ```ts ignore
- * class Migrations {
- *   @RunOnce("migration-42")
- *   async addColumn({ token }: JobContext) {}
- * }
- * ```
  */
 export function RunOnce(name: string, options: JobOptions = {}): WorkDecorator<JobContext> {
   return marking({ decorator: "RunOnce", argument: name, options });
@@ -90,14 +74,6 @@ export function RunOnce(name: string, options: JobOptions = {}): WorkDecorator<J
  *
  * @param options How long the member stays out of the election after the method throws, in ms.
  * @returns The decorator. It throws a `TypeError` on anything but a method of an instance.
- *
- * @example
- * ```ts ignore
- * class Outbox {
- *   @WhileLeading()
- *   async relay({ token, signal }: LeadContext) {}
- * }
- * ```
  */
 export function WhileLeading(options: Pick<WhileLeadingOptions, "backoff"> = {}): WorkDecorator<LeadContext> {
   return marking({ decorator: "WhileLeading", options });

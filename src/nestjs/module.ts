@@ -117,11 +117,11 @@ async function define({ imports = [], inject = [], useFactory }: DemocracyModule
  * other `onApplicationBootstrap`. They end, and the member closes, before any `onModuleDestroy`.
  *
  * @example
- * ```ts ignore
+ * ```ts
  * import { DemocracyModule } from "@polis/democracy/nestjs";
- * import { local } from "@polis/democracy/witness";
  *
- * const imports = [DemocracyModule.forRoot(local("billing"))];
+ * const imports = [DemocracyModule.forRoot({ source: "127.0.0.1:0", peers: [], timeZone: "Europe/Berlin" })];
+ * await Promise.all(imports); // as Nest does with the imports of a module
  * ```
  */
 export class DemocracyModule {

@@ -8,11 +8,11 @@ import { bootstrap, DAY, decorate } from "./application.ts";
 async function firings(pattern: unknown, options: object = {}, defaults?: JobDefaults): Promise<string[]> {
   const times: string[] = [];
   class Service {
-    run({ at }: FiringContext): void {
+    work({ at }: FiringContext): void {
       times.push(at.toISOString().slice(11, 19));
     }
   }
-  decorate(Service, "run", Scheduled(pattern as string, options as ScheduledOptions));
+  decorate(Service, "work", Scheduled(pattern as string, options as ScheduledOptions));
   await using running = await bootstrap({ providers: [Service] }, defaults);
   await running.fake.advance(DAY);
   return times;

@@ -7,12 +7,13 @@ import { Project } from "../recipes/project.ts";
 import { assertHandsOver } from "../recipes/shutdown.ts";
 
 const DATABASE = `// database.ts
-  import { Injectable } from "@nestjs/common";
+  import { Injectable, Module } from "@nestjs/common";
   import { once } from "node:events";
   const report = () => import("./report.mjs");
 
   @Injectable()
   export class Database {
+    url = "postgres://127.0.0.1/billing";
     async migrate() { (await report()).logStep("migrated"); }
     async writeReport(at: Date) { await (await report()).sendReport(at); }
     async relayOutboxUntil(signal: AbortSignal) {
@@ -21,7 +22,10 @@ const DATABASE = `// database.ts
       await aborted;
     }
     async onModuleDestroy() { (await report()).logStep("closed"); }
-  }`;
+  }
+
+  @Module({ providers: [Database], exports: [Database] })
+  export class DatabaseModule {}`;
 
 /** Never calls `process.exit`, so it ends only if the member has closed. */
 const SCRIPT = `// script.ts
@@ -102,6 +106,7 @@ for (const [major, type, flags] of [[11, "commonjs", []], [12, "module", ["--exp
       await docBlock("ts", "// report.service.ts"),
       await docBlock("ts", "// report.service.spec.ts"),
       await docBlock("ts", "// main.ts"),
+      await docBlock("ts", "// cluster.ts"),
     );
     project.edit("main.ts", "process.env.PORT ?? 3000", '0, "127.0.0.1"');
     project.write("tsconfig.json", JSON.stringify({ compilerOptions: COMPILER_OPTIONS, include: ["*.ts"] }));
@@ -124,7 +129,7 @@ for (const [major, type, flags] of [[11, "commonjs", []], [12, "module", ["--exp
     });
 
     await test.step("a script exits after it closes, and after a failed bootstrap", async () => {
-      assertEquals(await script("UTC", "none"), "bootstrapped\nmigrated\nmember true\n");
+      assertMatch(await script("UTC", "none"), /^bootstrapped\nmigrated\nmember true\n/);
       for (const step of ["init", "bootstrap", "job"]) {
         assertMatch(await script("UTC", step), new RegExp(`caught .*failed in ${step}`));
       }

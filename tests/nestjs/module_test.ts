@@ -15,11 +15,11 @@ const ALONE = { source: "127.0.0.1:0", peers: [], signals: [] };
 function serviceWith(...decorators: WorkDecorator<never>[]) {
   class Service {
     runs = 0;
-    run(): void {
+    work(): void {
       this.runs++;
     }
   }
-  decorate(Service, "run", ...decorators);
+  decorate(Service, "work", ...decorators);
   return Service;
 }
 
@@ -91,10 +91,10 @@ Deno.test("a subclass inherits a job under its own name, unless it overrides the
   const Base = serviceWith(Scheduled(DAILY));
   class Heir extends Base {}
   class Overrider extends Base {
-    override run(): void {}
+    override work(): void {}
   }
   await using running = await bootstrap({ providers: [Base, Heir, Overrider] });
-  assertEquals(namesOf(running.fake), ["Heir.run", "Service.run"]);
+  assertEquals(namesOf(running.fake), ["Heir.work", "Service.work"]);
 });
 
 Deno.test("a method takes several decorators, and runs with the wrappers of others", async () => {
@@ -117,15 +117,15 @@ Deno.test("what cannot run fails the bootstrap, names the method, and closes the
   const Dependent = serviceWith(Scheduled(DAILY));
   Reflect.defineMetadata("design:paramtypes", ["request"], Dependent);
   const cases = [
-    [[Daily, serviceWith(RunOnce("Service.run"))], 'Service.run already has the name "Service.run"'],
+    [[Daily, serviceWith(RunOnce("Service.work"))], 'Service.work already has the name "Service.work"'],
     [[serviceWith(Scheduled(DAILY), Scheduled("0 4 * * *"))], "already has the name"],
-    [[{ provide: "a", useClass: Daily, scope: Scope.REQUEST }], "Service.run: its class is request-scoped"],
+    [[{ provide: "a", useClass: Daily, scope: Scope.REQUEST }], "Service.work: its class is request-scoped"],
     [[Dependent, scoped], "injects a provider that is"],
-    [[{ provide: "a", useClass: Daily, scope: Scope.TRANSIENT }], "Service.run: its class is transient"],
+    [[{ provide: "a", useClass: Daily, scope: Scope.TRANSIENT }], "Service.work: its class is transient"],
     [[{ provide: "a", useValue: new (class extends Daily {})() }], "nameless class"],
-    [[serviceWith(RunOnce(undefined as never))], "@RunOnce on Service.run is invalid"],
-    [[serviceWith(Scheduled(DAILY, { catchUp: "some" as never }))], "@Scheduled on Service.run is invalid"],
-    [[serviceWith(WhileLeading({ backoff: { first: "1" as never } }))], "@WhileLeading on Service.run is invalid"],
+    [[serviceWith(RunOnce(undefined as never))], "@RunOnce on Service.work is invalid"],
+    [[serviceWith(Scheduled(DAILY, { catchUp: "some" as never }))], "@Scheduled on Service.work is invalid"],
+    [[serviceWith(WhileLeading({ backoff: { first: "1" as never } }))], "@WhileLeading on Service.work is invalid"],
   ] as const;
   for (const [providers, message] of cases) {
     const fake = new FakeDemocracy();
@@ -140,7 +140,7 @@ Deno.test("a failed migration or hook fails the bootstrap, and closes the member
   };
   const Migration = serviceWith(RunOnce("migration", { retries: 0 }));
   const cases = [
-    [Object.assign(new Migration(), { run: fail }), JobError],
+    [Object.assign(new Migration(), { work: fail }), JobError],
     [{ onModuleInit: fail }, URIError],
     [{ onApplicationBootstrap: () => sleep(1).then(fail) }, URIError],
   ] as const;
@@ -195,7 +195,7 @@ Deno.test("a misused module or decorator throws", async () => {
   );
   await assertRejects(() => bootstrap({ imports: [DemocracyModule.forRoot(ALONE)] }), TypeError, "imported twice");
   await assertRejects(() => bootstrap({}, {}, {} as never), TypeError, "a Democracy or a FakeDemocracy");
-  assertThrows(() => WhileLeading()(class {}, "run", {}), TypeError, "not static");
+  assertThrows(() => WhileLeading()(class {}, "work", {}), TypeError, "not static");
   assertThrows(() => WhileLeading()({}, "field", undefined as never), TypeError, "named method");
   assertThrows(() => WhileLeading()(() => {}, {} as never, {}), TypeError, "experimentalDecorators");
 });
