@@ -1,1 +1,84 @@
-export {};
+/**
+ * A witness in an S3 bucket.
+ *
+ * @module
+ */
+
+import type { Witness } from "../host/witness.ts";
+import { clientError, hasMethods } from "./clients.ts";
+import { Bucket, BUCKET_NAME, folderOf, PREFIX_RULE, type S3Client, type S3Driver } from "./s3/bucket.ts";
+import { objectWitness } from "./s3/objects.ts";
+import { storeWitness } from "./store_witness.ts";
+import { readStoreOptions, type StoreOptions } from "./stores/options.ts";
+import { exportsOf, importPackage, loadDriver, throughDriver } from "./urls/drivers.ts";
+
+export type { S3Client } from "./s3/bucket.ts";
+
+/** Options for {@linkcode s3}. Its `driver` is the imported package `@aws-sdk/client-s3`. */
+export interface S3Options extends StoreOptions {
+  /** The name of an existing bucket. A client needs it, and a URL has its own. */
+  readonly bucket?: string;
+  /**
+   * With a client: the folder of the objects, in at most 512 bytes. Slashes at its ends are ignored.
+   *
+   * @default "democracy", also if it is empty
+   */
+  readonly prefix?: string;
+}
+
+/**
+ * Returns a witness that keeps each record in an object of Amazon S3, or of a compatible store with conditional writes.
+ * Before its first write, it checks on the object `PREFIX/probe` that the store heeds `If-None-Match` and `If-Match`.
+ * If not, every write fails.
+ *
+ * It loads the package `@aws-sdk/client-s3`, also for a client. If that is not installed, `ready` rejects with a
+ * `WitnessError`. With a URL it has a client of its own, which closes after the last member and keeps no idle process
+ * alive. With your client, await the member's `close()` before you destroy the client.
+ *
+ * @param client A URL such as `s3://BUCKET/PREFIX?region=eu-west-1`, or an `S3Client` from version 3.700 on. The type
+ * allows `undefined` so that a variable of the environment fits.
+ * @param options A client's bucket and prefix, the driver, and whether and where the members of one machine prove each
+ * other's ends.
+ * @returns The value for the option `witness`.
+ * @throws {TypeError | RangeError} If `client` is none of these, or the URL or an option is invalid.
+ *
+ * @example
+ * ```ts
+ * import { Democracy } from "@polis/democracy";
+ * import { s3 } from "./s3.ts";
+ *
+ * function join(): Democracy {
+ *   return new Democracy({ cluster: "billing", witness: s3("s3://acme-state/democracy?region=eu-west-1") });
+ * }
+ * ```
+ */
+export function s3(client: string | URL | S3Client | undefined, options: S3Options = {}): Witness {
+  const checked = readStoreOptions(options, ["bucket", "prefix"]);
+  if ((typeof client === "string" || client instanceof URL) && (options.bucket ?? options.prefix) !== undefined) {
+    throw new TypeError('s3() takes "bucket" and "prefix" only with a client; a URL has them as s3://BUCKET/PREFIX');
+  }
+  return storeWitness("s3", client, checked, (own) => clientWitness(own, options));
+}
+
+function clientWitness(client: S3Client, { bucket, prefix = "", driver }: S3Options): Witness {
+  if (!hasMethods(client, "send") || Object(client.config).serviceId !== "S3") {
+    throw clientError("s3", "or an S3Client of the package @aws-sdk/client-s3", client);
+  }
+  // This refuses the ARN of a Multi-Region Access Point, whose buckets each check a condition on their own.
+  if (typeof bucket !== "string" || !BUCKET_NAME.test(bucket)) {
+    throw new TypeError('s3() with a client needs "bucket": a name such as "acme-state", not a URL or an ARN');
+  }
+  const folder = typeof prefix === "string" ? folderOf(prefix) : undefined;
+  if (folder === undefined) throw new TypeError(`s3() needs a "prefix" that is ${PREFIX_RULE}`);
+  if (driver !== undefined) throughDriver("s3", driver);
+  let module: unknown = driver;
+  const load = async (): Promise<S3Driver> => {
+    if (module === undefined) {
+      let found: unknown;
+      await loadDriver("s3", async (name) => found = await importPackage(name));
+      module = found;
+    }
+    return exportsOf(module) as S3Driver;
+  };
+  return objectWitness(new Bucket(client, load, bucket, folder));
+}

@@ -1,5 +1,134 @@
-import type { StoreKind } from "../urls/kind.ts";
-import { REDIS_KIND } from "../urls/redis_kind.ts";
+/**
+ * The URLs and the driver of S3.
+ *
+ * @module
+ */
 
-/** Placeholder. */
-export const S3_KIND: StoreKind = { ...REDIS_KIND, name: "s3", prefixes: [] };
+import { readFileSync } from "node:fs";
+import process from "node:process";
+import { codeOf } from "../../base/error_code.ts";
+import { optional } from "../../base/permission.ts";
+import { hasMethods } from "../clients.ts";
+import type { StoreKind } from "../urls/kind.ts";
+import { CONNECTING_TIME, type Link } from "../urls/link.ts";
+import { serverUrlIn, type StoreUrl, type UrlForm } from "../urls/store_url.ts";
+import { certificateRemedy, NO_TLS, SSL_PARAMETERS } from "../urls/tls_remedies.ts";
+import { Bucket, BUCKET_NAME, folderOf, PREFIX_RULE, type S3Driver } from "./bucket.ts";
+import { objectWitness } from "./objects.ts";
+import { CONDITION_IGNORED, ConditionProbe } from "./probe.ts";
+
+const S3_URL: UrlForm = {
+  kind: "s3",
+  path: "PREFIX",
+  parameters: /^(?:region|endpoint|forcePathStyle|sslmode|sslrootcert)$/u,
+  only: "region, endpoint, forcePathStyle, sslmode and sslrootcert",
+  fault: s3UrlFault,
+};
+
+/** Amazon's secrets are in Base64, and are pasted with their slashes. A bucket has no port, so that is not ambiguous. */
+const PASTED_SECRET = /(?<=^s3:\/\/\w+:)[\w+/=]+(?=@)/iu;
+const S3_ENDPOINT = /^(?:https?:\/\/)?(?:\[[\da-f:.]+\]|[\w.-]+)(?::\d+)?(?:\/[\w./-]*)?$/iu;
+const S3_DENIALS: readonly unknown[] = [
+  "AccessDenied",
+  "AuthorizationHeaderMalformed",
+  "InvalidAccessKeyId",
+  "InvalidBucketName",
+  "NoSuchBucket",
+  "NotImplemented",
+  "PermanentRedirect",
+  "SignatureDoesNotMatch",
+  CONDITION_IGNORED,
+];
+
+/** A client is replaced after each failure, which is no reason to check its store again. */
+const PROBES_BY_URL = new WeakMap<StoreUrl, ConditionProbe>();
+
+/** Amazon S3 and compatible stores, through the package `@aws-sdk/client-s3`. */
+export const S3_KIND: StoreKind = {
+  name: "s3",
+  title: "S3",
+  prefixes: ["s3://"],
+  variable: "S3_URL",
+  packages: ["@aws-sdk/client-s3"],
+  fetched: "npm:@aws-sdk/client-s3@3",
+  readUrl(text, label) {
+    try {
+      return serverUrlIn(text.replace(PASTED_SECRET, encodeURIComponent), label, S3_URL);
+    } catch (error) {
+      throw new TypeError(Object(error).message.replace("USER:PASSWORD@HOST:PORT", "[KEY:SECRET@]BUCKET"));
+    }
+  },
+  through: (driver) =>
+    hasMethods(driver, "S3Client", "GetObjectCommand", "PutObjectCommand")
+      ? (url) => s3Link(driver as S3Driver, url)
+      : undefined,
+  isDenial: (error) => S3_DENIALS.includes(codeOf(error)),
+  remedy: (_, reason) => certificateRemedy(reason, SSL_PARAMETERS) ?? s3Remedy(reason),
+};
+
+function s3UrlFault({ user, password, host, port, database, parameters }: StoreUrl): string | undefined {
+  const { endpoint, region, forcePathStyle, sslmode, sslrootcert } = parameters;
+  if (port !== undefined || /\.(?:amazonaws|cloudflarestorage)\.com$/iu.test(host)) {
+    return "it has a server in place of the bucket; name a server with ?endpoint=https://HOST:PORT";
+  }
+  if (!BUCKET_NAME.test(host)) return "its bucket is missing or malformed";
+  if (folderOf(database) === undefined) return `its prefix is not ${PREFIX_RULE}`;
+  if ((user === "") !== (password === "")) return "its login lacks the key or the secret";
+  if (endpoint !== undefined && !(S3_ENDPOINT.test(endpoint) && URL.canParse(withScheme(endpoint)))) {
+    return "its endpoint is not like https://HOST:PORT";
+  }
+  if (!/^[\w-]*$/u.test(region ?? "")) return "its region is malformed";
+  if (![undefined, "true", "false"].includes(forcePathStyle)) return "its forcePathStyle is not true or false";
+  if (![undefined, "verify-full", "no-verify"].includes(sslmode)) return "its sslmode is not verify-full or no-verify";
+  const isTlsUnused = /^http:/iu.test(endpoint ?? "") && (sslmode ?? sslrootcert) !== undefined;
+  return isTlsUnused ? "it has sslmode or sslrootcert for an endpoint without TLS" : undefined;
+}
+
+function withScheme(endpoint: string): string {
+  return endpoint.includes("://") ? endpoint : `https://${endpoint}`;
+}
+
+function s3Link(driver: S3Driver, url: StoreUrl): Link {
+  const client = new driver.S3Client(s3Config(url));
+  const probe = PROBES_BY_URL.get(url) ?? new ConditionProbe();
+  PROBES_BY_URL.set(url, probe);
+  const bucket = new Bucket(client, () => driver, url.host, folderOf(url.database)!);
+  return { witness: objectWitness(bucket, probe), close: () => client.destroy() };
+}
+
+/** What is left out comes from the SDK's variables and files. */
+function s3Config({ user, password, parameters }: StoreUrl): object {
+  const { endpoint, region, forcePathStyle, sslmode, sslrootcert } = parameters;
+  const httpsAgent = {
+    ...sslrootcert === undefined || sslrootcert === "system" ? {} : { ca: readFileSync(sslrootcert, "utf8") },
+    ...sslmode === "no-verify" ? { rejectUnauthorized: false } : {},
+  };
+  const config: Record<string, unknown> = {
+    requestHandler: { connectionTimeout: CONNECTING_TIME, httpsAgent },
+    // Some compatible stores refuse the default checksums. The signature covers the body.
+    requestChecksumCalculation: "WHEN_REQUIRED",
+    responseChecksumValidation: "WHEN_REQUIRED",
+  };
+  if (endpoint !== undefined) {
+    config.endpoint = withScheme(endpoint);
+    // Most such stores have no regions, and no DNS name for each bucket.
+    config.region = optional({ name: "env", variable: "AWS_REGION" }, () => process.env.AWS_REGION) || "us-east-1";
+    config.forcePathStyle = true;
+  }
+  if (region !== undefined) config.region = region;
+  if (forcePathStyle !== undefined) config.forcePathStyle = forcePathStyle === "true";
+  if (user !== "") config.credentials = { accessKeyId: user, secretAccessKey: password };
+  return config;
+}
+
+function s3Remedy(reason: string): string | undefined {
+  if (/Region is missing|PermanentRedirect|AuthorizationHeaderMalformed/u.test(reason)) {
+    return "name the bucket's region in the URL, as in ?region=eu-west-1";
+  }
+  if (/Could not load credentials/u.test(reason)) {
+    return "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the process a role";
+  }
+  if (/NoSuchBucket/u.test(reason)) return "create it, because the witness does not";
+  const isPlain = NO_TLS.test(reason) || /EPROTO|InvalidContentType/u.test(reason);
+  return isPlain ? "if the server has no TLS, begin the endpoint with http://" : undefined;
+}

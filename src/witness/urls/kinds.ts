@@ -49,6 +49,7 @@ export function kindOfUrl(text: string): StoreKind | undefined {
 
 /** Names the server for messages, without the login and the parameters. */
 export function titleOf({ kind, host, port, parameters }: StoreUrl): string {
+  if (kind === "s3") return `S3 bucket ${host}${parameters.endpoint === undefined ? "" : ` at ${parameters.endpoint}`}`;
   const server = `${parameters.host ?? (host || "localhost")}${port === undefined ? "" : `:${port}`}`;
   return `${STORE_KINDS[kind].title} at ${server}`;
 }

@@ -1,0 +1,150 @@
+/**
+ * The two requests to a bucket, and what their answers mean.
+ *
+ * @module
+ */
+
+import { codeOf } from "../../base/error_code.ts";
+import { replyText } from "../clients.ts";
+import { reasonOf } from "../urls/failures.ts";
+
+/** What the witness uses of an `S3Client` or `S3` of the package `@aws-sdk/client-s3`. */
+export interface S3Client {
+  /** Its resolved configuration. */
+  readonly config: object;
+  /** Sends a command. */
+  send(command: never, options: never): unknown;
+}
+
+/** The exports of the package. */
+export interface S3Driver {
+  readonly S3Client: new (config: object) => S3Client & { destroy(): void };
+  readonly GetObjectCommand: new (input: object) => object;
+  readonly PutObjectCommand: new (input: object) => object;
+}
+
+/** One version of an object. */
+export interface S3Object {
+  readonly text: string;
+  readonly etag: string | undefined;
+  /** Whether a lifecycle rule will delete it. */
+  readonly expires: boolean;
+}
+
+/** The condition of a write. */
+export type WriteCondition = { readonly IfMatch: string } | { readonly IfNoneMatch: "*" };
+
+/** After "refused" (412) and "conflict" (409, or 404 for an object that is gone), nothing was stored. */
+export type WriteOutcome = "stored" | "refused" | "conflict";
+
+interface GetOutput {
+  readonly Body: { transformToByteArray(): Promise<Uint8Array> };
+  readonly ETag?: string;
+  readonly Expiration?: string;
+  readonly ReplicationStatus?: string;
+}
+
+/** Wider than Amazon's rule, as some stores and old buckets are. */
+export const BUCKET_NAME: RegExp = /^[a-z\d][\w.-]{0,254}$/iu;
+/** What {@linkcode folderOf} accepts, for messages. */
+export const PREFIX_RULE = 'a text of at most 512 bytes, without a control character or an empty, "." or ".." part';
+
+const S3_RIGHTS = "the login needs s3:GetObject and s3:PutObject on the prefix, and s3:ListBucket on the bucket, " +
+  "without which a missing object is denied too";
+
+/** Returns the folder that a prefix names, or undefined if a store or a proxy could read it as another. */
+export function folderOf(prefix: string): string | undefined {
+  if (new TextEncoder().encode(prefix).length > 512) return undefined;
+  const folder = prefix.replace(/^\/+|\/+$/gu, "") || "democracy";
+  return /\p{Cc}|(?:^|\/)\.{0,2}(?:\/|$)/u.test(folder) ? undefined : folder;
+}
+
+/** One folder of a bucket. */
+export class Bucket {
+  /** Resolves to the package, whose classes make the commands. */
+  readonly driver: () => S3Driver | Promise<S3Driver>;
+  readonly #client: S3Client;
+  readonly #name: string;
+  readonly #folder: string;
+
+  constructor(client: S3Client, driver: () => S3Driver | Promise<S3Driver>, name: string, folder: string) {
+    this.driver = driver;
+    this.#client = client;
+    this.#name = name;
+    this.#folder = folder;
+  }
+
+  /** Whether requests are waiting for one of the client's sockets. */
+  isBusy(): boolean {
+    const { httpAgent, httpsAgent } = Object(this.#client.config).requestHandler?.httpHandlerConfigs?.() ?? {};
+    return [httpAgent, httpsAgent].some((agent) => Object.keys(agent?.requests ?? {}).length > 0);
+  }
+
+  /** Returns the object, or undefined if the store says that there is none. */
+  async get(name: string, signal: AbortSignal): Promise<S3Object | undefined> {
+    const { GetObjectCommand } = await this.driver();
+    try {
+      const output = await this.#send(new GetObjectCommand(this.#place(name)), signal) as GetOutput;
+      // An unread body would hold its socket.
+      const text = replyText(await output.Body.transformToByteArray());
+      if (output.ReplicationStatus === "REPLICA") {
+        throw new Error("the object is a replica, which can be out of date; name the bucket that is its source");
+      }
+      // A proxy that compresses marks the store's ETag as weak, and a weak one never matches.
+      return { text, etag: output.ETag?.replace(/^W\//u, ""), expires: output.Expiration !== undefined };
+    } catch (error) {
+      // A missing bucket and a proxy answer 404 too.
+      if (Object(error).name === "NoSuchKey") return undefined;
+      throw requestFailure(error);
+    }
+  }
+
+  /** Writes if the condition holds. Throws if the outcome is unknown. */
+  async put(name: string, text: string, condition: WriteCondition, signal: AbortSignal): Promise<WriteOutcome> {
+    const { outcome, isRepeated } = await this.attempt(name, text, condition, signal);
+    if (outcome === "stored" || !isRepeated) return outcome;
+    throw new Error("the client has repeated a write, and its first attempt may have been stored");
+  }
+
+  /** Like `put`, but returns the answer to the client's last attempt, and whether there were earlier ones. */
+  async attempt(
+    name: string,
+    text: string,
+    condition: WriteCondition,
+    signal: AbortSignal,
+  ): Promise<{ readonly outcome: WriteOutcome; readonly isRepeated?: boolean }> {
+    const { PutObjectCommand } = await this.driver();
+    const command = new PutObjectCommand({
+      ...this.#place(name),
+      ...condition,
+      Body: new TextEncoder().encode(text),
+      ContentType: "text/plain; charset=utf-8",
+      CacheControl: "no-store, no-transform",
+    });
+    try {
+      await this.#send(command, signal);
+      return { outcome: "stored" };
+    } catch (error) {
+      const { name: code, $metadata: { httpStatusCode: status = 0, attempts = 1 } = {} } = Object(error);
+      if (status !== 412 && status !== 409 && code !== "NoSuchKey") throw requestFailure(error);
+      return { outcome: status === 412 ? "refused" : "conflict", isRepeated: attempts > 1 };
+    }
+  }
+
+  #place(name: string): object {
+    return { Bucket: this.#name, Key: `${this.#folder}/${name}` };
+  }
+
+  #send(command: object, abortSignal: AbortSignal): unknown {
+    return this.#client.send(command as never, { abortSignal } as never);
+  }
+}
+
+/** The SDK's error is no cause: it holds the request, and whatever the store has quoted of the key and the token. */
+function requestFailure(error: unknown): Error {
+  const { name, $metadata } = Object(error);
+  const status: number = $metadata?.httpStatusCode ?? 0;
+  if (status < 300) return Object.assign(new Error(reasonOf(error)), { code: codeOf(error) });
+  const reason = `${name} (${status}): ${reasonOf(error).split("\n")[0]?.replace(/\.$/u, "")}`;
+  return Object.assign(new Error(name === "AccessDenied" ? `${reason}; ${S3_RIGHTS}` : reason), { code: name });
+}

@@ -1,0 +1,133 @@
+/**
+ * The two calls of a witness, on the objects of a bucket.
+ *
+ * @module
+ */
+
+import { createHash } from "node:crypto";
+import { onAbort } from "../../base/abort.ts";
+import { type Attachment, withAttach } from "../../host/attachment.ts";
+import type { Witness } from "../../host/witness.ts";
+import { Calls } from "../calls.ts";
+import type { Bucket, WriteCondition } from "./bucket.ts";
+import { ConditionProbe, pauseAfter, WRITE_TRIES } from "./probe.ts";
+
+/** The most calls that run at once. Those of jobs thus leave some of a client's 50 sockets free. */
+const S3_CALLS_AT_ONCE = 32;
+
+const S3_WARNINGS = {
+  busy: "All sockets of the witness's S3 client are in use. A long queue of requests can end a lease or a job. Pass " +
+    "s3() a URL, or a client of its own.",
+  expires: "A lifecycle rule of the bucket will delete the witness's record, which can give two leaders, and make a " +
+    "job run again. Use a prefix that no rule covers.",
+};
+
+/**
+ * The hash tells keys apart, and the rest is for people. A key itself may be too long, have `..` in it, be the folder
+ * of another, or differ from another only in ways that a file system ignores.
+ */
+export function objectNameOf(key: string): string {
+  return `${key.replace(/[^A-Za-z\d-]/gu, "_").slice(0, 100)}.${createHash("sha256").update(key).digest("hex")}`;
+}
+
+/** Returns the witness. `probe` may be that of an earlier client of the same store. */
+export function objectWitness(bucket: Bucket, probe: ConditionProbe = new ConditionProbe()): Witness {
+  const [forVoters, forJobs] = [new CallQueue(), new CallQueue()];
+  /** The members that have not closed, and the warnings that each has had. */
+  const members = new Map<Attachment, Set<string>>();
+  const warn = (message: string): void => {
+    for (const [member, said] of members) {
+      if (!said.has(message)) member.warn(message);
+      said.add(message);
+    }
+  };
+  const run = <Value>(key: string, signal: AbortSignal, call: (own: AbortSignal) => Promise<Value>): Promise<Value> => {
+    if (bucket.isBusy()) warn(S3_WARNINGS.busy);
+    // A burst of jobs must not delay the calls on which leases depend.
+    return (key.includes("/jobs") ? forJobs : forVoters).run(signal, call);
+  };
+  const witness: Witness = {
+    adaptiveOutage: true,
+    read: (key, signal) =>
+      run(key, signal, async (own) => {
+        const found = await bucket.get(objectNameOf(key), own);
+        if (found?.expires) warn(S3_WARNINGS.expires);
+        return found?.text;
+      }),
+    swap: (key, expected, next, signal) =>
+      run(key, signal, async (own) => {
+        await probe.pass(bucket, own);
+        return await swapObject(bucket, objectNameOf(key), expected, next, own);
+      }),
+  };
+  return withAttach(witness, async (member) => {
+    await bucket.driver();
+    members.set(member, new Set());
+    onAbort(member.signal, () => members.delete(member));
+  });
+}
+
+/**
+ * Only a read decides on `false`. A refusal does not: the expected text may be back under another ETag, and the rival
+ * in a conflict may have failed too. Reading first also covers the stores that ignore `If-Match` for a missing object.
+ */
+async function swapObject(
+  bucket: Bucket,
+  name: string,
+  expected: string | undefined,
+  next: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  for (let tries = 0;; tries++) {
+    const found = await bucket.get(name, signal);
+    if (found?.text !== expected) return false;
+    if (tries === WRITE_TRIES) {
+      throw new Error(`the store has refused ${tries} conditional writes of an object that has the expected text`);
+    }
+    if (found !== undefined && !found.etag) {
+      throw new Error("the store, or a proxy, has sent an object without its ETag");
+    }
+    const condition: WriteCondition = found?.etag ? { IfMatch: found.etag } : { IfNoneMatch: "*" };
+    const outcome = await bucket.put(name, next, condition, signal);
+    if (outcome === "stored") return true;
+    if (outcome === "conflict") await pauseAfter(tries, signal);
+  }
+}
+
+/** Runs a limited number of calls at once, in the order of their arrival. */
+class CallQueue {
+  readonly #calls = new Calls("S3");
+  readonly #waiting = new Set<() => void>();
+  #free = S3_CALLS_AT_ONCE;
+
+  /** `call` gets a signal of its own, because the SDK adds a listener for each request, and Node warns of eleven. */
+  async run<Value>(signal: AbortSignal, call: (own: AbortSignal) => Promise<Value>): Promise<Value> {
+    if (this.#free > 0) this.#free--;
+    else await this.#turn(signal);
+    const own = new AbortController();
+    const stopWatching = onAbort(signal, () => own.abort(signal.reason));
+    try {
+      return await this.#calls.run(signal, () => call(own.signal));
+    } finally {
+      stopWatching();
+      const [next] = this.#waiting;
+      if (next === undefined) this.#free++;
+      else next();
+    }
+  }
+
+  #turn(signal: AbortSignal): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const start = (): void => {
+        this.#waiting.delete(start);
+        stopWatching();
+        resolve();
+      };
+      this.#waiting.add(start);
+      const stopWatching = onAbort(signal, () => {
+        this.#waiting.delete(start);
+        reject(signal.reason);
+      });
+    });
+  }
+}
