@@ -27,6 +27,7 @@ export interface S3Driver {
 export interface S3Object {
   readonly text: string;
   readonly etag: string | undefined;
+  readonly writeId: string | undefined;
   /** Whether a lifecycle rule will delete it. */
   readonly expires: boolean;
 }
@@ -34,12 +35,25 @@ export interface S3Object {
 /** The condition of a write. */
 export type WriteCondition = { readonly IfMatch: string } | { readonly IfNoneMatch: "*" };
 
-/** After "refused" (412) and "conflict" (409, or 404 for an object that is gone), nothing was stored. */
-export type WriteOutcome = "stored" | "refused" | "conflict";
+/** What to write. */
+export interface S3Write {
+  readonly text: string;
+  /** Tells this write from others of the same text. */
+  readonly id: string;
+}
+
+/** The answer to the last attempt at a write. */
+export interface WriteAnswer {
+  /** "refused" is 412. "conflict" is 409, or 404 for an object that is gone. */
+  readonly outcome: "stored" | "refused" | "conflict";
+  /** Whether the SDK has made earlier attempts, of which one may have been stored. */
+  readonly isRepeated?: boolean;
+}
 
 interface GetOutput {
   readonly Body: { transformToByteArray(): Promise<Uint8Array> };
   readonly ETag?: string;
+  readonly Metadata?: Readonly<Record<string, string>>;
   readonly Expiration?: string;
   readonly ReplicationStatus?: string;
 }
@@ -91,7 +105,8 @@ export class Bucket {
         throw new Error("the object is a replica, which can be out of date; name the bucket that is its source");
       }
       // A proxy that compresses marks the store's ETag as weak, and a weak one never matches.
-      return { text, etag: output.ETag?.replace(/^W\//u, ""), expires: output.Expiration !== undefined };
+      const etag = output.ETag?.replace(/^W\//u, "");
+      return { text, etag, writeId: output.Metadata?.write, expires: output.Expiration !== undefined };
     } catch (error) {
       // A missing bucket and a proxy answer 404 too.
       if (Object(error).name === "NoSuchKey") return undefined;
@@ -100,24 +115,13 @@ export class Bucket {
   }
 
   /** Writes if the condition holds. Throws if the outcome is unknown. */
-  async put(name: string, text: string, condition: WriteCondition, signal: AbortSignal): Promise<WriteOutcome> {
-    const { outcome, isRepeated } = await this.attempt(name, text, condition, signal);
-    if (outcome === "stored" || !isRepeated) return outcome;
-    throw new Error("the client has repeated a write, and its first attempt may have been stored");
-  }
-
-  /** Like `put`, but returns the answer to the client's last attempt, and whether there were earlier ones. */
-  async attempt(
-    name: string,
-    text: string,
-    condition: WriteCondition,
-    signal: AbortSignal,
-  ): Promise<{ readonly outcome: WriteOutcome; readonly isRepeated?: boolean }> {
+  async put(name: string, write: S3Write, condition: WriteCondition, signal: AbortSignal): Promise<WriteAnswer> {
     const { PutObjectCommand } = await this.driver();
     const command = new PutObjectCommand({
       ...this.#place(name),
       ...condition,
-      Body: new TextEncoder().encode(text),
+      Body: new TextEncoder().encode(write.text),
+      Metadata: { write: write.id },
       ContentType: "text/plain; charset=utf-8",
       CacheControl: "no-store, no-transform",
     });

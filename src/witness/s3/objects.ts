@@ -4,12 +4,12 @@
  * @module
  */
 
-import { createHash } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
 import { onAbort } from "../../base/abort.ts";
 import { type Attachment, withAttach } from "../../host/attachment.ts";
 import type { Witness } from "../../host/witness.ts";
 import { Calls } from "../calls.ts";
-import type { Bucket, WriteCondition } from "./bucket.ts";
+import type { Bucket, S3Write, WriteCondition } from "./bucket.ts";
 import { ConditionProbe, pauseAfter, WRITE_TRIES } from "./probe.ts";
 
 /** The most calls that run at once. Those of jobs thus leave some of a client's 50 sockets free. */
@@ -78,8 +78,13 @@ async function swapObject(
   next: string,
   signal: AbortSignal,
 ): Promise<boolean> {
+  const write: S3Write = { text: next, id: randomUUID() };
+  let isUnsure = false;
   for (let tries = 0;; tries++) {
     const found = await bucket.get(name, signal);
+    // A write whose reply was lost is sent again and refused. Deno does that without telling the SDK.
+    if (found?.writeId === write.id) return true;
+    if (isUnsure) throw new Error("the client has repeated a write, and its first attempt may have been stored");
     if (found?.text !== expected) return false;
     if (tries === WRITE_TRIES) {
       throw new Error(`the store has refused ${tries} conditional writes of an object that has the expected text`);
@@ -88,8 +93,9 @@ async function swapObject(
       throw new Error("the store, or a proxy, has sent an object without its ETag");
     }
     const condition: WriteCondition = found?.etag ? { IfMatch: found.etag } : { IfNoneMatch: "*" };
-    const outcome = await bucket.put(name, next, condition, signal);
+    const { outcome, isRepeated = false } = await bucket.put(name, write, condition, signal);
     if (outcome === "stored") return true;
+    isUnsure = isRepeated;
     if (outcome === "conflict") await pauseAfter(tries, signal);
   }
 }

@@ -6,11 +6,11 @@
 
 import { sleep } from "../../base/sleep.ts";
 import { ignore } from "../urls/link.ts";
-import type { Bucket, WriteCondition } from "./bucket.ts";
+import type { Bucket, S3Write, WriteCondition } from "./bucket.ts";
 
 /** No record has this name, because theirs end in a hash. */
 const PROBE_OBJECT = "probe";
-const PROBE_TEXT = "@polis/democracy checks conditional writes on this object.\n";
+const PROBE_WRITE: S3Write = { text: "@polis/democracy checks conditional writes on this object.\n", id: "probe" };
 const WRONG_ETAG = `"${"0".repeat(32)}"`;
 
 /** How often a write is tried while others get in its way. */
@@ -42,7 +42,7 @@ export class ConditionProbe {
   async #check(bucket: Bucket, signal: AbortSignal): Promise<void> {
     const isRefused = async (condition: WriteCondition): Promise<boolean> => {
       for (let tries = 0; tries < WRITE_TRIES; tries++) {
-        const { outcome } = await bucket.attempt(PROBE_OBJECT, PROBE_TEXT, condition, signal);
+        const { outcome } = await bucket.put(PROBE_OBJECT, PROBE_WRITE, condition, signal);
         if (outcome !== "conflict") return outcome === "refused";
         await pauseAfter(tries, signal);
       }
