@@ -15,7 +15,7 @@ Deno.test("s3: the types of the real client fit", async () => {
   assert(ok, stderr);
 });
 
-await serverTest(["minio"], "s3: other stores, proxies and networks", async (t) => {
+await serverTest(["minio"], "s3: races and ETags", async (t) => {
   await using server = await startMinio();
   await allowProxies(server, ...RIGHTS);
   using client = openClient(server);
@@ -70,6 +70,13 @@ await serverTest(["minio"], "s3: other stores, proxies and networks", async (t) 
     });
     assertEquals(await witnessAt(proxy).swap("gone", "text", "next", NEVER), false);
   });
+});
+
+await serverTest(["minio"], "s3: failed requests", async (t) => {
+  await using server = await startMinio();
+  await allowProxies(server, ...RIGHTS);
+  const direct = witnessAt(server);
+  await direct.swap("kept", undefined, "text", NEVER);
 
   await t.step("a repeated write that another has replaced has no known outcome", async () => {
     let writes = 0;
@@ -118,6 +125,14 @@ await serverTest(["minio"], "s3: other stores, proxies and networks", async (t) 
     const error = await assertRejects(() => witness.read("kept", NEVER), Error, "ExpiredToken");
     assert(!inspect(error, { depth: 20, showHidden: true }).includes("hush"));
   });
+});
+
+await serverTest(["minio"], "s3: queues and warnings", async (t) => {
+  await using server = await startMinio();
+  await allowProxies(server, ...RIGHTS);
+  using client = openClient(server);
+  const direct = witnessAt(server);
+  await direct.swap("kept", undefined, "text", NEVER);
 
   await t.step("jobs queue, can leave the queue, and do not hold up the voters", async () => {
     const gate = Promise.withResolvers<void>();
@@ -165,6 +180,13 @@ await serverTest(["minio"], "s3: other stores, proxies and networks", async (t) 
     for (let read = 0; read < 2; read++) await witness.read("key", NEVER);
     assertEquals(warnings.map((each) => each.slice(0, 16)), ["A lifecycle rule"]);
   });
+});
+
+await serverTest(["minio"], "s3: SDK versions and the documentation", async (t) => {
+  await using server = await startMinio();
+  await allowProxies(server, ...RIGHTS);
+  const direct = witnessAt(server);
+  await direct.swap("kept", undefined, "text", NEVER);
 
   await t.step("the oldest supported SDK works, and one that drops the conditions is refused", async () => {
     const through = async (version: string): Promise<Witness> =>

@@ -52,7 +52,7 @@ Deno.test("s3: wrong arguments are refused", () => {
   assertThrows(() => s3(client, { bucket: BUCKET, driver: {} }), TypeError, "@aws-sdk/client-s3");
 });
 
-await serverTest(["minio"], "s3: the main traps", async (t) => {
+await serverTest(["minio"], "s3: records and their names", async (t) => {
   await using server = await startMinio();
   await allowProxies(server, ...RIGHTS);
   using client = openClient(server);
@@ -81,6 +81,12 @@ await serverTest(["minio"], "s3: the main traps", async (t) => {
     for (const key of keys) assert(await direct.swap(key, undefined, `\uFEFF${key}`, NEVER), key);
     for (const key of keys) assertEquals(await direct.read(key, NEVER), `\uFEFF${key}`);
   });
+});
+
+await serverTest(["minio"], "s3: conditions and errors", async (t) => {
+  await using server = await startMinio();
+  await allowProxies(server, ...RIGHTS);
+  const direct = witnessAt(server);
 
   for (const header of ["If-Match", "If-None-Match"]) {
     await t.step(`a store that ignores ${header} gets no record`, async () => {

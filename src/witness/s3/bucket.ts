@@ -6,13 +6,19 @@
 
 import { codeOf } from "../../base/error_code.ts";
 import { replyText } from "../clients.ts";
-import { reasonOf } from "../urls/failures.ts";
+import { reasonOf } from "../urls/reason.ts";
 
 /** What the witness uses of an `S3Client` or `S3` of the package `@aws-sdk/client-s3`. */
 export interface S3Client {
   /** Its resolved configuration. */
   readonly config: object;
-  /** Sends a command. */
+  /**
+   * Sends a request.
+   *
+   * @param command An instance of one of the package's commands.
+   * @param options The signal that aborts it.
+   * @returns A promise of the answer.
+   */
   send(command: never, options: never): unknown;
 }
 

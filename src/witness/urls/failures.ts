@@ -4,10 +4,12 @@
  * @module
  */
 
-import { codeOf } from "../../base/error_code.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
 import { STORE_KINDS, titleOf } from "./kinds.ts";
+import { reasonOf } from "./reason.ts";
 import type { StoreUrl } from "./store_url.ts";
+
+export { reasonOf };
 
 /** Redis quotes the arguments of a command that it does not know, which may be AUTH or HELLO. */
 const QUOTED_ARGUMENTS = /, with args beginning with:.*/su;
@@ -22,12 +24,6 @@ export function storeFailure(url: StoreUrl, cause: unknown): Error {
     removeLogin(Object(each));
   }
   return new Error(`${titleOf(url)}: ${reason}${remedy === undefined ? "" : `; ${remedy}`}`, { cause });
-}
-
-/** A failure to reach a name with several addresses has no message of its own. */
-export function reasonOf(error: unknown): string {
-  const { message, errors } = Object(error);
-  return message || errors?.[0]?.message || (codeOf(error) ?? String(error));
 }
 
 function masked(text: string): string {
