@@ -1,1 +1,65 @@
-export {};
+/**
+ * A witness in a MongoDB collection.
+ *
+ * @module
+ */
+
+import type { Witness } from "../host/witness.ts";
+import { clientWitness, type MongodbClient, type MongodbDatabase } from "./mongodb/client.ts";
+import { checkCollectionName, checkDatabaseName } from "./mongodb/names.ts";
+import { storeWitness } from "./store_witness.ts";
+import { readStoreOptions, type StoreOptions } from "./stores/options.ts";
+
+export type { MongodbClient, MongodbDatabase } from "./mongodb/client.ts";
+
+/** Options for {@linkcode mongodb}. All members of a cluster need the same database and collection. */
+export interface MongodbOptions extends StoreOptions {
+  /**
+   * The database of the records. It does not change where the login is checked. A `Db` takes no other name.
+   *
+   * @default The one in the URL, or else the driver's default, "test"
+   */
+  readonly database?: string;
+  /**
+   * The collection of the records. The first write creates it.
+   *
+   * @default "democracy_witness"
+   */
+  readonly collection?: string;
+}
+
+/**
+ * Returns a witness that keeps each cluster's record in a document of the collection `democracy_witness`. It reads from
+ * the primary with the concern `linearizable`, and writes to a majority's journals, whatever the URL or the client say.
+ * A standalone server works too.
+ *
+ * With a URL, it loads the package `mongodb`, and has a client of its own. That closes after the last member, or without
+ * a member half a second after the last call. If the package is not installed, `ready` rejects with a `WitnessError`.
+ * With a client, await the member's `close()` before you close the client.
+ *
+ * @param client A `mongodb://` or `mongodb+srv://` URL, or a `MongoClient` or `Db` of the package `mongodb` from version 6
+ * on. With Mongoose, pass `connection.getClient()`. The type allows `undefined` so that a variable of the environment fits.
+ * @param options Where the records are, the driver, and whether and where the members of one machine prove each other's
+ * ends.
+ * @returns The value for the option `witness`.
+ * @throws {TypeError | RangeError} If `client` is none of these, or the URL or an option is invalid.
+ *
+ * @example
+ * ```ts
+ * import { Democracy } from "@polis/democracy";
+ * import { mongodb } from "./mongodb.ts";
+ *
+ * function join(url: string | undefined): Democracy {
+ *   return new Democracy({ cluster: "billing", witness: mongodb(url) });
+ * }
+ * ```
+ */
+export function mongodb(
+  client: string | URL | MongodbClient | MongodbDatabase | undefined,
+  options: MongodbOptions = {},
+): Witness {
+  const common = readStoreOptions(options, ["database", "collection"]);
+  const schema = checkDatabaseName("database", options.database);
+  const table = checkCollectionName("collection", options.collection);
+  return storeWitness("mongodb", client, { ...common, schema, table }, (own) => clientWitness(own, schema, table));
+}

@@ -12,7 +12,7 @@ export interface StoreUrl {
   readonly scheme: string;
   readonly user: string;
   readonly password: string;
-  /** An IPv6 address keeps its brackets. */
+  /** An IPv6 address keeps its brackets. Several hosts are joined by commas, each with its port. */
   readonly host: string;
   readonly port: number | undefined;
   readonly database: string;
@@ -31,11 +31,17 @@ export interface UrlForm {
   readonly only?: string;
   /** The parameters that are left out of the result. */
   readonly ignored?: readonly RegExp[];
+  /** The parameters, other than those of the login, whose values may hold an @. */
+  readonly withAt?: RegExp;
+  /** Whether a URL may list several hosts. */
+  readonly hasHostList?: boolean;
   /** Says what else is wrong with a URL, if anything. */
   fault?(url: StoreUrl): string | undefined;
 }
 
-const URL_PARTS = /^(?:([^/?]*)@)?(\[[\da-f:.]+\]|[\p{L}\d._%-]*)(?::(\d{0,5}))?(?:\/([^?@]*))?(?:\?(.*))?$/iu;
+const URL_PARTS = /^(?:([^/?]*)@)?([^/?@]*)(?:\/([^?@]*))?(?:\?(.*))?$/u;
+const HOST_PARTS = /^(\[[\da-f:.]+\]|[\p{L}\d._%-]*)(?::(\d{0,5}))?$/iu;
+const MALFORMED_HOST = "its host or port is malformed";
 const SEVERAL_HOSTS = /^(?:[^/?]*@)?[^/?@,]*,[^/?@]*(?:[/?][^@]*)?$/u;
 const ENCODE = "in a user name or password, write / as %2F, ? as %3F, # as %23 and & as %26";
 
@@ -49,16 +55,16 @@ export function serverUrlIn(text: string, label: string, form: UrlForm): StoreUr
   if (/[#\p{Cc}]/u.test(text)) refuse("it has a # or a control character");
   const address = text.slice(`${scheme}://`.length);
   const oneHost = `${label} must name one host, the primary: a list of hosts or ports is not supported`;
-  if (SEVERAL_HOSTS.test(address)) throw new TypeError(oneHost);
-  const [, login = "", host = "", digits = "", path = "", query = ""] = URL_PARTS.exec(address) ??
-    refuse("its host or port is malformed");
-  const port = digits === "" ? undefined : Number(digits);
-  if (port === 0 || Number(port) > 65_535) refuse("its port is not from 1 to 65535");
+  if (!form.hasHostList && SEVERAL_HOSTS.test(address)) throw new TypeError(oneHost);
+  const [, login = "", list = "", path = "", query = ""] = URL_PARTS.exec(address) ?? refuse(MALFORMED_HOST);
+  const { host, port } = form.hasHostList && list.includes(",") ? hostListIn(list, refuse) : hostIn(list, refuse);
   const [name = "", ...rest] = login.split(":");
   // The drivers disagree on which of these names they read, so none reaches them.
   const { user, username, password, db, dbname, database: named, ...parameters } = parametersIn(query, form, refuse);
   const database = dbname ?? named ?? db ?? decoded(path);
-  if ([decoded(host), parameters.host, parameters.port].join("").includes(",")) throw new TypeError(oneHost);
+  if (!form.hasHostList && [host, parameters.host, parameters.port].join("").includes(",")) {
+    throw new TypeError(oneHost);
+  }
   if ("hostaddr" in parameters || "service" in parameters) {
     throw new TypeError(`${label} must name its server by host and port: the drivers do not read hostaddr or service`);
   }
@@ -68,7 +74,7 @@ export function serverUrlIn(text: string, label: string, form: UrlForm): StoreUr
     scheme,
     user: user ?? username ?? decoded(name),
     password: password ?? decoded(rest.join(":")),
-    host: decoded(host),
+    host,
     port,
     database,
     parameters,
@@ -77,12 +83,28 @@ export function serverUrlIn(text: string, label: string, form: UrlForm): StoreUr
   return fault === undefined ? url : refuse(fault);
 }
 
+function hostIn(text: string, refuse: (why: string) => never): Pick<StoreUrl, "host" | "port"> {
+  const [, host = "", digits = ""] = HOST_PARTS.exec(text) ?? refuse(MALFORMED_HOST);
+  const port = digits === "" ? undefined : Number(digits);
+  if (port === 0 || Number(port) > 65_535) refuse("its port is not from 1 to 65535");
+  return { host: decoded(host), port };
+}
+
+function hostListIn(list: string, refuse: (why: string) => never): Pick<StoreUrl, "host" | "port"> {
+  const hosts = list.split(",").map((each) => {
+    const { host, port } = hostIn(each, refuse);
+    if (host === "") refuse("its list of hosts has an empty entry");
+    return port === undefined ? host : `${host}:${port}`;
+  });
+  return { host: hosts.join(","), port: undefined };
+}
+
 function parametersIn(query: string, form: UrlForm, refuse: (why: string) => never): Record<string, string> {
   const parameters = new Map<string, string>();
   for (const pair of query.split("&").filter((each) => each !== "")) {
     const [, name = "", value = ""] = /^(\w+)=(.*)$/u.exec(pair) ?? refuse("a parameter is not NAME=VALUE");
     const isCredential = /^(?:user|username|password|sslpassword)$/u.test(name);
-    if (value.includes("@") && !isCredential) refuse("it has an @ after the host");
+    if (value.includes("@") && !isCredential && !form.withAt?.test(name)) refuse("it has an @ after the host");
     if (form.ignored?.some((each) => each.test(name))) continue;
     if (!isCredential && !form.parameters.test(name)) {
       if (form.only !== undefined) refuse(`it has a parameter other than ${form.only}`);

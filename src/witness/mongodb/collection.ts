@@ -1,0 +1,169 @@
+/**
+ * The documents of a witness in MongoDB, and the commands that use them. These are plain commands, because the driver
+ * gives those neither the client's concerns, read preference and BSON options, nor a second attempt after a lost reply.
+ *
+ * @module
+ */
+
+import { withAttach } from "../../host/attachment.ts";
+import type { Witness } from "../../host/witness.ts";
+import { Calls } from "../calls.ts";
+import { Slots } from "./slots.ts";
+
+/** The part of a `Db` of the package `mongodb` that the witness uses. */
+export interface MongodbDatabase {
+  /** Its name. */
+  readonly databaseName: string;
+  /** Runs a command, and resolves to the server's reply. */
+  command(command: Record<string, unknown>, options: { readPreference: "primary" }): Promise<unknown>;
+}
+
+interface Failure {
+  readonly code?: number;
+  readonly errmsg?: string;
+}
+
+interface Reply {
+  readonly n?: number;
+  readonly value?: object | null;
+  readonly cursor?: { readonly firstBatch: readonly object[] };
+  readonly writeErrors?: readonly Failure[];
+  readonly writeConcernError?: Failure;
+}
+
+/** The codes of the server's errors. */
+export const MONGODB_CODES = {
+  unauthorized: 13,
+  authenticationFailed: 18,
+  notAReplicaSet: 123,
+  atlasRefusal: 8000,
+  duplicateKey: 11_000,
+} as const;
+
+/** How long the server may work on a command, in ms. A primary without a majority would otherwise wait for ever. */
+export const COMMAND_TIME = 5000;
+
+const JOURNALED_MAJORITY = { w: "majority", j: true, wtimeout: COMMAND_TIME } as const;
+/** Overrides a collection's default, which may ignore case or accents. */
+const EXACT_COLLATION = { locale: "simple" } as const;
+const SWAP_ATTEMPTS = 3;
+/** The most calls of jobs that are under way at once. Each takes a connection, of which a client has 100 by default. */
+const JOB_SLOTS = 32;
+
+/** Returns the two calls of a witness. The names are validated. */
+export function collectionWitness(database: MongodbDatabase, name = "democracy_witness"): Witness {
+  const documents = new Documents(database, name);
+  const calls = new Calls("MongoDB");
+  const slots = new Slots(JOB_SLOTS);
+  const clusters = new Set<string>();
+  // The voters' record does not wait behind a burst of jobs.
+  const run = <Value>(key: string, signal: AbortSignal, call: () => Promise<Value>): Promise<Value> =>
+    clusters.has(key) ? calls.run(signal, call) : slots.run(signal, () => calls.run(signal, call));
+  const witness: Witness = {
+    adaptiveOutage: true,
+    read: (key, signal) => run(key, signal, () => documents.read(key)),
+    swap: (key, expected, next, signal) => run(key, signal, () => documents.swap(key, expected, next, signal)),
+  };
+  return withAttach(witness, ({ key }) => {
+    clusters.add(key);
+    return Promise.resolve();
+  });
+}
+
+/** One document `{ _id: KEY, text: TEXT }` for each key. */
+class Documents {
+  readonly #database: MongodbDatabase;
+  readonly #name: string;
+  readonly #title: string;
+
+  constructor(database: MongodbDatabase, name: string) {
+    this.#database = database;
+    this.#name = name;
+    this.#title = `the collection ${database.databaseName}.${name}`;
+  }
+
+  async read(key: string): Promise<string | undefined> {
+    const document = await this.#find(key).catch((error) => {
+      if (Object(error).code !== MONGODB_CODES.notAReplicaSet) throw error;
+      return this.#findStandalone(key);
+    });
+    if (document === undefined) return undefined;
+    const text: unknown = Reflect.get(document, "text");
+    if (typeof text === "string") return text;
+    throw new Error(`the document ${JSON.stringify(key)} in ${this.#title} has no text, so it is not the witness's`);
+  }
+
+  /**
+   * A write that changes nothing has nothing to replicate, so a former primary answers it from stale data. Only a read
+   * can therefore confirm a mismatch, or a swap of a text for itself.
+   */
+  async swap(key: string, expected: string | undefined, next: string, signal: AbortSignal): Promise<boolean> {
+    if (expected === next) return await this.read(key) === expected;
+    for (let attempt = 0; attempt < SWAP_ATTEMPTS; attempt++) {
+      signal.throwIfAborted();
+      if (await this.#write(key, expected, next)) return true;
+      if (await this.read(key) !== expected) return false;
+    }
+    throw new Error(
+      expected === undefined
+        ? `${this.#title} takes ${JSON.stringify(key)} for a duplicate of another key; use a collection without a ` +
+          "default collation or another unique index"
+        : `the document ${JSON.stringify(key)} in ${this.#title} changed during each of ${SWAP_ATTEMPTS} attempts`,
+    );
+  }
+
+  async #find(key: string): Promise<object | undefined> {
+    const { cursor } = await this.#run({
+      find: this.#name,
+      filter: { _id: key },
+      limit: 1,
+      singleBatch: true,
+      collation: EXACT_COLLATION,
+      readConcern: { level: "linearizable" },
+    });
+    if (cursor === undefined) throw new Error("the reply to find has no cursor");
+    return cursor.firstBatch[0];
+  }
+
+  /** A plain read shows writes that a crash can still undo. This update changes nothing, but waits for the journal. */
+  async #findStandalone(key: string): Promise<object | undefined> {
+    const { value } = await this.#run({
+      findAndModify: this.#name,
+      query: { _id: key },
+      update: { $setOnInsert: { text: "" } },
+      collation: EXACT_COLLATION,
+      writeConcern: JOURNALED_MAJORITY,
+    });
+    return value ?? undefined;
+  }
+
+  /** Resolves to whether it has written. */
+  async #write(key: string, expected: string | undefined, text: string): Promise<boolean> {
+    const update = { q: { _id: key, text: expected }, u: { $set: { text } }, collation: EXACT_COLLATION };
+    const command = expected === undefined
+      ? { insert: this.#name, documents: [{ _id: key, text }] }
+      : { update: this.#name, updates: [update] };
+    const { n, writeErrors: [failure] = [] } = await this.#run({ ...command, writeConcern: JOURNALED_MAJORITY });
+    if (failure === undefined) return n === 1;
+    if (expected === undefined && failure.code === MONGODB_CODES.duplicateKey) return false;
+    throw Object.assign(new Error(`${this.#title} refused a write: ${failure.errmsg}`), { code: failure.code });
+  }
+
+  async #run(command: Record<string, unknown>): Promise<Reply> {
+    let reply: Reply;
+    try {
+      const bounded = { ...command, maxTimeMS: COMMAND_TIME };
+      reply = await this.#database.command(bounded, { readPreference: "primary" }) as Reply;
+    } catch (cause) {
+      if (Object(cause).code !== MONGODB_CODES.unauthorized) throw cause;
+      const role = `{ role: "readWrite", db: "${this.#database.databaseName}" }`;
+      throw new Error(
+        `not authorized to find, insert and update in ${this.#title}; log in as a user who may, or run ` +
+          `db.grantRolesToUser(USER, [${role}])`,
+        { cause },
+      );
+    }
+    if (reply.writeConcernError === undefined) return reply;
+    throw new Error(`no majority has confirmed the write: ${reply.writeConcernError.errmsg}`);
+  }
+}
