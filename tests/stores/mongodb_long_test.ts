@@ -1,0 +1,186 @@
+import { assert, assertEquals, assertMatch, assertRejects, assertStringIncludes } from "@std/assert";
+import { inspect } from "node:util";
+import { administer, startMongodb, startReplicaSet } from "../../scripts/harness/mongodb_servers.ts";
+import { capture, mustRun, NPM_IMPORTS } from "../../scripts/harness/process.ts";
+import type { Server } from "../../scripts/harness/servers.ts";
+import { isDenial } from "../../src/cli/exec/denial.ts";
+import { checkWitness } from "../../src/testing/check_witness.ts";
+import { docBlock } from "../doc_pages.ts";
+import { mongoWitness, openMongo } from "./mongodb_support.ts";
+import { eventually, NEVER, serverTest } from "./support.ts";
+import { join } from "./url_support.ts";
+
+function failOnce(server: Server, command: string, how: object): Promise<unknown> {
+  const data = { failCommands: [command], ...how };
+  return administer(server, { configureFailPoint: "failCommand", mode: { times: 1 }, data });
+}
+
+/** Runs a program, which must end by itself. */
+async function outputOf(program: string, url: string): Promise<string> {
+  const options = { env: { MONGODB_URI: url }, timeout: 40_000 };
+  const { ok, stdout, stderr } = await capture(Deno.execPath(), ["eval", "--quiet", NPM_IMPORTS, program], options);
+  assert(ok, stderr);
+  return stdout;
+}
+
+Deno.test("mongodb: the types of the real clients fit", async () => {
+  const { ok, stderr } = await capture(Deno.execPath(), ["check", "--quiet", "tests/stores/mongodb_clients.ts"]);
+  assert(ok, stderr);
+});
+
+await serverTest(["mongodb"], "mongodb: drivers and failures in a replica set", async (t) => {
+  await using set = await startReplicaSet(10_000);
+  const primary = await set.primary();
+
+  for (const version of ["6.0.0", "^6.20", "^7", "^8"]) {
+    await t.step(`mongodb@${version} keeps the contract, and throws if an outcome is unknown`, async () => {
+      const driver = await import(`npm:mongodb@${version}`);
+      // With `raw`, version 6.0 cannot connect at all.
+      const options = { raw: version !== "6.0.0", promoteValues: version === "6.0.0" };
+      const client = new driver.MongoClient(`${set.url}&w=0&readPreference=secondary`, options);
+      await using _closing = { [Symbol.asyncDispose]: () => client.close() };
+      const witness = mongoWitness(client);
+      await checkWitness(mongoWitness(set.url, { driver }), { second: witness });
+      await failOnce(primary, "insert", { writeConcernError: { code: 64, errmsg: "replication timed out" } });
+      await assertRejects(() => witness.swap(version, undefined, "a", NEVER), Error, "replication timed out");
+      await failOnce(primary, "update", { closeConnection: true });
+      await assertRejects(() => witness.swap(version, "a", "b", NEVER));
+      assertEquals(await eventually(() => witness.read(version, NEVER)), "a", "the write is not retried");
+    });
+  }
+
+  await t.step("a transaction of Mongoose does not undo a swap", async () => {
+    const { default: mongoose } = await import("npm:mongoose@^9");
+    mongoose.set("transactionAsyncLocalStorage", true);
+    const connection = await mongoose.createConnection(set.url).asPromise();
+    await using _closing = { [Symbol.asyncDispose]: () => connection.close() };
+    const witness = mongoWitness(connection.getClient());
+    const work = async (): Promise<void> => {
+      assert(await witness.swap("mongoose", undefined, "kept", NEVER));
+      throw new Error("rolled back");
+    };
+    await assertRejects(() => connection.transaction(work), Error, "rolled back");
+    assertEquals(await witness.read("mongoose", NEVER), "kept");
+  });
+
+  await t.step("a burst of calls queues, and the voters' record overtakes it", async () => {
+    await using client = openMongo(set.url);
+    const witness = mongoWitness(client);
+    using _member = await join(witness);
+    let done = 0;
+    const burst = Array.from({ length: 2000 }, async (_, index) => {
+      assert(await witness.swap(`billing/jobs/${index}`, undefined, "x", NEVER));
+      done++;
+    });
+    await witness.read("billing", NEVER);
+    assert(done < burst.length / 2);
+    await Promise.all(burst);
+  });
+
+  await t.step("a long wait for the application's pool is reported once", async () => {
+    await using client = openMongo(set.url, { maxPoolSize: 1 });
+    const witness = mongoWitness(client);
+    using member = await join(witness);
+    await client.connect();
+    await failOnce(primary, "distinct", { blockConnection: true, blockTimeMS: 2000 });
+    const slow = client.db().command({ distinct: "orders", key: "a" });
+    await Promise.all([slow, witness.read("billing", NEVER), witness.read("billing", NEVER)]);
+    assertEquals(member.warnings.length, 1);
+    assertStringIncludes(member.warnings[0]!, "Pass mongodb() the database's URL");
+  });
+});
+
+await serverTest(["mongodb"], "mongodb: a standalone server, slowly", async (t) => {
+  await using server = await startMongodb("--journalCommitInterval", "500");
+
+  await t.step("a read returns no text that a crash could undo", async () => {
+    await using client = openMongo(server.url);
+    const witness = mongoWitness(client);
+    assert(await witness.swap("unsaved", undefined, "old", NEVER));
+    const documents = client.db().collection<{ _id: string; text: string }>("democracy_witness");
+    // It stands for another member's swap, which is visible before it is in the journal.
+    await documents.updateOne({ _id: "unsaved" }, { $set: { text: "new" } }, { writeConcern: { journal: false } });
+    assertEquals(await witness.read("unsaved", NEVER), "new");
+    await server.stop();
+    await server.start();
+    assertEquals(await eventually(() => witness.read("unsaved", NEVER)), "new");
+  });
+
+  await t.step("a document of another program is neither read nor replaced", async () => {
+    await using client = openMongo(server.url);
+    await client.db().collection<{ _id: string }>("democracy_witness").insertOne({ _id: "foreign" });
+    await assertRejects(() => mongoWitness(client).swap("foreign", undefined, "x", NEVER), Error, "has no text");
+  });
+
+  await t.step("an idle client lets the process end, and a later call opens another", async () => {
+    const program = `import { mongodb } from "@polis/democracy/witness";
+      const witness = mongodb(process.env.MONGODB_URI, { proofs: false, driver: await import("npm:mongodb@^7") });
+      const { signal } = new AbortController();
+      await witness.swap("idle", undefined, "stored", signal);
+      await new Promise((resolve) => setTimeout(resolve, 1000));
+      console.log(await witness.read("idle", signal));`;
+    assertEquals(await outputOf(program, server.url), "stored\n");
+  });
+
+  await t.step("the programs of docs/mongodb.md lead", async () => {
+    const byUrl = await docBlock("js", 'import { mongodb } from "@polis/democracy/witness";');
+    const byClient = await docBlock("js", 'import { MongoClient } from "mongodb";');
+    for (const example of [byUrl, byClient]) {
+      const program = example.replace('"mongodb"', '"npm:mongodb@^7"')
+        .replace('cluster: "billing"', 'source: "127.0.0.1:0", $&')
+        .replace(/witness: mongodb\([\w.]+/u, '$&, { proofs: false, driver: await import("npm:mongodb@^7") }');
+      assertMatch(await outputOf(program, server.url), /Leading under token \d+/u);
+    }
+  });
+
+  await t.step("a server that is down at the start is named, and found later", async () => {
+    await server.stop();
+    const witness = mongoWitness(`${server.url}?serverSelectionTimeoutMS=500`);
+    await assertRejects(() => witness.read("idle", NEVER), Error, `:${server.port}: connect ECONNREFUSED`);
+    await server.start();
+    assertEquals(await eventually(() => witness.read("idle", NEVER)), "stored");
+  });
+});
+
+await serverTest(["mongodb"], "mongodb: the documented rights suffice, and a refusal says what to do", async () => {
+  await using server = await startMongodb("--auth");
+  const as = (login: string, query = "?authSource=admin") => server.url.replace("//", `//${login}@`) + query;
+  await administer(server, { createUser: "root", pwd: "root", roles: ["root"] });
+  await using root = openMongo(as("root:root"));
+  const privileges = [{
+    resource: { db: "app", collection: "democracy_witness" },
+    actions: ["find", "insert", "update"],
+  }];
+  await root.db("admin").command({ createRole: "witness", privileges, roles: [] });
+  await root.db("admin").command({ createUser: "app", pwd: "hunter2@:/", roles: ["witness"] });
+  await checkWitness(mongoWitness(as("app:hunter2@:%2F")));
+  const refused = {
+    "authSource=admin": mongoWitness(as("app:hunter2@:%2F", "")),
+    "db.grantRolesToUser": mongoWitness(as("app:hunter2@:%2F"), { collection: "other" }),
+  };
+  for (const [remedy, witness] of Object.entries(refused)) {
+    const error = await assertRejects(() => witness.read("key", NEVER), Error, remedy);
+    assert(isDenial(error));
+    assert(!inspect([error, witness], { depth: 20, showHidden: true }).includes("hunter2"));
+  }
+});
+
+await serverTest(["mongodb"], "mongodb: TLS works, and its failures name the parameter", async () => {
+  const folder = await Deno.makeTempDir();
+  await using _removal = { [Symbol.asyncDispose]: () => Deno.remove(folder, { recursive: true }) };
+  const request = "req -x509 -newkey rsa:2048 -nodes -subj /CN=server -addext subjectAltName=IP:127.0.0.1 " +
+    "-addext basicConstraints=CA:FALSE -keyout key.pem -out crt.pem";
+  await mustRun("openssl", request.split(" "), { cwd: folder });
+  const [key, certificate, both] = [`${folder}/key.pem`, `${folder}/crt.pem`, `${folder}/both.pem`];
+  await Deno.writeTextFile(both, await Deno.readTextFile(key) + await Deno.readTextFile(certificate));
+  await using server = await startMongodb(
+    ...["--tlsMode", "requireTLS", "--tlsCertificateKeyFile", both, "--tlsCAFile", certificate],
+    "--tlsAllowConnectionsWithoutCertificates",
+  );
+  const read = (query: string) => mongoWitness(`${server.url}?${query}`).read("key", NEVER);
+  assertEquals(await read(`tls=true&tlsCAFile=${certificate}`), undefined);
+  await Promise.all([
+    assertRejects(() => read("tls=true"), Error, "tlsCAFile=FILE"),
+    assertRejects(() => read(""), Error, "set tls=true"),
+  ]);
+});
