@@ -88,6 +88,13 @@ await serverTest(["mongodb"], "mongodb: drivers and failures in a replica set", 
     assertEquals(member.warnings.length, 1);
     assertStringIncludes(member.warnings[0]!, "Pass mongodb() the database's URL");
   });
+
+  await t.step("a swap survives a crash of all servers that follows at once", async () => {
+    const witness = mongoWitness(set.url);
+    assert(await witness.swap("crash", undefined, "kept", NEVER));
+    await set.restart();
+    assertEquals(await eventually(() => witness.read("crash", NEVER)), "kept");
+  });
 });
 
 await serverTest(["mongodb"], "mongodb: a standalone server, slowly", async (t) => {
@@ -104,6 +111,16 @@ await serverTest(["mongodb"], "mongodb: a standalone server, slowly", async (t) 
     await server.stop();
     await server.start();
     assertEquals(await eventually(() => witness.read("unsaved", NEVER)), "new");
+  });
+
+  await t.step("a swap survives a crash that follows at once", async () => {
+    // Without the wait for the journal, about every second swap is lost.
+    for (let round = 0; round < 8; round++) {
+      assert(await mongoWitness(server.url).swap(`crash-${round}`, undefined, "kept", NEVER));
+      await server.stop();
+      await server.start();
+      assertEquals(await mongoWitness(server.url).read(`crash-${round}`, NEVER), "kept");
+    }
   });
 
   await t.step("a document of another program is neither read nor replaced", async () => {

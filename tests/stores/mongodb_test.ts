@@ -7,7 +7,7 @@ import { connectionStringOf } from "../../src/witness/mongodb/link.ts";
 import { Slots } from "../../src/witness/mongodb/slots.ts";
 import { storeUrlIn, titleOf } from "../../src/witness/urls/kinds.ts";
 import { mongoWitness, openMongo } from "./mongodb_support.ts";
-import { NEVER, serverTest } from "./support.ts";
+import { eventually, NEVER, serverTest } from "./support.ts";
 import { join } from "./url_support.ts";
 
 const LIMITS = "serverSelectionTimeoutMS=5000&connectTimeoutMS=5000&socketTimeoutMS=10000";
@@ -142,16 +142,24 @@ await serverTest(["mongodb"], "mongodb: a replica set", async (t) => {
     assertEquals(await mongoWitness(client).read("key", NEVER), "old");
   });
 
+  await t.step("is not taken for the standalone server that had its address", async () => {
+    const command: MongodbDatabase["command"] = (given, options) =>
+      "find" in given ? Promise.reject({ code: 123 }) : client.db().command(given, options);
+    const misled = mongoWitness({ databaseName: "app", command });
+    await assertRejects(() => misled.read("key", NEVER), Error, "joined or left a replica set");
+  });
+
   await t.step("gives no answer from a secondary", async () => {
     const direct = mongoWitness(`${secondaries[0]!.url}?directConnection=true`);
     const { message } = await assertRejects(() => direct.read("key", NEVER), Error);
     assertStringIncludes(message, "without directConnection");
-    await assertRejects(() => direct.swap("key", "other", "new", NEVER), Error, "not primary");
+    await assertRejects(() => direct.swap("key", "other", "new", NEVER), Error, "primary");
   });
 
   await t.step("gives no answer from a primary that has lost its majority", async () => {
-    await Promise.all(secondaries.map((server) => server.stop()));
     const cut = mongoWitness(hurried(client.db()));
+    await eventually(() => cut.read("key", NEVER));
+    await Promise.all(secondaries.map((server) => server.stop()));
     const refuses = (call: Promise<unknown>) => assertRejects(() => call, Error, "time");
     // These come first, since any entry in the oplog makes later writes wait.
     await Promise.all([cut.swap("key", "other", "new", NEVER), cut.swap("key", undefined, "new", NEVER)].map(refuses));

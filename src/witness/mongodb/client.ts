@@ -15,7 +15,12 @@ export type { MongodbDatabase };
 
 /** The part of a `MongoClient` of the package `mongodb` that the witness uses. */
 export interface MongodbClient {
-  /** Returns a database, by default the one in the client's URL. */
+  /**
+   * Selects a database.
+   *
+   * @param name Its name. The default is the one in the client's URL.
+   * @returns The database.
+   */
   db(name?: string): MongodbDatabase;
 }
 

@@ -14,7 +14,13 @@ import { Slots } from "./slots.ts";
 export interface MongodbDatabase {
   /** Its name. */
   readonly databaseName: string;
-  /** Runs a command, and resolves to the server's reply. */
+  /**
+   * Runs a command.
+   *
+   * @param command The command, with its own concerns.
+   * @param options Which server runs it.
+   * @returns The server's reply.
+   */
   command(command: Record<string, unknown>, options: { readPreference: "primary" }): Promise<unknown>;
 }
 
@@ -24,6 +30,8 @@ interface Failure {
 }
 
 interface Reply {
+  /** Only a standalone server leaves it out. */
+  readonly operationTime?: unknown;
   readonly n?: number;
   readonly value?: object | null;
   readonly cursor?: { readonly firstBatch: readonly object[] };
@@ -44,9 +52,11 @@ export const MONGODB_CODES = {
 export const COMMAND_TIME = 5000;
 
 const JOURNALED_MAJORITY = { w: "majority", j: true, wtimeout: COMMAND_TIME } as const;
+/** Asked for a majority, a standalone MongoDB 8.3 answers before its journal has the write, in spite of `j`. */
+const JOURNALED_ALONE = { w: 1, j: true } as const;
 /** Overrides a collection's default, which may ignore case or accents. */
 const EXACT_COLLATION = { locale: "simple" } as const;
-const SWAP_ATTEMPTS = 3;
+const DOCUMENT_ATTEMPTS = 3;
 /** The most calls of jobs that are under way at once. Each takes a connection, of which a client has 100 by default. */
 const JOB_SLOTS = 32;
 
@@ -75,6 +85,8 @@ class Documents {
   readonly #database: MongodbDatabase;
   readonly #name: string;
   readonly #title: string;
+  /** What the latest read has found. */
+  #isStandalone: boolean | undefined;
 
   constructor(database: MongodbDatabase, name: string) {
     this.#database = database;
@@ -85,6 +97,7 @@ class Documents {
   async read(key: string): Promise<string | undefined> {
     const document = await this.#find(key).catch((error) => {
       if (Object(error).code !== MONGODB_CODES.notAReplicaSet) throw error;
+      this.#isStandalone = true;
       return this.#findStandalone(key);
     });
     if (document === undefined) return undefined;
@@ -99,7 +112,8 @@ class Documents {
    */
   async swap(key: string, expected: string | undefined, next: string, signal: AbortSignal): Promise<boolean> {
     if (expected === next) return await this.read(key) === expected;
-    for (let attempt = 0; attempt < SWAP_ATTEMPTS; attempt++) {
+    if (this.#isStandalone === undefined && await this.read(key) !== expected) return false;
+    for (let attempt = 0; attempt < DOCUMENT_ATTEMPTS; attempt++) {
       signal.throwIfAborted();
       if (await this.#write(key, expected, next)) return true;
       if (await this.read(key) !== expected) return false;
@@ -108,7 +122,7 @@ class Documents {
       expected === undefined
         ? `${this.#title} takes ${JSON.stringify(key)} for a duplicate of another key; use a collection without a ` +
           "default collation or another unique index"
-        : `the document ${JSON.stringify(key)} in ${this.#title} changed during each of ${SWAP_ATTEMPTS} attempts`,
+        : `the document ${JSON.stringify(key)} in ${this.#title} changed during each of ${DOCUMENT_ATTEMPTS} attempts`,
     );
   }
 
@@ -122,17 +136,17 @@ class Documents {
       readConcern: { level: "linearizable" },
     });
     if (cursor === undefined) throw new Error("the reply to find has no cursor");
+    this.#isStandalone = false;
     return cursor.firstBatch[0];
   }
 
   /** A plain read shows writes that a crash can still undo. This update changes nothing, but waits for the journal. */
   async #findStandalone(key: string): Promise<object | undefined> {
-    const { value } = await this.#run({
+    const { value } = await this.#runDurably({
       findAndModify: this.#name,
       query: { _id: key },
       update: { $setOnInsert: { text: "" } },
       collation: EXACT_COLLATION,
-      writeConcern: JOURNALED_MAJORITY,
     });
     return value ?? undefined;
   }
@@ -143,17 +157,27 @@ class Documents {
     const command = expected === undefined
       ? { insert: this.#name, documents: [{ _id: key, text }] }
       : { update: this.#name, updates: [update] };
-    const { n, writeErrors: [failure] = [] } = await this.#run({ ...command, writeConcern: JOURNALED_MAJORITY });
+    const { n, writeErrors: [failure] = [] } = await this.#runDurably(command);
     if (failure === undefined) return n === 1;
     if (expected === undefined && failure.code === MONGODB_CODES.duplicateKey) return false;
     throw Object.assign(new Error(`${this.#title} refused a write: ${failure.errmsg}`), { code: failure.code });
   }
 
+  /** Runs a write, and throws unless it is safe from a crash and a failover. */
+  async #runDurably(command: Record<string, unknown>): Promise<Reply> {
+    const isStandalone = this.#isStandalone === true;
+    const reply = await this.#run({ ...command, writeConcern: isStandalone ? JOURNALED_ALONE : JOURNALED_MAJORITY });
+    const { writeConcernError, operationTime } = reply;
+    if (writeConcernError !== undefined) throw new Error(`the write is not confirmed: ${writeConcernError.errmsg}`);
+    if (isStandalone === (operationTime === undefined)) return reply;
+    this.#isStandalone = undefined;
+    throw new Error("the write is not confirmed: the server has joined or left a replica set, or is not MongoDB");
+  }
+
   async #run(command: Record<string, unknown>): Promise<Reply> {
-    let reply: Reply;
     try {
       const bounded = { ...command, maxTimeMS: COMMAND_TIME };
-      reply = await this.#database.command(bounded, { readPreference: "primary" }) as Reply;
+      return await this.#database.command(bounded, { readPreference: "primary" }) as Reply;
     } catch (cause) {
       if (Object(cause).code !== MONGODB_CODES.unauthorized) throw cause;
       const role = `{ role: "readWrite", db: "${this.#database.databaseName}" }`;
@@ -163,7 +187,5 @@ class Documents {
         { cause },
       );
     }
-    if (reply.writeConcernError === undefined) return reply;
-    throw new Error(`no majority has confirmed the write: ${reply.writeConcernError.errmsg}`);
   }
 }
