@@ -3,6 +3,7 @@ import { inspect } from "node:util";
 import { administer, startMongodb, startReplicaSet } from "../../scripts/harness/mongodb_servers.ts";
 import { capture, mustRun, NPM_IMPORTS } from "../../scripts/harness/process.ts";
 import type { Server } from "../../scripts/harness/servers.ts";
+import { sleep } from "../../scripts/harness/waiting.ts";
 import { isDenial } from "../../src/cli/exec/denial.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { docBlock } from "../doc_pages.ts";
@@ -75,6 +76,24 @@ await serverTest(["mongodb"], "mongodb: drivers and failures in a replica set", 
     await witness.read("billing", NEVER);
     assert(done < burst.length / 2);
     await Promise.all(burst);
+  });
+
+  await t.step("slow calls neither open further clients nor get others refused", async () => {
+    const { MongoClient } = await import("npm:mongodb@^7");
+    let clients = 0;
+    class Counted extends MongoClient {
+      readonly number = ++clients;
+    }
+    const witness = mongoWitness(set.url, { driver: { MongoClient: Counted } });
+    using _member = await join(witness);
+    await witness.read("billing", NEVER);
+    const data = { failCommands: ["insert"], blockConnection: true, blockTimeMS: 2500 };
+    await administer(primary, { configureFailPoint: "failCommand", mode: { times: 8 }, data });
+    const slow = Array.from({ length: 8 }, (_, index) => witness.swap(`slow-${index}`, undefined, "x", NEVER));
+    await witness.read("billing", NEVER);
+    await sleep(1200);
+    await Promise.all([...slow, witness.read("billing", NEVER), witness.read("billing/jobs/a", NEVER)]);
+    assertEquals(clients, 1);
   });
 
   await t.step("a long wait for the application's pool is reported once", async () => {

@@ -66,7 +66,7 @@ Deno.test("mongodb: bad arguments are refused", async () => {
 });
 
 Deno.test("mongodb: queued calls start in order, and an aborted one never starts", async () => {
-  const [slots, stop, first] = [new Slots(1), new AbortController(), Promise.withResolvers<void>()];
+  const [slots, stop, first] = [new Slots(1, 60_000), new AbortController(), Promise.withResolvers<void>()];
   const started: number[] = [];
   const calls = [NEVER, stop.signal, NEVER, NEVER].map((signal, index) =>
     slots.run(signal, () => (started.push(index), first.promise))
@@ -78,6 +78,14 @@ Deno.test("mongodb: queued calls start in order, and an aborted one never starts
   await Promise.allSettled(calls);
   assertEquals(started, [0, 2, 3]);
   assertEquals(await slots.run(NEVER, () => Promise.resolve("free")), "free");
+});
+
+Deno.test("mongodb: a call that the driver has lost gives up its slot", async () => {
+  const [slots, stop] = [new Slots(1, 1), new AbortController()];
+  const lost = slots.run(stop.signal, () => new Promise(() => {}));
+  assertEquals(await slots.run(NEVER, () => Promise.resolve("next")), "next");
+  stop.abort();
+  await assertRejects(() => lost);
 });
 
 await serverTest(["mongodb"], "mongodb: a standalone server", async (t) => {

@@ -64,11 +64,11 @@ const JOB_SLOTS = 32;
 export function collectionWitness(database: MongodbDatabase, name = "democracy_witness"): Witness {
   const documents = new Documents(database, name);
   const calls = new Calls("MongoDB");
-  const slots = new Slots(JOB_SLOTS);
+  const slots = new Slots(JOB_SLOTS, 2 * COMMAND_TIME);
   const clusters = new Set<string>();
   // The voters' record does not wait behind a burst of jobs.
   const run = <Value>(key: string, signal: AbortSignal, call: () => Promise<Value>): Promise<Value> =>
-    clusters.has(key) ? calls.run(signal, call) : slots.run(signal, () => calls.run(signal, call));
+    clusters.has(key) ? calls.run(signal, call) : slots.run(signal, call);
   const witness: Witness = {
     adaptiveOutage: true,
     read: (key, signal) => run(key, signal, () => documents.read(key)),

@@ -1,46 +1,46 @@
 /**
- * Queues a burst of calls outside the driver, where they fill no pool and an aborted one can be taken back.
+ * Queues a burst of calls outside the driver, where they fill no pool and an aborted one can be taken back. `Calls`
+ * would refuse the whole queue once a busy server takes a second for a few of them.
  *
  * @module
  */
 
 import { onAbort } from "../../base/abort.ts";
+import { SYSTEM_CLOCK } from "../../base/clock.ts";
+import { endsWithin } from "../../base/within.ts";
 
 /** Runs a limited number of calls at once, in the order of their arrival. */
 export class Slots {
-  readonly #waiting = new Set<() => void>();
+  readonly #waiting = new Set<() => Promise<void>>();
+  readonly #patience: number;
   #free: number;
 
-  constructor(size: number) {
+  /** A call keeps its slot until it settles, also if it is aborted, but for at most `patience` ms. */
+  constructor(size: number, patience: number) {
     this.#free = size;
+    this.#patience = patience;
   }
 
-  /** Runs `call` once a slot is free. Rejects if `signal` aborts before that. */
-  async run<Value>(signal: AbortSignal, call: () => Promise<Value>): Promise<Value> {
-    signal.throwIfAborted();
-    if (this.#free > 0) this.#free--;
-    else await this.#turn(signal);
-    try {
-      return await call();
-    } finally {
-      const [next] = this.#waiting;
-      if (next === undefined) this.#free++;
-      else next();
-    }
-  }
-
-  #turn(signal: AbortSignal): Promise<void> {
+  /** Runs `call` once a slot is free. Rejects as soon as `signal` aborts. */
+  run<Value>(signal: AbortSignal, call: () => Promise<Value>): Promise<Value> {
     return new Promise((resolve, reject) => {
-      const begin = (): void => {
-        this.#waiting.delete(begin);
-        stopWatching();
-        resolve();
-      };
-      this.#waiting.add(begin);
+      signal.throwIfAborted();
+      const begin = (): Promise<void> => call().then(resolve, reject).finally(stopWatching);
       const stopWatching = onAbort(signal, () => {
         this.#waiting.delete(begin);
         reject(signal.reason);
       });
+      this.#waiting.add(begin);
+      if (this.#free > 0) void this.#drain();
     });
+  }
+
+  async #drain(): Promise<void> {
+    this.#free--;
+    for (const begin of this.#waiting) {
+      this.#waiting.delete(begin);
+      await endsWithin(begin(), this.#patience, SYSTEM_CLOCK);
+    }
+    this.#free++;
   }
 }
