@@ -63,6 +63,11 @@ await serverTest(["mongodb"], "mongodb: drivers and failures in a replica set", 
     await assertRejects(() => connection.transaction(work), Error, "rolled back");
     assertEquals(await witness.read("mongoose", NEVER), "kept");
   });
+});
+
+await serverTest(["mongodb"], "mongodb: load and a crash in a replica set", async (t) => {
+  await using set = await startReplicaSet(10_000);
+  const primary = await set.primary();
 
   await t.step("a burst of calls queues, and the voters' record overtakes it", async () => {
     await using client = openMongo(set.url);
@@ -116,7 +121,7 @@ await serverTest(["mongodb"], "mongodb: drivers and failures in a replica set", 
   });
 });
 
-await serverTest(["mongodb"], "mongodb: a standalone server, slowly", async (t) => {
+await serverTest(["mongodb"], "mongodb: crashes and programs on a standalone server", async (t) => {
   await using server = await startMongodb("--journalCommitInterval", "500");
 
   await t.step("a read returns no text that a crash could undo", async () => {
