@@ -1,5 +1,50 @@
-import type { StoreKind } from "../urls/kind.ts";
-import { REDIS_KIND } from "../urls/redis_kind.ts";
+/**
+ * The URLs and the driver of MySQL and MariaDB.
+ *
+ * @module
+ */
 
-/** Placeholder. */
-export const MYSQL_KIND: StoreKind = { ...REDIS_KIND, name: "mysql", prefixes: [] };
+import { codeOf } from "../../base/error_code.ts";
+import { hasMethods } from "../clients.ts";
+import type { StoreKind } from "../urls/kind.ts";
+import { type CertificateParameters, certificateRemedy } from "../urls/tls_remedies.ts";
+import { type MysqlDriver, mysqlUrlSource } from "./driver.ts";
+import { mysqlLink, readMysqlTable } from "./table.ts";
+import { mysqlUrlIn } from "./url.ts";
+
+const MYSQL_DENIAL = /^ER_(?:\w*ACCESS_DENIED\w*|BAD_DB_ERROR|NO_DB_ERROR|HOST_NOT_PRIVILEGED)$/u;
+const MYSQL_CERTIFICATES: CertificateParameters = {
+  authority: "ssl-ca=FILE",
+  unchecked: "ssl-mode=REQUIRED alone",
+  authorityOnly: "ssl-mode=VERIFY_CA",
+};
+
+/** MySQL and MariaDB, through the package `mysql2`. */
+export const MYSQL_KIND: StoreKind = {
+  name: "mysql",
+  title: "MySQL",
+  prefixes: ["mysql://", "mariadb://"],
+  variable: "DATABASE_URL",
+  packages: ["mysql2"],
+  fetched: "npm:mysql2@3",
+  readUrl: mysqlUrlIn,
+  readTable: readMysqlTable,
+  through(driver) {
+    // The packages `mysql` and `mariadb` have a createPool too.
+    if (!hasMethods(driver, "createPool", "clearParserCache")) return undefined;
+    return (url, options) => mysqlLink(mysqlUrlSource(driver as MysqlDriver, url), url.database, options);
+  },
+  isDenial: (error) => MYSQL_DENIAL.test(codeOf(error) ?? ""),
+  // The URL of the application's client has no scheme, and no parameter to change.
+  remedy: ({ scheme }, reason) =>
+    scheme === "" ? undefined : certificateRemedy(reason, MYSQL_CERTIFICATES) ?? mysqlRemedy(reason),
+};
+
+function mysqlRemedy(reason: string): string | undefined {
+  if (/not support secure/u.test(reason)) return "if the server has no TLS, remove the parameters for it from the URL";
+  if (/allowPublicKeyRetrieval/u.test(reason)) {
+    return "in the URL, set ssl-mode=VERIFY_IDENTITY, or allowPublicKeyRetrieval=true in a network that you trust";
+  }
+  const demandsTls = /insecure transport|SSL\/TLS|secure connection/iu.test(reason);
+  return demandsTls ? "if the server demands TLS, set ssl-mode=VERIFY_IDENTITY in the URL" : undefined;
+}

@@ -71,7 +71,7 @@ function modeOf(parameters: UrlParameters): string | undefined {
 }
 
 /** Reads the files for each client, so that a renewed certificate needs no restart. */
-function filesOf({ sslrootcert, sslcert, sslkey, sslidentity, sslpassword }: UrlParameters): ConnectionOptions {
+export function filesOf({ sslrootcert, sslcert, sslkey, sslidentity, sslpassword }: UrlParameters): ConnectionOptions {
   const files: ConnectionOptions = {};
   // In Prisma's URLs, `sslcert` has no key and names the authority.
   const authority = sslrootcert ?? (sslkey === undefined ? sslcert : undefined);

@@ -1,0 +1,53 @@
+/**
+ * Throw-away servers of MariaDB and MySQL. Each has the database `app`, and the login `root` without a password.
+ *
+ * @module
+ */
+
+import { mustRun } from "./process.ts";
+import { launch, type Server, type ServerOptions, type Site, unprivileged } from "./servers.ts";
+
+const SMALL = ["--innodb-buffer-pool-size=16M", "--performance-schema=OFF"];
+
+function flagsOf({ host, port, folder }: Site, { settings = {} }: ServerOptions): string[] {
+  const own = { "bind-address": host, port, socket: `${folder}/mysql.sock`, tmpdir: folder };
+  return Object.entries({ ...own, ...settings }).map(([name, value]) => `--${name}=${value}`);
+}
+
+/** Starts MariaDB. Its socket is `mysql.sock` in its folder. */
+export function startMariadb(options: ServerOptions = {}): Promise<Server> {
+  return launch(options, async (site) => {
+    const { host, port, folder } = site;
+    const base = ["--no-defaults", `--datadir=${folder}/data`, ...SMALL, "--innodb-log-file-size=8M"];
+    const flags = ["--auth-root-authentication-method=normal", "--skip-test-db", `--tmpdir=${folder}`];
+    const [program = "", ...args] = unprivileged("mariadb-install-db", ...base, ...flags);
+    await mustRun(program, args, { cwd: folder });
+    // A folder is a database.
+    const [mkdir = "", ...path] = unprivileged("mkdir", `${folder}/data/app`);
+    await mustRun(mkdir, path, { cwd: folder });
+    return {
+      url: `mariadb://root@${host}:${port}/app`,
+      command: unprivileged("mariadbd", ...base, ...flagsOf(site, options)),
+      ready: options.settings?.["wsrep-on"] === undefined ? /ready for connections/u : /Synchronized with group/u,
+      crash: "SIGKILL",
+    };
+  });
+}
+
+/** Starts MySQL. Its socket is `mysql.sock` in its folder. */
+export function startMysql(options: ServerOptions = {}): Promise<Server> {
+  return launch(options, async (site) => {
+    const { host, port, folder } = site;
+    const base = ["--no-defaults", `--datadir=${folder}/data`, ...SMALL, "--innodb-redo-log-capacity=8M"];
+    await Deno.writeTextFile(`${folder}/init.sql`, "CREATE DATABASE app;\n", { mode: 0o644 });
+    const flags = ["--initialize-insecure", `--init-file=${folder}/init.sql`, `--tmpdir=${folder}`];
+    const [program = "", ...args] = unprivileged("mysqld", ...base, ...flags);
+    await mustRun(program, args, { cwd: folder });
+    return {
+      url: `mysql://root@${host}:${port}/app`,
+      command: unprivileged("mysqld", ...base, "--mysqlx=OFF", ...flagsOf(site, options)),
+      ready: /ready for connections/u,
+      crash: "SIGKILL",
+    };
+  });
+}

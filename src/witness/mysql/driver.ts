@@ -1,0 +1,170 @@
+/**
+ * Opens connections of the package `mysql2`, from a URL or with the settings of the application's client.
+ *
+ * @module
+ */
+
+import { connect, type Socket } from "node:net";
+import { clientError, hasMethods } from "../clients.ts";
+import { CONNECTING_TIME, ignore } from "../urls/link.ts";
+import type { StoreUrl } from "../urls/store_url.ts";
+import { bareHost } from "../urls/tls.ts";
+import { mysqlTls } from "./url.ts";
+
+/** A pool or a connection of the package `mysql2` or of `mysql2/promise`. */
+export interface MysqlClient {
+  /** Marks the client. The witness never calls it. */
+  execute(...values: never[]): unknown;
+  /** Marks the client. The witness never calls it. */
+  escapeId(...values: never[]): unknown;
+}
+
+/** The exports of `mysql2` or of `mysql2/promise`. */
+export interface MysqlDriver {
+  createPool(options: object): DriverPool & { readonly pool?: DriverPool };
+}
+
+/** One connection that only the witness uses. It does not keep the process alive. */
+export interface MysqlSession {
+  /** Resolves with the rows as arrays, or with the header of a write. */
+  query(sql: string): Promise<unknown>;
+  close(): void;
+}
+
+/** Connects. `onLost` is called if the connection ends by itself. */
+export type OpenSession = (onLost: () => void) => Promise<MysqlSession>;
+
+interface DriverConnection {
+  readonly stream: Partial<Socket>;
+  connect(done: (error: unknown) => void): void;
+  query(sql: string, done: (error: unknown, result: unknown) => void): unknown;
+  on(event: "error" | "end", listener: () => void): unknown;
+  end(done: () => void): void;
+}
+
+interface DriverPool {
+  getConnection(done: (error: unknown, connection: DriverConnection) => void): void;
+  end(done: () => void): void;
+}
+
+type DriverClass<Instance> = new (options: { config: object }) => Instance;
+
+/** These replace whatever the application has set to change statements and results. 45 is utf8mb4. */
+const SESSION_SETTINGS = {
+  charsetNumber: 45,
+  connectTimeout: CONNECTING_TIME,
+  debug: false,
+  namedPlaceholders: false,
+  nestTables: false,
+  queryFormat: undefined,
+  rowsAsArray: true,
+  typeCast: true,
+} as const;
+
+/** Returns the way to connect to the server of a URL. */
+export function mysqlUrlSource(driver: MysqlDriver, url: StoreUrl): OpenSession {
+  const { host = bareHost(url.host) || "localhost", allowPublicKeyRetrieval, enableCleartextPlugin } = url.parameters;
+  const port = url.port ?? 3306;
+  const isSocket = host.startsWith("/");
+  const stream = (): Socket => {
+    const socket = isSocket ? connect(host) : connect(port, host).setNoDelay(true).setKeepAlive(true);
+    // The driver gives TLS no name for an IP address, whose certificate would then be checked against "localhost".
+    return isSocket ? socket : Object.assign(socket, { _host: host });
+  };
+  return async (onLost) => {
+    const pool = driver.createPool({
+      ...SESSION_SETTINGS,
+      ...isSocket ? { socketPath: host } : { host, port },
+      // Older versions print a warning about options that they do not know.
+      ...allowPublicKeyRetrieval === "true" ? { allowPublicKeyRetrieval: true } : {},
+      ...enableCleartextPlugin === "true" ? { enableCleartextPlugin: true } : {},
+      stream,
+      user: url.user,
+      password: url.password,
+      database: url.database || undefined,
+      ssl: mysqlTls(url),
+      connectionLimit: 1,
+    });
+    return await sessionInPool(pool.pool ?? pool, onLost);
+  };
+}
+
+/**
+ * Returns the way to connect with a client's settings, and a URL that only names its server. Throws a TypeError. On the
+ * client's own connections, a transaction that the application has left open could roll a confirmed swap back.
+ */
+export function mysqlClientSource(client: MysqlClient): { readonly url: StoreUrl; readonly open: OpenSession } {
+  const core = Object(Object(client).connection ?? Object(client).pool ?? client);
+  const Pool = driverClassOf<DriverPool>(core, "releaseConnection");
+  const Connection = driverClassOf<DriverConnection>(core, "addCommand");
+  const config = Pool === undefined ? Connection && core.config : core.config?.connectionConfig;
+  if (config === undefined || !hasMethods(core, "execute")) {
+    throw clientError("mysql", 'or a pool or connection of the package "mysql2"', client);
+  }
+  if (config.stream && typeof config.stream !== "function") {
+    throw new TypeError(`mysql() opens its own connections, so the client's option "stream" must be a function`);
+  }
+  // A later changeUser() must not move the records to another database.
+  const { host, port, socketPath, database } = config;
+  const open: OpenSession = async (onLost) => {
+    const copy = Object.create(Object.getPrototypeOf(config), Object.getOwnPropertyDescriptors(config));
+    Object.assign(copy, SESSION_SETTINGS, { database, pool: undefined });
+    if (Pool !== undefined) {
+      return await sessionInPool(new Pool({ config: { connectionConfig: copy, connectionLimit: 1 } }), onLost);
+    }
+    const connection = new Connection!({ config: copy });
+    connection.on("error", ignore);
+    await new Promise<void>((resolve, reject) => connection.connect((error) => error ? reject(error) : resolve()));
+    return sessionOn(connection, connection, onLost);
+  };
+  const url: StoreUrl = {
+    kind: "mysql",
+    scheme: "",
+    user: "",
+    password: "",
+    host: socketPath ?? host,
+    port: socketPath ? undefined : port,
+    database: database ?? "",
+    parameters: {},
+  };
+  return { url, open };
+}
+
+/** Finds the driver's own class, because the constructor of a subclass may take anything. */
+function driverClassOf<Instance>(value: object, method: string): DriverClass<Instance> | undefined {
+  const prototype = Object.getPrototypeOf(value);
+  if (prototype === null) return undefined;
+  return driverClassOf(prototype, method) ?? (Object.hasOwn(prototype, method) ? prototype.constructor : undefined);
+}
+
+function sessionInPool(pool: DriverPool, onLost: () => void): Promise<MysqlSession> {
+  return new Promise((resolve, reject) => {
+    pool.getConnection((error, connection) => error ? reject(error) : resolve(sessionOn(connection, pool, onLost)));
+  });
+}
+
+function sessionOn(connection: DriverConnection, owner: Pick<DriverPool, "end">, onLost: () => void): MysqlSession {
+  let isBusy = false;
+  connection.on("error", onLost);
+  connection.on("end", onLost);
+  connection.stream.unref?.();
+  return {
+    query: (sql) =>
+      new Promise((resolve, reject) => {
+        isBusy = true;
+        connection.query(sql, (error, result) => {
+          isBusy = false;
+          if (!error) return resolve(result);
+          // The driver attaches the statement, and a record may hold its cluster's key.
+          Reflect.deleteProperty(Object(error), "sql");
+          if (Object(error).fatal) onLost();
+          reject(error);
+        });
+      }),
+    close(): void {
+      // The driver's goodbye would wait behind a statement that hangs.
+      if (isBusy) connection.stream.destroy?.();
+      else owner.end(ignore);
+    },
+  };
+}

@@ -1,0 +1,45 @@
+/**
+ * Prepares a new connection, and judges the server's settings.
+ *
+ * @module
+ */
+
+import { replyText } from "../clients.ts";
+import type { MysqlSession } from "./driver.ts";
+
+const MYSQL_VARIABLES = [
+  "binlog_format",
+  "group_replication_group_name",
+  "innodb_flush_log_at_trx_commit",
+  "log_bin",
+  "sync_binlog",
+  "wsrep_on",
+];
+
+/** The strict mode refuses what it would cut short. The time limits end the statements of abandoned calls. */
+const MYSQL_SESSION = "NAMES utf8mb4, autocommit = 1, sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION', " +
+  "sql_select_limit = 100, innodb_lock_wait_timeout = 10, lock_wait_timeout = 10";
+
+/** Sets up the session. Resolves with a warning for each setting that puts the records at risk. */
+export async function prepareSession(session: MysqlSession): Promise<string[]> {
+  await session.query(`SET ${MYSQL_SESSION}`);
+  const rows = await session.query(
+    `SHOW VARIABLES WHERE Variable_name IN ('${MYSQL_VARIABLES.join("', '")}')`,
+  ) as unknown[][];
+  const settings = Object.fromEntries(rows.map(([name, value]) => [replyText(name), replyText(value ?? "")]));
+  const hasLog = settings.log_bin === "ON";
+  // A replica would evaluate a write's test of read_only again, and skip the write.
+  if (hasLog && settings.binlog_format === "STATEMENT") {
+    throw new Error("binlog_format is STATEMENT, so replicas would miss the witness's writes; set it to ROW or MIXED");
+  }
+  // With these, a node first applies all that its cluster has committed, and fails if it is cut off.
+  if (settings.wsrep_on === "ON") await session.query("SET wsrep_sync_wait = 7, wsrep_dirty_reads = 0");
+  if (settings.group_replication_group_name) await session.query("SET group_replication_consistency = 'BEFORE'");
+  return ["innodb_flush_log_at_trx_commit", ...hasLog ? ["sync_binlog"] : []]
+    // MariaDB's 3 flushes more often than 1.
+    .filter((name) => !(name === "sync_binlog" ? ["1"] : ["1", "3"]).includes(settings[name] ?? "1"))
+    .map((name) =>
+      `The MySQL server confirms writes before they are on disk, because ${name} is ${settings[name]}. A crash can ` +
+      "bring back an older record of the witness, which can give two leaders. Set it to 1."
+    );
+}

@@ -1,0 +1,198 @@
+/**
+ * The table of a witness in MySQL, and the statements that use it. Each commits by itself, so a member that freezes holds
+ * no lock.
+ *
+ * @module
+ */
+
+import { Buffer } from "node:buffer";
+import { type Attachment, withAttach } from "../../host/attachment.ts";
+import type { Witness } from "../../host/witness.ts";
+import { checkText } from "../../options/checks.ts";
+import { replyText } from "../clients.ts";
+import type { TableOptions } from "../table/options.ts";
+import type { Link } from "../urls/link.ts";
+import type { MysqlSession, OpenSession } from "./driver.ts";
+import { prepareSession } from "./server.ts";
+import { MysqlSessions } from "./sessions.ts";
+
+/** Binary columns have no collation, which could ignore case or trailing blanks. */
+const MYSQL_COLUMNS = "(`key` VARBINARY(767) NOT NULL PRIMARY KEY, `value` BLOB NOT NULL) ENGINE=InnoDB";
+/** What SHOW CREATE TABLE must show of a table that someone else has made. */
+const MYSQL_LAYOUT = [
+  /^ +`key` varbinary/mu,
+  /^ +`?value`? (?:medium|long)?blob/mu,
+  /PRIMARY KEY \(`key`\)/u,
+  /=InnoDB/u,
+];
+/** A login with SUPER may write despite read_only. Newer versions of MariaDB give that variable as a word. */
+const MYSQL_IS_PRIMARY = "(CONCAT(@@global.read_only) IN ('0', 'OFF') AND @@global.innodb_read_only = 0)";
+const MYSQL_NAME_BYTES = 64;
+const MYSQL_ATTEMPTS = 10;
+
+const MYSQL_ERRNO = {
+  noDatabase: [1049],
+  noTable: [1049, 1146],
+  denied: [1044, 1142, 1143],
+  readOnly: [1290, 1792, 1836],
+  /** The statement lost a race, and had no effect: a changed row, a duplicate, a deadlock or a cluster's conflict. */
+  conflict: [1020, 1062, 1213, 3101],
+} as const;
+
+/** Returns the two validated options and ignores all others, or throws a TypeError or RangeError. */
+export function readMysqlTable({ schema, table }: TableOptions): TableOptions {
+  if (schema !== undefined) checkText("schema", schema, MYSQL_NAME_BYTES);
+  if (table !== undefined) checkText("table", table, MYSQL_NAME_BYTES);
+  return { schema, table };
+}
+
+/** Returns a link that connects at its first call. `database` is that of the login, or empty. */
+export function mysqlLink(open: OpenSession, database: string, options: TableOptions): Link {
+  const table = new MysqlTable(options.schema ?? database, options.table ?? "democracy_witness");
+  const members = new Set<Attachment>();
+  let risks: readonly string[] = [];
+  const advise = ({ warn }: Attachment): void => risks.forEach((risk) => warn(risk));
+  const sessions = new MysqlSessions(async (onLost) => {
+    const session = await open(onLost);
+    try {
+      risks = await prepareSession(session);
+    } catch (error) {
+      session.close();
+      throw error;
+    }
+    members.forEach(advise);
+    return session;
+  });
+  let created: Promise<void> | undefined;
+  const run = <Value>(key: string, signal: AbortSignal, work: (on: MysqlSession) => Promise<Value>): Promise<Value> =>
+    sessions.run(key.includes("/jobs"), signal, async (session) => {
+      try {
+        await (created ??= table.ensure(session));
+        return await work(session);
+      } catch (error) {
+        throw await table.explained(session, error);
+      }
+    });
+  const witness: Witness = {
+    read: (key, signal) => run(key, signal, (session) => table.read(session, key)),
+    swap: (key, expected, next, signal) => run(key, signal, (session) => table.swap(session, key, expected, next)),
+  };
+  return {
+    witness: withAttach(witness, (member) => {
+      members.add(member);
+      advise(member);
+      return Promise.resolve();
+    }),
+    lacksTable: (signal) => sessions.run(false, signal, async (session) => !await table.exists(session)),
+    close: () => sessions.close(),
+  };
+}
+
+class MysqlTable {
+  readonly #database: string;
+  readonly #name: string;
+
+  constructor(database: string, table: string) {
+    if (database === "") {
+      throw new Error('no database is named; name one in the URL, the client or the option "schema"');
+    }
+    const quoted = (name: string): string => `\`${name.replaceAll("`", "``")}\``;
+    this.#database = quoted(database);
+    this.#name = `${this.#database}.${quoted(table)}`;
+  }
+
+  /** A locking read sees the latest commit at every isolation level, and proxies send it to the primary. */
+  async read(session: MysqlSession, key: string): Promise<string | undefined> {
+    const sql =
+      `SELECT ${MYSQL_IS_PRIMARY}, HEX(MAX(\`value\`)) FROM ${this.#name} WHERE \`key\` = ${hexLiteral(key)} ` +
+      "FOR UPDATE";
+    for (let attempt = 1;; attempt++) {
+      try {
+        const [[isPrimary, hex]] = await session.query(sql) as [[unknown, unknown]];
+        if (Number(isPrimary) !== 1) throw readOnlyError();
+        return hex === null ? undefined : Buffer.from(replyText(hex), "hex").toString();
+      } catch (error) {
+        if (!hasErrno(error, "conflict") || attempt === MYSQL_ATTEMPTS) throw error;
+      }
+    }
+  }
+
+  /** A write that changes nothing does not say why, so only a read can answer false. */
+  async swap(session: MysqlSession, key: string, expected: string | undefined, next: string): Promise<boolean> {
+    // The count of rows would depend on the flag FOUND_ROWS.
+    if (next === expected) return await this.read(session, key) === expected;
+    const sql = expected === undefined
+      ? `INSERT INTO ${this.#name} (\`key\`, \`value\`) SELECT ${hexLiteral(key)}, ${hexLiteral(next)} FROM DUAL ` +
+        `WHERE ${MYSQL_IS_PRIMARY}`
+      : `UPDATE ${this.#name} SET \`value\` = ${hexLiteral(next)} WHERE \`key\` = ${hexLiteral(key)} ` +
+        `AND \`value\` = ${hexLiteral(expected)} AND ${MYSQL_IS_PRIMARY}`;
+    for (let attempt = 0; attempt < MYSQL_ATTEMPTS; attempt++) {
+      try {
+        if (Object(await session.query(sql)).affectedRows === 1) return true;
+      } catch (error) {
+        if (!hasErrno(error, "conflict")) throw error;
+      }
+      if (await this.read(session, key) !== expected) return false;
+    }
+    throw new Error(
+      `a write to ${this.#name} had no effect ${MYSQL_ATTEMPTS} times, although the record was unchanged`,
+    );
+  }
+
+  /** Throws if the table exists with another layout. */
+  async exists(session: MysqlSession): Promise<boolean> {
+    try {
+      const [[, definition]] = await session.query(`SHOW CREATE TABLE ${this.#name}`) as [[unknown, unknown]];
+      if (MYSQL_LAYOUT.every((part) => part.test(replyText(definition)))) return true;
+    } catch (error) {
+      if (hasErrno(error, "noTable")) return false;
+      throw error;
+    }
+    throw new Error(`the table ${this.#name} cannot keep records exactly; it must be defined as ${MYSQL_COLUMNS}`);
+  }
+
+  async ensure(session: MysqlSession): Promise<void> {
+    if (await this.exists(session)) return;
+    const [[isPrimary]] = await session.query(`SELECT ${MYSQL_IS_PRIMARY}`) as [[unknown]];
+    if (Number(isPrimary) !== 1) throw readOnlyError();
+    await session.query(this.#creation()).catch(async (error) => {
+      if (!hasErrno(error, "noDatabase")) throw error;
+      await session.query(`CREATE DATABASE IF NOT EXISTS ${this.#database}`);
+      await session.query(this.#creation());
+    });
+  }
+
+  /** Returns an error with its remedy, or as it is if there is none. */
+  async explained(session: MysqlSession, cause: unknown): Promise<unknown> {
+    if (hasErrno(cause, "readOnly")) return readOnlyError({ cause });
+    if (!hasErrno(cause, "denied")) return cause;
+    const [[login]] = await session.query("SELECT CURRENT_USER()") as [[unknown]];
+    const account = `\`${replyText(login).replaceAll("`", "``").replace(/@(?=[^@]*$)/u, "`@`")}\``;
+    return new Error(
+      `the login ${account} may not create or use the table ${this.#name}. Run as an administrator: ` +
+        `CREATE DATABASE IF NOT EXISTS ${this.#database}; ${this.#creation()}; ` +
+        `GRANT SELECT, INSERT, UPDATE ON ${this.#name} TO ${account};`,
+      { cause },
+    );
+  }
+
+  #creation(): string {
+    return `CREATE TABLE IF NOT EXISTS ${this.#name} ${MYSQL_COLUMNS}`;
+  }
+}
+
+/** Needs no escaping, so it means the same in every character set and `sql_mode`. */
+function hexLiteral(text: string): string {
+  return `X'${Buffer.from(text).toString("hex")}'`;
+}
+
+function hasErrno(error: unknown, kind: keyof typeof MYSQL_ERRNO): boolean {
+  return MYSQL_ERRNO[kind].some((errno) => errno === Object(error).errno);
+}
+
+function readOnlyError(options?: ErrorOptions): Error {
+  return new Error(
+    "the server is read-only; connect the witness to the primary, because a replica's answers can be out of date",
+    options,
+  );
+}
