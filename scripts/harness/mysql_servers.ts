@@ -51,3 +51,13 @@ export function startMysql(options: ServerOptions = {}): Promise<Server> {
     };
   });
 }
+
+/** Starts a MariaDB that demands TLS. Writes its self-signed `server.crt` for `name` to `folder`. */
+export async function startTlsMariadb(folder: string, name = "IP:127.0.0.1"): Promise<Server> {
+  const request = "req -x509 -newkey rsa:2048 -nodes -subj /CN=server -keyout server.key -out server.crt " +
+    `-addext subjectAltName=${name} -addext basicConstraints=CA:FALSE`;
+  await mustRun("openssl", request.split(" "), { cwd: folder });
+  for (const path of [folder, `${folder}/server.key`]) await Deno.chmod(path, 0o755);
+  const files = { "ssl-cert": `${folder}/server.crt`, "ssl-key": `${folder}/server.key` };
+  return await startMariadb({ settings: { ...files, "require-secure-transport": "ON" } });
+}

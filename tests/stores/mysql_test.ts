@@ -2,7 +2,8 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import { startMariadb } from "../../scripts/harness/mysql_servers.ts";
 import { mysql } from "../../src/witness/mysql.ts";
 import { mysqlTls, mysqlUrlIn } from "../../src/witness/mysql/url.ts";
-import { callbacks, runTraps } from "./mysql_traps.ts";
+import { callbacks } from "./mysql_clients.ts";
+import { runTraps } from "./mysql_traps.ts";
 import { serverTest } from "./support.ts";
 
 const ADDRESS = "mysql://app:hunter2@127.0.0.1/app";

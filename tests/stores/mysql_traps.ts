@@ -12,11 +12,9 @@ import { checkWitness } from "../../src/testing/check_witness.ts";
 import { mysql, type MysqlTableOptions } from "../../src/witness/mysql.ts";
 import { MYSQL_KIND } from "../../src/witness/mysql/kind.ts";
 import { StoreConnection } from "../../src/witness/urls/store_connection.ts";
+import { callbacks, promises } from "./mysql_clients.ts";
 import { eventually, NEVER } from "./support.ts";
 import { join } from "./url_support.ts";
-
-export const callbacks = (await import("npm:mysql2@^3")).default;
-export const promises = (await import("npm:mysql2@^3/promise")).default;
 
 /** Runs statements, and returns the rows of the last one as arrays. */
 export type Sql = ((text: string) => Promise<unknown[][]>) & AsyncDisposable;
@@ -46,20 +44,20 @@ function untilBlocked(sql: Sql, verb: string): Promise<void> {
   return eventually(async () => assert((await sql(blocked)).length > 0));
 }
 
-/** Runs each trap as a step. */
-export async function runTraps(server: Server, { step }: Deno.TestContext): Promise<void> {
-  const { url } = server;
-  await using sql = await openSql(url);
-  const stored = async (key: string) =>
-    String(await sql(`SELECT value FROM democracy_witness WHERE \`key\` = '${key}'`));
-  const withGlobal = async (name: string, value: string): Promise<AsyncDisposable> => {
-    await sql(`SET @${name} = @@global.${name}; SET GLOBAL ${name} = ${value}`);
-    return { [Symbol.asyncDispose]: async () => void await sql(`SET GLOBAL ${name} = @${name}`) };
-  };
-  const witness = byUrl(url);
-  using _member = await join(witness);
+interface Scene {
+  readonly server: Server;
+  readonly url: string;
+  readonly sql: Sql;
+  readonly witness: Witness;
+  /** Reads a text past the witness. It is empty if there is none. */
+  stored(key: string): Promise<string>;
+  /** Sets a global variable until the result is disposed of. */
+  withGlobal(name: string, value: string): Promise<AsyncDisposable>;
+}
 
-  await step("a look creates nothing, and members that start together create one table and one record", async () => {
+/** Each goes on from the rows that the ones before have left. */
+const TRAPS: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
+  "a look creates nothing, and members that start together create one table and one record": async ({ url, sql }) => {
     const looker = new StoreConnection(MYSQL_KIND.readUrl(url, "URL"), () => MYSQL_KIND.through(callbacks)!, {});
     assertEquals(await looker.peek("first", NEVER), undefined);
     assertEquals(await sql("SHOW TABLES"), []);
@@ -72,9 +70,8 @@ export async function runTraps(server: Server, { step }: Deno.TestContext): Prom
     assertEquals(outcomes.filter(Boolean).length, 1);
     assertEquals(await looker.peek("first", NEVER), `${outcomes.indexOf(true)}`);
     await looker.close();
-  });
-
-  await step("keys are exact, an empty text is a text, and nothing is cut short", async () => {
+  },
+  "keys are exact, an empty text is a text, and nothing is cut short": async ({ url, witness, withGlobal }) => {
     const keys = ["k", "K", "k ", "é", "e\u0301", "e", "🗳", "😀", "'\\?", "k".repeat(767)];
     for (const key of keys) assert(await witness.swap(key, undefined, key, NEVER), key);
     for (const key of keys) assertEquals(await witness.read(key, NEVER), key);
@@ -88,9 +85,8 @@ export async function runTraps(server: Server, { step }: Deno.TestContext): Prom
       "long",
     );
     assert(!inspect(error, { depth: 9 }).includes("736563726574"), "the error should not hold the text");
-  });
-
-  await step("the settings of the client and of the server change nothing", async () => {
+  },
+  "the settings of the client and of the server change nothing": async ({ url, withGlobal }) => {
     await using _mode = await withGlobal("sql_mode", "'NO_BACKSLASH_ESCAPES,ANSI'");
     await using _commit = await withGlobal("autocommit", "0");
     const pool = callbacks.createPool({
@@ -108,9 +104,8 @@ export async function runTraps(server: Server, { step }: Deno.TestContext): Prom
     await checkWitness(own, { second: byUrl(url, options) });
     assert(await own.swap("same", undefined, "a", NEVER) && await own.swap("same", "a", "a", NEVER));
     pool.end();
-  });
-
-  await step("a full pool and an open transaction neither delay nor undo a swap", async () => {
+  },
+  "a full pool and an open transaction neither delay nor undo a swap": async ({ url, stored }) => {
     const pool = promises.createPool({ uri: url, connectionLimit: 1 });
     const [held, single] = [await pool.getConnection(), await promises.createConnection(url)];
     const plain = callbacks.createConnection(url);
@@ -122,27 +117,24 @@ export async function runTraps(server: Server, { step }: Deno.TestContext): Prom
       assertEquals(await stored(`client ${index}`), "kept");
     }
     await Promise.all([pool.end(), single.end(), plain.promise().end()]);
-  });
-
-  await step("a read never sees a write that is rolled back", async () => {
+  },
+  "a read never sees a write that is rolled back": async ({ url, sql }) => {
     await sql("SET GLOBAL TRANSACTION ISOLATION LEVEL READ UNCOMMITTED");
     await sql("BEGIN; UPDATE democracy_witness SET value = 'dirty' WHERE `key` = 'K'");
     const reading = byUrl(url).read("K", NEVER);
     await Promise.race([reading, untilBlocked(sql, "SELECT")]);
     await sql("ROLLBACK; SET GLOBAL TRANSACTION ISOLATION LEVEL REPEATABLE READ");
     assertEquals(await reading, "K");
-  });
-
-  await step("inserts that deadlock have one winner", async () => {
+  },
+  "inserts that deadlock have one winner": async ({ url, sql }) => {
     await sql("BEGIN; INSERT INTO democracy_witness VALUES ('race', 'undone')");
     const swaps = ["a", "b", "c"].map((text) => byUrl(url).swap("race", undefined, text, NEVER));
     const waiting = "SELECT 1 FROM information_schema.PROCESSLIST WHERE INFO LIKE 'INSERT%'";
     await eventually(async () => assertEquals((await sql(waiting)).length, 3));
     await sql("ROLLBACK");
     assertEquals((await Promise.all(swaps)).filter(Boolean).length, 1);
-  });
-
-  await step("the voters' calls pass jobs that wait", async () => {
+  },
+  "the voters' calls pass jobs that wait": async ({ url, sql, witness }) => {
     assert(await witness.swap("a/jobs/held", undefined, "0", NEVER));
     await sql("BEGIN; UPDATE democracy_witness SET value = '1' WHERE `key` = 'a/jobs/held'");
     const own = byUrl(url);
@@ -151,9 +143,8 @@ export async function runTraps(server: Server, { step }: Deno.TestContext): Prom
     assertEquals(await own.read("K", NEVER), "K");
     await sql("COMMIT");
     assertEquals(new Set(await Promise.all(jobs)), new Set(["1"]));
-  });
-
-  await step("a read-only server is refused, even with SUPER", async () => {
+  },
+  "a read-only server is refused, even with SUPER": async ({ url, sql, witness, stored, withGlobal }) => {
     await using _replica = await withGlobal("read_only", "1");
     await assertRejects(() => witness.read("K", NEVER), Error, "primary");
     await assertRejects(() => witness.swap("K", "K", "lost", NEVER), Error, "primary");
@@ -161,9 +152,8 @@ export async function runTraps(server: Server, { step }: Deno.TestContext): Prom
     assertEquals([await stored("K"), await stored("new")], ["K", ""]);
     assertMatch(await outcomeAt(url, { table: "errant" }), /primary/u);
     assertEquals(await sql("SHOW TABLES LIKE 'errant'"), []);
-  });
-
-  await step("a table that would confuse keys or lose writes is refused", async () => {
+  },
+  "a table that would confuse keys or lose writes is refused": async ({ url, sql }) => {
     const layouts = [
       "(`key` VARCHAR(191) PRIMARY KEY, value BLOB)",
       "(`key` VARBINARY(767) PRIMARY KEY, value TEXT)",
@@ -174,9 +164,8 @@ export async function runTraps(server: Server, { step }: Deno.TestContext): Prom
       await sql(`CREATE TABLE wrong${index} ${layout}`);
       assertMatch(await outcomeAt(url, { table: `wrong${index}` }), /must be defined as/u);
     }
-  });
-
-  await step("a login without rights is told what to run, and a wrong password is not shown", async () => {
+  },
+  "a login without rights is told what to run, and a wrong password is not shown": async ({ url, sql }) => {
     await sql("CREATE USER shop@'127.0.0.1' IDENTIFIED BY 'p@ss'; GRANT SELECT ON app.* TO shop@'127.0.0.1'");
     const login = `${url.replace("root@", "shop:p%40ss@")}?allowPublicKeyRetrieval=true`;
     const [, statements] = (await outcomeAt(login, { schema: "own" })).split("Run as an administrator: ");
@@ -189,17 +178,15 @@ export async function runTraps(server: Server, { step }: Deno.TestContext): Prom
     );
     assert(MYSQL_KIND.isDenial(error.cause as Error));
     assert(!inspect(error, { depth: 9 }).includes("hunter2"));
-  });
-
-  await step("a socket works, and a missing database is named", async () => {
+  },
+  "a socket works, and a missing database is named": async ({ server, url }) => {
     for (const socket of [`socket=(${server.folder}/mysql.sock)`, `socketPath=${server.folder}/mysql.sock`]) {
       assertEquals(await outcomeAt(`mysql://root@localhost:${server.port}/app?connection_limit=5&${socket}`), "works");
     }
     assertMatch(await outcomeAt(url.replace("/app", "")), /no database is named/u);
     assertEquals(await outcomeAt(url.replace("/app", ""), { schema: "made" }), "works");
-  });
-
-  await step("a member hears of a setting that loses writes", async () => {
+  },
+  "a member hears of a setting that loses writes": async ({ url, withGlobal }) => {
     const warnings = async (): Promise<string> => {
       const own = byUrl(url);
       using member = await join(own);
@@ -209,5 +196,22 @@ export async function runTraps(server: Server, { step }: Deno.TestContext): Prom
     assertEquals(await warnings(), "");
     await using _flush = await withGlobal("innodb_flush_log_at_trx_commit", "2");
     assertMatch(await warnings(), /innodb_flush_log_at_trx_commit is 2/u);
-  });
+  },
+};
+
+/** Runs each trap as a step. */
+export async function runTraps(server: Server, { step }: Deno.TestContext): Promise<void> {
+  const { url } = server;
+  await using sql = await openSql(url);
+  const stored = async (key: string) =>
+    String(await sql(`SELECT value FROM democracy_witness WHERE \`key\` = '${key}'`));
+  const withGlobal = async (name: string, value: string): Promise<AsyncDisposable> => {
+    await sql(`SET @${name} = @@global.${name}; SET GLOBAL ${name} = ${value}`);
+    return { [Symbol.asyncDispose]: async () => void await sql(`SET GLOBAL ${name} = @${name}`) };
+  };
+  const witness = byUrl(url);
+  using _member = await join(witness);
+
+  const scene: Scene = { server, url, sql, witness, stored, withGlobal };
+  for (const [name, trap] of Object.entries(TRAPS)) await step(name, () => trap(scene));
 }

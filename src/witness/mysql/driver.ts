@@ -14,9 +14,9 @@ import { mysqlTls } from "./url.ts";
 /** A pool or a connection of the package `mysql2` or of `mysql2/promise`. */
 export interface MysqlClient {
   /** Marks the client. The witness never calls it. */
-  execute(...values: never[]): unknown;
+  readonly execute: (...values: never[]) => unknown;
   /** Marks the client. The witness never calls it. */
-  escapeId(...values: never[]): unknown;
+  readonly escapeId: (...values: never[]) => unknown;
 }
 
 /** The exports of `mysql2` or of `mysql2/promise`. */

@@ -187,7 +187,10 @@ function hexLiteral(text: string): string {
 }
 
 function hasErrno(error: unknown, kind: keyof typeof MYSQL_ERRNO): boolean {
-  return MYSQL_ERRNO[kind].some((errno) => errno === Object(error).errno);
+  const { errno, message } = Object(error);
+  // Group Replication reports a deadlock as the engine's error 149 during COMMIT. Other such errors prove nothing.
+  if (errno === 1180) return kind === "conflict" && /\b149\b/u.test(message);
+  return MYSQL_ERRNO[kind].some((each) => each === errno);
 }
 
 function readOnlyError(options?: ErrorOptions): Error {
