@@ -22,7 +22,7 @@ export class Command {
   #gone = false;
 
   constructor(args: readonly string[], environment: Readonly<Record<string, string>> = {}, program: string = CLI) {
-    const deno = ["run", "-A", "--quiet", "--no-check", "--import-map", IMPORT_MAP, program];
+    const deno = ["run", "-A", "--quiet", "--no-check", "--unstable-kv", "--import-map", IMPORT_MAP, program];
     this.child = spawn(process.execPath, [...deno, ...args], {
       stdio: ["ignore", "pipe", "pipe"],
       env: { ...process.env, NO_COLOR: "1", ...environment },

@@ -67,7 +67,11 @@ export const POLYFILL = "get-builtin-module";
 export const OPTIONAL_PEERS: Packages = {
   "kubernetes-models": "^4.5 || ^5",
   "@nestjs/core": "*",
+  "@aws-sdk/client-s3": "*",
+  "@deno/kv": "*",
   ioredis: "*",
+  mongodb: "*",
+  mysql2: "*",
   pg: "*",
   postgres: "*",
   redis: "*",

@@ -16,12 +16,12 @@
  */
 
 export type { Witness } from "../host/witness.ts";
+export { denoKv, type DenoKvAtomic, type DenoKvClient } from "./deno_kv.ts";
 export { local, type LocalOptions } from "./local.ts";
+export { mongodb, type MongodbClient, type MongodbDatabase, type MongodbOptions } from "./mongodb.ts";
+export { mysql, type MysqlClient, type MysqlTableOptions } from "./mysql.ts";
 export { type PgClient, postgres, type PostgresClient, type PostgresJsClient } from "./postgres.ts";
 export { type IoredisClient, type NodeRedisClient, redis, type RedisClient } from "./redis.ts";
+export { s3, type S3Client, type S3Options } from "./s3.ts";
 export type { StoreOptions } from "./stores/options.ts";
 export type { TableOptions } from "./table/options.ts";
-export * from "./mysql.ts";
-export * from "./mongodb.ts";
-export * from "./deno_kv.ts";
-export * from "./s3.ts";

@@ -70,7 +70,7 @@ async function stranger(specifier: string): Promise<Stranger> {
     },
     drivers: () =>
       readdirSync(`${folder}/cache/npm`).flatMap((registry) => readdirSync(`${folder}/cache/npm/${registry}`))
-        .filter((each) => ["ioredis", "pg", "postgres", "redis"].includes(each)),
+        .filter((each) => ["@aws-sdk", "ioredis", "mongodb", "mysql2", "pg", "postgres", "redis"].includes(each)),
     [Symbol.asyncDispose]: () => Deno.remove(folder, { recursive: true }),
   };
 }

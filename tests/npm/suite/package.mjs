@@ -113,7 +113,11 @@ describe("package", () => {
     const peers = {
       "kubernetes-models": "^4.5 || ^5",
       "@nestjs/core": "*",
+      "@aws-sdk/client-s3": "*",
+      "@deno/kv": "*",
       ioredis: "*",
+      mongodb: "*",
+      mysql2: "*",
       pg: "*",
       postgres: "*",
       redis: "*",
