@@ -61,6 +61,23 @@ Deno.test("URLs: a failure keeps its cause, and spares the other calls of its cl
   assertEquals([await swapped, isClosed], [true, true]);
 });
 
+Deno.test("URLs: a client with a queue is kept, and one that has fallen silent is replaced", LENIENT, async () => {
+  let [now, opened] = [0, 0];
+  const held = Promise.withResolvers<undefined>();
+  const inner = { read: (key) => key === "held" ? held.promise : Promise.resolve(undefined), swap: () => held.promise };
+  const connect = () => (opened++, { witness: inner, close() {} });
+  const witness = new StoreConnection(storeUrlIn("postgres://db", ""), () => connect, {}, () => now);
+  const waiting = witness.read("held", NEVER);
+  for (; now <= 2000; now += 400) await witness.read("other", NEVER);
+  assertEquals(opened, 1);
+  now += 400;
+  await witness.read("other", NEVER);
+  assertEquals(opened, 2);
+  held.resolve(undefined);
+  await waiting;
+  await witness.close();
+});
+
 /** `connections` lists the server's identifiers of the witness's connections. */
 async function assertShared(driver: string, url: string, connections: () => Promise<unknown[]>): Promise<void> {
   const witness = await witnessOf(driver, url);

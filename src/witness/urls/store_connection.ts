@@ -39,6 +39,8 @@ export class StoreConnection implements Witness {
   /** The open links, each with its unanswered calls. */
   readonly #calls = new Map<Link, Set<{ readonly start: number }>>();
   readonly #usage = new Usage(IDLE_TIME, () => void this.close());
+  /** When each link last answered. */
+  readonly #answeredAt = new WeakMap<Link, number>();
   /** The link for new calls. */
   #link: Link | undefined;
   #connect: Connect | undefined;
@@ -105,7 +107,9 @@ export class StoreConnection implements Witness {
     const calls = this.#calls.get(link) ?? new Set();
     this.#calls.set(link, calls.add(pending));
     try {
-      return await this.#usage.during(signal, () => Promise.resolve(link.ready).then(() => call(link)));
+      const result = await this.#usage.during(signal, () => Promise.resolve(link.ready).then(() => call(link)));
+      this.#answeredAt.set(link, this.#now());
+      return result;
     } catch (error) {
       if (link === this.#link) this.#link = undefined;
       throw error;
@@ -120,7 +124,8 @@ export class StoreConnection implements Witness {
     const timeouts = [...this.#usage.members].map(({ timeout }) => timeout);
     const limit = this.#now() - OVERDUE_SHARE * (timeouts.length === 0 ? DEFAULTS.timeout : Math.min(...timeouts));
     const [oldest] = this.#calls.get(link) ?? [];
-    return oldest !== undefined && oldest.start <= limit;
+    // A link that still answers only has a queue, and further clients would make its server slower.
+    return oldest !== undefined && Math.max(oldest.start, this.#answeredAt.get(link) ?? -Infinity) <= limit;
   }
 
   #open(connect: Connect): Link {
