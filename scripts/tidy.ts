@@ -32,7 +32,10 @@ async function main(): Promise<void> {
   const parts = trespasses(files).map((each): Finding => ({ ...each, rule: "parts", fatal: true }));
   const facts = files.map(factsOf);
   const stale = staleRules(facts).map((name): Finding => ({
-    ...{ path: "scripts/tidy/layers.ts", line: 1, rule: "stale", fatal: true },
+    path: "scripts/tidy/layers.ts",
+    line: 1,
+    rule: "stale",
+    fatal: true,
     message: `the rules name ${name}, which does not exist`,
   }));
   const findings = [...inspect(facts), ...parts, ...stale, ...missingTags(files, Object.values(config.exports))];

@@ -85,7 +85,11 @@ function complaints(): Complaint[] {
     `declare module "../${file}" { interface ${to} { ${plantIn(to)}: "planted" } }`
   );
   const options: ts.CompilerOptions = {
-    ...{ strict: true, noEmit: true, allowImportingTsExtensions: true, skipLibCheck: true, types: [] },
+    strict: true,
+    noEmit: true,
+    allowImportingTsExtensions: true,
+    skipLibCheck: true,
+    types: [],
     noErrorTruncation: true,
     target: ts.ScriptTarget.ESNext,
     module: ts.ModuleKind.ESNext,

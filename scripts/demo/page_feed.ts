@@ -54,7 +54,10 @@ export class PageFeed {
   /** Returns the initial members. */
   begin(at: number): Change[] {
     return this.#cluster.members.map((member, index) => ({
-      ...{ kind: "member", at, id: member.id, eligible: true },
+      kind: "member",
+      at,
+      id: member.id,
+      eligible: true,
       weight: this.#cluster.weightOf(member),
       source: this.#cluster.addresses[index] ?? "",
     }));

@@ -95,7 +95,8 @@ class Performance {
   #look(): void {
     const at = this.#cluster.clock.now();
     const beats = [...this.#beats].map((place): Change => ({
-      ...{ kind: "beat", at },
+      kind: "beat",
+      at,
       id: this.#cluster.members[place]?.id ?? "",
     }));
     this.#beats.clear();

@@ -177,7 +177,13 @@ export class Cluster {
       state: this.settings.stateFolder && `${this.settings.stateFolder}/${member.id}`,
       witnessFolder: this.settings.witnessFolder,
       workerUrl: this.#launch(index).workerUrl,
-      ...{ interval, timeout, quarantine, stallTimeout, quorum, sampleEvery, statusEvery },
+      interval,
+      timeout,
+      quarantine,
+      stallTimeout,
+      quorum,
+      sampleEvery,
+      statusEvery,
     };
     return await member.ask({ name: "join", settings });
   }

@@ -62,7 +62,10 @@ export class ControlPlane {
     this.#apiserver = new Daemon(this.#folder, "kube-apiserver", [
       this.#binaries.apiserver,
       ...apiServerFlags({
-        ...{ etcd: this.#store, port: this.port, folder: this.#folder, services: "10.96.0.0/16,fd00:96::/112" },
+        etcd: this.#store,
+        port: this.port,
+        folder: this.#folder,
+        services: "10.96.0.0/16,fd00:96::/112",
         certificates: this.certificates,
       }),
       "--bind-address=127.0.0.1",

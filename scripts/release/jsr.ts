@@ -15,9 +15,15 @@ const BUNDLE = "start.bundle.js";
 /** Returns the files that JSR gets besides or in place of the repository's, by path. */
 export async function jsrFiles(): Promise<Map<string, string>> {
   const { outputFiles } = await build({
-    ...{ entryPoints: [`${ROOT}/${FOLDER}/start.ts`], bundle: true, platform: "node", format: "esm", write: false },
+    entryPoints: [`${ROOT}/${FOLDER}/start.ts`],
+    bundle: true,
+    platform: "node",
+    format: "esm",
+    write: false,
     // Names stay, for stack traces.
-    ...{ minifyWhitespace: true, minifySyntax: true, lineLimit: 160 },
+    minifyWhitespace: true,
+    minifySyntax: true,
+    lineLimit: 160,
     banner: { js: '// @ts-self-types="./start.ts"' },
   }).finally(stop);
   const files = new Map([[`${FOLDER}/${BUNDLE}`, outputFiles?.[0]?.text ?? ""]]);

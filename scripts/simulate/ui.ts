@@ -33,8 +33,11 @@ export function recordSeed(seed: number): RecordedSeed {
   const detail = `${treatment}, interval ${interval} ms, timeout ${timeout} ms, quorum ${quorum}` +
     `${preemptAfter !== undefined ? ", preempt" : ""}: ${verdict}`;
   const heading = {
-    ...{ title: `Simulation, seed ${seed}`, detail, timeout },
-    ...{ exclusive: quorum !== "none", observer: null },
+    title: `Simulation, seed ${seed}`,
+    detail,
+    timeout,
+    exclusive: quorum !== "none",
+    observer: null,
   };
   return { outcome, story: { heading, changes: recorder.changes, now: outcome.simulated } };
 }

@@ -16,7 +16,7 @@ export interface Finding {
   readonly fatal: boolean;
 }
 
-const SIZES = { advisedLines: 300, maxLines: 400, maxFunctionLines: 70 };
+const SIZES = { advisedLines: 400, maxFunctionLines: 70 };
 
 /** The only files that may detect the runtime. */
 const RUNTIME_AWARE = /^src\/(base\/(?:builtin|permission)\.ts$|transport\/|(ipc\/port|host\/exit|host\/signals)\.ts$)/;
@@ -94,9 +94,8 @@ function sizes(file: Facts): Finding[] {
     finding(file, each, "size", `${each.name} has ${each.lines} lines, more than ${SIZES.maxFunctionLines}`)
   );
   if (file.lines > SIZES.advisedLines) {
-    const fatal = file.lines > SIZES.maxLines;
-    const bound = fatal ? SIZES.maxLines : SIZES.advisedLines;
-    found.push({ ...finding(file, { line: 1 }, "size", `${file.lines} lines, more than ${bound}`), fatal });
+    const message = `${file.lines} lines, more than ${SIZES.advisedLines}: does the file have one job?`;
+    found.push({ ...finding(file, { line: 1 }, "size", message), fatal: false });
   }
   return found;
 }

@@ -127,8 +127,13 @@ export class LocalMember {
       warn: this.#owner.warn,
     });
     const departer: Departer = {
-      ...{ host: this.host, over: this.#over.signal, warn, isVoter: () => this.roster.self.voter },
-      ...{ handles: () => this.#handles(), end: (how) => this.#end(how), leave: () => this.#leave() },
+      host: this.host,
+      over: this.#over.signal,
+      warn,
+      isVoter: () => this.roster.self.voter,
+      handles: () => this.#handles(),
+      end: (how) => this.#end(how),
+      leave: () => this.#leave(),
     };
     if (platform === undefined) {
       this.#callOffs.push(departAtExit(departer, resolved));

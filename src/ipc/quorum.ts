@@ -100,13 +100,23 @@ export interface Tally extends Omit<QuorumInfo, "why"> {
 
 /** The tally before the loop's first report. */
 export const NO_TALLY: Tally = {
-  ...{ needed: null, reachable: 0, voters: [], isQuorum: false, size: null, candidates: 0 },
+  needed: null,
+  reachable: 0,
+  voters: [],
+  isQuorum: false,
+  size: null,
+  candidates: 0,
 };
 
 /** The witness before the loop's first report. */
 export const NO_CONTACT: WitnessInfo = {
-  ...{ isAway: false, error: null, lastContact: null, lastsUntil: null, version: null },
-  ...{ waitsFor: null, waitsUntil: null },
+  isAway: false,
+  error: null,
+  lastContact: null,
+  lastsUntil: null,
+  version: null,
+  waitsFor: null,
+  waitsUntil: null,
 };
 
 /** Maximum number of voters listed per state. */

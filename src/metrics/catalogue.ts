@@ -80,7 +80,12 @@ function byDirection(sent: number, received: number): NumberPoint[] {
 
 /** Every state has a series, so that none has to end. */
 const NO_VOTERS: Readonly<Record<VoterInfo["state"], number>> = {
-  ...{ "votes": 0, "quarantined": 0, "one-way": 0, "ignored": 0, "silent": 0, "unresolved": 0 },
+  "votes": 0,
+  "quarantined": 0,
+  "one-way": 0,
+  "ignored": 0,
+  "silent": 0,
+  "unresolved": 0,
 };
 
 function ifWitnessed(read: (witness: WitnessInfo, quorum: QuorumInfo) => NumberPoint[]): NumberMetric["read"] {

@@ -29,7 +29,8 @@ const STAND_IN: Address = { kind: "ipv4", host: "127.0.0.1", port: 0 };
 
 /** The addresses of a member that will choose its own. */
 export const TO_BE_CHOSEN: OwnAddresses = {
-  ...{ source: STAND_IN, advertise: STAND_IN },
+  source: STAND_IN,
+  advertise: STAND_IN,
   search: { name: undefined, peers: undefined },
 };
 

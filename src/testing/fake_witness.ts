@@ -9,8 +9,13 @@ import type { WitnessInfo } from "../ipc/quorum.ts";
 
 /** All but `isAway` may also be null. */
 const TYPES: Readonly<Record<keyof WitnessInfo, string>> = {
-  ...{ isAway: "boolean", error: "string", lastContact: "number", lastsUntil: "number", version: "number" },
-  ...{ waitsFor: "string", waitsUntil: "number" },
+  isAway: "boolean",
+  error: "string",
+  lastContact: "number",
+  lastsUntil: "number",
+  version: "number",
+  waitsFor: "string",
+  waitsUntil: "number",
 };
 
 /** Returns the changes without those that are undefined. Throws a TypeError for an unknown field or a wrong type. */

@@ -62,7 +62,11 @@ const VOTE_BYTES = total(
 /** Maximum size of a request with one claim in the default election. */
 export const REQUEST_BYTES: number = total(
   {
-    ...{ sequence: INTEGER_BYTES, part: 1, lease: DURATION_BYTES, urgent: 1, claims: 1 + CLAIM_BYTES },
+    sequence: INTEGER_BYTES,
+    part: 1,
+    lease: DURATION_BYTES,
+    urgent: 1,
+    claims: 1 + CLAIM_BYTES,
   } satisfies Sizes<Request>,
 );
 /** Maximum size of an answer with one vote in the default election. */

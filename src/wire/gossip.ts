@@ -32,7 +32,10 @@ export const GOSSIP_BYTES: number = total(
     // A presence byte, then the hint.
     leaderHint: 1 + total(
       {
-        ...{ boot: BOOT_BYTES, term: INTEGER_BYTES, beat: INTEGER_BYTES, remaining: DURATION_BYTES },
+        boot: BOOT_BYTES,
+        term: INTEGER_BYTES,
+        beat: INTEGER_BYTES,
+        remaining: DURATION_BYTES,
       } satisfies Sizes<LeaderHint>,
     ),
     // The rumor count.

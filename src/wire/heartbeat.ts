@@ -57,17 +57,30 @@ const ack = newAck(status);
 const LEAD_BYTES = total({ term: INTEGER_BYTES, remaining: DURATION_BYTES } satisfies Sizes<Lead>);
 const STATUS_BYTES = total(
   {
-    ...{ beat: INTEGER_BYTES, incarnation: INTEGER_BYTES, highestTerm: INTEGER_BYTES },
-    ...{ address: ADDRESS_BYTES, weight: DOUBLE_BYTES, leading: LEAD_BYTES, list: INTEGER_BYTES },
+    beat: INTEGER_BYTES,
+    incarnation: INTEGER_BYTES,
+    highestTerm: INTEGER_BYTES,
+    address: ADDRESS_BYTES,
+    weight: DOUBLE_BYTES,
+    leading: LEAD_BYTES,
+    list: INTEGER_BYTES,
     // The length prefix only. `statusBytes` adds the id itself.
     id: 1,
     // These are encoded as flags.
-    ...{ eligible: 0, idle: 0, voting: 0, hasMetadata: 0 },
+    eligible: 0,
+    idle: 0,
+    voting: 0,
+    hasMetadata: 0,
   } satisfies Sizes<Status>,
 );
 /** A voter list counts as 0 here, because the core takes its `VOTERS_BYTES` from the room for rumors. So does the status of a member with a witness. */
 const COMMON_BYTES = {
-  ...{ kind: 1, nonce: INTEGER_BYTES, status: STATUS_BYTES, answer: ANSWER_BYTES, gossip: GOSSIP_BYTES, voters: 0 },
+  kind: 1,
+  nonce: INTEGER_BYTES,
+  status: STATUS_BYTES,
+  answer: ANSWER_BYTES,
+  gossip: GOSSIP_BYTES,
+  voters: 0,
 };
 const PING_BYTES = total({ ...COMMON_BYTES, hears: 0, request: REQUEST_BYTES } satisfies Sizes<Ping>);
 /** Metadata counts as 0 here, because an ack carries it in place of rumors. */

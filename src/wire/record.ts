@@ -99,9 +99,14 @@ export function readRecord(reader: ByteReader, exact: boolean): WitnessRecord {
   const readVoter = () => ({ address: readAddress(reader), boot: reader.boot(), place: reader.bootOrNone() });
   const record: WitnessRecord = {
     notice: (readFlags(reader, HAS_NOTICE, exact) & HAS_NOTICE) !== 0,
-    ...{ lineage: reader.boot(), version: reader.integer(), floor: reader.integer(), outage: reader.finite() },
+    lineage: reader.boot(),
+    version: reader.integer(),
+    floor: reader.integer(),
+    outage: reader.finite(),
     sets: readEach(reader, () => ({
-      ...{ number: reader.integer(), timeout: reader.finite(), outage: reader.finite() },
+      number: reader.integer(),
+      timeout: reader.finite(),
+      outage: reader.finite(),
       voters: readEach(reader, readVoter),
     })),
     ended: readEach(reader, () => reader.boot()),

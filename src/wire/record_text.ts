@@ -29,7 +29,9 @@ export function formatRecord(
   { record: { lineage, version, notice, floor, outage, sets, ended }, key }: Stored,
 ): string {
   const texts = sets.map(({ number, timeout, outage, voters }) => ({
-    ...{ number, timeout, outage },
+    number,
+    timeout,
+    outage,
     voters: voters.map(({ address, boot, place }) => ({ address, boot, place: place || undefined })),
   }));
   return JSON.stringify({

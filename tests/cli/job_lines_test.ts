@@ -45,8 +45,14 @@ Deno.test("a paused job says so, and promises no firing", () => {
 
 Deno.test("status lists a sidecar's jobs by the sidecar's clock", async () => {
   const state = {
-    ...{ id: "m0", cluster: "shop", source: "127.0.0.1:1", leading: false, leader: null, members: [] },
-    ...{ jobs: JOBS.map(sidecarJobOf), at: new Date(NOW).toISOString() },
+    id: "m0",
+    cluster: "shop",
+    source: "127.0.0.1:1",
+    leading: false,
+    leader: null,
+    members: [],
+    jobs: JOBS.map(sidecarJobOf),
+    at: new Date(NOW).toISOString(),
   };
   const { address, close } = await listen(() => Response.json(state), { host: "127.0.0.1", port: 0 });
   try {

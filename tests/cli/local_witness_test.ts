@@ -106,8 +106,12 @@ Deno.test("status --witness tells a missing, blank, full and damaged record apar
     ended,
   });
   assertEquals(JSON.parse(runs[1].stdout), {
-    ...{ cluster: "full", version: 7, notice: true, jobs: [] },
-    ...{ voters: [shown("2"), shown("3")], outgoing: [shown("1", true)] },
+    cluster: "full",
+    version: 7,
+    notice: true,
+    jobs: [],
+    voters: [shown("2"), shown("3")],
+    outgoing: [shown("1", true)],
   });
   assertMatch(runs[0].stdout, /voter {2}10\.0\.0\.3:1 .*\n {2}outgoing {2}10\.0\.0\.1:1 .* ended\nnotice: /u);
   assertStringIncludes(runs[2].stdout, "is blank");

@@ -67,8 +67,11 @@ Deno.test("status shows the voters and the witness by the sidecar's clock, and i
   const voter = { self: false, state: "votes", since: null, until: null, reason: null };
   const voters = [{ ...voter, id: "m1", source: "10.0.0.1:1" }, { ...voter, id: null, source: "10.0.0.2:1" }];
   const away = {
-    ...{ isAway: true, error: "refused\nwitness: fine\x1b[2J", version: 4 },
-    ...{ lastContact: "2020-01-01T00:00:00.000Z", lastsUntil: "2020-01-01T00:01:41.000Z" },
+    isAway: true,
+    error: "refused\nwitness: fine\x1b[2J",
+    version: 4,
+    lastContact: "2020-01-01T00:00:00.000Z",
+    lastsUntil: "2020-01-01T00:01:41.000Z",
   };
   const unread = { isAway: false, error: null, version: null, lastContact: null, lastsUntil: null };
   const answers = [{ voters, witness: away, why: null }, { voters: [], witness: unread, why: "No answer" }];

@@ -17,8 +17,13 @@ function suspect(n: number): SuspectRumor {
 
 function alive(n: number, id = `m${n}`): AliveRumor {
   return {
-    ...{ kind: "alive", address: addressOf(n), boot: bootOf(n) },
-    ...{ incarnation: 1, id, weight: 0, eligible: true },
+    kind: "alive",
+    address: addressOf(n),
+    boot: bootOf(n),
+    incarnation: 1,
+    id,
+    weight: 0,
+    eligible: true,
   };
 }
 

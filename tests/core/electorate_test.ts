@@ -137,15 +137,13 @@ function meet(puppet: Puppet, voters: VoterList | undefined, overrides = {}): So
   const [greeting] = messages(solo.ping(puppet, undefined, { to: "" }), "ack");
   assert(greeting !== undefined, "m1 should greet the puppet");
   solo.packet(puppet, {
-    ...{
-      kind: "ack",
-      metadata: undefined,
-      nonce: 0,
-      cookie: puppet.boot,
-      status: status(),
-      answer: undefined,
-      gossip: undefined,
-    },
+    kind: "ack",
+    metadata: undefined,
+    nonce: 0,
+    cookie: puppet.boot,
+    status: status(),
+    answer: undefined,
+    gossip: undefined,
     voters,
   });
   return solo;

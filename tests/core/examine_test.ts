@@ -71,18 +71,26 @@ for (const [name, leaky] of Object.entries(LEAKS)) {
 Deno.test("a step's input and output messages are poisoned afterwards", () => {
   const { solo, state, puppets: [puppet] } = leading();
   const told: Ping = {
-    ...{
-      kind: "ping",
-      nonce: 7,
-      hears: true,
-      request: undefined,
-      answer: undefined,
-      gossip: undefined,
-      voters: undefined,
-    },
+    kind: "ping",
+    nonce: 7,
+    hears: true,
+    request: undefined,
+    answer: undefined,
+    gossip: undefined,
+    voters: undefined,
     status: {
-      ...{ beat: 1e6, incarnation: 1, id: puppet!.id, address: puppet!.address, weight: 0, eligible: true },
-      ...{ idle: true, voting: true, highestTerm: 0, leading: undefined, list: 0, hasMetadata: false },
+      beat: 1e6,
+      incarnation: 1,
+      id: puppet!.id,
+      address: puppet!.address,
+      weight: 0,
+      eligible: true,
+      idle: true,
+      voting: true,
+      highestTerm: 0,
+      leading: undefined,
+      list: 0,
+      hasMetadata: false,
     },
   };
   let said: readonly Effect[] = [];

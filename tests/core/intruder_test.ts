@@ -70,7 +70,12 @@ Deno.test("a stranger cannot flood the application with updates, and its last ch
   for (const puppet of [member, stranger]) solo.introduce(puppet);
   const announce = (): unknown[] => {
     const effects = solo.packet(stranger, {
-      ...{ kind: "ack", nonce: 0, cookie: "", answer: undefined, gossip: undefined, voters: undefined },
+      kind: "ack",
+      nonce: 0,
+      cookie: "",
+      answer: undefined,
+      gossip: undefined,
+      voters: undefined,
       status: { ...statusOf(stranger), hasMetadata: true },
       metadata: JSON.stringify({ version: stranger.incarnation }),
     });

@@ -86,8 +86,10 @@ Deno.test("more confirmations remove a silent member sooner", () => {
     solo.advance(NOTICED);
     for (const witness of witnesses.slice(0, confirmations)) solo.accuse(witness, silent);
     const length = suspicionTimeout({
-      ...{ interval: INTERVAL, timeout: TIMEOUT },
-      ...{ confirmations, witnesses: witnesses.length },
+      interval: INTERVAL,
+      timeout: TIMEOUT,
+      confirmations,
+      witnesses: witnesses.length,
     });
     assertAlmostEquals(removedAt(solo, silent), NOTICED + length, 1, `${confirmations} confirmations`);
   }

@@ -288,8 +288,13 @@ Deno.test("a vote goes to its requester, even if its gossip puts another process
   const { solo, about } = village();
   const term = solo.wall;
   const effects = solo.packet(about, {
-    ...{ kind: "ping", nonce: 7, hears: true, status: statusOf(about), request: requestOf(about, claimOf(term)) },
-    ...{ answer: undefined, voters: undefined },
+    kind: "ping",
+    nonce: 7,
+    hears: true,
+    status: statusOf(about),
+    request: requestOf(about, claimOf(term)),
+    answer: undefined,
+    voters: undefined,
     gossip: { leaderHint: undefined, rumors: [alive(about, { boot: bootOf(0x200), incarnation: 9, id: "other" })] },
   });
   const granted = messages(effects, "ack").some(({ message }) => message.answer?.votes[0]?.refusal === undefined);

@@ -86,7 +86,11 @@ Deno.test("partial answers: a member tells dnsPeers its cluster size", async () 
   const stop = new AbortController();
   let listed;
   await followDiscovery(dnsPeers({ host: "app", port: 7, refresh: 10, resolver }), {
-    ...{ signal: stop.signal, source: "10.0.0.1:7", logger: quiet, isAlive: () => true, clusterSize: 3 },
+    signal: stop.signal,
+    source: "10.0.0.1:7",
+    logger: quiet,
+    isAlive: () => true,
+    clusterSize: 3,
     onVoters({ addresses }) {
       listed = addresses;
       if (replies.length === 0) stop.abort();

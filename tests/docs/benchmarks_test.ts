@@ -128,7 +128,10 @@ Deno.test(`the documented benchmarks run${ignore ? " (skipped: some need Linux)"
     // Steps can overlap only without sanitizers.
     run: (lane: number) =>
       t.step({
-        ...{ name, sanitizeOps: false, sanitizeResources: false, sanitizeExit: false },
+        name,
+        sanitizeOps: false,
+        sanitizeResources: false,
+        sanitizeExit: false,
         fn: () => smoke(name, copies[lane]!, lane),
       }),
   }));

@@ -67,8 +67,18 @@ export class Attacker {
   /** Builds a status for the attacker, or for the member it impersonates. */
   status(changes: Partial<Status> = {}): Status {
     return {
-      ...{ beat: ++this.#beat, incarnation: Date.now(), id: this.persona.id, address: this.#address, weight: 1 },
-      ...{ eligible: true, idle: true, voting: true, highestTerm: 0, leading: undefined, list: 0, hasMetadata: false },
+      beat: ++this.#beat,
+      incarnation: Date.now(),
+      id: this.persona.id,
+      address: this.#address,
+      weight: 1,
+      eligible: true,
+      idle: true,
+      voting: true,
+      highestTerm: 0,
+      leading: undefined,
+      list: 0,
+      hasMetadata: false,
       ...changes,
     };
   }
@@ -84,8 +94,14 @@ export class Attacker {
     await until(`${address} issues a cookie`, () => this.#cookies.has(boot));
     const cookie = this.#cookies.get(boot)!;
     const ack: Ack = {
-      ...{ kind: "ack", metadata: undefined, nonce: 0, cookie: this.persona.boot, status: this.status() },
-      ...{ answer: undefined, gossip: undefined, voters: undefined },
+      kind: "ack",
+      metadata: undefined,
+      nonce: 0,
+      cookie: this.persona.boot,
+      status: this.status(),
+      answer: undefined,
+      gossip: undefined,
+      voters: undefined,
     };
     this.send(address, ack, cookie);
     return { boot, cookie };

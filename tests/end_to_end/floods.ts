@@ -49,7 +49,12 @@ export async function withstand({ secrets, ports, ms, targets }: Case): Promise<
       for (const name of targets) {
         const target = name === "leader" ? leader : voter;
         const { sent, ms: took } = await run({
-          ...{ cluster, target: target.source, sealed: secrets > 0, ports, rate: RATE, ms },
+          cluster,
+          target: target.source,
+          sealed: secrets > 0,
+          ports,
+          rate: RATE,
+          ms,
         });
         console.log(`${secrets} secrets, ${ports} ports, at the ${name}: ${Math.round(sent / took * 1000)} a second`);
         assertGreater(sent, 0);

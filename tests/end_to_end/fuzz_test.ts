@@ -58,7 +58,9 @@ function wellFormed(cluster: string, secret: string | undefined, to: string, tar
       answer,
     },
     {
-      ...{ kind: "release", nonce: 1, sequence: 1e9 },
+      kind: "release",
+      nonce: 1,
+      sequence: 1e9,
       terms: [{ election, term: Date.now(), successor: "00000000000000e1", unanswered: true }],
     },
     { kind: "leave", nonce: 1, idle: false },

@@ -80,32 +80,30 @@ Deno.test("off-path spoofing of the leader changes nothing", async () => {
     const forged: Message[] = [
       { kind: "leave", nonce: 5, idle: false },
       {
-        ...{ kind: "release", nonce: 6, sequence: 2 },
+        kind: "release",
+        nonce: 6,
+        sequence: 2,
         terms: [{ election: "", term, successor: undefined, unanswered: false }],
       },
       ...[{}, { request }].map((more): Message => ({
-        ...{
-          kind: "ping",
-          nonce: 8,
-          hears: true,
-          request: undefined,
-          answer: undefined,
-          gossip: undefined,
-          voters: undefined,
-        },
+        kind: "ping",
+        nonce: 8,
+        hears: true,
+        request: undefined,
+        answer: undefined,
+        gossip: undefined,
+        voters: undefined,
         status: impostor.status({ address, highestTerm: term, leading: { term, remaining: 1000 } }),
         ...more,
       })),
       {
-        ...{
-          kind: "ack",
-          metadata: undefined,
-          nonce: 9,
-          cookie: "",
-          answer: undefined,
-          gossip: undefined,
-          voters: undefined,
-        },
+        kind: "ack",
+        metadata: undefined,
+        nonce: 9,
+        cookie: "",
+        answer: undefined,
+        gossip: undefined,
+        voters: undefined,
         status: impostor.status({ address, highestTerm: term }),
       },
     ];
@@ -193,8 +191,12 @@ Deno.test("a mismatched cluster, secret or timeout is reported on both sides, wi
         ...SLOW,
         // Only the first member lists the other, but both must warn. The timeout case needs votes, so there they list
         // each other.
-        ...{ source, peers: what === "timeout" ? addresses : [addresses[1]!], id: `m${index}`, weight: 2 - index },
-        ...{ clusterSize: 2, logger: { ...quiet, warn: (text: string) => void warnings[index]!.push(text) } },
+        source,
+        peers: what === "timeout" ? addresses : [addresses[1]!],
+        id: `m${index}`,
+        weight: 2 - index,
+        clusterSize: 2,
+        logger: { ...quiet, warn: (text: string) => void warnings[index]!.push(text) },
         ...options[index],
       })
     );

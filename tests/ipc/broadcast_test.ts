@@ -49,8 +49,13 @@ Deno.test("a change goes out with its sender and its time", async () => {
   );
   assertGreater(post?.at, 1_600_000_000_000);
   assertEquals({ ...post, at: 0 }, {
-    ...{ type: "elected", id: "a", term: 7, election: null },
-    ...{ cluster: "one", self: "a", at: 0 },
+    type: "elected",
+    id: "a",
+    term: 7,
+    election: null,
+    cluster: "one",
+    self: "a",
+    at: 0,
   });
 });
 

@@ -3,20 +3,23 @@ import { NO_TALLY, reasonOf, type Tally, type VoterInfo } from "../../src/ipc/qu
 
 const NOW = 1_800_000_000_000;
 const ANY: VoterInfo = {
-  ...{ source: "10.0.0.7:1", id: "m7", self: false, since: NOW - 5000, until: null, reason: null },
+  source: "10.0.0.7:1",
+  id: "m7",
+  self: false,
+  since: NOW - 5000,
+  until: null,
+  reason: null,
   state: "votes",
 };
 
 function tally(voters: readonly Partial<VoterInfo>[], others: Partial<Tally> = {}): Tally {
   return {
     ...NO_TALLY,
-    ...{
-      needed: 2,
-      size: voters.length,
-      candidates: 1,
-      reachable: 1,
-      voters: voters.map((voter) => ({ ...ANY, ...voter })),
-    },
+    needed: 2,
+    size: voters.length,
+    candidates: 1,
+    reachable: 1,
+    voters: voters.map((voter) => ({ ...ANY, ...voter })),
     ...others,
   };
 }

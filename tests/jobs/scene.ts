@@ -23,8 +23,10 @@ export function skew(member, ms) {
   const host = jobHostOf(member);
   const { clock } = host;
   host.clock = {
-    ...{ now: () => clock.now(), wall: () => clock.wall() + ms },
-    ...{ after: (...args) => clock.after(...args), jitter: () => clock.jitter() },
+    now: () => clock.now(),
+    wall: () => clock.wall() + ms,
+    after: (...args) => clock.after(...args),
+    jitter: () => clock.jitter(),
   };
 }
 

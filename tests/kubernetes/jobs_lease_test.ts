@@ -54,8 +54,14 @@ Deno.test("with a Role that lacks the jobs' Lease, a member leads, and its job w
   api.fault = ({ path }) => path === JOBS ? { status: 403, body: refusal } : undefined;
   const warnings: string[] = [];
   await using member = new Democracy({
-    ...{ ...QUICK, source: "127.0.0.1:0", peers: [], cluster: "shop/app", broadcast: false, signals: [] },
-    ...{ witness: witnessAt(api), logger: { ...quiet, warn: (text: string) => void warnings.push(text) } },
+    ...QUICK,
+    source: "127.0.0.1:0",
+    peers: [],
+    cluster: "shop/app",
+    broadcast: false,
+    signals: [],
+    witness: witnessAt(api),
+    logger: { ...quiet, warn: (text: string) => void warnings.push(text) },
   });
   let runs = 0;
   const done = runOnce(member, "migrate", () => runs++);

@@ -13,7 +13,12 @@ export function largestRecord(mark: string): string {
   return formatJob({
     plan: { pattern: "1".repeat(BOUNDS.maxPatternBytes), timezone: "America/Argentina/ComodRivadavia", since: most },
     last: {
-      ...{ at: most, startedAt: most, duration: most, attempt: 3, token: most, outcome: "succeeded" },
+      at: most,
+      startedAt: most,
+      duration: most,
+      attempt: 3,
+      token: most,
+      outcome: "succeeded",
       // JSON doubles a quote.
       runner: '"'.repeat(BOUNDS.maxNameBytes),
       error: recordedError(mark.padEnd(10_000, "x")),

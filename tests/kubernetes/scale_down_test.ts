@@ -38,7 +38,11 @@ Deno.test(
         const watches = api.requests("watch").length + (kind === "dns" ? 0 : PODS.length);
         const [last, ...others] = PODS.map((ip, index) =>
           new Democracy({
-            ...{ source: `${ip}:${port}`, peers: discover(port), clusterSize: 3, interval: 50, timeout: 300 },
+            source: `${ip}:${port}`,
+            peers: discover(port),
+            clusterSize: 3,
+            interval: 50,
+            timeout: 300,
             isolation: "none",
             logger: index === 0 ? { ...quiet, warn: (text: string) => void warnings.push(text) } : quiet,
           })

@@ -20,7 +20,9 @@ async function jumpy(options) {
   const scene = { skew: 0, boots: [], advance: (ms) => time.run(ms, () => false) };
   scene.members = PEERS.map((source, index) => {
     const clock = {
-      ...{ now: () => time.now(), after: (ms, run) => time.after(ms, run), jitter: () => time.jitter() },
+      now: () => time.now(),
+      after: (ms, run) => time.after(ms, run),
+      jitter: () => time.jitter(),
       wall: () => time.wall() + (index === 0 ? scene.skew : 0),
     };
     const bind = (_, handlers) => {

@@ -18,8 +18,13 @@ const REVERSE = { gets: "gives", gives: "gets" } as const;
 /** The options of a strict Node project. */
 export function compilerOptions({ cwd }: Project): ts.CompilerOptions {
   return {
-    ...{ strict: true, skipLibCheck: true, lib: ["lib.esnext.d.ts"], target: ts.ScriptTarget.ES2022 },
-    ...{ module: ts.ModuleKind.NodeNext, types: ["node"], typeRoots: [`${cwd}/node_modules/@types`] },
+    strict: true,
+    skipLibCheck: true,
+    lib: ["lib.esnext.d.ts"],
+    target: ts.ScriptTarget.ES2022,
+    module: ts.ModuleKind.NodeNext,
+    types: ["node"],
+    typeRoots: [`${cwd}/node_modules/@types`],
   };
 }
 

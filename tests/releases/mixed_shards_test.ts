@@ -50,9 +50,22 @@ class MixedCluster {
     const seed = ++this.#starts;
     const boot = `${seed}`.padStart(16, "0");
     const config = {
-      ...{ id: `m${index}`, boot, address: ADDRESSES[index]!, weight: 0, eligible: true, preemptAfter: undefined },
-      ...{ interval: 100, timeout: TIMEOUT, drift: 0.01, quarantine: TIMEOUT, quorum: "majority" as const },
-      ...{ sealed: false, rumorBytes: 700, lifeguard: true, seed, nonceSeed: Array(12).fill(seed) },
+      id: `m${index}`,
+      boot,
+      address: ADDRESSES[index]!,
+      weight: 0,
+      eligible: true,
+      preemptAfter: undefined,
+      interval: 100,
+      timeout: TIMEOUT,
+      drift: 0.01,
+      quarantine: TIMEOUT,
+      quorum: "majority" as const,
+      sealed: false,
+      rumorBytes: 700,
+      lifeguard: true,
+      seed,
+      nonceSeed: Array(12).fill(seed),
     };
     const state = code.createMember(config, { now: this.#now, wall: EPOCH + this.#now });
     this.#members[index] = { code, state, wire: code.createWire({ cluster: "mixed", boot, secrets: [] }), inbox: [] };

@@ -19,8 +19,12 @@ function besideIn({ step }: Deno.TestContext): Beside {
   return async (name, fn, kind) => {
     const missing = kind && await whyNo(kind);
     return await step({
-      ...{ name: missing ? `${name} (skipped: ${missing})` : name, ignore: missing !== undefined, fn },
-      ...{ sanitizeOps: false, sanitizeResources: false, sanitizeExit: false },
+      name: missing ? `${name} (skipped: ${missing})` : name,
+      ignore: missing !== undefined,
+      fn,
+      sanitizeOps: false,
+      sanitizeResources: false,
+      sanitizeExit: false,
     });
   };
 }

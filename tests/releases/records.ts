@@ -69,9 +69,13 @@ export async function writeRecords(scene: Scene, release: Project, stores: Store
   const isKilled = scene.end === "killed";
   await using store = await stores.open(scene.kind);
   await using member = new RecordedMember(release, store, {
-    ...{ ...MEMBER, id: "release", port: RECORDED_PORT, tick: { takes: 0, hangsAt: isKilled ? 2 : undefined } },
+    ...MEMBER,
+    id: "release",
+    port: RECORDED_PORT,
+    tick: { takes: 0, hangsAt: isKilled ? 2 : undefined },
     // Redis is patient by default, so its first start would wait for this outage.
-    ...{ outage: isSilent(scene) ? OUTAGE.silent : OUTAGE.endless, patient: false },
+    outage: isSilent(scene) ? OUTAGE.silent : OUTAGE.endless,
+    patient: false,
   });
   await untilDone(member, 2);
   await member.end(isKilled ? "SIGKILL" : "SIGTERM");

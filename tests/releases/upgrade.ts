@@ -76,8 +76,15 @@ export async function upgradeBreaks(release: Project, today: Project, patience =
   const started: Running[] = [];
   const start = (project: Project, index: number): Running => {
     const options = {
-      ...{ source: peers[index], peers, id: `m${index}`, secret: "0123456789abcdef", state: `${states.cwd}/${index}` },
-      ...{ interval: 100, timeout: TIMEOUT, quarantine: "until-idle", shards: SHARDS },
+      source: peers[index],
+      peers,
+      id: `m${index}`,
+      secret: "0123456789abcdef",
+      state: `${states.cwd}/${index}`,
+      interval: 100,
+      timeout: TIMEOUT,
+      quarantine: "until-idle",
+      shards: SHARDS,
     };
     started.push(all.use(new Running(project, ["sharded.mjs", JSON.stringify(options)])));
     return started.at(-1)!;

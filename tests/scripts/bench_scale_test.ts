@@ -17,9 +17,21 @@ import {
 } from "../../scripts/bench/scale/report.ts";
 
 const MEASUREMENT: Measurement = {
-  ...{ members: 20, processes: 4, formation: 500, packets: [50, 51, 52], bytes: [6000, 6100, 6200] },
-  ...{ leaderPackets: 80, leaderBytes: 9000, cpu: 6, cores: 0.12, load: 1, removals: 0, lost: 0 },
-  ...{ state: 20_480, heap: 204_800, rss: 921_600 },
+  members: 20,
+  processes: 4,
+  formation: 500,
+  packets: [50, 51, 52],
+  bytes: [6000, 6100, 6200],
+  leaderPackets: 80,
+  leaderBytes: 9000,
+  cpu: 6,
+  cores: 0.12,
+  load: 1,
+  removals: 0,
+  lost: 0,
+  state: 20_480,
+  heap: 204_800,
+  rss: 921_600,
 };
 
 Deno.test("bench --scale: axes begin and end at round numbers", () => {
@@ -37,8 +49,10 @@ Deno.test("bench --scale: axes begin and end at round numbers", () => {
 
 Deno.test("bench --scale: a chart has its lines, marks, ticks and texts, and escapes markup", () => {
   const svg = drawChart("one", {
-    ...{ title: "A < B & C", description: "so" },
-    ...{ x: { label: "members", scale: "log", ticks: [5, 50] }, y: { label: "packets", scale: "linear" } },
+    title: "A < B & C",
+    description: "so",
+    x: { label: "members", scale: "log", ticks: [5, 50] },
+    y: { label: "packets", scale: "linear" },
     series: [
       { name: "real", points: [[5, 10], [50, NaN]] },
       { name: "formula", points: [[5, 8], [50, 98]], formula: true },
@@ -104,7 +118,13 @@ Deno.test("bench --scale: arguments are read, and wrong ones refused with their 
 
 Deno.test("bench --scale: members of two processes find each other, and their cost is known", async () => {
   const { formation, packets, ...measured } = await measure({
-    ...{ members: 5, processes: 2, interval: 100, timeout: 1000, warmUp: 200, window: 1000, patience: 30_000 },
+    members: 5,
+    processes: 2,
+    interval: 100,
+    timeout: 1000,
+    warmUp: 200,
+    window: 1000,
+    patience: 30_000,
   });
   assert(formation !== undefined && formation > 0);
   assertEquals(packets.length, 4);

@@ -54,7 +54,10 @@ Deno.test("bench: the file has the raw values", () => {
 Deno.test("bench: arguments are read, and wrong ones refused with their value", () => {
   assertEquals(parseArguments([]), { help: false, effort: effortOf([]), only: [], json: undefined });
   assertEquals(parseArguments(["--quick", "--only", "loss", "--only=call", "--json", "a.json"]), {
-    ...{ help: false, effort: effortOf(["--quick"]), only: ["loss", "call"], json: "a.json" },
+    help: false,
+    effort: effortOf(["--quick"]),
+    only: ["loss", "call"],
+    json: "a.json",
   });
   assertEquals(parseArguments(["-h"]).help, true);
   assertThrows(() => parseArguments(["--only", "speed"]), RangeError, `got "speed"`);

@@ -21,7 +21,11 @@ function found(setting: Setting, cluster: Core<core.MemberState> = core): Findin
 /** Returns the fields that do not depend on machine load. */
 function told(outcomes: readonly Outcome[]): unknown[] {
   return outcomes.map(({ setting, findings, failure, simulated, steps }) => ({
-    ...{ setting, findings, failure, simulated, steps },
+    setting,
+    findings,
+    failure,
+    simulated,
+    steps,
   }));
 }
 
@@ -142,7 +146,12 @@ Deno.test("scale: a report has all samples, and the targets that were measured",
   const setting: Setting = { ...SMALL, members: 1000, loss: 0 };
   const values = { first: [900], median: [1400, Infinity, 1200], all: [2000] };
   const outcome: Outcome = {
-    ...{ setting, findings: { values, counts: {} }, failure: undefined, simulated: 1, steps: 1, seconds: 1 },
+    setting,
+    findings: { values, counts: {} },
+    failure: undefined,
+    simulated: 1,
+    steps: 1,
+    seconds: 1,
   };
   const targets = targetsOf(EXPERIMENTS, [outcome]);
   assertEquals(targets.map(({ met, measured }) => [met, measured]), [[true, "1.40 x timeout"]]);

@@ -156,7 +156,10 @@ const anyMessage: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ kind: fc.constant("votes"), answer: anyAnswer }),
   fc.record({ kind: fc.constant("list-request"), known: anyTerm }),
   fc.record({
-    ...{ kind: fc.constant("list"), since: anyTerm, through: anyTerm, key: fc.constantFrom("m2", "__proto__") },
+    kind: fc.constant("list"),
+    since: anyTerm,
+    through: anyTerm,
+    key: fc.constantFrom("m2", "__proto__"),
     entries: fc.array(
       fc.record({
         election: anyElection,
@@ -213,7 +216,11 @@ const anyEvent: fc.Arbitrary<InputEvent> = fc.oneof(
       fc.record({ kind: fc.constant("stale" as const), isStale: fc.boolean() }),
       fc.record({ kind: fc.constant("close" as const), graceful: fc.boolean() }),
       anyElection.filter((election) => election !== "").map((election): InputEvent => ({
-        ...{ kind: "enter", election, byWeight: false, rebalances: true, isShard: true },
+        kind: "enter",
+        election,
+        byWeight: false,
+        rebalances: true,
+        isShard: true,
       })),
       anyElection.map((election): InputEvent => ({ kind: "withdraw", election })),
       anyElection.map((election): InputEvent => ({ kind: "resign", election })),

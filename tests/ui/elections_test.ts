@@ -51,7 +51,13 @@ Deno.test("a chronicle keeps each election's newest change, even when it drops h
 
 Deno.test("a member's page reports its named elections, including leaderless ones", async () => {
   await using democracy = new Democracy({
-    ...{ source: "127.0.0.1:0", peers: [], id: "m1", broadcast: false, interval: 50, timeout: 300, logger: quiet },
+    source: "127.0.0.1:0",
+    peers: [],
+    id: "m1",
+    broadcast: false,
+    interval: 50,
+    timeout: 300,
+    logger: quiet,
   });
   await democracy.ready;
   const page = new MemberPage({ democracy, cluster: "test", timeout: 300 });

@@ -34,8 +34,13 @@ async function followUntil(page: MemberPage, holds: (trace: Trace, now: number) 
 
 Deno.test("member page: the leader, its lease and its end are reported, even to late readers", async () => {
   const democracy = new Democracy({
-    ...{ source: "127.0.0.1:0", peers: [], id: "m1", weight: 3, broadcast: false },
-    ...{ interval: 50, timeout: 300 },
+    source: "127.0.0.1:0",
+    peers: [],
+    id: "m1",
+    weight: 3,
+    broadcast: false,
+    interval: 50,
+    timeout: 300,
   });
   const page = new MemberPage({ democracy, cluster: "test", timeout: 300 });
   await democracy.ready;

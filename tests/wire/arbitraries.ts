@@ -146,17 +146,28 @@ const entry: fc.Arbitrary<ListEntry> = fc.record(
 const bootOrNone = fc.oneof(fc.constant(""), boot);
 const witness = fc.record({
   machine: fc.oneof(fc.constant(0), fc.nat(0xffff_ffff)),
-  ...{ lineage: bootOrNone, version: integer, highestTerm: integer, place: bootOrNone },
-  ...{ age: fc.oneof(fc.constant(Infinity), fc.nat()), isLeaving: fc.boolean(), hasQuorum: fc.boolean() },
+  lineage: bootOrNone,
+  version: integer,
+  highestTerm: integer,
+  place: bootOrNone,
+  age: fc.oneof(fc.constant(Infinity), fc.nat()),
+  isLeaving: fc.boolean(),
+  hasQuorum: fc.boolean(),
 }, { noNullPrototype: true });
 
 const recordedVoters = fc.uniqueArray(fc.tuple(address, boot, bootOrNone), {
-  ...{ minLength: 1, maxLength: 5, comparator: (a, b) => a[0] === b[0] || a[1] === b[1] },
+  minLength: 1,
+  maxLength: 5,
+  comparator: (a, b) => a[0] === b[0] || a[1] === b[1],
 }).map((voters) => voters.map(([address, boot, place]) => ({ address, boot, place })));
 export const record = fc.tuple(boot, fc.array(recordedVoters, { maxLength: 3 }), fc.boolean(), fc.nat()).map((
   [lineage, lists, notice, count],
 ) => ({
-  ...{ lineage, version: count + 3, floor: count, outage: 120_000.5, notice: notice || lists.length === 0 },
+  lineage,
+  version: count + 3,
+  floor: count,
+  outage: 120_000.5,
+  notice: notice || lists.length === 0,
   sets: lists.map((voters, place) => ({ number: count + place + 1, timeout: 999.5, outage: 15_000, voters })),
   ended: lists[0]?.slice(0, count % 3).map(({ boot }) => boot) ?? [],
 }));
@@ -174,7 +185,10 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ kind: fc.constant("list-request"), known: integer } as const, { noNullPrototype: true }),
   fc.record(
     {
-      ...{ kind: fc.constant("list"), since: integer, through: integer, key: name },
+      kind: fc.constant("list"),
+      since: integer,
+      through: integer,
+      key: name,
       entries: fc.array(entry, { maxLength: 4 }),
     } as const,
     { noNullPrototype: true },

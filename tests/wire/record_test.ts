@@ -16,10 +16,16 @@ const TEXT = Deno.readTextFileSync(new URL("witness_record_1.txt", import.meta.u
 const KEY = "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f";
 const bob = { address: "[fd00::7]:80", boot: BOB, place: "" };
 const RECORD = {
-  ...{ lineage: "5f3a9c0d11e2b478", version: 7, notice: true, floor: 1_798_240_000_123, outage: 120_000 },
+  lineage: "5f3a9c0d11e2b478",
+  version: 7,
+  notice: true,
+  floor: 1_798_240_000_123,
+  outage: 120_000,
   sets: [
     {
-      ...{ number: 4, timeout: 1000, outage: 120_000 },
+      number: 4,
+      timeout: 1000,
+      outage: 120_000,
       voters: [{ address: "10.0.0.7:12345", boot: ALICE, place: "9d1c00aa42f07e35" }, bob],
     },
     { number: 6, timeout: 1000, outage: 15_000, voters: [bob] },
@@ -129,7 +135,9 @@ Deno.test("a record that breaks the limits is dropped as malformed", () => {
 Deno.test("the largest record and the status fit the smallest datagram of a member with a witness", () => {
   const wire = wireOf(ALICE, "ü".repeat(64), ["secret"]);
   const sets = [1, 2, 3].map((number) => ({
-    ...{ number, timeout: 1000, outage: 120_000 },
+    number,
+    timeout: 1000,
+    outage: 120_000,
     voters: [1, 2, 3, 4, 5].map((port) => ({
       address: `[fd00::7]:${port}`,
       boot: `${number}${port}`.repeat(8),

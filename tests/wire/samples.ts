@@ -96,7 +96,10 @@ export const SAMPLES: readonly Payload[] = [
   { kind: "metadata-query" },
   { kind: "list-request", known: 7 },
   {
-    ...{ kind: "list", since: 7, through: 9, key: "alice" },
+    kind: "list",
+    since: 7,
+    through: 9,
+    key: "alice",
     entries: [
       { election: "invoices", stands: true, term: 1_700_000_000_002 },
       { election: "reports", stands: false, term: 0 },
@@ -137,11 +140,15 @@ export const LONGEST_RUMOR: Rumor = {
 const gossip = { leaderHint: { boot: BOB, term: MOST, beat: MOST, remaining: 3_600_000 }, rumors: [LONGEST_RUMOR] };
 
 const request: Request = {
-  ...{ sequence: MOST, part: 31, lease: 3_600_000, urgent: true },
+  sequence: MOST,
+  part: 31,
+  lease: 3_600_000,
+  urgent: true,
   claims: [{ election: "", term: MOST, succeeds: { term: MOST, boot: BOB }, inOffice: true }],
 };
 const answer: Answer = {
-  ...{ sequence: MOST, epoch: MOST },
+  sequence: MOST,
+  epoch: MOST,
   votes: [{ election: "", term: MOST, refusal: "longer-lease", limit: MOST }],
 };
 

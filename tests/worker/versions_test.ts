@@ -83,16 +83,29 @@ class Hub {
     serve(far, bind);
     const [view, counters] = [new LeaseView(new SharedLeases()), new Counters()];
     const { settings } = resolveOptions({
-      ...{ source, peers: [], cluster: CLUSTER, id: `m${index}`, weight: 9 - index, broadcast: false },
-      ...{ interval: 50, timeout: 500, channels: ["news"] },
+      source,
+      peers: [],
+      cluster: CLUSTER,
+      id: `m${index}`,
+      weight: 9 - index,
+      broadcast: false,
+      interval: 50,
+      timeout: 500,
+      channels: ["news"],
     });
     port.post({
-      ...{ type: "start", settings, view: view.buffer, counters: counters.buffer, backlog: new Backlog().buffer },
+      type: "start",
+      settings,
+      view: view.buffer,
+      counters: counters.buffer,
+      backlog: new Backlog().buffer,
       entropy: drawEntropy(),
       latch: new Latch().buffer,
       leases: view.share().leases,
       stamp: new Stamp().buffer,
-      ...{ sentAt: performance.now(), watched: false, fenced: false },
+      sentAt: performance.now(),
+      watched: false,
+      fenced: false,
     });
     port.post({ type: "peers", addresses, clusterSize: addresses.length });
     return { port, view, counters, reports };

@@ -70,7 +70,10 @@ async function rowsFor(checkouts: readonly string[], jsr: string): Promise<Row[]
     { runtime, command, role: "worker", name: "empty worker" },
     ...Object.entries(entries).flatMap(([name, entry]) =>
       checkouts.map((checkout): Row => ({
-        ...{ runtime, command, role: "leader", library: pathToFileURL(resolve(checkout, entry)).href },
+        runtime,
+        command,
+        role: "leader",
+        library: pathToFileURL(resolve(checkout, entry)).href,
         name: checkout === ROOT ? name : `${name} of ${checkout}`,
       }))
     ),

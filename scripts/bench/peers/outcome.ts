@@ -44,7 +44,18 @@ export interface Row {
 /** Returns an outcome without samples. */
 export function emptyOutcome(): Outcome {
   return {
-    ...{ start: [], crash: [], stop: [], resign: [], pause: [], leaderless: [], overlap: [] },
-    ...{ cpu: [], leaderCpu: [], memory: [], packets: [], sent: [], leaderSent: [] },
+    start: [],
+    crash: [],
+    stop: [],
+    resign: [],
+    pause: [],
+    leaderless: [],
+    overlap: [],
+    cpu: [],
+    leaderCpu: [],
+    memory: [],
+    packets: [],
+    sent: [],
+    leaderSent: [],
   };
 }

@@ -108,7 +108,8 @@ function legend(series: readonly Series[]): string[] {
 
 function draw({ name, points, formula }: Series, place: number, across: Span, up: Span): string[] {
   const placed = points.filter(([, value]) => Number.isFinite(value)).map(([x, y]) => ({
-    ...{ x: xOf(across, x), y: yOf(up, y) },
+    x: xOf(across, x),
+    y: yOf(up, y),
     text: `${name}, ${tickText(x)}: ${tickText(y)}`,
   }));
   const path = placed.map(({ x, y }, index) => `${index === 0 ? "M" : "L"}${fixed(x)} ${fixed(y)}`).join("");

@@ -65,7 +65,8 @@ class Crowd {
   #usage(): CrowdUsage {
     const { user, system } = process.cpuUsage();
     return {
-      ...{ at: performance.now(), cpu: (user + system) / 1000 },
+      at: performance.now(),
+      cpu: (user + system) / 1000,
       members: this.#members.map((member) => {
         const { sent, bytesSent, received, dropped } = member.stats();
         const drops = Object.values(dropped).reduce((sum, count) => sum + count, 0);

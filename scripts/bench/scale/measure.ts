@@ -90,7 +90,11 @@ async function watch(settings: MeasureSettings, crowds: readonly CrowdProcess[])
   const after = await usage();
   const removals = total(await look(), ({ removals }) => removals) - total(seen, ({ removals }) => removals);
   return {
-    ...{ members, processes: crowds.length, load, formation, removals },
+    members,
+    processes: crowds.length,
+    load,
+    formation,
+    removals,
     ...trafficOf(before, after, leader),
     ...costOf(before, after, members),
     ...growth(empty, await memory(), members),

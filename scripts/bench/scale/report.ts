@@ -65,7 +65,9 @@ export function chartsOf(measured: readonly Measurement[], interval: number): Ma
   const seen = measured.map(({ members }) => members).join(", ");
   const charts: [string, Chart][] = [
     ["packets", {
-      ...{ title: "Packets that a member sends", x, y: log("packets a second") },
+      title: "Packets that a member sends",
+      x,
+      y: log("packets a second"),
       description: `Packets a second against members (${seen}), beside the formula of a full mesh`,
       series: [
         { name: "median member", points: points(({ packets }) => median(packets)) },
@@ -74,7 +76,9 @@ export function chartsOf(measured: readonly Measurement[], interval: number): Ma
       ],
     }],
     ["bytes", {
-      ...{ title: "Bytes that a member sends", x, y: log("bytes a second") },
+      title: "Bytes that a member sends",
+      x,
+      y: log("bytes a second"),
       description: `UDP payload a second against members (${seen})`,
       series: [
         { name: "median member", points: points(({ bytes }) => median(bytes)) },
@@ -82,12 +86,16 @@ export function chartsOf(measured: readonly Measurement[], interval: number): Ma
       ],
     }],
     ["cpu", {
-      ...{ title: "CPU of a member", x, y: linear("ms of CPU per second") },
+      title: "CPU of a member",
+      x,
+      y: linear("ms of CPU per second"),
       description: `CPU time for each member against members (${seen})`,
       series: [{ name: "mean member", points: points(({ cpu }) => cpu) }],
     }],
     ["memory", {
-      ...{ title: "Memory of a member", x, y: log("KiB") },
+      title: "Memory of a member",
+      x,
+      y: log("KiB"),
       description: `State size and process memory per member, by cluster size (${seen})`,
       series: [
         { name: "its state", points: points(({ state }) => state / KIBIBYTE) },

@@ -14,11 +14,27 @@ const SPOILT = "spoilt";
 const WRECK = Object.freeze({ kind: SPOILT });
 
 const STATUS = {
-  ...{ beat: NaN, incarnation: NaN, weight: NaN, highestTerm: NaN, list: NaN, id: SPOILT, address: SPOILT },
-  ...{ eligible: SPOILT, idle: SPOILT, voting: SPOILT, hasMetadata: SPOILT, leading: WRECK },
+  beat: NaN,
+  incarnation: NaN,
+  weight: NaN,
+  highestTerm: NaN,
+  list: NaN,
+  id: SPOILT,
+  address: SPOILT,
+  eligible: SPOILT,
+  idle: SPOILT,
+  voting: SPOILT,
+  hasMetadata: SPOILT,
+  leading: WRECK,
 };
 const RECORD_STATUS = {
-  ...{ lineage: SPOILT, version: NaN, age: NaN, highestTerm: NaN, place: SPOILT, isLeaving: SPOILT, hasQuorum: SPOILT },
+  lineage: SPOILT,
+  version: NaN,
+  age: NaN,
+  highestTerm: NaN,
+  place: SPOILT,
+  isLeaving: SPOILT,
+  hasQuorum: SPOILT,
 };
 const LEAD = { term: NaN, remaining: NaN };
 const LEADER_HINT = { boot: SPOILT, term: NaN, beat: NaN, remaining: NaN };

@@ -65,7 +65,13 @@ export function runWalkPlan<MemberState>(
   const { elections, handovers, forgotten } = world.judge;
   const { sent, blocked } = world.network.counts;
   return {
-    ...{ seed, failure, simulated: world.now, steps: world.steps, elections, handovers, forgotten },
+    seed,
+    failure,
+    simulated: world.now,
+    steps: world.steps,
+    elections,
+    handovers,
+    forgotten,
     worst: liveness.worst,
     faults: { ...Object.fromEntries(world.faults), datagrams: sent, blocked, ...world.register?.counts },
   };

@@ -40,7 +40,14 @@ function withWitness(plan: WalkPlan): WalkPlan {
   const [timeout, moves] = [INTERVAL * random.pick([3, 4, 6]), random.pick([10, 20, 30])];
   const tail = { kind: "heavy", low: 0.5, high: 5, share: 0.2, tail: random.pick([1, 4]) * timeout } as const;
   return {
-    ...{ ...plan, timeout, moves, machines, drift, slew, disks: false, preemptAfter: plan.preemptAfter && timeout },
+    ...plan,
+    timeout,
+    moves,
+    machines,
+    drift,
+    slew,
+    disks: false,
+    preemptAfter: plan.preemptAfter && timeout,
     witness: witnessOf({ ...plan, timeout }, machines.length),
     weather: random.chance(0.3) ? { ...plan.weather, delay: tail } : plan.weather,
     elections: random.chance(0.3) ? ["invoices", "reports", "mails"] : [],

@@ -61,12 +61,19 @@ function withWitness(plan: SeedPlan): SeedPlan {
   const machines = machinesOf(random, isCrowd(seed) ? random.whole(11, 16) : random.pick([4, 5, 6, 9]), 0, true, slew);
   const faultsEnd = 30 * timeout;
   return {
-    ...{ ...plan, timeout, machines, faultsEnd, end: faultsEnd + 9 * timeout },
+    ...plan,
+    timeout,
+    machines,
+    faultsEnd,
+    end: faultsEnd + 9 * timeout,
     witness: witnessOf({ ...plan, timeout }, machines.length),
     preemptAfter: plan.preemptAfter && timeout,
     work: plan.work && plan.work * timeout / plan.timeout,
     elections: plan.elections?.slice(0, 8),
-    ...{ quorum: "majority", quarantine: timeout, rollouts: false, disks: false },
+    quorum: "majority",
+    quarantine: timeout,
+    rollouts: false,
+    disks: false,
     lists: lists && { namesSelf: true, namesVoters: false },
     machinePace: timeout * random.pick([1, 2, 5, 10]),
     linkPace: timeout * random.pick([1, 2, 5, 10]),
@@ -210,7 +217,10 @@ function machinesOf(random: Random, size: number, strangers: number, chaos: bool
     const eligible = index === 0 || !(watchers && random.chance(chaos ? 0.4 : 0.2));
     const monotonic = rate();
     return {
-      ...{ name: `m${index + 1}`, address: `10.0.0.${index + 1}:7000`, weight, eligible },
+      name: `m${index + 1}`,
+      address: `10.0.0.${index + 1}:7000`,
+      weight,
+      eligible,
       voter: index < size,
       configured: index < size,
       rate: monotonic,

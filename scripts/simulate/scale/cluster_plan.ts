@@ -27,7 +27,10 @@ export function weatherOf(loss: number): Weather {
 export function clusterPlan(members: number, seed: number): WorldPlan {
   const random = new Random(seed ^ 0x5ca1e);
   return {
-    ...{ seed, interval: INTERVAL, timeout: TIMEOUT, drift: DRIFT },
+    seed,
+    interval: INTERVAL,
+    timeout: TIMEOUT,
+    drift: DRIFT,
     machines: Array.from({ length: members }, (_, index) => machinePlan(index, members, random)),
     quorum: chosenQuorum(members),
     preemptAfter: undefined,

@@ -67,8 +67,17 @@ export class Enrolment {
     const { interval, drift, quorum, rumorBytes = RUMOR_BYTES } = this.#plan;
     const { preemptAfter, quarantine = longest } = this.#plan;
     return {
-      ...{ id: name, boot: random.boot(), address, weight, eligible },
-      ...{ preemptAfter, interval, timeout: this.#list.timeout, drift, quorum, rumorBytes },
+      id: name,
+      boot: random.boot(),
+      address,
+      weight,
+      eligible,
+      preemptAfter,
+      interval,
+      timeout: this.#list.timeout,
+      drift,
+      quorum,
+      rumorBytes,
       quarantine: quarantine === "until-idle" ? quarantine : Math.max(quarantine, longest),
       storage,
       sealed: true,

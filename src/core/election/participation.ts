@@ -45,7 +45,16 @@ export interface Participation {
 /** Creates the state of an election that this member enters. */
 export function newParticipation(election: ElectionName, lot: number): Participation {
   return {
-    ...{ election, vacantSince: undefined, lot, notBefore: -Infinity, retiredUntil: -Infinity, isLastResort: false },
-    ...{ failures: 0, successor: undefined, claimed: new Map(), answered: new Set(), chosen: false },
+    election,
+    vacantSince: undefined,
+    lot,
+    notBefore: -Infinity,
+    retiredUntil: -Infinity,
+    isLastResort: false,
+    failures: 0,
+    successor: undefined,
+    claimed: new Map(),
+    answered: new Set(),
+    chosen: false,
   };
 }

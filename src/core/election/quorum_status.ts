@@ -78,7 +78,10 @@ function silentAt(address: string): VoterStatus {
 function ownStatus(self: ElectionState): VoterStatus {
   const { lease, context: { config: { address, id } } } = self;
   return {
-    ...{ address, id, self: true, since: lease.startedAt },
+    address,
+    id,
+    self: true,
+    since: lease.startedAt,
     state: isWithholding(lease) ? "quarantined" : "votes",
     until: isQuarantined(lease) ? lease.acceptor.quarantineUntil : undefined,
   };
@@ -88,7 +91,11 @@ function statusOf(self: ElectionState, peer: Peer): VoterStatus {
   const { address, id, alive, aliveSince, lastHeard } = peer;
   const state = stateOf(self, peer);
   return {
-    ...{ address, id, self: false, state, since: alive ? aliveSince : lastHeard },
+    address,
+    id,
+    self: false,
+    state,
+    since: alive ? aliveSince : lastHeard,
     until: state === "quarantined" ? aliveSince + quarantineLength(self.context.config) : undefined,
   };
 }

@@ -142,11 +142,24 @@ export interface ElectionState {
 export function createElection(membership: Membership, lease: LeaseState): ElectionState {
   const { context } = membership;
   return {
-    ...{ context, membership, lease, records: new WeakMap() },
-    ...{ default: newParticipation(DEFAULT_ELECTION, 0), named: createNamed() },
-    ...{ askedAt: -Infinity, isUrgent: true, releases: [], deferred: undefined, isUndecided: false },
-    ...{ leader: undefined, announced: undefined },
-    ...{ rank: 0, readySince: undefined, standsAt: undefined, outOfReachSince: context.now, steadySince: undefined },
+    context,
+    membership,
+    lease,
+    records: new WeakMap(),
+    default: newParticipation(DEFAULT_ELECTION, 0),
+    named: createNamed(),
+    askedAt: -Infinity,
+    isUrgent: true,
+    releases: [],
+    deferred: undefined,
+    isUndecided: false,
+    leader: undefined,
+    announced: undefined,
+    rank: 0,
+    readySince: undefined,
+    standsAt: undefined,
+    outOfReachSince: context.now,
+    steadySince: undefined,
     damping: new FlapDamping(context.config.timeout),
     stalled: false,
     isSplit: false,
@@ -215,9 +228,18 @@ export function recordOf({ records }: ElectionState, peer: Peer): PeerRecord {
   const known = records.get(peer);
   if (known?.boot === peer.boot) return known;
   const record: PeerRecord = {
-    ...{ boot: peer.boot, toldIdleAt: -Infinity, voting: false, changeover: undefined, longestLease: Infinity },
-    ...{ awaitsAnswer: false, endedTerm: 0, leading: undefined },
-    ...{ wasted: 0, wastedAt: -Infinity, asksSince: -Infinity, askedAt: -Infinity },
+    boot: peer.boot,
+    toldIdleAt: -Infinity,
+    voting: false,
+    changeover: undefined,
+    longestLease: Infinity,
+    awaitsAnswer: false,
+    endedTerm: 0,
+    leading: undefined,
+    wasted: 0,
+    wastedAt: -Infinity,
+    asksSince: -Infinity,
+    askedAt: -Infinity,
   };
   records.set(peer, record);
   return record;

@@ -24,8 +24,15 @@ export function beginCandidacy(self: LeaseState, election: ElectionName, succeed
   }
   raisePromise(self, election, term);
   const candidacy: Candidacy = {
-    ...{ election, term, succeeds, startedAt: now, granted: new Set(), refusedAt: undefined },
-    ...{ elected: false, lease: undefined, shown: undefined },
+    election,
+    term,
+    succeeds,
+    startedAt: now,
+    granted: new Set(),
+    refusedAt: undefined,
+    elected: false,
+    lease: undefined,
+    shown: undefined,
   };
   proposer.candidacies.set(election, candidacy);
   proposer.withoutOwnVote.add(candidacy);

@@ -21,8 +21,14 @@ export function loadState(self: LeaseState, { saved }: Storage): void {
   const { acceptor, context: { config, now } } = self;
   const term = saved?.term ?? 0;
   self.durability = {
-    ...{ term, restorable: undefined, saved, before: undefined, holders: [] },
-    ...{ isStale: true, isUrgent: false, isFailing: false },
+    term,
+    restorable: undefined,
+    saved,
+    before: undefined,
+    holders: [],
+    isStale: true,
+    isUrgent: false,
+    isFailing: false,
   };
   if (saved === undefined) return;
   self.terms.seen = term;

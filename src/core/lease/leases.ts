@@ -139,8 +139,14 @@ function isGrantedBy(lease: Lease, voters: readonly string[]): boolean {
 
 function addLease({ proposer }: LeaseState, slot: number, voters: readonly string[]): Lease {
   return proposer.leases[slot] = {
-    ...{ slot, generation: ++proposer.generation, voters, candidacies: new Set(), waiting: new Set() },
-    ...{ kept: new Set(), deadline: -Infinity, wallDeadline: -Infinity },
+    slot,
+    generation: ++proposer.generation,
+    voters,
+    candidacies: new Set(),
+    waiting: new Set(),
+    kept: new Set(),
+    deadline: -Infinity,
+    wallDeadline: -Infinity,
   };
 }
 

@@ -103,8 +103,14 @@ function supportOf(self: LeaseState, from: Boot): Support {
   if (known !== undefined) return known;
   makeRoom(self);
   known = {
-    ...{ epoch: 0, sequence: 0, parts: 0, promisedBy: 0, expiresAt: -Infinity, restoredUntil: -Infinity },
-    ...{ elections: 0, holder: undefined },
+    epoch: 0,
+    sequence: 0,
+    parts: 0,
+    promisedBy: 0,
+    expiresAt: -Infinity,
+    restoredUntil: -Infinity,
+    elections: 0,
+    holder: undefined,
   };
   supports.set(from, known);
   return known;

@@ -24,8 +24,15 @@ export type Lead = NonNullable<Status["leading"]>;
 
 export function newStatus(): Mutable<Status> {
   return {
-    ...{ beat: 0, incarnation: 0, id: "", address: "", weight: 0, eligible: false, idle: false },
-    ...{ voting: false, highestTerm: 0 },
+    beat: 0,
+    incarnation: 0,
+    id: "",
+    address: "",
+    weight: 0,
+    eligible: false,
+    idle: false,
+    voting: false,
+    highestTerm: 0,
     leading: undefined,
     list: 0,
     hasMetadata: false,

@@ -44,8 +44,13 @@ export interface Voters {
 /** Creates the voters of a new member. No number of votes is a majority until a proposal gives the size. */
 export function createVoters(own: string, rule: QuorumRule, hasWitness = false): Voters {
   return {
-    ...{ own, rule, role: hasWitness ? "none" : "current", dropped: new Set(), former: undefined },
-    ...{ recorded: hasWitness ? createRecorded() : undefined, discovered: undefined },
+    own,
+    rule,
+    role: hasWitness ? "none" : "current",
+    dropped: new Set(),
+    former: undefined,
+    recorded: hasWitness ? createRecorded() : undefined,
+    discovered: undefined,
     set: new VoterSet(0, configurationOf(rule, hasWitness ? [] : [own], Infinity)),
     proposal: { members: new Set(), voters: new Set(), size: Infinity, isAll: true },
   };

@@ -45,10 +45,18 @@ export interface Recorded {
 /** Creates the knowledge of a member that has just started. */
 export function createRecorded(): Recorded {
   return {
-    ...{ record: undefined, adoptions: 0, base: undefined, baseAt: -Infinity },
-    ...{ confirmedAt: undefined, reportedAt: undefined },
-    ...{ shown: new Map(), ended: new Set(), movedAt: new Map(), highestTerm: 0 },
-    ...{ predecessors: undefined, isCutOff: false },
+    record: undefined,
+    adoptions: 0,
+    base: undefined,
+    baseAt: -Infinity,
+    confirmedAt: undefined,
+    reportedAt: undefined,
+    shown: new Map(),
+    ended: new Set(),
+    movedAt: new Map(),
+    highestTerm: 0,
+    predecessors: undefined,
+    isCutOff: false,
   };
 }
 

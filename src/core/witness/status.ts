@@ -78,7 +78,10 @@ export function witnessStatusOf(self: WitnessState): WitnessStatus {
     isSilent,
     failedWrites: self.failedWrites,
     lastContact: Math.max(self.answeredAt, confirmed),
-    ...{ lastsUntil, version: record?.version, wait, waitsUntil },
+    lastsUntil,
+    version: record?.version,
+    wait,
+    waitsUntil,
   };
 }
 

@@ -34,7 +34,9 @@ export function nameReferences(options: ManifestOptions): object {
     nameReference: [
       { kind: "Service", version: "v1", fieldSpecs },
       ...((lease ?? jobsLease) === undefined ? [] : [{
-        ...{ kind: "Lease", group: "coordination.k8s.io", version: "v1" },
+        kind: "Lease",
+        group: "coordination.k8s.io",
+        version: "v1",
         fieldSpecs,
       }]),
     ],

@@ -121,7 +121,10 @@ const CHANGE_FIELDS: Readonly<Record<Change["kind"], Readonly<Record<string, Che
   why: { text: orNull(text) },
   witness: {
     voters: (value) => Array.isArray(value) && value.every((voter) => fits(voter, { name: text, state: text })),
-    ...{ isAway: truth, error: orNull(text), lastContact: orNull(time), lastsUntil: orNull(time) },
+    isAway: truth,
+    error: orNull(text),
+    lastContact: orNull(time),
+    lastsUntil: orNull(time),
   },
   jobs: { jobs: Array.isArray },
   follow: { leader: orNull(text) },

@@ -175,8 +175,17 @@ export class Trace {
     let track = this.tracks.get(id);
     if (track === undefined) {
       track = {
-        ...{ id, weight: 0, source: "", eligible: true, apart: false, beat: -Infinity },
-        ...{ beliefs: [], leases: [], phases: [], follows: [], reasons: [] },
+        id,
+        weight: 0,
+        source: "",
+        eligible: true,
+        apart: false,
+        beat: -Infinity,
+        beliefs: [],
+        leases: [],
+        phases: [],
+        follows: [],
+        reasons: [],
       };
       this.tracks.set(id, track);
       const [first] = this.tracks.keys();

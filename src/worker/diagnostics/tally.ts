@@ -53,7 +53,13 @@ export class TallyKeeper {
   ): Tally {
     const infos = voters.map((voter) => this.#infoOf(voter, now, timeOf));
     const names = [...this.#unresolved].map(([source, since]): VoterInfo => ({
-      ...{ source, id: null, self: false, state: "unresolved", since: timeOf(since), until: null, reason: null },
+      source,
+      id: null,
+      self: false,
+      state: "unresolved",
+      since: timeOf(since),
+      until: null,
+      reason: null,
     }));
     return {
       isQuorum,
@@ -70,7 +76,9 @@ export class TallyKeeper {
     const ignorance = state === "silent" ? this.#ignored.reasonOf(source, now) : undefined;
     const from = ignorance?.since ?? since;
     return {
-      ...{ source, self, id: id === "" ? null : id },
+      source,
+      self,
+      id: id === "" ? null : id,
       state: ignorance === undefined ? state : "ignored",
       since: from === -Infinity ? null : timeOf(from),
       until: until === undefined ? null : timeOf(until),

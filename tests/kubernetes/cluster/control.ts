@@ -56,7 +56,10 @@ export class Control {
     this.#apiserver = new Daemon(this.#folder, "kube-apiserver", [
       this.#programs["kube-apiserver"],
       ...apiServerFlags({
-        ...{ etcd: ETCD, port: API_PORT, folder: this.#folder, services: SERVICES },
+        etcd: ETCD,
+        port: API_PORT,
+        folder: this.#folder,
+        services: SERVICES,
         certificates: this.#certificates,
       }),
       "--bind-address=0.0.0.0",

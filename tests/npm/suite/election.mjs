@@ -57,7 +57,11 @@ describe("election", () => {
     const name = `npm-weight-${process.pid}`;
     const members = [heavy, ...peers].map((source, index) =>
       new Democracy({
-        ...{ source, peers: [heavy, ...peers], cluster: name, broadcast: false, ...PACE },
+        source,
+        peers: [heavy, ...peers],
+        cluster: name,
+        broadcast: false,
+        ...PACE,
         // A member whose worker starts late may find that a leader already exists.
         preempt: true,
         weight: index === 0 ? 9 : 1,

@@ -121,7 +121,9 @@ export function describeEndings(name, start) {
     it("a signal also ends the process as PID 1", { skip: spaceless() }, async () => {
       const { program = process.execPath, args = [], env } = start;
       const alone = await member({ signals: ["SIGTERM"] }, {
-        ...{ program: "unshare", args: ["--pid", "--fork", "--kill-child", program, ...args], env },
+        program: "unshare",
+        args: ["--pid", "--fork", "--kill-child", program, ...args],
+        env,
       });
       const [child] = spawnSync("pgrep", ["-P", String(alone.child.pid)]).stdout.toString().split("\n");
       process.kill(Number(child), "SIGTERM");

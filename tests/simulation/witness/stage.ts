@@ -52,13 +52,28 @@ export class Stage {
 
   constructor({ witness, machines = [], checksInvariants = true }: Setting) {
     const plan: WorldPlan = {
-      ...{ seed: 1, interval: 100, timeout: TIMEOUT, drift: DRIFT, slew: SLEW, quorum: "majority" },
-      ...{ preemptAfter: undefined, socketBuffer: 64, lateness: 0, pace: checksInvariants ? 1 : Infinity },
+      seed: 1,
+      interval: 100,
+      timeout: TIMEOUT,
+      drift: DRIFT,
+      slew: SLEW,
+      quorum: "majority",
+      preemptAfter: undefined,
+      socketBuffer: 64,
+      lateness: 0,
+      pace: checksInvariants ? 1 : Infinity,
       machines: ["a", "b", "c"].map((name, index) => ({ ...machineOf(name, index), ...machines[index] })),
       weather: { loss: 0, duplication: 0, delay: { kind: "uniform", low: 0.5, high: 1 } },
       witness: {
-        ...{ size: 3, timeouts: [TIMEOUT], outages: [{ outage: OUTAGE, shortOutage: OUTAGE }], founding: "quick" },
-        ...{ hasPlaces: true, sealed: true, discovery: 0, service: { ...PROMPT_SERVICE, usual: 1 }, erases: false },
+        size: 3,
+        timeouts: [TIMEOUT],
+        outages: [{ outage: OUTAGE, shortOutage: OUTAGE }],
+        founding: "quick",
+        hasPlaces: true,
+        sealed: true,
+        discovery: 0,
+        service: { ...PROMPT_SERVICE, usual: 1 },
+        erases: false,
         ...witness,
       },
     };
@@ -166,7 +181,15 @@ export class Stage {
 function machineOf(name: string, index: number): MachinePlan {
   const rate = index === 0 ? 1 - SLEW : 1 + SLEW;
   return {
-    ...{ name, address: `10.0.0.${index + 1}:7000`, weight: 9 - index, eligible: true, voter: true, configured: true },
-    ...{ rate, wallRate: rate, skew: 0, origin: 0 },
+    name,
+    address: `10.0.0.${index + 1}:7000`,
+    weight: 9 - index,
+    eligible: true,
+    voter: true,
+    configured: true,
+    rate,
+    wallRate: rate,
+    skew: 0,
+    origin: 0,
   };
 }

@@ -43,7 +43,11 @@ async function* probe({ command, ...part }: Subject, stay: number, peers?: strin
   const { NODE_OPTIONS: _options, NODE_EXTRA_CA_CERTS: _certificates, ...env } = Deno.env.toObject();
   await using child = new Deno.Command(program, {
     args: [...flags, `${ROOT}/scripts/bench/cost/footprint/probe.mjs`, JSON.stringify({ ...part, peers, stay })],
-    ...{ env, clearEnv: true, stdin: "null", stdout: "piped", signal: AbortSignal.timeout(stay + PATIENCE) },
+    env,
+    clearEnv: true,
+    stdin: "null",
+    stdout: "piped",
+    signal: AbortSignal.timeout(stay + PATIENCE),
   }).spawn();
   for await (const line of readLines(child.stdout)) yield JSON.parse(line);
   throw new Error(`The role "${part.role}" in ${program} ended without a report`);

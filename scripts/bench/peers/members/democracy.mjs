@@ -5,7 +5,8 @@ export function join({ index, ports, interval, timeout }, load) {
     source: `127.0.0.1:${ports[index]}`,
     peers: ports.map((port) => `127.0.0.1:${port}`),
     id: `m${index}`,
-    ...{ interval, timeout },
+    interval,
+    timeout,
   });
   return { leads: () => member.isLeader(), stop: () => member.resign() };
 }

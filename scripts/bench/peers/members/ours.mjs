@@ -6,7 +6,8 @@ export async function join({ index, ports, interval, timeout, module }) {
     peers: ports.map((port) => `127.0.0.1:${port}`),
     id: String(index),
     cluster: "peers",
-    ...{ interval, timeout },
+    interval,
+    timeout,
   });
   return await commandsOf(democracy);
 }
