@@ -49,16 +49,29 @@ export function isPublished(path: string): boolean {
 }
 
 /** The core's folders, from the top. A file may import from its own and lower ones. */
-const CORE_FLOORS = ["", "witness", "election", "membership", "lease", "context", "voters", "message", "util"];
+const CORE_FLOORS = ["", "witness", "election", "membership", "lease", "context", "voters", "input", "message", "util"];
 
-/** The files in the core's top directory that make up the layer "context". Any layer may import the types of effects. */
-const CORE_BOTTOM = ["context", "drop", "effect", "input", "saved_state"].map((name) => `src/core/${name}.ts`);
+/** The layers of the files in the core's top directory that are not at the top. Any layer may import the types of effects. */
+const CORE_BOTTOM: Readonly<Record<string, string>> = {
+  "src/core/context.ts": "context",
+  "src/core/drop.ts": "context",
+  "src/core/effect.ts": "input",
+  "src/core/input.ts": "input",
+  "src/core/saved_state.ts": "input",
+};
 
 function coreProblem(path: string, target: string): string | undefined {
   if (!path.startsWith("src/core/") || target === "src/core/effect.ts") return undefined;
   const floorOf = (file: string): number =>
-    CORE_FLOORS.indexOf(CORE_BOTTOM.includes(file) ? "context" : /^src\/core\/(\w+)\//.exec(file)?.[1] ?? "");
+    CORE_FLOORS.indexOf(CORE_BOTTOM[file] ?? /^src\/core\/(\w+)\//.exec(file)?.[1] ?? "");
   return floorOf(target) >= floorOf(path) ? undefined : `imports ${target}: that file is in a higher layer`;
+}
+
+/** The kernel checks what it is told only at its entries. */
+function kernelProblem(path: string, target: string): string | undefined {
+  const folder = /^src\/core\/(?:lease|voters)\//.exec(target)?.[0];
+  if (folder === undefined || path.startsWith(folder) || target === `${folder}mod.ts`) return undefined;
+  return `imports ${target}: the only entry to that folder is its mod.ts`;
 }
 
 /** Matches an area of the scripts or tests. Shared code belongs in `scripts/harness/` or directly in `tests/`. */
@@ -101,7 +114,7 @@ function layerProblem(path: string, imported: Import, target: string): string | 
   if (path.startsWith("src/core/") && !target.startsWith("src/core/") && target !== "src/base/limits.ts") {
     return `the core imports ${target}: it may import only itself and src/base/limits.ts`;
   }
-  const core = target === "src/base/limits.ts" ? undefined : coreProblem(path, target);
+  const core = target === "src/base/limits.ts" ? undefined : coreProblem(path, target) ?? kernelProblem(path, target);
   if (core !== undefined) return core;
   if (companionOf(target) !== undefined && companionOf(path) === undefined) {
     return `imports ${target}: the library never loads its companions`;
@@ -150,7 +163,7 @@ export function staleRules(files: readonly Facts[]): string[] {
     ...packages,
     ...rooms,
     ...LAYERS.filter((_, layer) => !files.some(({ path }) => isPublished(path) && layerOf(path) === layer)),
-    ...CORE_BOTTOM.filter((name) => !files.some(({ path }) => path === name)),
+    ...Object.keys(CORE_BOTTOM).filter((name) => !files.some(({ path }) => path === name)),
   ];
 }
 

@@ -18,7 +18,7 @@ import {
 } from "../kubernetes/manifests/manifest_options.ts";
 import { jobsLeaseOf } from "../kubernetes/jobs_lease.ts";
 import { LONGEST_NAME } from "../kubernetes/limits.ts";
-import { ALL_VOTE, CHOSEN } from "../core/voters/select.ts";
+import { ALL_VOTE, CHOSEN } from "../options/chosen_voters.ts";
 import { flagOf, type Values } from "./settings.ts";
 import { complain, say } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";

@@ -10,12 +10,12 @@ import { stepDown } from "./election/commands.ts";
 import { isVoteWanted } from "./election/readiness.ts";
 import { repeatReleases } from "./election/releases.ts";
 import { endVoting } from "./election/voting.ts";
+import { highestTermOf } from "./lease/mod.ts";
 import { cookieTo } from "./membership/sending.ts";
 import { audience, nextNonce } from "./membership/state.ts";
 import type { Closing, Departure, MemberState } from "./state.ts";
 import { sample } from "./util/random.ts";
-import { endOwn, isEndUnrecorded, isVoteNeeded, mayBeChosenUntil } from "./witness/review.ts";
-import { highestTermOf } from "./witness/state.ts";
+import { isEndUnrecorded, isVoteNeeded, mayBeChosenUntil, oweEnd } from "./witness/review.ts";
 
 /** Leave messages sent per interval, and the number of intervals to keep sending them. */
 const LEAVES = 4;
@@ -56,7 +56,7 @@ export function reviewClosing(self: MemberState): void {
     closing.waitsUntil = isNeeded ? Infinity : witness ? mayBeChosenUntil(witness, closing.since) : now;
     if (now < nextClosingDue(closing)) return;
     closing.departure = beginDeparture(self);
-    if (witness !== undefined) endOwn(witness, self.context.config.boot);
+    if (witness !== undefined) oweEnd(witness, self.context.config.boot);
   }
   goOn(self, closing.departure);
 }
@@ -92,7 +92,7 @@ function goOn(self: MemberState, departure: Departure): void {
   const again = departure.nextTry !== -Infinity;
   departure.nextTry = now + config.interval / LEAVES;
   if (again) repeatReleases(self.election);
-  const term = self.witness && { highestTerm: highestTermOf(self.witness) };
+  const term = self.witness && { highestTerm: highestTermOf(self.lease) };
   for (const [address, { cookie, nonce }] of departure.pending) {
     effects.push({ kind: "send", address, cookie, message: { kind: "leave", nonce, idle: departure.idle, ...term } });
   }

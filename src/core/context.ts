@@ -9,7 +9,7 @@ import type { Instant, MemberConfig } from "./input.ts";
 import { MessagePool } from "./message/pool.ts";
 import { LIMITS } from "../base/limits.ts";
 import type { Random } from "./util/random.ts";
-import { createVoters, type Voters } from "./voters/change.ts";
+import { type Voters, withVoters } from "./voters/mod.ts";
 
 /** The shared state. Times are monotonic ms unless noted. */
 export interface Context {
@@ -35,13 +35,5 @@ export function clockBound({ wall }: Context): number {
 
 /** Creates the shared state of a newly started member. */
 export function createContext(config: MemberConfig, { now, wall }: Instant): Context {
-  return {
-    config,
-    now,
-    wall,
-    effects: [],
-    pool: new MessagePool(),
-    random: { word: config.seed >>> 0 },
-    voters: createVoters(config.address, config.quorum, config.witness !== undefined),
-  };
+  return withVoters({ config, now, wall, effects: [], pool: new MessagePool(), random: { word: config.seed >>> 0 } });
 }

@@ -10,7 +10,7 @@ import { sendClaims } from "./election/claims.ts";
 import { isWilling } from "./election/eligibility.ts";
 import { considerRebalance } from "./election/named/rebalance.ts";
 import { seeksQuorum } from "./election/named/standing.ts";
-import { isExhausted } from "./election/patience.ts";
+import { isExhausted } from "./election/waits.ts";
 import { considerHandOver } from "./election/preemption.ts";
 import { reviewBackoffs } from "./election/recovery.ts";
 import { repeatReleases } from "./election/releases.ts";
@@ -19,7 +19,7 @@ import { ask, awaitsAnswers, owesAnswer, requestTo } from "./election/requests.t
 import { isAboutToStand } from "./election/standing.ts";
 import { candidacyIn, recordOf } from "./election/state.ts";
 import { owedAnswer } from "./election/voting.ts";
-import { isQuarantined } from "./lease/state.ts";
+import { isQuarantined } from "./lease/mod.ts";
 import { pullIfDue } from "./membership/anti_entropy.ts";
 import { tellEligible } from "./membership/gossip.ts";
 import { reviewListing } from "./membership/listing.ts";
@@ -78,7 +78,7 @@ export function heartbeat(self: MemberState): void {
 export function repeat(self: MemberState): void {
   const { membership, context: { now } } = self;
   const awaits = awaitsAnswers(self.election);
-  const isLate = now >= self.lastRound + patience(self, membership.localHealth);
+  const isLate = now >= self.lastRound + answerWait(self, membership.localHealth);
   findRepeats(
     membership,
     (peer) => awaits && owesAnswer(self.election, peer),
@@ -114,7 +114,7 @@ export function nextRepeatDue(self: MemberState): number {
     candidacyIn(self.election)?.startedAt ?? -Infinity,
     self.election.named.claimedAt,
   );
-  return last + patience(self, localHealth);
+  return last + answerWait(self, localHealth);
 }
 
 /**
@@ -131,7 +131,7 @@ function repeatsWith(self: MemberState): number | undefined {
  * Returns the delay between two rounds, in ms. It allows time for answers and grows as local health worsens. Faster
  * retries would add load to an already overloaded network or CPU.
  */
-function patience({ context, membership }: MemberState, localHealth: number): number {
+function answerWait({ context, membership }: MemberState, localHealth: number): number {
   const { interval } = context.config;
   return Math.max(interval / ROUNDS * (1 + localHealth), Math.min(answerTime(membership.roundTrips), interval));
 }
@@ -157,7 +157,7 @@ function stands({ election }: MemberState): boolean {
 /** Whether any voter owes its vote. */
 function owesVotes(self: MemberState): boolean {
   const { items } = self.membership.voterPeers;
-  for (let place = 0; place < items.length; place++) if (owesAnswer(self.election, items[place]!)) return true;
+  for (let index = 0; index < items.length; index++) if (owesAnswer(self.election, items[index]!)) return true;
   return false;
 }
 

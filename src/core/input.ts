@@ -51,6 +51,16 @@ export interface Kept {
   readonly keep?: readonly ElectionName[];
 }
 
+/** The members that options or discovery list. */
+export interface List {
+  /** The complete list. It may include this member's address. */
+  readonly addresses: readonly string[];
+  /** The voters, including this member if it votes. Undefined if all members vote. */
+  readonly voters?: readonly string[];
+  /** Number of voters. */
+  readonly clusterSize: number;
+}
+
 /** Goes to the witness with a request, and comes back with its answer. */
 export interface Ticket {
   readonly sentAt: Instant;
@@ -85,16 +95,7 @@ export type InputEvent =
     readonly cookie: Cookie;
     readonly message: Message;
   }
-  /** The members listed by options or discovery. */
-  | {
-    readonly kind: "peers";
-    /** The complete list. It may include this member's address. */
-    readonly addresses: readonly string[];
-    /** The voters, including this member if it votes. Undefined if all members vote. */
-    readonly voters?: readonly string[];
-    /** Number of voters. */
-    readonly clusterSize: number;
-  }
+  | ({ readonly kind: "peers" } & List)
   /** The witness has answered with what it stores now: `null` for no record. Undefined if the request has failed. */
   | {
     readonly kind: "witness";

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { suspend } from "./lease/quarantine.ts";
+import { reboot } from "./lease/mod.ts";
 import { drawBoot, startOver } from "./membership/new_boot.ts";
 import type { MemberState } from "./state.ts";
 import { applyRecord } from "./witness/review.ts";
@@ -15,10 +15,7 @@ export function reviewBoot(self: MemberState): void {
   const { context, membership, lease } = self;
   if (!self.isBootSpent || (context.config.hasKey !== true && self.witness === undefined)) return;
   self.isBootSpent = false;
-  suspend(lease);
-  const boot = drawBoot(membership);
-  context.config = { ...context.config, boot };
-  context.effects.unshift({ kind: "reboot", boot });
+  reboot(lease, drawBoot(membership));
   startOver(membership);
   if (self.witness !== undefined) applyRecord(self.witness, false);
   self.nextHeartbeat = context.now;

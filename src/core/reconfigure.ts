@@ -24,8 +24,8 @@ export function reconfigure({ context, membership, election }: MemberState, chan
   if (old.eligible && !eligible) standDown(election, "requested", changes.keep);
   if (changesRank) noteRankChange(election);
   tellEligible(membership, isWilling(election));
-  const { role, recorded } = context.voters;
-  const voter = role === "current" || (role === "outgoing" && recorded !== undefined);
+  const { role, kind } = context.voters;
+  const voter = role === "current" || (role === "outgoing" && kind.votesByProcess);
   const identity = { id: old.id, boot: old.boot, source: old.address, voter };
   context.effects.push({ kind: "updated", member: { ...identity, weight, eligible, ...metadataField(metadata) } });
 }

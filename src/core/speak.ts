@@ -17,8 +17,8 @@ export function speak(self: MemberState): void {
   if (heartbeats.length === 0) return;
   completeStatus(self);
   const leaderHint = sayLeader(election);
-  for (let place = 0; place < heartbeats.length; place++) {
-    const message = heartbeats[place]!;
+  for (let index = 0; index < heartbeats.length; index++) {
+    const message = heartbeats[index]!;
     const gossip: Mutable<Gossip> | undefined = message.gossip;
     if (gossip === undefined) continue;
     if (leaderHint === undefined && gossip.rumors.length === 0) message.gossip = undefined;

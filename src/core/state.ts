@@ -5,12 +5,11 @@
  */
 
 import { type Context, createContext } from "./context.ts";
-import { noteLapse, takeOffice } from "./election/candidacy.ts";
+import { noteAbort, takeOffice } from "./election/candidacy.ts";
 import { createElection, type ElectionState } from "./election/state.ts";
 import { noteVote } from "./election/wasted_votes.ts";
 import type { Instant, MemberConfig } from "./input.ts";
-import { loadState } from "./lease/durability.ts";
-import { createLeaseState, type LeaseState } from "./lease/state.ts";
+import { createLeaseState, type LeaseState, loadState } from "./lease/mod.ts";
 import { createMembership, type Membership } from "./membership/state.ts";
 import type { Boot, Cookie } from "./message/message.ts";
 import { createWitness, type WitnessState } from "./witness/state.ts";
@@ -66,7 +65,7 @@ export function createMember(config: MemberConfig, at: Instant): MemberState {
     isAlive: (boot) => membership.byBoot.has(boot),
     voted: (name, replaced) => noteVote(election, name, replaced),
     won: (candidacy) => takeOffice(election, candidacy),
-    lapsed: (candidacy, cause) => noteLapse(election, candidacy, cause),
+    ended: (candidacy, cause) => noteAbort(election, candidacy, cause),
   });
   const election: ElectionState = createElection(membership, lease);
   if (config.storage !== undefined) loadState(lease, config.storage);
@@ -75,7 +74,7 @@ export function createMember(config: MemberConfig, at: Instant): MemberState {
     membership,
     lease,
     election,
-    witness: config.witness && createWitness(election, config.witness),
+    witness: context.voters.recorded && createWitness(election, context.voters.recorded),
     beat: 0,
     closing: undefined,
     isBootSpent: false,

@@ -26,12 +26,9 @@ import { leadIn } from "./election/state.ts";
 import { obstacleTo as findObstacle } from "./election/succession.ts";
 import { catchUp, heartbeat, isRepeatDue, nextRepeatDue, repeat } from "./heartbeat.ts";
 import type { Input, Instant } from "./input.ts";
-import { noteSave, restoreVotes, saveState } from "./lease/durability.ts";
-import { retractStep } from "./lease/failed_save.ts";
-import { endLapsedLeases, reviewLeases } from "./lease/leases.ts";
-import { hasJumped, noteClocks } from "./lease/quarantine.ts";
+import { advance, hasJumped, noteSave, restoreVotes, retractStep, reviewLeases, saveState } from "./lease/mod.ts";
 import { reviewCongestion } from "./membership/congestion.ts";
-import { cookieOf } from "./membership/cookie.ts";
+import { cookieOf } from "./message/cookie.ts";
 import { setPeers, setStale } from "./membership/membership.ts";
 import { infoOf } from "./membership/peer.ts";
 import { forgiveSilence, nextProbeDue, reviewProbes } from "./membership/probing.ts";
@@ -47,8 +44,7 @@ import { reconfigure } from "./reconfigure.ts";
 import { speak } from "./speak.ts";
 import type { MemberState } from "./state.ts";
 import { empty } from "./util/small_set.ts";
-import { reviewSize } from "./voters/change.ts";
-import { takeEnds } from "./witness/ends.ts";
+import { hearEnds } from "./witness/ends.ts";
 import { takeAnswer } from "./witness/requests.ts";
 import { applyRecord, noteRefusal, reviewWitness } from "./witness/review.ts";
 import { type WitnessStatus, witnessStatusOf } from "./witness/status.ts";
@@ -93,7 +89,7 @@ export function afterSave(self: MemberState, isSaved: boolean): readonly Effect[
 }
 
 function obey(self: MemberState, input: Input): void {
-  const { membership, election } = self;
+  const { membership, election, context: { voters } } = self;
   switch (input.kind) {
     case "tick":
       tick(self);
@@ -102,8 +98,8 @@ function obey(self: MemberState, input: Input): void {
       receive(self, input);
       break;
     case "peers":
-      if (self.witness === undefined) setPeers(membership, input);
-      else setMembers(membership, input.addresses);
+      if (voters.listed !== undefined) setPeers(membership, voters.listed, input);
+      else setMembers(membership, voters.recorded, input.addresses);
       restoreVotes(self.lease);
       self.nextHeartbeat = self.context.now;
       break;
@@ -114,7 +110,7 @@ function obey(self: MemberState, input: Input): void {
       noteRefusal(self.witness!);
       break;
     case "ends":
-      takeEnds(self.witness!, input);
+      hearEnds(self.witness!, input);
       break;
     case "stale":
       if (self.witness === undefined) setStale(membership, input.isStale);
@@ -267,16 +263,11 @@ export function leaveAddressees(self: MemberState): { address: string; cookie: C
 }
 
 /** Advances the clocks and ends expired leases before the input is processed. */
-function begin(self: MemberState, { now, wall }: Input): void {
+function begin(self: MemberState, input: Input): void {
   const { context, lease, election } = self;
   empty(context.effects);
   context.pool.reset();
-  context.now = Math.max(context.now, now);
-  context.wall = wall;
-  self.isBootSpent ||= hasJumped(lease, context) || isDeclaredEnded(self);
-  reviewSize(context.voters, context.now);
-  noteClocks(lease);
-  endLapsedLeases(lease);
+  if (advance(lease, input) || isDeclaredEnded(self)) self.isBootSpent = true;
   reviewCandidacy(election);
   reviewBoot(self);
   const { interval, timeout } = context.config;

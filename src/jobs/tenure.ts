@@ -15,8 +15,9 @@
 
 import { Backoff } from "../base/backoff.ts";
 import { DEFAULTS } from "../base/limits.ts";
-import { leaseLength } from "../core/lease/length.ts";
-import { ageOf, type Moment } from "../core/voters/recorded.ts";
+import type { Instant } from "../core/input.ts";
+import { leaseLength } from "../core/lease/mod.ts";
+import { ageOf } from "../core/voters/mod.ts";
 import type { ElectionHandle } from "../host/election_handle.ts";
 import type { JobHost } from "../host/job_host.ts";
 import { STORE_RETRY, type StoreCalls } from "./calls.ts";
@@ -54,7 +55,7 @@ export class Tenure {
   /** Whether every text that may be stored can be taken over only by the election's winner. */
   #needsWinner: boolean;
   /** The lease that is known to be in the record. Like a lease from votes, it counts from the sending. */
-  #lease: { readonly sentAt: Moment; readonly ms: number } | undefined;
+  #lease: { readonly sentAt: Instant; readonly ms: number } | undefined;
   /** Until when the work may rely on that lease, in monotonic ms. */
   #promisedUntil = -Infinity;
   #record: JobRecord | undefined;
@@ -240,7 +241,7 @@ export class Tenure {
       : `The job's lease has ended: this member does not lead the job, and its store ${store}`;
   }
 
-  #moment(): Moment {
+  #moment(): Instant {
     const { clock } = this.#job.host;
     return { now: clock.now(), wall: clock.wall() };
   }

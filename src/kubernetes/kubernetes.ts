@@ -11,7 +11,7 @@ import { dnsPeers } from "../discovery/dns_peers.ts";
 import { describe } from "../base/errors.ts";
 import type { Fencing } from "../host/fencing.ts";
 import type { Witness } from "../host/witness.ts";
-import { ALL_VOTE, CHOSEN, CHOSEN_QUORUM } from "../core/voters/select.ts";
+import { ALL_VOTE, CHOSEN, CHOSEN_QUORUM } from "../options/chosen_voters.ts";
 import { followSecretFile } from "../options/secret_file.ts";
 import { secretFrom } from "../options/secret_source.ts";
 import { refuseEmptySecret, secretsIn, secretsOfFile } from "../options/secret_text.ts";

@@ -7,7 +7,7 @@
 import { isMesh } from "../core/membership/swim.ts";
 import { BOUNDS } from "../base/limits.ts";
 import type { Secrets } from "../wire/wire.ts";
-import { CHOSEN } from "../core/voters/select.ts";
+import { CHOSEN } from "./chosen_voters.ts";
 import { adviceOnTyping } from "./typed_text.ts";
 
 const encoder = new TextEncoder();

@@ -7,7 +7,7 @@
 import { type Address, formatAddress, isUnicast, isWildcard, parseAddress } from "../base/address.ts";
 import { describe } from "../base/errors.ts";
 import { checkNumber, notNumber, outOfRange, wrongType } from "./checks.ts";
-import { ALL_VOTE, CHOSEN, chosenQuorum, chosenVoters } from "../core/voters/select.ts";
+import { ALL_VOTE, CHOSEN, chosenQuorum, chosenVoters } from "./chosen_voters.ts";
 import type { Discovery } from "../discovery/discovery.ts";
 import type { SourceSearch } from "../discovery/find_source.ts";
 import { StaticPeers } from "../discovery/static_peers.ts";

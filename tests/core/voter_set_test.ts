@@ -1,7 +1,8 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { leaseLength } from "../../src/core/lease/length.ts";
-import { createVoters, propose, retire, reviewSize } from "../../src/core/voters/change.ts";
+import { startKernel } from "../../scripts/harness/kernel.ts";
+import { advance, leaseLength } from "../../src/core/lease/mod.ts";
+import { noteLeave, notePromise, retire, takeVoters } from "../../src/core/voters/mod.ts";
 import { quorumOf, VoterSet } from "../../src/core/voters/voter_set.ts";
 
 /** Returns the time that `needed` of the voters with these times have reached. */
@@ -10,32 +11,53 @@ function leaseFrom(times, needed) {
   return new VoterSet(0, { addresses, size: times.length, needed }).quorumTime((address) => times[address]);
 }
 
-/** The proposal that all of these peers vote, beside the member "a". */
-function proposalOf(peers: string) {
-  return { members: new Set(peers), voters: new Set(peers), size: peers.length + 1, isAll: true };
+/** The member "a". `list` says that all of these peers vote beside it. */
+function listedMember() {
+  const kernel = startKernel({ address: "a", boot: "own", timeout: 1000, drift: 0 }, { now: 0, wall: 0 });
+  const { voters } = kernel.context;
+  const list = (peers: string, clusterSize = peers.length + 1) =>
+    takeVoters(voters.listed, { addresses: [...peers], clusterSize }, false);
+  return { voters, list, at: (now: number) => advance(kernel, { now, wall: now }) };
 }
 
+Deno.test("a dropped voter is not retired while a vote of it may be in force, unless it leaves idle", () => {
+  const { voters, list, at } = listedMember();
+  list("bc");
+  for (const address of "bc") notePromise(voters.listed, { address, boot: "new" });
+  list("de");
+  at(999);
+  noteLeave(voters, { address: "b", boot: "former" }, true);
+  noteLeave(voters, { address: "c", boot: "new" }, true);
+  assertEquals([retire(voters.listed, "b"), retire(voters.listed, "c"), retire(voters.listed, "d")], [
+    false,
+    true,
+    false,
+  ]);
+  at(1000);
+  assertEquals(retire(voters.listed, "b"), true);
+});
+
 Deno.test("a dropped voter counts in an outgoing configuration until it is retired", () => {
-  const voters = createVoters("a", "majority");
+  const { voters, list } = listedMember();
   const isQuorum = (who: string) => voters.set.hasQuorum((address) => who.includes(address));
   assert(!isQuorum("abc"), "nothing is a quorum until the size is known");
-  propose(voters, proposalOf("bc"), "current", 0);
+  list("bc");
   const first = voters.set;
-  propose(voters, proposalOf("de"), "current", 0);
+  list("de");
   assertEquals(["ad", "abc", "abd", "ade"].map(isQuorum), [false, false, true, true]);
   assertEquals([voters.set.isOutgoing("b"), first.isOutgoing("b"), first.isVoter("d")], [true, false, false]);
   const times = { a: 9, b: 1, d: 5 };
   assertEquals(voters.set.quorumTime((address) => times[address] && { now: times[address] }), { now: 1 });
-  for (const address of "bc") retire(voters, address);
+  for (const address of "bc") retire(voters.listed, address);
   assertEquals([isQuorum("ad"), voters.set.outgoing, voters.set.version > first.version], [true, [], true]);
 });
 
 Deno.test("a smaller size applies to the outgoing configuration only after a while", () => {
-  const voters = createVoters("a", "majority");
-  propose(voters, { ...proposalOf("bc"), size: 5 }, "current", 0);
-  propose(voters, proposalOf("bc"), "current", 1000);
+  const { voters, list, at } = listedMember();
+  list("bc", 5);
+  list("bc");
   for (const [now, isQuorum, prefix] of [[999, false, "3 of 5"], [1000, true, "2 of 3"]]) {
-    reviewSize(voters, now);
+    at(now);
     assertEquals([voters.set.hasQuorum((address) => address !== "c"), voters.set.fingerprint.split(",")[0]], [
       isQuorum,
       prefix,

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertStrictEquals, assertThrows } from "@std/assert";
 import type { Discovery, DiscoveryUpdate } from "../../src/discovery/discovery.ts";
 import { type Options, resolveOptions } from "../../src/options/options.ts";
-import { ALL_VOTE, CHOSEN, CHOSEN_QUORUM, chosenVoters } from "../../src/core/voters/select.ts";
+import { ALL_VOTE, CHOSEN, CHOSEN_QUORUM, chosenVoters } from "../../src/options/chosen_voters.ts";
 import { quorumOf } from "../../src/core/voters/voter_set.ts";
 
 const SOURCE = "10.0.0.7:12345";

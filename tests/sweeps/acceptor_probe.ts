@@ -2,8 +2,7 @@
 
 import { heapUsed } from "../../scripts/harness/heap.ts";
 import { remindHolders } from "../../src/core/election/reminders.ts";
-import { support } from "../../src/core/lease/support.ts";
-import { noteEnd, vote } from "../../src/core/lease/acceptor.ts";
+import { freeReleased, supportRequest, vote } from "../../src/core/lease/mod.ts";
 import { bootOf, EPOCH, puppetOf, Solo } from "../core/harness.ts";
 
 /** With the default election, this many make a map double its table. An entry never costs more. */
@@ -20,12 +19,12 @@ function busyVoter(): Solo {
   solo.introduce(candidate);
   const { election: self } = solo.state;
   const peer = self.membership.byBoot.get(candidate.boot)!;
-  const known = support(self.lease, peer.boot, { sequence: 1, part: 0, lease: 1 })!;
+  supportRequest(self.lease, peer.boot, { sequence: 1, part: 0, lease: 1, urgent: false, claims: [] });
   const predecessor = bootOf(3);
   for (const [index, election] of names.entries()) {
-    noteEnd(self.lease, predecessor, election, EPOCH + index);
+    freeReleased(self.lease, predecessor, election, EPOCH + index);
     const claim = { election, term: EPOCH + index + 1, succeeds: undefined, inOffice: false };
-    const { refusal } = vote(self.lease, peer, known, claim);
+    const { refusal } = vote(self.lease, peer, claim);
     if (refusal !== undefined) throw new Error(`Expected a vote in ${election}, got ${refusal}`);
     remindHolders(self, [election]);
   }

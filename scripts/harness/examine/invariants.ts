@@ -107,7 +107,7 @@ function checkRest(self: ElectionState): void {
     const record = self.records.get(peer);
     if (record === undefined) continue;
     expect(record.endedTerm >= 0 && record.wasted >= 0, "a peer's ended term and wasted votes are not negative");
-    expect(record.toldIdleAt <= now && record.wastedAt <= now, "a peer's record has no future times");
+    expect(record.wastedAt <= now, "a peer's record has no future times");
     expect(record.asksSince <= now && record.askedAt <= now, "a peer's claims have no future times");
   }
 }

@@ -80,7 +80,8 @@ function mostOfAnyVoter({ context: { now, config, voters: { recorded } } }: Leas
 
 /** Returns the deadline that the lease's voters allow, from the lists and not from the voter set. */
 function mostOf({ proposer, context: { config, voters } }: LeaseState, lease: Lease): number {
-  const { own, role, dropped, former, proposal } = voters;
+  const { own, role, proposal } = voters;
+  const { dropped = new Set<string>(), former } = voters.listed ?? {};
   const current = [...proposal.voters, ...role === "current" ? [own] : []];
   const all = [...current, ...dropped, ...role === "outgoing" ? [own] : []];
   const sentAt = (address: string): number => {

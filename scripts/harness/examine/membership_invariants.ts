@@ -54,11 +54,10 @@ function checkNamed(self: Membership, peer: Peer, count: Count): void {
     peer.configured === (listed(self).has(address) || isOutgoing(self, peer)),
     "a peer is configured exactly if it is listed or an outgoing voter",
   );
-  const hasLeft = peer.promisedUntil > -Infinity;
-  // Only the record drops a recorded voter.
+  const mayHaveVoted = self.context.voters.listed?.promises.has(address) === true;
   expect(
-    !isOutgoing(self, peer) || peer.alive || hasLeft || self.context.config.witness !== undefined,
-    "an outgoing voter is alive or has just left",
+    !isOutgoing(self, peer) || peer.alive || mayHaveVoted,
+    "an outgoing voter is alive or may have a vote in force",
   );
   expect(!isVoter(self, peer) || peer.configured, "only configured peers vote");
   expect(isVoter(self, peer) === self.voterPeers.has(peer), "the voters among the peers match the voter set");

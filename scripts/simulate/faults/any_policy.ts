@@ -8,10 +8,9 @@
 import { LIMITS } from "../../../src/base/limits.ts";
 import type { Effect } from "../../../src/core/effect.ts";
 import type { Input } from "../../../src/core/input.ts";
-import { currentOf, type RecordedSet, type WitnessRecord } from "../../../src/core/message/record.ts";
+import { currentOf, type RecordedSet } from "../../../src/core/message/record.ts";
 import type { MemberState } from "../../../src/core/state.ts";
-import { blank, blankEnds, found, lapsesAt, mayRenew, rewrite } from "../../../src/core/voters/rewrite.ts";
-import { writerOf } from "../../../src/core/witness/policy.ts";
+import { blankEnds, type Draft, lapsesAt, mayRenew, type NewSet } from "../../../src/core/voters/mod.ts";
 import { ask } from "../../../src/core/witness/requests.ts";
 import { statusOf, type WitnessState } from "../../../src/core/witness/state.ts";
 import type { Core } from "../world/core.ts";
@@ -49,22 +48,20 @@ export class AnyPolicy<State> {
   }
 }
 
-function anyWrite(self: WitnessState, mood: Mood, random: Random): WitnessRecord | undefined {
+function anyWrite(self: WitnessState, mood: Mood, random: Random): Draft | undefined {
   const { config, recorded, recorded: { base, record }, context: { now } } = self;
   if (base === undefined) return undefined;
-  const writer = writerOf(self);
-  const append = (keep: readonly RecordedSet[]): WitnessRecord => {
-    const renews = config.isAdaptive && keep.length === 0 && mayRenew(recorded, now) && random.chance(0.5);
-    const change = { keep, append: anySet(self, mood, random), notice: random.chance(mood.notice), renews };
-    return rewrite(recorded, change, writer);
+  const append = (keep: readonly RecordedSet[]): Draft => {
+    const renews = config.isAdaptive && keep.length === 0 && mayRenew(recorded) && random.chance(0.5);
+    return { keep, append: anySet(self, mood, random), notice: random.chance(mood.notice), renews };
   };
   if (base === null) {
     if (random.chance(0.5)) return undefined;
     const founds = record === undefined && config.founding !== "patient";
-    return founds ? found(recorded, anySet(self, mood, random), writer) : blank(recorded, writer);
+    return founds ? { found: anySet(self, mood, random) } : "blank";
   }
-  if ((base !== record && base.sets.length > 0) || random.chance(mood.blank)) return blank(recorded, writer);
-  if (base !== record) return now >= blankEnds(recorded, config.outage) && random.chance(0.7) ? append([]) : undefined;
+  if ((base !== record && base.sets.length > 0) || random.chance(mood.blank)) return "blank";
+  if (base !== record) return now >= blankEnds(recorded) && random.chance(0.7) ? append([]) : undefined;
   const current = currentOf(record);
   const keep = record.sets.filter((set) => now < lapsesAt(recorded, set) || random.chance(0.1));
   const rest = keep.includes(current) ? keep : [...keep, current];
@@ -72,19 +69,19 @@ function anyWrite(self: WitnessState, mood: Mood, random: Random): WitnessRecord
     return append(keep);
   }
   if (rest.length < record.sets.length && random.chance(mood.retire)) {
-    return rewrite(recorded, { keep: rest, notice: false }, writer);
+    return { keep: rest, notice: false };
   }
   if (!random.chance(record.notice ? mood.clear : mood.notice)) return undefined;
-  return rewrite(recorded, { keep: record.sets, notice: random.chance(record.notice ? 0.3 : 0.9) }, writer);
+  return { keep: record.sets, notice: random.chance(record.notice ? 0.3 : 0.9) };
 }
 
 /** Chooses among this member and the processes that it has met, whether or not they still run. */
-function anySet(self: WitnessState, { shapes }: Mood, random: Random): Omit<RecordedSet, "number"> {
-  const { config, place, membership, context: { config: { address, boot, timeout } } } = self;
-  const own = { address, boot, place };
+function anySet(self: WitnessState, { shapes }: Mood, random: Random): NewSet {
+  const { config, membership, context: { config: { address, boot, timeout } } } = self;
+  const own = { address, boot };
   const met = [...membership.peers.values()].flatMap((peer) => {
     const status = statusOf(self, peer);
-    return status ? { alive: peer.alive, voter: { address: peer.address, boot: peer.boot, place: status.place } } : [];
+    return status ? { alive: peer.alive, voter: { address: peer.address, boot: peer.boot } } : [];
   });
   const near = [own, ...random.shuffle(met.filter(({ alive }) => alive).map(({ voter }) => voter))];
   const all = random.shuffle([own, ...met.map(({ voter }) => voter)]);

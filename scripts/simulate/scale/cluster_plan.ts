@@ -4,7 +4,7 @@
  * @module
  */
 
-import { ALL_VOTE, CHOSEN, chosenQuorum } from "../../../src/core/voters/select.ts";
+import { ALL_VOTE, CHOSEN, chosenQuorum } from "../../../src/options/chosen_voters.ts";
 import type { MachinePlan } from "../world/machine.ts";
 import type { Weather } from "../world/network.ts";
 import { Random } from "../world/random.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { leaseLength } from "../../core/lease/length.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
+import { leaseLength } from "../../core/lease/mod.ts";
 import { checkNumber } from "../../options/checks.ts";
 
 /** Command timings derived from the member's timings, in ms. */

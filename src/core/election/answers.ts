@@ -6,9 +6,7 @@
 
 import { LIMITS } from "../../base/limits.ts";
 import { drop } from "../drop.ts";
-import { countAnswer } from "../lease/proposer.ts";
-import type { Candidacy } from "../lease/state.ts";
-import { isAbsurd, noteTerm } from "../lease/terms.ts";
+import { type Candidacy, countAnswer, countHeld, type HeldAnswers, isAbsurd, noteTerm } from "../lease/mod.ts";
 import { nameOf, type Peer } from "../membership/peer.ts";
 import { type Answer, type Boot, DEFAULT_ELECTION, type Vote } from "../message/message.ts";
 import type { RecordStatus } from "../message/record.ts";
@@ -21,12 +19,23 @@ import { candidacyIn, type ElectionState, participationIn } from "./state.ts";
 
 /** Handles an answer from the process `boot` of a voter. */
 export function takeAnswer(self: ElectionState, peer: Peer, boot: Boot, answer: Answer, status?: RecordStatus): void {
-  const { address } = peer;
-  const { votes } = answer;
+  takeVotes(self, peer, answer.votes);
+  noteChanged(self, peer, countAnswer(self.lease, { address: peer.address, boot }, answer, status));
+}
+
+/** Handles the answers that were held back. */
+export function takeHeld(self: ElectionState, peer: Peer, held: HeldAnswers): void {
+  takeVotes(self, peer, [...held.votes.values()]);
+  noteChanged(self, peer, countHeld(self.lease, held));
+}
+
+function takeVotes(self: ElectionState, peer: Peer, votes: readonly Vote[]): void {
   if (votes[0]?.refusal === "longer-lease") noteShorterLease(self, peer, votes[0].limit);
-  for (let place = 0; place < votes.length; place++) takeVote(self, peer, votes[place]!);
-  const changed = countAnswer(self.lease, { address, boot }, answer, status);
-  for (let place = 0; place < changed.length; place++) reviewOwed(self, address, changed[place]!);
+  for (let index = 0; index < votes.length; index++) takeVote(self, peer, votes[index]!);
+}
+
+function noteChanged(self: ElectionState, { address }: Peer, changed: readonly Candidacy[]): void {
+  for (let index = 0; index < changed.length; index++) reviewOwed(self, address, changed[index]!);
 }
 
 function takeVote(self: ElectionState, peer: Peer, { election, term, refusal, limit }: Vote): void {

@@ -6,8 +6,7 @@
  */
 
 import type { ResignReason } from "../effect.ts";
-import { beginCandidacy, endCandidacy, raiseTerm } from "../lease/candidacy.ts";
-import type { Candidacy } from "../lease/state.ts";
+import { beginCandidacy, type Candidacy, endCandidacy, raiseTerm } from "../lease/mod.ts";
 import { ping } from "../membership/sending.ts";
 import { audience } from "../membership/state.ts";
 import { DEFAULT_ELECTION } from "../message/message.ts";
@@ -16,7 +15,7 @@ import { setLeader } from "./announce/leader.ts";
 import { reviewLead, scheduleRebalance, updateEntry } from "./announce/lists.ts";
 import { adjustWindow, cancelClaims, queueClaims } from "./claims.ts";
 import type { Participation, Successor } from "./participation.ts";
-import { backoffAfter, RETRY, turnOf } from "./patience.ts";
+import { backoffAfter, RETRY, turnOf } from "./waits.ts";
 import { releaseTerm } from "./releases.ts";
 import { ask, requestTo } from "./requests.ts";
 import { type ElectionState, isQuorum, participationIn } from "./state.ts";
@@ -60,7 +59,7 @@ export function takeOffice(self: ElectionState, candidacy: Candidacy): void {
 
 /** Goes on leading above `term`, so that this member's token fences the one who used it. Only for quorum "none". */
 export function overtake(self: ElectionState, lead: Candidacy | undefined, term: number): void {
-  if (lead === undefined || self.context.config.quorum !== "none" || term < lead.term) return;
+  if (lead === undefined || self.context.voters.kind.hasVotes || term < lead.term) return;
   raiseTerm(self.lease, lead, term + 1);
   announce(self, lead, true);
 }
@@ -85,7 +84,7 @@ export function abandon(self: ElectionState, candidacy: Candidacy): void {
 }
 
 /** Handles the end of a candidacy that this member did not ask for. */
-export function noteLapse(self: ElectionState, candidacy: Candidacy, cause: ResignReason | "outdated"): void {
+export function noteAbort(self: ElectionState, candidacy: Candidacy, cause: ResignReason | "outdated"): void {
   if (cause === "outdated") backOff(self, candidacy);
   else finish(self, candidacy, {});
 }

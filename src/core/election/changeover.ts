@@ -3,7 +3,7 @@
  *
  * The first answer of the new process would void all votes of the old one, and end the leases that need them. The old
  * promise still holds, however. So the candidate claims everything again, and holds the answers back until they are
- * complete. That is safe, because the network could delay them just as well.
+ * complete.
  *
  * All of it has to fit into the rest of the old promise. So the candidate does not wait for heartbeats: it asks as soon
  * as the new process votes, and sends each batch of claims when the one before is answered.
@@ -11,11 +11,12 @@
  * @module
  */
 
-import { leaseLength } from "../lease/length.ts";
+import { type HeldAnswers, holdAnswer, leaseLength } from "../lease/mod.ts";
 import type { Peer } from "../membership/peer.ts";
 import { ping } from "../membership/sending.ts";
 import { isVoter } from "../membership/state.ts";
 import type { Answer, Boot } from "../message/message.ts";
+import { takeHeld } from "./answers.ts";
 import { claimFrom, owe } from "./claims.ts";
 import { ask, requestTo } from "./requests.ts";
 import {
@@ -38,36 +39,34 @@ function askNow(self: ElectionState, peer: Peer): void {
   claimFrom(self, peer, self.named.owed.get(peer.address) ?? []);
 }
 
-/**
- * Returns the answer to count now, including any votes held back. Returns undefined if this answer is held back too.
- */
-export function completeAnswer(self: ElectionState, peer: Peer, from: Boot, answer: Answer): Answer | undefined {
+/** Takes an answer that belongs to a changeover, and returns whether it does. The last one has them all counted. */
+export function completeAnswer(self: ElectionState, peer: Peer, from: Boot, answer: Answer): boolean {
   const record = recordOf(self, peer);
   const mayWait = answer.epoch > 0 && record.voting && hasOldPromise(self, peer, from);
-  if (record.changeover?.epoch !== answer.epoch) {
+  if (record.changeover?.held.epoch !== answer.epoch) {
     if (mayWait || record.changeover !== undefined) oweAll(self, peer);
-    record.changeover = mayWait
-      ? { epoch: answer.epoch, sequence: answer.sequence, votes: new Map(), awaited: undefined }
-      : undefined;
+    record.changeover = undefined;
+    if (!mayWait) return false;
   }
-  const { changeover } = record;
-  if (changeover === undefined) return answer;
-  collectVotes(self, peer, changeover, answer);
-  if (mayWait && !hasAllVotes(self, changeover)) {
+  const held = holdAnswer(self.lease, { address: peer.address, boot: from }, answer, record.changeover?.held);
+  const changeover = record.changeover = { held, awaited: record.changeover?.awaited };
+  noteVotes(self, peer, changeover, answer);
+  if (mayWait && !hasAllVotes(self, held)) {
     if (changeover.awaited === undefined && (self.named.owed.get(peer.address)?.size ?? 0) > 0) askNow(self, peer);
-    return undefined;
+    return true;
   }
   record.changeover = undefined;
   // Those that it has refused are claimed again.
   oweAll(self, peer);
-  return { ...answer, sequence: changeover.sequence, votes: [...changeover.votes.values()] };
+  takeHeld(self, peer, held);
+  return true;
 }
 
 /** Whether a promise of an earlier process at the peer's address still holds. */
 function hasOldPromise(self: ElectionState, peer: Peer, from: Boot): boolean {
-  const { now, config } = self.context;
-  // With a witness the new process is another voter. Its answers must each count under the version that they show.
-  if (config.witness !== undefined) return false;
+  const { now, config, voters } = self.context;
+  // The new process is then another voter.
+  if (voters.kind.votesByProcess) return false;
   const old = self.lease.proposer.acknowledgements.get(peer.address);
   return old !== undefined && old.boot !== from && now < old.sentAt.now + leaseLength(config.timeout, config.drift);
 }
@@ -76,18 +75,15 @@ function oweAll(self: ElectionState, { address }: Peer): void {
   for (const candidacy of namedCandidacies(self)) owe(self, address, candidacy);
 }
 
-function collectVotes(self: ElectionState, { address }: Peer, changeover: Changeover, answer: Answer): void {
-  changeover.sequence = Math.max(changeover.sequence, answer.sequence);
+function noteVotes(self: ElectionState, { address }: Peer, changeover: Changeover, answer: Answer): void {
   for (const vote of answer.votes) {
     if (vote.election === changeover.awaited) changeover.awaited = undefined;
     const candidacy = candidacyIn(self, vote.election);
-    if (candidacy?.term !== vote.term) continue;
-    self.named.owed.get(address)?.delete(candidacy);
-    changeover.votes.set(vote.election, vote);
+    if (candidacy?.term === vote.term) self.named.owed.get(address)?.delete(candidacy);
   }
 }
 
-function hasAllVotes({ lease: { proposer: { candidacies } }, named }: ElectionState, { votes }: Changeover): boolean {
+function hasAllVotes({ lease: { proposer: { candidacies } }, named }: ElectionState, { votes }: HeldAnswers): boolean {
   // Counting first saves a walk over all candidacies for each datagram.
   if (votes.size < candidacies.size - named.candidates - 1) return false;
   for (const { elected, election } of candidacies.values()) if (elected && !votes.has(election)) return false;

@@ -6,11 +6,10 @@
  */
 
 import { LIMITS } from "../../base/limits.ts";
-import { claimOf } from "../lease/candidacy.ts";
-import type { Candidacy } from "../lease/state.ts";
+import { type Candidacy, requestWith } from "../lease/mod.ts";
 import type { Peer } from "../membership/peer.ts";
 import { send } from "../membership/sending.ts";
-import { type Claim, DEFAULT_ELECTION, type Request } from "../message/message.ts";
+import { DEFAULT_ELECTION } from "../message/message.ts";
 import { CLAIM_BYTES, textBytes } from "../message/size.ts";
 import { ask } from "./requests.ts";
 import { candidacyIn, type ElectionState, namedCandidacies, participationIn, recordOf } from "./state.ts";
@@ -85,17 +84,16 @@ function isInFlight(self: ElectionState, peer: Peer, claimed: number | undefined
   const known = self.lease.proposer.acknowledgements.get(peer.address);
   const { changeover } = recordOf(self, peer);
   if (changeover === undefined && known !== undefined && known.boot !== peer.boot) return false;
-  return (claimed ?? 0) > (changeover?.sequence ?? known?.sequence ?? 0);
+  return (claimed ?? 0) > (changeover?.held.sequence ?? known?.sequence ?? 0);
 }
 
 /** Sends a voter one batch: as many of these claims as the newest request can carry. */
 export function claimFrom(self: ElectionState, peer: Peer, candidacies: Iterable<Candidacy>): void {
-  const { context: { config }, lease: { proposer: { request: sequence, length } } } = self;
+  const { context: { config }, lease: { proposer: { request: sequence } } } = self;
   const { changeover } = recordOf(self, peer);
-  let [part, room, claims]: [number, number, Claim[]] = [1, config.rumorBytes, []];
+  let [part, room, claims]: [number, number, Candidacy[]] = [1, config.rumorBytes, []];
   const flush = (): void => {
-    const request: Request = { sequence, part, lease: length, urgent: true, claims };
-    send(self.membership, peer, { kind: "claims", request });
+    send(self.membership, peer, { kind: "claims", request: requestWith(self.lease, part, true, claims) });
     [part, room, claims] = [part + 1, config.rumorBytes, []];
   };
   for (const candidacy of candidacies) {
@@ -106,7 +104,7 @@ export function claimFrom(self: ElectionState, peer: Peer, candidacies: Iterable
     if (part >= LIMITS.requestParts) return;
     claimed.set(peer, sequence);
     if (changeover !== undefined) changeover.awaited = candidacy.election;
-    claims.push(claimOf(candidacy));
+    claims.push(candidacy);
     room -= bytes;
   }
   if (claims.length > 0) flush();

@@ -7,8 +7,7 @@
 import { LIMITS } from "../../base/limits.ts";
 import type { ResignReason } from "../effect.ts";
 import type { Ranking, Resignation } from "../input.ts";
-import { isWithholding } from "../lease/state.ts";
-import { noteTerm } from "../lease/terms.ts";
+import { isWithholding, noteTerm } from "../lease/mod.ts";
 import { DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
 import { nextRandom } from "../util/random.ts";
 import { reviewLead, scheduleRebalance, setEntry, updateEntry } from "./announce/lists.ts";
@@ -17,7 +16,7 @@ import { mayLead } from "./eligibility.ts";
 import { noteFailure } from "./named/probation.ts";
 import { rankedRivals } from "./named/standing.ts";
 import { newParticipation } from "./participation.ts";
-import { RETIREMENT } from "./patience.ts";
+import { RETIREMENT } from "./waits.ts";
 import { noteOffer } from "./preemption.ts";
 import { candidacyIn, type ElectionState, leadIn, namedCandidacies, participationIn } from "./state.ts";
 import { handOver } from "./succession.ts";
@@ -34,7 +33,7 @@ export function enter(self: ElectionState, election: ElectionName, ranking: Rank
     rebalances,
     isShard,
     rank,
-    place: undefined,
+    target: undefined,
     handedBy: undefined,
     failedAt: -Infinity,
   };
@@ -82,7 +81,7 @@ export function advanceTerm(self: ElectionState, election: ElectionName, term: n
   const candidacy = candidacyIn(self, election);
   if (candidacy === undefined || candidacy.term > term) return;
   if (!candidacy.elected) return stepBack(self, candidacy);
-  if (config.quorum === "none") return overtake(self, candidacy, term);
+  if (!self.context.voters.kind.hasVotes) return overtake(self, candidacy, term);
   if (isWithholding(lease) || !mayLead(self)) return handOver(self, candidacy, "outweighed");
   // As its own successor it keeps a higher-ranked member from taking the lead in between.
   const participation = participationIn(self, election)!;

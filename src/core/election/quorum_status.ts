@@ -4,8 +4,7 @@
  * @module
  */
 
-import { quarantineLength } from "../lease/length.ts";
-import { isQuarantined, isWithholding } from "../lease/state.ts";
+import { isQuarantined, isWithholding, quarantineLength } from "../lease/mod.ts";
 import type { Peer } from "../membership/peer.ts";
 import { isTrusted } from "../membership/state.ts";
 import { isEligible } from "./eligibility.ts";

@@ -6,7 +6,7 @@
  */
 
 import { LIMITS } from "../../base/limits.ts";
-import { isWithholding } from "../lease/state.ts";
+import { isWithholding } from "../lease/mod.ts";
 import { ofLate } from "../membership/pace.ts";
 import type { Peer } from "../membership/peer.ts";
 import { isMeshed, votes } from "../membership/state.ts";
@@ -42,12 +42,12 @@ const MOST_TIMEOUTS_UNCOUNTED = 60;
 function isJoined(self: ElectionState): boolean {
   const { leader, lease, membership, context: { config, now, voters } } = self;
   if (voters.proposal.size === Infinity) return false;
-  if (config.quorum === "none") return true;
+  if (!self.context.voters.kind.hasVotes) return true;
   // Without a list, members need not reach each other. This one will take over through the witness.
-  if (voters.recorded?.isCutOff === true && voters.discovered?.size === 0) return true;
+  if (self.witnessNews.isCutOff && voters.discovered?.size === 0) return true;
   const isPatient = now - lease.startedAt < MOST_TIMEOUTS_UNCOUNTED * config.timeout;
   // With a witness, a cluster that is short of voters makes this member one. The others may be stopped next.
-  const isShort = voters.recorded !== undefined && voters.set.current.size < LIMITS.fewVoters;
+  const isShort = voters.kind.votesByProcess && voters.set.current.size < LIMITS.fewVoters;
   if (isPatient && isShort && voters.role !== "current") return false;
   const leading = leader && membership.byBoot.get(leader.boot);
   const isAwaited = (peer: Peer): boolean =>
@@ -72,7 +72,7 @@ function countsThis({ context: { now, config, voters }, membership }: ElectionSt
  */
 export function isVoteWanted(self: ElectionState): boolean {
   const { lease, membership, membership: { byBoot }, context: { now, config } } = self;
-  if (config.quorum === "none" || !votes(membership) || isWithholding(lease)) return false;
+  if (!self.context.voters.kind.hasVotes || !votes(membership) || isWithholding(lease)) return false;
   const isActive = (peer: Peer): boolean =>
     peer.alive && now - peer.lastSign <= config.timeout && recordOf(self, peer).voting;
   if (isQuorum(self, isActive, false)) return false;

@@ -5,12 +5,9 @@
  */
 
 import { drop } from "../drop.ts";
-import { isVoteFor, noteEnd, release, stateIn } from "../lease/acceptor.ts";
-import { keepVotes } from "../lease/leases.ts";
-import { endSupport } from "../lease/support.ts";
-import { isAbsurd, noteTerm } from "../lease/terms.ts";
+import { freeLeaver, freeReleased, isAbsurd, isVoteFor, noteIdle, noteTerm, stateIn } from "../lease/mod.ts";
 import type { Peer } from "../membership/peer.ts";
-import { type Heard, isTrusted, mayClaim } from "../membership/state.ts";
+import { hasSay, type Heard, isTrusted, mayClaim } from "../membership/state.ts";
 import {
   type Answer,
   type Boot,
@@ -34,19 +31,18 @@ import { noteWaste } from "./wasted_votes.ts";
 /** Handles a received message. Returns an answer if the message requests one. */
 export function respond(self: ElectionState, heard: Heard): Answer | undefined {
   const { peer, from, message } = heard;
-  // A stranger can only follow. Refuse its requests, and ignore its votes, releases and leaves.
-  const hasSay = peer.wasConfigured || isTrusted(self.membership, peer);
+  const counts = hasSay(self.membership, peer);
   switch (message.kind) {
     case "release":
-      return void (hasSay && takeRelease(self, peer, from, message));
+      return void (counts && takeRelease(self, peer, from, message));
     case "leave":
-      return void (hasSay && takeLeave(self, peer, from));
+      return void (counts && takeLeave(self, peer, from));
     case "votes":
-      return void (hasSay && hearAnswer(self, peer, from, message.answer, message.witness));
+      return void (counts && hearAnswer(self, peer, from, message.answer, message.witness));
     case "record":
       return undefined;
     case "claims":
-      return takeRequest(self, message.request, { peer, from, nonce: 0, status: undefined });
+      return takeRequest(self, message.request, { peer, from, nonce: 0, status: undefined }, message.witness);
     case "list-request":
       return void answerListRequest(self, peer, message.known);
     case "list":
@@ -58,14 +54,18 @@ export function respond(self: ElectionState, heard: Heard): Answer | undefined {
   }
   if (heard.isNews) takeStatus(self, peer, message.status);
   if (heard.leaderHint !== undefined) takeLeaderHint(self, heard.leaderHint);
-  if (hasSay && message.answer !== undefined) hearAnswer(self, peer, from, message.answer, message.witness);
+  if (counts && message.answer !== undefined) hearAnswer(self, peer, from, message.answer, message.witness);
   if (message.kind === "ack" || message.request === undefined) return undefined;
-  return takeRequest(self, message.request, { peer, from, nonce: message.nonce, status: message.status });
+  return takeRequest(
+    self,
+    message.request,
+    { peer, from, nonce: message.nonce, status: message.status },
+    message.witness,
+  );
 }
 
 function hearAnswer(self: ElectionState, peer: Peer, from: Boot, answer: Answer, status?: RecordStatus): void {
-  const complete = completeAnswer(self, peer, from, answer);
-  if (complete !== undefined) takeAnswer(self, peer, from, complete, status);
+  if (!completeAnswer(self, peer, from, answer)) takeAnswer(self, peer, from, answer, status);
 }
 
 function takeStatus(self: ElectionState, peer: Peer, status: Status): void {
@@ -78,7 +78,7 @@ function takeStatus(self: ElectionState, peer: Peer, status: Status): void {
 }
 
 function takeTerms(self: ElectionState, peer: Peer, { idle, highestTerm }: Status): void {
-  if (idle) recordOf(self, peer).toldIdleAt = self.context.now;
+  if (idle) noteIdle(self.lease, peer.address);
   if (isAbsurd(self.lease, highestTerm)) return drop(self.context, "absurd-term");
   noteTerm(self.lease, DEFAULT_ELECTION, highestTerm);
   // With quorum "none", the other leader may have yielded before this one learned of it.
@@ -92,37 +92,35 @@ function takeLeading(self: ElectionState, peer: Peer, status: Status, term: numb
   if (isVoteFor(stateIn(lease, DEFAULT_ELECTION), peer.boot, term)) self.isUndecided = false;
   const record = recordOf(self, peer);
   record.wasted = 0;
-  if (leadIn(self) !== undefined && context.config.quorum !== "none") return;
+  if (leadIn(self) !== undefined && context.voters.kind.hasVotes) return;
   if (term > record.endedTerm) settleConflict(self, peer, DEFAULT_ELECTION, term);
   followLeader(self, peer, status);
 }
 
-/** Frees all votes for a process that has left. */
-export function takeLeave(self: ElectionState, peer: Peer, from: Boot): void {
-  keepVotes(self.lease, peer.address, from);
-  endSupport(self.lease, from);
+function takeLeave(self: ElectionState, peer: Peer, from: Boot): void {
+  freeLeaver(self.lease, { address: peer.address, boot: from });
+  forgetProcess(self, peer, from);
+}
+
+/** Forgets what a process that has left was waiting for, and that it led. */
+export function forgetProcess(self: ElectionState, peer: Peer, from: Boot): void {
   if (peer.boot === from) recordOf(self, peer).awaitsAnswer = false;
-  freeVote(self, from, DEFAULT_ELECTION, Infinity);
+  forgetDeferred(self, from, Infinity);
   forgetLeader(self, from, Infinity);
 }
 
-function freeVote(self: ElectionState, from: Boot, election: string, term: number): void {
-  release(self.lease, from, election, term);
-  const { deferred } = self;
-  if (election === DEFAULT_ELECTION && deferred?.boot === from && deferred.claim.term <= term) {
-    self.deferred = undefined;
-  }
+function forgetDeferred(self: ElectionState, from: Boot, term: number): void {
+  if (self.deferred?.boot === from && self.deferred.claim.term <= term) self.deferred = undefined;
 }
 
 function takeRelease(self: ElectionState, peer: Peer, from: Boot, { terms }: Release): void {
   for (const released of terms) {
     const { election, term } = released;
-    if (isAbsurd(self.lease, term)) {
+    if (!freeReleased(self.lease, from, election, term)) {
       drop(self.context, "absurd-term");
       continue;
     }
-    freeVote(self, from, election, term);
-    noteEnd(self.lease, from, election, term);
+    if (election === DEFAULT_ELECTION) forgetDeferred(self, from, term);
     // A release from an earlier process at this address says nothing about the current one.
     if (peer.boot !== from) continue;
     if (election === DEFAULT_ELECTION) takeDefaultEnd(self, peer, released);

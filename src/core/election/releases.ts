@@ -5,12 +5,12 @@
  */
 
 import { LIMITS } from "../../base/limits.ts";
-import { nextSequence } from "../lease/proposer.ts";
+import { hasEnded, releaseWith } from "../lease/mod.ts";
 import { isSlow } from "../membership/congestion.ts";
 import type { Peer } from "../membership/peer.ts";
 import { send } from "../membership/sending.ts";
 import { audience, isVoter, nextNonce } from "../membership/state.ts";
-import { type Boot, DEFAULT_ELECTION, type ElectionName, type Release, type ReleasedTerm } from "../message/message.ts";
+import { type Boot, DEFAULT_ELECTION, type ElectionName, type ReleasedTerm } from "../message/message.ts";
 import { RELEASE_BYTES, textBytes } from "../message/size.ts";
 import type { ElectionState, PendingRelease } from "./state.ts";
 
@@ -27,7 +27,7 @@ export function releaseTerm(self: ElectionState, released: ReleasedTerm, claimed
   }
   // The successor comes first, because it has the most to do. The release also tells followers of the vacancy.
   // A fleet that shrinks may close the successor and all voters at once, so the members that stay must hear it too.
-  const mayShrink = self.closing && self.context.config.witness !== undefined && next !== undefined;
+  const mayShrink = self.closing && self.context.voters.kind.votesByProcess && next !== undefined;
   const followers = mayShrink ? membership.byBoot.values() : audience(membership);
   for (const peer of new Set([...successor, ...followers, ...claimed])) sendReleases(self, peer, [released]);
 }
@@ -52,7 +52,8 @@ export function sendQueuedReleases(self: ElectionState): void {
 export function sendReleases(self: ElectionState, peer: Peer, terms: readonly ReleasedTerm[]): void {
   let [page, room]: [ReleasedTerm[], number] = [[], self.context.config.rumorBytes];
   for (const released of terms) {
-    if (isTold(self, peer, released)) continue;
+    // A voter may name a term that this member has yet to use.
+    if (!hasEnded(self.lease, released.election, released.term) || isTold(self, peer, released)) continue;
     const bytes = RELEASE_BYTES + textBytes(released.election);
     if (page.length > 0 && (room < bytes || page.length >= LIMITS.electionsPerMessage)) {
       tell(self, peer, page);
@@ -72,12 +73,7 @@ function isTold({ releases }: ElectionState, { boot }: Peer, { election, term }:
 
 function tell(self: ElectionState, peer: Peer, terms: readonly ReleasedTerm[]): void {
   const { membership, lease, context: { now, config } } = self;
-  const message: Release = {
-    kind: "release",
-    nonce: nextNonce(membership, peer),
-    sequence: nextSequence(lease),
-    terms,
-  };
+  const message = releaseWith(lease, nextNonce(membership, peer), terms);
   const newest = new Map(terms.map(({ election, term }) => [election, term]));
   // Drop the releases that this one supersedes, so they do not pile up for a voter that never acknowledges.
   self.releases = self.releases.filter((pending) =>
@@ -115,10 +111,10 @@ export function repeatReleases(self: ElectionState): void {
 /** Marks the release with this nonce, if any, as acknowledged. */
 export function acknowledgeRelease(self: ElectionState, from: Boot, nonce: number): void {
   if (self.releases.length === 0) return;
-  const place = self.releases.findIndex(({ boot, message }) => boot === from && message.nonce === nonce);
-  if (place < 0) return;
-  self.releases.splice(place, 1);
-  for (const older of self.releases.slice(0, place)) if (older.boot === from) older.isOvertaken = true;
+  const index = self.releases.findIndex(({ boot, message }) => boot === from && message.nonce === nonce);
+  if (index < 0) return;
+  self.releases.splice(index, 1);
+  for (const older of self.releases.slice(0, index)) if (older.boot === from) older.isOvertaken = true;
 }
 
 function isOwed({ membership, context: { now } }: ElectionState, { peer, boot, until }: PendingRelease): boolean {

@@ -6,8 +6,7 @@
  */
 
 import { LIMITS } from "../../base/limits.ts";
-import { noteContested, stateIn } from "../lease/acceptor.ts";
-import { answerWith, isInForce } from "../lease/support.ts";
+import { answerWith, isInForce, noteContested, stateIn } from "../lease/mod.ts";
 import type { Peer } from "../membership/peer.ts";
 import { send } from "../membership/sending.ts";
 import { DEFAULT_ELECTION, type ElectionName, type Vote } from "../message/message.ts";
@@ -35,14 +34,14 @@ export function remindHolders(self: ElectionState, blocked: readonly ElectionNam
     const { holder: { boot, epoch }, term } = state;
     const holder = membership.byBoot.get(boot);
     if (holder === undefined || epoch !== supports.get(boot)?.epoch) continue;
-    if (state.contestedAt === undefined) noteContested(lease, state);
+    if (state.contestedAt === undefined) noteContested(lease, election);
     if (now - state.contestedAt! < config.timeout) continue;
     room -= CLAIM_BYTES + textBytes(election);
     if (room < 0 || ++count > LIMITS.electionsPerMessage) break;
-    noteContested(lease, state);
+    noteContested(lease, election);
     grants.set(holder, [...grants.get(holder) ?? [], { election, term, refusal: undefined, limit: 0 }]);
   }
   for (const [holder, votes] of grants) {
-    send(membership, holder, { kind: "votes", answer: answerWith(lease, supports.get(holder.boot), votes) });
+    send(membership, holder, { kind: "votes", answer: answerWith(lease, holder.boot, votes) });
   }
 }

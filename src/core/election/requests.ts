@@ -4,18 +4,15 @@
  * @module
  */
 
-import { claimOf } from "../lease/candidacy.ts";
-import { leaseLength } from "../lease/length.ts";
-import { openRequest } from "../lease/proposer.ts";
-import type { Candidacy } from "../lease/state.ts";
+import { type Candidacy, leaseLength, openRequest, requestWith } from "../lease/mod.ts";
 import { nameOf, type Peer } from "../membership/peer.ts";
 import { isMeshed, isVoter } from "../membership/state.ts";
-import { NO_CLAIMS } from "../message/blank.ts";
-import type { Answer, Claim, Request } from "../message/message.ts";
+import type { Answer, Request } from "../message/message.ts";
 import { candidacyIn, type ElectionState, leadIn, recordOf } from "./state.ts";
 
 /** The shortest lease that heartbeats can keep alive, in intervals. */
 const LEAST_LEASE = 2;
+const NO_CANDIDACIES: readonly Candidacy[] = [];
 
 /**
  * Starts a round of requests to `all` voters, or only to those that owe an answer. Returns whether peers must be
@@ -26,15 +23,15 @@ export function ask(self: ElectionState, all: boolean): boolean {
   self.isUrgent = !all || !mayWait(self, length);
   const sentAt = openRequest(self.lease, length);
   if (all && self.isUrgent) self.askedAt = sentAt.now;
-  return self.context.config.quorum !== "none";
+  return self.context.voters.kind.hasVotes;
 }
 
 /** The longest lease in ms that all live voters grant. */
 function grantedLease(self: ElectionState): number {
   const { items } = self.membership.voterPeers;
   let lease = self.context.config.timeout;
-  for (let place = 0; place < items.length; place++) {
-    if (items[place]!.alive) lease = Math.min(lease, recordOf(self, items[place]!).longestLease);
+  for (let index = 0; index < items.length; index++) {
+    if (items[index]!.alive) lease = Math.min(lease, recordOf(self, items[index]!).longestLease);
   }
   return lease;
 }
@@ -60,23 +57,11 @@ function mayWait(self: ElectionState, length: number): boolean {
 
 /** Builds this round's request to a voter. It claims the vote in the default election unless that is granted. */
 export function requestTo(self: ElectionState, peer: Peer): Request {
-  const { lease: { proposer }, context: { pool } } = self;
   const candidacy = candidacyIn(self);
-  const request = pool.request();
-  void ({
-    sequence: request.sequence = proposer.request,
-    part: request.part = 0,
-    lease: request.lease = proposer.length,
-    urgent: request.urgent = self.isUrgent,
-    claims: request.claims = candidacy === undefined ? NO_CLAIMS : claimsTo(self, candidacy, peer),
-  } satisfies Request);
-  return request;
-}
-
-function claimsTo(self: ElectionState, candidacy: Candidacy, peer: Peer): readonly Claim[] {
-  if (candidacy.granted.has(peer.address) && recordOf(self, peer).changeover === undefined) return NO_CLAIMS;
+  const isGranted = candidacy?.granted.has(peer.address) !== false && recordOf(self, peer).changeover === undefined;
+  if (candidacy === undefined || isGranted) return requestWith(self.lease, 0, self.isUrgent, NO_CANDIDACIES);
   self.default.claimed.set(peer, self.lease.proposer.request);
-  return [claimOf(candidacy)];
+  return requestWith(self.lease, 0, self.isUrgent, [candidacy]);
 }
 
 /** Whether a candidacy awaits votes, or the last request to all voters has not yet renewed every lease. */

@@ -4,12 +4,17 @@
  * @module
  */
 
-import { isVoteFor, stateIn } from "../lease/acceptor.ts";
-import { isOutdated } from "../lease/candidacy.ts";
-import { reviewVoters } from "../lease/leases.ts";
-import { reviewFloor, shortenQuarantine } from "../lease/quarantine.ts";
-import { isQuarantined } from "../lease/state.ts";
-import { forceEnds, isInForce } from "../lease/support.ts";
+import {
+  forceEnds,
+  isInForce,
+  isOutdated,
+  isQuarantined,
+  isVoteFor,
+  reviewFloor,
+  reviewVoters,
+  shortenQuarantine,
+  stateIn,
+} from "../lease/mod.ts";
 import { ping } from "../membership/sending.ts";
 import { audience, votes } from "../membership/state.ts";
 import { DEFAULT_ELECTION } from "../message/message.ts";
@@ -22,7 +27,7 @@ import { considerNamed } from "./named/standing.ts";
 import { reviewReadiness } from "./readiness.ts";
 import { sendQueuedReleases } from "./releases.ts";
 import { considerStanding } from "./standing.ts";
-import { candidacyIn, type ElectionState, type KnownLeader, recordOf } from "./state.ts";
+import { candidacyIn, type ElectionState, type KnownLeader } from "./state.ts";
 import { reviewSuccession } from "./succession.ts";
 import { isVoteFree, reviewDeferred } from "./voting.ts";
 import { reviewVote } from "./wasted_votes.ts";
@@ -65,17 +70,15 @@ function isGone({ lease, membership, context }: ElectionState, { address, boot, 
 
 function reviewQuarantine(self: ElectionState): void {
   const { lease, membership } = self;
-  if (isQuarantined(lease)) shortenQuarantine(lease, idleAt.bind(undefined, self));
+  if (isQuarantined(lease)) shortenQuarantine(lease, aliveSince.bind(undefined, self));
   if (!reviewFloor(lease) || self.leader !== undefined || !votes(membership)) return;
   // A candidate may need only this vote, so it does not wait for the next heartbeat.
   for (const peer of audience(membership)) ping(membership, peer);
 }
 
-function idleAt(self: ElectionState, address: string): number | undefined {
-  const peer = self.membership.peers.get(address)!;
-  if (!peer.alive) return undefined;
-  const { toldIdleAt } = recordOf(self, peer);
-  return toldIdleAt >= peer.aliveSince ? toldIdleAt : -Infinity;
+function aliveSince({ membership }: ElectionState, address: string): number | undefined {
+  const peer = membership.peers.get(address)!;
+  return peer.alive ? peer.aliveSince : undefined;
 }
 
 /** Returns the election's earliest future deadline. */

@@ -5,23 +5,21 @@
  * @module
  */
 
-import { leaseLength } from "../lease/length.ts";
-import { isWithholding } from "../lease/state.ts";
+import { isWithholding, leaseLength } from "../lease/mod.ts";
 import { ofLate } from "../membership/pace.ts";
 import type { Peer } from "../membership/peer.ts";
 import { isMeshed, isTrusted, isVoter, votes } from "../membership/state.ts";
 import { gossipIntervals } from "../membership/swim.ts";
-import { currentOf } from "../message/record.ts";
 import { nextRandom } from "../util/random.ts";
-import { isDelisted } from "../voters/change.ts";
-import { reportedAge } from "../voters/recorded.ts";
+import { isDelisted } from "../voters/mod.ts";
 import { stand } from "./candidacy.ts";
 import { isEligible } from "./eligibility.ts";
 import type { Participation } from "./participation.ts";
-import { LAST_RESORT, turnOf } from "./patience.ts";
+import { LAST_RESORT, turnOf } from "./waits.ts";
 import { outranks } from "./rank.ts";
 import { endBackoffs, hasPromptQuorum } from "./recovery.ts";
 import { candidacyIn, type ElectionState, isQuorum, recordOf } from "./state.ts";
+import { reportedAge } from "./witness_news.ts";
 import { isVoteFree } from "./voting.ts";
 
 /**
@@ -134,15 +132,15 @@ export function reachesQuorum(self: ElectionState): boolean {
   const { membership, context: { now, voters } } = self;
   // Until discovery has answered, a member hears nobody. Even with quorum "none" it must not lead then.
   if (voters.proposal.size === Infinity || !isConfirmed(self)) return false;
-  const patience = ofLate(membership);
-  return isQuorum(self, (peer) => peer.alive && now - peer.lastHeardBy <= patience && recordOf(self, peer).voting);
+  const silence = ofLate(membership);
+  return isQuorum(self, (peer) => peer.alive && now - peer.lastHeardBy <= silence && recordOf(self, peer).voting);
 }
 
 /** Whether the witness, if there is one, has answered this member or a peer recently enough for a lease. */
-function isConfirmed({ context, context: { config, voters: { recorded } } }: ElectionState): boolean {
-  if (recorded?.record === undefined) return true;
-  return reportedAge(recorded, context) + config.interval <
-    leaseLength(currentOf(recorded.record).outage, config.drift);
+function isConfirmed({ witnessNews, context, context: { config, voters: { set } } }: ElectionState): boolean {
+  if (set.bounds.outage === Infinity) return true;
+  return reportedAge(witnessNews, context) + config.interval <
+    leaseLength(set.bounds.outage, config.drift);
 }
 
 /** Returns how many members may stand before this one. */
@@ -201,9 +199,9 @@ export function rivals(self: ElectionState): Peer[] {
 export function healthyPeers(
   { membership, context: { now, voters, config: { interval, timeout } } }: ElectionState,
 ): Peer[] {
-  const patience = Math.max(2 * interval, timeout / 2);
+  const silence = Math.max(2 * interval, timeout / 2);
   const isDoubted = ({ suspicion, lastSign }: Peer): boolean =>
-    suspicion !== undefined && (suspicion.left || now - lastSign > patience);
+    suspicion !== undefined && (suspicion.left || now - lastSign > silence);
   return [...membership.byBoot.values()].filter((peer) =>
     isTrusted(membership, peer) && !isDelisted(voters, peer.address) && !isDoubted(peer)
   );

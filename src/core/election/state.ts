@@ -7,20 +7,14 @@
 
 import type { Context } from "../context.ts";
 import type { LeaderInfo } from "../effect.ts";
-import type { Candidacy, LeaseState } from "../lease/state.ts";
+import type { Candidacy, HeldAnswers, LeaseState } from "../lease/mod.ts";
 import type { Peer } from "../membership/peer.ts";
 import type { Membership } from "../membership/state.ts";
-import {
-  type Boot,
-  type Claim,
-  DEFAULT_ELECTION,
-  type ElectionName,
-  type Release,
-  type Vote,
-} from "../message/message.ts";
+import { type Boot, type Claim, DEFAULT_ELECTION, type ElectionName, type Release } from "../message/message.ts";
 import { FlapDamping } from "./flap_damping.ts";
 import { createNamed, type Named } from "./named/state.ts";
 import { newParticipation, type Participation } from "./participation.ts";
+import type { WitnessNews } from "./witness_news.ts";
 
 /** The newest claim in the default election that was refused. It is answered if the vote is free while it is fresh. */
 export interface DeferredClaim {
@@ -33,10 +27,7 @@ export interface DeferredClaim {
 
 /** The answers of a restarted voter that are held back until it has voted again in all elections. */
 export interface Changeover {
-  readonly epoch: number;
-  /** The newest request that it has answered. */
-  sequence: number;
-  readonly votes: Map<ElectionName, Vote>;
+  readonly held: HeldAnswers;
   /** The last election of the newest batch of claims, until it is answered. */
   awaited: ElectionName | undefined;
 }
@@ -74,8 +65,6 @@ export interface PendingRelease {
 /** The known state of one process as a voter, candidate and leader. */
 export interface PeerRecord {
   boot: Boot;
-  /** When it last reported being idle. */
-  toldIdleAt: number;
   /** Whether it can vote, according to its latest status. */
   voting: boolean;
   changeover: Changeover | undefined;
@@ -125,6 +114,7 @@ export interface ElectionState {
   /** Since when a quorum has missed no heartbeat while this member backs off. See `recovery.ts`. */
   steadySince: number | undefined;
   readonly damping: FlapDamping;
+  readonly witnessNews: WitnessNews;
   stalled: boolean;
   /** Whether the witness knows of members with another record of this cluster. */
   isSplit: boolean;
@@ -161,6 +151,7 @@ export function createElection(membership: Membership, lease: LeaseState): Elect
     outOfReachSince: context.now,
     steadySince: undefined,
     damping: new FlapDamping(context.config.timeout),
+    witnessNews: { reportedAt: undefined, isCutOff: false },
     stalled: false,
     isSplit: false,
     closing: false,
@@ -229,7 +220,6 @@ export function recordOf({ records }: ElectionState, peer: Peer): PeerRecord {
   if (known?.boot === peer.boot) return known;
   const record: PeerRecord = {
     boot: peer.boot,
-    toldIdleAt: -Infinity,
     voting: false,
     changeover: undefined,
     longestLease: Infinity,

@@ -6,12 +6,12 @@
  */
 
 import type { ResignReason } from "../effect.ts";
-import type { Candidacy } from "../lease/state.ts";
+import type { Candidacy } from "../lease/mod.ts";
 import type { Peer } from "../membership/peer.ts";
 import { answerTime } from "../membership/round_trip.ts";
 import { isTrusted } from "../membership/state.ts";
 import { type Boot, DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
-import { isDelisted } from "../voters/change.ts";
+import { isDelisted } from "../voters/mod.ts";
 import { leaveOffice } from "./candidacy.ts";
 import { noteSuccessor, placeShards, successorFor } from "./named/placement.ts";
 import { precedes, type Rival } from "./named/rank.ts";
@@ -37,7 +37,7 @@ interface Choice {
 
 /** Leaves office and names a successor. */
 export function handOver(self: ElectionState, lead: Candidacy, reason: ResignReason, choice: Choice = {}): void {
-  const { membership: { roundTrips }, context: { now, config } } = self;
+  const { membership: { roundTrips }, context: { now } } = self;
   const { to, isLeaving } = choice;
   const isDefault = lead.election === DEFAULT_ELECTION;
   const next = findSuccessor(self, lead.election, choice);
@@ -46,7 +46,7 @@ export function handOver(self: ElectionState, lead: Candidacy, reason: ResignRea
   leaveOffice(self, lead, reason, { successor: next && { boot: next.boot, chosen }, isLeaving });
   const { successor } = self.default;
   // With quorum "none" no vote decides between two successors, so both would lead.
-  if (!isDefault || successor === undefined || to !== undefined || config.quorum === "none") return;
+  if (!isDefault || successor === undefined || to !== undefined || !self.context.voters.kind.hasVotes) return;
   successor.answerDue = now + Math.max(LEAST_WAIT, ANSWER_TRIPS * (roundTrips.mean || 0), answerTime(roundTrips));
 }
 
@@ -58,7 +58,7 @@ export function findSuccessor(self: ElectionState, election: ElectionName, choic
   const others = choice.rivals ?? rankedRivals(self);
   const able = candidatesOf(self, participation, others).filter(({ peer }) => isAble(peer));
   if (participation.isShard && able.length > 1) placeShards(self, others);
-  if (participation.place !== undefined) return successorFor(self, participation, able)?.peer;
+  if (participation.target !== undefined) return successorFor(self, participation, able)?.peer;
   let first: Rival | undefined;
   for (const rival of able) if (first === undefined || precedes(participation, rival, first)) first = rival;
   return first?.peer;

@@ -1,16 +1,23 @@
 /**
  * A voter's policy: to whom it yields, whom it lets wait, and when it answers. It can refuse or delay a vote, and only
- * `../lease/acceptor.ts` grants one.
+ * the kernel grants one.
  *
  * @module
  */
 
 import { drop } from "../drop.ts";
-import { answerTo, barTo, stateIn, vote } from "../lease/acceptor.ts";
-import { hasNoVoteInForce } from "../lease/quarantine.ts";
-import { isQuarantined, isWithholding, type Support } from "../lease/state.ts";
-import { answerWith, isInForce, support } from "../lease/support.ts";
-import { noteTerm } from "../lease/terms.ts";
+import {
+  answerWith,
+  barTo,
+  isInForce,
+  isQuarantined,
+  isWithholding,
+  leave,
+  refusalTo,
+  stateIn,
+  supportRequest,
+  vote,
+} from "../lease/mod.ts";
 import { nameOf, type Peer } from "../membership/peer.ts";
 import { ack } from "../membership/sending.ts";
 import { mayClaim } from "../membership/state.ts";
@@ -26,6 +33,7 @@ import {
   type Status,
   type Vote,
 } from "../message/message.ts";
+import type { RecordStatus } from "../message/record.ts";
 import { stepBack } from "./candidacy.ts";
 import { precedesSelf } from "./named/rank.ts";
 import { outranks } from "./rank.ts";
@@ -50,13 +58,18 @@ export function isVoteFree({ lease }: ElectionState): boolean {
 }
 
 /** Handles a request. Duplicate and superseded requests get no answer. */
-export function takeRequest(self: ElectionState, request: Request, asker: Asker): Answer | undefined {
+export function takeRequest(
+  self: ElectionState,
+  request: Request,
+  asker: Asker,
+  status?: RecordStatus,
+): Answer | undefined {
   const { peer, from } = asker;
   const { claims, urgent } = request;
-  if (self.context.config.quorum === "none") return undefined;
-  const known = mayClaim(self.membership, peer) ? support(self.lease, from, request) : "not-a-voter";
-  if (typeof known !== "object") return known && refuseAll(self, peer, request, known);
-  const votes = claims.length === 0 ? NO_VOTES : claims.map((claim) => takeClaim(self, known, claim, asker));
+  if (!self.context.voters.kind.hasVotes) return undefined;
+  const outcome = mayClaim(self.membership, peer) ? supportRequest(self.lease, from, request, status) : "not-a-voter";
+  if (outcome !== true) return outcome && refuseAll(self, peer, request, outcome);
+  const votes = claims.length === 0 ? NO_VOTES : claims.map((claim) => takeClaim(self, claim, asker));
   if (votes.length > 0) {
     remindHolders(
       self,
@@ -64,7 +77,7 @@ export function takeRequest(self: ElectionState, request: Request, asker: Asker)
     );
   }
   if (peer.boot === from) recordOf(self, peer).awaitsAnswer = !urgent;
-  return answerWith(self.lease, known, votes);
+  return answerWith(self.lease, from, votes);
 }
 
 function refuseAll({ lease, context }: ElectionState, peer: Peer, request: Request, refusal: Refusal): Answer {
@@ -74,22 +87,21 @@ function refuseAll({ lease, context }: ElectionState, peer: Peer, request: Reque
     // A leader that only renews has to learn this voter's timeout, too.
     if (claims.length === 0) claims = [NO_CLAIM];
   }
-  return answerWith(lease, undefined, claims.map((claim) => answerTo(lease, claim, refusal)));
+  return answerWith(lease, undefined, claims.map((claim) => refusalTo(lease, claim, refusal)));
 }
 
-function takeClaim(self: ElectionState, known: Support, claim: Claim, asker: Asker): Vote {
+function takeClaim(self: ElectionState, claim: Claim, asker: Asker): Vote {
   const { lease } = self;
   const { peer, from, nonce, status } = asker;
   const { election, term, inOffice } = claim;
   const bar = findBar(self, peer, claim);
-  if (bar !== undefined) return answerTo(lease, claim, bar);
-  noteTerm(lease, election, term);
+  if (bar !== undefined) return refusalTo(lease, claim, bar);
   const own = candidacyIn(self, election);
   // Yielding to a claim that is refused anyway would end both candidacies.
   const isWorthIt = own?.elected === false && (inOffice || term > stateIn(lease, election).promisedTerm);
   if (isWorthIt && prevails(self, claim, asker)) stepBack(self, own);
-  if (election !== DEFAULT_ELECTION) return vote(lease, { address: peer.address, boot: from }, known, claim);
-  const answer = voteByDefault(self, peer, from, known, claim);
+  if (election !== DEFAULT_ELECTION) return vote(lease, { address: peer.address, boot: from }, claim);
+  const answer = voteByDefault(self, peer, from, claim);
   const isLater = answer.refusal === "held" || answer.refusal === "quarantined";
   if (isLater && status !== undefined) deferClaim(self, peer, from, claim, nonce);
   return answer;
@@ -118,19 +130,19 @@ function prevails(self: ElectionState, { election, inOffice }: Claim, { peer, st
 }
 
 /** Votes in the default election, where candidates that have wasted votes let others go first. */
-function voteByDefault(self: ElectionState, peer: Peer, from: Boot, known: Support, claim: Claim): Vote {
+function voteByDefault(self: ElectionState, peer: Peer, from: Boot, claim: Claim): Vote {
   const { lease } = self;
   const { term, inOffice, succeeds } = claim;
   const record = recordOf(self, peer);
   if (!isQuarantined(lease)) noteAsking(self, record);
   const objection = succeeds === undefined && comesLater(self, record) ? "held" : undefined;
-  const answer = vote(lease, { address: peer.address, boot: from }, known, claim, objection);
+  const answer = vote(lease, { address: peer.address, boot: from }, claim, objection);
   if (answer.refusal === undefined) {
     record.askedAt = -Infinity;
     if (inOffice) self.isUndecided = false;
   }
   const isOld = answer.refusal === "held" && !inOffice && term <= stateIn(lease, DEFAULT_ELECTION).promisedTerm;
-  return isOld && isInTheWay(self, peer, claim) ? answerTo(lease, claim, "stale-term") : answer;
+  return isOld && isInTheWay(self, peer, claim) ? refusalTo(lease, claim, "stale-term") : answer;
 }
 
 /**
@@ -150,7 +162,7 @@ function deferClaim(self: ElectionState, peer: Peer, from: Boot, claim: Claim, n
   const isFresh = deferred !== undefined && now - deferred.receivedAt <= config.interval;
   const kept = isFresh ? membership.byBoot.get(deferred.boot) : undefined;
   if (kept !== undefined && kept !== peer && outranks(kept, peer)) return;
-  // Copy the claim, because the next packet overwrites it. The lease that it rests on may end while it waits.
+  // Copy the claim, because the next packet overwrites it.
   const copy = { ...claim, succeeds: claim.succeeds && { ...claim.succeeds }, inOffice: false };
   self.deferred = { address: peer.address, boot: from, claim: copy, nonce, receivedAt: now };
 }
@@ -170,8 +182,8 @@ export function reviewDeferred(self: ElectionState): void {
     self.deferred = undefined;
   } else if (isVoteFree(self) && candidacyIn(self) === undefined) {
     self.deferred = undefined;
-    const answer = voteByDefault(self, peer, deferred.boot, known, deferred.claim);
-    ack(membership, peer, deferred.boot, deferred.nonce).answer = answerWith(lease, known, [answer]);
+    const answer = voteByDefault(self, peer, deferred.boot, deferred.claim);
+    ack(membership, peer, deferred.boot, deferred.nonce).answer = answerWith(lease, deferred.boot, [answer]);
   }
 }
 
@@ -186,11 +198,11 @@ export function owedAnswer(self: ElectionState, peer: Peer): Answer | undefined 
   const record = recordOf(self, peer);
   if (!record.awaitsAnswer) return undefined;
   record.awaitsAnswer = false;
-  return answerWith(self.lease, self.lease.acceptor.supports.get(peer.boot), NO_VOTES);
+  return answerWith(self.lease, peer.boot, NO_VOTES);
 }
 
 /** Gives no more votes, because this member leaves. Returns whether none of its votes is in force. */
 export function endVoting(self: ElectionState): boolean {
   self.deferred = undefined;
-  return hasNoVoteInForce(self.lease);
+  return leave(self.lease);
 }

@@ -5,9 +5,7 @@
  * @module
  */
 
-import { stateIn } from "../lease/acceptor.ts";
-import type { Holder } from "../lease/state.ts";
-import { isInForce } from "../lease/support.ts";
+import { type Holder, isInForce, stateIn } from "../lease/mod.ts";
 import { DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
 import { type ElectionState, type PeerRecord, recordOf } from "./state.ts";
 

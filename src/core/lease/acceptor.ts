@@ -6,15 +6,18 @@
 
 import { LIMITS } from "../../base/limits.ts";
 import {
+  type Answer,
   type Boot,
   type Claim,
   DEFAULT_ELECTION,
   type ElectionName,
   type Refusal,
+  type Request,
   type Vote,
 } from "../message/message.ts";
+import type { RecordStatus } from "../message/record.ts";
 import { expect } from "../util/invariant.ts";
-import { isDelisted } from "../voters/change.ts";
+import { isDelisted, mayAnswer, mayVote, type Process } from "../voters/mod.ts";
 import {
   type AcceptorState,
   type Holder,
@@ -23,17 +26,11 @@ import {
   newAcceptorState,
   type Support,
 } from "./state.ts";
-import { holderOf, isInForce } from "./support.ts";
+import { holderOf, isInForce, support } from "./support.ts";
 import { isAbsurd, noteTerm } from "./terms.ts";
 
 /** Stands in for an election that is new to this voter. */
 const BLANK: Readonly<AcceptorState> = newAcceptorState();
-
-/** A process that claims a vote. */
-export interface Claimant {
-  readonly address: string;
-  readonly boot: Boot;
-}
 
 /** Returns what this voter remembers of an election. */
 export function stateIn({ acceptor }: LeaseState, election: ElectionName): Readonly<AcceptorState> {
@@ -52,11 +49,58 @@ export function barTo(self: LeaseState, address: string, { term, inOffice }: Cla
   return !inOffice && isDelisted(self.context.voters, address) ? "not-a-voter" : undefined;
 }
 
-/** Answers a peer's claim under its support. `objection` refuses a new vote that would be safe. */
-export function vote(self: LeaseState, from: Claimant, known: Support, claim: Claim, objection?: Refusal): Vote {
-  const refusal = barTo(self, from.address, claim) ?? refusalOf(self, from.boot, known, claim, objection);
-  if (refusal === undefined) grant(self, from.boot, known, claim);
+/**
+ * Gives or renews the support that a peer requests. `status` came with it. Returns true if its claims may be answered, the
+ * reason to refuse them all, or undefined for a request that gets no answer.
+ */
+export function supportRequest(
+  self: LeaseState,
+  from: Boot,
+  request: Request,
+  status?: RecordStatus,
+): true | Refusal | undefined {
+  if (!mayAnswer(self.context.voters, status)) return undefined;
+  const known = support(self, from, request);
+  if (typeof known !== "object") return known;
+  self.acceptor.claims = request.claims;
+  return true;
+}
+
+/** Answers a claim of a peer that has support, at once or later. `objection` refuses a new vote that would be safe. */
+export function vote(self: LeaseState, from: Process, claimed: Claim, objection?: Refusal): Vote {
+  const { acceptor, context: { now, voters, config } } = self;
+  const known = acceptor.supports.get(from.boot);
+  expect(from.boot !== config.boot && now < (known?.expiresAt ?? now), "a peer's vote rests on its support");
+  // The lease that a leader's claim rests on may end while the claim waits.
+  const claim = claimed.inOffice && !acceptor.claims.includes(claimed) ? { ...claimed, inOffice: false } : claimed;
+  const bar = self.hasLeft || !mayVote(voters) ? "not-a-voter" : barTo(self, from.address, claim);
+  if (bar !== undefined) return answerTo(self, claim, bar);
+  noteTerm(self, claim.election, claim.term);
+  const refusal = refusalOf(self, from.boot, known!, claim, objection);
+  if (refusal === undefined) grant(self, from.boot, known!, claim);
   return answerTo(self, claim, refusal);
+}
+
+/**
+ * Builds the answer to the process `to`, and leaves out any grant that it does not hold under its present support. Without
+ * a process, the answer promises nothing.
+ */
+export function answerWith(self: LeaseState, to: Boot | undefined, votes: readonly Vote[]): Answer {
+  const known = to === undefined ? undefined : self.acceptor.supports.get(to);
+  const answer = self.context.pool.answer();
+  void ({
+    sequence: answer.sequence = known?.promisedBy ?? 0,
+    epoch: answer.epoch = known?.epoch ?? 0,
+    votes: answer.votes = votes.length === 0 ? votes : trueVotes(self, to, known, votes),
+  } satisfies Answer);
+  return answer;
+}
+
+function trueVotes(self: LeaseState, to: Boot | undefined, known: Support | undefined, votes: readonly Vote[]): Vote[] {
+  return votes.filter(({ election, term, refusal }) => {
+    const state = stateIn(self, election);
+    return refusal !== undefined || (isVoteFor(state, to!, term) && state.holder?.epoch === known?.epoch);
+  });
 }
 
 function refusalOf(
@@ -122,8 +166,12 @@ function requireSave(self: LeaseState, state: AcceptorState, from: Boot, { term,
   durability.isUrgent = true;
 }
 
-/** Builds the answer to a claim, with the limit that it exceeded. */
-export function answerTo(self: LeaseState, { election, term }: Claim, refusal: Refusal | undefined): Vote {
+/** Builds the refusal of a claim, with the limit that it exceeded. */
+export function refusalTo(self: LeaseState, claim: Claim, refusal: Refusal): Vote {
+  return answerTo(self, claim, refusal);
+}
+
+function answerTo(self: LeaseState, { election, term }: Claim, refusal: Refusal | undefined): Vote {
   const { acceptor, context: { config, wall } } = self;
   let limit = 0;
   if (refusal === "longer-lease") limit = config.timeout;
@@ -139,8 +187,16 @@ export function release(self: LeaseState, from: Boot, election: ElectionName, te
   if (state.holder?.boot === from && state.term <= term) setVote(self, state, undefined);
 }
 
+/** Takes a peer's release of a term. Returns false if the term is absurd, and so was ignored. */
+export function freeReleased(self: LeaseState, from: Boot, election: ElectionName, term: number): boolean {
+  if (isAbsurd(self, term)) return false;
+  release(self, from, election, term);
+  noteEnd(self, from, election, term);
+  return true;
+}
+
 /** Records that a peer has released a term, so that late claims for it are refused. */
-export function noteEnd(self: LeaseState, from: Boot, election: ElectionName, term: number): void {
+function noteEnd(self: LeaseState, from: Boot, election: ElectionName, term: number): void {
   noteTerm(self, election, term);
   const { states } = self.acceptor;
   if (!states.has(election) && states.size >= LIMITS.elections) return;
@@ -163,8 +219,9 @@ export function raisePromise(self: LeaseState, election: ElectionName, term: num
 }
 
 /** Records that the vote blocks a claim now. */
-export function noteContested({ context }: LeaseState, state: AcceptorState): void {
-  state.contestedAt = context.now;
+export function noteContested({ acceptor, context }: LeaseState, election: ElectionName): void {
+  const state = acceptor.states.get(election);
+  if (state !== undefined) state.contestedAt = context.now;
 }
 
 /** Puts back a vote that was given before a restart. */

@@ -15,7 +15,7 @@ import { nextTerm, noteTerm, retractTerm } from "./terms.ts";
 /** Stands for a new term. `succeeds` is the term that was released to this member, if any. */
 export function beginCandidacy(self: LeaseState, election: ElectionName, succeeds: TermId | undefined): Candidacy {
   const { proposer, terms, context: { now } } = self;
-  expect(!isWithholding(self), "a member that withholds its vote does not stand");
+  expect(!isWithholding(self) && !self.hasLeft, "a member that withholds its vote, or has left, does not stand");
   expect(!proposer.candidacies.has(election), "a member has one candidacy in an election");
   const term = nextTerm(self, election);
   if (election === DEFAULT_ELECTION) {
@@ -26,7 +26,7 @@ export function beginCandidacy(self: LeaseState, election: ElectionName, succeed
   const candidacy: Candidacy = {
     election,
     term,
-    succeeds,
+    succeeds: succeeds && isReleased(self, election, succeeds, term) ? succeeds : undefined,
     startedAt: now,
     granted: new Set(),
     refusedAt: undefined,
@@ -39,14 +39,26 @@ export function beginCandidacy(self: LeaseState, election: ElectionName, succeed
   return candidacy;
 }
 
+/** Whether a term is known to have ended, as this member begins the term `next`. Voters take a successor's word for it. */
+function isReleased(self: LeaseState, election: ElectionName, { boot, term }: TermId, next: number): boolean {
+  const { endedBy, endedTerm } = stateIn(self, election);
+  return boot === self.context.config.boot ? term < next : boot === endedBy && term <= endedTerm;
+}
+
+/** Throws unless the candidacy has not ended. */
+export function expectRunning({ proposer }: LeaseState, candidacy: Candidacy): void {
+  expect(proposer.candidacies.get(candidacy.election) === candidacy, "a candidacy that has ended is never used again");
+}
+
 /** Returns the claim to send to a voter. */
 export function claimOf({ election, term, succeeds, elected: inOffice }: Candidacy): Claim {
   return { election, term, succeeds, inOffice };
 }
 
-/** Whether a candidacy is older than a lease. It could then win after a newer term that a voter has forgotten. */
-export function isOutdated({ proposer, context }: LeaseState, { startedAt }: Candidacy): boolean {
-  return context.now >= startedAt + leaseLength(proposer.length, context.config.drift);
+/** Whether a candidacy is older than a lease, or than the record's floor. It could then win after a newer term. */
+export function isOutdated({ proposer, context }: LeaseState, { startedAt, term }: Candidacy): boolean {
+  return context.now >= startedAt + leaseLength(proposer.length, context.config.drift) ||
+    term <= context.voters.set.bounds.floor;
 }
 
 /** Whether the processes that have answered from these addresses are a quorum. */
@@ -78,7 +90,8 @@ export function show({ context }: LeaseState, candidacy: Candidacy, lease: Lease
 
 /** Goes on leading under a higher term. Only quorum "none" allows that, because it has no votes to lose. */
 export function raiseTerm(self: LeaseState, candidacy: Candidacy, term: number): void {
-  expect(self.context.config.quorum === "none" && term > candidacy.term, "a term that has votes stays the same");
+  expectRunning(self, candidacy);
+  expect(!self.context.voters.kind.hasVotes && term > candidacy.term, "a term that has votes stays the same");
   candidacy.term = term;
   noteTerm(self, candidacy.election, term);
   show(self, candidacy, candidacy.shown);
@@ -88,7 +101,7 @@ export function raiseTerm(self: LeaseState, candidacy: Candidacy, term: number):
 export function endCandidacy(self: LeaseState, candidacy: Candidacy, reason: ResignReason): void {
   const { proposer, context: { config: { id, boot }, effects } } = self;
   const { election, term, elected } = candidacy;
-  expect(proposer.candidacies.get(election) === candidacy, "a candidacy ends once");
+  expectRunning(self, candidacy);
   if (elected) {
     show(self, candidacy, undefined);
     effects.push({ kind: "resigned", ...scopeOf(election), id, token: term, reason });
@@ -101,9 +114,9 @@ export function endCandidacy(self: LeaseState, candidacy: Candidacy, reason: Res
 }
 
 /** Ends a candidacy that must not go on. */
-export function lapse(self: LeaseState, candidacy: Candidacy, cause: ResignReason | "outdated"): void {
+export function abort(self: LeaseState, candidacy: Candidacy, cause: ResignReason | "outdated"): void {
   endCandidacy(self, candidacy, cause === "outdated" ? "lease-expired" : cause);
-  self.observer.lapsed(candidacy, cause);
+  self.observer.ended(candidacy, cause);
 }
 
 /** Moves a candidacy to another lease, and frees the slot of one that is left unused. */

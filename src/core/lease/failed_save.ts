@@ -10,7 +10,7 @@
 import type { Effect } from "../effect.ts";
 import { DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
 import { isVoteFor, stateIn } from "./acceptor.ts";
-import { lapse } from "./candidacy.ts";
+import { abort } from "./candidacy.ts";
 import type { LeaseState } from "./state.ts";
 
 /** Terms by election. */
@@ -26,7 +26,7 @@ export function retractStep(self: LeaseState): void {
   rewrite(effects, (effect) => effect.kind === "send" ? undefined : effect);
   pool.reset();
   for (const each of [...self.proposer.candidacies.values()]) {
-    if (!each.elected || ended.has(each.election)) lapse(self, each, "lease-expired");
+    if (!each.elected || ended.has(each.election)) abort(self, each, "lease-expired");
   }
   rewrite(effects, (effect) => isNewsOf(effect, won) ? undefined : withoutLead(effect, ended));
 }

@@ -9,8 +9,8 @@
 
 import { LIMITS } from "../../base/limits.ts";
 import { type Boot, DEFAULT_ELECTION } from "../message/message.ts";
-import { currentOf } from "../message/record.ts";
-import { isOutdated, isQuorum, lapse, setLease, show, win } from "./candidacy.ts";
+import { validAt } from "../voters/mod.ts";
+import { abort, isOutdated, isQuorum, setLease, show, win } from "./candidacy.ts";
 import { leaseLength, type SendTime } from "./length.ts";
 import type { Candidacy, Lease, LeaseState } from "./state.ts";
 
@@ -20,7 +20,7 @@ const DEFAULT_SLOT = 0;
 const WALL_GRAIN = 2;
 
 /** Ends the leads whose leases have expired. It runs before any input is processed. */
-export function endLapsedLeases(self: LeaseState): void {
+export function endExpiredLeases(self: LeaseState): void {
   const { proposer: { leases }, context: { now, wall } } = self;
   for (let slot = 0; slot < leases.length; slot++) {
     const lease = leases[slot];
@@ -28,11 +28,11 @@ export function endLapsedLeases(self: LeaseState): void {
     if (now < lease.deadline && wall < lease.wallDeadline) continue;
     // If only the wall clock has passed its deadline, the machine slept or its clock was set.
     const reason = now >= lease.deadline - WALL_GRAIN ? "lease-expired" : "suspended";
-    for (const candidacy of [...lease.candidacies]) lapse(self, candidacy, reason);
+    for (const candidacy of [...lease.candidacies]) abort(self, candidacy, reason);
   }
 }
 
-/** Counts the leases again, or only those that rest on `voter`. Their candidacies win or lapse accordingly. */
+/** Counts the leases again, or only those that rest on `voter`. Their candidacies win or end accordingly. */
 export function reviewLeases(self: LeaseState, voter?: string): void {
   const { leases } = self.proposer;
   for (let slot = 0; slot < leases.length; slot++) {
@@ -40,10 +40,10 @@ export function reviewLeases(self: LeaseState, voter?: string): void {
     if (lease === undefined || (voter !== undefined && !lease.voters.includes(voter))) continue;
     if (!countLease(self, lease)) {
       if (keepsDeadlines(self)) continue;
-      for (const each of [...lease.candidacies]) if (each.elected) lapse(self, each, "lease-expired");
+      for (const each of [...lease.candidacies]) if (each.elected) abort(self, each, "lease-expired");
     } else if (lease.waiting.size > 0) {
       for (const each of [...lease.waiting]) {
-        if (isOutdated(self, each)) lapse(self, each, "outdated");
+        if (isOutdated(self, each)) abort(self, each, "outdated");
         else win(self, each, lease);
       }
       lease.waiting.clear();
@@ -53,14 +53,12 @@ export function reviewLeases(self: LeaseState, voter?: string): void {
 
 /** Counts all votes again if the voter set has changed. Returns whether it has. */
 export function reviewVoters(self: LeaseState): boolean {
-  const { proposer, context: { voters: { set, recorded } } } = self;
+  const { proposer, context: { voters: { set, kind } } } = self;
   if (proposer.votersVersion === set.version) return false;
   proposer.votersVersion = set.version;
-  if (recorded !== undefined) forgetFormerVoters(self);
-  const floor = recorded?.record?.floor ?? 0;
+  if (kind.votesByProcess) forgetFormerVoters(self);
   for (const candidacy of proposer.candidacies.values()) {
-    // The voters that remember the terms up to the floor may be gone.
-    if (!candidacy.elected && candidacy.term <= floor) lapse(self, candidacy, "requested");
+    if (!candidacy.elected && candidacy.term <= set.bounds.floor) abort(self, candidacy, "requested");
     else assignLease(self, candidacy);
   }
   reviewLeases(self);
@@ -78,7 +76,7 @@ export function assignLease(self: LeaseState, candidacy: Candidacy): void {
   if (!candidacy.elected) return;
   // Only a new lease is counted here. An older one may still have leads that are about to leave it.
   const holds = lease !== undefined && (lease.deadline > self.context.now || countLease(self, lease));
-  if (!holds) lapse(self, candidacy, "lease-expired");
+  if (!holds) abort(self, candidacy, "lease-expired");
   else if (candidacy.shown !== lease) show(self, candidacy, lease);
 }
 
@@ -94,7 +92,7 @@ function forgetFormerVoters(self: LeaseState): void {
 }
 
 function keepsDeadlines({ context }: LeaseState): boolean {
-  return context.voters.recorded !== undefined;
+  return context.voters.kind.votesByProcess;
 }
 
 /** Moves a lead only to a lease that holds now. The deadline that another has kept does not rest on this lead's votes. */
@@ -155,17 +153,12 @@ function countLease(self: LeaseState, lease: Lease): boolean {
   const { now, wall, config, effects, voters } = self.context;
   const from = voters.set.quorumTime((address, boot) => supportedSince(self, lease, address, boot));
   if (from === undefined) return false;
-  const { record, confirmedAt } = voters.recorded ?? {};
-  const set = record && currentOf(record);
   const length = leaseLength(config.timeout, config.drift);
-  let [deadline, wallDeadline] = [from.now + length, from.wall + length];
-  if (set !== undefined) {
-    if (confirmedAt === undefined) return false;
-    // A notice in the record lets others drop the set one outage later.
-    const outage = leaseLength(set.outage, config.drift);
-    deadline = Math.min(deadline, confirmedAt.now + outage);
-    wallDeadline = Math.min(wallDeadline, confirmedAt.wall + outage);
-  }
+  // A notice in the record lets others drop the set one outage later.
+  const outage = leaseLength(voters.set.bounds.outage, config.drift);
+  const valid = validAt(voters);
+  const deadline = Math.min(from.now + length, valid.now + outage);
+  const wallDeadline = Math.min(from.wall + length, valid.wall + outage);
   if (deadline <= now || wallDeadline <= wall) return false;
   if (deadline === lease.deadline && wallDeadline === lease.wallDeadline) return true;
   lease.deadline = deadline;
@@ -184,9 +177,7 @@ function supportedSince(self: LeaseState, lease: Lease, address: string, boot?: 
 
 /** Backdates a request so far that its votes count for no longer than the current set's timeout. */
 export function withinSet({ context: { config, voters } }: LeaseState, sentAt: SendTime): SendTime {
-  const record = voters.recorded?.record;
-  if (record === undefined) return sentAt;
-  const backdated = leaseLength(config.timeout - currentOf(record).timeout, config.drift);
+  const backdated = leaseLength(config.timeout - voters.set.bounds.timeout, config.drift);
   const more = backdated - sentAt.backdated;
   return more > 0 ? { now: sentAt.now - more, wall: sentAt.wall - more, backdated } : sentAt;
 }

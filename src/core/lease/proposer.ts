@@ -4,28 +4,40 @@
  * @module
  */
 
-import type { Answer } from "../message/message.ts";
+import { NO_CLAIMS } from "../message/blank.ts";
+import type { Answer, ElectionName, Release, ReleasedTerm, Request, Vote } from "../message/message.ts";
 import type { RecordStatus } from "../message/record.ts";
-import { confirmByAnswer, mayCount } from "../voters/recorded.ts";
-import { type Claimant, voteForSelf } from "./acceptor.ts";
-import { claimOf } from "./candidacy.ts";
+import { expect } from "../util/invariant.ts";
+import { confirmByAnswer, mayCount, type Process } from "../voters/mod.ts";
+import { voteForSelf } from "./acceptor.ts";
+import { claimOf, expectRunning } from "./candidacy.ts";
 import { assignLease, reviewLeases, voidVotes, withinSet } from "./leases.ts";
 import { leaseLength, type SendTime } from "./length.ts";
 import { type Acknowledgement, type Candidacy, isWithholding, type LeaseState } from "./state.ts";
 import { support } from "./support.ts";
+import { hasEnded } from "./terms.ts";
+
+/** A voter's answers under one epoch that have not been counted yet. */
+export interface HeldAnswers extends Process {
+  readonly epoch: number;
+  /** The newest request that it has answered. */
+  sequence: number;
+  readonly votes: Map<ElectionName, Vote>;
+}
 
 /**
  * Begins a round of requests for a promise of `length` ms, answers it as a voter, and returns the time from which it
  * counts. A request for less than `timeout` is backdated by the difference, so that all leases have one length.
  */
 export function openRequest(self: LeaseState, length: number): SendTime {
-  const { proposer, context: { now, wall, config } } = self;
+  const { proposer, context: { now, wall, config, voters } } = self;
+  expect(length > 0 && length <= config.timeout, "a request is for at most the member's timeout");
   const shorter = leaseLength(config.timeout - length, config.drift);
   const sentAt = { now: now - shorter, wall: wall - shorter, backdated: shorter };
   proposer.length = length;
   proposer.newest = sentAt;
-  if (config.quorum !== "none") proposer.lastAt = now;
-  proposer.request = nextSequence(self);
+  if (voters.kind.hasVotes) proposer.lastAt = now;
+  proposer.request = ++proposer.sequence;
   proposer.sent.set(proposer.request, sentAt);
   for (const [sequence, sent] of proposer.sent) {
     if (now - sent.now <= config.timeout) break;
@@ -36,9 +48,32 @@ export function openRequest(self: LeaseState, length: number): SendTime {
   return sentAt;
 }
 
-/** Returns the number for the next request or release. */
-export function nextSequence({ proposer }: LeaseState): number {
-  return proposer.sequence += 1;
+/** Builds a part of the newest request, with the claims of these candidacies. Part 0 lasts only for this step. */
+export function requestWith(
+  self: LeaseState,
+  part: number,
+  isUrgent: boolean,
+  candidacies: readonly Candidacy[],
+): Request {
+  const { proposer: { request: sequence, length }, context: { pool } } = self;
+  for (let index = 0; index < candidacies.length; index++) expectRunning(self, candidacies[index]!);
+  const claims = candidacies.length === 0 ? NO_CLAIMS : candidacies.map(claimOf);
+  if (part > 0) return { sequence, part, lease: length, urgent: isUrgent, claims };
+  const request = pool.request();
+  void ({
+    sequence: request.sequence = sequence,
+    part: request.part = part,
+    lease: request.lease = length,
+    urgent: request.urgent = isUrgent,
+    claims: request.claims = claims,
+  } satisfies Request);
+  return request;
+}
+
+/** Builds the release of terms that have ended. A voter then frees its vote for them, and for all earlier ones. */
+export function releaseWith(self: LeaseState, nonce: number, terms: readonly ReleasedTerm[]): Release {
+  expect(terms.every(({ election, term }) => hasEnded(self, election, term)), "a term is released after it has ended");
+  return { kind: "release", nonce, sequence: ++self.proposer.sequence, terms };
 }
 
 function answerSelf(self: LeaseState, sentAt: SendTime): void {
@@ -59,15 +94,15 @@ function answerSelf(self: LeaseState, sentAt: SendTime): void {
 /** Counts a voter's answer. `status` came with it. Returns the candidacies whose votes from it have changed. */
 export function countAnswer(
   self: LeaseState,
-  from: Claimant,
+  from: Process,
   { sequence, epoch, votes }: Answer,
   status?: RecordStatus,
 ): readonly Candidacy[] {
-  const { proposer: { candidacies, sent }, context, context: { voters: { recorded } } } = self;
-  if (recorded !== undefined && !mayCount(recorded, status)) return NONE;
+  const { proposer: { candidacies, sent }, context: { voters } } = self;
+  if (!mayCount(voters, status)) return NONE;
   const { address, boot } = from;
   const sentAt = epoch > 0 ? sent.get(sequence) : undefined;
-  if (recorded !== undefined && sentAt !== undefined) confirmByAnswer(recorded, status!, sentAt, context);
+  if (sentAt !== undefined) confirmByAnswer(voters, status, sentAt);
   const voided = sentAt && acknowledge(self, address, { boot, epoch, sequence, sentAt });
   if (votes.length === 0 && (voided === undefined || voided.length === 0)) {
     reviewLeases(self, address);
@@ -88,6 +123,32 @@ export function countAnswer(
 }
 
 const NONE: readonly Candidacy[] = [];
+
+/**
+ * Adds an answer to those that are held back, or begins anew if it has another process or epoch. To count them together
+ * later is safe, because the network could delay them just as well.
+ */
+export function holdAnswer(
+  self: LeaseState,
+  { address, boot }: Process,
+  answer: Answer,
+  before?: HeldAnswers,
+): HeldAnswers {
+  expect(!self.context.voters.kind.votesByProcess, "each answer counts under the version of the record that it shows");
+  const { epoch, sequence } = answer;
+  const isSame = before?.address === address && before.boot === boot && before.epoch === epoch;
+  const held = isSame ? before : { address, boot, epoch, sequence, votes: new Map() };
+  held.sequence = Math.max(held.sequence, sequence);
+  for (const vote of answer.votes) {
+    if (self.proposer.candidacies.get(vote.election)?.term === vote.term) held.votes.set(vote.election, vote);
+  }
+  return held;
+}
+
+/** Counts the answers that were held back as one. Returns what {@linkcode countAnswer} does. */
+export function countHeld(self: LeaseState, held: HeldAnswers): readonly Candidacy[] {
+  return countAnswer(self, held, { sequence: held.sequence, epoch: held.epoch, votes: [...held.votes.values()] });
+}
 
 /**
  * Records a voter's support. Another process or epoch voids its earlier votes; returns the candidacies that had them.

@@ -7,7 +7,7 @@
 
 import type { Instant } from "../input.ts";
 import { DEFAULT_ELECTION } from "../message/message.ts";
-import { lapse } from "./candidacy.ts";
+import { abort } from "./candidacy.ts";
 import { quarantineLength } from "./length.ts";
 import { isQuarantined, type LeaseState } from "./state.ts";
 import { isInForce } from "./support.ts";
@@ -23,11 +23,11 @@ export function hasJumped({ skew, context: { config } }: LeaseState, { now, wall
 
 /** Compares the clocks with the previous step, and begins a quarantine after a jump. Quorum "none" promises nothing. */
 export function noteClocks(self: LeaseState): void {
-  const { durability, acceptor, context: { config, now, wall } } = self;
+  const { durability, acceptor, context: { config, now, wall, voters } } = self;
   const isJump = hasJumped(self, self.context);
   const isForward = wall - now > self.skew;
   self.skew = wall - now;
-  if (config.quorum === "none" || !isJump) return;
+  if (!voters.kind.hasVotes || !isJump) return;
   acceptor.quarantinedAt = now;
   acceptor.quarantineUntil = Math.max(acceptor.quarantineUntil, now + quarantineLength(config));
   acceptor.floorTerm = 0;
@@ -39,15 +39,15 @@ export function noteClocks(self: LeaseState): void {
   }
   // A restored machine may hold a lease that has since passed to a peer. A backward jump does not affect a lease.
   if (isForward) return suspend(self);
-  for (const each of [...self.proposer.candidacies.values()]) if (!each.elected) lapse(self, each, "suspended");
+  for (const each of [...self.proposer.candidacies.values()]) if (!each.elected) abort(self, each, "suspended");
   for (const [election, state] of acceptor.states) if (election !== DEFAULT_ELECTION) retractPromise(self, state, wall);
 }
 
 /** Ends all leads, and then all other candidacies. */
 export function suspend(self: LeaseState): void {
   const { leases, candidacies } = self.proposer;
-  for (const lease of leases) for (const each of [...lease?.candidacies ?? []]) lapse(self, each, "suspended");
-  for (const each of [...candidacies.values()]) lapse(self, each, "suspended");
+  for (const lease of leases) for (const each of [...lease?.candidacies ?? []]) abort(self, each, "suspended");
+  for (const each of [...candidacies.values()]) abort(self, each, "suspended");
 }
 
 /**
@@ -55,21 +55,31 @@ export function suspend(self: LeaseState): void {
  * can then rest on a forgotten vote, unless the list has shrunk: a dropped member could lead while the rest are idle.
  * The same goes for a candidate that does not vote, so all members must. Quorum "none" only waits to hear all voters.
  *
- * `idleAt` returns when a live voter last said so, or `-Infinity`. It returns undefined for one that is not alive.
+ * `aliveSince` returns since when the process at a voter's address has been alive, or undefined if it is not.
  */
-export function shortenQuarantine(self: LeaseState, idleAt: (address: string) => number | undefined): void {
-  const { acceptor, context: { config, now, voters: { set, proposal } } } = self;
-  const hasVotes = config.quorum !== "none";
-  if (hasVotes && (config.quarantine !== "until-idle" || !proposal.isAll)) return;
-  const others = [...set.addresses].filter((address) => address !== config.address).map(idleAt);
-  const areIdle = others.every((at) => at !== undefined && (!hasVotes || at >= acceptor.quarantinedAt));
+export function shortenQuarantine(self: LeaseState, aliveSince: (address: string) => number | undefined): void {
+  const { acceptor, context: { config, now, voters: { set, proposal, kind: { hasVotes } } } } = self;
+  if (!isQuarantined(self) || (hasVotes && (config.quarantine !== "until-idle" || !proposal.isAll))) return;
+  const areIdle = [...set.addresses].filter((address) => address !== config.address).every((address) => {
+    const since = aliveSince(address);
+    const idleAt = acceptor.idleAt.get(address) ?? -Infinity;
+    return since !== undefined && (!hasVotes || idleAt >= Math.max(since, acceptor.quarantinedAt));
+  });
   if (areIdle && set.isComplete) acceptor.quarantineUntil = now;
+}
+
+/** Takes a voter's word that it is idle. */
+export function noteIdle(self: LeaseState, address: string): void {
+  if (isQuarantined(self) && self.context.voters.set.isVoter(address)) {
+    self.acceptor.idleAt.set(address, self.context.now);
+  }
 }
 
 /** After a quarantine, takes the highest term seen in place of the forgotten promises. Returns whether it just did. */
 export function reviewFloor(self: LeaseState): boolean {
   if (self.acceptor.floorTerm > 0 || isQuarantined(self)) return false;
   self.acceptor.floorTerm = Math.max(self.terms.seen, 1);
+  self.acceptor.idleAt.clear();
   return true;
 }
 

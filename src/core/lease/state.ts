@@ -1,21 +1,21 @@
 /**
  * The state that safety rests on, with its invariants. `docs/protocol.md` gives the argument.
  *
- * Every member is an acceptor and a proposer of PaxosLease (arXiv:1209.4187), in all elections at once. Code outside
- * this folder decides when to stand and may refuse a vote. It can neither grant one nor begin or extend a lease.
+ * Every member is an acceptor and a proposer of PaxosLease (arXiv:1209.4187), in all elections at once.
  *
  * @module
  */
 
 import type { Context } from "../context.ts";
 import type { ResignReason } from "../effect.ts";
-import { type Boot, DEFAULT_ELECTION, type ElectionName, type TermId } from "../message/message.ts";
+import { NO_CLAIMS } from "../message/blank.ts";
+import { type Boot, type Claim, DEFAULT_ELECTION, type ElectionName, type TermId } from "../message/message.ts";
 import type { SavedState } from "../saved_state.ts";
 import { quarantineLength, type SendTime } from "./length.ts";
 
 /** An acceptor's promise to one process. It covers that process's votes in all elections. */
 export interface Support {
-  /** Never reused. Support that has lapsed goes on under a new epoch, so its votes stay void. */
+  /** Never reused. Support that has expired goes on under a new epoch, so its votes stay void. */
   epoch: number;
   /** The newest request, and a bitmask of its parts. They outlive the promise, so no request is handled twice. */
   sequence: number;
@@ -64,6 +64,10 @@ export interface Acceptor {
   /** In between, the acceptor grants nothing, because it may have forgotten a vote. */
   quarantinedAt: number;
   quarantineUntil: number;
+  /** By address, when each voter last said during the quarantine that it is idle. */
+  readonly idleAt: Map<string, number>;
+  /** The claims of the request that it has just supported. Only these can still be a leader's. */
+  claims: readonly Claim[];
 }
 
 /** A voter's support of this process, as last reported. */
@@ -168,8 +172,7 @@ export interface Observer {
   /** A new vote was granted. `replaced` had the one before. */
   voted(election: ElectionName, replaced: Holder | undefined): void;
   won(candidacy: Candidacy): void;
-  /** The candidacy has ended. */
-  lapsed(candidacy: Candidacy, cause: ResignReason | "outdated"): void;
+  ended(candidacy: Candidacy, cause: ResignReason | "outdated"): void;
 }
 
 /** Times are monotonic ms. */
@@ -183,19 +186,21 @@ export interface LeaseState {
   readonly startedAt: number;
   /** The wall clock minus the monotonic clock, at the last step. */
   skew: number;
+  /** Whether this member has said that it leaves. Its peers rely on that. */
+  hasLeft: boolean;
 }
 
 /** Creates the state of a member that has just started, and so is in quarantine unless it has a witness. */
 export function createLeaseState(context: Context, observer: Observer): LeaseState {
-  const { config, now, wall } = context;
-  // With a witness a voter is a process, and a new one has promised nothing.
-  const quarantineUntil = config.witness === undefined ? now + quarantineLength(config) : now;
+  const { config, now, wall, voters } = context;
+  const quarantineUntil = voters.kind.votesByProcess ? now : now + quarantineLength(config);
   return {
     context,
     observer,
     durability: undefined,
     startedAt: now,
     skew: wall - now,
+    hasLeft: false,
     acceptor: {
       supports: new Map(),
       epoch: 0,
@@ -204,6 +209,8 @@ export function createLeaseState(context: Context, observer: Observer): LeaseSta
       floorTerm: 0,
       quarantinedAt: now,
       quarantineUntil,
+      idleAt: new Map(),
+      claims: NO_CLAIMS,
     },
     proposer: {
       sequence: 0,

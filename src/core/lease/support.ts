@@ -6,7 +6,8 @@
  */
 
 import { LIMITS } from "../../base/limits.ts";
-import type { Answer, Boot, Refusal, Request, Vote } from "../message/message.ts";
+import type { Boot, Refusal, Request } from "../message/message.ts";
+import { mayVote } from "../voters/mod.ts";
 import type { AcceptorState, Holder, LeaseState, Support } from "./state.ts";
 
 /** The epoch of votes that were given before a restart. No support has it. */
@@ -22,8 +23,7 @@ export function support(
   { sequence, part, lease }: Pick<Request, "sequence" | "part" | "lease">,
 ): Support | Refusal | undefined {
   const { now, config, voters } = self.context;
-  // With a witness every member answers, because a record that it has not seen yet may list it.
-  if (voters.recorded?.ended.has(config.boot) ?? voters.role === "none") return "not-a-voter";
+  if (self.hasLeft || !mayVote(voters)) return "not-a-voter";
   // Saved votes are not prolonged either: peers retire a dropped voter a timeout after it has ceased to vote.
   if (self.durability?.isFailing === true) return "quarantined";
   // The lease would outlast this voter's promise, or its quarantine after a restart.
@@ -66,17 +66,6 @@ export function restoreSupport(self: LeaseState, boot: Boot, until: number): Hol
 export function holderOf(known: Support, boot: Boot, epoch: number): Holder {
   if (known.holder?.epoch !== epoch) known.holder = { boot, epoch };
   return known.holder;
-}
-
-/** Builds an answer. Without support, it promises nothing. */
-export function answerWith({ context }: LeaseState, known: Support | undefined, votes: readonly Vote[]): Answer {
-  const answer = context.pool.answer();
-  void ({
-    sequence: answer.sequence = known?.promisedBy ?? 0,
-    epoch: answer.epoch = known?.epoch ?? 0,
-    votes: answer.votes = votes,
-  } satisfies Answer);
-  return answer;
 }
 
 /** Returns when a holder's votes expire unless its support is renewed, or `-Infinity` if they are not in force. */

@@ -7,13 +7,14 @@
 import { LIMITS } from "../../base/limits.ts";
 import { clockBound } from "../context.ts";
 import { DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
+import { recordedTerm } from "../voters/mod.ts";
 import type { AcceptorState, Candidacy, LeaseState } from "./state.ts";
 
 /** Returns a term that is above every term seen in that election, and that this member has never used there. */
 export function nextTerm(self: LeaseState, election: ElectionName): number {
   const { terms: { seen, distant }, context: { wall, voters } } = self;
   const least = election === DEFAULT_ELECTION ? 0 : leastNamedTerm(self, election);
-  const term = Math.max(seen + 1, (voters.recorded?.highestTerm ?? 0) + 1, least, Math.floor(wall));
+  const term = Math.max(seen + 1, recordedTerm(voters) + 1, least, Math.floor(wall));
   return distant !== undefined && term >= distant.from ? Math.max(term, distant.to + 1) : term;
 }
 
@@ -39,9 +40,23 @@ export function noteTerm({ terms }: LeaseState, election: ElectionName, term: nu
 }
 
 /** Whether a term is far ahead of both the wall clock and the terms seen. It would inflate all later tokens. */
-export function isAbsurd({ terms, context }: LeaseState, term: number): boolean {
-  const known = Math.max(terms.seen, terms.namedSeen, context.voters.recorded?.highestTerm ?? 0);
-  return term > Math.min(LIMITS.maxTerm, Math.max(clockBound(context), known + LIMITS.clockLead));
+export function isAbsurd(self: LeaseState, term: number): boolean {
+  return term > Math.min(LIMITS.maxTerm, Math.max(clockBound(self.context), highestTermOf(self) + LIMITS.clockLead));
+}
+
+/** Returns the highest term that this member knows of, in any election. */
+export function highestTermOf({ terms, context }: LeaseState): number {
+  return Math.max(terms.seen, terms.namedSeen, recordedTerm(context.voters));
+}
+
+/** Whether this member stands for no term up to `term` in that election, and never will. */
+export function hasEnded(self: LeaseState, election: ElectionName, term: number): boolean {
+  const { proposer, terms: { seen, distant } } = self;
+  const running = proposer.candidacies.get(election);
+  if (running !== undefined) return term < running.term;
+  // A term that was taken back is the exception. Only a voter whose clock is as far ahead accepts its release.
+  const isTakenBack = distant !== undefined && term >= distant.from && term <= distant.to;
+  return term <= seen || (election !== DEFAULT_ELECTION && term < leastNamedTerm(self, election)) || isTakenBack;
 }
 
 /** Takes back the term of a failed candidacy if it was far ahead. It would block this member's vote and later terms. */

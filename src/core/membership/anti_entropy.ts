@@ -49,8 +49,8 @@ export function answerPull(self: Membership, asker: Peer, { after, withMetadata 
   const rumors: Rumor[] = [];
   let room = self.context.config.rumorBytes;
   let upTo = "";
-  for (let place = firstBehind(directory, after); place < directory.length && room >= LEAST_RUMOR_BYTES; place++) {
-    const word = wordOn(self.peers.get(directory[place]!)!);
+  for (let index = firstBehind(directory, after); index < directory.length && room >= LEAST_RUMOR_BYTES; index++) {
+    const word = wordOn(self.peers.get(directory[index]!)!);
     if (word === undefined) continue;
     const rumor = withMetadata ? fitted(self, word) : abridged(word);
     room -= bytesOf(rumor);

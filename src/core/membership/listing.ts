@@ -9,41 +9,37 @@
  */
 
 import { hashOf } from "../util/hash.ts";
-import { type Role, setRole } from "../voters/change.ts";
+import { setDelisted } from "../voters/mod.ts";
 import { type Membership, votes } from "./state.ts";
 import { renewVoterList } from "./voter_lists.ts";
 
 /** Timeouts within which the voters retire a former voter that leads nothing. */
 const RETIRING = 3;
 
-/** Applies what a new list says about this member, and returns its role. `voters` is undefined if all members vote. */
-export function placeSelf(self: Membership, addresses: readonly string[], voters: readonly string[] | undefined): Role {
-  const { listing, context: { now, config: { address, quorum, timeout } } } = self;
+/** Applies what a new list says about this member. `voters` is undefined if all members vote. */
+export function findSelf(self: Membership, addresses: readonly string[], voters: readonly string[] | undefined): void {
+  const { listing, context: { now, config: { address, timeout }, voters: { kind } } } = self;
   const isVoter = voters?.includes(address) === true;
   if (addresses.includes(address)) listing.listedBy = "own-list";
   if (listing.listedBy === "own-list") listing.isDelisted = !isVoter && !addresses.includes(address);
   else if (isVoter) {
     listing.listedBy = "voters";
     listing.isDelisted = false;
-  } else if (voters !== undefined && votes(self) && listing.listedBy === "voters" && quorum !== "none") {
+  } else if (voters !== undefined && votes(self) && listing.listedBy === "voters" && kind.hasVotes) {
     listing.isDelisted = true;
     listing.inDoubtUntil = now + RETIRING * timeout;
   }
-  if (quorum === "none") return "current";
-  if (voters !== undefined && !isVoter) return "none";
-  // Peers count a delisted voter as long as it lives, so it goes on answering them.
-  return listing.isDelisted ? "outgoing" : "current";
 }
 
 /** Follows the live voters' lists if this member's own does not tell. */
 export function reviewListing(self: Membership): void {
   const { listing, voterPeers: { items }, context: { now, config, voters, voters: { proposal: { isAll } } } } = self;
-  if (voters.recorded !== undefined || listing.listedBy === "own-list" || now < listing.inDoubtUntil) return;
+  if (voters.listed === undefined || listing.listedBy === "own-list" || now < listing.inDoubtUntil) return;
   if (!isAll && (votes(self) || listing.listedBy === undefined)) return;
   const own = hashOf(config.address);
   let isListed: boolean | undefined;
-  for (let place = 0; place < items.length && isListed !== true; place++) {
-    const { alive, address, voterList } = items[place]!;
+  for (let index = 0; index < items.length && isListed !== true; index++) {
+    const { alive, address, voterList } = items[index]!;
     if (!alive || voters.set.isOutgoing(address) || voterList === undefined) continue;
     if (!isAll) isListed = voterList.listsReceiver;
     else if (!voterList.isMany) isListed = voterList.hashes.includes(own);
@@ -51,6 +47,6 @@ export function reviewListing(self: Membership): void {
   if (isListed === true) listing.listedBy = "voters";
   if (isListed === undefined || listing.listedBy === undefined || isListed !== listing.isDelisted) return;
   listing.isDelisted = !isListed;
-  if (votes(self)) setRole(voters, isListed ? "current" : "outgoing");
+  if (votes(self)) setDelisted(voters.listed, !isListed);
   renewVoterList(self);
 }

@@ -6,13 +6,14 @@
  */
 
 import { drop } from "../drop.ts";
+import type { List } from "../input.ts";
 import { type AliveRumor, type Boot, type Cookie, NO_COOKIE, type Status, UNKNOWN_BOOT } from "../message/message.ts";
 import { LIMITS } from "../../base/limits.ts";
-import { propose, retire } from "../voters/change.ts";
-import { cookieOf } from "./cookie.ts";
+import { cookieOf } from "../message/cookie.ts";
+import { type Listed, notePromise, retire, takeVoters } from "../voters/mod.ts";
 import { lateAfter } from "./congestion.ts";
 import { foreignVoters, renewVoterList } from "./voter_lists.ts";
-import { placeSelf } from "./listing.ts";
+import { findSelf } from "./listing.ts";
 import { forgetMetadata, storeMetadata } from "./metadata.ts";
 import { infoOf, type Peer, unknownPeer } from "./peer.ts";
 import { noteRoundTrip } from "./round_trip.ts";
@@ -25,22 +26,11 @@ const MOURNING = 20;
  * Sets the complete lists from options or discovery. New peers are pinged immediately. Delisted voters stay until they
  * fall silent.
  */
-export function setPeers(
-  self: Membership,
-  { addresses, voters, clusterSize }: {
-    readonly addresses: readonly string[];
-    readonly voters?: readonly string[];
-    readonly clusterSize: number;
-  },
-): void {
-  const { context, context: { now, config } } = self;
-  const before = context.voters.set;
-  const role = placeSelf(self, addresses, voters);
-  const others = (list: readonly string[]): Set<string> => new Set(list.filter((each) => each !== config.address));
-  const members = others([...addresses, ...voters ?? []]);
-  const proposal = { members, voters: others(voters ?? addresses), size: clusterSize, isAll: voters === undefined };
-  propose(context.voters, proposal, role, now + config.timeout);
-  for (const address of members) configure(self, address, before.isVoter(address));
+export function setPeers(self: Membership, lists: Listed, list: List): void {
+  const before = self.context.voters.set;
+  findSelf(self, list.addresses, list.voters);
+  takeVoters(lists, list, self.listing.isDelisted);
+  for (const address of listed(self)) configure(self, address, before.isVoter(address));
   for (const peer of self.peers.values()) {
     if (isOutgoing(self, peer)) retireIfOver(self, peer);
     else if (!isVoter(self, peer)) dismiss(self, peer);
@@ -72,7 +62,7 @@ export function enlist(self: Membership, address: string): Peer {
   if (!peer.configured) peer.votersTold = 0;
   peer.configured = true;
   peer.wasConfigured = true;
-  place(self, peer);
+  sortIn(self, peer);
   return peer;
 }
 
@@ -180,7 +170,6 @@ export function markAlive(self: Membership, peer: Peer, boot: Boot, word: Introd
   peer.votersTold = 0;
   peer.voterList = undefined;
   peer.mismatch = undefined;
-  peer.promisedUntil = -Infinity;
   peer.abstainsSince = Infinity;
   peer.proved = false;
   peer.expected = expectedOf(self, peer.address, boot);
@@ -199,7 +188,7 @@ export function markAlive(self: Membership, peer: Peer, boot: Boot, word: Introd
   peer.lastSign = self.context.now;
   self.byBoot.set(boot, peer);
   self.byId.set(word.id, peer);
-  place(self, peer);
+  sortIn(self, peer);
   self.context.effects.push({ kind: "added", member: infoOf(self.context, peer) });
 }
 
@@ -247,28 +236,27 @@ export function markDead(self: Membership, peer: Peer): void {
   self.probing.end(peer);
   self.suspects.delete(peer);
   // A leave learned through gossip does not say whether the peer has promises in force.
-  if (peer.suspicion?.left === true && peer.departed !== peer.boot) peer.promisedUntil = promiseEnds(self);
+  if (peer.suspicion?.left === true && peer.departed !== peer.boot) noteVoter(self, peer);
   peer.suspicion = undefined;
   peer.alive = false;
   peer.disputed = undefined;
   peer.removedAt = self.context.now;
   self.changes += 1;
-  place(self, peer);
+  sortIn(self, peer);
   self.context.effects.push({ kind: "removed", member: infoOf(self.context, peer) });
   if (isOutgoing(self, peer)) retireIfOver(self, peer);
 }
 
-/** Records that the peer's process is leaving. Only its promises still count, unless it is idle. */
-export function depart(self: Membership, peer: Peer, idle: boolean): void {
-  peer.promisedUntil = idle ? -Infinity : promiseEnds(self);
+/** Records that the peer's process is leaving. */
+export function depart(self: Membership, peer: Peer): void {
   self.departed.delete(peer.departed);
   peer.departed = peer.boot;
   self.departed.set(peer.boot, peer);
 }
 
-/** Returns when the last promise of a member that leaves now will expire. */
-function promiseEnds({ context: { now, config } }: Membership): number {
-  return now + config.timeout;
+/** Records that the peer may have given a vote just now, which delays its retirement. */
+export function noteVoter({ context: { voters } }: Membership, peer: Peer): void {
+  if (voters.listed !== undefined) notePromise(voters.listed, peer);
 }
 
 /** Schedules a ping to the peer with the next heartbeat. */
@@ -304,8 +292,8 @@ export function isTaken(
 /** Retires delisted voters once they are silent and any promises they made before leaving have expired. */
 export function reviewOutgoing(self: Membership): void {
   const { items } = self.voterPeers;
-  for (let place = items.length - 1; place >= 0; place--) {
-    const peer = items[place]!;
+  for (let index = items.length - 1; index >= 0; index--) {
+    const peer = items[index]!;
     if (isOutgoing(self, peer)) retireIfOver(self, peer);
   }
 }
@@ -315,9 +303,8 @@ export function reviewOutgoing(self: Membership): void {
  * but counts until its promises expire because a leader may still rely on its vote. So does one that abstains.
  */
 function retireIfOver(self: Membership, peer: Peer): void {
-  const { now, config } = self.context;
-  if (now < (peer.alive ? peer.abstainsSince + config.timeout : peer.promisedUntil)) return;
-  retire(self.context.voters, peer.address);
+  const { now, config, voters } = self.context;
+  if ((peer.alive && now < peer.abstainsSince + config.timeout) || !retire(voters.listed!, peer.address)) return;
   self.voterPeers.delete(peer);
   if (peer.alive) self.context.effects.push({ kind: "updated", member: infoOf(self.context, peer) });
   dismiss(self, peer);
@@ -330,16 +317,16 @@ export function dismiss(self: Membership, peer: Peer): void {
   // Resend the voter list so the peer learns that it was delisted.
   peer.votersTold = 0;
   if (peer.boot === UNKNOWN_BOOT) forget(self, peer);
-  else place(self, peer);
+  else sortIn(self, peer);
 }
 
 /** Sorts all peers into their rings again: whether strangers are credible depends on the secret. */
 export function reviewCredibility(self: Membership): void {
-  for (const peer of self.byBoot.values()) place(self, peer);
+  for (const peer of self.byBoot.values()) sortIn(self, peer);
 }
 
 /** Moves a peer into the probe order that matches its state. */
-function place(self: Membership, peer: Peer): void {
+function sortIn(self: Membership, peer: Peer): void {
   const { credible, strangers, absent } = self.orders;
   const order = peer.alive ? orderOf(self, peer) : (peer.configured ? absent : undefined);
   for (const other of [credible, strangers, absent]) if (other !== order) other.delete(peer);

@@ -6,7 +6,7 @@
 
 import { LIMITS } from "../../base/limits.ts";
 import { type Boot, UNKNOWN_BOOT } from "../message/message.ts";
-import { cookieOf } from "./cookie.ts";
+import { cookieOf } from "../message/cookie.ts";
 import type { Membership } from "./state.ts";
 
 /** Derives a boot from both clocks. A restored random number generator would give every clone the same one. */

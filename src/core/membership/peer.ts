@@ -79,8 +79,6 @@ export interface Peer {
   /** When it last showed that it hears this member. */
   lastHeardBy: number;
   aliveSince: number;
-  /** Promises that the peer made before leaving may be in force until this time. */
-  promisedUntil: number;
   /** Since when an outgoing voter has said that it does not vote. Otherwise Infinity. */
   abstainsSince: number;
   /** When the peer was removed. An unlisted peer is forgotten some time later. */
@@ -128,7 +126,6 @@ export function unknownPeer(address: string): Peer {
     lastHeard: -Infinity,
     lastHeardBy: -Infinity,
     aliveSince: -Infinity,
-    promisedUntil: -Infinity,
     abstainsSince: Infinity,
     removedAt: -Infinity,
     votersTold: 0,

@@ -30,8 +30,8 @@ export class PendingPings {
   /** Returns a slot for the caller to fill with a new ping. At the limit, it reuses the oldest. */
   add(): PendingPing {
     let slot = this.#slots[0];
-    for (let place = 1; place < this.#slots.length; place++) {
-      const other = this.#slots[place]!;
+    for (let index = 1; index < this.#slots.length; index++) {
+      const other = this.#slots[index]!;
       if (slot === undefined || other.sentAt < slot.sentAt) slot = other;
     }
     if (slot !== undefined && (slot.nonce === FREE || this.#slots.length >= LIMITS.outstandingPings)) return slot;
@@ -42,8 +42,8 @@ export class PendingPings {
 
   /** The ping with that nonce; undefined when there is none. */
   find(nonce: number): PendingPing | undefined {
-    for (let place = 0; place < this.#slots.length; place++) {
-      const slot = this.#slots[place]!;
+    for (let index = 0; index < this.#slots.length; index++) {
+      const slot = this.#slots[index]!;
       if (slot.nonce === nonce) return slot;
     }
     return undefined;

@@ -11,7 +11,7 @@ import { nextRandom, type Random } from "../util/random.ts";
 /** Items in the order of their turns. */
 export class ProbeOrder<Item> {
   readonly #order: Item[] = [];
-  readonly #places = new Map<Item, number>();
+  readonly #indices = new Map<Item, number>();
   /** Index of the next item. Earlier items have had their turn in this round. */
   #next = 0;
 
@@ -21,16 +21,16 @@ export class ProbeOrder<Item> {
 
   /** Adds an item at a random position in the rest of this round. */
   add(item: Item, random: Random): void {
-    if (this.#places.has(item)) return;
+    if (this.#indices.has(item)) return;
     this.#put(item, this.#order.length);
     this.#swap(this.#order.length - 1, this.#next + this.#below(random, this.#order.length - this.#next));
   }
 
   /** Removes an item. */
   delete(item: Item): void {
-    const place = this.#places.get(item);
-    if (place === undefined) return;
-    let hole = place;
+    const index = this.#indices.get(item);
+    if (index === undefined) return;
+    let hole = index;
     if (hole < this.#next) {
       // Keep the items that have had their turn at the front.
       this.#next -= 1;
@@ -39,14 +39,14 @@ export class ProbeOrder<Item> {
     }
     this.#swap(hole, this.#order.length - 1);
     this.#order.pop();
-    this.#places.delete(item);
+    this.#indices.delete(item);
   }
 
   /** Adds up to `count` of the next accepted items to `taken`, which must not contain any item of this order yet. */
   take(count: number, random: Random, taken: SmallSet<Item>, accept: (item: Item) => boolean = everybody): void {
     if (count >= this.#order.length) {
-      for (let place = 0; place < this.#order.length; place++) {
-        const item = this.#order[place]!;
+      for (let index = 0; index < this.#order.length; index++) {
+        const item = this.#order[index]!;
         if (accept(item)) taken.add(item);
       }
       return;
@@ -75,7 +75,7 @@ export class ProbeOrder<Item> {
 
   #shuffle(random: Random): void {
     this.#next = 0;
-    for (let place = this.#order.length - 1; place > 0; place--) this.#swap(place, this.#below(random, place + 1));
+    for (let index = this.#order.length - 1; index > 0; index--) this.#swap(index, this.#below(random, index + 1));
   }
 
   #below(random: Random, bound: number): number {
@@ -88,9 +88,9 @@ export class ProbeOrder<Item> {
     this.#put(first, other);
   }
 
-  #put(item: Item, place: number): void {
-    this.#order[place] = item;
-    this.#places.set(item, place);
+  #put(item: Item, index: number): void {
+    this.#order[index] = item;
+    this.#indices.set(item, index);
   }
 }
 

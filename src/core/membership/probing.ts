@@ -106,8 +106,8 @@ export function reviewProbes(self: Membership): void {
     fail(self, first, first.probe!);
   }
   const { peers } = self.probing;
-  for (let place = 0; place < peers.length; place++) {
-    const peer = peers[place]!;
+  for (let index = 0; index < peers.length; index++) {
+    const peer = peers[index]!;
     const probe = peer.probe!;
     if (probe.asked === undefined && self.context.now >= asksAt(self, probe)) probe.asked = askOthers(self, peer);
   }
@@ -125,8 +125,8 @@ export function reviewProbes(self: Membership): void {
 export function nextProbeDue(self: Membership): number {
   let due = Infinity;
   const { peers } = self.probing;
-  for (let place = 0; place < peers.length; place++) {
-    const probe = peers[place]!.probe!;
+  for (let index = 0; index < peers.length; index++) {
+    const probe = peers[index]!.probe!;
     due = Math.min(due, failsAt(self, probe));
     if (probe.asked === undefined) due = Math.min(due, asksAt(self, probe));
   }

@@ -23,6 +23,7 @@ import type {
 } from "../message/message.ts";
 import { NO_COOKIE, UNKNOWN_BOOT } from "../message/message.ts";
 import { LIMITS } from "../../base/limits.ts";
+import { noteLeave } from "../voters/mod.ts";
 import { answerPull, pullAll, takePage } from "./anti_entropy.ts";
 import { takeToken } from "../util/bucket.ts";
 import { foreignVoters, takeVoterList } from "./voter_lists.ts";
@@ -37,6 +38,7 @@ import {
   markAlive,
   matchAck,
   meet,
+  noteVoter,
   update,
 } from "./membership.ts";
 import { lacksMetadata, metadataIn, storeMetadata } from "./metadata.ts";
@@ -44,7 +46,7 @@ import { paceOf } from "./pace.ts";
 import type { Peer } from "./peer.ts";
 import { acceptNack, acceptVouch, answerProbe, noteSign } from "./probing.ts";
 import { ack, askForMetadata, challenge, cookieTo, showCookie, tellMetadata, tellVoters } from "./sending.ts";
-import { type Heard, isCredible, isOutgoing, isVoter, listed, type Membership, orderOf } from "./state.ts";
+import { hasSay, type Heard, isCredible, isOutgoing, isVoter, listed, type Membership, orderOf } from "./state.ts";
 import { declareDead } from "./suspicion.ts";
 import { isMesh } from "./swim.ts";
 import { believe, renew, spreadMetadata } from "./updates.ts";
@@ -243,7 +245,9 @@ function takeFarewell(self: Membership, packet: Packet, message: Release | Leave
   ack(self, peer, from, message.nonce);
   if (message.kind === "leave") {
     if (peer.boot !== from || peer.departed === from) return undefined;
-    depart(self, peer, message.idle);
+    // A stranger could pose under the boot of a voter.
+    if (hasSay(self, peer)) noteLeave(self.context.voters, peer, message.idle);
+    depart(self, peer);
     if (peer.alive) declareDead(self, peer);
   }
   return result(self, peer, from, message, false, undefined, false);
@@ -305,6 +309,7 @@ function admit(self: Membership, peer: Peer, from: Boot, message: Ack): void {
 function learn(self: Membership, peer: Peer, status: Status, metadata: AliveRumor["metadata"]): boolean {
   if (status.beat <= peer.beat) return false;
   peer.beat = status.beat;
+  if (status.voting) noteVoter(self, peer);
   // A delisted peer may still be finishing a lead, for which it needs this member's support.
   const abstains = isOutgoing(self, peer) && !status.voting && (status.idle || listed(self).has(peer.address));
   peer.abstainsSince = abstains ? Math.min(peer.abstainsSince, self.context.now) : Infinity;
@@ -332,6 +337,6 @@ function mayChange(self: Membership, peer: Peer, status: Status, metadata: Alive
 function hear(self: Membership, teller: Peer, gossip: Gossip | undefined): LeaderHint | undefined {
   if (gossip === undefined || !isCredible(self, teller)) return undefined;
   const { rumors, leaderHint } = gossip;
-  for (let place = 0; place < rumors.length; place++) believe(self, rumors[place]!);
+  for (let index = 0; index < rumors.length; index++) believe(self, rumors[index]!);
   return leaderHint;
 }

@@ -5,18 +5,17 @@
  */
 
 import { metadataField } from "../message/metadata.ts";
-import { noteDiscovered, type Role } from "../voters/change.ts";
-import type { VoterSet } from "../voters/voter_set.ts";
-import { placeSelf } from "./listing.ts";
+import { noteDiscovered, type Recorded, type Role, type VoterSet } from "../voters/mod.ts";
+import { findSelf } from "./listing.ts";
 import { dismiss, enlist } from "./membership.ts";
 import { infoOf } from "./peer.ts";
 import { isVoter, listed, type Membership } from "./state.ts";
 
 /** Sets the complete list from options or discovery. It says who may vote and lead, but not who votes. */
-export function setMembers(self: Membership, addresses: readonly string[]): void {
+export function setMembers(self: Membership, recorded: Recorded, addresses: readonly string[]): void {
   const { voters } = self.context;
-  placeSelf(self, addresses, undefined);
-  noteDiscovered(voters, addresses);
+  findSelf(self, addresses, undefined);
+  noteDiscovered(recorded, addresses);
   followVoters(self, voters.set, voters.role);
 }
 

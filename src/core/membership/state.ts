@@ -25,6 +25,7 @@ import { createNonces, drawNonce, type Nonces } from "../util/nonce.ts";
 import { SmallSet } from "../util/small_set.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { type Bucket, fullBucket } from "../util/bucket.ts";
+import { isDropped } from "../voters/mod.ts";
 import { BroadcastQueue } from "./broadcast_queue.ts";
 import { type Peer, unknownPeer } from "./peer.ts";
 import { PendingProbes } from "./pending_probes.ts";
@@ -226,7 +227,7 @@ export function isVoter({ context }: Membership, { address }: Peer): boolean {
 
 /** Whether the peer was dropped from the voters, and counts until it is retired. */
 export function isOutgoing({ context }: Membership, { address }: Peer): boolean {
-  return context.voters.dropped.has(address);
+  return isDropped(context.voters, address);
 }
 
 /** Whether this member's own vote counts. With quorum "none", every member votes for itself. */
@@ -243,13 +244,18 @@ export function listed({ context }: Membership): ReadonlySet<string> {
  * Whether a peer may lead. An unlisted peer may not: in majority mode it would get no votes, and with quorum "none" any
  * stranger could take over. The exception is a secret, which authenticates the peer, with quorum "none" or a witness.
  */
-export function isTrusted({ context: { config } }: Membership, peer: Peer): boolean {
-  return peer.configured || (config.sealed && (config.quorum === "none" || config.witness !== undefined));
+export function isTrusted({ context: { config, voters } }: Membership, peer: Peer): boolean {
+  return peer.configured || (config.sealed && voters.kind.trustsSecret);
+}
+
+/** Whether a peer's votes, releases and leaves count. A stranger can only follow. */
+export function hasSay(self: Membership, peer: Peer): boolean {
+  return peer.wasConfigured || isTrusted(self, peer);
 }
 
 /** Whether a peer may ask for votes. */
 export function mayClaim(self: Membership, peer: Peer): boolean {
-  return self.context.config.quorum === "none" ? peer.configured : isTrusted(self, peer);
+  return self.context.voters.kind.hasVotes ? isTrusted(self, peer) : peer.configured;
 }
 
 /**

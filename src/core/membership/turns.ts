@@ -48,8 +48,8 @@ export function findTurns(self: Membership, wanted: Wanted): void {
   }
   // The voters would be overloaded if every member kept searching for them.
   const looks = votes(self) || now < self.newUntil;
-  for (let place = 0; place < voterPeers.items.length; place++) {
-    const peer = voterPeers.items[place]!;
+  for (let index = 0; index < voterPeers.items.length; index++) {
+    const peer = voterPeers.items[index]!;
     if (peer.alive ? wanted.voters : looks && isDue(self, peer, wanted)) turns.add(peer);
   }
   if (self.lookups.size === 0) return;

@@ -41,7 +41,7 @@ export function voterListFor(
   { voterList: { told }, context }: Membership,
   peer: Peer | undefined,
 ): VoterList | undefined {
-  if (context.config.quorum === "none" || context.config.witness !== undefined) return undefined;
+  if (!context.voters.kind.comparesLists) return undefined;
   return { listsReceiver: peer?.configured === true, isMany: told.isMany, hashes: told.hashes };
 }
 
@@ -63,7 +63,7 @@ export function foreignVoters(
   theirs: VoterList,
 ): number | undefined {
   const isMutual = theirs.listsReceiver && peer?.configured === true;
-  if (context.config.quorum === "none" || isMutual || told.isMany || theirs.isMany) return undefined;
+  if (!context.voters.kind.hasVotes || isMutual || told.isMany || theirs.isMany) return undefined;
   const shared = theirs.hashes.filter((hash) => told.hashes.includes(hash)).length;
   return 2 * shared < Math.min(told.hashes.length, theirs.hashes.length) ? shared : undefined;
 }
@@ -107,7 +107,7 @@ function compare(self: Membership, peer: Peer): void {
 function mismatchOf(self: Membership, peer: Peer): Mismatch["what"] | undefined {
   const { config } = self.context;
   const { voterList } = peer;
-  if (voterList === undefined || voterList.isMany || config.quorum === "none") return undefined;
+  if (voterList === undefined || voterList.isMany || !self.context.voters.kind.hasVotes) return undefined;
   if (voterList.hashes.includes(hashOf(peer.address)) && !isVoter(self, peer)) return "unlisted";
   return self.context.voters.role === "current" && !voterList.hashes.includes(hashOf(config.address))
     ? "own-unlisted"

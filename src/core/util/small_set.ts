@@ -28,9 +28,9 @@ export class SmallSet<Item> {
 
   /** Removes an item if present. */
   delete(item: Item): void {
-    const place = this.#items.indexOf(item);
-    if (place < 0) return;
-    this.#items.copyWithin(place, place + 1);
+    const index = this.#items.indexOf(item);
+    if (index < 0) return;
+    this.#items.copyWithin(index, index + 1);
     this.#items.pop();
   }
 
@@ -42,4 +42,16 @@ export class SmallSet<Item> {
 /** Empties an array for reuse. Setting its length to 0 would free storage that the next item must allocate again. */
 export function empty(items: unknown[]): void {
   while (items.length > 0) items.pop();
+}
+
+/** Removes the oldest entries beyond `limit`, except those that `isKept` accepts. */
+export function evictOldest<Key>(
+  entries: Set<Key> | Map<Key, unknown>,
+  limit: number,
+  isKept?: (key: Key) => boolean,
+): void {
+  for (const key of entries.keys()) {
+    if (entries.size <= limit) return;
+    if (isKept?.(key) !== true) entries.delete(key);
+  }
 }

@@ -5,41 +5,43 @@
  * @module
  */
 
+import { LIMITS } from "../../base/limits.ts";
+import type { Ticket } from "../input.ts";
+import { cookieOf } from "../message/cookie.ts";
 import type { Boot } from "../message/message.ts";
 import { keyOf, lists, type RecordedSet, type WitnessRecord } from "../message/record.ts";
 import { expect } from "../util/invariant.ts";
-import type { Recorded } from "./recorded.ts";
+import { createNonces } from "../util/nonce.ts";
+import { knownPlace } from "./ends.ts";
+import type { Process, Recorded } from "./state.ts";
 import { halfOf } from "./voter_set.ts";
+
+/** A choice of voters. See `RecordedSet`. */
+export interface NewSet extends Pick<RecordedSet, "timeout" | "outage"> {
+  readonly voters: readonly Process[];
+}
 
 /** What a write is to change. */
 export interface Change {
   /** The sets that stay. All others must have lapsed. */
   readonly keep: readonly RecordedSet[];
   /** The new current set, if any. */
-  readonly append?: Omit<RecordedSet, "number">;
+  readonly append?: NewSet;
   readonly notice: boolean;
   /** Whether it begins a new lineage. See {@linkcode mayRenew}. */
   readonly renews?: boolean;
 }
 
-/** What every write takes from its writer. */
-export interface Writer {
-  readonly now: number;
-  /** The highest term that it knows of, also from records. */
-  readonly highestTerm: number;
-  /** The longest outage in its options, in ms. */
-  readonly outage: number;
-  /** Never used before. */
-  readonly lineage: string;
-}
+/** What to write: the first record of a cluster, a blank, or the next version. */
+export type Draft = { readonly found: NewSet } | "blank" | Change;
 
-/** Notes the sets of which half has adopted a later one, or has ended. `own` is this member. */
-export function reviewMoves(self: Recorded, own: Boot, now: number): void {
-  const { record, shown, ended, movedAt } = self;
+/** Notes the sets of which half has adopted a later one, or has ended. */
+export function reviewMoves(self: Recorded): void {
+  const { record, shown, ended, movedAt, owner: { now, config } } = self;
   if (record === undefined || (record.sets.length === 1 && ended.size === 0)) return;
-  record.sets.forEach((set, place) => {
-    const later = record.sets[place + 1]?.number ?? Infinity;
-    const versionOf = (boot: Boot): number => boot === own ? record.version : shown.get(boot) ?? 0;
+  record.sets.forEach((set, index) => {
+    const later = record.sets[index + 1]?.number ?? Infinity;
+    const versionOf = (boot: Boot): number => boot === config.boot ? record.version : shown.get(boot) ?? 0;
     const moved = set.voters.filter(({ boot }) => ended.has(boot) || versionOf(boot) >= later);
     if (moved.length >= halfOf(set.voters.length) && !movedAt.has(keyOf(set))) movedAt.set(keyOf(set), now);
   });
@@ -65,66 +67,101 @@ export function lapsesAt(self: Recorded, set: RecordedSet): number {
 }
 
 /** Whether a notice has stood for the outage of every set. Like a blank, it then leaves no lease of its lineage. */
-export function mayRenew({ base, baseAt, record }: Recorded, now: number): boolean {
+export function mayRenew({ base, baseAt, record, owner: { now } }: Recorded): boolean {
   return base === record && record?.notice === true && record.sets.every(({ outage }) => now >= baseAt + outage);
 }
 
 /** Returns when the blank that is the base may get a set. No lease of an earlier lineage is left by then. */
-export function blankEnds({ base, baseAt, record }: Recorded, outage: number): number {
-  return baseAt + Math.max(outage, base!.outage, record?.outage ?? 0);
+export function blankEnds({ base, baseAt, record, config }: Recorded): number {
+  return baseAt + Math.max(config.outage, base!.outage, record?.outage ?? 0);
 }
 
-/** Returns the version that follows this member's record, or follows a blank. */
-export function rewrite(self: Recorded, { keep, append, notice, renews }: Change, writer: Writer): WitnessRecord {
-  const { base, record, ended } = self;
-  const { now } = writer;
-  const old = base!.sets;
-  expect(
-    old.length > 0 ? base === record : now >= blankEnds(self, writer.outage),
-    "only a blank replaces a lost record",
-  );
-  expect(old.every((set) => keep.includes(set) || now >= lapsesAt(self, set)), "a set is dropped once it has lapsed");
-  expect(append !== undefined || keep.includes(old.at(-1)!), "an outgoing set never becomes current again");
-  expect(!renews || (keep.length === 0 && mayRenew(self, now)), "a new lineage follows a notice, and keeps no set");
-  const version = base!.version + 1;
-  const sets = [...old.filter((set) => keep.includes(set)), ...append ? [{ ...append, number: version }] : []];
-  return {
-    lineage: renews ? writer.lineage : base!.lineage,
-    version,
-    sets,
-    notice,
-    ended: [...ended].filter((boot) => lists(sets, boot)),
-    floor: writer.highestTerm,
-    outage: longestOutage(sets, writer),
-  };
-}
-
-/** Whether the witness has no record, or only the blank of a patient start, whose writer knew of no term. */
+/** Whether the witness has no record, or only the blank of a patient start, whose writer knew of no cluster. */
 export function knowsNoCluster({ base, record }: Recorded): boolean {
   return record === undefined && (base === null || (base?.sets.length === 0 && base.floor === 0));
 }
 
+/** Asks the witness for the record. */
+export function sendRead(self: Recorded): void {
+  self.owner.effects.push({ kind: "witness", ticket: ticketOf(self, false) });
+}
+
+/** Asks the witness to replace the base, and returns the new record. `term` is the highest that this member knows of. */
+export function sendWrite(self: Recorded, draft: Draft, term: number): WitnessRecord {
+  const { base } = self;
+  expect(base !== undefined, "a write follows a read");
+  const floor = Math.max(term, self.highestTerm);
+  const next = draft === "blank"
+    ? blank(self, floor)
+    : "found" in draft
+    ? found(self, draft.found, floor)
+    : rewrite(self, draft, floor);
+  self.writes += 1;
+  self.owner.effects.push({ kind: "witness", ticket: ticketOf(self, true), swap: { base: base!, next } });
+  return next;
+}
+
+function ticketOf({ adoptions, owner: { now, wall } }: Recorded, isWrite: boolean): Ticket {
+  return { sentAt: { now, wall }, adoptions, isWrite };
+}
+
+/** Returns the version that follows this member's record, or follows a blank. */
+function rewrite(self: Recorded, { keep, append, notice, renews }: Change, floor: number): WitnessRecord {
+  const { base, record, ended, owner: { now } } = self;
+  const old = base?.sets ?? [];
+  expect(
+    base !== null && (old.length > 0 ? base === record : now >= blankEnds(self)),
+    "only a blank replaces a lost record",
+  );
+  expect(old.every((set) => keep.includes(set) || now >= lapsesAt(self, set)), "a set is dropped once it has lapsed");
+  expect(append !== undefined || keep.includes(old.at(-1)!), "an outgoing set never becomes current again");
+  expect(!renews || (keep.length === 0 && mayRenew(self)), "a new lineage follows a notice, and keeps no set");
+  const version = base!.version + 1;
+  const sets = [...old.filter((set) => keep.includes(set)), ...append ? [setOf(self, append, version)] : []];
+  expect(sets.length <= LIMITS.recordedSets, "a record has room for its sets");
+  return {
+    lineage: renews ? drawLineage(self) : base!.lineage,
+    version,
+    sets,
+    notice,
+    ended: [...ended].filter((boot) => lists(sets, boot)),
+    floor,
+    outage: Math.max(self.config.outage, ...sets.map(({ outage }) => outage)),
+  };
+}
+
 /** Returns the first record of a new cluster. It is safe only if no member of an earlier one runs. */
-export function found(self: Recorded, set: Omit<RecordedSet, "number">, writer: Writer): WitnessRecord {
+function found(self: Recorded, set: NewSet, floor: number): WitnessRecord {
+  const { base, config: { founding, outage } } = self;
   expect(knowsNoCluster(self), "a member that knows of a record founds none");
-  const sets = [{ ...set, number: 1 }];
-  return { ...blank(self, writer), sets, notice: false, outage: longestOutage(sets, writer) };
+  expect(founding === "quick" || (founding === "when-heard" && base === null), "a patient member waits for a blank");
+  return { ...blank(self, floor), sets: [setOf(self, set, 1)], notice: false, outage };
 }
 
 /** Returns the record that replaces one that is missing or has gone back. Nobody adopts it. */
-export function blank(self: Recorded, writer: Writer): WitnessRecord {
-  const outage = Math.max(writer.outage, self.record?.outage ?? 0, self.base?.outage ?? 0);
+function blank(self: Recorded, floor: number): WitnessRecord {
+  const { base, record, config } = self;
   return {
-    lineage: writer.lineage,
+    lineage: drawLineage(self),
     version: 1,
     sets: [],
     notice: true,
     ended: [],
-    floor: writer.highestTerm,
-    outage,
+    // Without a floor, an impatient member would found a cluster on it at once.
+    floor: Math.max(floor, record === undefined ? 0 : 1),
+    outage: Math.max(config.outage, record?.outage ?? 0, base?.outage ?? 0),
   };
 }
 
-function longestOutage(sets: readonly RecordedSet[], writer: Writer): number {
-  return Math.max(writer.outage, ...sets.map(({ outage }) => outage));
+function setOf(self: Recorded, { voters, timeout, outage }: NewSet, number: number): RecordedSet {
+  expect(voters.length > 0 && voters.length <= LIMITS.recordedVoters, "a set has voters, and room for them");
+  // After the loss of the record, a new member waits only for the outage in its options.
+  expect(outage <= self.config.outage, "a set has at most its writer's outage");
+  const withPlaces = voters.map(({ address, boot }) => ({ address, boot, place: knownPlace(self, boot) }));
+  return { voters: withPlaces, timeout, outage, number };
+}
+
+/** Both clocks go into it, because a restored machine would repeat a counter or a random number. */
+function drawLineage({ writes, owner: { now, wall, config } }: Recorded): string {
+  return cookieOf(createNonces(config.nonceSeed).cookieKey, `lineage ${writes} ${now} ${wall}`, config.boot);
 }

@@ -38,6 +38,17 @@ export function configurationOf(rule: QuorumRule, addresses: readonly string[], 
   return { addresses, size, needed: quorumOf(rule, size) };
 }
 
+/** What a record says about the leases under its current set. See `RecordedSet`. */
+export interface Bounds {
+  readonly timeout: number;
+  readonly outage: number;
+  /** A new term must be above it. The voters that remember the terms up to it may be gone. */
+  readonly floor: number;
+}
+
+/** A list sets none. */
+const NO_BOUNDS: Bounds = { timeout: Infinity, outage: Infinity, floor: 0 };
+
 interface Timed {
   readonly now: number;
 }
@@ -54,14 +65,21 @@ export class VoterSet {
   readonly version: number;
   readonly current: Configuration;
   readonly outgoing: readonly Configuration[];
+  readonly bounds: Bounds;
   /** The voters of all configurations. */
   readonly addresses: ReadonlySet<string>;
   readonly #current: ReadonlySet<string>;
 
-  constructor(version: number, current: Configuration, outgoing: readonly Configuration[] = []) {
+  constructor(
+    version: number,
+    current: Configuration,
+    outgoing: readonly Configuration[] = [],
+    bounds: Bounds = NO_BOUNDS,
+  ) {
     this.version = version;
     this.current = current;
     this.outgoing = outgoing;
+    this.bounds = bounds;
     this.#current = new Set(current.addresses);
     this.addresses = new Set([current, ...outgoing].flatMap(({ addresses }) => addresses));
   }
@@ -101,8 +119,8 @@ export class VoterSet {
   /** Returns the latest of the voters' times that a quorum has reached, or undefined if no quorum has one. */
   quorumTime<Time extends Timed>(timeOf: (address: string, boot?: string) => Time | undefined): Time | undefined {
     let earliest = reachedBy(this.current, timeOf);
-    for (let place = 0; place < this.outgoing.length && earliest !== undefined; place++) {
-      const time = reachedBy(this.outgoing[place]!, timeOf);
+    for (let index = 0; index < this.outgoing.length && earliest !== undefined; index++) {
+      const time = reachedBy(this.outgoing[index]!, timeOf);
       if (time === undefined || time.now <= earliest.now) earliest = time;
     }
     return earliest;
@@ -124,9 +142,9 @@ function reachedBy<Time extends Timed>(
   for (let index = 0; index < addresses.length; index++) {
     const time = timeOf(addresses[index]!, boots?.[index]);
     if (time === undefined) continue;
-    let place = sorted.length;
-    for (; place > 0 && sorted[place - 1]!.now < time.now; place--) sorted[place] = sorted[place - 1]!;
-    sorted[place] = time;
+    let position = sorted.length;
+    for (; position > 0 && sorted[position - 1]!.now < time.now; position--) sorted[position] = sorted[position - 1]!;
+    sorted[position] = time;
   }
   return sorted[needed - 1] as Time | undefined;
 }

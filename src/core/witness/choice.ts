@@ -9,7 +9,7 @@ import { holdsLease, isHolder, leadIn } from "../election/state.ts";
 import type { Peer } from "../membership/peer.ts";
 import { isMeshed, isTrusted, isVoter } from "../membership/state.ts";
 import { currentOf, type RecordedSet, type RecordedVoter, UNKNOWN_MACHINE } from "../message/record.ts";
-import { halfOf, quorumOf } from "../voters/voter_set.ts";
+import { halfOf, type NewSet, quorumOf } from "../voters/mod.ts";
 import { type Nominee, spreadVoters } from "./machines.ts";
 import { chooseOutage, uptimeOf } from "./outage.ts";
 import { isLeaving, statusOf, type WitnessState } from "./state.ts";
@@ -50,9 +50,9 @@ export function reaches(self: WitnessState, { boot }: RecordedVoter): boolean {
 
 /** Whether this member reaches a majority of the last of these sets, and half of each of the others. */
 export function reachesAll(self: WitnessState, sets: readonly RecordedSet[]): boolean {
-  for (let place = 0; place < sets.length; place++) {
-    const { voters } = sets[place]!;
-    let missing = place === sets.length - 1 ? quorumOf("majority", voters.length) : halfOf(voters.length);
+  for (let index = 0; index < sets.length; index++) {
+    const { voters } = sets[index]!;
+    let missing = index === sets.length - 1 ? quorumOf("majority", voters.length) : halfOf(voters.length);
     for (let index = 0; index < voters.length; index++) if (reaches(self, voters[index]!)) missing -= 1;
     if (missing > 0) return false;
   }
@@ -98,7 +98,7 @@ export function turnAmongPeers(self: WitnessState): number {
 }
 
 /** Returns the set that this member would append. It prefers the current voters, and then the oldest members. */
-export function chooseSet(self: WitnessState): Omit<RecordedSet, "number"> {
+export function chooseSet(self: WitnessState): NewSet {
   const { config, election, context: { now, config: { timeout } } } = self;
   const staying = stayingPeers(self);
   const uptimes = staying.map((peer) => uptimeOf(self, peer));
@@ -115,7 +115,7 @@ export function chooseSet(self: WitnessState): Omit<RecordedSet, "number"> {
 
 /** Returns the members that could vote, in the order of preference. */
 function nomineesAmong(self: WitnessState, staying: readonly Peer[]): Nominee[] {
-  const { membership, election, place, machine, recorded: { base, record }, context: { now, config } } = self;
+  const { membership, election, machine, recorded: { base, record }, context: { now, config } } = self;
   const current = new Set(record && currentOf(record).voters.map(({ boot }) => boot));
   const able: (Nominee & { readonly since: number })[] = [];
   const nominate = (peer: Peer): void => {
@@ -123,7 +123,7 @@ function nomineesAmong(self: WitnessState, staying: readonly Peer[]): Nominee[] 
     // A member without the record cannot vote, and one with another witness never gets it.
     if (status === undefined || (base === record && status.lineage !== record?.lineage)) return;
     able.push({
-      voter: { address: peer.address, boot: peer.boot, place: status.place },
+      voter: { address: peer.address, boot: peer.boot },
       machine: status.machine,
       uptime: uptimeOf(self, peer),
       votes: current.has(peer.boot),
@@ -136,7 +136,7 @@ function nomineesAmong(self: WitnessState, staying: readonly Peer[]): Nominee[] 
   if (isLast) finishingPeers(self).forEach(nominate);
   if (isLast || !isLeaving(self)) {
     able.push({
-      voter: { address: config.address, boot: config.boot, place },
+      voter: { address: config.address, boot: config.boot },
       machine,
       uptime: now - election.lease.startedAt,
       votes: current.has(config.boot),
@@ -149,7 +149,7 @@ function nomineesAmong(self: WitnessState, staying: readonly Peer[]): Nominee[] 
 }
 
 /** Whether a choice is the same as a recorded set. */
-export function isSameChoice(choice: Omit<RecordedSet, "number">, { voters, timeout, outage }: RecordedSet): boolean {
+export function isSameChoice(choice: NewSet, { voters, timeout, outage }: RecordedSet): boolean {
   return choice.timeout === timeout && choice.outage === outage && choice.voters.length === voters.length &&
     choice.voters.every(({ boot }) => voters.some((voter) => voter.boot === boot));
 }

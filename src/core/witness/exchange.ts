@@ -6,17 +6,26 @@
  */
 
 import { drop } from "../drop.ts";
-import { leaseLength } from "../lease/length.ts";
-import { isAbsurd } from "../lease/terms.ts";
+import { noteReport } from "../election/witness_news.ts";
+import { highestTermOf, isAbsurd, leaseLength } from "../lease/mod.ts";
 import type { Peer } from "../membership/peer.ts";
 import { cookieTo, send } from "../membership/sending.ts";
-import { type Heard, isTrusted, type Membership } from "../membership/state.ts";
+import { hasSay, type Heard, type Membership } from "../membership/state.ts";
 import type { Mutable } from "../message/blank.ts";
 import { type Message, NO_COOKIE, type WithRecordStatus } from "../message/message.ts";
 import type { RecordStatus, WitnessRecord } from "../message/record.ts";
-import { ageOf, confirmByAnswer, isKin, noteEnded, noteStatus, raiseFloor, takeFromPeer } from "../voters/recorded.ts";
+import {
+  ageOf,
+  confirmByAnswer,
+  isKin,
+  noteStatus,
+  raiseFloor,
+  type SaidOfRecord,
+  sayRecord,
+  takeFromPeer,
+} from "../voters/mod.ts";
 import { periodOf } from "./reads.ts";
-import { highestTermOf, isLeaving, type PeerStatus, statusOf, type WitnessState } from "./state.ts";
+import { isLeaving, type PeerStatus, statusOf, type WitnessState } from "./state.ts";
 
 /** Intervals between two copies of one record to a peer. */
 const RESEND = 1 / 4;
@@ -54,12 +63,9 @@ export function dropsOtherKind(self: WitnessState | undefined, membership: Membe
 
 /** Handles what a verified peer says about the record. Returns whether the election may go by the message. */
 export function hear(self: WitnessState, { peer, from, message, isNews, askedAt }: Heard): boolean {
-  const { recorded, membership, context, context: { now } } = self;
-  if (!peer.wasConfigured && !isTrusted(membership, peer)) return true;
-  if (message.kind === "leave") {
-    takeTerm(self, message.highestTerm ?? 0);
-    noteEnded(recorded, from);
-  }
+  const { recorded, membership, election, context, context: { now } } = self;
+  if (!hasSay(membership, peer)) return true;
+  if (message.kind === "leave") takeTerm(self, message.highestTerm ?? 0);
   if (message.kind === "record") takeRecord(self, message.record);
   if (!mayHaveStatus(message)) return true;
   const status = message.witness!;
@@ -71,10 +77,11 @@ export function hear(self: WitnessState, { peer, from, message, isNews, askedAt 
   const isOtherRecord = lineage !== "" &&
     lineage !== (recorded.base === undefined ? recorded.record : recorded.base)?.lineage;
   if (isOtherRecord && isNews) noteOtherRecord(self, status);
+  noteStatus(recorded, from, status);
   if (!isKin(recorded, status)) return false;
   takeTerm(self, highestTerm);
-  noteStatus(recorded, from, status, context);
-  if (askedAt !== undefined) confirmByAnswer(recorded, status, askedAt, context);
+  noteReport(election.witnessNews, status.age, context);
+  if (askedAt !== undefined) confirmByAnswer(context.voters, status, askedAt);
   return true;
 }
 
@@ -103,18 +110,17 @@ function noteOtherRecord(self: WitnessState, { lineage, age }: RecordStatus): vo
 /** A first record comes from a peer only while the witness is silent. Only the witness can tell that it is this cluster's. */
 function takeRecord({ recorded, election, context: { now, config } }: WitnessState, record: WitnessRecord): void {
   const isSilent = recorded.base === undefined && now >= election.lease.startedAt + config.timeout;
-  if (recorded.record !== undefined || isSilent) takeFromPeer(recorded, record, now);
+  if (recorded.record !== undefined || isSilent) takeFromPeer(recorded, record);
 }
 
 function remember(self: WitnessState, peer: Peer, status: RecordStatus): PeerStatus {
-  const { lineage, place, machine, isLeaving, hasQuorum } = status;
+  const { lineage, machine, isLeaving, hasQuorum } = status;
   const { now } = self.context;
   let known = statusOf(self, peer);
   if (known === undefined) {
     known = {
       boot: peer.boot,
       lineage,
-      place,
       machine,
       isLeaving,
       hasQuorum,
@@ -144,19 +150,16 @@ export function tell(self: WitnessState, peer: Peer, known: PeerStatus): void {
 
 /** Adds this member's status to the messages of a step. It is as of the step's end, so no vote in them is newer. */
 export function sayRecordStatus(self: WitnessState): void {
-  const { recorded, context, context: { effects, pool: { recordStatus: status } } } = self;
+  const { recorded, election, context: { effects, pool: { recordStatus: status } } } = self;
+  sayRecord(recorded, status);
   void ({
-    lineage: status.lineage = recorded.record?.lineage ?? "",
-    version: status.version = recorded.record?.version ?? 0,
-    age: status.age = ageOf(recorded.confirmedAt, context),
-    highestTerm: status.highestTerm = highestTermOf(self),
-    place: status.place = self.place,
+    highestTerm: status.highestTerm = highestTermOf(election.lease),
     machine: status.machine = self.machine,
     isLeaving: status.isLeaving = isLeaving(self),
     hasQuorum: status.hasQuorum = self.hasQuorum,
-  } satisfies RecordStatus);
-  for (let place = 0; place < effects.length; place++) {
-    const effect = effects[place]!;
+  } satisfies Omit<RecordStatus, SaidOfRecord>);
+  for (let index = 0; index < effects.length; index++) {
+    const effect = effects[index]!;
     if (effect.kind !== "send" || !mayHaveStatus(effect.message)) continue;
     const message: Mutable<WithRecordStatus> = effect.message;
     message.witness = status;

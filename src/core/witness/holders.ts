@@ -49,8 +49,8 @@ export function nextSilenceDue(self: WitnessState): number {
   const { election, membership: { voterPeers: { items } }, context: { now } } = self;
   if (!holdsLease(election)) return Infinity;
   let due = Infinity;
-  for (let place = 0; place < items.length; place++) {
-    due = sooner(due, items[place]!.lastHeardBy + silenceOf(self), now);
+  for (let index = 0; index < items.length; index++) {
+    due = sooner(due, items[index]!.lastHeardBy + silenceOf(self), now);
   }
   return due;
 }

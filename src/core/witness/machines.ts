@@ -4,11 +4,12 @@
  * @module
  */
 
-import { type RecordedVoter, UNKNOWN_MACHINE } from "../message/record.ts";
+import { UNKNOWN_MACHINE } from "../message/record.ts";
+import type { Process } from "../voters/mod.ts";
 
 /** A member that could vote. */
 export interface Nominee {
-  readonly voter: RecordedVoter;
+  readonly voter: Process;
   /** See `RecordStatus`. */
   readonly machine: number;
   /** How long it has run, in ms. */

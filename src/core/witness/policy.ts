@@ -7,26 +7,22 @@
 
 import { LIMITS } from "../../base/limits.ts";
 import { holdsLease, leadIn } from "../election/state.ts";
-import { drawBoot } from "../membership/new_boot.ts";
 import { isMeshed } from "../membership/state.ts";
 import { currentOf, lists, type RecordedSet, type WitnessRecord } from "../message/record.ts";
 import { hashOf } from "../util/hash.ts";
 import {
-  blank,
   blankEnds,
   type Change,
-  found,
+  type Draft,
+  halfOf,
   knowsNoCluster,
   lapsesAt,
   mayRenew,
   outvotedAt,
-  rewrite,
-  type Writer,
-} from "../voters/rewrite.ts";
-import { halfOf } from "../voters/voter_set.ts";
+} from "../voters/mod.ts";
 import { chooseSet, isGoing, isSameChoice, reaches, reachesAll, reachesPeer, turnAmongPeers } from "./choice.ts";
 import { isLosingQuorum, isOutstayingVoters } from "./holders.ts";
-import { highestTermOf, isLeaving, statusOf, type WitnessState } from "./state.ts";
+import { isLeaving, statusOf, type WitnessState } from "./state.ts";
 
 /** Timeouts for which a member without a witness counts as heard. It pings an absent peer twice in a timeout. */
 const OTHER_KIND = 3;
@@ -34,15 +30,6 @@ const OTHER_KIND = 3;
 const NOTICE_PAUSE = { outages: 1 / 5, timeouts: 3, jitter: 1 / 3, skew: 4 };
 /** Timeouts for which a member must have led before it replaces a voter that only others reach. */
 const STEADY_LEAD = 15;
-
-/** Builds the record to write. */
-export type Draft = (writer: Writer) => WitnessRecord;
-
-/** Returns what a write takes from this member now. */
-export function writerOf(self: WitnessState): Writer {
-  const { context: { now }, config, membership } = self;
-  return { now, highestTerm: highestTermOf(self), outage: config.outage, lineage: drawBoot(membership) };
-}
 
 /** Whether the record lists a voter whose end only this member may know. */
 export function owesEnd({ ownEnds, recorded: { record, base } }: WitnessState): boolean {
@@ -84,14 +71,13 @@ export function foundsAt(self: WitnessState): number {
 
 /** Returns the write that is due, if any. */
 export function chooseWrite(self: WitnessState): Draft | undefined {
-  const { recorded, recorded: { base, record, ended }, election, context: { now, config } } = self;
-  if (owesEnd(self)) return (writer) => rewrite(recorded, { keep: record!.sets, notice: record!.notice }, writer);
+  const { recorded: { base, record, ended }, election, context: { now, config } } = self;
+  if (owesEnd(self)) return { keep: record!.sets, notice: record!.notice };
   const holds = holdsLease(election);
   const isNew = now < listensUntil(self);
   if (base === undefined || ended.has(config.boot) || (!holds && (isNew || isLeaving(self)))) return undefined;
   if (base !== record) return chooseStart(self);
-  const change = chooseChange(self, record!);
-  return change && ((writer) => rewrite(recorded, change, writer));
+  return chooseChange(self, record!);
 }
 
 /** Whether the witness holds a blank that this member has to wait for. */
@@ -103,13 +89,13 @@ export function awaitsBlank({ config, recorded }: WitnessState): boolean {
 function chooseStart(self: WitnessState): Draft | undefined {
   const { config, recorded, recorded: { record }, context: { now } } = self;
   if (awaitsBlank(self)) {
-    if (now < blankEnds(recorded, config.outage) || hearsRival(self)) return undefined;
-    return (writer) => rewrite(recorded, { keep: [], append: chooseSet(self), notice: false }, writer);
+    if (now < blankEnds(recorded) || hearsRival(self)) return undefined;
+    return { keep: [], append: chooseSet(self), notice: false };
   }
-  if (record !== undefined) return (writer) => blank(recorded, writer);
+  if (record !== undefined) return "blank";
   if (hearsOtherKind(self)) return undefined;
-  if (config.founding === "patient") return (writer) => blank(recorded, writer);
-  return now < foundsAt(self) ? undefined : (writer) => found(recorded, chooseSet(self), writer);
+  if (config.founding === "patient") return "blank";
+  return now < foundsAt(self) ? undefined : { found: chooseSet(self) };
 }
 
 function chooseChange(self: WitnessState, record: WitnessRecord): Change | undefined {
@@ -129,7 +115,7 @@ function chooseChange(self: WitnessState, record: WitnessRecord): Change | undef
     const append = chooseSet(self);
     const isNew = !isSameChoice(append, current) && keep.length < LIMITS.recordedSets;
     // A copy of a store parts from its original.
-    const renews = self.isRefused && mayRenew(recorded, now);
+    const renews = self.isRefused && mayRenew(recorded);
     if (isNew && keep.every((set) => hasHalf(self, set))) return { keep, append, notice: false, renews };
   }
   // A write that only drops a set would make those that wait for the notice begin again.

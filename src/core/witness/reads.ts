@@ -5,9 +5,10 @@
  * @module
  */
 
+import { reportedAge } from "../election/witness_news.ts";
 import { leadIn } from "../election/state.ts";
 import { currentOf } from "../message/record.ts";
-import { ageOf, reportedAge } from "../voters/recorded.ts";
+import { ageOf } from "../voters/mod.ts";
 import { reaches } from "./choice.ts";
 import type { WitnessState } from "./state.ts";
 
@@ -24,13 +25,12 @@ export function periodOf({ config, recorded: { record } }: WitnessState): number
 
 /** Whether this member should read now. */
 export function isReadDue(self: WitnessState): boolean {
-  const { recorded, recorded: { base, record, confirmedAt }, context, context: { now, voters, config: { timeout } } } =
-    self;
+  const { recorded: { base, record, confirmedAt }, context, context: { now, voters, config: { timeout } } } = self;
   const period = periodOf(self);
   if (base === undefined || self.unanswered > 0) return true;
   const isPuzzled = self.otherLineageAt > self.askedAt;
   if (isPuzzled && now - self.askedAt >= Math.min(period, timeout)) return true;
-  const [age, reported] = [ageOf(confirmedAt, context), reportedAge(recorded, context)];
+  const [age, reported] = [ageOf(confirmedAt, context), reportedAge(self.election.witnessNews, context)];
   // Without a quorum, only the record shows what the other members do.
   const isOnItsOwn = !self.hasQuorum || base !== record;
   const waitsForRecord = isOnItsOwn && now - (self.vacantSince ?? now) >= timeout;

@@ -6,11 +6,12 @@
 
 import { leadIn } from "../election/state.ts";
 import type { Ticket } from "../input.ts";
+import { writeRecord } from "../lease/mod.ts";
 import { isSameRecord, lists, type WitnessRecord } from "../message/record.ts";
-import { takeFromWitness } from "../voters/recorded.ts";
+import { type Draft, sendRead, takeFromWitness } from "../voters/mod.ts";
 import { turnAmongPeers } from "./choice.ts";
 import { isLosingQuorum } from "./holders.ts";
-import { chooseWrite, owesEnd, writerOf } from "./policy.ts";
+import { chooseWrite, owesEnd } from "./policy.ts";
 import { isReadDue, periodOf } from "./reads.ts";
 import type { WitnessState } from "./state.ts";
 
@@ -36,8 +37,8 @@ export function considerAsking(self: WitnessState): number {
   self.dueSince = draft && (self.dueSince ?? now);
   const writesAt = self.dueSince === undefined ? Infinity : self.dueSince + waitToWrite(self);
   // Members that are cut off cannot take turns, but a read shows whether another has written.
-  const readsFirst = self.recorded.isCutOff && self.answeredAt < (self.dueSince ?? -Infinity);
-  if (draft !== undefined && now >= writesAt && !readsFirst) ask(self, draft(writerOf(self)));
+  const readsFirst = self.election.witnessNews.isCutOff && self.answeredAt < (self.dueSince ?? -Infinity);
+  if (draft !== undefined && now >= writesAt && !readsFirst) ask(self, draft);
   else if (isFree && (readsFirst || isReadDue(self))) ask(self);
   return Math.min(writesAt, now < self.busyUntil ? self.busyUntil : Infinity);
 }
@@ -51,13 +52,11 @@ function waitToWrite(self: WitnessState): number {
   return (Math.min(before, LAST_TURN) + (election.leader === undefined ? 0 : 2)) * TURN * timeout;
 }
 
-/** Reads the record, or replaces the base by `next`. */
-export function ask(self: WitnessState, next?: WitnessRecord): void {
-  const { recorded: { base, adoptions }, context: { now, wall, effects, config: { timeout } } } = self;
-  const ticket: Ticket = { sentAt: { now, wall }, adoptions, isWrite: next !== undefined };
-  effects.push(
-    next === undefined ? { kind: "witness", ticket } : { kind: "witness", ticket, swap: { base: base!, next } },
-  );
+/** Reads the record, or writes the draft. */
+export function ask(self: WitnessState, draft?: Draft): void {
+  const { recorded, election, context: { now, config: { timeout } } } = self;
+  if (draft === undefined) sendRead(recorded);
+  const next = draft && writeRecord(election.lease, draft);
   if (self.unanswered++ === 0) self.unansweredSince = now;
   self.askedAt = now;
   self.busyUntil = now + Math.max(timeout, retryAfter(self, self.unanswered));
@@ -76,10 +75,10 @@ function retryAfter(self: WitnessState, failures: number): number {
 
 /** Handles the end of a request: `stored` is undefined if it has failed. */
 export function takeAnswer(self: WitnessState, ticket: Ticket, stored: WitnessRecord | null | undefined): void {
-  const { recorded, recorded: { base }, context, context: { now } } = self;
+  const { recorded, recorded: { base }, context: { now } } = self;
   const { sentAt, isWrite, adoptions } = ticket;
   if (stored !== undefined) {
-    takeFromWitness(recorded, stored, ticket, context);
+    takeFromWitness(recorded, stored, ticket);
     self.answeredAt = now;
     self.readAt = Math.max(self.readAt, sentAt.now);
     // Only a write and the read after it are open if the witness refuses writes alone. After more, it was away.

@@ -7,7 +7,8 @@
 import { forgetClaims, reviewAllOwed } from "../election/claims.ts";
 import { sooner } from "../election/review.ts";
 import { isHolder } from "../election/state.ts";
-import { reviewVoters } from "../lease/leases.ts";
+import { setCutOff } from "../election/witness_news.ts";
+import { reviewVoters } from "../lease/mod.ts";
 import { followVoters } from "../membership/recorded_voters.ts";
 import { audience } from "../membership/state.ts";
 import {
@@ -19,11 +20,8 @@ import {
   type RecordedVoter,
   type WitnessRecord,
 } from "../message/record.ts";
-import { followRecord } from "../voters/change.ts";
-import { noteEnded, setCutOff } from "../voters/recorded.ts";
-import { lapsesAt, reviewMoves } from "../voters/rewrite.ts";
+import { isDisplaced, lapsesAt, reviewMoves } from "../voters/mod.ts";
 import { isGoing, reaches, reachesAll, stayingPeers } from "./choice.ts";
-import { endProvedVoters } from "./ends.ts";
 import { tell } from "./exchange.ts";
 import { nextSilenceDue } from "./holders.ts";
 import { noteShortened } from "./outage.ts";
@@ -35,22 +33,20 @@ import { statusOf, type WitnessState } from "./state.ts";
 const CROSSING = 1 / 8;
 
 /**
- * Rebuilds the voter set after an adoption or a new boot, before any answer counts. Returns whether there was one.
+ * Catches up with the voters after an adoption or a new boot. Returns whether there was one.
  * `isNews` means that no peer has sent the record, so they may all lack it.
  */
 export function applyRecord(self: WitnessState, isNews: boolean): boolean {
   const { recorded, recorded: { record }, membership, election, context: { now, voters, config: { boot } } } = self;
   if (self.adoptions === recorded.adoptions && self.boot === boot) return false;
-  if (self.boot !== boot) endOwn(self, self.boot);
+  if (self.boot !== boot) oweEnd(self, self.boot);
   self.boot = boot;
   self.adoptions = recorded.adoptions;
   self.dueAt = now;
   if (record === undefined) return false;
   for (const voter of record.sets.flatMap(({ voters }) => voters)) {
-    // This process holds the address that the voter needs.
-    if (self.place !== "" && voter.place === self.place && voter.boot !== boot) endOwn(self, voter.boot);
+    if (isDisplaced(recorded, voter)) oweEnd(self, voter.boot);
   }
-  endProvedVoters(self);
   // The peer was only ahead, as a founder is.
   if (record.lineage === self.otherLineage) self.otherRecordUntil = -Infinity;
   if (record.notice) self.noticeAt = now;
@@ -61,13 +57,13 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
     self.betterSince = undefined;
     if (before !== undefined) noteChange(self, currentOf(before), currentOf(record));
   } else if (isTendedAfar(self, before, record)) {
-    setCutOff(recorded, true);
+    setCutOff(election.witnessNews, true);
     // The notice may have come and gone between two reads.
     if (!before.notice) self.noticeAt = now;
   }
-  const { set, role } = voters;
-  followRecord(voters, boot);
-  followVoters(membership, set, role);
+  followVoters(membership, self.voterSet, self.role);
+  self.voterSet = voters.set;
+  self.role = voters.role;
   if (reviewVoters(election.lease)) reviewAllOwed(election);
   forgetClaims(election);
   for (const peer of isNews ? audience(membership) : []) {
@@ -99,9 +95,8 @@ export function noteRefusal(self: WitnessState): void {
   self.isRefused = true;
 }
 
-/** Ends this member, or an earlier holder of its address, as a voter. */
-export function endOwn(self: WitnessState, boot: string): void {
-  noteEnded(self.recorded, boot);
+/** Sees to it that the record learns of the end of this member, or of an earlier holder of its address. */
+export function oweEnd(self: WitnessState, boot: string): void {
   if (lists(self.recorded.record?.sets ?? [], boot) || boot === self.context.config.boot) self.ownEnds.add(boot);
   // A member that ends has no time to back off after earlier failures.
   if (boot === self.context.config.boot) self.busyUntil = self.writesFrom = self.writingUntil;
@@ -110,20 +105,20 @@ export function endOwn(self: WitnessState, boot: string): void {
 
 /** Runs after every input. Datagrams come too often to think anew after each, unless a record is changing. */
 export function reviewWitness(self: WitnessState, isPacket: boolean): void {
-  const { recorded, recorded: { record }, election, context: { now, voters, config } } = self;
+  const { recorded, recorded: { record }, election, context: { now, voters } } = self;
   const isLed = election.leader !== undefined;
   if (voters.discovered === undefined) return void (self.dueAt = Infinity);
   if (isPacket && now < self.dueAt && isLed === (self.vacantSince === undefined) && record?.sets.length === 1) return;
   self.vacantSince = isLed ? undefined : self.vacantSince ?? now;
-  reviewMoves(recorded, config.boot, now);
+  reviewMoves(recorded);
   self.hasQuorum = isLed || (record !== undefined && reachesAll(self, record.sets));
-  if (self.hasQuorum) setCutOff(recorded, false);
+  if (self.hasQuorum) setCutOff(election.witnessNews, false);
   // Then the voters use this member's store, and the refusal came from a member on a copy.
-  if (self.hasQuorum || recorded.isCutOff) self.isRefused = false;
+  if (self.hasQuorum || election.witnessNews.isCutOff) self.isRefused = false;
   let due = sooner(sooner(Infinity, considerAsking(self), now), listensUntil(self), now);
   if (record !== undefined) { for (const set of record.sets) due = sooner(due, lapsesAt(recorded, set), now); }
   // All members have their heartbeats at the same moments.
-  if (recorded.isCutOff) due = sooner(due, announcesFrom(self, currentOf(record!)), now);
+  if (election.witnessNews.isCutOff) due = sooner(due, announcesFrom(self, currentOf(record!)), now);
   self.dueAt = Math.min(due, nextSilenceDue(self));
 }
 

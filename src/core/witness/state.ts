@@ -8,19 +8,17 @@
 import type { Context } from "../context.ts";
 import type { ElectionState } from "../election/state.ts";
 import type { WitnessConfig } from "../input.ts";
-import { cookieOf } from "../membership/cookie.ts";
 import type { Peer } from "../membership/peer.ts";
 import type { Membership } from "../membership/state.ts";
 import type { Boot } from "../message/message.ts";
 import { UNKNOWN_MACHINE, type WitnessRecord } from "../message/record.ts";
 import { hashOf } from "../util/hash.ts";
-import type { Recorded } from "../voters/recorded.ts";
+import type { Recorded, Role, VoterSet } from "../voters/mod.ts";
 
 /** What one process last said about the record. */
 export interface PeerStatus {
   readonly boot: Boot;
   lineage: string;
-  place: string;
   machine: number;
   isLeaving: boolean;
   hasQuorum: boolean;
@@ -37,19 +35,17 @@ export interface WitnessState {
   readonly membership: Membership;
   readonly election: ElectionState;
   readonly recorded: Recorded;
-  /** See `RecordedVoter`. */
-  readonly place: string;
   /** See `RecordStatus`. */
   readonly machine: number;
   readonly statuses: WeakMap<Peer, PeerStatus>;
   /** The ended processes whose end only this member may know: itself, and those that held its address before. */
   readonly ownEnds: Set<Boot>;
-  /** The places whose end the host has proved, the oldest first. */
-  readonly endedPlaces: Set<string>;
-  /** The boot, and the number of adoptions, that the voter set was built for. */
+  /** The boot and the number of adoptions that the policy has caught up with, and the voters and the role that they gave. */
   boot: Boot;
   adoptions: number;
-  /** The record that it was built from, and since when this member has known its current set. */
+  voterSet: VoterSet;
+  role: Role;
+  /** The record of that adoption, and since when this member has known its current set. */
   applied: WitnessRecord | undefined;
   currentSince: number;
   /** When the witness last answered, and when the newest request was sent. */
@@ -99,22 +95,23 @@ export interface WitnessState {
 }
 
 /** Creates the policy's state for a member that has just started. */
-export function createWitness(election: ElectionState, config: WitnessConfig): WitnessState {
-  const { context, membership, context: { now, voters, config: { address, boot } } } = election;
+export function createWitness(election: ElectionState, recorded: Recorded): WitnessState {
+  const { config } = recorded;
+  const { context, membership, context: { now, voters, config: { boot } } } = election;
   const never = -Infinity;
   return {
     context,
     config,
     membership,
     election,
-    recorded: voters.recorded!,
-    place: placeOf(config, address),
+    recorded,
     machine: config.machine === undefined ? UNKNOWN_MACHINE : hashOf(config.machine),
     statuses: new WeakMap(),
     ownEnds: new Set(),
-    endedPlaces: new Set(),
     boot,
     adoptions: 0,
+    voterSet: voters.set,
+    role: voters.role,
     applied: undefined,
     currentSince: now,
     answeredAt: never,
@@ -145,12 +142,6 @@ export function createWitness(election: ElectionState, config: WitnessConfig): W
   };
 }
 
-/** The hash need not be secret, only the same in all processes. */
-function placeOf({ place, ownPlace = "" }: WitnessConfig, address: string): string {
-  if (place === undefined) return ownPlace;
-  return cookieOf([0, 0, 0, 0], encodeURIComponent(place), `${address} `);
-}
-
 /** Returns what the process at a peer's address has said, if anything. */
 export function statusOf({ statuses }: WitnessState, peer: Peer): PeerStatus | undefined {
   const known = statuses.get(peer);
@@ -160,9 +151,4 @@ export function statusOf({ statuses }: WitnessState, peer: Peer): PeerStatus | u
 /** Whether this member should not be a voter. */
 export function isLeaving({ election, membership }: WitnessState): boolean {
   return election.closing || membership.listing.isDelisted;
-}
-
-/** Returns the highest term that this member knows of, in any election. */
-export function highestTermOf({ recorded, election: { lease: { terms } } }: WitnessState): number {
-  return Math.max(recorded.highestTerm, terms.seen, terms.namedSeen);
 }

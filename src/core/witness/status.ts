@@ -4,10 +4,10 @@
  * @module
  */
 
-import { leaseLength } from "../lease/length.ts";
+import { reportedAge } from "../election/witness_news.ts";
+import { leaseLength } from "../lease/mod.ts";
 import { currentOf } from "../message/record.ts";
-import { reportedAge } from "../voters/recorded.ts";
-import { blankEnds, knowsNoCluster, lapsesAt, outvotedAt } from "../voters/rewrite.ts";
+import { blankEnds, knowsNoCluster, lapsesAt, outvotedAt } from "../voters/mod.ts";
 import { reaches, reachesAll } from "./choice.ts";
 import { awaitsBlank, foundsAt, hearsOtherKind, unheard } from "./policy.ts";
 import { periodOf } from "./reads.ts";
@@ -66,8 +66,8 @@ export interface WitnessStatus {
 
 /** Returns the state of the witness as this member sees it. */
 export function witnessStatusOf(self: WitnessState): WitnessStatus {
-  const { recorded, recorded: { record }, context, context: { now, config } } = self;
-  const confirmed = now - reportedAge(recorded, context);
+  const { recorded: { record }, context, context: { now, config } } = self;
+  const confirmed = now - reportedAge(self.election.witnessNews, context);
   const lastsUntil = record === undefined || self.election.isSplit
     ? -Infinity
     : confirmed + leaseLength(currentOf(record).outage, config.drift);
@@ -91,7 +91,7 @@ function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?:
   if (self.election.isSplit) return [{ reason: "other-record", isSplit: true }];
   if (hearsOtherKind(self) && !self.hasQuorum) return [{ reason: "other-kind" }];
   if (base === undefined) return [{ reason: "unread" }];
-  const blankEnd = awaitsBlank(self) ? blankEnds(recorded, config.outage) : undefined;
+  const blankEnd = awaitsBlank(self) ? blankEnds(recorded) : undefined;
   const blank = { reason: "blank", isLost: !knowsNoCluster(recorded) } as const;
   if (blankEnd !== undefined && now < blankEnd) return [blank, blankEnd];
   if (now < self.otherRecordUntil && !self.hasQuorum) return [{ reason: "other-record" }];
@@ -110,7 +110,9 @@ function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?:
   const isOver = record.notice ? self.readAt - recorded.baseAt > 2 * periodOf(self) : Number.isFinite(until);
   const silent = blocking.flatMap(({ voters }) => voters).filter((voter) => !reaches(self, voter));
   const addresses = [...new Set(silent.map(({ address }) => address))];
-  if (recorded.isCutOff && !isOver && self.unanswered <= 1) return [{ reason: "unreachable", addresses }];
+  if (self.election.witnessNews.isCutOff && !isOver && self.unanswered <= 1) {
+    return [{ reason: "unreachable", addresses }];
+  }
   const isFailing = self.unanswered > 1 && now - self.unansweredSince >= self.context.config.timeout;
   if (until <= now && isFailing) return [{ reason: "unwritten" }];
   if (!Number.isFinite(until)) return [];

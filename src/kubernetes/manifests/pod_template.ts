@@ -9,7 +9,7 @@ import type { IIoK8sApiCoreV1EnvVar as Variable } from "kubernetes-models/v1/Env
 import type { IIoK8sApiCoreV1PodSpec as PodSpec } from "kubernetes-models/v1/PodSpec";
 import type { IIoK8sApiCoreV1PodTemplateSpec as PodTemplate } from "kubernetes-models/v1/PodTemplateSpec";
 import { DEFAULTS } from "../../base/limits.ts";
-import { ALL_VOTE } from "../../core/voters/select.ts";
+import { ALL_VOTE } from "../../options/chosen_voters.ts";
 import { type ManifestOptions, usesApi } from "./manifest_options.ts";
 
 /** The seconds of the grace period that a running job may take by default, and five to spare. */

@@ -8,8 +8,6 @@
 import { Failure } from "../../../scripts/simulate/checkers/failure.ts";
 import { EPOCH } from "../../../scripts/simulate/world/machine.ts";
 import type { Effect } from "../../../src/core/effect.ts";
-import { found, rewrite } from "../../../src/core/voters/rewrite.ts";
-import { writerOf } from "../../../src/core/witness/policy.ts";
 import { type Member, OUTAGE, type Setting, Stage, TIMEOUT } from "./stage.ts";
 
 /** A scene and its setting. */
@@ -37,7 +35,7 @@ function recoverAfterMove(stage: Stage, from: number, to: number): void {
   stage.append(a, [a], { outage: to });
   stage.run(1.5 * TIMEOUT);
   stage.write(a, (self) => {
-    return rewrite(self.recorded, { keep: self.recorded.record!.sets.slice(1), notice: false }, writerOf(self));
+    return { keep: self.recorded.record!.sets.slice(1), notice: false };
   });
   stage.run(300);
   stage.exile(a);
@@ -59,7 +57,7 @@ function outliveVoter(stage: Stage): void {
   const { a, b, c, world } = stage;
   world.separate([c]);
   stage.run(2 * TIMEOUT);
-  stage.write(b, (self) => found(self.recorded, stage.setOf(self, [b]), writerOf(self)));
+  stage.write(b, () => ({ found: stage.setOf([b]) }));
   stage.until("a leads", () => a.believes(world.now));
   stage.run(300);
   const gone = [stage.register.record!.sets[0]!.voters[0]!.place];

@@ -1,6 +1,4 @@
 import { assertEquals } from "@std/assert";
-import { found } from "../../../src/core/voters/rewrite.ts";
-import { writerOf } from "../../../src/core/witness/policy.ts";
 import { playScene, SCENES } from "./scenes.ts";
 import { type Member, type Stage, TIMEOUT } from "./stage.ts";
 
@@ -9,7 +7,7 @@ for (const [name, scene] of Object.entries(SCENES)) {
 }
 
 function foundAlone(stage: Stage, member: Member): void {
-  stage.write(member, (self) => found(self.recorded, stage.setOf(self, [member]), writerOf(self)));
+  stage.write(member, () => ({ found: stage.setOf([member]) }));
 }
 
 /** `b` has taken over from `a`, which has seen nothing of it. */

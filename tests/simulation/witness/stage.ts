@@ -12,10 +12,9 @@ import { World } from "../../../scripts/simulate/world/world.ts";
 import type { WorldPlan } from "../../../scripts/simulate/world/world_plan.ts";
 import type { Effect } from "../../../src/core/effect.ts";
 import type { Input } from "../../../src/core/input.ts";
-import { currentOf, type RecordedSet, type WitnessRecord } from "../../../src/core/message/record.ts";
+import { currentOf, type RecordedSet } from "../../../src/core/message/record.ts";
 import * as core from "../../../src/core/step.ts";
-import { blank, blankEnds, found, lapsesAt, rewrite } from "../../../src/core/voters/rewrite.ts";
-import { writerOf } from "../../../src/core/witness/policy.ts";
+import { blankEnds, type Draft, lapsesAt, type NewSet } from "../../../src/core/voters/mod.ts";
 import { ask } from "../../../src/core/witness/requests.ts";
 import type { WitnessState } from "../../../src/core/witness/state.ts";
 
@@ -27,7 +26,7 @@ const SLEW = DRIFT / (2 - DRIFT);
 
 export type Member = Machine<core.MemberState>;
 /** Returns the record to write on a tick, or undefined to read. */
-export type Policy = (self: WitnessState) => WitnessRecord | undefined;
+export type Policy = (self: WitnessState) => Draft | undefined;
 type Durations = Partial<Pick<RecordedSet, "timeout" | "outage">>;
 
 /** What a scene may change. */
@@ -103,7 +102,7 @@ export class Stage {
 
   /** Lets `a` found a cluster with these voters, and waits until it leads. */
   found(voters: readonly Member[], durations?: Durations): void {
-    this.write(this.a, (self) => found(self.recorded, this.setOf(self, voters, durations), writerOf(self)));
+    this.write(this.a, () => ({ found: this.setOf(voters, durations) }));
     this.until("a leads", () => this.a.believes(this.world.now));
     this.run(300);
   }
@@ -117,13 +116,13 @@ export class Stage {
 
   /** Writes the same sets again, with or without a notice. */
   announce(member: Member, notice = true): void {
-    this.write(member, (self) => rewrite(self.recorded, { keep: self.recorded.record!.sets, notice }, writerOf(self)));
+    this.write(member, (self) => ({ keep: self.recorded.record!.sets, notice }));
   }
 
   append(member: Member, voters: readonly Member[], durations?: Durations, notice = false): void {
     this.write(member, (self) => {
-      const change = { keep: self.recorded.record!.sets, append: this.setOf(self, voters, durations), notice };
-      return rewrite(self.recorded, change, writerOf(self));
+      const change = { keep: self.recorded.record!.sets, append: this.setOf(voters, durations), notice };
+      return change;
     });
   }
 
@@ -131,16 +130,16 @@ export class Stage {
   usurp(member: Member): void {
     this.policies.set(member, (self) => {
       const { recorded, recorded: { base, record }, context: { now } } = self;
-      const [append, writer] = [this.setOf(self, [member]), writerOf(self)];
-      if (base === null) return blank(recorded, writer);
-      if (base?.sets.length === 0 && now >= blankEnds(recorded, OUTAGE)) {
-        return rewrite(recorded, { keep: [], append, notice: false }, writer);
+      const append = this.setOf([member]);
+      if (base === null) return "blank";
+      if (base?.sets.length === 0 && now >= blankEnds(recorded)) {
+        return { keep: [], append, notice: false };
       }
       if (record === undefined || base !== record) return undefined;
       const keep = record.sets.filter((set) => now < lapsesAt(recorded, set));
       // Any write would end the wait of a notice.
       if (record.notice ? keep.length > 0 : keep.length === record.sets.length) return undefined;
-      return rewrite(recorded, { keep, notice: false, ...!keep.includes(currentOf(record)) && { append } }, writer);
+      return { keep, notice: false, ...!keep.includes(currentOf(record)) && { append } };
     });
   }
 
@@ -159,10 +158,8 @@ export class Stage {
     return String(this.register.record?.sets.flatMap(({ voters }) => voters.map((voter) => voter.boot))) === boot;
   }
 
-  setOf(self: WitnessState, members: readonly Member[], durations?: Durations): Omit<RecordedSet, "number"> {
-    const voters = members.map(({ plan: { address }, boot }) => {
-      return { address, boot, place: boot === self.boot ? self.place : "" };
-    });
+  setOf(members: readonly Member[], durations?: Durations): NewSet {
+    const voters = members.map(({ plan: { address }, boot }) => ({ address, boot }));
     return { voters, timeout: TIMEOUT, outage: OUTAGE, ...durations };
   }
 

@@ -7,7 +7,7 @@
 
 import { drop } from "../../drop.ts";
 import type { LeaderInfo } from "../../effect.ts";
-import { isAbsurd } from "../../lease/terms.ts";
+import { isAbsurd } from "../../lease/mod.ts";
 import { lookUp } from "../../membership/membership.ts";
 import { lacksMetadata } from "../../membership/metadata.ts";
 import type { Peer } from "../../membership/peer.ts";
@@ -72,7 +72,7 @@ export function takeLeaderHint(self: ElectionState, leaderHint: LeaderHint): voi
   if (peer === undefined || !isTrusted(self.membership, peer)) return;
   if (leadIn(self) !== undefined) {
     // With quorum "none", one of two leaders yields once they make direct contact.
-    if (self.context.config.quorum === "none") lookUp(self.membership, peer);
+    if (!self.context.voters.kind.hasVotes) lookUp(self.membership, peer);
     return;
   }
   // In a large cluster the next ping to the leader may be far off, but applications need its metadata first.
@@ -98,7 +98,7 @@ function follow(self: ElectionState, peer: Peer, { term, remaining }: Lead, beat
   const until = Math.min(followsLease ? leaseEnd + grace : Infinity, now + config.timeout);
   if (until <= now) return;
   if (known !== undefined && known.boot !== peer.boot && now < known.until) {
-    const supersedes = config.quorum === "none" ? outranksKnown(self, peer, known) : term > known.term;
+    const supersedes = !self.context.voters.kind.hasVotes ? outranksKnown(self, peer, known) : term > known.term;
     if (!supersedes) return;
   }
   const isKnown = known?.boot === peer.boot && known.term === term && known.id === peer.id &&

@@ -8,7 +8,7 @@
 import { LIMITS } from "../../../base/limits.ts";
 import { drop } from "../../drop.ts";
 import type { LeaderInfo } from "../../effect.ts";
-import { isAbsurd, noteTerm } from "../../lease/terms.ts";
+import { isAbsurd, noteTerm } from "../../lease/mod.ts";
 import type { Peer } from "../../membership/peer.ts";
 import { send } from "../../membership/sending.ts";
 import { audience, isTrusted } from "../../membership/state.ts";
@@ -39,7 +39,7 @@ export function setEntry(self: ElectionState, entry: ListEntry): void {
   const known = list.entries.get(election);
   const isSameRole = known?.stands === stands && known.isShard === entry.isShard;
   if (isSameRole && known.term === term) return;
-  if (!isSameRole && (entry.isShard || known?.isShard)) reviewPlaces(self);
+  if (!isSameRole && (entry.isShard || known?.isShard)) reviewTargets(self);
   list.entries.delete(election);
   list.entries.set(election, { ...entry, version: ++list.version });
   named.listedAt = context.now;
@@ -171,7 +171,7 @@ function applyList(self: ElectionState, list: PeerList, { since, through, key, e
   self.named.listChanges += 1;
   if (since === 0) {
     list.isAside = false;
-    reviewPlaces(self);
+    reviewTargets(self);
     for (const { election } of [...list.entries.values()]) clear(self, list, election);
   }
   // A change of leader alone does not trigger rebalancing.
@@ -184,7 +184,7 @@ function applyList(self: ElectionState, list: PeerList, { since, through, key, e
   }
   if (!changesRanks) return;
   scheduleRebalance(self);
-  reviewPlaces(self);
+  reviewTargets(self);
 }
 
 function takeEntry(self: ElectionState, list: PeerList, entry: ListEntry): void {
@@ -253,8 +253,8 @@ export function scheduleRebalance({ named, context: { now, config } }: ElectionS
   named.rebalanceAt = Math.min(named.rebalanceAt, now + config.timeout);
 }
 
-/** Has the places of the shards computed again, and the shards moved there. */
-function reviewPlaces(self: ElectionState): void {
+/** Has the targets of the shards computed again, and the shards moved there. */
+function reviewTargets(self: ElectionState): void {
   const { placement } = self.named;
   if (placement.shards.size === 0) return;
   placement.isStale = true;
@@ -265,7 +265,7 @@ function reviewPlaces(self: ElectionState): void {
 export function noteRankChange(self: ElectionState): void {
   const { named } = self;
   scheduleRebalance(self);
-  reviewPlaces(self);
+  reviewTargets(self);
   named.isDirty = true;
   named.listChanges += 1;
 }
@@ -285,7 +285,7 @@ export function reviewLead(self: ElectionState, election: ElectionName): void {
   const own = leadIn(self, election);
   let lead: KnownLead | undefined = own && { boot: config.boot, term: own.term };
   // A leader ignores what peers reported earlier, except with quorum "none", which allows two leaders.
-  const others = lead === undefined || config.quorum === "none" ? lists.values() : [];
+  const others = lead === undefined || !self.context.voters.kind.hasVotes ? lists.values() : [];
   for (const { boot, entries } of others) {
     const term = byBoot.has(boot) ? entries.get(election)?.term ?? 0 : 0;
     if (term > (lead?.term ?? 0)) lead = { boot, term };
@@ -305,8 +305,8 @@ export function reviewLead(self: ElectionState, election: ElectionName): void {
     }
   }
   if (known?.boot === lead?.boot && known?.term === lead?.term) return;
-  const place = participation?.place;
-  if (place !== undefined && (lead === undefined ? known?.boot === place : lead.boot !== place)) reviewPlaces(self);
+  const target = participation?.target;
+  if (target !== undefined && (lead === undefined ? known?.boot === target : lead.boot !== target)) reviewTargets(self);
   if (lead === undefined) leads.delete(election);
   else leads.set(election, lead);
   self.context.effects.push({ kind: "leader", election, leader: infoOf(self, lead) });

@@ -4,8 +4,7 @@
  * @module
  */
 
-import { isIdle } from "../../lease/quarantine.ts";
-import { isWithholding } from "../../lease/state.ts";
+import { isIdle, isWithholding } from "../../lease/mod.ts";
 import { votes } from "../../membership/state.ts";
 import type { Lead, Mutable } from "../../message/blank.ts";
 import type { LeaderHint, Status } from "../../message/message.ts";
@@ -20,7 +19,7 @@ export function sayStatus(self: ElectionState, status: Mutable<Status>): void {
   void ({
     eligible: status.eligible = isWilling(self),
     idle: status.idle = isIdle(self.lease),
-    voting: status.voting = (votes(self.membership) || self.context.config.witness !== undefined) &&
+    voting: status.voting = (votes(self.membership) || self.context.voters.kind.votesByProcess) &&
       !isWithholding(self.lease),
     highestTerm: status.highestTerm = self.lease.terms.seen,
     leading: status.leading = ownLead(self),

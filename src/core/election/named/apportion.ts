@@ -41,7 +41,7 @@ export function apportion<Member extends Pick<Ranked, "key">>(
   return moves;
 }
 
-/** Sorts in place, so that the shards that a member keeps come first. */
+/** Sorts in target, so that the shards that a member keeps come first. */
 function byAffinity(shards: ElectionName[], key: string): ElectionName[] {
   const scores = new Map(shards.map((shard) => [shard, affinity(shard, key)]));
   return shards.sort((left, right) => scores.get(right)! - scores.get(left)! || (left < right ? -1 : 1));

@@ -21,7 +21,7 @@ const SLOW_ROUND = 10;
 export function challengeStaleLeads(self: ElectionState): void {
   const { named: { challenge }, context: { now, config, random } } = self;
   // With quorum "none" no voter would refuse.
-  if (now < challenge.reviewAt || config.quorum === "none") return;
+  if (now < challenge.reviewAt || !self.context.voters.kind.hasVotes) return;
   challenge.reviewAt = now + config.timeout;
   const stale = reviewStaleLeads(self);
   if (stale.length !== challenge.stale) challenge.rounds = 0;

@@ -30,7 +30,7 @@ interface Group {
 }
 
 /**
- * Brings the `place` of every shard up to date. Without `isExact`, places that were computed a moment ago for the same
+ * Brings the `target` of every shard up to date. Without `isExact`, targets that were computed a moment ago for the same
  * members will do, because the caller may run in every step.
  */
 export function placeShards(self: ElectionState, others: readonly Rival[], isExact = false): void {
@@ -41,7 +41,7 @@ export function placeShards(self: ElectionState, others: readonly Rival[], isExa
   const isDue = placement.isStale && (isExact || now >= placement.at + BETWEEN_PASSES * config.interval);
   if (!isDue && boots === placement.boots) return;
   Object.assign(placement, { boots, at: now, isStale: false });
-  for (const shard of placement.shards) shard.place = undefined;
+  for (const shard of placement.shards) shard.target = undefined;
   const declined = new Map(members.map((member) => [member, countDeclined(member)]));
   const ranked = rankedByPeers(self);
   placeOnProbation(self, members, ranked);
@@ -52,7 +52,7 @@ export function placeShards(self: ElectionState, others: readonly Rival[], isExa
       declined.set(taker, declined.get(taker)! - 1);
       moves.delete(shard);
     }
-    for (const [shard, owner] of owners) participations.get(shard)!.place = (moves.get(shard) ?? owner)!.boot;
+    for (const [shard, owner] of owners) participations.get(shard)!.target = (moves.get(shard) ?? owner)!.boot;
   }
   named.listChanges += 1;
   scheduleRebalance(self);
@@ -72,10 +72,10 @@ function placeOnProbation(self: ElectionState, members: readonly Member[], ranke
     const poorer = members.filter((member) => counts.get(member.boot)! < count - 1);
     for (const { election, stands } of entries.values()) {
       const shard = stands && !ranked.has(election) ? participations.get(election) : undefined;
-      if (shard?.isShard !== true || shard.place !== undefined) continue;
+      if (shard?.isShard !== true || shard.target !== undefined) continue;
       if (poorer.some((member) => member.entries.get(election)?.stands)) continue;
       const owner = leads.get(election)?.boot;
-      if (owner === undefined || owner === boot || (counts.get(owner) ?? Infinity) > count + 1) shard.place = boot;
+      if (owner === undefined || owner === boot || (counts.get(owner) ?? Infinity) > count + 1) shard.target = boot;
     }
   }
 }
@@ -119,8 +119,8 @@ function membersOf(self: ElectionState, others: readonly Rival[]): Member[] {
 function groupsOf(self: ElectionState, members: readonly Member[], ranked: ReadonlySet<ElectionName>): Iterable<Group> {
   const { placement, leads } = self.named;
   const groups = new Map<string, Group>();
-  for (const { election, place } of placement.shards) {
-    if (place !== undefined || ranked.has(election)) continue;
+  for (const { election, target } of placement.shards) {
+    if (target !== undefined || ranked.has(election)) continue;
     const candidates = members.filter(({ entries }) => entries.get(election)?.stands);
     if (candidates.length === 0) continue;
     const key = candidates.length === members.length ? "all" : candidates.map(({ boot }) => boot).join();
@@ -150,7 +150,7 @@ export function successorFor(
   shard: NamedParticipation,
   able: readonly Rival[],
 ): Rival | undefined {
-  const placed = mayLead(self) ? undefined : able.find(({ peer }) => peer.boot === shard.place);
+  const placed = mayLead(self) ? undefined : able.find(({ peer }) => peer.boot === shard.target);
   if (placed !== undefined || able.length <= 1) return placed ?? able[0];
   const counts = countShards(self);
   return able.reduce((best, next) => {

@@ -31,7 +31,7 @@ export function reviewReach(self: ElectionState): void {
   if (named.participations.size === 0 || reachesQuorum(self)) reach.missedSince = undefined;
   // A member of a large cluster meets the voters only when it has a reason to.
   else if (isMeshed(membership) || named.candidates > 0) reach.missedSince ??= now;
-  // If nobody has a quorum, all stay candidates, so that they agree on the places when it returns.
+  // If nobody has a quorum, all stay candidates, so that they agree on the targets when it returns.
   const isCutOff = now - (reach.missedSince ?? now) >= config.timeout && leadOnlyPeers(self);
   if (isCutOff === reach.isCutOff) return;
   reach.isCutOff = isCutOff;

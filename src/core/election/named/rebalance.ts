@@ -82,8 +82,8 @@ function destinationOf(
   participation: NamedParticipation,
   others: readonly Rival[],
 ): Rival | undefined {
-  const { place, rebalances, isLastResort, chosen } = participation;
-  if (place !== undefined) return others.find(({ peer }) => peer.boot === place);
+  const { target, rebalances, isLastResort, chosen } = participation;
+  if (target !== undefined) return others.find(({ peer }) => peer.boot === target);
   return isLastResort || (rebalances && !chosen) ? firstBefore(self, participation, others) : undefined;
 }
 

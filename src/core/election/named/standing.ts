@@ -5,14 +5,12 @@
  * @module
  */
 
-import { stateIn } from "../../lease/acceptor.ts";
-import { isWithholding } from "../../lease/state.ts";
-import { forceEnds } from "../../lease/support.ts";
+import { forceEnds, isWithholding, stateIn } from "../../lease/mod.ts";
 import { isMeshed, isTrusted } from "../../membership/state.ts";
 import { forgetGone, noteRankChange, updateEntry } from "../announce/lists.ts";
 import { abandon, stand } from "../candidacy.ts";
 import { mayLead } from "../eligibility.ts";
-import { isExhausted, LAST_RESORT, turnOf } from "../patience.ts";
+import { isExhausted, LAST_RESORT, turnOf } from "../waits.ts";
 import { endBackoffs } from "../recovery.ts";
 import { healthyPeers, isSearchDue, isSuccessor, reachesQuorum, waitOf } from "../standing.ts";
 import { candidacyIn, type ElectionState, namedCandidacies } from "../state.ts";
@@ -166,13 +164,13 @@ function standingAt(
  */
 function rankIn(self: ElectionState, participation: NamedParticipation, others: readonly Rival[]): number {
   const { named, context: { now, config } } = self;
-  const { rank, place } = participation;
+  const { rank, target } = participation;
   if (rank.changes === named.listChanges && now - rank.at < config.interval / 2) return rank.before;
   const own = ownRank(self);
   const isLast = isUnfitFor(named, participation);
   const isBefore = (rival: Rival): boolean =>
-    isLast || rival.peer.boot === place || precedes(participation, rival, own);
-  const before = place === config.boot ? 0 : candidatesOf(self, participation, others).filter(isBefore).length;
+    isLast || rival.peer.boot === target || precedes(participation, rival, own);
+  const before = target === config.boot ? 0 : candidatesOf(self, participation, others).filter(isBefore).length;
   participation.rank = { before, at: now, changes: named.listChanges };
   return before;
 }

@@ -6,7 +6,7 @@
 
 import { LIMITS } from "../../../base/limits.ts";
 import type { Ranking } from "../../input.ts";
-import type { Candidacy } from "../../lease/state.ts";
+import type { Candidacy } from "../../lease/mod.ts";
 import type { Peer } from "../../membership/peer.ts";
 import type { Boot, ElectionList, ElectionName, ListEntry, ReleasedTerm } from "../../message/message.ts";
 import type { Participation } from "../participation.ts";
@@ -16,7 +16,7 @@ export interface NamedParticipation extends Participation, Ranking {
   /** The number of higher-ranked members, and when it was computed. */
   rank: { readonly before: number; readonly at: number; readonly changes: number };
   /** The process where a shard belongs. Undefined if the election goes by rank alone. See `placement.ts`. */
-  place: Boot | undefined;
+  target: Boot | undefined;
   /** The leader that named this member for its latest candidacy, and when this member stood. */
   handedBy: { readonly boot: Boot; readonly at: number } | undefined;
   /** When the shard's work or mint last failed on this member. */
@@ -58,13 +58,13 @@ export interface Probation {
   endedAt: number;
 }
 
-/** The shards that this member stands for, and what their places were computed from. */
+/** The shards that this member stands for, and what their targets were computed from. */
 export interface Placement {
   readonly shards: Set<NamedParticipation>;
-  /** When the places were computed, and for which processes. */
+  /** When the targets were computed, and for which processes. */
   at: number;
   boots: string;
-  /** Whether the candidates have changed since, or a lead has changed other than by going to its place. */
+  /** Whether the candidates have changed since, or a lead has changed other than by going to its target. */
   isStale: boolean;
   /** The shards of each peer at `countedAt`, plus those that this member has handed to it since. */
   readonly counts: Map<Boot, number>;

@@ -4,8 +4,7 @@
  * @module
  */
 
-import { isOutdated } from "../lease/candidacy.ts";
-import type { Candidacy } from "../lease/state.ts";
+import { type Candidacy, isOutdated } from "../lease/mod.ts";
 import { answerTime } from "../membership/round_trip.ts";
 import type { ElectionState } from "./state.ts";
 

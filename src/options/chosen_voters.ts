@@ -33,7 +33,7 @@ export function chosenQuorum(members: number): "majority" | number {
  *
  * @example
  * ```ts
- * import { chosenVoters } from "./select.ts";
+ * import { chosenVoters } from "./chosen_voters.ts";
  *
  * const members = Array.from({ length: 20 }, (_, index) => `10.0.0.${index + 10}:7000`);
  * console.log(chosenVoters(members).at(-1)); // 10.0.0.16:7000

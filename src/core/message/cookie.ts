@@ -8,7 +8,7 @@
  * @module
  */
 
-import type { Boot, Cookie } from "../message/message.ts";
+import type { Boot, Cookie } from "./message.ts";
 import { siphash, type SipKey } from "../util/siphash.ts";
 
 /** Returns the cookie that the process `boot` at `address` must present: 16 hex digits, never all zero. */

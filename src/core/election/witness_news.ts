@@ -1,0 +1,32 @@
+/**
+ * What a member hears about its witness that tells when to stand and when it is ready. No lease rests on it.
+ *
+ * @module
+ */
+
+import type { Context } from "../context.ts";
+import type { Instant } from "../input.ts";
+import { ageOf } from "../voters/mod.ts";
+
+/** Stays as it begins in a cluster without a witness. */
+export interface WitnessNews {
+  /** The latest confirmation of the record that any peer has reported. It may be too late by a datagram's delay. */
+  reportedAt: Instant | undefined;
+  /** Whether a member that hears a quorum has written the record since this one last heard a quorum. */
+  isCutOff: boolean;
+}
+
+/** Takes a peer's word that the witness confirmed the record `age` ms ago. */
+export function noteReport(self: WitnessNews, age: number, at: Instant): void {
+  if (age < ageOf(self.reportedAt, at)) self.reportedAt = { now: at.now - age, wall: at.wall - age };
+}
+
+/** Returns the ms since the witness last confirmed the record, to this member or a peer. */
+export function reportedAge({ reportedAt }: WitnessNews, context: Context): number {
+  return Math.min(ageOf(context.voters.recorded?.confirmedAt, context), ageOf(reportedAt, context));
+}
+
+/** Records whether the voters run beyond this member's reach. */
+export function setCutOff(self: WitnessNews, isCutOff: boolean): void {
+  self.isCutOff = isCutOff;
+}

@@ -1,0 +1,73 @@
+/**
+ * What concerns a whole process, as a voter and as a candidate: its clocks, its end, and the ends of its peers.
+ *
+ * @module
+ */
+
+import type { Ends, Instant } from "../input.ts";
+import { NO_CLAIMS } from "../message/blank.ts";
+import { type Boot, DEFAULT_ELECTION } from "../message/message.ts";
+import type { WitnessRecord } from "../message/record.ts";
+import { expect } from "../util/invariant.ts";
+import { type Draft, endOwnBoot, followRecord, type Process, reviewSize, sendWrite, takeEnds } from "../voters/mod.ts";
+import { release } from "./acceptor.ts";
+import { endExpiredLeases, keepVotes } from "./leases.ts";
+import { hasJumped, hasNoVoteInForce, noteClocks, suspend } from "./quarantine.ts";
+import type { LeaseState } from "./state.ts";
+import { endSupport } from "./support.ts";
+import { highestTermOf } from "./terms.ts";
+
+/** Sets the clocks, and ends the leases that have expired. Returns whether the clocks have jumped apart. */
+export function advance(self: LeaseState, { now, wall }: Instant): boolean {
+  const { context } = self;
+  context.now = Math.max(context.now, now);
+  context.wall = wall;
+  self.acceptor.claims = NO_CLAIMS;
+  const isJump = hasJumped(self, context);
+  reviewSize(context.voters);
+  noteClocks(self);
+  endExpiredLeases(self);
+  return isJump;
+}
+
+/** Goes on as a new process, whose boot has never been used. The former one has ended. */
+export function reboot(self: LeaseState, boot: Boot): void {
+  const { context, context: { voters } } = self;
+  suspend(self);
+  endOwnBoot(voters);
+  context.config = { ...context.config, boot };
+  context.effects.unshift({ kind: "reboot", boot });
+  if (voters.recorded !== undefined) followRecord(voters.recorded);
+}
+
+/** Neither votes nor stands again, so that this member may say that it leaves. Returns whether no vote of it is in force. */
+export function leave(self: LeaseState): boolean {
+  expect(self.proposer.candidacies.size === 0, "a member leaves after its candidacies have ended");
+  self.hasLeft = true;
+  endOwnBoot(self.context.voters);
+  return hasNoVoteInForce(self);
+}
+
+/** Frees all votes for a process that has said that it leaves. */
+export function freeLeaver(self: LeaseState, { address, boot }: Process): void {
+  keepVotes(self, address, boot);
+  freeVotes(self, boot);
+}
+
+/** Takes the host's proofs, and frees the votes for the processes that are gone. Returns those. */
+export function freeGone(self: LeaseState, ends: Ends): readonly Boot[] {
+  // The votes for a member that has only ended have to expire, because its lease may still be in use.
+  const gone = takeEnds(self.context.voters.recorded!, ends);
+  for (const boot of gone) freeVotes(self, boot);
+  return gone;
+}
+
+function freeVotes(self: LeaseState, boot: Boot): void {
+  endSupport(self, boot);
+  release(self, boot, DEFAULT_ELECTION, Infinity);
+}
+
+/** Asks the witness to store the next record, whose floor is the highest term seen. Returns that record. */
+export function writeRecord(self: LeaseState, draft: Draft): WitnessRecord {
+  return sendWrite(self.context.voters.recorded!, draft, highestTermOf(self));
+}

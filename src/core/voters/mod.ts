@@ -1,0 +1,47 @@
+/**
+ * The voters: one of the two entries to the kernel. See `../lease/mod.ts` for what a caller can and cannot do.
+ *
+ * @module
+ */
+
+// Questions.
+export { isDisplaced } from "./ends.ts";
+export type { ClusterKind } from "./kind.ts";
+export { isDelisted, isDropped } from "./listed.ts";
+export {
+  ageOf,
+  isKin,
+  mayAnswer,
+  mayCount,
+  mayVote,
+  recordedTerm,
+  type SaidOfRecord,
+  sayRecord,
+  validAt,
+} from "./recorded.ts";
+export {
+  blankEnds,
+  type Change,
+  type Draft,
+  knowsNoCluster,
+  lapsesAt,
+  mayRenew,
+  type NewSet,
+  outvotedAt,
+} from "./rewrite.ts";
+export type { Listed, Process, Recorded, Role, Voters } from "./state.ts";
+export { halfOf, quorumOf, type VoterSet } from "./voter_set.ts";
+
+// Decisions, which are safe at any time or are refused.
+export { endOwnBoot } from "./ends.ts";
+export { notePromise, retire, reviewSize, setDelisted } from "./listed.ts";
+export { followRecord, raiseFloor } from "./recorded.ts";
+export { reviewMoves, sendRead, sendWrite } from "./rewrite.ts";
+
+// Facts: lists, messages, the witness's answers and the host's proofs.
+export { noteLeave, takeEnds } from "./ends.ts";
+export { takeVoters } from "./listed.ts";
+export { confirmByAnswer, noteDiscovered, noteStatus, takeFromPeer, takeFromWitness } from "./recorded.ts";
+
+// For the code that creates a member.
+export { withVoters } from "./state.ts";
