@@ -22,7 +22,7 @@ function busyVoter(): Solo {
   supportRequest(self.lease, peer.boot, { sequence: 1, part: 0, lease: 1, urgent: false, claims: [] });
   const predecessor = bootOf(3);
   for (const [index, election] of names.entries()) {
-    freeReleased(self.lease, predecessor, election, EPOCH + index);
+    freeReleased(self.lease, predecessor, { election, term: EPOCH + index, successor: undefined, unanswered: false });
     const claim = { election, term: EPOCH + index + 1, succeeds: undefined, inOffice: false };
     const { refusal } = vote(self.lease, peer, claim);
     if (refusal !== undefined) throw new Error(`Expected a vote in ${election}, got ${refusal}`);

@@ -116,7 +116,7 @@ function forgetDeferred(self: ElectionState, from: Boot, term: number): void {
 function takeRelease(self: ElectionState, peer: Peer, from: Boot, { terms }: Release): void {
   for (const released of terms) {
     const { election, term } = released;
-    if (!freeReleased(self.lease, from, election, term)) {
+    if (!freeReleased(self.lease, from, released)) {
       drop(self.context, "absurd-term");
       continue;
     }

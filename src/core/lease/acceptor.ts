@@ -12,11 +12,13 @@ import {
   DEFAULT_ELECTION,
   type ElectionName,
   type Refusal,
+  type ReleasedTerm,
   type Request,
   type Vote,
 } from "../message/message.ts";
 import type { RecordStatus } from "../message/record.ts";
 import { expect } from "../util/invariant.ts";
+import { evictOldest } from "../util/small_set.ts";
 import { isDelisted, mayAnswer, mayVote, type Process } from "../voters/mod.ts";
 import {
   type AcceptorState,
@@ -188,10 +190,14 @@ export function release(self: LeaseState, from: Boot, election: ElectionName, te
 }
 
 /** Takes a peer's release of a term. Returns false if the term is absurd, and so was ignored. */
-export function freeReleased(self: LeaseState, from: Boot, election: ElectionName, term: number): boolean {
+export function freeReleased(self: LeaseState, from: Boot, { election, term, successor }: ReleasedTerm): boolean {
   if (isAbsurd(self, term)) return false;
   release(self, from, election, term);
   noteEnd(self, from, election, term);
+  if (successor === self.context.config.boot) {
+    self.proposer.inherited.set(election, { boot: from, term });
+    evictOldest(self.proposer.inherited, LIMITS.elections);
+  }
   return true;
 }
 

@@ -41,8 +41,8 @@ export function beginCandidacy(self: LeaseState, election: ElectionName, succeed
 
 /** Whether a term is known to have ended, as this member begins the term `next`. Voters take a successor's word for it. */
 function isReleased(self: LeaseState, election: ElectionName, { boot, term }: TermId, next: number): boolean {
-  const { endedBy, endedTerm } = stateIn(self, election);
-  return boot === self.context.config.boot ? term < next : boot === endedBy && term <= endedTerm;
+  const released = self.proposer.inherited.get(election);
+  return boot === self.context.config.boot ? term < next : boot === released?.boot && term <= released.term;
 }
 
 /** Throws unless the candidacy has not ended. */
@@ -74,6 +74,7 @@ export function win(self: LeaseState, candidacy: Candidacy, lease: Lease): void 
   const { election, term, granted } = candidacy;
   expect(now < lease.deadline && isQuorum(self, granted), "only a quorum elects");
   candidacy.elected = true;
+  self.proposer.inherited.delete(election);
   show(self, candidacy, lease);
   effects.push({ kind: "elected", ...scopeOf(election), id, token: term });
   noteTerm(self, election, term);

@@ -128,6 +128,8 @@ export interface Proposer {
   readonly acknowledgements: Map<string, Acknowledgement>;
   readonly candidacies: Map<ElectionName, Candidacy>;
   readonly withoutOwnVote: Set<Candidacy>;
+  /** The peers' released terms that name this member their successor, until it wins. */
+  readonly inherited: Map<ElectionName, TermId>;
   /** By slot. */
   readonly leases: (Lease | undefined)[];
   generation: number;
@@ -222,6 +224,7 @@ export function createLeaseState(context: Context, observer: Observer): LeaseSta
       acknowledgements: new Map(),
       candidacies: new Map(),
       withoutOwnVote: new Set(),
+      inherited: new Map(),
       leases: [undefined],
       generation: 0,
       votersVersion: 0,
