@@ -9,11 +9,7 @@ import type { Mutant } from "./mutant.ts";
 export const EQUIVALENT: readonly (Mutant & { readonly reason: string })[] = [
   {
     bug: "a process that leaves loses its support, but its vote stays recorded",
-    changes: [{
-      of: "takeLeave",
-      instead:
-        "(real, self, peer, from) => { const state = stateIn(self.lease, ''); const { holder, term } = state; real(self, peer, from); Object.assign(state, { holder, term }); }",
-    }],
+    changes: [{ of: "freeVotes", without: ["release"] }],
     reason: "A vote is in force only as long as its support, and a process that left never gets support again.",
   },
   {

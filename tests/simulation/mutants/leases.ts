@@ -103,7 +103,7 @@ export const LEASES: readonly Mutant[] = [
     changes: [{
       of: "rebuild",
       instead:
-        "(real, self) => { real(self); const { version, current, outgoing, addresses } = self.set; self.set = new VoterSet(version, { ...current, addresses: [...addresses] }, outgoing); }",
+        "(real, listed) => { real(listed); const self = listed.owner.voters; const { version, current, outgoing, addresses } = self.set; self.set = new VoterSet(version, { ...current, addresses: [...addresses] }, outgoing); }",
     }],
     byTests: "tests/core/electorate_test.ts",
   },
@@ -117,7 +117,7 @@ export const LEASES: readonly Mutant[] = [
           "(real, self, from, answer) => { const { set, own } = self.context.voters; return real(self, set.isVoter(from.address) ? from : { ...from, address: [...set.addresses].find((each) => each !== own) }, answer); }",
       },
       { of: "round", in: "core/heartbeat", without: ["isVoter"] },
-      { of: "support", without: ["role"] },
+      { of: "mayVote", instead: "() => true" },
     ],
   },
   {
@@ -126,8 +126,8 @@ export const LEASES: readonly Mutant[] = [
     changes: [{
       of: "rebuild",
       instead:
-        "(real, self) => { real(self); const { version, current, outgoing } = self.set; if (self.role === 'none') self.set = new VoterSet(version, { ...current, addresses: [...current.addresses, self.own] }, outgoing); }",
-    }, { of: "support", without: ["role"] }],
+        "(real, listed) => { real(listed); const self = listed.owner.voters; const { version, current, outgoing } = self.set; if (self.role === 'none') self.set = new VoterSet(version, { ...current, addresses: [...current.addresses, self.own] }, outgoing); }",
+    }, { of: "mayVote", instead: "() => true" }],
   },
   {
     bug: "an unelected candidacy outlives both its lease and its own vote",
@@ -135,7 +135,7 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "a late tick does not end the lapsed lease first",
-    changes: [{ of: "endLapsedLeases", instead: "() => {}" }],
+    changes: [{ of: "endExpiredLeases", instead: "() => {}" }],
   },
   {
     bug: "a suspension goes unnoticed",

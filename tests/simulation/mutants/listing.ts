@@ -12,17 +12,19 @@ export const LISTING: readonly Mutant[] = [
     changes: [{
       of: "rebuild",
       instead:
-        "(real, self) => { const { role } = self; if (role === 'outgoing') self.role = 'current'; real(self); self.role = role; }",
+        "(real, listed) => { const self = listed.owner.voters; const { role } = self; if (role === 'outgoing') self.role = 'current'; real(listed); self.role = role; }",
     }],
     first: [11, 31, 34],
   },
   {
     bug: "a member does not notice that its list no longer names it",
-    changes: [{
-      of: "placeSelf",
-      instead:
-        "(real, self, ...lists) => { const role = real(self, ...lists); self.listing.isDelisted = false; return role === 'outgoing' ? 'current' : role; }",
-    }],
+    changes: [
+      {
+        of: "findSelf",
+        instead: "(real, self, ...lists) => { real(self, ...lists); self.listing.isDelisted = false; }",
+      },
+      { of: "takeVoters", without: ["wasNamed"] },
+    ],
     first: [21, 104, 144],
   },
   {

@@ -102,7 +102,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
   },
   {
     bug: "a voter is retired while somebody may lead by its vote",
-    changes: [{ of: "retireIfOver", without: ["promisedUntil"] }],
+    changes: [{ of: "retire", without: ["until"] }],
     byTests: "tests/core/replacement_test.ts",
   },
   {

@@ -8,6 +8,7 @@ import { CANDIDACIES } from "./candidacies.ts";
 import { DATAGRAMS } from "./datagrams.ts";
 import { DURABILITY } from "./durability.ts";
 import { GUARDS } from "./guards.ts";
+import { KERNEL } from "./kernel.ts";
 import { LEASES } from "./leases.ts";
 import { LISTING } from "./listing.ts";
 import { MEMBERSHIP } from "./membership.ts";
@@ -21,6 +22,7 @@ import { VOTES } from "./votes.ts";
 export const MUTANTS: readonly Mutant[] = [
   ...VOTES,
   ...LEASES,
+  ...KERNEL,
   ...MEMBERSHIP,
   ...LISTING,
   ...NAMED,

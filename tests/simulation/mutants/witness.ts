@@ -18,7 +18,7 @@ export interface Weakening extends Pick<Mutant, "bug" | "changes"> {
 
 /** Makes leases count with another outage than that of the current set. */
 function outageOf(outage: string): Change {
-  return { of: "countLease", swap: ["currentOf", `((record) => ({ ...currentOf(record), outage: ${outage} }))`] };
+  return { of: "followRecord", swap: ["currentOf", `((record) => ({ ...currentOf(record), outage: ${outage} }))`] };
 }
 
 export const WITNESS: readonly Weakening[] = [
@@ -30,10 +30,12 @@ export const WITNESS: readonly Weakening[] = [
   {
     bug: "a record is adopted before it is stored",
     changes: [{
-      of: "ask",
-      in: "witness/requests",
-      instead: "(real, self, next) => { real(self, next); if (next?.version > 1) " +
-        "takeFromWitness(self.recorded, next, { sentAt: { now: -Infinity, wall: -Infinity } }, self.context); }",
+      of: "writeRecord",
+      instead:
+        "(real, self, ...rest) => { const next = real(self, ...rest); if (next.version > 1) self.context.voters.recorded.adopt(next); return next; }",
+    }, {
+      of: "takeFromWitness",
+      instead: "(real, self, ...rest) => { self.adopt = (record) => takeFromPeer(self, record); real(self, ...rest); }",
     }],
     scene: "a move that is never stored",
     check: "dropped-set",
@@ -63,7 +65,7 @@ export const WITNESS: readonly Weakening[] = [
     bug: "a late answer changes the lineage",
     changes: [{
       of: "takeFromWitness",
-      instead: "(real, self, stored, ticket, at) => real(self, stored, { ...ticket, adoptions: self.adoptions }, at)",
+      instead: "(real, self, stored, ticket) => real(self, stored, { ...ticket, adoptions: self.adoptions })",
     }],
     scene: "an answer from before a deletion",
   },
@@ -86,20 +88,20 @@ export const WITNESS: readonly Weakening[] = [
   { bug: "leases ignore the outage", changes: [outageOf("Infinity")], scene: "a notice" },
   {
     bug: "the outage has no allowance for drift",
-    changes: [outageOf("currentOf(record).outage / (1 - config.drift)")],
+    changes: [outageOf("currentOf(record).outage / (1 - self.owner.config.drift)")],
     scene: "a notice",
   },
   { bug: "a notice confirms the record", changes: [{ of: "takeFromWitness", without: ["notice"] }], scene: "a notice" },
   {
     bug: "a read counts from its receipt",
-    changes: [{ of: "takeFromWitness", swap: ["confirm", "((self, _, age, at) => confirm(self, at, age, at))"] }],
+    changes: [{ of: "takeFromWitness", swap: ["confirm", "((self, _, age) => confirm(self, self.owner, age))"] }],
     scene: "a notice while answers are slow",
   },
   {
     bug: "a relayed age counts from its receipt",
     changes: [{
       of: "countAnswer",
-      swap: ["confirmByAnswer", "((self, status, _, at) => confirmByAnswer(self, status, at, at))"],
+      swap: ["confirmByAnswer", "((voters, status) => confirmByAnswer(voters, status, self.context))"],
     }],
     scene: "a notice while only a distant voter reaches the witness",
   },
@@ -113,13 +115,13 @@ export const WITNESS: readonly Weakening[] = [
     changes: [{
       of: "noteStatus",
       instead:
-        "(real, self, boot, status, at) => { real(self, boot, status, at); confirmByAnswer(self, status, at, at); }",
+        "(real, self, boot, status) => { real(self, boot, status); confirmByAnswer(self.owner.voters, status, self.owner); }",
     }],
     scene: "a notice while only a distant follower reaches the witness",
   },
   {
     bug: "a lease under the short outage lasts for the long one",
-    changes: [outageOf("config.witness.outage")],
+    changes: [outageOf("self.config.outage")],
     scene: "a notice after a move to the short outage",
   },
   {
@@ -146,9 +148,9 @@ export const WITNESS: readonly Weakening[] = [
   {
     bug: "silence counts as an end",
     changes: [{
-      of: "reviewWitness",
-      instead: "(real, self, isPacket) => { for (const { alive, boot } of self.membership.peers.values()) " +
-        "if (!alive) noteEnded(self.recorded, boot); real(self, isPacket); }",
+      of: "reviewMoves",
+      instead: "(real, self) => { for (const { boot } of self.record?.sets[0].voters ?? []) " +
+        "if (boot !== self.owner.config.boot && (self.shown.get(boot) ?? 0) < self.record.version && self.record.sets.length > 1) self.ended.add(boot); real(self); }",
     }],
     scene: "a move by a minority",
   },
@@ -158,9 +160,10 @@ export const WITNESS: readonly Weakening[] = [
       {
         of: "close",
         in: "core/closing",
-        instead: "(real, self, how) => { real(self, how); endOwn(self.witness, self.witness.boot); }",
+        instead:
+          "(real, self, how) => { real(self, how); self.witness.recorded.ended.add(self.witness.boot); oweEnd(self.witness, self.witness.boot); }",
       },
-      { of: "support", without: ["ended", "not-a-voter"] },
+      { of: "mayVote", instead: "() => true" },
     ],
     scene: "a voter that closes",
   },
@@ -176,8 +179,8 @@ export const WITNESS: readonly Weakening[] = [
     bug: "the wait of a notice starts with the request",
     changes: [{
       of: "takeFromWitness",
-      instead: "(real, self, stored, ticket, at) => { real(self, stored, ticket, at); " +
-        "if (self.baseAt === at.now) self.baseAt = ticket.sentAt.now; }",
+      instead: "(real, self, stored, ticket) => { real(self, stored, ticket); " +
+        "if (self.baseAt === self.owner.now) self.baseAt = ticket.sentAt.now; }",
     }],
     scene: "a notice that is slow to arrive",
   },
@@ -186,18 +189,18 @@ export const WITNESS: readonly Weakening[] = [
     changes: [{
       of: "examine",
       instead:
-        "(real, self, stored, now) => real(self, stored, self.base?.notice && stored?.notice ? self.baseAt : now)",
+        "(real, self, stored) => { const { base, baseAt } = self; real(self, stored); if (base?.notice && stored?.notice) self.baseAt = baseAt; }",
     }],
     scene: "a notice that is removed and written again",
   },
   {
     bug: "a blank stands for half an outage",
-    changes: [{ of: "blankEnds", instead: "(real, self, outage) => real(self, outage) - outage / 2" }],
+    changes: [{ of: "blankEnds", instead: "(real, self) => real(self) - self.config.outage / 2" }],
     scene: "a deletion",
   },
   {
     bug: "a record has no floor",
-    changes: [{ of: "writerOf", instead: "(real, self) => ({ ...real(self), highestTerm: 0 })" }],
+    changes: [{ of: "sendWrite", swap: ["max", "min.bind(null, 0)"] }],
     scene: "a leader that closes with a token ahead of all clocks",
     check: "token",
   },
@@ -215,7 +218,7 @@ export const WITNESS: readonly Weakening[] = [
     bug: "a member that started alone waits for no voter that has gone since",
     changes: [{
       of: "takeEnds",
-      instead: "(real, self, ends) => real(self, { ...ends, isAlone: ends.isAlone || !!self.recorded.predecessors })",
+      instead: "(real, self, ends) => real(self, { ...ends, isAlone: ends.isAlone || !!self.predecessors })",
     }],
     scene: "a member that started alone, and the voters after it",
   },
