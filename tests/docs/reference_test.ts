@@ -35,7 +35,7 @@ Deno.test("every option is documented, and no other", () => {
 });
 
 Deno.test("every event is documented, and no other", () => {
-  assertEquals(rowsOf("docs/events.md", "Events"), Object.keys(EVENT_NAMES).sort());
+  assertEquals(rowsOf("docs/member.md", "Events"), Object.keys(EVENT_NAMES).sort());
 });
 
 Deno.test("every metric is documented, and no other", () => {
@@ -44,6 +44,6 @@ Deno.test("every metric is documented, and no other", () => {
 
 Deno.test("every drop reason is documented, in the right table", () => {
   const normal = Object.keys(new Counters().read().dropped).filter((reason) => !SUSPICIOUS.includes(reason));
-  assertEquals(rowsOf("docs/drop-reasons.md", "Normal drops"), normal.sort());
-  assertEquals(rowsOf("docs/drop-reasons.md", "Suspicious drops"), SUSPICIOUS.toSorted());
+  assertEquals(rowsOf("docs/troubleshooting.md", "Normal drops"), normal.sort());
+  assertEquals(rowsOf("docs/troubleshooting.md", "Suspicious drops"), SUSPICIOUS.toSorted());
 });
