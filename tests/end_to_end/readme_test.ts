@@ -52,8 +52,8 @@ class Program {
     );
   }
 
-  async kill(): Promise<void> {
-    if (!this.#gone) this.#child.kill("SIGKILL");
+  async kill(signal: Deno.Signal = "SIGKILL"): Promise<void> {
+    if (!this.#gone) this.#child.kill(signal);
     await this.ended;
   }
 }
@@ -120,6 +120,26 @@ Deno.test("the README's jobs run as written: one of two migrates, and each repor
   try {
     await until("two reports", () => said("I am here").length === 2 && said("I report").length >= 2, 60_000);
     assertEquals([said("I migrate").length, new Set(said("I report")).size], [1, said("I report").length]);
+  } finally {
+    await Promise.all(programs.map((program) => program.kill()));
+  }
+});
+
+Deno.test("the README's jobs print no error if SIGTERM comes while another process migrates", async () => {
+  using folder = temporaryFolder();
+  const [head] = (await firstProgram()).split("// Runs each time");
+  const file = `${folder.cwd}/jobs.mjs`;
+  const jobs = await docBlock("js", "import { runOnce, schedule }");
+  await Deno.writeTextFile(file, head + jobs.replace('wait for me")', "$& ?? sleep(600_000)"));
+  const programs = [new Program(file, "", folder.cwd)];
+  try {
+    await until("the first migrates", () => programs[0]!.stdout.includes("I migrate"), 60_000);
+    const waiting = new Program(file, "", folder.cwd);
+    programs.push(waiting);
+    await until("the second has started", () => waiting.stdout.includes("I am here"), 60_000);
+    await waiting.kill("SIGTERM");
+    assertEquals(waiting.stderr.match(/^error: .*/gmu), null);
+    assertEquals(waiting.stdout.match(/^I (migrate|report)/gmu), null, "it should not go on without the migration");
   } finally {
     await Promise.all(programs.map((program) => program.kill()));
   }

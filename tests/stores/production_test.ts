@@ -1,0 +1,111 @@
+/** Runs the service of docs/production.md against a real Postgres. */
+
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { NPM_IMPORTS } from "../../scripts/harness/process.ts";
+import { freePort, startPostgres } from "../../scripts/harness/servers.ts";
+import { until } from "../../scripts/harness/waiting.ts";
+import { docBlock } from "../doc_pages.ts";
+import { openPool } from "./postgres_clients.ts";
+import { eventually, serverTest } from "./support.ts";
+
+/** How long a step may take on a busy machine, in ms. */
+const LIMIT = 60_000;
+
+/** One process of the service. */
+class Replica implements AsyncDisposable {
+  output = "";
+  readonly #port: number;
+  readonly #child: Deno.ChildProcess;
+  readonly #ended: Promise<Deno.CommandStatus>;
+  #status: Deno.CommandStatus | undefined;
+
+  constructor(program: string, url: string, port: number) {
+    this.#port = port;
+    this.#child = new Deno.Command(Deno.execPath(), {
+      args: ["eval", "--quiet", NPM_IMPORTS, program],
+      env: { DATABASE_URL: url, DEMOCRACY_SECRET: "a secret of enough bytes", HOST: "127.0.0.1", PORT: String(port) },
+      stdin: "null",
+      stdout: "piped",
+      stderr: "piped",
+    }).spawn();
+    const reading = [this.#child.stdout, this.#child.stderr].map(async (stream) => {
+      for await (const text of stream.pipeThrough(new TextDecoderStream())) this.output += text;
+    });
+    this.#ended = Promise.all(reading).then(async () => this.#status = await this.#child.status);
+  }
+
+  /** The due times of the invoices that it has written. */
+  get invoices(): string[] {
+    return this.output.match(/(?<=^Wrote the invoice for ).*/gmu) ?? [];
+  }
+
+  /** Waits until the path answers with that status, and returns the body. */
+  answers(path: string, status: number): Promise<string> {
+    return eventually(async () => {
+      const response = await fetch(`http://127.0.0.1:${this.#port}${path}`);
+      const body = await response.text();
+      assertEquals(response.status, status, `${path}, after: ${this.output}`);
+      return body;
+    });
+  }
+
+  /** Sends SIGTERM, after which the process must exit by itself and without an error. */
+  async stop(): Promise<void> {
+    this.#child.kill("SIGTERM");
+    await until("the replica exits", () => this.#status !== undefined, LIMIT);
+    assertEquals(this.#status?.code, 0, this.output);
+    assert(!this.output.includes("ClosedError"), this.output);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (this.#status === undefined) this.#child.kill("SIGKILL");
+    await this.#ended;
+  }
+}
+
+await serverTest(["postgres"], "docs/production.md: the service migrates, hands over and fences", async () => {
+  // It stays on loopback and out of the home directory.
+  const program = (await docBlock("js", "// billing.mjs")).replace('"pg"', '"npm:pg@^8"')
+    .replace('cluster: "billing"', 'source: "127.0.0.1:0", $&')
+    .replace("postgres(DATABASE_URL", "$&, { proofs: false, driver: pg }");
+  await using server = await startPostgres({ settings: { fsync: "off" } });
+  await using pool = openPool(server.url);
+  const start = async (): Promise<Replica> => new Replica(program, server.url, await freePort());
+
+  // An open transaction that creates the same table holds the migration up.
+  const blocker = await pool.connect();
+  using _released = { [Symbol.dispose]: (): void => blocker.release() };
+  await blocker.query("BEGIN; CREATE TABLE fences ()");
+  await using first = await start();
+  await until("the migration begins", () => first.output.includes("Migrating"), LIMIT);
+  await using waiting = await start();
+  await using second = await start();
+  for (const replica of [first, waiting, second]) await replica.answers("/readyz", 503);
+  await waiting.stop();
+  await blocker.query("ROLLBACK");
+
+  for (const replica of [first, second]) await replica.answers("/readyz", 200);
+  assertEquals([first, waiting, second].flatMap(({ output }) => output.match(/^Migrating$/gmu) ?? []).length, 1);
+  assertStringIncludes(await second.answers("/cluster", 200), "<html");
+  await second.answers("/cluster?part=jobs", 200);
+
+  await until("an invoice is written", () => first.invoices.length + second.invoices.length > 0, LIMIT);
+  const [runner, successor] = first.invoices.length > 0 ? [first, second] : [second, first];
+  await runner.stop();
+  const before = successor.invoices.length;
+  await until("the other replica goes on", () => successor.invoices.length > before, LIMIT);
+  assertMatch(
+    await successor.answers("/metrics", 200),
+    /^democracy_job_overdue_seconds\{democracy_cluster="billing",democracy_job="invoices"\} /mu,
+  );
+
+  // This is what a newer run leaves behind, so the replica's token is now stale.
+  await blocker.query("UPDATE fences SET token = $1", [Number.MAX_SAFE_INTEGER]);
+  await until("the write is refused", () => successor.output.includes("Refused the token"), LIMIT);
+  await successor.stop();
+
+  const { rows } = await blocker.query("SELECT due, token FROM invoices ORDER BY due");
+  const stored = rows.map(({ due }: { due: Date }) => due.toISOString());
+  assertEquals(stored, [...first.invoices, ...second.invoices].sort(), "each write that passed, and no refused one");
+  assert(Number(rows.at(-1).token) > Number(rows[0].token), "the successor should have a higher token");
+});
