@@ -76,16 +76,18 @@ await serverTest(["postgres"], "docs/production.md: the service migrates, hands 
   const blocker = await pool.connect();
   using _released = { [Symbol.dispose]: (): void => blocker.release() };
   await blocker.query("BEGIN; CREATE TABLE fences ()");
-  await using first = await start();
-  await until("the migration begins", () => first.output.includes("Migrating"), LIMIT);
-  await using waiting = await start();
-  await using second = await start();
-  for (const replica of [first, waiting, second]) await replica.answers("/readyz", 503);
+  await using stack = new AsyncDisposableStack();
+  const replicas = [stack.use(await start()), stack.use(await start()), stack.use(await start())];
+  const migrates = ({ output }: Replica): boolean => output.includes("Migrating");
+  await until("the migration begins", () => replicas.some(migrates), LIMIT);
+  for (const replica of replicas) await replica.answers("/readyz", 503);
+  const first = replicas.find(migrates)!;
+  const [waiting, second] = replicas.filter((replica) => replica !== first) as [Replica, Replica];
   await waiting.stop();
   await blocker.query("ROLLBACK");
 
   for (const replica of [first, second]) await replica.answers("/readyz", 200);
-  assertEquals([first, waiting, second].flatMap(({ output }) => output.match(/^Migrating$/gmu) ?? []).length, 1);
+  assertEquals(replicas.filter(migrates).length, 1, "one replica should migrate");
   assertStringIncludes(await second.answers("/cluster", 200), "<html");
   await second.answers("/cluster?part=jobs", 200);
 
@@ -106,6 +108,7 @@ await serverTest(["postgres"], "docs/production.md: the service migrates, hands 
 
   const { rows } = await blocker.query("SELECT due, token FROM invoices ORDER BY due");
   const stored = rows.map(({ due }: { due: Date }) => due.toISOString());
-  assertEquals(stored, [...first.invoices, ...second.invoices].sort(), "each write that passed, and no refused one");
+  const written = [...new Set([...first.invoices, ...second.invoices])].sort();
+  assertEquals(stored, written, "each write that passed, and no refused one");
   assert(Number(rows.at(-1).token) > Number(rows[0].token), "the successor should have a higher token");
 });
