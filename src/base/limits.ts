@@ -173,7 +173,7 @@ export const LIMITS = {
   /** How long a call to the witness may take, unless `timeout` is longer. */
   witnessPatience: 10_000,
   /** Problems remembered to avoid repeating their warnings. */
-  outages: 256,
+  recentProblems: 256,
   /** Senders whose sequence numbers are remembered against replay. */
   replayWindows: 2048,
   /** How far a datagram may lag behind its sender's newest: ten seconds at 100 datagrams per second. */

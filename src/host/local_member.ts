@@ -13,7 +13,7 @@ import { ClosedError, closedError } from "../base/errors.ts";
 import { emit, type LifecycleEvents } from "./events/events.ts";
 import { keptBy, quitAll } from "./hand_overs.ts";
 import { Minter } from "./minting.ts";
-import { NO_CONTACT, NO_TALLY, type QuorumInfo, reasonOf } from "../ipc/quorum.ts";
+import { NO_CONTACT, NO_QUORUM, type QuorumInfo, reasonOf } from "../ipc/quorum.ts";
 import { Requests } from "./requests.ts";
 import { refreshed, Roster } from "./roster.ts";
 import { awaitable, ElectionHandle, type HandleOwner } from "./election_handle.ts";
@@ -65,7 +65,7 @@ export class LocalMember {
   #joined = false;
   #isVoter = true;
   #isDelisted = false;
-  #tally = NO_TALLY;
+  #quorumReport = NO_QUORUM;
   #settle: { resolve(): void; reject(error: Error): void } = { resolve: () => {}, reject: () => {} };
 
   /** Joins the cluster. Throws if an option is invalid. */
@@ -189,7 +189,9 @@ export class LocalMember {
 
   /** Reports the voters' states and explains a missing leader. */
   quorum(): QuorumInfo {
-    const { needed, reachable, voters, witness = NO_CONTACT } = this.#over.signal.aborted ? NO_TALLY : this.#tally;
+    const { needed, reachable, voters, witness = NO_CONTACT } = this.#over.signal.aborted
+      ? NO_QUORUM
+      : this.#quorumReport;
     const why = this.handle.leader() === null ? this.#whyNobody() : null;
     return { needed, reachable, voters, why, ...this.settings.witness && { witness } };
   }
@@ -199,7 +201,7 @@ export class LocalMember {
     if (signal.aborted) return signal.reason instanceof Error ? signal.reason.message : String(signal.reason);
     if (this.#closing !== undefined) return "This member is closing";
     if (!this.#joined) return "This member has not joined: its socket is not bound yet";
-    return this.#isDelisted ? DELISTED : this.handle.whyNobody(reasonOf(this.#tally, this.host.clock.wall()));
+    return this.#isDelisted ? DELISTED : this.handle.whyNobody(reasonOf(this.#quorumReport, this.host.clock.wall()));
   }
 
   #handles(): ElectionHandle[] {
@@ -323,8 +325,8 @@ export class LocalMember {
         return this.#noteListing(news.isDelisted);
       case "message":
         return this.#deliver(news);
-      case "tally":
-        return void (this.#tally = news.tally);
+      case "quorum":
+        return void (this.#quorumReport = news.quorum);
       case "warning":
         return this.#logger.warn(news.text);
       default:

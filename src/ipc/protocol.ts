@@ -7,7 +7,7 @@
 import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
 import type { Ends, Kept, Ranking, Resignation, Ticket } from "../core/input.ts";
 import { type ErrorData, errorToData } from "../base/errors.ts";
-import type { Tally } from "./quorum.ts";
+import type { QuorumReport } from "./quorum.ts";
 import type { Settings } from "../options/settings.ts";
 import type { SettingsUpdate } from "../options/update.ts";
 import type { Entropy } from "./entropy.ts";
@@ -148,7 +148,7 @@ export type LoopReport =
   /** Answered by the command `nonce`. */
   | ({ readonly type: "nonce" } & NonceCall)
   /** The current state of the voters. */
-  | { readonly type: "tally"; readonly tally: Tally }
+  | { readonly type: "quorum"; readonly quorum: QuorumReport }
   /** A peer's behavior or report needs attention. */
   | { readonly type: "warning"; readonly text: string }
   /** Completes a request. `obstacle` is set if it was not carried out. */

@@ -87,7 +87,7 @@ export interface QuorumInfo {
 }
 
 /** The loop's report on the voters. */
-export interface Tally extends Omit<QuorumInfo, "why"> {
+export interface QuorumReport extends Omit<QuorumInfo, "why"> {
   /** Whether the reachable voters form a quorum. */
   readonly isQuorum: boolean;
   /** The number of voters, or `null` until it is known. */
@@ -98,8 +98,8 @@ export interface Tally extends Omit<QuorumInfo, "why"> {
   readonly wait?: Wait;
 }
 
-/** The tally before the loop's first report. */
-export const NO_TALLY: Tally = {
+/** The quorum before the loop's first report. */
+export const NO_QUORUM: QuorumReport = {
   needed: null,
   reachable: 0,
   voters: [],
@@ -123,11 +123,11 @@ export const NO_CONTACT: WitnessInfo = {
 const NAMED = 10;
 
 /** Explains why no leader is elected. `now` is in Unix ms. */
-export function reasonOf(tally: Tally, now: number): string {
-  const { needed, size, voters, isQuorum, candidates } = tally;
-  if (tally.wait !== undefined) return waitText(tally.wait, tally.witness!, now);
+export function reasonOf(report: QuorumReport, now: number): string {
+  const { needed, size, voters, isQuorum, candidates } = report;
+  if (report.wait !== undefined) return waitText(report.wait, report.witness!, now);
   if (needed === null || size === null) return "Nobody can be elected: discovery has not reported the voters yet";
-  if (!isQuorum) return unreachableText(tally, needed, size, now);
+  if (!isQuorum) return unreachableText(report, needed, size, now);
   const voting = voters.filter(({ state }) => state === "votes").length;
   if (voting < needed) {
     const waiting = list(voters, "quarantined", (voter) => withholdingText(voter, now));
@@ -147,7 +147,7 @@ function withholdingText({ until }: VoterInfo, now: number): string {
 }
 
 /** Whether there would be no quorum even if every voter with a known address answered. */
-export function listsTooFew({ needed, voters }: Tally): boolean {
+export function listsTooFew({ needed, voters }: QuorumReport): boolean {
   return needed !== null && listedIn(voters) < needed;
 }
 
@@ -155,8 +155,8 @@ function listedIn(voters: readonly VoterInfo[]): number {
   return voters.filter(({ state }) => state !== "unresolved").length;
 }
 
-function unreachableText(tally: Tally, needed: number, size: number, now: number): string {
-  const { reachable, voters } = tally;
+function unreachableText(report: QuorumReport, needed: number, size: number, now: number): string {
+  const { reachable, voters } = report;
   const since = ({ since }: VoterInfo): string => since === null ? "never heard" : `for ${secondsOf(now - since)}`;
   const unknown = size - voters.length;
   const missing = [
@@ -164,23 +164,23 @@ function unreachableText(tally: Tally, needed: number, size: number, now: number
     ["ignored", list(voters, "ignored", ({ reason }) => reason ?? "")],
     ["heard, but they do not hear this member", list(voters, "one-way", () => "")],
     ["host names without an address", list(voters, "unresolved", since)],
-    ["not known yet", unknown > 0 && !listsTooFew(tally) ? `the addresses of ${unknown}` : ""],
+    ["not known yet", unknown > 0 && !listsTooFew(report) ? `the addresses of ${unknown}` : ""],
   ].filter(([, names]) => names !== "").map((parts) => parts.join(": "));
   const count = `${reachable} of ${size} voters ${reachable === 1 ? "answers" : "answer"}, ${needed} ${
     needed === 1 ? "is" : "are"
   } needed`;
-  return `This member has no quorum: ${[count, ...missing].join("; ")}. ${adviceOn(tally)}`;
+  return `This member has no quorum: ${[count, ...missing].join("; ")}. ${adviceOn(report)}`;
 }
 
-function adviceOn(tally: Tally): string {
-  const { voters } = tally;
-  if (tally.witness !== undefined) {
-    const { error, isAway } = tally.witness;
+function adviceOn(report: QuorumReport): string {
+  const { voters } = report;
+  if (report.witness !== undefined) {
+    const { error, isAway } = report.witness;
     return isAway || error !== null
       ? `Other voters cannot be chosen, because the witness fails: ${error ?? "it does not answer"}`
       : 'The members choose other voters, which takes one "outage" if most have vanished without a word';
   }
-  if (listsTooFew(tally)) {
+  if (listsTooFew(report)) {
     return `Discovery lists fewer voters than the quorum needs, only ${listedIn(voters)}. Start more members, and ` +
       'check that "peers" finds them; if the cluster was scaled down for good, lower its size on every member ' +
       '("clusterSize" or "voters"; in Kubernetes, apply the manifests with the new --replicas)';

@@ -70,7 +70,7 @@ export class FakeLoop {
       port.post({ type: "updated", member: this.#self });
     }
     port.post({ type: "readiness", ready: true });
-    this.#tally();
+    this.#reportQuorum();
   }
 
   /** Executes a command from the application. Network commands are ignored. */
@@ -86,7 +86,7 @@ export class FakeLoop {
         return this.#port.post({ type: "done", request: command.request });
       case "update":
         this.#self = this.#updated(this.#self, command);
-        this.#tally();
+        this.#reportQuorum();
         return this.#port.post({ type: "done", request: command.request });
       case "step-down":
         this.#isClosed = true;
@@ -157,13 +157,13 @@ export class FakeLoop {
     }
     this.#peers.set(member.id, member);
     this.#port.post({ type: "added", member });
-    this.#tally();
+    this.#reportQuorum();
   }
 
   update(id: string, changes: SettingsUpdate): void {
     this.#peers.set(id, this.#updated(this.#peer("update", id), changes));
     if (changes.eligible === false) this.#depose(id);
-    this.#tally();
+    this.#reportQuorum();
   }
 
   remove(id: string): void {
@@ -171,13 +171,13 @@ export class FakeLoop {
     this.#peers.delete(id);
     this.#depose(id);
     this.#port.post({ type: "removed", member });
-    this.#tally();
+    this.#reportQuorum();
   }
 
   updateWitness(changes: Partial<WitnessInfo>): void {
     if (this.#witness === undefined) throw new TypeError('Cannot update the witness: the option "witness" is not set');
     this.#witness = { ...this.#witness, ...changes };
-    this.#tally();
+    this.#reportQuorum();
   }
 
   deliver(id: string, message: EncodedMessage): void {
@@ -232,7 +232,7 @@ export class FakeLoop {
     this.#port.post({ type: "done", request, obstacle });
   }
 
-  #tally(): void {
+  #reportQuorum(): void {
     const members = [this.#self, ...this.#peers.values()];
     const voters = members.filter(({ voter }) => voter).map(({ id, source }): VoterInfo => (
       { id, source, self: id === this.#self.id, state: "votes", since: 0, until: null, reason: null }
@@ -240,7 +240,7 @@ export class FakeLoop {
     const size = voters.length;
     const candidates = members.filter(({ eligible }) => eligible).length;
     const needed = quorumOf("majority", size);
-    const tally = { needed, reachable: size, voters, isQuorum: true, size, candidates, witness: this.#witness };
-    this.#port.post({ type: "tally", tally });
+    const quorum = { needed, reachable: size, voters, isQuorum: true, size, candidates, witness: this.#witness };
+    this.#port.post({ type: "quorum", quorum });
   }
 }

@@ -22,7 +22,7 @@ import { Prover } from "./admission/prover.ts";
 import type { Warnings } from "./diagnostics/warnings.ts";
 import type { Exchange } from "./messaging/exchange.ts";
 import type { NoticeBoard } from "./notice_board.ts";
-import { Threshold } from "./threshold.ts";
+import { DerivationLimit } from "./derivation_limit.ts";
 import type { WitnessLink } from "./witness_link.ts";
 
 type PacketInput = Mutable<Extract<Input, { kind: "packet" }>>;
@@ -58,7 +58,7 @@ export class Inbox {
     wall: 0,
   };
   readonly #parts: InboxParts;
-  readonly #threshold: Threshold;
+  readonly #derivations: DerivationLimit;
   /** Present if the record is the only discovery. */
   readonly #gate: AdmissionGate | undefined;
   /** Present with any witness, because a peer may have a gate. */
@@ -67,12 +67,12 @@ export class Inbox {
   #source: string | undefined;
   /** Its message, once decoded. */
   #message: Message | undefined;
-  readonly #mayDerive = (): boolean => this.#threshold.admits(this.#source ?? "", this.#parts.clock.now());
+  readonly #mayDerive = (): boolean => this.#derivations.admits(this.#source ?? "", this.#parts.clock.now());
 
   constructor(parts: InboxParts) {
     const { settings: { witness }, member, clock, admission } = parts;
     this.#parts = parts;
-    this.#threshold = new Threshold(member, clock.now());
+    this.#derivations = new DerivationLimit(member, clock.now());
     this.#prover = witness && new Prover(admission);
     if (witness?.isOnlyDiscovery) {
       this.#gate = new AdmissionGate(admission, ({ from, cookie, payload }, source) => {

@@ -4,10 +4,10 @@
  * @module
  */
 
+import { WarningLimit } from "../base/rate_limit.ts";
 import { afterSave, type MemberState, step } from "../core/step.ts";
 import type { Effect } from "../core/effect.ts";
 import type { Input } from "../core/input.ts";
-import { AGAIN } from "./diagnostics/outages.ts";
 import type { StateFile } from "./state_file.ts";
 
 /** Keeps the state of one member in its file, if it has one. */
@@ -15,8 +15,7 @@ export class Saver {
   readonly #member: MemberState;
   readonly #file: StateFile | undefined;
   readonly #warn: (text: string) => void;
-  /** When the current failure was last reported, in monotonic ms. Undefined while writes succeed. */
-  #saidAt: number | undefined;
+  readonly #warnings = new WarningLimit();
 
   constructor(member: MemberState, file: StateFile | undefined, warn: (text: string) => void) {
     this.#member = member;
@@ -36,10 +35,9 @@ export class Saver {
 
   #report(path: string, failure: string | undefined, now: number): void {
     if (failure === undefined) {
-      if (this.#saidAt !== undefined) this.#warn(`The state file ${path} can be written again`);
-      this.#saidAt = undefined;
-    } else if (this.#saidAt === undefined || now - this.#saidAt >= AGAIN) {
-      this.#saidAt = now;
+      if (this.#warnings.hasWarned) this.#warn(`The state file ${path} can be written again`);
+      this.#warnings.reset();
+    } else if (this.#warnings.allows(now)) {
       this.#warn(
         `Cannot write the state file ${path}: ${failure}; this member withholds its vote and does not stand for ` +
           "election until a write succeeds",

@@ -3,7 +3,7 @@
 import { candidacyIn } from "../../src/core/election/state.ts";
 import { assert, assertEquals } from "@std/assert";
 import { LIMITS } from "../../src/base/limits.ts";
-import { Threshold } from "../../src/worker/threshold.ts";
+import { DerivationLimit } from "../../src/worker/derivation_limit.ts";
 import { bootOf, claimOf, EPOCH, messages, ofKind, puppetOf, Solo, statusOf, TIMEOUT, voteFor } from "./harness.ts";
 import { alive } from "./rumors.ts";
 
@@ -52,13 +52,13 @@ Deno.test("a rumor of a new process does not replace a member that answers", () 
 Deno.test("a flood in one voter's name locks out no other voter", () => {
   const [forged, restarted] = [puppetOf(2), puppetOf(3)];
   const solo = new Solo([forged, restarted]);
-  const threshold = new Threshold(solo.state, 0);
+  const derivations = new DerivationLimit(solo.state, 0);
   for (let count = 0; count <= LIMITS.greetings.atOnce; count++) {
     solo.ping(forged, undefined, { to: "" });
-    threshold.admits(forged.address, 0);
+    derivations.admits(forged.address, 0);
   }
   const served = [forged, restarted].map((puppet) => [
-    threshold.admits(puppet.address, 0),
+    derivations.admits(puppet.address, 0),
     messages(solo.ping(puppet, undefined, { to: "" }), "ack").length > 0,
   ]);
   assertEquals(served, [[false, false], [true, true]], "m3 alone should get a key derived, and a greeting");

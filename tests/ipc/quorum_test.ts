@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { NO_TALLY, reasonOf, type Tally, type VoterInfo } from "../../src/ipc/quorum.ts";
+import { NO_QUORUM, type QuorumReport, reasonOf, type VoterInfo } from "../../src/ipc/quorum.ts";
 
 const NOW = 1_800_000_000_000;
 const ANY: VoterInfo = {
@@ -12,9 +12,9 @@ const ANY: VoterInfo = {
   state: "votes",
 };
 
-function tally(voters: readonly Partial<VoterInfo>[], others: Partial<Tally> = {}): Tally {
+function report(voters: readonly Partial<VoterInfo>[], others: Partial<QuorumReport> = {}): QuorumReport {
   return {
-    ...NO_TALLY,
+    ...NO_QUORUM,
     needed: 2,
     size: voters.length,
     candidates: 1,
@@ -26,7 +26,7 @@ function tally(voters: readonly Partial<VoterInfo>[], others: Partial<Tally> = {
 
 Deno.test("each kind of silent voter is listed with its known state", () => {
   const why = reasonOf(
-    tally([
+    report([
       { self: true },
       { source: "10.0.0.8:1", state: "silent", since: null },
       { source: "10.0.0.9:1", state: "ignored", reason: 'it has a different "cluster"' },
@@ -46,14 +46,14 @@ Deno.test("each kind of silent voter is listed with its known state", () => {
 Deno.test("a long list of silent voters is truncated, and those without an address are counted", () => {
   const voters = Array.from({ length: 14 }, (_, index) => ({ source: `10.0.0.${index}:1`, state: "silent" as const }));
   assertMatch(
-    reasonOf(tally(voters, { needed: 9, size: 17 }), NOW),
+    reasonOf(report(voters, { needed: 9, size: 17 }), NOW),
     /10\.0\.0\.9:1 \(for 5 s\), and 4 more; not known yet: the addresses of 3\. /,
   );
 });
 
 Deno.test("a quorum in quarantine says how long it lasts", () => {
   const why = reasonOf(
-    tally([{ state: "votes" }, { source: "10.0.0.8:1", state: "quarantined", until: NOW + 2400 }], { isQuorum: true }),
+    report([{ state: "votes" }, { source: "10.0.0.8:1", state: "quarantined", until: NOW + 2400 }], { isQuorum: true }),
     NOW,
   );
   assertEquals(
@@ -64,28 +64,28 @@ Deno.test("a quorum in quarantine says how long it lasts", () => {
 
 Deno.test("a quorum reports whether it has an eligible candidate", () => {
   const voters = [{ state: "votes" as const }, { state: "votes" as const }];
-  assertMatch(reasonOf(tally(voters, { isQuorum: true, candidates: 0 }), NOW), /^There is no candidate: /);
-  assertEquals(reasonOf(tally(voters, { isQuorum: true }), NOW), "An election is under way");
+  assertMatch(reasonOf(report(voters, { isQuorum: true, candidates: 0 }), NOW), /^There is no candidate: /);
+  assertEquals(reasonOf(report(voters, { isQuorum: true }), NOW), "An election is under way");
 });
 
 Deno.test("the voters are not known yet", () => {
-  assertMatch(reasonOf(NO_TALLY, NOW), /discovery has not reported/);
+  assertMatch(reasonOf(NO_QUORUM, NOW), /discovery has not reported/);
 });
 
 Deno.test("too few listed voters are the cause, not secrets or UDP", () => {
-  const alone = reasonOf(tally([{ self: true }], { size: 3 }), NOW);
+  const alone = reasonOf(report([{ self: true }], { size: 3 }), NOW);
   assertMatch(
     alone,
     /1 of 3 voters answers, 2 are needed\. Discovery lists fewer voters than the quorum needs, only 1\./,
   );
-  const named = reasonOf(tally([{ self: true }, { source: "b:1", state: "unresolved" }]), NOW);
+  const named = reasonOf(report([{ self: true }, { source: "b:1", state: "unresolved" }]), NOW);
   assertMatch(named, /without an address: b:1 \(for 5 s\)\. Discovery lists fewer voters .* only 1\./);
   for (const why of [alone, named]) assertEquals(why.match(/secret|UDP/), null);
 });
 
 Deno.test("secrets are suspected only if a voter has never answered", () => {
   const why = (since: number | null): string =>
-    reasonOf(tally([{ self: true }, { state: "silent" }, { state: "silent", since }]), NOW);
+    reasonOf(report([{ self: true }, { state: "silent" }, { state: "silent", since }]), NOW);
   assertMatch(why(NOW - 5000), /\. They answered before: check whether they were stopped, scaled away or cut off$/);
   assertMatch(why(null), /\. Check that they are running, have the same "cluster" and "secret"/);
 });

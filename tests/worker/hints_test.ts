@@ -1,10 +1,12 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { MemberInfo } from "../../src/core/effect.ts";
 import type { AliveRumor, Message, Status } from "../../src/core/message/message.ts";
-import { type Clues, hintOf, HINTS, isSuspicious } from "../../src/worker/diagnostics/hints.ts";
-import { SUSPICIOUS } from "../../src/ipc/counters.ts";
+import { DROP_TEXTS } from "../../src/worker/diagnostics/drop_texts.ts";
+import { type Clues, hasHint, hintOf } from "../../src/worker/diagnostics/hints.ts";
+import { type DropReason, SUSPICIOUS } from "../../src/ipc/counters.ts";
 import { docBlock } from "../doc_pages.ts";
 
+const HINTED = (Object.keys(DROP_TEXTS) as DropReason[]).filter(hasHint);
 const SELF = { id: "m0", source: "10.0.0.7:1" };
 const MEMBERS: readonly MemberInfo[] = [
   { id: "m1", boot: "1".repeat(16), source: "10.0.0.8:1", weight: 1, eligible: true, voter: true },
@@ -39,9 +41,8 @@ Deno.test("a duplicate id is always reported with both addresses", () => {
 });
 
 Deno.test("every other hint names where the datagram came from", () => {
-  for (const reason of Object.keys(HINTS).filter((reason) => reason !== "duplicate-id")) {
-    if (!isSuspicious(reason as keyof typeof HINTS)) continue;
-    const hint = hintOf(reason as keyof typeof HINTS, clues(undefined));
+  for (const reason of HINTED.filter((reason) => reason !== "duplicate-id")) {
+    const hint = hintOf(reason, clues(undefined));
     assertStringIncludes(hint, "10.0.0.9:7", reason);
   }
   assertMatch(
@@ -54,5 +55,5 @@ Deno.test("the documented alert covers every reason that is an attack or a mista
   const rules = await docBlock("yaml", "groups:\n");
   const [, reasons = ""] = /alert: DemocracyForgedDatagrams[^]*?democracy_reason=~"([^"]+)"/u.exec(rules) ?? [];
   assertEquals(new Set(reasons.split("|")), new Set(SUSPICIOUS));
-  for (const reason of Object.keys(HINTS)) assert(SUSPICIOUS.includes(reason), `the alert should cover ${reason}`);
+  for (const reason of HINTED) assert(SUSPICIOUS.includes(reason), `the alert should cover ${reason}`);
 });

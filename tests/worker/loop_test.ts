@@ -88,7 +88,7 @@ Deno.test("a loop binds, leads alone, and leaves nothing", async () => {
   await bench.hears("closed");
   assert(!bench.view.isLeader());
   assertEquals(bench.sockets.map(({ closed }) => closed), [true]);
-  assertEquals(bench.reports.map(({ type }) => type).filter((type) => type !== "leader" && type !== "tally"), [
+  assertEquals(bench.reports.map(({ type }) => type).filter((type) => type !== "leader" && type !== "quorum"), [
     "ready",
     "readiness",
     "elected",

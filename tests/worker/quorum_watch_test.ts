@@ -1,9 +1,15 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { NO_TALLY, type Tally, type VoterInfo } from "../../src/ipc/quorum.ts";
+import { NO_QUORUM, type QuorumReport, type VoterInfo } from "../../src/ipc/quorum.ts";
 import { QuorumWatch } from "../../src/worker/diagnostics/quorum_watch.ts";
 
-const SILENT: Tally = { ...NO_TALLY, needed: 2, size: 3, reachable: 1, voters: [silent(8, null), silent(9, 1000)] };
-const FULL: Tally = { ...SILENT, isQuorum: true, reachable: 3, voters: [] };
+const SILENT: QuorumReport = {
+  ...NO_QUORUM,
+  needed: 2,
+  size: 3,
+  reachable: 1,
+  voters: [silent(8, null), silent(9, 1000)],
+};
+const FULL: QuorumReport = { ...SILENT, isQuorum: true, reachable: 3, voters: [] };
 
 function silent(host: number, since: number | null): VoterInfo {
   const source = `10.0.0.${host}:12345`;
@@ -11,8 +17,8 @@ function silent(host: number, since: number | null): VoterInfo {
 }
 
 /** Calls `watch.look` with the same time on both clocks. */
-function look(watch: QuorumWatch, tally: Tally, now: number): string | undefined {
-  return watch.look(tally, now, now);
+function look(watch: QuorumWatch, report: QuorumReport, now: number): string | undefined {
+  return watch.look(report, now, now);
 }
 
 Deno.test("a lost quorum is reported after two timeouts, with the missing voters", () => {
@@ -45,7 +51,7 @@ Deno.test("a new outage is reported again, and a brief one is not", () => {
 
 Deno.test("an outage is reported once more when discovery drops the silent voters, even if its answers flap", () => {
   const watch = new QuorumWatch(1000);
-  const dropped: Tally = { ...SILENT, voters: [silent(8, null)] };
+  const dropped: QuorumReport = { ...SILENT, voters: [silent(8, null)] };
   look(watch, SILENT, 0);
   assertMatch(look(watch, SILENT, 2000) ?? "", /Check that/);
   assertMatch(look(watch, dropped, 30_000) ?? "", /Discovery lists fewer voters than the quorum needs/);

@@ -7,26 +7,11 @@
 import type { MemberInfo } from "../../core/effect.ts";
 import type { Message } from "../../core/message/message.ts";
 import type { DropReason } from "../../ipc/counters.ts";
+import { DROP_TEXTS } from "./drop_texts.ts";
 
-/** Drop reasons that usually indicate a misconfiguration rather than an attack, each with what to check. */
-export const HINTS = {
-  "duplicate-id": 'another member has the same "id", which must be unique',
-  "other-cluster": 'it belongs to a different "cluster"',
-  "bad-seal":
-    'another member has a different "secret", or a larger "maxPacketSize", so this member truncates its datagrams',
-  unsealed: 'another member has no "secret"',
-  sealed: 'another member has a "secret", and this one has none',
-  impostor: "a process claims the address or boot id of another member",
-  elsewhere: "an unlisted process advertises an address other than the one it sends from; it can join only if it is " +
-    'reachable at the advertised address, so check its "advertise"',
-} as const satisfies Partial<Record<DropReason, string>>;
-
-/** A reason with a hint. */
-export type Suspicious = keyof typeof HINTS;
-
-/** Whether the reason has a hint. */
-export function isSuspicious(reason: DropReason): reason is Suspicious {
-  return Object.hasOwn(HINTS, reason);
+/** Whether the reason has a hint, and so deserves a warning. */
+export function hasHint(reason: DropReason): boolean {
+  return DROP_TEXTS[reason]?.hint !== undefined;
 }
 
 /** The context of a dropped datagram. */
@@ -51,8 +36,8 @@ export interface Named {
 }
 
 /** Returns a hint on what to check and on which member. */
-export function hintOf(reason: Suspicious, clues: Clues): string {
-  const hint = HINTS[reason];
+export function hintOf(reason: DropReason, clues: Clues): string {
+  const hint = DROP_TEXTS[reason]?.hint ?? reason;
   const [one, other] = reason === "duplicate-id" ? namesakes(clues) : [];
   if (one !== undefined && other !== undefined) {
     const isSelf = other.source === clues.self.source;

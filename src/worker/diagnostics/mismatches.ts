@@ -5,7 +5,8 @@
  */
 
 import type { Mismatch } from "../../core/effect.ts";
-import type { Notice, NoticeReason } from "../../wire/notice.ts";
+import type { Notice } from "../../wire/notice.ts";
+import { DROP_TEXTS, OTHER_KEY } from "./drop_texts.ts";
 
 /** The local settings that the messages refer to. Durations are in ms. */
 export interface Own {
@@ -13,11 +14,6 @@ export interface Own {
   readonly timeout: number;
   readonly witness?: { readonly sharesKey: boolean };
 }
-
-/** Why two seals differ although this member has no "secret". */
-export const OTHER_KEY =
-  "it does not have the key that this member took from the witness's record: it has not read that " +
-  'record yet, uses another store, or sets a "secret"';
 
 /** A warning about the configuration of this member and another one. */
 export function mismatchText({ what, member, value }: Mismatch, { cluster, timeout }: Own): string {
@@ -65,15 +61,6 @@ export function mismatchText({ what, member, value }: Mismatch, { cluster, timeo
   }
 }
 
-/** Explanations of why another process ignores this member, by reason. `cluster` is this member's cluster. */
-const NOTICES: Readonly<Record<NoticeReason, (notice: Notice, cluster: string) => string>> = {
-  "other-cluster": (notice, cluster) =>
-    `its "cluster" is ${JSON.stringify(notice.cluster)}, but this member's is ${JSON.stringify(cluster)}`,
-  "unsealed": () => 'it has a "secret", and this member has none',
-  "sealed": () => 'it has no "secret", and this member has one',
-  "bad-seal": () => 'it has a different "secret", or a smaller "maxPacketSize", than this member',
-};
-
 /** Formats a warning that another process ignores this member. `source` is the `ip:port` that sent the notice. */
 export function noticeText(notice: Notice, source: string, own: Own): string {
   return `The process at ${source} ignores this member: ${refusalText(notice, own)}`;
@@ -82,7 +69,7 @@ export function noticeText(notice: Notice, source: string, own: Own): string {
 /** Explains why the sender of a notice ignores this member. */
 export function refusalText(notice: Notice, { cluster, witness }: Own): string {
   if (notice.reason === "bad-seal" && witness?.sharesKey) return OTHER_KEY;
-  return NOTICES[notice.reason](notice, cluster);
+  return DROP_TEXTS[notice.reason].notice(notice, cluster);
 }
 
 const DAY = 86_400_000;

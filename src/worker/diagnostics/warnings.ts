@@ -8,27 +8,28 @@ import type { QuorumStatus } from "../../core/step.ts";
 import type { Mismatch } from "../../core/effect.ts";
 import type { DropReason } from "../../ipc/counters.ts";
 import type { Notice } from "../../wire/notice.ts";
-import type { Tally } from "../../ipc/quorum.ts";
+import type { QuorumReport } from "../../ipc/quorum.ts";
 import { awayText, LOST_RECORD_TEXT, refusedWritesText } from "../../ipc/witness_text.ts";
-import { type Clues, hintOf, isSuspicious } from "./hints.ts";
-import { Ignored } from "./ignored.ts";
-import { mismatchText, noticeText, OTHER_KEY, type Own, refusalText } from "./mismatches.ts";
+import { OTHER_KEY } from "./drop_texts.ts";
+import { type Clues, hasHint, hintOf } from "./hints.ts";
+import { IgnoredVoters } from "./ignored_voters.ts";
+import { mismatchText, noticeText, type Own, refusalText } from "./mismatches.ts";
 import { QuorumWatch } from "./quorum_watch.ts";
-import { Outages } from "./outages.ts";
-import { TallyKeeper } from "./tally.ts";
+import { RecentProblems } from "./recent_problems.ts";
+import { QuorumReporter } from "./quorum_reporter.ts";
 
-/** A warning or a voter tally. */
+/** A warning or a report on the quorum. */
 export type WarningReport =
   | { readonly type: "warning"; readonly text: string }
-  | { readonly type: "tally"; readonly tally: Tally };
+  | { readonly type: "quorum"; readonly quorum: QuorumReport };
 
-/** Emits a member's warnings, each once per outage. Times are monotonic ms. */
+/** Emits a member's warnings, and limits their repetition. Times are monotonic ms. */
 export class Warnings {
   readonly #own: Own;
-  readonly #outages: Outages;
+  readonly #problems: RecentProblems;
   readonly #quorum: QuorumWatch;
-  readonly #ignored: Ignored;
-  readonly #keeper: TallyKeeper;
+  readonly #ignored: IgnoredVoters;
+  readonly #reporter: QuorumReporter;
   readonly #say: (text: string) => void;
   /** Counts the witness's outages, so that each gets its warning. */
   #absences = 0;
@@ -37,9 +38,9 @@ export class Warnings {
   constructor(own: Own & { readonly timeout: number }, now: number, report: (report: WarningReport) => void) {
     this.#own = own;
     this.#quorum = new QuorumWatch(own.timeout);
-    this.#ignored = new Ignored(own.timeout);
-    this.#keeper = new TallyKeeper(this.#ignored, (tally) => report({ type: "tally", tally }));
-    this.#outages = new Outages(now);
+    this.#ignored = new IgnoredVoters(own.timeout);
+    this.#reporter = new QuorumReporter(this.#ignored, (quorum) => report({ type: "quorum", quorum }));
+    this.#problems = new RecentProblems(now);
     this.#say = (text) => report({ type: "warning", text });
   }
 
@@ -47,7 +48,7 @@ export class Warnings {
   dropped(reason: DropReason, source: string | undefined, clues: () => Clues, now: number): void {
     const otherKey = reason === "bad-seal" && this.#own.witness?.sharesKey ? OTHER_KEY : undefined;
     this.#ignored.dropped(reason, source, now, otherKey);
-    if (!isSuspicious(reason) || !this.#outages.isNews(`${reason} ${source ?? ""}`, now)) return;
+    if (!hasHint(reason) || !this.#problems.isNews(`${reason} ${source ?? ""}`, now)) return;
     const hint = otherKey === undefined
       ? hintOf(reason, clues())
       : `the process at ${source} sends them, and ${otherKey}`;
@@ -56,33 +57,33 @@ export class Warnings {
 
   /** Warns of a mismatch between two members. */
   mismatch(mismatch: Mismatch, now: number): void {
-    if (!this.#outages.isNews(`${mismatch.what} ${mismatch.member.source}`, now)) return;
+    if (!this.#problems.isNews(`${mismatch.what} ${mismatch.member.source}`, now)) return;
     this.#say(mismatchText(mismatch, this.#own));
   }
 
   /** Warns that another process reports ignoring this member. */
   refused(notice: Notice, source: string, now: number): void {
     this.#ignored.refused(refusalText(notice, this.#own), source, now);
-    if (this.#outages.isNews(`refused ${notice.reason} ${source}`, now)) {
+    if (this.#problems.isNews(`refused ${notice.reason} ${source}`, now)) {
       this.#say(noticeText(notice, source, this.#own));
     }
   }
 
   /** Sets the peer entries that are currently unresolved. */
   unresolved(entries: readonly string[], now: number): void {
-    this.#keeper.noteUnresolved(entries, now);
+    this.#reporter.noteUnresolved(entries, now);
   }
 
   /** Checks whether enough voters respond. Call it on every tick. `error` says why the witness fails, if it does. */
   quorumStatus(quorumStatus: QuorumStatus, now: number, wall: number, error?: string): void {
-    const tally = this.#keeper.look(quorumStatus, now, wall, error);
-    const text = this.#quorum.look(tally, now, wall);
+    const quorum = this.#reporter.look(quorumStatus, now, wall, error);
+    const text = this.#quorum.look(quorum, now, wall);
     if (text !== undefined) this.#say(text);
     const { isAway = false, isSilent = false } = quorumStatus.witness ?? {};
     if (isAway && !this.#wasAway) this.#absences += 1;
     this.#wasAway = isAway;
-    if (!isAway || !this.#outages.isNews(`witness ${this.#absences} ${isSilent}`, now)) return;
-    this.#say(isSilent ? awayText(tally.witness!, wall) : refusedWritesText(tally.witness!));
+    if (!isAway || !this.#problems.isNews(`witness ${this.#absences} ${isSilent}`, now)) return;
+    this.#say(isSilent ? awayText(quorum.witness!, wall) : refusedWritesText(quorum.witness!));
   }
 
   /** Warns that the witness has lost the record. */
@@ -102,7 +103,7 @@ export class Warnings {
 
   /** Warns that peers reported this member as dead or departed. */
   refuted(left: boolean, now: number): void {
-    if (!this.#outages.isNews("refuted", now)) return;
+    if (!this.#problems.isNews("refuted", now)) return;
     this.#say(`Peers reported that this member ${left ? "has left" : "is dead"}; it has refuted the report`);
   }
 }

@@ -6,22 +6,22 @@
 
 import type { QuorumStatus, VoterStatus } from "../../core/step.ts";
 import type { WitnessStatus } from "../../core/witness/status.ts";
-import type { Tally, VoterInfo } from "../../ipc/quorum.ts";
-import type { Ignored } from "./ignored.ts";
+import type { QuorumReport, VoterInfo } from "../../ipc/quorum.ts";
+import type { IgnoredVoters } from "./ignored_voters.ts";
 
 /** The least change of a time in the state of the witness that is worth a report, in ms. */
 const GRAIN = 100;
 
-/** Keeps a member's tally. Internal times are monotonic ms, and reported times are ms since 1970. */
-export class TallyKeeper {
-  readonly #ignored: Ignored;
-  readonly #tell: (tally: Tally) => void;
+/** Builds a member's reports. Internal times are monotonic ms, and reported times are ms since 1970. */
+export class QuorumReporter {
+  readonly #ignored: IgnoredVoters;
+  readonly #tell: (report: QuorumReport) => void;
   /** Unresolved host names, each with the time of its first failure. */
   readonly #unresolved = new Map<string, number>();
   #told = "";
 
-  /** `tell` is called whenever the tally changes. */
-  constructor(ignored: Ignored, tell: (tally: Tally) => void) {
+  /** `tell` is called whenever the report changes. */
+  constructor(ignored: IgnoredVoters, tell: (report: QuorumReport) => void) {
     this.#ignored = ignored;
     this.#tell = tell;
   }
@@ -32,25 +32,25 @@ export class TallyKeeper {
     for (const entry of entries) if (!this.#unresolved.has(entry)) this.#unresolved.set(entry, now);
   }
 
-  /** Returns the current tally, and reports it if it changed. `wall` is in ms since 1970. */
-  look(quorumStatus: QuorumStatus, now: number, wall: number, error?: string): Tally {
+  /** Returns the current report, and reports it if it changed. `wall` is in ms since 1970. */
+  look(quorumStatus: QuorumStatus, now: number, wall: number, error?: string): QuorumReport {
     this.#ignored.follow(new Set(quorumStatus.voters.map(({ address }) => address)));
     const timeOf = (at: number): number => Math.round(wall - now + at);
     const { witness } = quorumStatus;
-    const tally = { ...this.#tallyOf(quorumStatus, now, timeOf), ...witness && witnessPart(witness, timeOf, error) };
-    const facts = this.#factsOf(quorumStatus, tally);
+    const report = { ...this.#reportOf(quorumStatus, now, timeOf), ...witness && witnessPart(witness, timeOf, error) };
+    const facts = this.#factsOf(quorumStatus, report);
     if (facts !== this.#told) {
       this.#told = facts;
-      this.#tell(tally);
+      this.#tell(report);
     }
-    return tally;
+    return report;
   }
 
-  #tallyOf(
+  #reportOf(
     { isQuorum, needed, size, voters, candidates }: QuorumStatus,
     now: number,
     timeOf: (at: number) => number,
-  ): Tally {
+  ): QuorumReport {
     const infos = voters.map((voter) => this.#infoOf(voter, now, timeOf));
     const names = [...this.#unresolved].map(([source, since]): VoterInfo => ({
       source,
@@ -73,27 +73,27 @@ export class TallyKeeper {
 
   #infoOf(voter: VoterStatus, now: number, timeOf: (at: number) => number): VoterInfo {
     const { address: source, id, self, state, since, until } = voter;
-    const ignorance = state === "silent" ? this.#ignored.reasonOf(source, now) : undefined;
-    const from = ignorance?.since ?? since;
+    const problem = state === "silent" ? this.#ignored.reasonOf(source, now) : undefined;
+    const from = problem?.since ?? since;
     return {
       source,
       self,
       id: id === "" ? null : id,
-      state: ignorance === undefined ? state : "ignored",
+      state: problem === undefined ? state : "ignored",
       since: from === -Infinity ? null : timeOf(from),
       until: until === undefined ? null : timeOf(until),
-      reason: ignorance?.reason ?? null,
+      reason: problem?.reason ?? null,
     };
   }
 
   /** Returns a key for change detection. It uses monotonic times, because the wall clock can jump. */
-  #factsOf({ voters, isQuorum, needed, size, candidates, witness }: QuorumStatus, tally: Tally): string {
+  #factsOf({ voters, isQuorum, needed, size, candidates, witness }: QuorumStatus, report: QuorumReport): string {
     const times = voters.map(({ since, until }) => [since, until]);
-    const states = tally.voters.map(({ source, id, state, reason }) => [source, id, state, reason]);
+    const states = report.voters.map(({ source, id, state, reason }) => [source, id, state, reason]);
     // These times are estimates that vary by a datagram's delay, and each report wakes the application's thread.
     const contact = witness &&
       [witness.lastContact, witness.lastsUntil, witness.waitsUntil].map((at) => Math.round(at / GRAIN));
-    const record = witness && [witness.isAway, witness.version, witness.wait, tally.witness?.error, contact];
+    const record = witness && [witness.isAway, witness.version, witness.wait, report.witness?.error, contact];
     return JSON.stringify([isQuorum, needed, size, candidates, times, states, record]);
   }
 }
@@ -102,7 +102,7 @@ function witnessPart(
   status: WitnessStatus,
   timeOf: (at: number) => number,
   error?: string,
-): Pick<Tally, "witness" | "wait"> {
+): Pick<QuorumReport, "witness" | "wait"> {
   const { isAway, version = null, wait } = status;
   const [lastContact = null, lastsUntil = null, waitsUntil = null] = [
     status.lastContact,

@@ -5,27 +5,16 @@
  */
 
 import type { DropReason } from "../../ipc/counters.ts";
-
-/** Drop reasons that make a voter unusable. Each text completes the sentence "it is ignored: ...". */
-const REASONS: Readonly<Partial<Record<DropReason, string>>> = {
-  "bad-version": "it speaks a different protocol version",
-  "other-cluster": 'it has a different "cluster"',
-  "unsealed": 'it has no "secret"',
-  "sealed": 'it has a "secret", and this member has none',
-  "bad-seal": 'it has a different "secret"',
-  "foreign": "it belongs to another cluster with the same name",
-  "duplicate-id": 'another member has the same "id"',
-  "impostor": "it claims the address or boot id of another member",
-};
+import { DROP_TEXTS } from "./drop_texts.ts";
 
 /** A problem with one voter. */
-export interface Ignorance {
+export interface VoterProblem {
   readonly reason: string;
   /** Monotonic ms. */
   readonly since: number;
 }
 
-interface Sign extends Ignorance {
+interface SeenProblem extends VoterProblem {
   readonly seenAt: number;
 }
 
@@ -33,10 +22,10 @@ interface Sign extends Ignorance {
 const FRESH_TIMEOUTS = 5;
 
 /** Tracks a member's problems with its voters. Times are monotonic ms. */
-export class Ignored {
+export class IgnoredVoters {
   readonly #freshness: number;
   /** Keyed by voter address. Other senders are not tracked. */
-  readonly #signs = new Map<string, Sign>();
+  readonly #problems = new Map<string, SeenProblem>();
   #voters: ReadonlySet<string> = new Set();
 
   /** `timeout` is the member's timeout, in ms. */
@@ -47,11 +36,11 @@ export class Ignored {
   /** Sets the voter addresses to track. */
   follow(voters: ReadonlySet<string>): void {
     this.#voters = voters;
-    for (const address of this.#signs.keys()) if (!voters.has(address)) this.#signs.delete(address);
+    for (const address of this.#problems.keys()) if (!voters.has(address)) this.#problems.delete(address);
   }
 
   /** Records a dropped datagram from `source`. `text` replaces the usual explanation. */
-  dropped(reason: DropReason, source: string | undefined, now: number, text = REASONS[reason]): void {
+  dropped(reason: DropReason, source: string | undefined, now: number, text = DROP_TEXTS[reason]?.voter): void {
     if (text !== undefined && source !== undefined) this.#note(source, text, now);
   }
 
@@ -61,14 +50,14 @@ export class Ignored {
   }
 
   /** Returns why the voter is ignored, or undefined if no reason is known. */
-  reasonOf(address: string, now: number): Ignorance | undefined {
-    const sign = this.#signs.get(address);
-    return sign !== undefined && now - sign.seenAt < this.#freshness ? sign : undefined;
+  reasonOf(address: string, now: number): VoterProblem | undefined {
+    const problem = this.#problems.get(address);
+    return problem !== undefined && now - problem.seenAt < this.#freshness ? problem : undefined;
   }
 
   #note(source: string, reason: string, now: number): void {
     if (!this.#voters.has(source)) return;
     const known = this.reasonOf(source, now);
-    this.#signs.set(source, { reason, since: known?.since ?? now, seenAt: now });
+    this.#problems.set(source, { reason, since: known?.since ?? now, seenAt: now });
   }
 }

@@ -11,7 +11,7 @@ import { isNamed, isVoter, type MemberState } from "../core/step.ts";
 import { LIMITS } from "../base/limits.ts";
 
 /** A rate limit on expensive key derivation. Times are monotonic ms. */
-export class Threshold {
+export class DerivationLimit {
   readonly #member: MemberState;
   readonly #named: Bucket;
   readonly #others: Bucket;
