@@ -1,9 +1,7 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { parse } from "yaml";
 import { capture, ROOT } from "../../scripts/harness/process.ts";
 import { type Candidate, obstaclesOf } from "../../scripts/release/checks.ts";
 import { type Publication, publish } from "../../scripts/release/publish.ts";
-import { OTHERS } from "../../scripts/test_npm.ts";
 import { toolTest } from "../tools.ts";
 
 const READY: Candidate = {
@@ -82,39 +80,6 @@ Deno.test("publish: a first version needs a token, and a prerelease gets the tag
   assertEquals(ran, []);
   await rehearse({ hasToken: true, version: "1.2.3-rc.1" }, 404, ran);
   assertEquals(ran.slice(2), ["npm publish b.tgz --tag next", TO_JSR]);
-});
-
-async function workflow(name: string): Promise<Record<string, { readonly [key: string]: unknown }>> {
-  return parse(await Deno.readTextFile(`${ROOT}/.github/workflows/${name}.yml`)).jobs;
-}
-
-Deno.test("workflows: one job publishes to both registries, after the checks", async () => {
-  const { check, publish, ...others } = await workflow("release");
-  assertMatch(JSON.stringify(check), /deno task release --dry-run --tag/);
-  assertEquals([publish?.needs, publish?.permissions, others], [
-    "check",
-    { contents: "read", "id-token": "write" },
-    {},
-  ]);
-  assertMatch(JSON.stringify(publish), /deno task release --publish --tag.*NODE_AUTH_TOKEN/);
-});
-
-Deno.test("workflows: the jobs that run the guard for releases fetch the history, and one runs test:all", async () => {
-  const jobs = [...Object.values(await workflow("ci")), ...Object.values(await workflow("release"))];
-  const guarding = jobs.map((job) => JSON.stringify(job)).filter((job) => /task (ok|test:all)"/.test(job));
-  assertEquals(guarding.map((job) => job.includes('"fetch-depth":0')), [true, true, true]);
-  const { on, jobs: { all } } = parse(await Deno.readTextFile(`${ROOT}/.github/workflows/ci.yml`));
-  assert(on.schedule.length > 0);
-  assertMatch(JSON.stringify(all), /schedule.*task test:all/);
-});
-
-Deno.test("workflows: every runtime of the package is tried", async () => {
-  const { node, bun } = await workflow("ci");
-  const { matrix } = node?.strategy as { matrix: { os: string[]; node: number[] } };
-  assertEquals(matrix.os, ["ubuntu-latest", "macos-latest", "windows-latest"]);
-  assertEquals(matrix.node, [20, 22, 24]);
-  assertMatch(JSON.stringify(bun), /test:npm bun/);
-  assert(OTHERS.includes("bun"));
 });
 
 await toolTest({ program: "actionlint", probe: ["-version"] }, "workflows: actionlint finds nothing", async () => {

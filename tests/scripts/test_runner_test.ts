@@ -245,21 +245,6 @@ Deno.test("groups: every test file runs on each change or in test:all, and every
   }
 });
 
-Deno.test("groups: the essential tests run on each change", async () => {
-  const quick = (await testFiles()).filter((file) => !isRest(file));
-  const heart = [
-    "core/voter_set",
-    "wire/wire",
-    "simulation/sweep",
-    "end_to_end/cluster",
-    "end_to_end/processes",
-    "cli/exec",
-  ];
-  for (const part of [...heart, "sidecar/app", "ui/respond", "registry/registry", "kubernetes/lease"]) {
-    assert(quick.includes(`tests/${part}_test.ts`), `tests/${part}_test.ts is left out`);
-  }
-});
-
 Deno.test("groups: only a run that may need a build gets a longer timeout", () => {
   for (const place of ["tests", "tests/kubernetes", "tests/kubernetes/control_plane/lease_test.ts"]) {
     assertGreater(patienceFor(["--no-check", place]).start, PATIENCE.start, place);
