@@ -10,16 +10,13 @@ import { STEADY, WITNESS } from "./bench/cost/steady.ts";
 import { type Effort, effortOf } from "./bench/effort.ts";
 import { ELECTIONS, MANY_LEADS } from "./bench/cost/elections.ts";
 import { COLD_START, CRASH, FALSE_FAILOVERS, FAST_CRASH, HAND_OVER } from "./bench/latency/failover.ts";
-import { cells, COLUMNS, type Figure, type Section, unjudged } from "./bench/report/figure.ts";
+import { cells, COLUMNS, type Figure, type Section, unjudged } from "./bench/figure.ts";
 import { benchFootprint } from "./bench/cost/footprint.ts";
 import { LONE } from "./bench/latency/lone.ts";
 import { median, percentile } from "./harness/statistics.ts";
 import { BLOCK, STOP } from "./bench/latency/pauses.ts";
 import { benchPeers } from "./bench/peers/peers.ts";
-import { PROCESSES } from "./bench/scale/processes.ts";
-import { QUOTAS } from "./bench/latency/quotas.ts";
 import { benchRecovery } from "./bench/recovery/recovery.ts";
-import { benchScale } from "./bench/scale/scale.ts";
 import { benchSchedules } from "./bench/schedules/schedules.ts";
 import { STATE } from "./bench/latency/state.ts";
 import { UnavailableError } from "./bench/unavailable.ts";
@@ -27,8 +24,8 @@ import { SMOKE_HELP, SMOKE_NOTICE } from "./harness/smoke.ts";
 import { table } from "./harness/table.ts";
 import { Arguments, readWanted } from "./wanted.ts";
 
-/** These need much time, memory or quiet, so they run only if `--only` names them. */
-const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS, QUOTAS, PROCESSES];
+/** These need much time or quiet, so they run only if `--only` names them. */
+const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS];
 
 const SECTIONS: readonly Section[] = [
   ...[
@@ -54,7 +51,6 @@ const SECTIONS: readonly Section[] = [
 const NAMES = SECTIONS.map(({ name }) => name);
 
 const USAGE = `Usage: deno task bench [--quick] [--smoke] [--only NAME]... [--json FILE]
-       deno task bench --scale [--help]
        deno task bench --peers [--help]
        deno task bench --recovery [--help]
        deno task bench --schedules [--help]
@@ -144,7 +140,6 @@ async function measure({ effort, only, json }: BenchArguments): Promise<boolean>
 async function main(args: readonly string[]): Promise<number> {
   if (!effortOf(args).judged) console.log(SMOKE_NOTICE);
   if (args.includes("--footprint")) return await benchFootprint(args);
-  if (args.includes("--scale")) return await benchScale(args);
   if (args.includes("--peers")) return await benchPeers(args.filter((each) => each !== "--peers"));
   if (args.includes("--recovery")) return await benchRecovery(args);
   if (args.includes("--schedules")) return await benchSchedules(args);

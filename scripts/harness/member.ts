@@ -6,14 +6,12 @@
 
 import { writeSync } from "node:fs";
 import process from "node:process";
-import { setImmediate } from "node:timers/promises";
 import { Democracy, type NamedElection } from "../../mod.ts";
 import { localWitness } from "../../src/witness/local.ts";
 import { BeliefLog } from "./belief.ts";
 import { MachineClock } from "./clock.ts";
 import { readLines } from "./lines.ts";
 import type { Answers, Command, Happening, JoinSettings, Line, MemberStatus } from "./protocol.ts";
-import { block } from "./waiting.ts";
 
 const STDOUT = 1;
 
@@ -46,8 +44,6 @@ class Member {
       }
       case "block":
         return this.#block(command.ms);
-      case "work":
-        return await this.#work(command.ms);
       case "resign":
         return await this.#resign();
       case "leave":
@@ -111,18 +107,6 @@ class Member {
     const leads = this.#democracy?.isLeader() ?? false;
     this.#sample();
     return { from, to: this.#clock.now(), leads };
-  }
-
-  async #work(ms: number): Promise<Answers["work"]> {
-    const [from, token] = [performance.now(), this.#democracy?.token];
-    let margin = Infinity;
-    while (margin > 0 && performance.now() - from < ms) {
-      // Yielding keeps the member from resigning as stalled.
-      await setImmediate();
-      block(1);
-      margin = this.#democracy?.token === token ? Math.min(margin, this.#democracy?.remaining() ?? 0) : 0;
-    }
-    return { held: performance.now() - from, margin };
   }
 
   async #resign(): Promise<Answers["resign"]> {

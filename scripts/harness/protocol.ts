@@ -43,8 +43,6 @@ export type Command =
   | { readonly name: "record" }
   /** Blocks the main thread. */
   | { readonly name: "block"; readonly ms: number }
-  /** Computes on the main thread while the member leads, for at most `ms`. */
-  | { readonly name: "work"; readonly ms: number }
   | { readonly name: "resign" }
   | { readonly name: "leave" }
   | { readonly name: "usage" }
@@ -91,8 +89,6 @@ export interface Answers {
   readonly record: MemberRecord;
   /** The start and end of the block, and the result of `isLeader()` immediately after it. */
   readonly block: { readonly from: number; readonly to: number; readonly leads: boolean };
-  /** How long it led, and the least that was left of its lease, in ms. The margin is 0 if it lost the lead. */
-  readonly work: { readonly held: number; readonly margin: number };
   /** When it was called. */
   readonly resign: { readonly at: number };
   readonly leave: { readonly at: number };

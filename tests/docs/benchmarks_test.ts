@@ -28,13 +28,12 @@ interface Run {
   read(path: string): string;
 }
 
-function checkSections({ args, output, read }: Run): void {
+function checkSections({ args, output }: Run): void {
   for (const { name } of sectionsOf(parseArguments(args).only)) {
     const [, body = ""] = new RegExp(`^${name}: .*\\n([^]*?)^ {2}[\\d.]+ s$`, "mu").exec(output) ?? [];
     if (new RegExp(`^${name}: .*\\n {2}skipped: `, "mu").test(output)) continue;
     assertMatch(body, /\| report \| -?\d/u, `${name} should print a figure`);
     assert(!/\| 0( {2}\(.*)?$/mu.test(body), `each figure of ${name} should have a sample`);
-    if (name === "elections") assertStringIncludes(read("bench_elections/report.html"), "<svg");
   }
   assertMatch(output, /^figure +target +median/mu, "the run should end with a table");
 }
@@ -70,12 +69,6 @@ function checkRecovery({ args, output }: Run): void {
   }
 }
 
-function checkScale({ read }: Run): void {
-  const { measured: [{ cpu, packets }] } = JSON.parse(read("bench_scale/figures.json"));
-  assertEquals([cpu, ...packets].map(Number.isFinite), [true, true, true], "CPU, and the packets of two followers");
-  for (const file of ["report.html", "cpu.svg"]) assertStringIncludes(read(`bench_scale/${file}`), "<svg");
-}
-
 function checkSchedules({ args, output }: Run): void {
   if (output.includes("schedules: skipped: ")) return;
   for (const { system: { name } } of parseSchedulesArguments(args).trials) {
@@ -89,7 +82,6 @@ const CHECKS = Object.entries({
   "--footprint": checkFootprint,
   "--peers": checkPeers,
   "--recovery": checkRecovery,
-  "--scale": checkScale,
   "--schedules": checkSchedules,
 });
 

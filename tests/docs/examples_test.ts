@@ -10,7 +10,6 @@ import { parseFootprintArguments } from "../../scripts/bench/cost/footprint.ts";
 import { parsePeersArguments } from "../../scripts/bench/peers/arguments.ts";
 import { parseRecoveryArguments } from "../../scripts/bench/recovery/arguments.ts";
 import { parseSchedulesArguments } from "../../scripts/bench/schedules/arguments.ts";
-import { parseScaleBench } from "../../scripts/bench/scale/arguments.ts";
 import { parseArguments as parseDemo } from "../../scripts/demo.ts";
 import { capture, ROOT } from "../../scripts/harness/process.ts";
 import { parseArguments as parseSimulate } from "../../scripts/simulate.ts";
@@ -72,7 +71,6 @@ const PARSERS: Readonly<Record<string, (args: string[]) => unknown>> = {
     if (args.includes("--footprint")) return parseFootprintArguments(args);
     if (args.includes("--recovery")) return parseRecoveryArguments(args.filter((arg) => arg !== "--recovery"));
     if (args.includes("--schedules")) return parseSchedulesArguments(args);
-    if (args.includes("--scale")) return parseScaleBench(args);
     const rest = args.filter((arg) => arg !== "--peers");
     return args.includes("--peers") ? parsePeersArguments(rest) : parseBench(rest);
   },

@@ -1,11 +1,8 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { createSocket, type Socket } from "node:dgram";
 import { parseArguments, toJson } from "../../scripts/bench.ts";
-import { findParent, quotaSetting } from "../../scripts/bench/latency/cpu_group.ts";
 import { effortOf } from "../../scripts/bench/effort.ts";
-import { electionsPage } from "../../scripts/bench/report/elections_page.ts";
-import { bounded, cells, digits, zero } from "../../scripts/bench/report/figure.ts";
-import { disagreement } from "../../scripts/bench/scale/processes.ts";
+import { bounded, cells, digits, zero } from "../../scripts/bench/figure.ts";
 import { footprintCells, type Row } from "../../scripts/bench/cost/footprint.ts";
 import { percentile } from "../../scripts/harness/statistics.ts";
 import { deafening, losing, parting, Relay } from "../../scripts/harness/relay.ts";
@@ -110,58 +107,10 @@ Deno.test("bench: partitions, deafness and loss rates work as configured", () =>
   assertEquals([counted(0), counted(1)], [1000, 0]);
 });
 
-Deno.test("bench: the report on elections draws each measure, and has its medians side by side", () => {
-  const same = { packets: [1], cpu: [1], rss: [1], elected: [1], fullest: [1], handedOver: [1], failedOver: [1] };
-  const page = electionsPage(
-    [{ ...same, elections: 1, bytes: [10, 20, 90] }, { ...same, elections: 10, bytes: [30] }],
-    "",
-  );
-  assertEquals([page.match(/<svg /gu)?.length, page.includes("NaN")], [8, false]);
-  assertEquals(/bytes sent, \/s<\/th>(.*)<\/tr>/u.exec(page)?.[1], "<td>20.0</td><td>30.0</td>");
-});
-
 Deno.test("bench: a bound on p95 allows two outliers in fifty", () => {
   const met = (slow: number) =>
     bounded({ what: "a", unit: "ms", values: Array(50).fill(90).fill(200, 0, slow) }, { p95: 150 }).met;
   assertEquals([met(2), met(3)], [true, false]);
-});
-
-const UNIFIED = "30 24 0:26 / /cg rw shared:4 - cgroup2 cgroup2 rw\n";
-
-Deno.test("bench: with cgroup v1, quotas go below the process's own cpu group", () => {
-  const files: Record<string, string> = {
-    "/proc/self/mountinfo": `${UNIFIED}31 24 0:27 / /v1/cpuset rw - cgroup cgroup rw,cpuset\n` +
-      "32 24 0:28 /pod /v1/cpu rw - cgroup cgroup rw,cpu,cpuacct\n",
-    "/proc/self/cgroup": "3:cpuset:/other\n2:cpu,cpuacct:/pod/app\n0::/\n",
-  };
-  assertEquals(findParent((path) => files[path] ?? ""), { version: 1, folder: "/v1/cpu/app" });
-  assertEquals([quotaSetting(1, 50), quotaSetting(1, Infinity)], [["cpu.cfs_quota_us", "5000"], [
-    "cpu.cfs_quota_us",
-    "-1",
-  ]]);
-});
-
-Deno.test("bench: with cgroup v2, quotas go below the nearest group that passes the cpu controller on", () => {
-  const files: Record<string, string> = {
-    "/proc/self/mountinfo": UNIFIED,
-    "/proc/self/cgroup": "0::/users/one/shell\n",
-    "/cg/users/one/cgroup.subtree_control": "cpuset memory\n",
-  };
-  assertEquals(findParent((path) => files[path] ?? ""), undefined);
-  files["/cg/users/cgroup.subtree_control"] = "cpuset cpu\n";
-  assertEquals(findParent((path) => files[path] ?? ""), { version: 2, folder: "/cg/users" });
-  assertEquals([quotaSetting(2, 200), quotaSetting(2, Infinity)], [["cpu.max", "20000 100000"], [
-    "cpu.max",
-    "max 100000",
-  ]]);
-});
-
-Deno.test("bench: members agree only if all see each other and follow one leader", () => {
-  const view = (leader: string | null, members = 2) => ({ leader, members });
-  assertEquals(disagreement([view("a"), view("a")]), undefined);
-  assertEquals(disagreement([view("a"), view("a", 1)]), "1 of 2 members do not see all others");
-  assertEquals(disagreement([view("a"), view("b")]), "they follow a, b");
-  assertEquals(disagreement([view(null), view(null)]), "they follow nobody");
 });
 
 Deno.test("bench: a footprint is the median over the idle process of the same runtime", () => {

@@ -10,8 +10,7 @@ import type { Usage } from "../../harness/protocol.ts";
 import { DEFAULT_TIMING, withProcesses } from "../../harness/stand.ts";
 import { sleep } from "../../harness/waiting.ts";
 import type { Effort } from "../effort.ts";
-import { type ElectionCosts, electionsPage, MEASURES } from "../report/elections_page.ts";
-import { bounded, type Figure, type Section } from "../report/figure.ts";
+import { bounded, type Figure, type Section } from "../figure.ts";
 
 const COUNTS = [1, 10, 100, 1000];
 const MEMBERS = 3;
@@ -20,6 +19,21 @@ const LIMIT = 30_000;
 const MEBIBYTE = 2 ** 20;
 /** Time allowed for rebalancing, in ms. */
 const SETTLING = 5000;
+
+/** The metrics measured for each number of elections. */
+const MEASURES = [
+  { name: "packets", what: "packets sent", unit: "/s" },
+  { name: "bytes", what: "bytes sent", unit: "/s" },
+  { name: "cpu", what: "CPU of a process", unit: "ms/s" },
+  { name: "rss", what: "RSS of a process", unit: "MiB" },
+  { name: "elected", what: "all led from the start", unit: "ms" },
+  { name: "fullest", what: "the busiest member relative to the mean", unit: "x" },
+  { name: "handedOver", what: "all led again after close()", unit: "ms" },
+  { name: "failedOver", what: "all led again after a crash", unit: "ms" },
+] as const;
+
+/** The raw values for one number of elections. */
+type ElectionCosts = { readonly elections: number } & Record<typeof MEASURES[number]["name"], readonly number[]>;
 
 /** Returns the ms from `at` until these members lead all elections. */
 async function allLed(members: readonly MemberProcess[], elections: number, at: number): Promise<number> {
@@ -113,10 +127,6 @@ export const ELECTIONS: Section = {
       const what = `${measured.at(-1)!.elections} elections against one: ${name}`;
       yield bounded({ what, unit: "x", values: [totals.at(-1)! / totals[0]!] }, { most: 1.2 });
     }
-    const out = `${effort.out}/bench_elections`;
-    await Deno.mkdir(out, { recursive: true });
-    await Deno.writeTextFile(`${out}/report.html`, electionsPage(measured, ELECTIONS.about));
-    console.log(`  ${out}/report.html`);
   },
 };
 

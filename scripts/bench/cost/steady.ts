@@ -9,7 +9,7 @@ import { IN_DENO, type Launch } from "../../harness/member_process.ts";
 import { sleep } from "../../harness/waiting.ts";
 import type { Usage } from "../../harness/protocol.ts";
 import type { Effort } from "../effort.ts";
-import { bounded, type Figure, type Section } from "../report/figure.ts";
+import { bounded, type Figure, type Section } from "../figure.ts";
 import { DEFAULT_TIMING, withProcesses } from "../../harness/stand.ts";
 
 const COUNTS = [3, 10, 30];

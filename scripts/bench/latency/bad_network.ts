@@ -6,7 +6,7 @@
 
 import type { Cluster } from "../../harness/cluster.ts";
 import { sleep } from "../../harness/waiting.ts";
-import { bounded, digits, type Figure, type Section, unjudged, zero } from "../report/figure.ts";
+import { bounded, digits, type Figure, type Section, unjudged, zero } from "../figure.ts";
 import { deafening, losing, parting, type Passes, Relay } from "../../harness/relay.ts";
 import {
   countHappenings,

@@ -7,7 +7,7 @@
 import { Democracy, type Election } from "../../../mod.ts";
 import { freeAddresses } from "../../harness/addresses.ts";
 import { capture } from "../../harness/process.ts";
-import { bounded, type Figure, type Section } from "../report/figure.ts";
+import { bounded, type Figure, type Section } from "../figure.ts";
 
 /** A round is shorter than a time slice, so that other processes do not move the median. */
 const CALLS = 2000;

@@ -6,7 +6,7 @@
 
 import { percentile } from "../../harness/statistics.ts";
 import { sleep } from "../../harness/waiting.ts";
-import { bounded, digits, type Figure, type Section, zero } from "../report/figure.ts";
+import { bounded, digits, type Figure, type Section, zero } from "../figure.ts";
 import {
   countHappenings,
   DEFAULT_TIMING,

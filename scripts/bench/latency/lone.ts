@@ -7,7 +7,7 @@
 import { follow, NPM_IMPORTS } from "../../harness/process.ts";
 import { until } from "../../harness/waiting.ts";
 import { entriesFor, wantProgram } from "../peers/installs.ts";
-import { bounded, type Figure, type Section } from "../report/figure.ts";
+import { bounded, type Figure, type Section } from "../figure.ts";
 
 /** From `ready` to the lead, in ms. */
 const LONE_LEAD = 150;

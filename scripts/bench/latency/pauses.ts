@@ -6,7 +6,7 @@
 
 import { sleep } from "../../harness/waiting.ts";
 import type { MemberProcess } from "../../harness/member_process.ts";
-import { bounded, type Figure, type Section, zero } from "../report/figure.ts";
+import { bounded, type Figure, type Section, zero } from "../figure.ts";
 import {
   countHappenings,
   DEFAULT_TIMING,

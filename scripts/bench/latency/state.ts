@@ -7,7 +7,7 @@
 import type { Cluster } from "../../harness/cluster.ts";
 import { IN_DENO } from "../../harness/member_process.ts";
 import { DEFAULT_TIMING, displace, withProcesses } from "../../harness/stand.ts";
-import { bounded, type Figure, type Section } from "../report/figure.ts";
+import { bounded, type Figure, type Section } from "../figure.ts";
 
 /** Closes all members and starts them again. Resolves to the ms from the last `ready` until all know the leader. */
 async function restartAll(cluster: Cluster): Promise<number> {

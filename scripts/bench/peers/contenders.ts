@@ -27,8 +27,8 @@ function inDeno(kind: string, settings: object): Program {
 
 const RUNTIMES = { Node: inNode, Deno: inDeno };
 
-/** This library: the npm package in Node, or the sources in Deno. `resting` members never poll `isLeader()`. */
-export function ours(settings: Timing & { readonly resting?: boolean }, runtime: keyof typeof RUNTIMES): Contender {
+/** This library: the npm package in Node, or the sources in Deno. */
+function ours(settings: Timing, runtime: keyof typeof RUNTIMES): Contender {
   return {
     name: `${OURS}, ${runtime}`,
     ...settings,

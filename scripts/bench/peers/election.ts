@@ -55,9 +55,9 @@ export class Election {
     return new Election(size, launch, { place, store }, resources.move());
   }
 
-  /** Starts all members of a new cluster at once, and waits up to `patience` ms in all. */
-  async startAll(patience = AGREEMENT): Promise<void> {
-    const end = Date.now() + patience;
+  /** Starts all members of a new cluster at once. */
+  async startAll(): Promise<void> {
+    const end = Date.now() + AGREEMENT;
     this.#round++;
     for (let index = 0; index < this.#size; index++) this.#spawn(index);
     for (const rival of this.rivals) await rival.started(Math.max(0, end - Date.now()));

@@ -10,7 +10,7 @@ import { table } from "../../harness/table.ts";
 import { sleep } from "../../harness/waiting.ts";
 import { readWanted } from "../../wanted.ts";
 import type { Effort } from "../effort.ts";
-import { cells, COLUMNS, unjudged } from "../report/figure.ts";
+import { cells, COLUMNS, unjudged } from "../figure.ts";
 import { parsePeersArguments, PEERS_USAGE, type PeersArguments } from "./arguments.ts";
 import { labelOf } from "./contender.ts";
 import { Election } from "./election.ts";

@@ -18,13 +18,8 @@ export interface Answer {
   readonly woke: boolean;
 }
 
-/** A member's view of its cluster. */
+/** A member's own counters. */
 export interface Status {
-  readonly leader: string | null;
-  /** Live members, including itself. */
-  readonly members: number;
-  /** Peers removed since it started. */
-  readonly removed: number;
   /** Packets sent since it started. */
   readonly sent: number;
 }
@@ -102,7 +97,7 @@ export class Rival {
     await this.gone();
   }
 
-  /** Asks for its view of the cluster. */
+  /** Asks for its counters. */
   async status(): Promise<Status> {
     return await this.#conversation.ask({ name: "status" }, PATIENCE) as Status;
   }

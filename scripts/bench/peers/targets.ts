@@ -5,7 +5,7 @@
  */
 
 import { DEFAULT_TIMING } from "../../harness/stand.ts";
-import { bounded, type Figure } from "../report/figure.ts";
+import { bounded, type Figure } from "../figure.ts";
 import { DEMOCRACY, LOCAL, MEMBERLIST, OURS, WITNESSED } from "./contenders.ts";
 import type { Row } from "./outcome.ts";
 

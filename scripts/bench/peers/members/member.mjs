@@ -39,7 +39,7 @@ function fail() {
   throw new Error("The benchmark asked for an uncaught error");
 }
 
-const asking = settings.resting ? undefined : setInterval(ask, settings.sampling ?? 1);
+const asking = setInterval(ask, settings.sampling ?? 1);
 ask();
 member.onChange?.(ask);
 tell({ ready: true, offers: Object.keys(member) });

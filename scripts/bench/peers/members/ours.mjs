@@ -14,8 +14,6 @@ export async function join({ index, ports, interval, timeout, module }) {
 
 /** Resolves with what member.mjs asks of a member, once it is ready. */
 export async function commandsOf(democracy) {
-  let removed = 0;
-  democracy.on("removed", () => removed++);
   await democracy.ready;
   return {
     leads: () => democracy.isLeader(),
@@ -25,11 +23,6 @@ export async function commandsOf(democracy) {
     },
     stop: () => democracy.close(),
     resign: () => democracy.resign(),
-    status: () => ({
-      leader: democracy.leader()?.id ?? null,
-      members: Object.keys(democracy.nodes()).length,
-      removed,
-      sent: democracy.stats().sent,
-    }),
+    status: () => ({ sent: democracy.stats().sent }),
   };
 }

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { greatest, median, percentile } from "../../harness/statistics.ts";
-import type { Effort } from "../effort.ts";
+import { greatest, median, percentile } from "../harness/statistics.ts";
+import type { Effort } from "./effort.ts";
 
 /** One line of the table. */
 export interface Figure {
