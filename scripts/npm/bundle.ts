@@ -1,6 +1,6 @@
 /**
  * Bundles the npm package into one module per thread, which halves startup time and saves 10 MB. Source maps keep stack
- * traces pointing at the source.
+ * traces pointing at the source. The CommonJS forms and `testing` go without, because their maps would repeat the others.
  *
  * - `mod.js`: the library and the parts of {@linkcode INLINED} that it uses.
  * - `democracy-worker.mjs`: the election thread. It imports nothing, so a bundler can copy it anywhere.
@@ -14,7 +14,7 @@
  */
 
 import { build, type BuildOptions, type OutputFile, type Plugin, stop } from "esbuild";
-import { dirname, parse, relative, resolve } from "node:path";
+import { basename, dirname, parse, relative, resolve } from "node:path";
 import { ROOT } from "../harness/process.ts";
 import { BUILTINS } from "./builtins.ts";
 import { loadersOf, LOOP, LOOP_FOOTER } from "./loaders.ts";
@@ -23,6 +23,7 @@ import { DEPENDENCIES, fileOf, INLINED, OPTIONAL_PEERS } from "./manifest.ts";
 import { POLYFILL_TEXT } from "./old_node.ts";
 
 const GUARD = { file: "guard.mjs", source: "src/cli/exec/guard.ts" };
+const UNMAPPED = fileOf("./testing");
 
 const COMMON = {
   absWorkingDir: ROOT,
@@ -134,6 +135,14 @@ async function loopText(): Promise<string> {
   return outputFiles[0]?.text ?? "";
 }
 
+/** Writes a bundle or its source map. `up` leads from the bundles' folder to the root. */
+async function writeOutput(file: OutputFile, up: string): Promise<void> {
+  const name = basename(file.path);
+  if (name === `${UNMAPPED}.map`) return;
+  const text = name === UNMAPPED ? file.text.replace(/^\/\/# sourceMappingURL=.*\n/m, "") : withNearSources(file, up);
+  await Deno.writeTextFile(file.path, text);
+}
+
 /** Rewrites source map paths as if `src` were next to the code, regardless of the package's location. */
 function withNearSources({ path, text }: OutputFile, up: string): string {
   if (!path.endsWith(".map")) return text;
@@ -182,9 +191,9 @@ export async function bundle(
     await Deno.mkdir(folder, { recursive: true });
     const up = "../".repeat(folder.slice(ROOT.length).split("/").length - 1);
     const files = built.flatMap(({ outputFiles }) => outputFiles);
-    for (const file of files) await Deno.writeTextFile(file.path, withNearSources(file, up));
+    for (const file of files) await writeOutput(file, up);
     const entryPoints = files.map(({ path }) => path).filter((path) => path.endsWith(".js"));
-    await build({ ...output, ...commonJsForm(), entryPoints, write: true });
+    await build({ ...output, ...commonJsForm(), entryPoints, sourcemap: false, write: true });
   } finally {
     await stop();
   }

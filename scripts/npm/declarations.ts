@@ -95,6 +95,14 @@ export async function buildDeclarations(config: Config, folder: string): Promise
 }
 
 /**
+ * dnt marks a class that has private fields with `#private`, and `deno pack` does not. With the mark, no object of another
+ * class fits the type, so a user's mock would compile against one build and not against the other.
+ */
+function withoutPrivateMarks(declarations: string): string {
+  return declarations.replaceAll(/^[ \t]*#private;\r?\n/gm, "");
+}
+
+/**
  * Copies the declarations of these entries, and all that they import, into the package. They count as CommonJS, and each
  * entry gets an ES module that re-exports them. With two copies, a class of one form would not fit the other's type.
  */
@@ -103,7 +111,7 @@ export async function copyDeclarations(from: string, { exports }: Config, to: st
   const copy = async (path: string): Promise<void> => {
     if (seen.has(path)) return;
     seen.add(path);
-    const text = await Deno.readTextFile(`${from}/${path}`);
+    const text = withoutPrivateMarks(await Deno.readTextFile(`${from}/${path}`));
     const target = `${to}/${TYPES}/${path}`;
     await Deno.mkdir(dirname(target), { recursive: true });
     // The worker entry exports nothing but must still be a module.

@@ -4,8 +4,8 @@ import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { outdatedFiles } from "../../scripts/build_manifest.ts";
 import { ROOT } from "../../scripts/harness/process.ts";
 import { sharedNames } from "../../scripts/npm/bundle.ts";
-import { dntOptions } from "../../scripts/npm/declarations.ts";
-import { type Config, manifestOf, rangesOf, repositoryPage } from "../../scripts/npm/manifest.ts";
+import { copyDeclarations, dntOptions } from "../../scripts/npm/declarations.ts";
+import { type Config, manifestOf, rangesOf, repositoryPage, TYPES } from "../../scripts/npm/manifest.ts";
 
 const CONFIG: Config & {
   readonly publish: { readonly include: string[] };
@@ -51,6 +51,22 @@ Deno.test("build:npm: no published source asks for import.meta.main, which dnt d
     }
   }
   assertEquals(wrong, []);
+});
+
+Deno.test("build:npm: the declarations lose the #private that dnt emits, in every file", async () => {
+  const folder = await Deno.makeTempDir();
+  const entry = 'export { Member } from "./member.js";\n';
+  const member = (mark: string): string =>
+    `export declare class Member {\n${mark}    /** Not #private; */\n    close(): void;\n}\n`;
+  try {
+    await Deno.writeTextFile(`${folder}/mod.d.ts`, entry + member("    #private;\r\n"));
+    await Deno.writeTextFile(`${folder}/member.d.ts`, member("    #private;\n"));
+    await copyDeclarations(folder, { ...CONFIG, exports: { ".": "./mod.ts" } }, folder);
+    assertEquals(await Deno.readTextFile(`${folder}/${TYPES}/mod.d.ts`), entry + member(""));
+    assertEquals(await Deno.readTextFile(`${folder}/${TYPES}/member.d.ts`), member(""));
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
 });
 
 Deno.test("build:manifest: package.json and the command's version follow deno.json", async () => {

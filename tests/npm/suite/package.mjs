@@ -76,7 +76,15 @@ describe("package", () => {
       for (const each of await importsOf(`dist/${name}`)) if (!each.startsWith("node:")) loaded.add(each);
     }
     assert.deepEqual([...loaded].filter((name) => !name.startsWith("./")), []);
-    assert.deepEqual(Object.keys(await import("@polis/democracy/witness")), ["local", "postgres", "redis"]);
+    assert.deepEqual(Object.keys(await import("@polis/democracy/witness")), [
+      "denoKv",
+      "local",
+      "mongodb",
+      "mysql",
+      "postgres",
+      "redis",
+      "s3",
+    ]);
   });
 
   it("loads croner only through the entries for jobs and NestJS", async () => {
@@ -156,6 +164,17 @@ describe("package", () => {
     for (const name of ["@bomb.sh/tab", "@logtape/logtape", "devalue", "strip-json-comments"]) {
       assert.match(licenses, new RegExp(`^${name} [\\d.]+ \\(MIT\\)$`, "m"));
     }
+  });
+
+  it("ships the source maps that its modules name, but none for testing or CommonJS, except the loop's", async () => {
+    const maps = await files(/\.map$/);
+    const named = [];
+    for (const name of await files(/\.[cm]?js$/)) {
+      const [, map] = /^\/\/# sourceMappingURL=(.*)$/m.exec(await readFile(join(root, name), "utf8")) ?? [];
+      if (map !== undefined) named.push(`dist/${map}`);
+    }
+    assert.deepEqual(named.sort(), maps.sort());
+    assert.deepEqual(maps.filter((name) => /testing|\.cjs/.test(name)), ["dist/democracy-loop.cjs.map"]);
   });
 
   it("imports no TypeScript and nothing from JSR", async () => {
