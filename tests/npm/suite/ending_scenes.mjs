@@ -59,7 +59,7 @@ export async function assertHandsOver(way, options, start) {
   }
 }
 
-/** Declares the tests for one runtime. `start` holds the launch options of `MemberProcess`. */
+/** Declares the tests of hand-overs for one runtime. `start` holds the launch options of `MemberProcess`. */
 export function describeEndings(name, start) {
   for (const isolation of ["worker", "none"]) {
     describe(`endings in ${name}, isolation ${isolation}`, () => {
@@ -68,7 +68,10 @@ export function describeEndings(name, start) {
       }
     });
   }
+}
 
+/** Declares the tests of signals and of closing, each with a lone member. `start` is as in `describeEndings`. */
+export function describeSignals(name, start) {
   describe(`signals in ${name}`, () => {
     const member = async (options, launch = start) => {
       const process = new MemberProcess(
