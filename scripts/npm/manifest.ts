@@ -155,7 +155,7 @@ export function rangesOf({ imports }: Config, names: readonly string[]): Package
 export function manifestOf(config: Config, repository: string | undefined) {
   const { name, version, license, exports } = config;
   const companions = Object.entries(exports).filter(([entry]) => entry !== ".");
-  const place = repository === undefined ? {} : {
+  const links = repository === undefined ? {} : {
     homepage: `${repository}#readme`,
     repository: { type: "git", url: `git+${repository}.git` },
     bugs: { url: `${repository}/issues` },
@@ -166,7 +166,7 @@ export function manifestOf(config: Config, repository: string | undefined) {
     description: "Leader election among processes over UDP, with leases and fencing tokens, without a lock server",
     keywords: ["leader", "election", "lease", "fencing", "cluster", "udp", "distributed", "cron"],
     license,
-    ...place,
+    ...links,
     type: "module",
     // Programs, workers and the polyfill run on load. Everything else can be tree-shaken.
     sideEffects: [

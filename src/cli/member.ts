@@ -14,7 +14,7 @@ import { refuseEmptySecret, secretsOfFile } from "../options/secret_text.ts";
 import { type LeaveListener, withLeaveListener } from "../ipc/prepared_leave.ts";
 import { CheckedDemocracy } from "./check/checked_democracy.ts";
 import { readCheck } from "./check/health_check.ts";
-import { clusterOf, isPodsVoters, readPlace } from "./place.ts";
+import { clusterOf, isPodsVoters, readClusterOptions } from "./cluster_options.ts";
 import { type Environment, type Indirect, MEMBER_SETTINGS, type Values } from "./settings.ts";
 import { complain, complainOf } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
@@ -80,7 +80,7 @@ export async function startMember(values: Values, environment: Environment, onLe
       .map(({ name }) => [name, values[name]]),
   );
   const pace = readPace(values);
-  const { options: found, store } = await readPlace(values, environment);
+  const { options: found, store } = await readClusterOptions(values, environment);
   const cluster = clusterOf(values, found);
   // In a pod, `voters` is a count and has already been read with the pod's environment.
   if (isPodsVoters(values)) delete given.voters;

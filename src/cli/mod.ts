@@ -15,8 +15,9 @@
  * @module
  */
 
+import { realpathSync } from "node:fs";
 import process from "node:process";
-import { isProgram } from "./is_program.ts";
+import { fileURLToPath } from "node:url";
 import { run } from "./program.ts";
 
 /**
@@ -27,6 +28,26 @@ import { run } from "./program.ts";
  */
 export function main(args: readonly string[]): Promise<number> {
   return run(args, process.env);
+}
+
+/**
+ * Whether the module with this `import.meta` is the process's entry point. Deno and Node 24.2 or later set `meta.main`.
+ * Older Node versions lack it, as do the Node types that the npm build uses.
+ */
+function isProgram(meta: ImportMeta & { readonly main?: boolean }): boolean {
+  if (meta.main !== undefined) return meta.main;
+  const [, script] = process.argv;
+  return script !== undefined && meta.url.startsWith("file:") && isSameFile(script, fileURLToPath(meta.url));
+}
+
+/** Compares real paths, because npm starts programs through a symlink. */
+function isSameFile(one: string, other: string): boolean {
+  try {
+    return realpathSync(one) === realpathSync(other);
+  } catch {
+    // The argument may not be a file, as with `node --eval`.
+    return false;
+  }
 }
 
 // Avoid top-level await, because Node cannot `require` a module that uses it.

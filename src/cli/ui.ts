@@ -11,7 +11,7 @@ import { parseHttpAddress } from "../sidecar/http_address.ts";
 import { listen } from "../sidecar/listen.ts";
 import { page } from "../ui/handler.ts";
 import { textResponse } from "../ui/respond.ts";
-import { clusterOf, readPlace } from "./place.ts";
+import { clusterOf, readClusterOptions } from "./cluster_options.ts";
 import type { Environment, Values } from "./settings.ts";
 import { complain, endingSignal } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
@@ -31,7 +31,7 @@ export async function ui(given: Values, environment: Environment): Promise<numbe
   const address = parseHttpAddress(String(values.http ?? UI_ADDRESS));
   const names = [address.host, ...Array.isArray(values.httpHosts) ? values.httpHosts : []];
   const hosts = readHostNames(names.filter((host) => !canonicalHost(host)));
-  const { options, store } = await readPlace(values, environment);
+  const { options, store } = await readClusterOptions(values, environment);
   const ending = endingSignal();
   try {
     const witness = options.witness as Witness;

@@ -58,12 +58,12 @@ export interface FindOptions {
   /** Called once, if the search has to be repeated. */
   readonly warn: (text: string) => void;
   /** How long the search is repeated, in ms. */
-  readonly patience?: number;
+  readonly searchTime?: number;
   readonly network?: LocalNetwork;
 }
 
 /** Outlasts a missing or outdated record in the cache of CoreDNS, which keeps it for 30 s. In ms. */
-const SEARCH_PATIENCE = 40_000;
+const SEARCH_TIME = 40_000;
 /** The first and the longest pause between two searches, in ms. */
 const SEARCH_PAUSE = { first: 100, longest: 1000 } as const;
 
@@ -72,9 +72,9 @@ const SEARCH_PAUSE = { first: 100, longest: 1000 } as const;
  * machine. If that may only be a matter of time, it warns and searches again first.
  */
 export async function findSource(search: SourceSearch, options: FindOptions): Promise<string> {
-  const { signal, warn, patience = SEARCH_PATIENCE, network = THIS_MACHINE } = options;
+  const { signal, warn, searchTime = SEARCH_TIME, network = THIS_MACHINE } = options;
   if (search.name === undefined && search.peers === undefined) return chooseSource(warn);
-  const deadline = performance.now() + patience;
+  const deadline = performance.now() + searchTime;
   const backoff = new Backoff(SEARCH_PAUSE.first, SEARCH_PAUSE.longest);
   while (true) {
     const found = await searchOnce(search, signal, network);
@@ -83,7 +83,7 @@ export async function findSource(search: SourceSearch, options: FindOptions): Pr
     if (!found.mayPass || performance.now() >= deadline) {
       throw new SourceError(`Cannot join: ${found.text}. Set "source" to this member's ip:port`);
     }
-    if (backoff.failures === 0) warn(`Cannot join yet: ${found.text}. Trying again for ${patience / 1000} s`);
+    if (backoff.failures === 0) warn(`Cannot join yet: ${found.text}. Trying again for ${searchTime / 1000} s`);
     await sleep(backoff.next(), signal);
     signal.throwIfAborted();
   }

@@ -9,7 +9,7 @@ import type { Discovery } from "./discovery.ts";
 import { followDiscovery, type FollowOptions } from "./follow.ts";
 
 /** Timeouts that a newly listed member has to respond before its next address is tried. */
-const PATIENCE_TIMEOUTS = 2;
+const RESPONSE_TIMEOUTS = 2;
 
 /** Callbacks and settings for following a discovery. */
 type Followers = Pick<FollowOptions, "logger" | "isAlive" | "onStale" | "onVoters"> & {
@@ -32,7 +32,7 @@ export class Following {
     const { signal } = this.#stop;
     if (signal.aborted) return;
     const { settings: { clusterSize, timeout }, ...followers } = this.#followers;
-    const patience = PATIENCE_TIMEOUTS * timeout;
+    const patience = RESPONSE_TIMEOUTS * timeout;
     void followDiscovery(this.#discovery, { ...followers, clusterSize, patience, source, signal });
   }
 

@@ -18,7 +18,7 @@ export interface Surroundings {
   readonly local: ReadonlySet<string>;
   readonly isAlive: (address: string) => boolean;
   /** How long an address has to respond before the next is tried, in ms. */
-  readonly patience: number;
+  readonly responseTime: number;
   readonly logger: Logger;
 }
 
@@ -95,15 +95,15 @@ export class NamedPeer {
   }
 
   /**
-   * Selects an address. Prefers this member's own, then a live one. Otherwise keeps the current address for `patience`
+   * Selects an address. Prefers this member's own, then a live one. Otherwise keeps the current address for `responseTime`
    * ms and then tries the next.
    */
-  review(now: number, { source, isAlive, patience, logger }: Surroundings): void {
+  review(now: number, { source, isAlive, responseTime, logger }: Surroundings): void {
     const answers = this.#answers;
     const current = answers.find((answer) => answer === this.#found);
     const best = answers.find((answer) => answer === source) ??
       (current !== undefined && isAlive(current) ? current : answers.find(isAlive)) ??
-      (current === undefined ? answers[0] : now - this.#since < patience ? current : this.#after(current));
+      (current === undefined ? answers[0] : now - this.#since < responseTime ? current : this.#after(current));
     if (best === this.#found) return;
     logger.debug(`Peer "${this.entry}" is at ${best}`);
     this.#found = best;

@@ -146,7 +146,7 @@ export class StaticPeers implements Discovery {
   /** Switches a name to another of its addresses if the selected one does not respond. */
   async #review(names: readonly NamedPeer[], { signal, surroundings, onChange }: Following): Promise<void> {
     while (!signal.aborted) {
-      await sleep(surroundings.patience / LOOKS, signal);
+      await sleep(surroundings.responseTime / LOOKS, signal);
       if (signal.aborted) return;
       for (const name of names.filter(({ hasChoice }) => hasChoice)) {
         const before = name.found;
@@ -169,7 +169,7 @@ function surroundingsOf(
   local: ReadonlySet<string>,
 ): Surroundings {
   // Without liveness information, keep the first address.
-  return { source, logger, local, isAlive: isAlive ?? ((): boolean => true), patience };
+  return { source, logger, local, isAlive: isAlive ?? ((): boolean => true), responseTime: patience };
 }
 
 /** Notifies the iteration of changes since its last update. */

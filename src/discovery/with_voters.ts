@@ -32,10 +32,10 @@ export class WithVoters implements Discovery {
 /** Returns a context for each source. The combined result is stale while either source is. */
 function eitherStale(context: DiscoveryContext): readonly [DiscoveryContext, DiscoveryContext] {
   const stale = [false, false];
-  const toldBy = (place: number): DiscoveryContext => ({
+  const toldBy = (index: number): DiscoveryContext => ({
     ...context,
     onStale(isStale): void {
-      stale[place] = isStale;
+      stale[index] = isStale;
       context.onStale?.(stale.includes(true));
     },
   });
@@ -45,20 +45,20 @@ function eitherStale(context: DiscoveryContext): readonly [DiscoveryContext, Dis
 /** Merges the iterables and tags each item with the index of its source. */
 async function* merge<Item>(...sources: readonly AsyncIterable<Item>[]): AsyncGenerator<readonly [number, Item]> {
   const iterators = sources.map((source) => source[Symbol.asyncIterator]());
-  const next = async (place: number): Promise<readonly [number, IteratorResult<Item>]> => [
-    place,
-    await iterators[place]!.next(),
+  const next = async (index: number): Promise<readonly [number, IteratorResult<Item>]> => [
+    index,
+    await iterators[index]!.next(),
   ];
-  const pending = new Map(iterators.map((_, place) => [place, next(place)]));
+  const pending = new Map(iterators.map((_, index) => [index, next(index)]));
   try {
     while (pending.size > 0) {
-      const [place, result] = await Promise.race(pending.values());
+      const [index, result] = await Promise.race(pending.values());
       if (result.done === true) {
-        pending.delete(place);
+        pending.delete(index);
         continue;
       }
-      pending.set(place, next(place));
-      yield [place, result.value];
+      pending.set(index, next(index));
+      yield [index, result.value];
     }
   } finally {
     for (const iterator of iterators) iterator.return?.().catch(() => {});

@@ -40,7 +40,7 @@ export class LastSources {
     Atomics.add(this.#versions, version, 1);
     let at = start + VERSION_BYTES;
     this.#bytes[at++] = source.length;
-    for (let place = 0; place < source.length; place++) this.#bytes[at++] = source.charCodeAt(place);
+    for (let index = 0; index < source.length; index++) this.#bytes[at++] = source.charCodeAt(index);
     Atomics.add(this.#versions, version, 1);
   }
 

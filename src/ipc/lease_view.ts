@@ -8,7 +8,6 @@
 import { LIMITS } from "../base/limits.ts";
 import { LeaseClock } from "./lease_clock.ts";
 import { ATTEMPTS, Seqlock } from "./seqlock.ts";
-import { Silence } from "./silence.ts";
 import { VIEW_FORMAT, type ViewHandle } from "./view_handle.ts";
 
 /** Fields of a lease: the slot's generation, the monotonic deadline in microseconds and the wall-clock deadline in ms. */
@@ -68,7 +67,7 @@ export class LeaseView {
   // Cached copies of the cell and its lease, with their versions.
   readonly #lead = [0, 0, 0, 0];
   #leadVersion = -1;
-  #place: Seqlock | undefined;
+  #leaseSlot: Seqlock | undefined;
   readonly #lease = [0, 0, 0];
   #leaseVersion = -1;
 
@@ -130,11 +129,35 @@ export class LeaseView {
   #isFresh(): boolean {
     if (this.#cell.version !== this.#leadVersion) {
       this.#leadVersion = this.#cell.read(this.#lead) ?? -1;
-      this.#place = this.#leases.at(this.#lead[2]!);
+      this.#leaseSlot = this.#leases.at(this.#lead[2]!);
       this.#leaseVersion = -1;
     }
-    if (this.#leadVersion === -1 || this.#place === undefined) return false;
-    if (this.#place.version !== this.#leaseVersion) this.#leaseVersion = this.#place.read(this.#lease) ?? -1;
+    if (this.#leadVersion === -1 || this.#leaseSlot === undefined) return false;
+    if (this.#leaseSlot.version !== this.#leaseVersion) this.#leaseVersion = this.#leaseSlot.read(this.#lease) ?? -1;
     return this.#leaseVersion !== -1;
+  }
+}
+
+/**
+ * The application's veto on a view, as a flag in shared memory. `resign()`, `close()` and a lost worker end a lead in all
+ * threads before the loop can write anything.
+ */
+class Silence {
+  /** The size of the flag. */
+  static readonly BYTES = 4;
+  readonly #word: Int32Array;
+
+  /** Uses the last bytes of `buffer`. */
+  constructor(buffer: SharedArrayBuffer) {
+    this.#word = new Int32Array(buffer, buffer.byteLength - Silence.BYTES, 1);
+  }
+
+  /** Whether the view must deny any lead. */
+  get isOn(): boolean {
+    return Atomics.load(this.#word, 0) === 1;
+  }
+
+  set isOn(isOn: boolean) {
+    Atomics.store(this.#word, 0, isOn ? 1 : 0);
   }
 }

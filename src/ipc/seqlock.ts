@@ -41,7 +41,7 @@ export class Seqlock {
   /** Writes all values, rounded down. */
   write(...values: readonly number[]): void {
     const slot = this.#slotOf(this.version + 1);
-    for (let place = 0; place < this.#count; place++) this.#put(slot + 2 * place, values[place] ?? 0);
+    for (let index = 0; index < this.#count; index++) this.#put(slot + 2 * index, values[index] ?? 0);
     Atomics.add(this.#words, VERSION_WORD, 1);
   }
 
@@ -50,7 +50,7 @@ export class Seqlock {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       const { version } = this;
       const slot = this.#slotOf(version);
-      for (let place = 0; place < this.#count; place++) values[place] = this.#get(slot + 2 * place);
+      for (let index = 0; index < this.#count; index++) values[index] = this.#get(slot + 2 * index);
       if (this.version === version) return version;
     }
     return undefined;

@@ -119,10 +119,10 @@ function replayer(meter: Meter, metric: DurationsMetric, source: Source, common:
     const now = metric.read(source);
     for (const [index, { attributes, durations }] of now.entries()) {
       const old = before[index]?.durations;
-      for (const [place, count] of durations.counts.entries()) {
-        const times = count - (old?.counts[place] ?? 0);
-        const sum = (durations.sums[place] ?? 0) - (old?.sums[place] ?? 0);
-        const mean = Math.min(sum / times / 1000, bounds[place] ?? Number.POSITIVE_INFINITY);
+      for (const [bucket, count] of durations.counts.entries()) {
+        const times = count - (old?.counts[bucket] ?? 0);
+        const sum = (durations.sums[bucket] ?? 0) - (old?.sums[bucket] ?? 0);
+        const mean = Math.min(sum / times / 1000, bounds[bucket] ?? Number.POSITIVE_INFINITY);
         for (let time = 0; time < times; time++) histogram.record(mean, { ...common, ...attributes });
       }
     }

@@ -84,10 +84,10 @@ function buckets(name: string, { attributes, durations }: DurationsPoint, common
   const all = { ...common, ...attributes };
   let count = 0;
   let sum = 0;
-  const lines = durations.counts.map((times, place) => {
+  const lines = durations.counts.map((times, bucket) => {
     count += times;
-    sum += durations.sums[place] ?? 0;
-    const most = durations.upTo[place];
+    sum += durations.sums[bucket] ?? 0;
+    const most = durations.upTo[bucket];
     return `${name}_bucket${labels({ ...all, le: most === undefined ? "+Inf" : String(most / 1000) })} ${count}\n`;
   });
   return `${lines.join("")}${name}_sum${labels(all)} ${sum / 1000}\n${name}_count${labels(all)} ${count}\n`;

@@ -22,5 +22,5 @@ export const EVENT_LIMITS = {
   readers: 256,
   readersPerClient: 64,
   keepAlive: 15_000,
-  patience: 60_000,
+  idleTimeout: 60_000,
 } as const;

@@ -27,7 +27,7 @@ export interface Listening {
 }
 
 /** The drain timeout on close and its polling interval, in ms. */
-const FAREWELL = { patience: 500, step: 20 } as const;
+const FAREWELL = { maxWait: 500, step: 20 } as const;
 
 /** Handles a request. `client` comes from {@linkcode clientOf}. */
 export type Answer = (request: Request, client: string) => Response | Promise<Response>;
@@ -76,7 +76,7 @@ async function bind(server: ReturnType<typeof createAdaptorServer>, address: Htt
 /** Closes the server after briefly draining in-flight responses. */
 async function close(server: ReturnType<typeof createAdaptorServer>): Promise<void> {
   const closed = new Promise<true>((resolve) => server.close(() => resolve(true)));
-  for (let waited = 0; waited < FAREWELL.patience; waited += FAREWELL.step) {
+  for (let waited = 0; waited < FAREWELL.maxWait; waited += FAREWELL.step) {
     if (server instanceof Server) server.closeIdleConnections();
     if (await Promise.race([closed, sleep(FAREWELL.step)])) return;
   }

@@ -22,7 +22,7 @@ export interface StreamLimits {
   /** Time between keep-alives, in ms. They stop proxies from closing the connection and detect dead readers. */
   readonly keepAlive: number;
   /** How long a reader may leave data unread, in ms. */
-  readonly patience: number;
+  readonly idleTimeout: number;
 }
 
 const encoder = new TextEncoder();
@@ -77,7 +77,7 @@ export class Streams {
 
   #visit(): void {
     for (const reader of this.#readers) {
-      if (!reader.greet() && reader.idle() > this.#limits.patience) reader.drop();
+      if (!reader.greet() && reader.idle() > this.#limits.idleTimeout) reader.drop();
     }
   }
 }

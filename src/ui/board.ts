@@ -38,14 +38,14 @@ export class Board {
 
   constructor(source: Democracy | PageStore) {
     this.#source = source;
-    const { list, perJob, wait, patience } = BOARD_LIMITS;
+    const { list, perJob, wait, timeout } = BOARD_LIMITS;
     this.#jobs = new SharedReading(async () => judge(await (await this.#load()).list()), {
       keep: (jobs = []) => Math.max(list, jobs.length * perJob),
       wait,
-      patience,
+      timeout,
     });
     if (!isMember(source)) {
-      this.#voters = new SharedReading(() => recordedVoters(source), { keep: () => list, wait, patience });
+      this.#voters = new SharedReading(() => recordedVoters(source), { keep: () => list, wait, timeout });
     }
   }
 
@@ -114,12 +114,12 @@ export class Board {
   }
 
   #historyOf(name: string, run: RunInfo): SharedReading<RunInfo[]> {
-    const { history, histories, list, wait, patience } = BOARD_LIMITS;
+    const { history, histories, list, wait, timeout } = BOARD_LIMITS;
     const last = JSON.stringify(run);
     const known = this.#histories.get(name);
     const runs = known?.last === last ? known.runs : new SharedReading<RunInfo[]>(
       async () => await (await this.#load()).history(name),
-      { keep: (value) => value === undefined ? list : history, wait, patience },
+      { keep: (value) => value === undefined ? list : history, wait, timeout },
     );
     this.#histories.delete(name);
     this.#histories.set(name, { last, runs });
@@ -139,10 +139,10 @@ function absentVoters(democracy: Democracy): string[] {
 
 /** Returns the addresses of the newest set of voters. The record's key stays here. */
 async function recordedVoters({ cluster, store }: PageStore): Promise<string[]> {
-  const signal = AbortSignal.timeout(BOARD_LIMITS.patience);
+  const signal = AbortSignal.timeout(BOARD_LIMITS.timeout);
   // A store may ignore the signal, and no further read begins until this one has ended.
   const text = await unlessAborted(Promise.resolve(store.read(cluster, signal)), signal).catch((error) => {
-    throw signal.aborted ? new Error(`The store has not answered within ${BOARD_LIMITS.patience / 1000} s`) : error;
+    throw signal.aborted ? new Error(`The store has not answered within ${BOARD_LIMITS.timeout / 1000} s`) : error;
   }) ?? undefined;
   const record = text === undefined ? undefined : parseRecord(text, cluster).record;
   const voters = record?.sets.at(-1)?.voters ?? [];

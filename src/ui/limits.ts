@@ -12,7 +12,7 @@ export const CHRONICLE_LIMITS = {
   readers: 64,
   readersPerClient: 16,
   keepAlive: 15_000,
-  patience: 60_000,
+  idleTimeout: 60_000,
 } as const;
 
 /** The bounds on what a page reads from the store. */
@@ -27,5 +27,5 @@ export const BOARD_LIMITS = {
   runs: 20,
   names: 3,
   wait: 500,
-  patience: 10_000,
+  timeout: 10_000,
 } as const;

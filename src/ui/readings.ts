@@ -22,7 +22,7 @@ export interface ReadingTerms<Value> {
   /** How long a viewer waits for a new reading when there is one that has only just run out. */
   readonly wait: number;
   /** After this time a read counts as failed. */
-  readonly patience: number;
+  readonly timeout: number;
 }
 
 /** A value that is read on demand, by one read at a time. */
@@ -41,12 +41,12 @@ export class SharedReading<Value> {
   /** Never rejects. */
   async get(): Promise<Reading<Value>> {
     if (performance.now() < this.#goodUntil) return this.#last;
-    const { patience } = this.#terms;
+    const { timeout } = this.#terms;
     const pending = this.#pending ??= this.#begin();
     await within(pending.waitsUntil - performance.now(), pending.done);
     // Timers may fire a little early.
-    const isLate = this.#pending === pending && performance.now() - pending.since >= patience * 0.99;
-    return isLate ? { ...this.#last, error: `The store has not answered within ${patience / 1000} s` } : this.#last;
+    const isLate = this.#pending === pending && performance.now() - pending.since >= timeout * 0.99;
+    return isLate ? { ...this.#last, error: `The store has not answered within ${timeout / 1000} s` } : this.#last;
   }
 
   /** Makes the next viewer wait for a new read. One that is under way may have missed the change, and is ignored. */
@@ -56,7 +56,7 @@ export class SharedReading<Value> {
   }
 
   #begin(): { done: Promise<void>; since: number; waitsUntil: number } {
-    const { keep, wait, patience } = this.#terms;
+    const { keep, wait, timeout } = this.#terms;
     const since = performance.now();
     const settle = (reading: Reading<Value>): void => {
       if (this.#pending !== pending) return;
@@ -69,7 +69,7 @@ export class SharedReading<Value> {
       (error) =>
         settle({ ...this.#last, error: escapeUnprintable(error instanceof Error ? error.message : String(error)) }),
     );
-    const pending = { done, since, waitsUntil: since + (since - this.#goodUntil < patience ? wait : patience) };
+    const pending = { done, since, waitsUntil: since + (since - this.#goodUntil < timeout ? wait : timeout) };
     return pending;
   }
 }

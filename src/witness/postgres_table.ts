@@ -15,7 +15,7 @@ import { creationSql } from "./table/creation.ts";
 import { explained, FALLBACK_WARNING, replicaError, rivalError, SQLSTATE, twoTablesError } from "./table/errors.ts";
 import { type Layout, layoutOf, layoutSql } from "./table/layout.ts";
 import { readTableOptions, type TableOptions } from "./table/options.ts";
-import { type Plan, planOf } from "./table/places.ts";
+import { type Plan, planOf } from "./table/names.ts";
 import { type Action, type Form, guardedSql } from "./table/statements.ts";
 
 export { readTableOptions, TABLE_OPTIONS, type TableOptions } from "./table/options.ts";

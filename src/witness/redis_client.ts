@@ -48,7 +48,7 @@ export type RedisClient = IoredisClient | NodeRedisClient;
 export type Evaluate = (script: string, key: string, values: string[], signal: AbortSignal) => Promise<string[]>;
 
 /** How long a call waits for the client to connect, and how often it looks, in ms. */
-const CONNECTING = { patience: 5000, interval: 20 };
+const CONNECTING = { maxWait: 5000, interval: 20 };
 
 /** With "wait", the first command makes ioredis connect. With "end", it rejects the command. */
 const SENDING_STATES = ["ready", "wait", "end"];
@@ -93,7 +93,7 @@ function modernized(client: NodeRedisClient): Pick<NodeRedisClient, "eval"> {
 /** Keeps a command out of the client's offline queue, which would send it long after its call was aborted. */
 async function connected(isConnected: () => boolean, signal: AbortSignal): Promise<void> {
   for (let waited = 0; !isConnected(); waited += CONNECTING.interval) {
-    if (waited >= CONNECTING.patience) throw new Error("the Redis client is not connected");
+    if (waited >= CONNECTING.maxWait) throw new Error("the Redis client is not connected");
     await sleep(CONNECTING.interval, signal);
     signal.throwIfAborted();
   }

@@ -5,12 +5,14 @@
  * @module
  */
 
+import { Buffer } from "node:buffer";
 import type { Clock } from "../base/clock.ts";
 import { advertisedAddress } from "../base/address.ts";
 import {
   createMember,
   hasClockJumped,
   hasHandedOver,
+  leaveAddressees,
   type MemberState,
   obstacleTo,
   quorumStatusOf,
@@ -38,7 +40,7 @@ import type { Port } from "../ipc/port.ts";
 import { Inbox } from "./inbox.ts";
 import { Leads } from "./leads.ts";
 import { NoticeBoard } from "./notice_board.ts";
-import { prepareLeave } from "./prepare_leave.ts";
+import type { PreparedLeave } from "../ipc/prepared_leave.ts";
 import {
   type EncodedMessage,
   failure,
@@ -362,4 +364,12 @@ export class Loop {
     this.#announcer.close();
     this.#socket.close().then(() => this.#port.post(last), () => this.#port.post(last));
   }
+}
+
+/** Seals the member's `leave` in advance. It never says "idle", because the member may still vote before it dies. */
+function prepareLeave(member: MemberState, wire: Wire): PreparedLeave {
+  return leaveAddressees(member).map(({ address, cookie }) => ({
+    address,
+    base64: Buffer.from(wire.seal(cookie, { kind: "leave", nonce: 0, idle: false })).toString("base64"),
+  }));
 }

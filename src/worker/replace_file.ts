@@ -12,29 +12,29 @@ import { codeOf } from "../base/error_code.ts";
 const HELD_OPEN: ReadonlySet<string | undefined> = new Set(["EPERM", "EBUSY", "EACCES"]);
 
 /**
- * Blocks until `text` is on the disk. Waits up to `patience` ms for another program to let go of the file. Throws the
+ * Blocks until `text` is on the disk. Waits up to `maxWait` ms for another program to let go of the file. Throws the
  * file system's errors, and the file then has either its old content or `text`.
  */
-export function replaceFile(link: string, text: string, patience: number): void {
+export function replaceFile(link: string, text: string, maxWait: number): void {
   const path = linkTarget(link);
   const draft = `${path}.tmp`;
   builtin("node:fs").writeFileSync(draft, text);
   syncPath(draft, "r+");
-  rename(draft, path, patience);
+  rename(draft, path, maxWait);
   // A rename is durable once its directory is synced. Windows cannot open a directory.
   if (sep === win32.sep) syncPath(path, "r+");
   else syncPath(dirname(path), "r");
 }
 
 /** Retries with the same draft, because a scanner would open each new one. */
-function rename(draft: string, path: string, patience: number): void {
+function rename(draft: string, path: string, maxWait: number): void {
   for (let waited = 0;;) {
     try {
       return builtin("node:fs").renameSync(draft, path);
     } catch (error) {
-      if (waited >= patience || !HELD_OPEN.has(codeOf(error))) throw error;
+      if (waited >= maxWait || !HELD_OPEN.has(codeOf(error))) throw error;
     }
-    const pause = Math.min(waited + 1, patience - waited);
+    const pause = Math.min(waited + 1, maxWait - waited);
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pause);
     waited += pause;
   }

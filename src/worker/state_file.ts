@@ -33,7 +33,7 @@ const DISK_FULL: ReadonlySet<string | undefined> = new Set(["ENOSPC", "EDQUOT"])
  * How long a rename may be refused, in ms. A running member must not miss its heartbeats, and tries again with the next.
  * At the start, a lasting refusal is a mistake, such as a file that is mounted into a container without its directory.
  */
-const RENAME_PATIENCE = { atStart: 2000, later: 50 } as const;
+const RENAME_WAIT = { atStart: 2000, later: 50 } as const;
 
 /** Opens the state file of a process that is bound to `address`; undefined if the settings name none. */
 export function openStateFile(settings: Settings, address: string, boot: string): StateFile | undefined {
@@ -68,7 +68,7 @@ export class StateFile implements Storage {
     }
     this.saved = this.#found === undefined ? undefined : this.#parse(this.#found);
     try {
-      this.#write(this.saved, RENAME_PATIENCE.atStart);
+      this.#write(this.saved, RENAME_WAIT.atStart);
     } catch (error) {
       if (!DISK_FULL.has(codeOf(error))) throw this.#explain(error);
     }
@@ -82,7 +82,7 @@ export class StateFile implements Storage {
    */
   save(saved: SavedState): string | undefined {
     try {
-      this.#write(saved, RENAME_PATIENCE.later);
+      this.#write(saved, RENAME_WAIT.later);
       return undefined;
     } catch (error) {
       if (error instanceof StateError) throw error;
@@ -90,7 +90,7 @@ export class StateFile implements Storage {
     }
   }
 
-  #write(saved: SavedState | undefined, patience: number): void {
+  #write(saved: SavedState | undefined, maxWait: number): void {
     const found = this.#read();
     if (found !== undefined && found !== this.#found && found !== this.#written) {
       throw this.#error("another process has written it; give each member a file of its own");
@@ -100,7 +100,7 @@ export class StateFile implements Storage {
     // The next start could not read it.
     if (Buffer.byteLength(text) > LIMITS.stateFileBytes) throw new RangeError(`the votes exceed ${SIZE_LIMIT}`);
     this.#written = text;
-    replaceFile(this.path, text, patience);
+    replaceFile(this.path, text, maxWait);
     this.#found = text;
   }
 

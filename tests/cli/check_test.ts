@@ -7,13 +7,13 @@ import { readCheck } from "../../src/cli/check/health_check.ts";
 import type { Values } from "../../src/cli/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 
-const PATIENCE = 60_000;
+const MAX_WAIT = 60_000;
 const ALONE = ["--source=127.0.0.1:0", "--peers=", "--interval=50ms", "--timeout=2m", "--quarantine=until-idle"];
 const OFTEN = ["--check-interval=20ms", "--check-timeout=1m"];
 
 function resultOf(values: Values, stop = new AbortController().signal): Promise<string | undefined> {
   const environment = { PATH: Deno.env.get("PATH"), DEMOCRACY_SECRET: "hidden", OTHER: "kept" };
-  return readCheck({ checkTimeout: PATIENCE, ...values }, environment)!.run(stop);
+  return readCheck({ checkTimeout: MAX_WAIT, ...values }, environment)!.run(stop);
 }
 
 function serve(answer: (request: Request) => Response | Promise<Response>) {
@@ -38,7 +38,7 @@ Deno.test("a command that is cut short ends with its children", () =>
       { check: `cd ${folder}; mkfifo pipe; (sleep 60; echo survived) > pipe & wait` },
       stop.signal,
     );
-    await until("the command runs", () => existsSync(`${folder}/pipe`), PATIENCE);
+    await until("the command runs", () => existsSync(`${folder}/pipe`), MAX_WAIT);
     const pipe = await Deno.open(`${folder}/pipe`);
     stop.abort();
     await result;
@@ -75,17 +75,17 @@ Deno.test("a check and a cordon do not undo each other", async () => {
   );
   const isEligible = () => member.nodes()[member.id]?.eligible;
   assert(!isEligible(), "the member is not eligible before the first result");
-  await until("the member leads", () => member.isLeader(), PATIENCE);
+  await until("the member leads", () => member.isLeader(), MAX_WAIT);
   failure = "down";
-  await until("the check fails", () => told.length === 2, PATIENCE);
+  await until("the check fails", () => told.length === 2, MAX_WAIT);
   await member.update({ eligible: true });
   assert(!isEligible() && !member.isLeader(), "an uncordon does not override a failing check");
   await member.update({ eligible: false });
   failure = undefined;
-  await until("the check passes", () => told.length === 3, PATIENCE);
+  await until("the check passes", () => told.length === 3, MAX_WAIT);
   assert(!isEligible(), "a passing check does not lift a cordon");
   await member.update({ eligible: true });
-  await until("the member leads again", () => member.isLeader(), PATIENCE);
+  await until("the member leads again", () => member.isLeader(), MAX_WAIT);
 });
 
 Deno.test("exec starts its command when the check passes, and lets it clean up when it fails", () =>
@@ -94,9 +94,9 @@ Deno.test("exec starts its command when the check passes, and lets it clean up w
     const flags = [...ALONE, ...OFTEN, "--once", `--check=test -e ${folder}/ok`];
     const command = new Command(["exec", ...flags, "--", "sh", "-c", script]);
     try {
-      await until("the check fails", () => command.stderr.includes("The check fails (exit code 1)"), PATIENCE);
+      await until("the check fails", () => command.stderr.includes("The check fails (exit code 1)"), MAX_WAIT);
       await Deno.writeTextFile(`${folder}/ok`, "");
-      await until("the command runs", () => command.stdout === "on\n", PATIENCE);
+      await until("the command runs", () => command.stdout === "on\n", MAX_WAIT);
       await Deno.remove(`${folder}/ok`);
       assertEquals([(await command.ended).code, command.stdout], [75, "on\ncleaned\n"], command.stderr);
     } finally {
@@ -112,10 +112,10 @@ Deno.test("the sidecar leads while its URL passes, and uncordon says so", async 
   const command = new Command(["sidecar", ...ALONE, ...OFTEN, "--http=127.0.0.1:0", check, token]);
   const served = (): string | undefined => /serving (\S+)\n/u.exec(command.stderr)?.[1];
   try {
-    await until("the sidecar leads", () => command.stdout.includes('"elected"'), PATIENCE);
+    await until("the sidecar leads", () => command.stdout.includes('"elected"'), MAX_WAIT);
     status = 500;
-    await until("the sidecar resigns", () => command.stdout.includes('"resigned"'), PATIENCE);
-    await until("the sidecar serves", () => served() !== undefined, PATIENCE);
+    await until("the sidecar resigns", () => command.stdout.includes('"resigned"'), MAX_WAIT);
+    await until("the sidecar serves", () => served() !== undefined, MAX_WAIT);
     const { code, stdout, stderr } = await runCli(["uncordon", served()!, token]);
     assertEquals(code, 0, stderr);
     assertStringIncludes(stdout, "is uncordoned, but does not lead until its check passes");

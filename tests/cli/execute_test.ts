@@ -10,7 +10,7 @@ import type { ResignReason } from "../../src/core/effect.ts";
 import { LeadTasks } from "../../src/host/work/lead_tasks.ts";
 
 const TIMEOUT = 1000;
-const PATIENCE = 30_000;
+const MAX_WAIT = 30_000;
 /** So long that a run which waits for it fails the test. */
 const ENDLESS = 600_000;
 const LOOP = "echo on; while :; do sleep 0.02; done";
@@ -57,7 +57,7 @@ class Trial {
   }
 
   async logs(text: string): Promise<void> {
-    await until(`the command logs "${text}"`, () => this.log === text, PATIENCE);
+    await until(`the command logs "${text}"`, () => this.log === text, MAX_WAIT);
   }
 
   lose(reason: ResignReason): void {
@@ -66,7 +66,7 @@ class Trial {
   }
 
   async endsWith(code: number, log: string): Promise<void> {
-    await until("exec ends", () => this.code !== undefined, PATIENCE);
+    await until("exec ends", () => this.code !== undefined, MAX_WAIT);
     assertEquals([this.code, this.log], [code, log]);
   }
 
@@ -171,7 +171,7 @@ Deno.test("before the command starts, a reload is dropped and a request to stop 
   // Too little for the guard to start the command.
   trial.remaining = ENDLESS / 2;
   trial.signals.receive("SIGHUP");
-  await until("the guard exists", () => trial.signals.recipient !== undefined, PATIENCE);
+  await until("the guard exists", () => trial.signals.recipient !== undefined, MAX_WAIT);
   trial.signals.receive("SIGHUP");
   trial.signals.receive("SIGINT");
   trial.now += ENDLESS;

@@ -7,7 +7,7 @@ import { MANIFEST_SETTINGS } from "../../src/cli/manifest_settings.ts";
 import { manifestOptions } from "../../src/cli/manifests.ts";
 import { startMember } from "../../src/cli/member.ts";
 import { withoutPasswords } from "../../src/base/passwords.ts";
-import { readPlace } from "../../src/cli/place.ts";
+import { readClusterOptions } from "../../src/cli/cluster_options.ts";
 import { readSettings } from "../../src/cli/read_settings.ts";
 import { recordStatus } from "../../src/cli/record_status.ts";
 import { MEMBER_SETTINGS, SIDECAR_SETTINGS, withoutSecrets } from "../../src/cli/settings.ts";
@@ -198,7 +198,7 @@ Deno.test("in a pod, a store takes the place of the Lease", async () => {
     KUBERNETES_SERVICE_PORT: "1",
     DEMOCRACY_WITNESS: STORE_URL,
   };
-  const { options } = await readPlace(read({}, pod), pod);
+  const { options } = await readClusterOptions(read({}, pod), pod);
   assert(options.witness instanceof StoreConnection && options.peers !== undefined);
   assertEquals([options.cluster, options.source, options.clusterSize], ["shop/app", "127.0.0.1:12345", undefined]);
 });

@@ -15,7 +15,7 @@ const peers = ["alpha:7", "beta:7", "gamma:7"];
 /** Returns the source that these options select on a simulated machine with the addresses `own`. */
 function sourceOn(own: string[], options: Options, names: Record<string, string[]> = NAMES, canList = true) {
   const network = machine(own, names, canList);
-  return findSource(resolveOptions(options).search!, { signal: NEVER, warn: () => {}, patience: 0, network });
+  return findSource(resolveOptions(options).search!, { signal: NEVER, warn: () => {}, searchTime: 0, network });
 }
 
 function machine(own: string[], names: Record<string, string[]>, canList = true): LocalNetwork {
@@ -102,11 +102,11 @@ Deno.test("source: a late name, an outdated record and a late interface are wait
   );
 });
 
-Deno.test("source: the wait ends with the patience or an abort, and a certain mistake has none", async () => {
+Deno.test("source: the wait ends with the search time or an abort, and a certain mistake has none", async () => {
   const network = machine(NAMES.alpha, NAMES);
   const find = (peers: string[], options: Partial<FindOptions>) =>
     findSource(resolveOptions({ peers }).search!, { signal: NEVER, warn: () => {}, network, ...options });
-  await assertRejects(() => find(["delta:7"], { patience: 50 }), SourceError, "delta:7 (does not resolve)");
+  await assertRejects(() => find(["delta:7"], { searchTime: 50 }), SourceError, "delta:7 (does not resolve)");
   const stop = new AbortController();
   const warn = (): void => stop.abort(new RangeError("waited"));
   for (const peers of [["10.0.0.2:7"], ["alpha:7", "alpha:8", "delta:7"]]) {

@@ -8,7 +8,7 @@ Deno.test("a host name keeps its address when only the other IP family resolves"
     source: "10.0.0.1:7",
     local: new Set<string>(),
     isAlive: () => true,
-    patience: 1,
+    responseTime: 1,
     logger: quiet,
   };
   const peer = new NamedPeer("beta:7", parseAddress("beta:7", { label: "peer" }));

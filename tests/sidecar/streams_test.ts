@@ -6,7 +6,7 @@ import { type Feed, formatEvent, Streams } from "../../src/sidecar/streams.ts";
 import { sleep, until } from "../../scripts/harness/waiting.ts";
 import { withSidecar } from "./serving.ts";
 
-const PATIENT = { readers: 3, readersPerClient: 3, keepAlive: 60_000, patience: 60_000 };
+const PATIENT = { readers: 3, readersPerClient: 3, keepAlive: 60_000, idleTimeout: 60_000 };
 
 /** Creates an endless feed of 1 kB events. */
 function flood(): { readonly feed: Feed; readonly made: () => number } {
@@ -73,7 +73,7 @@ Deno.test("readers are capped per client, and one that leaves frees a slot", asy
 });
 
 Deno.test("a connection that does not read costs only its socket buffers, and times out", async () => {
-  const streams = new Streams({ readers: 8, readersPerClient: 8, keepAlive: 50, patience: 500 });
+  const streams = new Streams({ readers: 8, readersPerClient: 8, keepAlive: 50, idleTimeout: 500 });
   const { feed, made } = flood();
   const { address, close } = await listen(
     () => new Response(streams.open(feed, undefined, "10.0.0.7"), { headers: { "content-type": "text/event-stream" } }),

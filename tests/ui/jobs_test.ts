@@ -98,7 +98,7 @@ Deno.test("the top line is green only if there is something to see, and nothing 
 Deno.test("a read that hangs or fails leaves the last value, and one from before a command is ignored", async () => {
   const reads: PromiseWithResolvers<string>[] = [];
   const read = (): Promise<string> => reads[reads.push(Promise.withResolvers()) - 1]!.promise;
-  const reading = new SharedReading(read, { keep: () => 0, wait: 1000, patience: 1000 });
+  const reading = new SharedReading(read, { keep: () => 0, wait: 1000, timeout: 1000 });
   const after = async (end: () => void, shared = reading): Promise<unknown[]> => {
     const asked = shared.get();
     end();
@@ -112,7 +112,7 @@ Deno.test("a read that hangs or fails leaves the last value, and one from before
   assertEquals(await after(() => reads[3]!.resolve("paused")), ["paused", null]);
   reads[2]!.resolve("not yet paused");
   assertEquals((await early).value, "paused");
-  const hung = new SharedReading(read, { keep: () => 0, wait: 10, patience: 200 });
+  const hung = new SharedReading(read, { keep: () => 0, wait: 10, timeout: 200 });
   for (const _ of [1, 2]) {
     assertEquals(await after(() => {}, hung), [undefined, "The store has not answered within 0.2 s"]);
   }

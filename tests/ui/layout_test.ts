@@ -5,7 +5,7 @@ import {
   formatDuration,
   formatWeight,
   overlapsOf,
-  placeOf,
+  positionOf,
   ringPoints,
   shorten,
   sizesByWeight,
@@ -39,8 +39,8 @@ Deno.test("layout: sizes follow the rank of weights, whatever their scale", () =
 
 Deno.test("layout: a time maps to a position, even outside the visible range", () => {
   const shown = { from: 100, to: 300 };
-  assertEquals([50, 100, 150, 300, 400].map((time) => placeOf(time, shown, 1000)), [-250, 0, 250, 1000, 1500]);
-  assertEquals(placeOf(5, { from: 5, to: 5 }, 1000), 0);
+  assertEquals([50, 100, 150, 300, 400].map((time) => positionOf(time, shown, 1000)), [-250, 0, 250, 1000, 1500]);
+  assertEquals(positionOf(5, { from: 5, to: 5 }, 1000), 0);
 });
 
 Deno.test("layout: bars are clipped, omitted if invisible, and never too thin", () => {

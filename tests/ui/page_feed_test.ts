@@ -30,9 +30,9 @@ class Stage {
   }
 
   #set(id: string, now: Partial<Watched>): void {
-    const place = this.members.findIndex((member) => member.id === id);
-    const member = this.members[place];
-    if (member !== undefined) this.members[place] = { ...member, ...now };
+    const index = this.members.findIndex((member) => member.id === id);
+    const member = this.members[index];
+    if (member !== undefined) this.members[index] = { ...member, ...now };
   }
 }
 

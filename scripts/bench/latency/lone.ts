@@ -12,7 +12,7 @@ import { bounded, type Figure, type Section } from "../figure.ts";
 /** From `ready` to the lead, in ms. */
 const LONE_LEAD = 150;
 /** Time allowed for one start, in ms. It includes a needless wait for an `outage`, so that one shows as a figure. */
-const LONE_PATIENCE = 60_000;
+const LEAD_TIMEOUT = 60_000;
 
 const COMMANDS = {
   Deno: [Deno.execPath(), "run", "--quiet", "--no-check", "--allow-all", NPM_IMPORTS],
@@ -39,7 +39,7 @@ async function startsOf(command: readonly string[], file: string, source: string
   try {
     for (let seen = 0; seen < count; seen++) {
       if (seen > 0) await Deno.writeTextFile(file, `${source}// ${seen}\n`);
-      await until("the process leads", () => starts().length > seen || hasEnded, LONE_PATIENCE);
+      await until("the process leads", () => starts().length > seen || hasEnded, LEAD_TIMEOUT);
       if (starts().length === seen) throw new Error(`A process ended before it led\n${output}`);
     }
     return starts().slice(0, count);

@@ -8,7 +8,7 @@ import { freeAddresses } from "../../harness/addresses.ts";
 import type { Server } from "../../harness/servers.ts";
 import { sleep, until } from "../../harness/waiting.ts";
 import type { Contender, Launch } from "./contender.ts";
-import { Place } from "./place.ts";
+import { Namespace } from "./namespace.ts";
 import { type Answer, Rival } from "./rival.ts";
 
 /** Time allowed for agreeing on a leader, in ms. */
@@ -19,7 +19,7 @@ const CALM = 200;
 /** The members of a contender, and the server they need. */
 export class Election {
   readonly rivals: Rival[] = [];
-  readonly place: Place;
+  readonly namespace: Namespace;
   readonly store: Server | undefined;
   readonly #size: number;
   readonly #launch: Launch;
@@ -29,12 +29,12 @@ export class Election {
   private constructor(
     size: number,
     launch: Launch,
-    { place, store }: Pick<Election, "place" | "store">,
+    { namespace, store }: Pick<Election, "namespace" | "store">,
     resources: AsyncDisposableStack,
   ) {
     this.#size = size;
     this.#launch = launch;
-    this.place = place;
+    this.namespace = namespace;
     this.store = store;
     this.#resources = resources;
   }
@@ -46,13 +46,13 @@ export class Election {
    */
   static async open(contender: Contender, size: number): Promise<Election> {
     await using resources = new AsyncDisposableStack();
-    const place = resources.adopt(await Place.make(), (place) => place.remove());
+    const namespace = resources.adopt(await Namespace.make(), (namespace) => namespace.remove());
     const folder = await Deno.makeTempDir({ prefix: "democracy_peers_" });
     resources.defer(() => Deno.remove(folder, { recursive: true }));
-    const store = resources.use(await contender.store?.(place.enter));
+    const store = resources.use(await contender.store?.(namespace.enter));
     const ports = (await freeAddresses(size)).map((address) => Number(address.split(":")[1]));
     const launch = await contender.prepare({ ports, folder, storePort: store?.port });
-    return new Election(size, launch, { place, store }, resources.move());
+    return new Election(size, launch, { namespace, store }, resources.move());
   }
 
   /** Starts all members of a new cluster at once. */
@@ -97,7 +97,7 @@ export class Election {
    * Returns another member's first report of leading after the given time. A stalled machine may have ended the lead just
    * before. The result is then the report of the member that won that election, even if it is the same member.
    */
-  async successor(leader: Rival, after: number, patience = AGREEMENT): Promise<Answer> {
+  async successor(leader: Rival, after: number, timeout = AGREEMENT): Promise<Answer> {
     let found: Answer | undefined;
     await until("another leads", () => {
       const answers = this.rivals.filter((rival) => rival !== leader).flatMap(({ answers }) => answers);
@@ -106,7 +106,7 @@ export class Election {
       found ??= this.rivals.find((rival) => rival !== leader && rival.leads)?.answers.at(-1);
       if (own?.leads === true && own.at > after) found ??= own;
       return found !== undefined;
-    }, patience);
+    }, timeout);
     return found!;
   }
 
@@ -121,6 +121,6 @@ export class Election {
   }
 
   #spawn(index: number): Rival {
-    return this.rivals[index] = new Rival(this.place.within(this.#launch(index, this.#round)));
+    return this.rivals[index] = new Rival(this.namespace.within(this.#launch(index, this.#round)));
   }
 }

@@ -15,8 +15,8 @@ const HEAD = [
   ...["CPU ms/s", "leader's", "MiB", "mean packets/s", "follower's", "leader's"],
 ];
 
-function middle(values: readonly number[], places = 0): string {
-  return values.length === 0 ? "-" : median(values).toFixed(places);
+function middle(values: readonly number[], decimals = 0): string {
+  return values.length === 0 ? "-" : median(values).toFixed(decimals);
 }
 
 function spread(values: readonly number[]): string {

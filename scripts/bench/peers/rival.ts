@@ -25,7 +25,7 @@ export interface Status {
 }
 
 /** Time allowed for starting or replying, in ms, sized for a busy machine. */
-const PATIENCE = 30_000;
+const REPLY_TIMEOUT = 30_000;
 /** Graceful shutdown timeout in ms. */
 const FAREWELL = 10_000;
 /** Characters of stderr to keep. */
@@ -71,14 +71,14 @@ export class Rival {
   }
 
   /** Resolves once it has joined the election. */
-  async started(patience = PATIENCE): Promise<void> {
-    await until("a member has started", () => this.#offers !== undefined || this.#hasEnded, patience);
+  async started(timeout = REPLY_TIMEOUT): Promise<void> {
+    await until("a member has started", () => this.#offers !== undefined || this.#hasEnded, timeout);
     if (this.#offers === undefined) throw new Error(`A member exited before it joined: ${this.#complaint.trim()}`);
   }
 
   /** Stops polling, so that the process runs only the election. */
   async rest(): Promise<void> {
-    await this.#conversation.ask({ name: "rest" }, PATIENCE);
+    await this.#conversation.ask({ name: "rest" }, REPLY_TIMEOUT);
   }
 
   /** Whether its system supports an optional command. */
@@ -88,7 +88,7 @@ export class Rival {
 
   /** Makes it stop gracefully or resign. Resolves with the time at which it began, in Unix ms. */
   async call(command: "stop" | "resign"): Promise<number> {
-    return await this.#conversation.ask({ name: command }, PATIENCE) as number;
+    return await this.#conversation.ask({ name: command }, REPLY_TIMEOUT) as number;
   }
 
   /** Makes it end by an uncaught error or by `process.exit`, and waits until it is gone. */
@@ -99,17 +99,17 @@ export class Rival {
 
   /** Asks for its counters. */
   async status(): Promise<Status> {
-    return await this.#conversation.ask({ name: "status" }, PATIENCE) as Status;
+    return await this.#conversation.ask({ name: "status" }, REPLY_TIMEOUT) as Status;
   }
 
   /** Asks whether it is ready, and knows at least three voters, all of which vote. */
   async isWhole(): Promise<boolean> {
-    return await this.#conversation.ask({ name: "isWhole" }, PATIENCE) as boolean;
+    return await this.#conversation.ask({ name: "isWhole" }, REPLY_TIMEOUT) as boolean;
   }
 
   /** Sends a command that only one benchmark's members know. */
   async ask<Result>(name: string, values: object = {}): Promise<Result> {
-    return await this.#conversation.ask({ name, ...values }, PATIENCE) as Result;
+    return await this.#conversation.ask({ name, ...values }, REPLY_TIMEOUT) as Result;
   }
 
   /** Sends a signal and returns the time in Unix ms. */

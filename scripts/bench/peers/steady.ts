@@ -27,8 +27,8 @@ async function countSent(rival: Rival): Promise<() => Promise<number>> {
 
 /** Measures a settled cluster in consecutive windows of `ms` each, and adds the samples to `outcome`. */
 export async function measureSteady(election: Election, windows: number, ms: number, outcome: Outcome): Promise<void> {
-  const { rivals, place } = election;
-  const packets = () => rivals[0] && place.packets(rivals[0].pid);
+  const { rivals, namespace } = election;
+  const packets = () => rivals[0] && namespace.packets(rivals[0].pid);
   const counting = rivals.filter((rival) => rival.offers("status"));
   const counts = await Promise.all(counting.map(async (rival) => ({ rival, read: await countSent(rival) })));
   const [before, begun] = [packets(), performance.now()];

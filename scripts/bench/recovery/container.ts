@@ -14,8 +14,8 @@ export interface Machine {
 
 /** What outlasts the restarts of a container. */
 export interface Container {
-  /** Its place in the network, and its host name. */
-  readonly place: string;
+  /** Its name in the network, and its host name. */
+  readonly name: string;
   /** Its home and temporary directory. */
   readonly home: string;
   readonly machine: Machine;
@@ -30,12 +30,12 @@ const SHELL = ["sh", "-c", '"$@"; exit $?', "sh"];
 
 /** Wraps a command to run in a container. `enter` is the command prefix of its network. */
 export function within(
-  { place, home, machine, init }: Container,
+  { name, home, machine, init }: Container,
   enter: readonly string[],
   command: Program,
 ): Program {
   const unshare = ["unshare", "--mount", "--uts", ...init === "none" ? [] : OWN_PIDS];
-  const setUp = ["sh", "-c", SET_UP, "sh", machine.bootIdFile, place];
+  const setUp = ["sh", "-c", SET_UP, "sh", machine.bootIdFile, name];
   const env = ["env", "-i", `PATH=${Deno.env.get("PATH")}`, `HOME=${home}`, `TMPDIR=${home}`];
   const prefix = [...enter, ...unshare, ...setUp, ...env, ...init === "shell" ? SHELL : []];
   const [program = "", ...args] = [...prefix, command.program, ...command.args];
@@ -50,7 +50,7 @@ export function terminateInit(pid: number): void {
 
 /** Returns why a container cannot be started, or undefined if it can. */
 export async function reasonAgainstContainers(): Promise<string | undefined> {
-  const container: Container = { place: "probe", home: "/", machine: { bootIdFile: "/dev/null" }, init: "member" };
+  const container: Container = { name: "probe", home: "/", machine: { bootIdFile: "/dev/null" }, init: "member" };
   const { program, args } = within(container, [], { program: "node", args: ["--version"] });
   const { ok, stderr } = await capture(program, args);
   return ok ? undefined : `a container needs unshare, mount, hostname and node: ${stderr.trim()}`;

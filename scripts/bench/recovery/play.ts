@@ -9,7 +9,7 @@ import type { Effort } from "../effort.ts";
 import type { System } from "./contenders.ts";
 import { leaderless, overlapOf } from "./gaps.ts";
 import type { Scene } from "./scenes.ts";
-import { PATIENCE, Stage } from "./stage.ts";
+import { MAX_WAIT, Stage } from "./stage.ts";
 
 /** A cell of the table. */
 export interface Turn {
@@ -31,7 +31,7 @@ export interface Recovery {
 export async function play({ scene, system }: Turn, effort: Effort, signal: AbortSignal): Promise<Recovery> {
   await using stage = await Stage.open(system, effort, signal);
   await scene.play(stage);
-  const leader = await stage.steadyLeader(effort.ms(scene.patience ?? PATIENCE));
+  const leader = await stage.steadyLeader(effort.ms(scene.maxWait ?? MAX_WAIT));
   const watched = { from: stage.countedFrom, to: Date.now() };
   // Each member answers once more, or this rejects for one that has died.
   await Promise.all(stage.running.map(({ rival }) => rival.rest()));

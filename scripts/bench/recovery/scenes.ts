@@ -19,7 +19,7 @@ export interface Scene {
   /** The most seconds without a leader that this library may take with each store. */
   readonly bounds: Readonly<Partial<Record<StoreKind, number>>>;
   /** How long to wait for a leader afterwards, in ms, if some system would never get one. */
-  readonly patience?: number;
+  readonly maxWait?: number;
   /** Whether it waits for the long outage to pass. */
   readonly isLong?: boolean;
   /** Calls `stage.count()` at the fault. The caller then waits for a steady leader. */
@@ -124,7 +124,7 @@ async function hostVanishes(stage: Stage): Promise<void> {
   const leader = await stage.found(await stage.containers());
   stage.count();
   // The cut comes first, so that the store never learns that the connections have closed.
-  await stage.network.impose(...isolated(leader.container.place));
+  await stage.network.impose(...isolated(leader.container.name));
   await leader.end("kill");
 }
 
@@ -175,7 +175,7 @@ export const SCENES: readonly Scene[] = [
     play: emptyRestart,
   },
   { name: "no-udp", title: "A crash where UDP is closed", bounds: SHORT_OUTAGE, play: crashWithoutUdp },
-  { name: "host", title: "The leader's host vanishes", bounds: PROMPT, patience: 60_000, play: hostVanishes },
+  { name: "host", title: "The leader's host vanishes", bounds: PROMPT, maxWait: 60_000, play: hostVanishes },
   {
     name: "away-settled",
     title: "The store is away for 30 s, under a settled fleet",

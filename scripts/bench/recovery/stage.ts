@@ -22,7 +22,7 @@ const STEADY = 10_000;
 /** Longer than the long outage, in ms. */
 const SETTLING = 135_000;
 /** How long to wait for a leader, in ms. */
-export const PATIENCE = 150_000;
+export const MAX_WAIT = 150_000;
 /** The time between looks for a steady leader, in ms. */
 const LOOKING = 100;
 
@@ -96,11 +96,11 @@ export class Stage implements AsyncDisposable {
     const made: Container[] = [];
     while (made.length < size) {
       const host = ++this.#containers;
-      const place = `c${host}`;
-      const home = `${this.#parts.folder}/${place}`;
+      const name = `c${host}`;
+      const home = `${this.#parts.folder}/${name}`;
       await Deno.mkdir(home);
-      await this.network.plugIn(place, [host]);
-      made.push({ place, home, machine: machine ?? this.machine(), init });
+      await this.network.plugIn(name, [host]);
+      made.push({ name, home, machine: machine ?? this.machine(), init });
     }
     return made;
   }
@@ -110,7 +110,7 @@ export class Stage implements AsyncDisposable {
     const { signal, member } = this.#parts;
     signal.throwIfAborted();
     const started = containers.map((container) =>
-      new Instance(container, within(container, this.network.enter(container.place), member))
+      new Instance(container, within(container, this.network.enter(container.name), member))
     );
     this.instances.push(...started);
     await Promise.all(started.map(({ rival }) => rival.started()));
@@ -120,8 +120,8 @@ export class Stage implements AsyncDisposable {
   /** Starts members in the containers, and waits for a steady leader. Resolves with that one. */
   async found(containers: readonly Container[]): Promise<Instance> {
     await this.start(containers);
-    const leader = await this.steadyLeader(PATIENCE);
-    if (leader === undefined) throw new Error(`Nobody led steadily within ${PATIENCE} ms of the first start`);
+    const leader = await this.steadyLeader(MAX_WAIT);
+    if (leader === undefined) throw new Error(`Nobody led steadily within ${MAX_WAIT} ms of the first start`);
     return leader;
   }
 
@@ -146,7 +146,7 @@ export class Stage implements AsyncDisposable {
   }
 
   /** Waits until one member has led steadily since this call. Resolves with undefined if none begins to in time. */
-  async steadyLeader(patience: number): Promise<Instance | undefined> {
+  async steadyLeader(maxWait: number): Promise<Instance | undefined> {
     const steady = this.#parts.effort.ms(STEADY);
     const begun = Date.now();
     for (;;) {
@@ -155,7 +155,7 @@ export class Stage implements AsyncDisposable {
         const { from, to } = leadsOf(leader).at(-1)!;
         return to - Math.max(from, begun) >= steady;
       });
-      const limit = patience + (leaders.length > 0 ? steady : 0);
+      const limit = maxWait + (leaders.length > 0 ? steady : 0);
       if (found !== undefined || Date.now() - begun > limit) return found;
       await sleep(LOOKING, undefined, { signal: this.#parts.signal });
     }

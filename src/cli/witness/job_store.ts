@@ -6,7 +6,7 @@
 
 import { parseAddress } from "../../base/address.ts";
 import type { Witness } from "../../host/witness.ts";
-import { clusterOf, readPlace } from "../place.ts";
+import { clusterOf, readClusterOptions } from "../cluster_options.ts";
 import type { Environment, Values } from "../settings.ts";
 import { UsageError } from "../usage_error.ts";
 import { isStore } from "./choice.ts";
@@ -49,7 +49,7 @@ export async function openJobStore(values: Values, environment: Environment): Pr
 async function leaseOf({ store, service, port, discovery }: Values, environment: Environment): Promise<Witness> {
   // Only the Lease is wanted, not a member that has it as its witness and would refuse a size.
   const sizeless = { ...environment, CLUSTER_SIZE: undefined, DEMOCRACY_VOTERS: undefined };
-  const { options } = await readPlace({ witness: store, service, port, discovery }, sizeless);
+  const { options } = await readClusterOptions({ witness: store, service, port, discovery }, sizeless);
   return options.witness as Witness;
 }
 

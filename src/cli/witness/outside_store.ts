@@ -5,7 +5,7 @@
  */
 
 import type { Witness } from "../../host/witness.ts";
-import { clusterOf, readPlace } from "../place.ts";
+import { clusterOf, readClusterOptions } from "../cluster_options.ts";
 import type { Environment, Values } from "../settings.ts";
 
 /** The exit code for a record that cannot be read: `EX_DATAERR` of sysexits.h. */
@@ -24,7 +24,7 @@ export interface OutsideStore {
 export async function openOutside(given: Values, environment: Environment): Promise<OutsideStore> {
   // `local:NAME` names the cluster, so `election` can only be the named election of an `exec`.
   const values: Values = Object(given.witness).kind === "local" ? { ...given, election: undefined } : given;
-  const { options, store } = await readPlace(values, environment);
+  const { options, store } = await readClusterOptions(values, environment);
   return {
     cluster: clusterOf(values, options),
     witness: withTimeLimit(options.witness as Witness, store?.peek),

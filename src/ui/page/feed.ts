@@ -9,7 +9,7 @@ import { page } from "./dom.ts";
 import type { Overview } from "./overview.ts";
 
 /** How long the server has to answer, in ms. It may wait for the list and then for the histories. */
-const SERVER_PATIENCE = 25_000;
+const SERVER_TIMEOUT = 25_000;
 
 /** Returns the relative address of a part of the page. */
 function urlOf(part: string, query: Readonly<Record<string, string>> = {}): string {
@@ -56,7 +56,7 @@ export async function load(): Promise<Story> {
 /** Fetches the jobs that match `find`. Resolves with undefined if the server fails, or a login answers in its place. */
 export async function askJobs(find: string, offset: number): Promise<Overview | undefined> {
   try {
-    const signal = AbortSignal.timeout(SERVER_PATIENCE);
+    const signal = AbortSignal.timeout(SERVER_TIMEOUT);
     const response = await fetch(urlOf("jobs", { find, offset: String(offset) }), { signal, redirect: "error" });
     const overview = await response.json();
     return response.ok && Array.isArray(overview.jobs) ? overview : undefined;
@@ -72,7 +72,7 @@ export async function commandJob(deed: string, job: string): Promise<string | un
       method: "POST",
       headers: { "x-democracy-page": "1" },
       redirect: "error",
-      signal: AbortSignal.timeout(SERVER_PATIENCE),
+      signal: AbortSignal.timeout(SERVER_TIMEOUT),
     });
     const text = (await response.text()).trim();
     if (response.ok && text === "Stored") return undefined;

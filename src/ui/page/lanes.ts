@@ -13,7 +13,7 @@ import {
   formatSimulated,
   type Overlap,
   overlapsOf,
-  placeOf,
+  positionOf,
   shorten,
   type Span,
   spansWhere,
@@ -138,7 +138,7 @@ export class Lanes {
     const labels = ticks.filter((tick) => zero === 0 || tick < 0).map((tick) => {
       const text = clock === "simulated" ? tickOfSimulation(tick, span) : `−${formatAge(-tick)}`;
       const label = html("span", { class: "tick" }, text);
-      label.style.setProperty("left", `${placeOf(tick + zero, span, 100)}%`);
+      label.style.setProperty("left", `${positionOf(tick + zero, span, 100)}%`);
       return label;
     });
     const text = labels.map(({ textContent }) => textContent).join();
@@ -148,7 +148,7 @@ export class Lanes {
 
   #point({ cursor, span }: Shown): void {
     this.#cursor.hidden = cursor === undefined;
-    if (cursor !== undefined) this.#cursor.style.setProperty("--at", String(placeOf(cursor, span, 1000) / 1000));
+    if (cursor !== undefined) this.#cursor.style.setProperty("--at", String(positionOf(cursor, span, 1000) / 1000));
   }
 
   #tell(tracks: readonly Track[], overlaps: readonly Overlap[], { now, exclusive }: Shown): void {

@@ -47,7 +47,7 @@ export function sizesByWeight(weights: readonly number[], least: number, most: n
 }
 
 /** Maps a time to a position on an axis of length `width`, without clamping. */
-export function placeOf(time: number, { from, to }: Span, width: number): number {
+export function positionOf(time: number, { from, to }: Span, width: number): number {
   return to === from ? 0 : round(width * (time - from) / (to - from));
 }
 
@@ -65,8 +65,8 @@ export function barsPath(
   let path = "";
   for (const { from, to } of spans) {
     if (to < shown.from || from > shown.to) continue;
-    const left = Math.max(0, placeOf(from, shown, width));
-    const right = Math.min(width, placeOf(to, shown, width));
+    const left = Math.max(0, positionOf(from, shown, width));
+    const right = Math.min(width, positionOf(to, shown, width));
     const length = round(Math.min(Math.max(right - left, least), width - left));
     if (length > 0) path += `M${left} ${top}h${length}v${height}h${-length}z`;
   }

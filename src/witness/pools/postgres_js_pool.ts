@@ -19,7 +19,7 @@ export interface PostgresJsPool extends PostgresJsClient {
 }
 
 /** An instance that leaves a probe unanswered for this many ms counts as busy. */
-const QUEUE_PATIENCE = 250;
+const QUEUE_WAIT = 250;
 
 /** The package takes options that have `shared` as they are, without parsing them again. */
 export function isPostgresJsPool(client: unknown): client is PostgresJsPool {
@@ -50,7 +50,7 @@ export function unlessQueued(shared: Query, spare: Query): Query {
   const answers = async (signal: AbortSignal): Promise<boolean> => {
     // The statement itself reports a failure.
     const probe = shared(PROBE_STATEMENT, [], signal).catch(ignore);
-    if (await endsWithin(probe, QUEUE_PATIENCE, SYSTEM_CLOCK)) return true;
+    if (await endsWithin(probe, QUEUE_WAIT, SYSTEM_CLOCK)) return true;
     overdue++;
     void probe.then(() => overdue--);
     return false;

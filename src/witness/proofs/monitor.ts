@@ -5,15 +5,18 @@
  */
 
 import { clearInterval, setInterval } from "node:timers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { onAbort } from "../../base/abort.ts";
+import { Backoff } from "../../base/backoff.ts";
 import type { Attachment } from "../../host/attachment.ts";
 import { type Entry, listEntries } from "./entries.ts";
-import { endsOf, type Evidence, type Survey } from "./proof.ts";
+import { endsOf, type Evidence, knock, type Survey } from "./proof.ts";
 import type { Registration } from "./registration.ts";
-import { watch } from "./watch.ts";
 
 /** The connections that a member holds, besides those to the members in the record. */
 const MOST_WATCHED = 64;
+/** In ms. The first is short, because a dying process may close a connection before its socket. */
+const RECONNECT_DELAYS = { first: 2, longest: 1000 };
 
 /** How a folder is kept from growing. */
 export interface Upkeep {
@@ -141,4 +144,27 @@ export class Monitor {
     const expired = others.filter(({ place, timeout }) => now - (this.#provedAt.get(place) ?? Infinity) >= timeout);
     if (expired.length + unprovable.length > 0) await this.#upkeep.sweep({ proved: expired, unprovable });
   }
+}
+
+/**
+ * Holds a connection to an entry. Resolves with true once its end is proved, or false once it is unwatchable or
+ * `signal` aborts.
+ */
+async function watch(evidence: Evidence, entry: Entry, signal: AbortSignal): Promise<boolean> {
+  const backoff = new Backoff(RECONNECT_DELAYS.first, RECONNECT_DELAYS.longest);
+  while (!signal.aborted) {
+    const answer = await knock(evidence, entry);
+    if (answer === "unwatchable") return false;
+    if (answer === "ended") return !signal.aborted;
+    if (typeof answer !== "string" && !answer.destroyed) {
+      const since = performance.now();
+      const callOff = onAbort(signal, () => answer.destroy());
+      // A closed connection proves nothing: a process that has run out of descriptors closes them too.
+      await new Promise((resolve) => answer.once("close", resolve));
+      callOff();
+      if (performance.now() - since > RECONNECT_DELAYS.longest) backoff.reset();
+    }
+    await sleep(backoff.next(), undefined, { signal, ref: false }).catch(() => {});
+  }
+  return false;
 }

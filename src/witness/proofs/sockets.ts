@@ -20,7 +20,7 @@ import { DESCRIPTOR_LINKS, hasDescriptorLinks } from "./machine.ts";
 /** What `sun_path` holds on macOS, which has the shortest. Node cuts a longer path off without an error. */
 const SOCKET_PATH_BYTES = 103;
 /** In ms. */
-const CONNECT_PATIENCE = 1000;
+const CONNECT_TIMEOUT = 1000;
 
 /** An open connection, a refusal, or any other failure. */
 export type Answer = Socket | "refused" | "unknown";
@@ -52,7 +52,7 @@ export function connectTo(folder: string, name: string): Promise<Answer> {
         if (answer !== socket) socket.destroy();
         resolve(answer);
       };
-      const timer = setTimeout(() => settle("unknown"), CONNECT_PATIENCE);
+      const timer = setTimeout(() => settle("unknown"), CONNECT_TIMEOUT);
       socket.on("error", (error) => settle(codeOf(error) === "ECONNREFUSED" ? "refused" : "unknown"));
       socket.once("connect", () => settle(inBackground(socket)));
     })).catch(() => "unknown");

@@ -13,7 +13,7 @@ import { attachNearby, type Presence } from "./attach.ts";
 import type { StoreOptions } from "./options.ts";
 
 /** How long a start waits for the directory, in ms. Proofs that come later still count. */
-const DIRECTORY_PATIENCE = 250;
+const DIRECTORY_WAIT = 250;
 
 /** A member that learns of the texts that pass under its key. */
 interface Follower {
@@ -40,7 +40,7 @@ export function withProofs(witness: Witness, { proofs, directory }: StoreOptions
     const follower: Follower = { key: attachment.key, presence };
     followers.add(follower);
     onAbort(attachment.signal, () => followers.delete(follower));
-    await endsWithin(presence, DIRECTORY_PATIENCE, SYSTEM_CLOCK);
+    await endsWithin(presence, DIRECTORY_WAIT, SYSTEM_CLOCK);
   });
 }
 

@@ -14,7 +14,7 @@ import { type Action, BATCH, type Form, SINGLE } from "./statements.ts";
 /** The most calls in one statement, and about the most characters. */
 const BATCH_SIZE = { calls: 500, characters: 1_000_000 } as const;
 /** How long calls wait for the statement before them, in ms. Its connection may hang, or its row may be locked. */
-const BATCH_PATIENCE = 250;
+const BATCH_WAIT = 250;
 /**
  * The errors that prove that a statement had no effect, and that one record can cause: bad data, a constraint, a limit, a
  * trigger, a conflict, row-level security, or a lock's time limit.
@@ -69,7 +69,7 @@ export class Batches {
 
   async #drain(): Promise<void> {
     this.#isSending = true;
-    while (this.#waiting.size > 0) await endsWithin(this.#settle(this.#take()), BATCH_PATIENCE, SYSTEM_CLOCK);
+    while (this.#waiting.size > 0) await endsWithin(this.#settle(this.#take()), BATCH_WAIT, SYSTEM_CLOCK);
     this.#isSending = false;
   }
 
@@ -109,7 +109,7 @@ export class Batches {
     }
     const busy = calls.filter(({ key }) => texts.get(key) === null);
     for (const { key, resolve } of calls) if (texts.get(key) !== null) resolve(texts.get(key) ?? undefined);
-    for (const call of busy) await endsWithin(this.#settle([call]), BATCH_PATIENCE, SYSTEM_CLOCK);
+    for (const call of busy) await endsWithin(this.#settle([call]), BATCH_WAIT, SYSTEM_CLOCK);
   }
 
   /** Aborts the statement once no call waits for it. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { identifier, literal, nameOf, ofTable, type Place, type Plan, schemaOid } from "./places.ts";
+import { identifier, literal, nameOf, ofTable, type Plan, schemaOid, type TableName } from "./names.ts";
 
 /** The table's definition. */
 export const COLUMNS = "(key text PRIMARY KEY, value text NOT NULL)";
@@ -28,7 +28,7 @@ export function creationSql({ wanted, fallback, candidates }: Plan): string {
       COMMIT;
       SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
       PERFORM pg_advisory_xact_lock(${CREATION_LOCK});
-      IF coalesce(${candidates.map((place) => ofTable(place)).join(", ")}) IS NOT NULL THEN RETURN; END IF;
+      IF coalesce(${candidates.map((name) => ofTable(name)).join(", ")}) IS NOT NULL THEN RETURN; END IF;
       IF ${schemaOid(wanted)} IS NULL THEN
         ${fallBack}
         ${createSchema(wanted)}
@@ -38,15 +38,15 @@ export function creationSql({ wanted, fallback, candidates }: Plan): string {
   return `DO ${literal(body)}`;
 }
 
-function createSchema(place: Place): string {
-  const schema = `SCHEMA ${identifier(place.schema)}`;
-  const grants = `pg_catalog.pg_namespace, aclexplode(nspacl) WHERE oid = ${schemaOid(place)} AND grantee <> nspowner`;
+function createSchema(name: TableName): string {
+  const schema = `SCHEMA ${identifier(name.schema)}`;
+  const grants = `pg_catalog.pg_namespace, aclexplode(nspacl) WHERE oid = ${schemaOid(name)} AND grantee <> nspowner`;
   return `CREATE ${schema}; ${revoke(schema, grants)}`;
 }
 
-function createTable(place: Place): string {
-  const table = `TABLE ${nameOf(place)}`;
-  const grants = `pg_catalog.pg_class, aclexplode(relacl) WHERE oid = ${ofTable(place)} AND grantee <> relowner`;
+function createTable(name: TableName): string {
+  const table = `TABLE ${nameOf(name)}`;
+  const grants = `pg_catalog.pg_class, aclexplode(relacl) WHERE oid = ${ofTable(name)} AND grantee <> relowner`;
   return `CREATE ${table} ${COLUMNS}; ${revoke(table, grants)}`;
 }
 

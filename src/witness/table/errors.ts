@@ -8,7 +8,7 @@ import { codeOf } from "../../base/error_code.ts";
 import { asSplit } from "../../host/attachment.ts";
 import type { Query } from "../postgres_client.ts";
 import { COLUMNS } from "./creation.ts";
-import { identifier, nameOf, ofTable, OWN, type Place, RELEASED, schemaOid } from "./places.ts";
+import { identifier, nameOf, ofTable, OWN, RELEASED, schemaOid, type TableName } from "./names.ts";
 
 /** https://www.postgresql.org/docs/current/errcodes-appendix.html */
 export const SQLSTATE = {
@@ -51,7 +51,7 @@ export function twoTablesError(): Error {
 }
 
 /** The options name one table, and a usual one has the key. */
-export function rivalError(ours: Place, rival: Place, key: string): Error {
+export function rivalError(ours: TableName, rival: TableName, key: string): Error {
   return asSplit(
     new Error(
       `the options choose the table ${nameOf(ours)}, but ${nameOf(rival)} has a record ${JSON.stringify(key)}, so ` +
@@ -60,17 +60,17 @@ export function rivalError(ours: Place, rival: Place, key: string): Error {
   );
 }
 
-/** Returns an error of a statement on `place` with its remedy, or as it is if there is none. */
-export async function explained(cause: unknown, place: Place, query: Query, signal: AbortSignal): Promise<unknown> {
+/** Returns an error of a statement on `name` with its remedy, or as it is if there is none. */
+export async function explained(cause: unknown, name: TableName, query: Query, signal: AbortSignal): Promise<unknown> {
   const code = codeOf(cause);
   if (code === SQLSTATE.readOnly) {
     return new Error(`the Postgres server is a replica, or the session is read-only; ${NEEDS_PRIMARY}`, { cause });
   }
   if (code !== SQLSTATE.noPrivilege && code !== SQLSTATE.noSchema) return cause;
-  const [role, mayUseSchema, mayUseTable] = await query(rightsSql(place), [], signal) ?? [];
+  const [role, mayUseSchema, mayUseTable] = await query(rightsSql(name), [], signal) ?? [];
   // Row-level security and triggers refuse with the same code, and no GRANT cures that.
   if (mayUseSchema === "true" && mayUseTable === "true") return cause;
-  const [schema, table, isMissing] = [identifier(place.schema), nameOf(place), mayUseTable === undefined];
+  const [schema, table, isMissing] = [identifier(name.schema), nameOf(name), mayUseTable === undefined];
   const statements = [
     ...mayUseSchema === undefined ? [`CREATE SCHEMA IF NOT EXISTS ${schema}`] : [],
     ...isMissing ? [`CREATE TABLE IF NOT EXISTS ${table} ${COLUMNS}`] : [],
@@ -82,9 +82,9 @@ export async function explained(cause: unknown, place: Place, query: Query, sign
 }
 
 /** A right is NULL if its object is missing. */
-function rightsSql(place: Place): string {
-  return `SELECT quote_ident(current_user), has_schema_privilege(${schemaOid(place)}, 'USAGE')::text, ` +
-    `bool_and(has_table_privilege(${ofTable(place)}, privilege))::text ` +
+function rightsSql(name: TableName): string {
+  return `SELECT quote_ident(current_user), has_schema_privilege(${schemaOid(name)}, 'USAGE')::text, ` +
+    `bool_and(has_table_privilege(${ofTable(name)}, privilege))::text ` +
     "FROM unnest(ARRAY['SELECT', 'INSERT', 'UPDATE']) AS privilege";
 }
 

@@ -5,7 +5,7 @@
  */
 
 import { type Layout, layoutSql } from "./layout.ts";
-import { literal, nameOf, type Plan } from "./places.ts";
+import { literal, nameOf, type Plan } from "./names.ts";
 
 /** What a statement does. */
 export type Action = "none" | "read" | "insert" | "update";
@@ -71,8 +71,8 @@ export const BATCH: Form = {
  * neighbour that has a key too, and the action's text. The action counts only with the same code and no neighbour.
  */
 export function guardedSql(plan: Plan, { code, tables, neighbours }: Layout, form: Form, action: Action): string {
-  const rivals = neighbours.map((place, index) =>
-    `(SELECT '${index}'::text FROM ${nameOf(place)} WHERE ${form.isWanted})`
+  const rivals = neighbours.map((name, index) =>
+    `(SELECT '${index}'::text FROM ${nameOf(name)} WHERE ${form.isWanted})`
   );
   const isSafe = `(SELECT code = ${literal(code)} AND rival IS NULL FROM guard)`;
   return `WITH guard AS (SELECT ${layoutSql(plan)} AS code, coalesce(${[...rivals, "NULL"].join(", ")}) AS rival), ` +

@@ -17,7 +17,7 @@ const NONCE_SERVES = 10;
 /** Writes in a row that fail before it is worth a warning. */
 const FAILED_NONCES = 3;
 /** Timeouts after which a write that has not ended is taken for lost. */
-const WRITE_PATIENCE = 4;
+const WRITE_TIMEOUTS = 4;
 
 /** One member's proofs. Times are monotonic ms. */
 export class Prover {
@@ -54,7 +54,7 @@ export class Prover {
     if (this.#formerBoots.length > 0) this.#tell(address, "unstored", "");
     remember(this.#askers, LIMITS.waitingProcesses, address, true);
     if (now < this.#writesFrom) return;
-    this.#writesFrom = now + WRITE_PATIENCE * member.context.config.timeout;
+    this.#writesFrom = now + WRITE_TIMEOUTS * member.context.config.timeout;
     this.#link.call({ action: "store", nonce: drawNonceText(member, now), sender: this.#boot });
   }
 

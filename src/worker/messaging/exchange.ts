@@ -29,16 +29,16 @@ export class Exchange {
   readonly #member: MemberState;
   readonly #messenger: Messenger;
   readonly #backlog: Backlog;
-  readonly #patience: number;
+  readonly #cookieWait: number;
   readonly #carrier: Carrier;
   readonly #waiting = new WaitingMessages();
 
-  /** A message waits up to `patience` ms for its recipient to issue a cookie. */
-  constructor(member: MemberState, messenger: Messenger, backlog: Backlog, patience: number, carrier: Carrier) {
+  /** A message waits up to `cookieWait` ms for its recipient to issue a cookie. */
+  constructor(member: MemberState, messenger: Messenger, backlog: Backlog, cookieWait: number, carrier: Carrier) {
     this.#member = member;
     this.#messenger = messenger;
     this.#backlog = backlog;
-    this.#patience = patience;
+    this.#cookieWait = cookieWait;
     this.#carrier = carrier;
   }
 
@@ -47,7 +47,7 @@ export class Exchange {
     const pieces = this.#messenger.cut(message);
     for (const { address, boot, cookie } of addressees(this.#member)) {
       if (cookie === NO_COOKIE) {
-        if (this.#waiting.hold(boot, pieces, now + this.#patience)) this.#carrier.introduce(boot);
+        if (this.#waiting.hold(boot, pieces, now + this.#cookieWait)) this.#carrier.introduce(boot);
       } else {
         for (const piece of pieces) this.#carrier.send(address, cookie, piece);
       }

@@ -34,7 +34,7 @@ export interface Sample {
 }
 
 /** Maximum time for a process to start, in ms. */
-const PATIENCE = 60_000;
+const LAUNCH_TIMEOUT = 60_000;
 
 /** Starts a probe and yields its two reports. The probe is killed when the iteration ends. */
 async function* probe({ command, ...part }: Subject, stay: number, peers?: string[]): AsyncGenerator<ProcessUsage> {
@@ -47,7 +47,7 @@ async function* probe({ command, ...part }: Subject, stay: number, peers?: strin
     clearEnv: true,
     stdin: "null",
     stdout: "piped",
-    signal: AbortSignal.timeout(stay + PATIENCE),
+    signal: AbortSignal.timeout(stay + LAUNCH_TIMEOUT),
   }).spawn();
   for await (const line of readLines(child.stdout)) yield JSON.parse(line);
   throw new Error(`The role "${part.role}" in ${program} ended without a report`);
@@ -68,7 +68,7 @@ export async function playRound(subjects: readonly Subject[], stay: number): Pro
     const staying = [];
     for (const { subject, start } of started) {
       const peers = subject.role === "leader" ? await freeAddresses(3) : undefined;
-      if (peers !== undefined) await launch({ ...subject, role: "voters" }, stay + PATIENCE, peers);
+      if (peers !== undefined) await launch({ ...subject, role: "voters" }, stay + LAUNCH_TIMEOUT, peers);
       staying.push({ start, reports: (await launch(subject, stay, peers)).reports });
     }
     return await Promise.all(

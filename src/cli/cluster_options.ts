@@ -14,7 +14,7 @@ import { isStore } from "./witness/choice.ts";
 import type { OpenStore } from "./witness/open_store.ts";
 
 /** Returns the options that follow from those settings, and the store that the caller must close, if any. */
-export async function readPlace(
+export async function readClusterOptions(
   values: Values,
   environment: Environment,
 ): Promise<{ readonly options: Values; readonly store?: OpenStore }> {
@@ -25,8 +25,8 @@ export async function readPlace(
   if (witnessProofs !== undefined && (!isStore(witness) || witness.kind === "local")) {
     throw new UsageError("--witness-proofs needs --witness with the URL of a store");
   }
-  const hasTable = [witness, values.store].some((place) =>
-    isStore(place) && place.kind !== "local" && STORE_KINDS[place.kind].readTable !== undefined
+  const hasTable = [witness, values.store].some((choice) =>
+    isStore(choice) && choice.kind !== "local" && STORE_KINDS[choice.kind].readTable !== undefined
   );
   if ((values.witnessSchema ?? values.witnessTable) !== undefined && !hasTable) {
     throw new UsageError(
@@ -39,7 +39,7 @@ export async function readPlace(
   return { options: { ...await readPeers(values, environment), ...store.options }, store };
 }
 
-/** Returns the cluster's name, given the options from {@linkcode readPlace}. A store's record has no default name. */
+/** Returns the cluster's name, given the options from {@linkcode readClusterOptions}. A store's record has no default name. */
 export function clusterOf({ cluster, election, witness }: Values, found: Values): string {
   const name = cluster ?? election ?? found.cluster;
   if (name === undefined && isStore(witness)) {

@@ -9,7 +9,7 @@ import { capture, mustRun } from "../../harness/process.ts";
 import type { Program } from "./contender.ts";
 
 /** A private network namespace, or the host network. */
-export class Place {
+export class Namespace {
   readonly #name: string | undefined;
 
   private constructor(name: string | undefined) {
@@ -17,19 +17,19 @@ export class Place {
   }
 
   /** Creates a network namespace if running as root on Linux with `ip` installed. */
-  static async make(): Promise<Place> {
-    if (Deno.build.os !== "linux" || Deno.uid() !== 0) return new Place(undefined);
+  static async make(): Promise<Namespace> {
+    if (Deno.build.os !== "linux" || Deno.uid() !== 0) return new Namespace(undefined);
     const name = `${ownName()}_peers`;
     const { ok } = await capture("ip", ["netns", "add", name]);
-    if (!ok) return new Place(undefined);
-    const place = new Place(name);
+    if (!ok) return new Namespace(undefined);
+    const namespace = new Namespace(name);
     try {
       await mustRun("ip", ["-n", name, "link", "set", "lo", "up"]);
     } catch (error) {
-      await place.remove();
+      await namespace.remove();
       throw error;
     }
-    return place;
+    return namespace;
   }
 
   /** The command prefix that runs a program on this network. */

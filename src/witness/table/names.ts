@@ -1,5 +1,5 @@
 /**
- * The places where the table can be, and their names in SQL.
+ * The names that the table can have, and how SQL spells them.
  *
  * @module
  */
@@ -7,37 +7,37 @@
 import type { TableOptions } from "./options.ts";
 
 /** A table that may or may not exist. */
-export interface Place {
+export interface TableName {
   readonly schema: string;
   readonly table: string;
 }
 
 /** The only table that the release 0becef5 knows. */
-export const RELEASED: Place = { schema: "public", table: "democracy_witness" };
+export const RELEASED: TableName = { schema: "public", table: "democracy_witness" };
 
 /**
  * Not `democracy`, which is a likely name for a role. `"$user"` in the default search path would send that role's own
  * new tables into our schema.
  */
-export const OWN: Place = { schema: "_democracy", table: RELEASED.table };
+export const OWN: TableName = { schema: "_democracy", table: RELEASED.table };
 
 /** What the options ask for. */
 export interface Plan {
   /** Where the table is created. */
-  readonly wanted: Place;
+  readonly wanted: TableName;
   /** Where it is created instead, if the schema of `wanted` is missing and the role may not create it. */
-  readonly fallback?: Place;
+  readonly fallback?: TableName;
   /** Whichever of these exists is the table. */
-  readonly candidates: readonly Place[];
+  readonly candidates: readonly TableName[];
   /** The tables of members without options, if ours is another. They may serve other clusters. */
-  readonly neighbours: readonly Place[];
+  readonly neighbours: readonly TableName[];
 }
 
 /** Returns the plan for validated options. */
 export function planOf({ schema, table }: TableOptions): Plan {
   const wanted = { schema: schema ?? OWN.schema, table: table ?? OWN.table };
   const usual = [OWN, RELEASED];
-  if (!usual.some((place) => nameOf(place) === nameOf(wanted))) {
+  if (!usual.some((name) => nameOf(name) === nameOf(wanted))) {
     return { wanted, candidates: [wanted], neighbours: usual };
   }
   return { wanted, fallback: schema === undefined ? RELEASED : undefined, candidates: usual, neighbours: [] };
@@ -54,17 +54,17 @@ export function literal(text: string): string {
 }
 
 /** Returns the name with its schema, so that `search_path` does not matter. */
-export function nameOf({ schema, table }: Place): string {
+export function nameOf({ schema, table }: TableName): string {
   return `${identifier(schema)}.${identifier(table)}`;
 }
 
 /** Returns a subquery for a schema's oid, or NULL. */
-export function schemaOid({ schema }: Place): string {
+export function schemaOid({ schema }: TableName): string {
   return `(SELECT oid FROM pg_catalog.pg_namespace WHERE nspname = ${literal(schema)})`;
 }
 
 /** Returns a subquery for a table's oid, or for another `column` of its row. Unlike `to_regclass`, it needs no rights. */
-export function ofTable(place: Place, column = "oid"): string {
+export function ofTable(name: TableName, column = "oid"): string {
   return `(SELECT ${column} FROM pg_catalog.pg_class AS class ` +
-    `WHERE relname = ${literal(place.table)} AND relnamespace = ${schemaOid(place)})`;
+    `WHERE relname = ${literal(name.table)} AND relnamespace = ${schemaOid(name)})`;
 }
