@@ -9,7 +9,7 @@ import process from "node:process";
 import { BOUNDS, DEFAULTS } from "../base/limits.ts";
 import type { PreparedLeave } from "../ipc/prepared_leave.ts";
 import { CheckedDemocracy } from "./check/checked_democracy.ts";
-import { openDoor } from "./door.ts";
+import { openHttpServer } from "./http_server.ts";
 import { execute, type Execution } from "./exec/execute.ts";
 import { yieldToInit } from "./exec/init.ts";
 import { SignalRelay } from "./exec/signal_relay.ts";
@@ -101,22 +101,22 @@ async function joinAndRun(
   environment: Environment,
 ): Promise<number> {
   const { signals } = given;
-  const door = values.http === undefined ? undefined : await openDoor(values.http);
+  const server = values.http === undefined ? undefined : await openHttpServer(values.http);
   let leave: PreparedLeave = [];
   let member: Member | undefined;
   try {
     member = await startMember(values, environment, (prepared) => leave = prepared);
-    await door?.serve(member, values);
+    await server?.serve(member, values);
     if (signals.request !== undefined) return exitCodeOf(signals.request);
     const inherited = withoutSecrets(process.env, values.witness, values.store);
     return await run(member, { ...given, environment: inherited, leave: () => leave, tell: complain });
   } finally {
     // A second signal must not cut off the last write to a witness.
     if (member?.hasWitness !== true) signals.releaseEnding();
-    door?.end();
+    server?.end();
     // A user at a terminal should not have to wait for a graceful close.
     await member?.close({ graceful: signals.isReplaced });
-    await door?.close();
+    await server?.close();
   }
 }
 

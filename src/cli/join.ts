@@ -5,14 +5,14 @@
  */
 
 import { DEFAULT_HTTP, formatHttpAddress } from "../sidecar/http_address.ts";
-import { openDoor } from "./door.ts";
+import { openHttpServer } from "./http_server.ts";
 import { type Member, startMember } from "./member.ts";
 import { type Format, report } from "./report.ts";
 import type { Environment, Values } from "./settings.ts";
 import { endingSignal, isTerminal, say } from "./terminal.ts";
 
 /** Parameters of {@linkcode join}. */
-export interface Joining {
+export interface JoinOptions {
   readonly values: Values;
   readonly environment: Environment;
   /** Whether to serve HTTP even if no HTTP address is configured. */
@@ -20,27 +20,27 @@ export interface Joining {
 }
 
 /** Runs a member until a signal ends it; resolves with the exit code. */
-export async function join({ values, environment, serves }: Joining): Promise<number> {
+export async function join({ values, environment, serves }: JoinOptions): Promise<number> {
   const format: Format = values.format === "text" || (values.format === undefined && isTerminal()) ? "text" : "json";
   const http = values.http ?? (serves ? formatHttpAddress(DEFAULT_HTTP) : undefined);
   const signal = endingSignal();
-  const door = http === undefined ? undefined : await openDoor(http);
+  const server = http === undefined ? undefined : await openHttpServer(http);
   let member: Member | undefined;
   try {
     member = await startMember(values, environment);
     const { democracy } = member;
     report(democracy, format, say);
     const failed = new Promise<1>((resolve) => democracy.once("error", () => resolve(1)));
-    await door?.serve(member, values);
+    await server?.serve(member, values);
     await democracy.ready;
     return await Promise.race([failed, signal.received.then(() => 0)]);
   } finally {
     const graceful = signal.name() === "SIGTERM";
-    door?.end();
+    server?.end();
     // Close the member first, so that event subscribers see the resignation and open connections cannot delay the
     // handover.
     await member?.close({ graceful });
-    await door?.close();
+    await server?.close();
     signal.release();
   }
 }

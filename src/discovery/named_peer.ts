@@ -11,7 +11,7 @@ import { isOwnAddress } from "./own_addresses.ts";
 const NOWHERE: ReadonlySet<string> = new Set();
 
 /** The context in which a {@linkcode NamedPeer} selects its address. */
-export interface Surroundings {
+export interface PeerContext {
   /** This member's `ip:port`. */
   readonly source: string;
   /** The IP addresses of this machine. */
@@ -62,7 +62,7 @@ export class NamedPeer {
    * addresses of this machine. One local address is not enough, because many machines have the same bridge address next
    * to their real one.
    */
-  isOwn({ source, local, logger }: Surroundings): boolean {
+  isOwn({ source, local, logger }: PeerContext): boolean {
     const { port } = this.address;
     const hosts = this.#answers.map(hostOf);
     const isSelf = hosts.some((host) => isOwnAddress(host, port, source, NOWHERE)) ||
@@ -77,8 +77,8 @@ export class NamedPeer {
   }
 
   /** Records a lookup result at `now` (monotonic ms). Throws if it contains no usable IP address. */
-  answered(answers: readonly string[], now: number, surroundings: Surroundings): void {
-    const { source, logger } = surroundings;
+  answered(answers: readonly string[], now: number, peerContext: PeerContext): void {
+    const { source, logger } = peerContext;
     const found = addressesOf(answers, this.address.port, source);
     if (found.length === 0) throw new Error(`No IP address among ${answers.length} answers`);
     const isReachable = (address: string): boolean => address.startsWith("[") === source.startsWith("[");
@@ -88,7 +88,7 @@ export class NamedPeer {
     }
     this.#answers = found;
     this.failures = 0;
-    this.review(now, surroundings);
+    this.review(now, peerContext);
     if (!this.hasChoice || this.#warnedOfMany) return;
     this.#warnedOfMany = true;
     logger.warn(`Peer "${this.entry}" has ${found.length} IP addresses, but is one member: using ${this.#found}`);
@@ -98,7 +98,7 @@ export class NamedPeer {
    * Selects an address. Prefers this member's own, then a live one. Otherwise keeps the current address for `responseTime`
    * ms and then tries the next.
    */
-  review(now: number, { source, isAlive, responseTime, logger }: Surroundings): void {
+  review(now: number, { source, isAlive, responseTime, logger }: PeerContext): void {
     const answers = this.#answers;
     const current = answers.find((answer) => answer === this.#found);
     const best = answers.find((answer) => answer === source) ??

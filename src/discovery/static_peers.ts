@@ -7,7 +7,7 @@
 import { onAbort } from "../base/abort.ts";
 import { type Address, formatAddress, parseAddress } from "../base/address.ts";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "./discovery.ts";
-import { NamedPeer, type Surroundings } from "./named_peer.ts";
+import { NamedPeer, type PeerContext } from "./named_peer.ts";
 import { localHosts } from "../transport/interfaces.ts";
 import { systemNames } from "../transport/names.ts";
 import { sleep } from "../base/sleep.ts";
@@ -77,33 +77,33 @@ export class StaticPeers implements Discovery {
       if (address.kind === "name") names.push(new NamedPeer(entry, address));
     }
     if (context.signal.aborted) return;
-    const surroundings = surroundingsOf(context, names.length === 0 ? new Set() : localHosts());
-    yield this.#update(names, surroundings);
+    const peerContext = peerContextOf(context, names.length === 0 ? new Set() : localHosts());
+    yield this.#update(names, peerContext);
     if (names.length === 0) return;
 
     const stop = new AbortController();
     const callOff = onAbort(context.signal, () => stop.abort());
     const changes = new Changes(stop.signal);
     try {
-      const following: Following = { signal: stop.signal, surroundings, onChange: () => changes.report() };
+      const following: Following = { signal: stop.signal, peerContext, onChange: () => changes.report() };
       for (const name of names) void this.#follow(name, following);
       void this.#review(names, following);
-      while (await changes.next()) yield this.#update(names, surroundings);
+      while (await changes.next()) yield this.#update(names, peerContext);
     } finally {
       stop.abort();
       callOff();
     }
   }
 
-  #update(names: readonly NamedPeer[], surroundings: Surroundings): DiscoveryUpdate {
-    const { source } = surroundings;
+  #update(names: readonly NamedPeer[], peerContext: PeerContext): DiscoveryUpdate {
+    const { source } = peerContext;
     const peers = new Set<string>();
     for (const [entry, { kind }] of this.#entries) if (kind !== "name") peers.add(entry);
     // If one entry matches this member exactly, no other entry is an alias. Two members may use different addresses of
     // one machine.
     const isSelfKnown = peers.has(source) || names.some((name) => name.isExactly(source));
     for (const name of names) {
-      const found = !isSelfKnown && name.isOwn(surroundings) ? source : name.found;
+      const found = !isSelfKnown && name.isOwn(peerContext) ? source : name.found;
       if (found !== undefined) peers.add(found);
     }
     // Count entries rather than addresses, so that two names that briefly share an address do not shrink the cluster.
@@ -117,10 +117,10 @@ export class StaticPeers implements Discovery {
   }
 
   /** Resolves a name repeatedly until the signal aborts. Never rejects. */
-  async #follow(name: NamedPeer, { signal, surroundings, onChange }: Following): Promise<void> {
+  async #follow(name: NamedPeer, { signal, peerContext, onChange }: Following): Promise<void> {
     while (!signal.aborted) {
       const before = name.found;
-      await this.#look(name, signal, surroundings);
+      await this.#look(name, signal, peerContext);
       if (signal.aborted) return;
       if (name.found !== before) onChange();
       const wait = name.failures === 0 ? this.#refresh : this.#retry * 2 ** Math.min(name.failures - 1, 16);
@@ -129,28 +129,28 @@ export class StaticPeers implements Discovery {
     }
   }
 
-  async #look(name: NamedPeer, signal: AbortSignal, surroundings: Surroundings): Promise<void> {
+  async #look(name: NamedPeer, signal: AbortSignal, peerContext: PeerContext): Promise<void> {
     const { entry, address } = name;
     try {
       const answers = await this.#resolve(address.host, signal);
-      if (!signal.aborted) name.answered(answers, performance.now(), surroundings);
+      if (!signal.aborted) name.answered(answers, performance.now(), peerContext);
     } catch (error) {
       if (signal.aborted) return;
       name.failures++;
       if (name.failures > 1) return;
       const rest = name.found === undefined ? "is not known yet" : `is kept at ${name.found}`;
-      surroundings.logger.warn(`Cannot resolve peer "${entry}": it ${rest}, and will be looked up again`, error);
+      peerContext.logger.warn(`Cannot resolve peer "${entry}": it ${rest}, and will be looked up again`, error);
     }
   }
 
   /** Switches a name to another of its addresses if the selected one does not respond. */
-  async #review(names: readonly NamedPeer[], { signal, surroundings, onChange }: Following): Promise<void> {
+  async #review(names: readonly NamedPeer[], { signal, peerContext, onChange }: Following): Promise<void> {
     while (!signal.aborted) {
-      await sleep(surroundings.responseTime / LOOKS, signal);
+      await sleep(peerContext.responseTime / LOOKS, signal);
       if (signal.aborted) return;
       for (const name of names.filter(({ hasChoice }) => hasChoice)) {
         const before = name.found;
-        name.review(performance.now(), surroundings);
+        name.review(performance.now(), peerContext);
         if (name.found !== before) onChange();
       }
     }
@@ -160,14 +160,14 @@ export class StaticPeers implements Discovery {
 /** The context shared by the lookup loops. */
 interface Following {
   readonly signal: AbortSignal;
-  readonly surroundings: Surroundings;
+  readonly peerContext: PeerContext;
   readonly onChange: () => void;
 }
 
-function surroundingsOf(
+function peerContextOf(
   { source, logger, isAlive, patience = FIRST_SIGN }: DiscoveryContext,
   local: ReadonlySet<string>,
-): Surroundings {
+): PeerContext {
   // Without liveness information, keep the first address.
   return { source, logger, local, isAlive: isAlive ?? ((): boolean => true), responseTime: patience };
 }

@@ -7,7 +7,7 @@
 import type { Democracy } from "../api/democracy.ts";
 import { describe } from "../base/errors.ts";
 import { isMember, type PageStore } from "./board.ts";
-import { askingOf, type NodeRequest, type NodeResponse, sendTo } from "./node_http.ts";
+import { type NodeRequest, type NodeResponse, pageRequestOf, sendTo } from "./node_http.ts";
 import { Site } from "./site.ts";
 
 /** Options for {@linkcode page}. */
@@ -67,7 +67,7 @@ export function page(source: Democracy | PageStore, options: PageOptions = {}): 
   function handle(request: Request | NodeRequest, response?: NodeResponse, next?: (error?: unknown) => void): unknown {
     // Servers pass a fetch handler a second argument of their own.
     if (typeof response?.writeHead === "function") {
-      return void site.answer(askingOf(request as NodeRequest)).then((answer) => sendTo(response, answer))
+      return void site.answer(pageRequestOf(request as NodeRequest)).then((answer) => sendTo(response, answer))
         .catch((error) => next === undefined ? response.destroy() : next(error));
     }
     const { method, url, headers } = request as Request;

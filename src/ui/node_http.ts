@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Asking } from "./site.ts";
+import type { PageRequest } from "./site.ts";
 
 /** What the page uses of an `IncomingMessage`. */
 export interface NodeRequest {
@@ -47,7 +47,7 @@ export interface NodeResponse {
   on(event: "close" | "drain", listener: () => void): unknown;
 }
 
-export function askingOf({ method = "GET", url = "", headers }: NodeRequest): Asking {
+export function pageRequestOf({ method = "GET", url = "", headers }: NodeRequest): PageRequest {
   const query = new URLSearchParams(url.includes("?") ? url.slice(url.indexOf("?")) : "");
   return { method, query, header: (name) => headers[name]?.toString() };
 }

@@ -16,7 +16,7 @@ export interface Reading<Value> {
 }
 
 /** Durations in ms. */
-export interface ReadingTerms<Value> {
+export interface ReadingOptions<Value> {
   /** How long a reading is good for. */
   keep(value: Value | undefined): number;
   /** How long a viewer waits for a new reading when there is one that has only just run out. */
@@ -28,20 +28,20 @@ export interface ReadingTerms<Value> {
 /** A value that is read on demand, by one read at a time. */
 export class SharedReading<Value> {
   readonly #read: () => Promise<Value>;
-  readonly #terms: ReadingTerms<Value>;
+  readonly #options: ReadingOptions<Value>;
   #last: Reading<Value> = { value: undefined, at: null, error: null };
   #goodUntil = -Infinity;
   #pending: { readonly done: Promise<void>; readonly since: number; readonly waitsUntil: number } | undefined;
 
-  constructor(read: () => Promise<Value>, terms: ReadingTerms<Value>) {
+  constructor(read: () => Promise<Value>, options: ReadingOptions<Value>) {
     this.#read = read;
-    this.#terms = terms;
+    this.#options = options;
   }
 
   /** Never rejects. */
   async get(): Promise<Reading<Value>> {
     if (performance.now() < this.#goodUntil) return this.#last;
-    const { timeout } = this.#terms;
+    const { timeout } = this.#options;
     const pending = this.#pending ??= this.#begin();
     await within(pending.waitsUntil - performance.now(), pending.done);
     // Timers may fire a little early.
@@ -56,7 +56,7 @@ export class SharedReading<Value> {
   }
 
   #begin(): { done: Promise<void>; since: number; waitsUntil: number } {
-    const { keep, wait, timeout } = this.#terms;
+    const { keep, wait, timeout } = this.#options;
     const since = performance.now();
     const settle = (reading: Reading<Value>): void => {
       if (this.#pending !== pending) return;

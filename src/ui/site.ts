@@ -14,7 +14,7 @@ import { MemberPage } from "./member_page.ts";
 import { jobsResponse, mountedResponse, textResponse } from "./respond.ts";
 
 /** What the page needs of a request. It never reads a body, which a body parser may have consumed. */
-export interface Asking {
+export interface PageRequest {
   readonly method: string;
   readonly query: URLSearchParams;
   readonly header: HeaderOf;
@@ -45,11 +45,11 @@ export class Site {
     this.#over?.removeEventListener("abort", this.close);
   };
 
-  async answer(asking: Asking): Promise<Response> {
+  async answer(request: PageRequest): Promise<Response> {
     if (this.#isClosed) return textResponse(503, "The page or its member has closed");
-    const { method, query } = asking;
+    const { method, query } = request;
     const part = query.get("part") ?? "";
-    if (part === "command") return await this.#command(asking);
+    if (part === "command") return await this.#command(request);
     if (method !== "GET" && method !== "HEAD") return textResponse(405, "Use GET", { allow: "GET, HEAD" });
     const response = await this.#read(part, query) ?? textResponse(404, "Not found");
     if (method === "GET") return response;
@@ -64,7 +64,7 @@ export class Site {
     return mountedResponse(part, this.#member === undefined ? "store" : "member");
   }
 
-  async #command({ method, query, header }: Asking): Promise<Response> {
+  async #command({ method, query, header }: PageRequest): Promise<Response> {
     if (!this.#hasActions) return textResponse(403, "The buttons are off: pass { actions: true }, or --actions");
     if (method !== "POST") return textResponse(405, "A command requires a POST", { allow: "POST" });
     const refusal = whyCrossSite(header);

@@ -17,21 +17,21 @@ import type { LoopReport } from "../ipc/protocol.ts";
 export type Told = Extract<Effect, { kind: LoopEvent }>;
 
 /** One event, as a channel post and as a report to the application. */
-interface Telling<Name extends LoopEvent> {
+interface Announcement<Name extends LoopEvent> {
   readonly change: BroadcastChange & { readonly type: Name };
   readonly report: LoopReport & { readonly type: Name };
 }
 
 type Effects = { readonly [Name in LoopEvent]: Effect & { readonly kind: Name } };
-type Tellings = {
-  readonly [Name in LoopEvent]: (effect: Effects[Name], term: number | null) => Telling<Name>;
+type Announcements = {
+  readonly [Name in LoopEvent]: (effect: Effects[Name], term: number | null) => Announcement<Name>;
 };
 
 /**
  * Maps each event to its post and report. The compiler requires an entry for every event, so an event without a core
  * effect, a channel post or a report fails to compile. `term` is the leader's term, if there is a leader.
  */
-const EVENT_TELLINGS: Tellings = {
+const ANNOUNCEMENTS: Announcements = {
   added: ({ member }, term) => ({
     change: { type: "added", id: member.id, term, peer: member },
     report: { type: "added", member },
@@ -58,8 +58,12 @@ const EVENT_TELLINGS: Tellings = {
   }),
 };
 
-function tellingOf<Name extends LoopEvent>(name: Name, effect: Effects[Name], term: number | null): Telling<Name> {
-  return EVENT_TELLINGS[name](effect, term);
+function announcementOf<Name extends LoopEvent>(
+  name: Name,
+  effect: Effects[Name],
+  term: number | null,
+): Announcement<Name> {
+  return ANNOUNCEMENTS[name](effect, term);
 }
 
 /** Emits the events of one member. */
@@ -89,7 +93,7 @@ export class Announcer {
   }
 
   tell(effect: Told): void {
-    const { change, report } = tellingOf(effect.kind, effect, this.#leader()?.token ?? null);
+    const { change, report } = announcementOf(effect.kind, effect, this.#leader()?.token ?? null);
     const election = "election" in effect && effect.election !== undefined ? effect.election : null;
     this.#broadcast?.tell({ ...change, election });
     this.#post(report);

@@ -21,7 +21,7 @@ import type { AdmissionLink } from "./admission/link.ts";
 import { Prover } from "./admission/prover.ts";
 import type { Warnings } from "./diagnostics/warnings.ts";
 import type { Exchange } from "./messaging/exchange.ts";
-import type { NoticeBoard } from "./notice_board.ts";
+import type { NoticeSender } from "./notice_sender.ts";
 import { DerivationLimit } from "./derivation_limit.ts";
 import type { WitnessLink } from "./witness_link.ts";
 
@@ -35,7 +35,7 @@ export interface InboxParts {
   readonly wire: Wire;
   readonly counters: Counters;
   readonly warnings: Warnings;
-  readonly notices: NoticeBoard;
+  readonly notices: NoticeSender;
   readonly exchange: Exchange;
   readonly witness: WitnessLink;
   readonly admission: AdmissionLink;

@@ -39,7 +39,7 @@ import { Latch } from "../ipc/latch.ts";
 import type { Port } from "../ipc/port.ts";
 import { Inbox } from "./inbox.ts";
 import { Leads } from "./leads.ts";
-import { NoticeBoard } from "./notice_board.ts";
+import { NoticeSender } from "./notice_sender.ts";
 import type { PreparedLeave } from "../ipc/prepared_leave.ts";
 import {
   type EncodedMessage,
@@ -139,7 +139,7 @@ export class Loop {
       wire: this.#wire,
       counters: this.#counters,
       warnings: this.#warnings,
-      notices: new NoticeBoard(this.#wire, clock.now(), (bytes, to) => this.#socket.send(bytes, to)),
+      notices: new NoticeSender(this.#wire, clock.now(), (bytes, to) => this.#socket.send(bytes, to)),
       exchange: this.#exchange,
       witness: this.#link,
       admission: {

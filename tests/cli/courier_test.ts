@@ -3,7 +3,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { assertEquals } from "@std/assert";
 import { until } from "../../scripts/harness/waiting.ts";
-import { runErrand } from "../../src/cli/exec/courier.ts";
+import { runCourier } from "../../src/cli/exec/courier.ts";
 
 Deno.test("the courier sends nothing while a process of the group is left", async () => {
   const received: string[] = [];
@@ -12,11 +12,11 @@ Deno.test("the courier sends nothing while a process of the group is left", asyn
   const address = `127.0.0.1:${peer.address().port}`;
   const command = spawn("sleep", ["60"], { detached: true, stdio: "ignore" });
   const exited = once(command, "exit");
-  const errand = (text: string, patience: number) =>
-    runErrand({ group: command.pid!, patience, leave: [{ address, base64: btoa(text) }] });
+  const deliver = (text: string, patience: number) =>
+    runCourier({ group: command.pid!, patience, leave: [{ address, base64: btoa(text) }] });
   try {
-    await errand("too early", 50);
-    const waiting = errand("in time", 30_000);
+    await deliver("too early", 50);
+    const waiting = deliver("in time", 30_000);
     command.kill("SIGKILL");
     await Promise.all([waiting, exited]);
     await until("the peer receives a datagram", () => received.length > 0);

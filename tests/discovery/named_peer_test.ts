@@ -4,7 +4,7 @@ import { parseAddress } from "../../src/base/address.ts";
 import { NamedPeer } from "../../src/discovery/named_peer.ts";
 
 Deno.test("a host name keeps its address when only the other IP family resolves", () => {
-  const surroundings = {
+  const peerContext = {
     source: "10.0.0.1:7",
     local: new Set<string>(),
     isAlive: () => true,
@@ -12,7 +12,7 @@ Deno.test("a host name keeps its address when only the other IP family resolves"
     logger: quiet,
   };
   const peer = new NamedPeer("beta:7", parseAddress("beta:7", { label: "peer" }));
-  peer.answered(["10.0.0.2", "fd00::2"], 0, surroundings);
-  assertThrows(() => peer.answered(["fd00::2"], 1, surroundings), Error, "IP family");
+  peer.answered(["10.0.0.2", "fd00::2"], 0, peerContext);
+  assertThrows(() => peer.answered(["fd00::2"], 1, peerContext), Error, "IP family");
   assertEquals(peer.found, "10.0.0.2:7");
 });

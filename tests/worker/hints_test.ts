@@ -2,7 +2,7 @@ import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/as
 import type { MemberInfo } from "../../src/core/effect.ts";
 import type { AliveRumor, Message, Status } from "../../src/core/message/message.ts";
 import { DROP_TEXTS } from "../../src/worker/diagnostics/drop_texts.ts";
-import { type Clues, hasHint, hintOf } from "../../src/worker/diagnostics/hints.ts";
+import { type DropContext, hasHint, hintOf } from "../../src/worker/diagnostics/hints.ts";
 import { type DropReason, SUSPICIOUS } from "../../src/ipc/counters.ts";
 import { docBlock } from "../doc_pages.ts";
 
@@ -15,15 +15,15 @@ const MEMBERS: readonly MemberInfo[] = [
 const status = (id: string): Status => ({ id, address: "10.0.0.9:1" } as Status);
 const rumor = (id: string): AliveRumor => ({ kind: "alive", id, address: "10.0.0.99:1" } as AliveRumor);
 
-function clues(message: Partial<Message> & { readonly kind: string } | undefined): Clues {
+function context(message: Partial<Message> & { readonly kind: string } | undefined): DropContext {
   const told = message as Message | undefined;
   return { source: "10.0.0.9:7", message: told, self: SELF, members: MEMBERS, cluster: undefined };
 }
 
 Deno.test("a duplicate id is always reported with both addresses", () => {
-  const ping = (id: string, rumors: readonly AliveRumor[] = []): Clues =>
-    clues({ kind: "ping", status: status(id), gossip: { leaderHint: undefined, rumors } });
-  const page = clues({ kind: "page", rumors: [rumor("m1")] });
+  const ping = (id: string, rumors: readonly AliveRumor[] = []): DropContext =>
+    context({ kind: "ping", status: status(id), gossip: { leaderHint: undefined, rumors } });
+  const page = context({ kind: "page", rumors: [rumor("m1")] });
   assertEquals(
     hintOf("duplicate-id", ping("m0")),
     'the member at 10.0.0.9:7 has the "id" "m0", and so does this member, at 10.0.0.7:1; it must be unique',
@@ -42,11 +42,11 @@ Deno.test("a duplicate id is always reported with both addresses", () => {
 
 Deno.test("every other hint names where the datagram came from", () => {
   for (const reason of HINTED.filter((reason) => reason !== "duplicate-id")) {
-    const hint = hintOf(reason, clues(undefined));
+    const hint = hintOf(reason, context(undefined));
     assertStringIncludes(hint, "10.0.0.9:7", reason);
   }
   assertMatch(
-    hintOf("duplicate-id", clues({ kind: "leave" })),
+    hintOf("duplicate-id", context({ kind: "leave" })),
     /unique; the last datagram .* came from 10\.0\.0\.9:7$/,
   );
 });

@@ -13,7 +13,7 @@ import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { codeOf } from "../../base/error_code.ts";
 import { parseAddress } from "../../base/address.ts";
-import type { Errand } from "./protocol.ts";
+import type { CourierOptions } from "./protocol.ts";
 import { scriptArguments } from "./script_arguments.ts";
 
 /** The argument that makes the guard's entry run the courier. */
@@ -22,13 +22,13 @@ export const COURIER = "courier";
  * The environment variable for the courier's parameters. Other users could read a command-line argument and send the
  * leave too early.
  */
-export const ERRAND_VARIABLE = "DEMOCRACY_COURIER_ERRAND";
+export const COURIER_VARIABLE = "DEMOCRACY_COURIER_ERRAND";
 /** The polling interval for the process group, in ms. */
 const POLL_PERIOD = 5;
 
 /** Starts the courier's process from the guard's `entry`. Never throws. */
-export function startCourier(entry: string, errand: Errand): void {
-  const env = { ...process.env, NODE_CHANNEL_FD: undefined, [ERRAND_VARIABLE]: JSON.stringify(errand) };
+export function startCourier(entry: string, options: CourierOptions): void {
+  const env = { ...process.env, NODE_CHANNEL_FD: undefined, [COURIER_VARIABLE]: JSON.stringify(options) };
   try {
     spawn(process.execPath, [...scriptArguments(entry), COURIER], { detached: true, stdio: "ignore", env })
       .on("error", () => {});
@@ -38,7 +38,7 @@ export function startCourier(entry: string, errand: Errand): void {
 }
 
 /** Sends the leave once the process group is empty. Gives up when the lease expires. */
-export async function runErrand({ group, patience, leave }: Errand): Promise<void> {
+export async function runCourier({ group, patience, leave }: CourierOptions): Promise<void> {
   const deadline = performance.now() + patience;
   while (!isEmpty(group)) {
     if (performance.now() >= deadline) return;

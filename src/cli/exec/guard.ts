@@ -14,7 +14,7 @@ import { clearTimeout, setInterval, setTimeout } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { codeOf } from "../../base/error_code.ts";
 import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
-import { COURIER, ERRAND_VARIABLE, runErrand, startCourier } from "./courier.ts";
+import { COURIER, COURIER_VARIABLE, runCourier, startCourier } from "./courier.ts";
 import { Group } from "./group.ts";
 import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";
 import { GUARDED_SIGNALS } from "./signals.ts";
@@ -178,5 +178,5 @@ class Guard {
   }
 }
 
-if (process.argv[2] === COURIER) void runErrand(JSON.parse(process.env[ERRAND_VARIABLE] ?? ""));
+if (process.argv[2] === COURIER) void runCourier(JSON.parse(process.env[COURIER_VARIABLE] ?? ""));
 else new Guard(JSON.parse(process.argv[2] ?? "")).serve();

@@ -54,7 +54,7 @@ export interface Assignment {
 }
 
 /** The courier's startup parameters. */
-export interface Errand {
+export interface CourierOptions {
   /** The process group of the guard and the command. */
   readonly group: number;
   /** The time until the lease expires anyway, in ms. */

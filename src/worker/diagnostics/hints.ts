@@ -15,7 +15,7 @@ export function hasHint(reason: DropReason): boolean {
 }
 
 /** The context of a dropped datagram. */
-export interface Clues {
+export interface DropContext {
   /** The `ip:port` that it came from. */
   readonly source: string | undefined;
   /** Its message, if it could be decoded. */
@@ -36,24 +36,24 @@ export interface Named {
 }
 
 /** Returns a hint on what to check and on which member. */
-export function hintOf(reason: DropReason, clues: Clues): string {
+export function hintOf(reason: DropReason, context: DropContext): string {
   const hint = DROP_TEXTS[reason]?.hint ?? reason;
-  const [one, other] = reason === "duplicate-id" ? namesakes(clues) : [];
+  const [one, other] = reason === "duplicate-id" ? namesakes(context) : [];
   if (one !== undefined && other !== undefined) {
-    const isSelf = other.source === clues.self.source;
+    const isSelf = other.source === context.self.source;
     const whose = isSelf ? `this member, at ${other.source}` : `the member at ${other.source}`;
     return `the member at ${one.source} has the "id" ${
       JSON.stringify(one.id)
     }, and so does ${whose}; it must be unique`;
   }
-  if (reason === "other-cluster" && clues.cluster !== undefined) {
-    return `the process at ${clues.source} belongs to the "cluster" ${JSON.stringify(clues.cluster)}`;
+  if (reason === "other-cluster" && context.cluster !== undefined) {
+    return `the process at ${context.source} belongs to the "cluster" ${JSON.stringify(context.cluster)}`;
   }
-  return clues.source === undefined ? hint : `${hint}; the last datagram of that kind came from ${clues.source}`;
+  return context.source === undefined ? hint : `${hint}; the last datagram of that kind came from ${context.source}`;
 }
 
 /** Finds two members with the same id, one of which sent the message or is mentioned in it. */
-function namesakes({ source, message, self, members }: Clues): [] | [Named, Named] {
+function namesakes({ source, message, self, members }: DropContext): [] | [Named, Named] {
   for (const named of namesIn(message, source)) {
     const other = [self, ...members].find(({ id, source }) => id === named.id && source !== named.source);
     if (other !== undefined) return [named, other];

@@ -9,14 +9,14 @@ import type { Notice } from "../../wire/notice.ts";
 import { DROP_TEXTS, OTHER_KEY } from "./drop_texts.ts";
 
 /** The local settings that the messages refer to. Durations are in ms. */
-export interface Own {
+export interface OwnSettings {
   readonly cluster: string;
   readonly timeout: number;
   readonly witness?: { readonly sharesKey: boolean };
 }
 
 /** A warning about the configuration of this member and another one. */
-export function mismatchText({ what, member, value }: Mismatch, { cluster, timeout }: Own): string {
+export function mismatchText({ what, member, value }: Mismatch, { cluster, timeout }: OwnSettings): string {
   const other = `${JSON.stringify(member.id)} at ${member.source}`;
   switch (what) {
     case "clock-ahead":
@@ -62,12 +62,12 @@ export function mismatchText({ what, member, value }: Mismatch, { cluster, timeo
 }
 
 /** Formats a warning that another process ignores this member. `source` is the `ip:port` that sent the notice. */
-export function noticeText(notice: Notice, source: string, own: Own): string {
+export function noticeText(notice: Notice, source: string, own: OwnSettings): string {
   return `The process at ${source} ignores this member: ${refusalText(notice, own)}`;
 }
 
 /** Explains why the sender of a notice ignores this member. */
-export function refusalText(notice: Notice, { cluster, witness }: Own): string {
+export function refusalText(notice: Notice, { cluster, witness }: OwnSettings): string {
   if (notice.reason === "bad-seal" && witness?.sharesKey) return OTHER_KEY;
   return DROP_TEXTS[notice.reason].notice(notice, cluster);
 }

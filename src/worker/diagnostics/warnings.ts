@@ -11,9 +11,9 @@ import type { Notice } from "../../wire/notice.ts";
 import type { QuorumReport } from "../../ipc/quorum.ts";
 import { awayText, LOST_RECORD_TEXT, refusedWritesText } from "../../ipc/witness_text.ts";
 import { OTHER_KEY } from "./drop_texts.ts";
-import { type Clues, hasHint, hintOf } from "./hints.ts";
+import { type DropContext, hasHint, hintOf } from "./hints.ts";
 import { IgnoredVoters } from "./ignored_voters.ts";
-import { mismatchText, noticeText, type Own, refusalText } from "./mismatches.ts";
+import { mismatchText, noticeText, type OwnSettings, refusalText } from "./mismatches.ts";
 import { QuorumWatch } from "./quorum_watch.ts";
 import { RecentProblems } from "./recent_problems.ts";
 import { QuorumReporter } from "./quorum_reporter.ts";
@@ -25,7 +25,7 @@ export type WarningReport =
 
 /** Emits a member's warnings, and limits their repetition. Times are monotonic ms. */
 export class Warnings {
-  readonly #own: Own;
+  readonly #own: OwnSettings;
   readonly #problems: RecentProblems;
   readonly #quorum: QuorumWatch;
   readonly #ignored: IgnoredVoters;
@@ -35,7 +35,7 @@ export class Warnings {
   #absences = 0;
   #wasAway = false;
 
-  constructor(own: Own & { readonly timeout: number }, now: number, report: (report: WarningReport) => void) {
+  constructor(own: OwnSettings & { readonly timeout: number }, now: number, report: (report: WarningReport) => void) {
     this.#own = own;
     this.#quorum = new QuorumWatch(own.timeout);
     this.#ignored = new IgnoredVoters(own.timeout);
@@ -44,13 +44,13 @@ export class Warnings {
     this.#say = (text) => report({ type: "warning", text });
   }
 
-  /** Records a dropped datagram. `clues` is called only if a warning is emitted. */
-  dropped(reason: DropReason, source: string | undefined, clues: () => Clues, now: number): void {
+  /** Records a dropped datagram. `context` is called only if a warning is emitted. */
+  dropped(reason: DropReason, source: string | undefined, context: () => DropContext, now: number): void {
     const otherKey = reason === "bad-seal" && this.#own.witness?.sharesKey ? OTHER_KEY : undefined;
     this.#ignored.dropped(reason, source, now, otherKey);
     if (!hasHint(reason) || !this.#problems.isNews(`${reason} ${source ?? ""}`, now)) return;
     const hint = otherKey === undefined
-      ? hintOf(reason, clues())
+      ? hintOf(reason, context())
       : `the process at ${source} sends them, and ${otherKey}`;
     this.#say(`Ignoring incoming datagrams (${reason}): ${hint}`);
   }

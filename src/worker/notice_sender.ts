@@ -11,7 +11,7 @@ import { isNoticeable } from "../wire/notice.ts";
 import type { Wire } from "../wire/wire.ts";
 
 /** The notices of one member. Times are monotonic ms. */
-export class NoticeBoard {
+export class NoticeSender {
   readonly #wire: Wire;
   readonly #send: (bytes: Uint8Array, to: string) => void;
   readonly #bucket: Bucket;

@@ -13,7 +13,7 @@ import type { Values } from "./settings.ts";
 import { complain } from "./terminal.ts";
 
 /** An HTTP server that is bound but responds with 503 until the member exists. */
-export interface Door {
+export interface HttpServer {
   serve(member: Member, values: Values): Promise<void>;
   /** Marks the member as shutting down. The server still answers requests. */
   end(): void;
@@ -21,7 +21,7 @@ export interface Door {
 }
 
 /** Binds the address, given as `--http` takes it. */
-export async function openDoor(http: unknown): Promise<Door> {
+export async function openHttpServer(http: unknown): Promise<HttpServer> {
   const address = parseHttpAddress(String(http));
   const { createApp, listen, Sidecar } = await import("../sidecar/mod.ts");
   let answer: Answer = () => new Response("starting\n", { status: 503 });
