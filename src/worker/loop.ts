@@ -5,12 +5,14 @@
  * @module
  */
 
+import { Buffer } from "node:buffer";
 import type { Clock } from "../base/clock.ts";
 import { advertisedAddress } from "../base/address.ts";
 import {
   createMember,
   hasClockJumped,
   hasHandedOver,
+  leaveAddressees,
   type MemberState,
   obstacleTo,
   quorumStatusOf,
@@ -37,8 +39,8 @@ import { Latch } from "../ipc/latch.ts";
 import type { Port } from "../ipc/port.ts";
 import { Inbox } from "./inbox.ts";
 import { Leads } from "./leads.ts";
-import { NoticeBoard } from "./notice_board.ts";
-import { prepareLeave } from "./prepare_leave.ts";
+import { NoticeSender } from "./notice_sender.ts";
+import type { PreparedLeave } from "../ipc/prepared_leave.ts";
 import {
   type EncodedMessage,
   failure,
@@ -137,7 +139,7 @@ export class Loop {
       wire: this.#wire,
       counters: this.#counters,
       warnings: this.#warnings,
-      notices: new NoticeBoard(this.#wire, clock.now(), (bytes, to) => this.#socket.send(bytes, to)),
+      notices: new NoticeSender(this.#wire, clock.now(), (bytes, to) => this.#socket.send(bytes, to)),
       exchange: this.#exchange,
       witness: this.#link,
       admission: {
@@ -362,4 +364,12 @@ export class Loop {
     this.#announcer.close();
     this.#socket.close().then(() => this.#port.post(last), () => this.#port.post(last));
   }
+}
+
+/** Seals the member's `leave` in advance. It never says "idle", because the member may still vote before it dies. */
+function prepareLeave(member: MemberState, wire: Wire): PreparedLeave {
+  return leaveAddressees(member).map(({ address, cookie }) => ({
+    address,
+    base64: Buffer.from(wire.seal(cookie, { kind: "leave", nonce: 0, idle: false })).toString("base64"),
+  }));
 }
