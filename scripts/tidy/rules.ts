@@ -19,7 +19,8 @@ export interface Finding {
 const SIZES = { advisedLines: 400, maxFunctionLines: 70 };
 
 /** The only files that may detect the runtime. */
-const RUNTIME_AWARE = /^src\/(base\/(?:builtin|permission)\.ts$|transport\/|(ipc\/port|host\/exit|host\/signals)\.ts$)/;
+const RUNTIME_AWARE =
+  /^src\/(base\/(?:builtin|permission)\.ts$|transport\/|(ipc\/port|host\/process\/(?:exit|signals))\.ts$)/;
 
 const IMPURE_NAMES = new Set([
   ...["Date", "performance", "crypto", "fetch", "console", "process", "Deno", "globalThis"],
@@ -67,7 +68,7 @@ function runtime(file: Facts): Finding[] {
       file,
       mark,
       "runtime",
-      `uses ${mark.name}: only src/transport, builtin and permission of src/base, src/ipc/port.ts, and exit and signals of src/host may detect the runtime`,
+      `uses ${mark.name}: only src/transport, builtin and permission of src/base, src/ipc/port.ts, and exit and signals of src/host/process may detect the runtime`,
     )
   );
 }

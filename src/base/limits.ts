@@ -76,9 +76,9 @@ export const BOUNDS = {
 /** Limits on the resources that peers can consume, and other internal limits. */
 export const LIMITS = {
   /** How long an exit waits for the workers to send their hand-over. A busy machine or a CPU limit may delay them. */
-  exitWorkerPatience: 2000,
+  exitWorkerWait: 2000,
   /** How long it then waits for the peers' answers. */
-  exitPatience: 50,
+  exitAnswerWait: 50,
   /** Unconfigured members that are tracked, including recently dead ones. */
   strangers: 1024,
   /** Rate limit for challenges to unverified processes. */
@@ -170,8 +170,8 @@ export const LIMITS = {
   formerBoots: 8,
   /** Ended processes that are remembered. A record that lists them may arrive later. */
   endedProcesses: 1024,
-  /** How long a call to the witness may take, unless `timeout` is longer. */
-  witnessPatience: 10_000,
+  /** How long a call to the witness or a store of jobs may take, unless `timeout` is longer. */
+  storeCallTimeout: 10_000,
   /** Problems remembered to avoid repeating their warnings. */
   outages: 256,
   /** Senders whose sequence numbers are remembered against replay. */

@@ -7,7 +7,7 @@
 import { Democracy } from "../api/democracy.ts";
 import { DEFAULTS } from "../base/limits.ts";
 import type { Logger } from "../base/logger.ts";
-import { warnOfProcessOne } from "../host/process_one.ts";
+import { warnOfProcessOne } from "../host/process/process_one.ts";
 import type { Options } from "../options/options.ts";
 import { followSecretFile } from "../options/secret_file.ts";
 import { refuseEmptySecret, secretsOfFile } from "../options/secret_text.ts";

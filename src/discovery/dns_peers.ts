@@ -11,7 +11,7 @@ import { localHosts } from "../transport/interfaces.ts";
 import { systemNames } from "../transport/names.ts";
 import { isOwnAddress } from "./own_addresses.ts";
 import { PartialAnswers } from "./partial_answers.ts";
-import { sleep } from "../base/sleep.ts";
+import { sleep } from "../base/waits.ts";
 
 /**
  * Resolves DNS names. The library always passes a signal. It is declared as a rest parameter, so that other callers may

@@ -6,7 +6,7 @@
 
 import { type Address, canonicalHost, formatAddress } from "../base/address.ts";
 import { Backoff } from "../base/backoff.ts";
-import { sleep } from "../base/sleep.ts";
+import { sleep } from "../base/waits.ts";
 import { SourceError } from "../base/errors.ts";
 import { isOffline, localHosts } from "../transport/interfaces.ts";
 import { isLocalhost } from "../transport/name_files.ts";

@@ -11,7 +11,7 @@ import { describe } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "./discovery.ts";
 import type { Logger } from "../base/logger.ts";
-import { sleep } from "../base/sleep.ts";
+import { sleep } from "../base/waits.ts";
 
 /** The member list passed to the core. */
 export interface Voters {

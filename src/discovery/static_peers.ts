@@ -10,7 +10,7 @@ import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "./discovery.t
 import { NamedPeer, type Surroundings } from "./named_peer.ts";
 import { localHosts } from "../transport/interfaces.ts";
 import { systemNames } from "../transport/names.ts";
-import { sleep } from "../base/sleep.ts";
+import { sleep } from "../base/waits.ts";
 
 /** Resolves a host name to IP addresses. Rejects if there are none or `signal` aborts. */
 export type Resolve = (host: string, signal: AbortSignal) => Promise<readonly string[]>;

@@ -108,7 +108,7 @@ export class ElectionHandle {
   #deferred: string | undefined;
   #hasQuit = false;
   #isIdle = false;
-  #isHindered = false;
+  #hasObstacle = false;
   #isLastResort = false;
 
   /** Events are dispatched on `target`. */
@@ -285,13 +285,13 @@ export class ElectionHandle {
   }
 
   /** Sets whether something keeps this member from using the lead, so that any other should have it. */
-  setHindered(isHindered: boolean): void {
-    this.#isHindered = isHindered;
+  setObstacle(hasObstacle: boolean): void {
+    this.#hasObstacle = hasObstacle;
     this.#reviewLastResort();
   }
 
   #reviewLastResort(): void {
-    const isLastResort = this.#isIdle || this.#isHindered || this.#minting?.failure !== undefined;
+    const isLastResort = this.#isIdle || this.#hasObstacle || this.#minting?.failure !== undefined;
     if (isLastResort === this.#isLastResort || this.#hasQuit) return;
     this.#isLastResort = isLastResort;
     this.#owner.post({ type: "last-resort", isLastResort, ...this.#scope });

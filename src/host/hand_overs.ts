@@ -4,7 +4,7 @@
  * @module
  */
 
-import { endsWithin } from "../base/within.ts";
+import { endsWithin } from "../base/waits.ts";
 import type { ClosedError } from "../base/errors.ts";
 import type { ElectionHandle, HandleOwner } from "./election_handle.ts";
 

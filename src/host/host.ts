@@ -21,12 +21,11 @@ import { Backlog } from "../ipc/backlog.ts";
 import { drawEntropy, drawKey } from "../ipc/entropy.ts";
 import { startLocal, workerEntry } from "../worker/entry.ts";
 import { Latch } from "../ipc/latch.ts";
-import type { Platform } from "./platform.ts";
+import { type Attach, attachOf, type Platform } from "./seams.ts";
 import { spawn, type Thread } from "../ipc/port.ts";
 import type { LeaveListener } from "../ipc/prepared_leave.ts";
 import { isLatched, type LoopCommand, type LoopReport } from "../ipc/protocol.ts";
 import { randomBoot } from "../ipc/random_boot.ts";
-import { type Attach, attachOf } from "./attachment.ts";
 import type { Witness } from "./witness.ts";
 import { WitnessRelay } from "./witness_relay.ts";
 
@@ -117,12 +116,12 @@ export class Host {
     const settings = { ...this.#settings, source, advertise: advertise || source };
     if (attach === undefined) return settings;
     signal.throwIfAborted();
-    const place = randomBoot();
+    const id = randomBoot();
     const onEnds = (ends: Ends): void =>
       this.post({ type: "ends", ...ends, isAlone: ends.isAlone && !this.#isStarted });
     const onProvable = (): void => void (this.isEndProvable = true);
-    await attach({ key, place, settings: given, timeout, signal, warn, onEnds, onProvable });
-    return { ...settings, witness: { ...witness!, ownPlace: place } };
+    await attach({ key, id, settings: given, timeout, signal, warn, onEnds, onProvable });
+    return { ...settings, witness: { ...witness!, ownPlace: id } };
   }
 
   #start(settings: Settings, fenced: boolean): void {

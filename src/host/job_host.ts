@@ -11,7 +11,7 @@ import { decodeValue, encodeValue } from "../wire/value.ts";
 import type { Runs } from "./election_handle.ts";
 import type { LocalMember } from "./local_member.ts";
 import type { NamedHandle } from "./named_handles.ts";
-import { platformOf } from "./platform.ts";
+import { platformOf } from "./seams.ts";
 import type { Roster } from "./roster.ts";
 import type { Witness } from "./witness.ts";
 
@@ -56,12 +56,6 @@ export interface JobHost {
 
 // Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
 const JOB_HOST = Symbol.for("@polis/democracy/job-host");
-
-/** A store has this property if it belongs to one service, whatever the name of the cluster. */
-export const OF_ONE_SERVICE: unique symbol = Symbol.for("@polis/democracy/of-one-service");
-
-/** A store has this property if it has room for only that many jobs. */
-export const JOB_ROOM: unique symbol = Symbol.for("@polis/democracy/job-room");
 
 /** Members that have not subscribed, as those of commit 0becef5, drop its messages in silence. */
 const JOB_CHANNEL = "@polis/democracy/jobs";

@@ -7,12 +7,15 @@
 import { WatchedPromise } from "../base/watched_promise.ts";
 import type { MemberInfo } from "../core/effect.ts";
 import { metadataField, parseMetadata } from "../core/message/metadata.ts";
+import type { Voters } from "../discovery/follow.ts";
 import { deliver, type Listener } from "./delivery.ts";
 import { Following } from "../discovery/following.ts";
 import { ClosedError, closedError } from "../base/errors.ts";
 import { emit, type LifecycleEvents } from "./events/events.ts";
+import type { Fencing } from "./fencing.ts";
 import { keptBy, quitAll } from "./hand_overs.ts";
 import { Minter } from "./minting.ts";
+import { type Platform, platformOf } from "./seams.ts";
 import { NO_CONTACT, NO_TALLY, type QuorumInfo, reasonOf } from "../ipc/quorum.ts";
 import { Requests } from "./requests.ts";
 import { refreshed, Roster } from "./roster.ts";
@@ -27,9 +30,8 @@ import { wrongType } from "../options/checks.ts";
 import type { Waits } from "../options/election_options.ts";
 import { secretSourceOf } from "../options/secret_source.ts";
 import { readUpdate, type UpdateOptions } from "../options/update.ts";
-import { closeOnSignals, departAtExit, type Departer, warnOfLostSignal } from "./departure.ts";
+import { closeWithProcess } from "./process/departure.ts";
 import { Host, type News } from "./host.ts";
-import { platformOf } from "./platform.ts";
 import { leaveListenerOf } from "../ipc/prepared_leave.ts";
 import { type EncodedMessage, transferOf } from "../ipc/protocol.ts";
 
@@ -57,8 +59,8 @@ export class LocalMember {
   readonly #over = new AbortController();
   /** Resignations, withdrawals and updates that await the loop. An answer says why a named successor cannot lead. */
   readonly #requests = new Requests<string | undefined>();
-  /** Functions that unregister the process exit handlers. */
-  readonly #callOffs: (() => void)[] = [];
+  /** Unregisters the handler of the process's exit. */
+  readonly #callOffExit: () => void;
   #closing: Promise<void> | undefined;
   /** False once any call has asked to close without grace. */
   #isGraceful = true;
@@ -84,13 +86,7 @@ export class LocalMember {
       logger,
       settings,
       isAlive: (peer) => this.roster.isAt(peer),
-      onVoters: (found) => {
-        this.host.post({ type: "peers", ...found });
-        if (witness !== undefined) return;
-        this.#isVoter = found.voters?.includes(this.roster.self.source) ?? true;
-        this.roster.self.voter = this.#isVoter && !this.#isDelisted;
-        this.named.advise(adviceOnElections(Math.max(found.addresses.length, found.clusterSize), found.clusterSize));
-      },
+      onVoters: (found) => this.#noteVoters(found),
       onStale: (isStale) => this.host.post({ type: "stale", isStale }),
     });
     this.#logger = logger;
@@ -105,7 +101,35 @@ export class LocalMember {
       onLeave: leaveListenerOf(options),
       onDeath: (error) => this.#die(error),
     });
-    this.#owner = {
+    this.#owner = this.#asOwner(fencing, platform);
+    this.handle = new ElectionHandle({ election: undefined, ...waits }, this.host.view, listener.target, this.#owner);
+    this.named = new NamedHandles(this.host, this.#owner, warn);
+    secretSourceOf(options)?.follow({
+      signal: this.#over.signal,
+      update: (changes) => this.update(changes),
+      info: (message) => logger.info(message),
+      warn: this.#owner.warn,
+    });
+    this.#callOffExit = closeWithProcess(
+      {
+        host: this.host,
+        over: this.#over.signal,
+        warn,
+        isVoter: () => this.roster.self.voter,
+        handles: () => this.#handles(),
+        end: (how) => this.#end(how),
+        leave: () => this.#leave(),
+      },
+      resolved,
+      platform !== undefined,
+    );
+  }
+
+  /** Returns what the handles of its elections need of this member. */
+  #asOwner(fencing: Fencing | undefined, platform: Platform | undefined): HandleOwner {
+    const { settings } = this;
+    const logger = this.#logger;
+    return {
       self: this.roster.self,
       over: this.#over.signal,
       requests: this.#requests,
@@ -118,28 +142,6 @@ export class LocalMember {
       warn: (message, error) => error === undefined ? logger.warn(message) : logger.warn(message, error),
       info: (message, detail) => logger.info(message, detail),
     };
-    this.handle = new ElectionHandle({ election: undefined, ...waits }, this.host.view, listener.target, this.#owner);
-    this.named = new NamedHandles(this.host, this.#owner, warn);
-    secretSourceOf(options)?.follow({
-      signal: this.#over.signal,
-      update: (changes) => this.update(changes),
-      info: (message) => logger.info(message),
-      warn: this.#owner.warn,
-    });
-    const departer: Departer = {
-      host: this.host,
-      over: this.#over.signal,
-      warn,
-      isVoter: () => this.roster.self.voter,
-      handles: () => this.#handles(),
-      end: (how) => this.#end(how),
-      leave: () => this.#leave(),
-    };
-    if (platform === undefined) {
-      this.#callOffs.push(departAtExit(departer, resolved));
-      warnOfLostSignal(departer, resolved);
-    }
-    closeOnSignals(departer, resolved);
   }
 
   /** Aborts with a reason when this member has closed or failed. */
@@ -292,7 +294,7 @@ export class LocalMember {
 
   #endRequests(): void {
     this.#requests.end(undefined);
-    for (const callOff of this.#callOffs) callOff();
+    this.#callOffExit();
   }
 
   #hear(news: News): void {
@@ -331,6 +333,14 @@ export class LocalMember {
         // Only `done` remains. Any other unhandled report would fail to compile here.
         this.#requests.answer(news.request, news.obstacle);
     }
+  }
+
+  #noteVoters(found: Voters): void {
+    this.host.post({ type: "peers", ...found });
+    if (this.settings.witness !== undefined) return;
+    this.#isVoter = found.voters?.includes(this.roster.self.source) ?? true;
+    this.roster.self.voter = this.#isVoter && !this.#isDelisted;
+    this.named.advise(adviceOnElections(Math.max(found.addresses.length, found.clusterSize), found.clusterSize));
   }
 
   #noteListing(isDelisted: boolean): void {

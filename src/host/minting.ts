@@ -7,7 +7,6 @@
 import { onAbort } from "../base/abort.ts";
 import { Backoff } from "../base/backoff.ts";
 import type { Clock } from "../base/clock.ts";
-import { Slots } from "../base/slots.ts";
 import { describe } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
 import type { Fencing, MintRequest } from "./fencing.ts";
@@ -158,5 +157,32 @@ export class Minting {
     this.#failure?.cancel();
     this.#failure = undefined;
     this.#handlers.onChange();
+  }
+}
+
+/** A counting semaphore. Callers queue while no slot is free. */
+class Slots {
+  #free: number;
+  readonly #waiting: (() => void)[] = [];
+
+  constructor(count: number) {
+    this.#free = count;
+  }
+
+  /**
+   * Runs `work` once a slot is free. Rejects with the signal's reason if it has aborted by then, or with the error from
+   * `work`.
+   */
+  async run<Result>(signal: AbortSignal, work: () => Promise<Result>): Promise<Result> {
+    if (this.#free === 0) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    else this.#free -= 1;
+    try {
+      signal.throwIfAborted();
+      return await work();
+    } finally {
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#free += 1;
+      else next();
+    }
   }
 }

@@ -10,7 +10,7 @@ import { LIMITS } from "../base/limits.ts";
 import type { NonceCall, NonceResult, WitnessCall, WitnessResult } from "../ipc/protocol.ts";
 import type { Settings } from "../options/settings.ts";
 import { findNonce, storeNonce, type Texts } from "./admission_nonces.ts";
-import { isSplit } from "./attachment.ts";
+import { isSplit } from "./seams.ts";
 import type { Witness } from "./witness.ts";
 
 /** Calls one member's witness. Every call is answered once, unless the relay stops first. */
@@ -25,7 +25,7 @@ export class WitnessRelay {
   constructor(witness: Witness, { cluster, timeout }: Settings, clock: Clock) {
     this.#witness = witness;
     this.#key = cluster;
-    this.#patience = Math.max(LIMITS.witnessPatience, timeout);
+    this.#patience = Math.max(LIMITS.storeCallTimeout, timeout);
     this.#clock = clock;
   }
 

@@ -59,7 +59,7 @@ export class Attempts {
     return Math.max(age, clock.wall() - (startedAt + (duration ?? 0))) - this.#waitAfter(thrownIn(record));
   }
 
-  /** Returns the place of an attempt, such as "2 of 3". */
+  /** Returns the number of an attempt, such as "2 of 3". */
   describe({ used, thrown }: Attempt): string {
     return `${used} of ${Math.min(this.#most, used + this.#retries - thrown)}`;
   }

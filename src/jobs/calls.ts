@@ -10,7 +10,7 @@ import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 import { describe, JobError } from "../base/errors.ts";
 import { DEFAULTS, LIMITS } from "../base/limits.ts";
 import type { Witness } from "../host/witness.ts";
-import { pause, unlessAborted } from "./pause.ts";
+import { sleep, unlessAborted } from "../base/waits.ts";
 
 /** The first and the longest pause after a failed call, in ms. */
 export const STORE_RETRY = { first: 100, longest: 2000 } as const;
@@ -135,7 +135,7 @@ export class StoreCalls {
         signal.throwIfAborted();
         if (error instanceof JobError) throw error;
       }
-      await pause(clock, backoff.next(), signal);
+      await sleep(backoff.next(), signal, clock);
     }
   }
 
@@ -179,7 +179,7 @@ export class StoreCalls {
   ): Promise<unknown> {
     signal.throwIfAborted();
     const { clock, settings: { timeout } } = this.#host;
-    const [controller, sentAt, ms] = [new AbortController(), clock.now(), LIMITS.witnessPatience];
+    const [controller, sentAt, ms] = [new AbortController(), clock.now(), LIMITS.storeCallTimeout];
     const callOffs = [
       clock.after(ms, () => controller.abort(new Error(`no answer within ${ms} ms`))),
       onAbort(signal, () => controller.abort(signal.reason)),

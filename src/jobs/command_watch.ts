@@ -11,7 +11,8 @@ import type { Witness } from "../host/witness.ts";
 import { STORE_AWAY, STORE_RETRY, StoreCalls } from "./calls.ts";
 import { type Commands, CommandStore, type Control, type Entry, versionOf } from "./commands.ts";
 import type { Job } from "./job.ts";
-import { pause } from "./pause.ts";
+import { sleep } from "../base/waits.ts";
+import { DistinctWarnings } from "./warnings.ts";
 
 /** The default time between two polls, in ms. */
 export const COMMAND_POLL = 24_000;
@@ -60,7 +61,7 @@ export class CommandWatch {
   readonly #told = { ever: 0, read: 0 };
   #poll = Infinity;
   #timer: { readonly at: number; readonly isPoll: boolean; cancel(): void } | undefined;
-  #warning: string | undefined;
+  readonly #warnings = new DistinctWarnings((text) => this.#host.warn(text));
 
   constructor(host: JobHost, witness: Witness, tell: (news: CommandNews) => void) {
     this.#host = host;
@@ -100,16 +101,16 @@ export class CommandWatch {
     try {
       await this.#learn(own, readSince);
       own.failingSince = undefined;
-      job.hinder(this, false);
+      job.setObstacle(this, false);
     } catch (error) {
       if (job.signal.aborted || error instanceof JobError) throw error;
       if (clock.now() - (own.failingSince ??= clock.now()) >= STORE_AWAY * timeout) {
-        job.hinder(this, true);
+        job.setObstacle(this, true);
         job.onFailure?.(error);
-        this.#warn(`Schedules wait, because the store fails to give their commands: ${Object(error).message}`);
+        this.#warnings.warn(`Schedules wait, because the store fails to give their commands: ${Object(error).message}`);
       }
       job.store.isDoubtful = true;
-      await pause(clock, timeout, job.signal);
+      await sleep(timeout, job.signal, clock);
     }
   }
 
@@ -131,10 +132,6 @@ export class CommandWatch {
         if (latest === this.#latest) this.#obey(own, control);
       } else return;
     }
-  }
-
-  #warn(text: string): void {
-    if (text !== this.#warning) this.#host.warn(this.#warning = text);
   }
 
   /** Notes that the commands may have changed. Resolves once they are read, or that has failed. */
@@ -213,7 +210,7 @@ export class CommandWatch {
     const latest = await this.#storeOn(calls).read(this.#host.over, before).catch((error) => {
       // Without the commands, a job that is paused could run.
       if (!(error instanceof JobError) || before === undefined) throw error;
-      this.#warn(`Jobs take no commands. ${error.message}`);
+      this.#warnings.warn(`Jobs take no commands. ${error.message}`);
       return before;
     });
     const version = versionOf(latest);

@@ -17,6 +17,9 @@ import type { Times } from "./patterns/times.ts";
 import { chooseZone } from "./patterns/zones.ts";
 import type { Plan } from "./record.ts";
 
+/** The longest single wait for a time of day, in ms. The wall clock may be set meanwhile. */
+export const LONGEST_SLEEP = 600_000;
+
 /** No pattern fires twice within this many ms. */
 const FIRING_GRAIN = 1000;
 const A_CRON_PATTERN = 'a cron pattern such as "0 3 * * *"';

@@ -9,22 +9,19 @@ import { describe, JobError } from "../base/errors.ts";
 import type { ElectionHandle, Runs } from "../host/election_handle.ts";
 import type { JobHost } from "../host/job_host.ts";
 import type { NamedHandle } from "../host/named_handles.ts";
+import { JOB_PREFIX } from "../host/seams.ts";
 import { StoreCalls } from "./calls.ts";
 import { History } from "./history.ts";
-import { warnOfKilledJob } from "./kill_timeout.ts";
+import { warnOfKilledJob, warnOfSharedKeys } from "./warnings.ts";
 import type { JobTerms } from "./options.ts";
 import { isRunning } from "./record.ts";
-import { warnOfSharedKeys } from "./shared_keys.ts";
 import type { Counts } from "./status.ts";
 import { JobStore } from "./store.ts";
-import type { Tenure } from "./tenure.ts";
-
-/** Sets the elections of jobs apart from the application's own. */
-const JOB_PREFIX = "job:";
+import type { RunLease } from "./run_lease.ts";
 
 /** A run on this member, from its claim until its outcome is recorded. */
 export interface CurrentRun {
-  readonly tenure: Tenure;
+  readonly runLease: RunLease;
   /** Whether a hand-over has to give it the job's patience. */
   isLive(): boolean;
   /** Called when a close or another hand-over begins to wait for it. */
@@ -48,7 +45,7 @@ export class Job {
   readonly #ended = new AbortController();
   readonly #callOff: () => void;
   /** Whatever keeps this member from running the job. It then leads only while no other member can. */
-  readonly #hindrances = new Set<object>();
+  readonly #obstacles = new Set<object>();
   #named: NamedHandle | undefined;
   /** The calls of the application's work that have not returned. */
   #working = 0;
@@ -66,7 +63,7 @@ export class Job {
     this.name = name;
     this.calls = new StoreCalls(host, store, {
       warn: (text) => this.warn(text),
-      onAway: (isAway) => this.hinder(this.calls, isAway),
+      onAway: (isAway) => this.setObstacle(this.calls, isAway),
       onFailure: (error) => this.onFailure?.(error),
     });
     this.store = new JobStore(host, this.calls, name);
@@ -81,8 +78,8 @@ export class Job {
   }
 
   /** Whether any other member should run the job rather than this one. */
-  get isHindered(): boolean {
-    return this.#hindrances.size > 0;
+  get hasObstacle(): boolean {
+    return this.#obstacles.size > 0;
   }
 
   /** Whether no run may begin any more. */
@@ -104,12 +101,12 @@ export class Job {
       isWorking: () => this.#working > 0,
       onHandOver: () => this.current?.onHandOver(),
       abort: (reason) =>
-        this.current?.tenure.lose(
+        this.current?.runLease.lose(
           new Error(`The run has outlasted the job's "patience", and its lead ends: ${reason}`),
         ),
     };
     this.#named = this.host.enter(JOB_PREFIX + this.name, runs, target);
-    this.#named.handle.setHindered(this.isHindered);
+    this.#named.handle.setObstacle(this.hasObstacle);
     this.vacancy();
     return this.#named.handle;
   }
@@ -135,7 +132,7 @@ export class Job {
 
   #onLeader(): void {
     this.vacancy();
-    this.current?.tenure.review();
+    this.current?.runLease.review();
     // The news of that run's end may never come.
     if (this.store.known?.isHeard && isRunning(this.store.known.record)) this.store.isDoubtful = true;
     this.wake();
@@ -154,7 +151,7 @@ export class Job {
     const onStuck = (): void => {
       if (this.isEnding()) return;
       this.warn("is still running after its signal aborted, and may overlap with its next run");
-      this.hinder(signal, true);
+      this.setObstacle(signal, true);
     };
     callOffs.push(onAbort(signal, () => {
       const cancel = clock.after(graceMs(), onStuck);
@@ -166,14 +163,14 @@ export class Job {
     } finally {
       this.#working -= 1;
       for (const callOff of callOffs) callOff();
-      this.hinder(signal, false);
+      this.setObstacle(signal, false);
     }
   }
 
   /** Sets whether `cause` keeps this member from running the job. */
-  hinder(cause: object, isHindered: boolean): void {
-    this.#hindrances[isHindered ? "add" : "delete"](cause);
-    this.#named?.handle.setHindered(this.isHindered);
+  setObstacle(cause: object, isPresent: boolean): void {
+    this.#obstacles[isPresent ? "add" : "delete"](cause);
+    this.#named?.handle.setObstacle(this.hasObstacle);
   }
 
   /** Tells `listener` of each failure to use the record, until this member has shown that it can. */

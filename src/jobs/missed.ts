@@ -6,9 +6,9 @@
  */
 
 import { LIMITS } from "../base/limits.ts";
-import type { Firings } from "./firings.ts";
+import { type Firings, LONGEST_SLEEP } from "./firings.ts";
 import type { Job } from "./job.ts";
-import { LONGEST_SLEEP, pause } from "./pause.ts";
+import { sleep } from "../base/waits.ts";
 import { MISSED_AFTER, type RunInfo } from "./record.ts";
 
 /** Firings that will never begin. Times are in ms since the Unix epoch. */
@@ -69,7 +69,7 @@ export async function watchOverrun(job: Job, firings: Firings, at: number, work:
   const limit = Math.max(next, startedAt + Math.min(firings.after(at) - at, MISSED_AFTER));
   const watch = async (): Promise<void> => {
     while (clock.wall() < limit) {
-      await pause(clock, Math.min(limit - clock.wall(), LONGEST_SLEEP), ended.signal, over);
+      await sleep(Math.min(limit - clock.wall(), LONGEST_SLEEP), [ended.signal, over], clock);
       if (ended.signal.aborted || over.aborted) return;
     }
     job.counts.overruns += 1;

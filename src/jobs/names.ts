@@ -8,11 +8,11 @@
 import { describe, JobError } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
 import { textBytes } from "../core/message/size.ts";
-import { JOB_ROOM } from "../host/job_host.ts";
+import { LIMITED_ROOM } from "../host/seams.ts";
 import type { Witness } from "../host/witness.ts";
 import type { StoreCalls } from "./calls.ts";
 import { isText, listOf, parseStored } from "./format.ts";
-import { unlessAborted } from "./pause.ts";
+import { unlessAborted } from "../base/waits.ts";
 import { jobKey } from "./record.ts";
 
 const NAMES_FIELD = "democracy-jobs";
@@ -49,7 +49,7 @@ export function addName(calls: StoreCalls, cluster: string, name: string, signal
   const add = async (): Promise<void> => {
     if (waiting.has(call)) await fill(calls, listKey(cluster, 1), waiting, signal);
     if (!waiting.has(call)) return;
-    if (JOB_ROOM in calls.witness) {
+    if (LIMITED_ROOM in calls.witness) {
       throw new JobError(
         `Cannot record the job ${describe(name)}: its store has room for ${LIMITS.jobs} jobs whose names take ` +
           `${LIMITS.recordBytes} bytes in all. Remove jobs that are over with "democracy jobs remove", or give new ` +

@@ -11,7 +11,7 @@ import type { Witness } from "../host/witness.ts";
 import { type CommandNews, CommandWatch } from "./command_watch.ts";
 import { isText, isWhole, listOf, optional, shaped } from "./format.ts";
 import type { Job } from "./job.ts";
-import { pause } from "./pause.ts";
+import { sleep } from "../base/waits.ts";
 
 /** In ms: how long records are collected, so that a short run is told once, and the pause between two messages. */
 const NEWS_PACE = { first: 300, between: 25 } as const;
@@ -69,7 +69,7 @@ export class News {
     const { clock, over, publish, roster } = this.#host;
     const repeat = async (): Promise<void> => {
       for (const ms of COMMAND_REPEATS) {
-        if (ms > 0) await pause(clock, ms, over);
+        if (ms > 0) await sleep(ms, over, clock);
         publish({ commands: { version } });
       }
     };
@@ -92,7 +92,7 @@ export class News {
   async #send(): Promise<void> {
     const { clock, over, publish } = this.#host;
     for (let ms: number = NEWS_PACE.first; this.#untold.size > 0; ms = NEWS_PACE.between) {
-      await pause(clock, ms, over);
+      await sleep(ms, over, clock);
       const records: [name: string, text: string][] = [];
       let size = 0;
       for (const [name, text] of this.#untold) {

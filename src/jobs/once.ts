@@ -65,7 +65,7 @@ export class Once implements Agenda {
     const lateBy = this.#attempts.lateBy(record, job.store.known!.seenAt);
     if (lateBy < 0) return -lateBy;
     // The member that took the job over may be unable to run it at all.
-    if (lateBy > MISSED_AFTER) job.hinder(this, false);
+    if (lateBy > MISSED_AFTER) job.setObstacle(this, false);
     const onError = (error: unknown): void => {
       this.#cause = error;
       job.warn(`has failed in attempt ${this.#attempts.describe(next)}`, error);
@@ -77,7 +77,7 @@ export class Once implements Agenda {
 
   afterRun({ last }: JobRecord): void {
     // The cause may lie in this member, so the next attempt goes to another if there is one.
-    if (last!.outcome === "failed") this.#job.hinder(this, true);
+    if (last!.outcome === "failed") this.#job.setObstacle(this, true);
   }
 
   #isExhausted(record: JobRecord | undefined): boolean {

@@ -13,7 +13,7 @@ const MOST_TURNS = 8;
 /** That member also waits this many ms for each such turn, so the one that has failed longest ago goes first. */
 const TURN_WAIT = 50;
 
-/** One member's place in the rotation of one schedule. */
+/** One member's part in the rotation of one schedule. */
 export class Rotation {
   readonly #job: Job;
   /** After a run has failed here: the failures in a row from which this member takes its turn again. */
@@ -47,6 +47,6 @@ export class Rotation {
 
   #standAside(returnsAt: number | undefined): void {
     this.#returnsAt = returnsAt;
-    this.#job.hinder(this, returnsAt !== undefined);
+    this.#job.setObstacle(this, returnsAt !== undefined);
   }
 }

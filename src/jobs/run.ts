@@ -6,17 +6,16 @@
 
 import { onAbort } from "../base/abort.ts";
 import { describe } from "../base/errors.ts";
-import { endsWithin } from "../base/within.ts";
+import { endsWithin, unlessAborted } from "../base/waits.ts";
 import type { Attempt } from "./attempts.ts";
 import { type JobContext, StoppedRun } from "./context.ts";
 import type { Job } from "./job.ts";
-import { unlessAborted } from "./pause.ts";
 import { isRunning, type JobRecord, type Plan, recordedError, type RunInfo, withoutRun } from "./record.ts";
 import type { Version } from "./store.ts";
-import { Tenure } from "./tenure.ts";
+import { RunLease } from "./run_lease.ts";
 
 /** How long a member that cannot record an outcome keeps the job from members that can use the store, in ms. */
-const OUTCOME_PATIENCE = 60_000;
+const OUTCOME_WAIT = 60_000;
 
 type Ending = Pick<RunInfo, "outcome" | "error">;
 
@@ -40,23 +39,23 @@ export interface Task extends Attempt {
  */
 export async function run(job: Job, base: Version, task: Task, token: number | null): Promise<JobRecord | undefined> {
   const handle = job.enter();
-  const current = new Run(job, new Tenure(job, handle, token), task);
-  const { tenure } = job.current = current;
+  const current = new Run(job, new RunLease(job, handle, token), task);
+  const { runLease } = job.current = current;
   const { clock, over } = job.host;
   const callOffs = [
-    onAbort(over, () => tenure.lose(over.reason)),
-    task.signal && onAbort(task.signal, () => tenure.abort(task.signal!.reason)),
+    onAbort(over, () => runLease.lose(over.reason)),
+    task.signal && onAbort(task.signal, () => runLease.abort(task.signal!.reason)),
   ];
   let recorded: Promise<JobRecord | undefined> | undefined;
   try {
     await handle.running.run(async () => {
       const record = await current.perform(base);
       recorded = record && current.finish(record);
-      if (recorded !== undefined) await endsWithin(recorded, OUTCOME_PATIENCE, clock);
+      if (recorded !== undefined) await endsWithin(recorded, OUTCOME_WAIT, clock);
     });
   } finally {
     for (const callOff of callOffs) callOff?.();
-    void tenure.end();
+    void runLease.end();
     job.current = undefined;
   }
   const record = await recorded;
@@ -66,7 +65,7 @@ export async function run(job: Job, base: Version, task: Task, token: number | n
 }
 
 class Run {
-  readonly tenure: Tenure;
+  readonly runLease: RunLease;
   /** Whether the work has outlasted its time limit and the job's patience. */
   isAbandoned = false;
   /** The reason of the abort at the time limit, once there has been one. */
@@ -78,32 +77,32 @@ class Run {
   /** Whether a hand-over waits for it. A loss is then not the work's fault, and uses up no attempt. */
   #isHandedOver = false;
 
-  constructor(job: Job, tenure: Tenure, task: Task) {
+  constructor(job: Job, runLease: RunLease, task: Task) {
     this.#job = job;
-    this.tenure = tenure;
+    this.runLease = runLease;
     this.#task = task;
   }
 
   isLive(): boolean {
-    return !this.tenure.signal.aborted || this.#timeout !== undefined;
+    return !this.runLease.signal.aborted || this.#timeout !== undefined;
   }
 
   /** The record says so at once, because the process may be killed before the work ends. */
   onHandOver(): void {
     if (this.#isHandedOver) return;
     this.#isHandedOver = true;
-    if (this.#claim !== undefined) this.tenure.change({ ...this.#claim, used: this.#used(true) });
+    if (this.#claim !== undefined) this.runLease.change({ ...this.#claim, used: this.#used(true) });
   }
 
   /** Claims the job and does the work. Returns the record with the outcome, unless the claim has failed. */
   async perform(base: Version): Promise<JobRecord | undefined> {
     const { clock } = this.#job.host;
-    const { tenure } = this;
+    const { runLease } = this;
     const before = base.record && withoutRun(base.record);
     const claim = this.#claimAfter(before);
-    if (!await tenure.claim(base, claim)) return undefined;
+    if (!await runLease.claim(base, claim)) return undefined;
     this.#claim = claim;
-    if (this.#isHandedOver) tenure.change({ ...claim, used: this.#used(true) });
+    if (this.#isHandedOver) runLease.change({ ...claim, used: this.#used(true) });
     this.#job.onStored?.();
     this.#job.history.add(before?.last ?? null);
     this.#task.onBegin?.();
@@ -124,8 +123,8 @@ class Run {
   /** Writes the outcome, which needs no lease. Returns the record, unless another member has taken the job over. */
   async finish(record: JobRecord): Promise<JobRecord | undefined> {
     const { store, calls, host: { over } } = this.#job;
-    const hadLease = this.tenure.remaining() > 0;
-    await this.tenure.end();
+    const hadLease = this.runLease.remaining() > 0;
+    await this.runLease.end();
     const isStored = await calls.persist(over, () => store.amend(record, over)).catch((error) => {
       if (over.aborted) this.#job.warn("has ended here, but this member closes before its store has recorded that");
       throw error;
@@ -142,7 +141,7 @@ class Run {
   #claimAfter(before: JobRecord | undefined): JobRecord {
     const { clock, settings: { id } } = this.#job.host;
     const { plan, at, attempt, thrown, trigger = before?.trigger } = this.#task;
-    const wanted = this.tenure.token ?? Math.floor(clock.wall());
+    const wanted = this.runLease.token ?? Math.floor(clock.wall());
     const token = tokenAfter(before?.last ?? null, id, Math.max(wanted, (before?.floor ?? 0) + 1));
     return {
       plan,
@@ -179,14 +178,14 @@ class Run {
   }
 
   async #work({ token, attempt, runner }: RunInfo): Promise<Ending> {
-    const { tenure, tenure: { signal } } = this;
+    const { runLease, runLease: { signal } } = this;
     let thrown: { readonly error: unknown } | undefined;
     try {
-      const context = { token, signal, attempt, remaining: () => tenure.promise() };
+      const context = { token, signal, attempt, remaining: () => runLease.promise() };
       if (!signal.aborted) await this.#limit(() => this.#task.work(context));
     } catch (error) {
       thrown = { error };
-      tenure.review();
+      runLease.review();
     }
     if (this.#timeout !== undefined) thrown = { error: this.#timeout };
     // Work that was told to stop may have returned early.
@@ -201,10 +200,10 @@ class Run {
 
   /** Calls the work. Aborts it at the time limit, and stops waiting for it one `patience` later. */
   async #limit(work: () => unknown): Promise<void> {
-    const { tenure } = this;
+    const { runLease } = this;
     const { terms: { timeLimit, patience }, host: { clock, over, settings: { timeout } } } = this.#job;
     const startedAt = clock.now();
-    const worked = this.#job.watch(tenure.signal, work, () => this.#timeout === undefined ? timeout : patience);
+    const worked = this.#job.watch(runLease.signal, work, () => this.#timeout === undefined ? timeout : patience);
     if (timeLimit === undefined) return await worked;
     const ended = unlessAborted(worked, over);
     // Work that blocks the thread ends before any timer can fire.
@@ -214,11 +213,11 @@ class Run {
     ) {
       return await worked;
     }
-    if (!tenure.signal.aborted) {
+    if (!runLease.signal.aborted) {
       this.#timeout = new DOMException(`The run has reached its time limit of ${timeLimit} ms`, "TimeoutError");
       // Its frames would show only this timer.
       Object.defineProperty(this.#timeout, "stack", { value: String(this.#timeout) });
-      tenure.abort(this.#timeout);
+      runLease.abort(this.#timeout);
     }
     this.isAbandoned = !await endsWithin(ended, patience, clock);
   }

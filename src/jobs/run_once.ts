@@ -11,7 +11,7 @@ import type { JobContext } from "./context.ts";
 import { Job } from "./job.ts";
 import { Once } from "./once.ts";
 import { invalid, type JobOptions, readJob } from "./options.ts";
-import { unlessAborted } from "./pause.ts";
+import { unlessAborted } from "../base/waits.ts";
 import { declaredBy, statusFrom } from "./status.ts";
 
 /** Options for {@linkcode runOnce}. */

@@ -9,12 +9,12 @@ import { LIMITS } from "../base/limits.ts";
 import { type Attempt, Attempts, FIRST_ATTEMPT, JOB_ATTEMPTS } from "./attempts.ts";
 import type { CommandWatch } from "./command_watch.ts";
 import type { JobContext } from "./context.ts";
-import { Firings } from "./firings.ts";
+import { Firings, LONGEST_SLEEP } from "./firings.ts";
 import type { Job } from "./job.ts";
 import { scheduleStatus } from "./listing.ts";
 import { reportLoss, reportSkip, watchOverrun } from "./missed.ts";
 import { News } from "./news.ts";
-import { LONGEST_SLEEP, pause } from "./pause.ts";
+import { sleep } from "../base/waits.ts";
 import {
   attemptsIn,
   isRunning,
@@ -30,6 +30,7 @@ import type { Task } from "./run.ts";
 import type { Starts } from "./starts.ts";
 import { type JobStatus, statusFrom } from "./status.ts";
 import { type Agenda, type Step, Turns } from "./turns.ts";
+import { DistinctWarnings } from "./warnings.ts";
 
 /**
  * The ms from a firing to the next read, unless the leader tells of it, and the most that an overdue job adds. The runner
@@ -73,8 +74,7 @@ export class Scheduler implements Agenda {
   readonly #commands: CommandWatch;
   /** Earlier firings are too many to make up, as of `countedAt`. */
   #backlog = { since: 0, countedAt: -Infinity };
-  /** The last warning about the record, which is not repeated. */
-  #warning: string | undefined;
+  readonly #recordWarnings = new DistinctWarnings((text) => this.#job.warn(text));
 
   constructor(job: Job, terms: ScheduleTerms) {
     this.#job = job;
@@ -101,10 +101,10 @@ export class Scheduler implements Agenda {
         await turns.take(await turns.look());
       } catch (error) {
         if (job.isEnding()) return;
-        this.#warn(`cannot run: ${Object(error).message}`);
+        this.#recordWarnings.warn(`cannot run: ${Object(error).message}`);
         job.onFailure?.(error);
         job.store.isDoubtful = true;
-        await pause(job.host.clock, RECORD_LOOK.others, job.signal);
+        await sleep(RECORD_LOOK.others, job.signal, job.host.clock);
       }
     }
   }
@@ -170,7 +170,9 @@ export class Scheduler implements Agenda {
     if (step !== undefined) return step;
     if (since - now > MISSED_AFTER && isLeader) {
       const time = new Date(since).toISOString();
-      this.#warn(`waits, because its record already has the time ${time}. A member's clock is wrong, or was`);
+      this.#recordWarnings.warn(
+        `waits, because its record already has the time ${time}. A member's clock is wrong, or was`,
+      );
     }
     const untilNext = isPaused ? Infinity : starts.next(since, now) - job.host.clock.wall();
     return Math.min(untilNext, -(due?.lateBy ?? -Infinity));
@@ -178,7 +180,7 @@ export class Scheduler implements Agenda {
 
   afterRun(record: JobRecord): void {
     const { outcome } = record.last!;
-    this.#warning = undefined;
+    this.#recordWarnings.reset();
     if (outcome === "lost") this.#reportLoss(record);
     else this.#rotation.afterRun(record);
   }
@@ -316,9 +318,5 @@ export class Scheduler implements Agenda {
     if (this.#terms.starts.firings.isOf(plan)) return plan.since;
     const missed = Firings.of(plan)?.after(plan.since) ?? Infinity;
     return Math.max(plan.since, Math.min(this.#declaredAt, missed - 1));
-  }
-
-  #warn(text: string): void {
-    if (text !== this.#warning) this.#job.warn(this.#warning = text);
   }
 }

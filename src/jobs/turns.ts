@@ -8,7 +8,8 @@
  */
 
 import type { Job } from "./job.ts";
-import { LONGEST_SLEEP, pause } from "./pause.ts";
+import { sleep } from "../base/waits.ts";
+import { LONGEST_SLEEP } from "./firings.ts";
 import { formatJob, isRunning, type JobRecord } from "./record.ts";
 import { run, type Task } from "./run.ts";
 import type { Version } from "./store.ts";
@@ -91,9 +92,9 @@ export class Turns {
   async take(base: Version): Promise<void> {
     const job = this.#job;
     const { clock, settings: { interval, timeout } } = job.host;
-    if (job.isEnding()) return await pause(clock, timeout, job.signal);
+    if (job.isEnding()) return await sleep(timeout, job.signal, clock);
     const handle = job.stand();
-    const sleep = job.alarm();
+    const untilWoken = job.alarm();
     if (job.store.isDoubtful || job.store.known !== base) return;
     const step = this.#agenda.stepAfter(base.record);
     const token = handle.work.opensIn() === 0 ? handle.token : null;
@@ -105,7 +106,7 @@ export class Turns {
       // The leader must notice soon when a run under a lease in the record ends.
       if (token !== null) this.#readsAt = Math.min(this.#readsAt, base.readAt + timeout);
     } else if ((job.leader() ?? job.host.settings.id) !== job.host.settings.id) wait += FOLLOWER_LAG;
-    await sleep(Math.max(1, Math.min(wait, this.#readsAt - clock.now(), LONGEST_SLEEP)));
+    await untilWoken(Math.max(1, Math.min(wait, this.#readsAt - clock.now(), LONGEST_SLEEP)));
   }
 
   #untilTurn(base: Version, step: Step, isLeader: boolean): number {
@@ -113,7 +114,7 @@ export class Turns {
     const stands = takeoverAfter(base.record, isLeader) - age;
     const takeover = stands > 0 ? stands : this.#untilRunnerHadTime(base);
     // A leader defers too, because members that it cannot reach may be better off.
-    const defers = this.#job.isHindered && !this.#job.host.isFake;
+    const defers = this.#job.hasObstacle && !this.#job.host.isFake;
     const deference = defers ? this.#agenda.deference - Math.min(age, step.lateBy ?? Infinity) : 0;
     return Math.max(takeover, deference, isLeader ? 0 : this.#untilBypass(base, step));
   }
@@ -165,7 +166,7 @@ export class Turns {
     } else if (store.known === base) this.#unanswered = { text: formatJob(step.record), onStored: step.onStored };
     this.#planRead();
     // A store that refuses writes answers at once, and must not be asked in a tight loop.
-    if (store.isDoubtful && calls.trouble !== trouble) await pause(clock, timeout, signal);
+    if (store.isDoubtful && calls.trouble !== trouble) await sleep(timeout, signal, clock);
   }
 
   #planRead(): void {

@@ -6,6 +6,7 @@
  */
 
 import { PermissionError, WitnessError } from "../base/errors.ts";
+import { JOB_PREFIX } from "../host/seams.ts";
 import type { ApiClient } from "./api_client.ts";
 import { hasStatus } from "./api_error.ts";
 import { textAt } from "./json.ts";
@@ -27,7 +28,7 @@ export interface JobEntry extends JobToken {
 
 /** Whether an election is a job's. */
 export function isJobElection(election: string | undefined): boolean {
-  return election?.startsWith("job:") ?? false;
+  return election?.startsWith(JOB_PREFIX) ?? false;
 }
 
 /** One annotation for each job, so that each has its own sequence. Concurrent mints share their requests. */

@@ -198,11 +198,11 @@ export function kubernetes(options: KubernetesOptions = {}): KubernetesMember {
   const secret = readSecret(variables);
   const lease = options.lease ?? textOf(variables, "DEMOCRACY_LEASE");
   const service = readService(options, variables);
-  const place = { pod, service, port };
+  const topology = { pod, service, port };
   const recorded = podWitness(options, variables, { name: service, namespace: pod.namespace, ...apiOf(options) });
   const electorate = recorded === undefined
-    ? fixedVotersOf(options, variables, place)
-    : { ...recorded, ...electorateOf(options, variables, { ...place, voters: undefined, size: ANY }) };
+    ? fixedVotersOf(options, variables, topology)
+    : { ...recorded, ...electorateOf(options, variables, { ...topology, voters: undefined, size: ANY }) };
   return {
     source: podAddress(pod, port),
     id: pod.name,
@@ -218,17 +218,17 @@ export function kubernetes(options: KubernetesOptions = {}): KubernetesMember {
 function fixedVotersOf(
   options: KubernetesOptions,
   variables: Environment,
-  place: Omit<Place, "voters" | "size">,
+  topology: Omit<Topology, "voters" | "size">,
 ): Pick<KubernetesMember, "peers" | "voters" | "clusterSize" | "quorum"> {
   const { quorum } = options;
   const replicas = readClusterSize(options, variables);
   const given = options.voters ?? numberOf(variables, "DEMOCRACY_VOTERS");
-  const voters = readVoters(options, given, place.pod, replicas);
+  const voters = readVoters(options, given, topology.pod, replicas);
   const size = voters ?? replicas;
   const isChosen = voters !== undefined && given === undefined;
   const agreeing = isChosen && (quorum === undefined || quorum === "majority") ? CHOSEN_QUORUM : quorum;
   return {
-    ...electorateOf(options, variables, { ...place, voters, size: quorum === "none" ? ANY : size }),
+    ...electorateOf(options, variables, { ...topology, voters, size: quorum === "none" ? ANY : size }),
     clusterSize: size ?? (quorum === "none" ? undefined : UNTOLD),
     ...(agreeing === undefined ? {} : { quorum: agreeing }),
   };
@@ -293,8 +293,8 @@ function weightOf(variables: Environment, pod: PodIdentity): Pick<KubernetesMemb
   return ordinal === undefined ? {} : { weight: 1 / (1 + ordinal) };
 }
 
-/** This pod's place in the cluster. If `voters` is undefined, all pods vote. */
-interface Place {
+/** This pod, its Service and the voters. If `voters` is undefined, all pods vote. */
+interface Topology {
   readonly pod: PodIdentity;
   readonly service: string;
   readonly port: number;
@@ -306,7 +306,7 @@ interface Place {
 function electorateOf(
   options: KubernetesOptions,
   variables: Environment,
-  { pod, service, port, voters, size }: Place,
+  { pod, service, port, voters, size }: Topology,
 ): Pick<KubernetesMember, "peers" | "voters"> {
   const discovery = discoveryOf(options, variables);
   const sized = (peers: Discovery): Discovery => size === undefined ? new SizedByService(peers, service) : peers;

@@ -6,7 +6,7 @@
 
 import { createHash } from "node:crypto";
 import { onAbort } from "../base/abort.ts";
-import { sleep } from "../base/sleep.ts";
+import { sleep } from "../base/waits.ts";
 import { describe, DiscoveryError, PermissionError } from "../base/errors.ts";
 import type { Fencing, MintRequest } from "../host/fencing.ts";
 import { API_OPTIONS, ApiClient, type ApiOptions } from "./api_client.ts";

@@ -11,9 +11,8 @@
 import { onAbort } from "../base/abort.ts";
 import { Backoff } from "../base/backoff.ts";
 import { WitnessError } from "../base/errors.ts";
-import { LIMITS } from "../base/limits.ts";
-import { sleep } from "../base/sleep.ts";
-import { JOB_ROOM, OF_ONE_SERVICE } from "../host/job_host.ts";
+import { sleep } from "../base/waits.ts";
+import { LIMITED_ROOM, OF_ONE_SERVICE } from "../host/seams.ts";
 import type { Witness } from "../host/witness.ts";
 import type { ApiClient } from "./api_client.ts";
 import type { JsonObject } from "./json.ts";
@@ -42,7 +41,7 @@ export class LeaseStore implements Witness {
 
   constructor(client: ApiClient, namespace: string, name: string) {
     Object.defineProperty(this, OF_ONE_SERVICE, { value: true });
-    Object.defineProperty(this, JOB_ROOM, { value: LIMITS.jobs });
+    Object.defineProperty(this, LIMITED_ROOM, { value: true });
     this.#lease = new RecordLease(client, { name, namespace, setting: "DEMOCRACY_JOBS_LEASE=NAME" });
   }
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { sleep } from "../base/sleep.ts";
+import { sleep } from "../base/waits.ts";
 import type { Witness } from "../host/witness.ts";
 import { ApiClient, type ApiOptions } from "./api_client.ts";
 import type { JsonObject } from "./json.ts";

@@ -6,7 +6,7 @@
 
 import { DiscoveryError } from "../base/errors.ts";
 import type { Logger } from "../base/logger.ts";
-import { sleep } from "../base/sleep.ts";
+import { sleep } from "../base/waits.ts";
 import type { ApiClient } from "./api_client.ts";
 import { type ApiError, errorOfStatus, hasStatus } from "./api_error.ts";
 import { Backoff } from "../base/backoff.ts";

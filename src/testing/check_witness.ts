@@ -193,7 +193,7 @@ async function abortCalls(one: Register, isEarly: boolean): Promise<void> {
 export async function checkWitness(witness: Witness, options: WitnessCheckOptions = {}): Promise<void> {
   const {
     key = `democracy-check-${crypto.randomUUID()}`,
-    timeout = LIMITS.witnessPatience,
+    timeout = LIMITS.storeCallTimeout,
     second = witness,
     ...rest
   } = options;

@@ -10,7 +10,7 @@ import { AddressInUseError, describe } from "../base/errors.ts";
 import type { Logger } from "../base/logger.ts";
 import type { Options, WitnessOptions } from "../options/options.ts";
 import { serve } from "../worker/serve.ts";
-import { onPlatform } from "../host/platform.ts";
+import { onPlatform } from "../host/seams.ts";
 import { localPorts, type Thread } from "../ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
 import { checkRange, LONGEST_SPAN } from "./ranges.ts";

@@ -8,7 +8,7 @@ import type { Socket } from "node:dgram";
 import process from "node:process";
 import { parseAddress } from "../base/address.ts";
 import { builtin } from "../base/builtin.ts";
-import { sleep } from "../base/sleep.ts";
+import { sleep } from "../base/waits.ts";
 import { AddressInUseError, BindError, PermissionError } from "../base/errors.ts";
 import { isOffline, localHosts } from "./interfaces.ts";
 

@@ -9,7 +9,7 @@ import type { RemoteInfo, Socket } from "node:dgram";
 import process from "node:process";
 import { canonicalHost } from "../base/address.ts";
 import { LIMITS } from "../base/limits.ts";
-import { sleep } from "../base/sleep.ts";
+import { sleep } from "../base/waits.ts";
 import type { Datagram, DatagramHandlers } from "./datagram.ts";
 import { openSocket, release } from "./open_socket.ts";
 import { canonicalSource, Sources } from "./sources.ts";

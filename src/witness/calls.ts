@@ -55,7 +55,7 @@ export class Calls {
   /** A client can also lose a call for good, so further ones get through at doubling intervals. */
   #admit(): void {
     const size = this.#overdue().length;
-    const pause = size < OVERDUE.most ? 0 : LIMITS.witnessPatience * 2 ** (size - OVERDUE.most + 1);
+    const pause = size < OVERDUE.most ? 0 : LIMITS.storeCallTimeout * 2 ** (size - OVERDUE.most + 1);
     if (this.#now() - this.#lastStart < pause) {
       throw new Error(
         `${this.#store} has not answered ${size} earlier calls: it is unreachable, or all connections are busy`,

@@ -7,7 +7,7 @@
 import { basename } from "node:path";
 import { BOUNDS } from "../base/limits.ts";
 import { clusterOfNonces } from "../host/admission_nonces.ts";
-import { withAttach } from "../host/attachment.ts";
+import { withAttach } from "../host/seams.ts";
 import type { Witness } from "../host/witness.ts";
 import { checkKnown, checkText, wrongType } from "../options/checks.ts";
 import type { WitnessOptions } from "../options/options.ts";

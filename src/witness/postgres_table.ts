@@ -6,7 +6,7 @@
 
 import { onAbort } from "../base/abort.ts";
 import { codeOf } from "../base/error_code.ts";
-import { type Attachment, withAttach } from "../host/attachment.ts";
+import { type Attachment, withAttach } from "../host/seams.ts";
 import type { Witness } from "../host/witness.ts";
 import { Calls } from "./calls.ts";
 import type { Query } from "./postgres_client.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { sleep } from "../base/sleep.ts";
+import { sleep } from "../base/waits.ts";
 import { clientError, hasMethods, replyText } from "./clients.ts";
 
 /** What {@linkcode RedisClient} needs of a `Redis` or `Cluster` of the package `ioredis`. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { type Attachment, withAttach } from "../host/attachment.ts";
+import { type Attachment, withAttach } from "../host/seams.ts";
 import type { Witness } from "../host/witness.ts";
 import { Calls } from "./calls.ts";
 import type { Evaluate } from "./redis_client.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { attachOf, withAttach } from "../host/attachment.ts";
+import { attachOf, withAttach } from "../host/seams.ts";
 import type { Witness } from "../host/witness.ts";
 import { cleaned } from "../options/typed_text.ts";
 import { warnOfKillTimeout } from "./pm2.ts";

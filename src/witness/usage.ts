@@ -6,7 +6,7 @@
 
 import { clearInterval, clearTimeout, setInterval, setTimeout } from "node:timers";
 import { onAbort } from "../base/abort.ts";
-import type { Attachment } from "../host/attachment.ts";
+import type { Attachment } from "../host/seams.ts";
 
 const HOLDING_INTERVAL = 3_600_000;
 

@@ -8,7 +8,7 @@ import { DURABLE_REDIS, missingServer, type Server, startPostgres, startRedis } 
 import { parseWitness } from "../../src/cli/witness/choice.ts";
 import { commandDriver } from "../../src/cli/witness/drivers.ts";
 import { StoreConnection } from "../../src/witness/urls/store_connection.ts";
-import { attachOf, isSplit, withAttach } from "../../src/host/attachment.ts";
+import { attachOf, isSplit, withAttach } from "../../src/host/seams.ts";
 import { listEntries } from "../../src/witness/proofs/entries.ts";
 import { Folder } from "../../src/witness/proofs/folder.ts";
 import { STORES_SECTION } from "../../src/witness/stores/attach.ts";

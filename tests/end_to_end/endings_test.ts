@@ -63,7 +63,7 @@ Deno.test("an exit is not delayed with handOverOnExit: false, or without a succe
       options,
     );
     assertEquals(code, 7);
-    assertLess(Number(lines.at(-1)), LIMITS.exitWorkerPatience, options);
+    assertLess(Number(lines.at(-1)), LIMITS.exitWorkerWait, options);
   }
 });
 

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { launcherOf } from "../../src/host/process_one.ts";
+import { launcherOf } from "../../src/host/process/process_one.ts";
 
 /** This process is a grandchild of pid 1, unless `files` says otherwise. */
 function launcher(command: readonly string[], files: Readonly<Record<string, string>> = {}): string | undefined {

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { JOB_ROOM } from "../../src/host/job_host.ts";
+import { LIMITED_ROOM } from "../../src/host/seams.ts";
 import { jobAdmin, runOnce } from "../../src/jobs/mod.ts";
 import { LeaseDraft } from "../../src/kubernetes/lease_draft.ts";
 import { annotationOf } from "../../src/kubernetes/record_lease.ts";
@@ -20,7 +20,7 @@ Deno.test("removed jobs give way in a Lease, and a finished one does not", async
     }
     return Promise.resolve(true);
   };
-  const store = { read, swap, [JOB_ROOM]: 200 };
+  const store = { read, swap, [LIMITED_ROOM]: true };
   await runOnce(fake, "kept", () => {}, { store });
   for (let round = 0; round < 250; round++) {
     const name = String(round).padStart(60, "0");

@@ -6,7 +6,7 @@ import { existsSync, readdirSync } from "node:fs";
 import type { Socket } from "node:net";
 import { sleep, until } from "../../scripts/harness/waiting.ts";
 import type { Ends } from "../../src/core/input.ts";
-import { attachOf } from "../../src/host/attachment.ts";
+import { attachOf } from "../../src/host/seams.ts";
 import { localWitness } from "../../src/witness/local.ts";
 import { entryName, listEntries, type Member, socketName } from "../../src/witness/proofs/entries.ts";
 import { Folder } from "../../src/witness/proofs/folder.ts";
@@ -39,7 +39,14 @@ class Cluster {
     const [stop, place, ends] = [new AbortController(), randomBytes(8).toString("hex"), [] as Ends[]];
     this.#ends.push(() => stop.abort());
     const attach = attachOf(localWitness({ directory: this.#directory, isOutlived }))!;
-    await attach({ key: "test", place, timeout, signal: stop.signal, warn() {}, onEnds: (each) => ends.push(each) });
+    await attach({
+      key: "test",
+      id: place,
+      timeout,
+      signal: stop.signal,
+      warn() {},
+      onEnds: (each) => ends.push(each),
+    });
     return { place, ends, end: () => stop.abort() };
   }
 

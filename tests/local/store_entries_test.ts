@@ -7,7 +7,7 @@ import { dirname } from "node:path";
 import { mustRun } from "../../scripts/harness/process.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 import type { Ends } from "../../src/core/input.ts";
-import { type Attachment, attachOf } from "../../src/host/attachment.ts";
+import { type Attachment, attachOf } from "../../src/host/seams.ts";
 import type { Witness } from "../../src/host/witness.ts";
 import { formatRecord } from "../../src/wire/record_text.ts";
 import { localWitness } from "../../src/witness/local.ts";
@@ -49,7 +49,7 @@ class Machine {
     const provable: true[] = [];
     this.#members.push({
       key: "test",
-      place: randomBytes(8).toString("hex"),
+      id: randomBytes(8).toString("hex"),
       timeout: 1000,
       signal: stop.signal,
       warn: (message) => assert(false, message),
@@ -73,8 +73,8 @@ class Machine {
     const registration = new Registration(folder, thisMember(attachment, isOutlived));
     await registration.register();
     registration.close();
-    Deno.removeSync(`${folder.path}/${closedName(attachment.place)}`);
-    return attachment.place;
+    Deno.removeSync(`${folder.path}/${closedName(attachment.id)}`);
+    return attachment.id;
   }
 
   async places(): Promise<string[]> {
@@ -109,7 +109,7 @@ machineTest("a store's member learns of earlier and later ends, and is never alo
   const second = await machine.join({ isOutlived: true });
   second.end();
   await until("the end is reported", () => first.ends.length > 1);
-  assertEquals(first.ends.slice(1), [{ ...NOTHING, ended: [second.place] }]);
+  assertEquals(first.ends.slice(1), [{ ...NOTHING, ended: [second.id] }]);
 });
 
 machineTest("a store's member does not count for local() of the same name", async (machine) => {
@@ -179,16 +179,16 @@ machineTest("a directory that others can write to, or that is a file, costs only
 
 machineTest("a crash loop leaves few entries, and keeps those of its voters and of another store", async (machine) => {
   const other = await machine.join();
-  await other.onRecord(recordOf(PRODUCTION, other.place));
+  await other.onRecord(recordOf(PRODUCTION, other.id));
   other.end();
   let voter: string | undefined;
   for (let run = 0; run < 30; run++) {
     const member = await machine.join();
-    await member.onRecord(run % 2 === 0 ? recordOf(STAGING, voter ??= member.place) : "no record");
+    await member.onRecord(run % 2 === 0 ? recordOf(STAGING, voter ??= member.id) : "no record");
     member.end();
   }
   const places = await machine.places();
-  assert(places.includes(other.place) && places.includes(voter!));
+  assert(places.includes(other.id) && places.includes(voter!));
   assert(places.length <= 20, `${places.length} entries`);
   assert(readdirSync(machine.folder.path).every((name) => places.some((place) => name.includes(place))));
 });
@@ -198,7 +198,7 @@ machineTest("entries of records that are gone do not pile up", async (machine) =
     Deno.writeTextFileSync(`${machine.folder.path}/${await machine.killed()}.lineage.${digestOf(`${run}`)}`, "");
   }
   const member = await machine.join();
-  await member.onRecord(recordOf(STAGING, member.place));
+  await member.onRecord(recordOf(STAGING, member.id));
   assertEquals((await machine.places()).length, 65);
 });
 
@@ -209,7 +209,7 @@ machineTest("running members keep their entries although their ends cannot be pr
     if (name.includes(".origin.")) Deno.removeSync(`${machine.folder.path}/${name}`);
   }
   const member = await machine.join();
-  await member.onRecord(recordOf(STAGING, member.place));
+  await member.onRecord(recordOf(STAGING, member.id));
   assertEquals((await machine.places()).length, running.length + 1);
 });
 
@@ -217,15 +217,14 @@ machineTest("a member takes the record from its own calls, and adds none", async
   const member = machine.attachment();
   const calls: string[] = [];
   const store: Witness = {
-    read: (key) => (calls.push(key), Promise.resolve(recordOf(PRODUCTION, member.place))),
+    read: (key) => (calls.push(key), Promise.resolve(recordOf(PRODUCTION, member.id))),
     swap: (key) => (calls.push(key), Promise.resolve(true)),
   };
-  const isMarked = (lineage: string): boolean =>
-    existsSync(`${machine.folder.path}/${member.place}.lineage.${lineage}`);
+  const isMarked = (lineage: string): boolean => existsSync(`${machine.folder.path}/${member.id}.lineage.${lineage}`);
   await attachOf(withProofs(store, { directory: machine.directory }, false))!(member);
   await store.read("test", member.signal);
   await until("it is marked", () => isMarked(PRODUCTION));
-  await store.swap("test", undefined, recordOf(STAGING, member.place), member.signal);
+  await store.swap("test", undefined, recordOf(STAGING, member.id), member.signal);
   await until("it is marked anew", () => isMarked(STAGING) && !isMarked(PRODUCTION));
   assertEquals(calls, ["test", "test"]);
 });
@@ -239,7 +238,7 @@ machineTest("the oldest of many folders are removed, unless a member runs there"
   for (const path of [unused.path, machine.folder.path]) utimesSync(path, 1, 1);
   for (let index = 0; index < 128; index++) Deno.mkdirSync(`${parent}/test-${digestOf(`${index}`)}`);
   await sweepFolders(parent);
-  assertEquals([existsSync(unused.path), await machine.places()], [false, [running.place]]);
+  assertEquals([existsSync(unused.path), await machine.places()], [false, [running.id]]);
   Deno.mkdirSync(unused.path);
   utimesSync(unused.path, 1, 1);
   await machine.join();

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { type Server, startPostgres } from "../../scripts/harness/servers.ts";
-import { isSplit } from "../../src/host/attachment.ts";
+import { isSplit } from "../../src/host/seams.ts";
 import type { Witness } from "../../src/host/witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
 import { type Query, queryThrough } from "../../src/witness/postgres_client.ts";

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { startPgBouncer, startPostgres } from "../../scripts/harness/servers.ts";
-import { isSplit } from "../../src/host/attachment.ts";
+import { isSplit } from "../../src/host/seams.ts";
 import type { Witness } from "../../src/host/witness.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { type PostgresClient, type Query, queryThrough } from "../../src/witness/postgres_client.ts";

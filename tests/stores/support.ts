@@ -6,7 +6,7 @@
 
 import { missingServer, type SERVER_TOOLS } from "../../scripts/harness/servers.ts";
 import { sleep } from "../../scripts/harness/waiting.ts";
-import { attachOf } from "../../src/host/attachment.ts";
+import { attachOf } from "../../src/host/seams.ts";
 import type { Witness } from "../../src/host/witness.ts";
 
 /** A signal that never aborts. */
@@ -28,7 +28,7 @@ export async function serverTest(
 export async function attach(witness: Witness, key = "billing"): Promise<string[]> {
   const warnings: string[] = [];
   const warn = (message: string): void => void warnings.push(message);
-  await attachOf(witness)!({ key, place: "0123456789abcdef", timeout: 1000, signal: NEVER, warn, onEnds() {} });
+  await attachOf(witness)!({ key, id: "0123456789abcdef", timeout: 1000, signal: NEVER, warn, onEnds() {} });
   return warnings;
 }
 

@@ -4,7 +4,7 @@ import { inspect } from "node:util";
 import { capture } from "../../scripts/harness/process.ts";
 import { freePort, startPostgres, startRedis } from "../../scripts/harness/servers.ts";
 import { WitnessError } from "../../src/base/errors.ts";
-import { asSplit, isSplit } from "../../src/host/attachment.ts";
+import { asSplit, isSplit } from "../../src/host/seams.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres, redis } from "../../src/witness/mod.ts";
 import { loadDriver } from "../../src/witness/urls/drivers.ts";

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertGreater, assertInstanceOf, assertLess, assertMatch } from "@std/assert";
 import { WitnessError } from "../../mod.ts";
-import { asSplit } from "../../src/host/attachment.ts";
+import { asSplit } from "../../src/host/seams.ts";
 import { fleet, settled, TIMEOUT } from "./fleet.ts";
 
 const SHORT = { outage: 6 * TIMEOUT };

@@ -138,7 +138,7 @@ export class Members {
   #traceElections(democracy: Democracy, life: Life): void {
     const host = jobHostOf(democracy)!;
     const { enter } = host;
-    host.enter = (election, respite, target) => {
+    host.enter = (election, runs, target) => {
       target.addEventListener("elected", () => {
         this.#scene.count("elected");
         this.#scene.line(life.name, `ELECTED in ${election}`);
@@ -146,7 +146,7 @@ export class Members {
       target.addEventListener("resigned", (event) => {
         this.#scene.line(life.name, `RESIGNED in ${election}: ${(event as CustomEvent).detail.reason}`);
       });
-      return enter(election, respite, target);
+      return enter(election, runs, target);
     };
   }
 

@@ -83,7 +83,7 @@ export class Register {
     const read = (): void => travel(forth, () => reply(this.#history.at(-1 - this.flaws.behind)!.record));
     if (swap === undefined) read();
     else travel(forth, () => this.#swap(swap) ? reply(this.record) : travel(back, read));
-    this.#timeline.after(LIMITS.witnessPatience, end);
+    this.#timeline.after(LIMITS.storeCallTimeout, end);
   }
 
   /** Deletes the record. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { sleep } from "../../base/sleep.ts";
+import { sleep } from "../../base/waits.ts";
 import { Democracy } from "../../api/democracy.ts";
 import type { Options } from "../../options/options.ts";
 import type { UpdateOptions } from "../../options/update.ts";

@@ -5,7 +5,7 @@
  */
 
 import process from "node:process";
-import { sleep } from "../../base/sleep.ts";
+import { sleep } from "../../base/waits.ts";
 import { type JobContext, StoppedRun } from "../../jobs/context.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
 import type { Execution } from "./execute.ts";

@@ -1,5 +1,6 @@
 /**
- * Tracks which events have listeners, because EventTarget does not expose that.
+ * Tracks which events have listeners, because EventTarget does not expose that. `getEventListeners` of `node:events` is no
+ * substitute. It throws for the EventTarget of jsdom, as in Jest, and trusts any method `listeners` of a subclass.
  *
  * @module
  */

@@ -11,7 +11,7 @@
 import type { AsyncLocalStorage } from "node:async_hooks";
 import { builtin } from "../../base/builtin.ts";
 import type { Clock } from "../../base/clock.ts";
-import { endsWithin } from "../../base/within.ts";
+import { endsWithin } from "../../base/waits.ts";
 
 /** One call of the application's work. */
 interface Task {
@@ -27,7 +27,7 @@ let context: AsyncLocalStorage<readonly Task[]> | undefined;
 let taskCount = 0;
 
 /** How long a hand-over waits, and what happens after that. */
-export interface Patience {
+export interface RunningWorkOptions {
   /** In ms. */
   readonly patience: number;
   readonly timers: Pick<Clock, "after">;
@@ -35,21 +35,21 @@ export interface Patience {
 }
 
 /** How long work may go on before it is aborted. */
-export interface Respite {
+export interface GracePeriod {
   readonly ms: number;
   abort(): void;
 }
 
 /** The running work of one election. */
 export class RunningWork {
-  readonly #patience: Patience;
+  readonly #options: RunningWorkOptions;
   readonly #tasks = new Set<Task>();
   /** Called whenever the tasks change, or the wait for them begins. */
   readonly #watchers = new Set<() => void>();
   #ending: Promise<void> | undefined;
 
-  constructor(patience: Patience) {
-    this.#patience = patience;
+  constructor(options: RunningWorkOptions) {
+    this.#options = options;
   }
 
   /**
@@ -98,10 +98,10 @@ export class RunningWork {
     }
   }
 
-  /** Waits until the work has ended, for `patience` at most after any respite. Returns undefined if none runs. */
-  ended(respite?: Respite): Promise<void> | undefined {
+  /** Waits until the work has ended, for `patience` at most after any grace period. Returns undefined if none runs. */
+  ended(grace?: GracePeriod): Promise<void> | undefined {
     if (this.#tasks.size === 0) return undefined;
-    this.#ending ??= this.#wait(respite);
+    this.#ending ??= this.#wait(grace);
     this.#review();
     return this.#ending;
   }
@@ -111,10 +111,10 @@ export class RunningWork {
     for (const task of this.#tasks) this.#forget(task);
   }
 
-  async #wait(respite: Respite | undefined): Promise<void> {
-    const { patience, timers, warn } = this.#patience;
+  async #wait(grace: GracePeriod | undefined): Promise<void> {
+    const { patience, timers, warn } = this.#options;
     const idle = this.#until(() => this.#tasks.size === 0);
-    if (respite !== undefined && !await endsWithin(idle, respite.ms, timers)) respite.abort();
+    if (grace !== undefined && !await endsWithin(idle, grace.ms, timers)) grace.abort();
     const hasEnded = await endsWithin(idle, patience, timers);
     this.#ending = undefined;
     if (hasEnded) return;

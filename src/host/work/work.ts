@@ -221,13 +221,13 @@ export class Work {
     signal: AbortSignal | undefined,
   ): Promise<void> {
     const startedAt = this.#context.clock.now();
-    let hasLapsed = false;
+    let hasExpired = false;
     try {
-      await this.#run(this.#watchingEnd(work, signal), token, signal, () => hasLapsed = true);
+      await this.#run(this.#watchingEnd(work, signal), token, signal, () => hasExpired = true);
       waits.reset();
     } catch (error) {
       // Aborted work may throw, which is not a failure.
-      if (!hasLapsed && this.#office.token() === token && signal?.aborted !== true) {
+      if (!hasExpired && this.#office.token() === token && signal?.aborted !== true) {
         // Reset the backoff after a long successful run.
         if (this.#context.clock.now() - startedAt >= longest) waits.reset();
         const ms = Math.ceil(waits.next());
@@ -241,7 +241,7 @@ export class Work {
     while (this.#office.token() === token && !this.#context.over.aborted) {
       if (signal?.aborted === true) return await this.#giveAway(token, "requested");
       // The work stopped because the lease seemed to have expired, but a renewal arrived afterwards.
-      if (hasLapsed) return;
+      if (hasExpired) return;
       await this.#change(signal);
     }
   }
@@ -250,11 +250,11 @@ export class Work {
     work: LeadWork<Result>,
     token: number,
     signal: AbortSignal | undefined,
-    onLapse?: () => void,
+    onExpiry?: () => void,
   ): Promise<Result> {
     const holds = (): boolean => {
       if (this.#office.token() === token) return true;
-      onLapse?.();
+      onExpiry?.();
       return false;
     };
     const { running, period } = this.#context;

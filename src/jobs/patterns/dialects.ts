@@ -28,7 +28,7 @@ function awsReading(body: string): Reading | undefined {
   const inner = /^cron\( ?(.*?) ?\)$/iu.exec(body)?.[1];
   const parts = (inner ?? body).split(" ");
   const [minute, hour, day, month, weekday = "", year = ""] = parts;
-  // AWS demands a "?" for one of the days. Here those places are the hour and the month, where nobody writes one.
+  // AWS demands a "?" for one of the days. Here those fields are the hour and the month, where nobody writes one.
   if (parts.length !== 6 || (day !== "?" && weekday !== "?") || !/^(\*|\d{4})[\d,/-]*$/u.test(year)) return undefined;
   const five = [minute, hour, day, month, withQuartzNames(weekday)].join(" ").replaceAll("?", "*");
   const numbers = /\d/u.test(weekday) ? " AWS also counts weekdays from Sunday as 1." : "";

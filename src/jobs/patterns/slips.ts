@@ -61,9 +61,9 @@ function longStep(body: string): Reading | undefined {
 function backwardRange(body: string): Reading | undefined {
   const parts = withShortNames(body).split(" ");
   const mended = parts.map((field, index) => {
-    const place = parts.length === 5 ? index + 1 : index;
-    const [min, max] = FIELD_ENDS[place] ?? [];
-    const names = place === 4 ? MONTH_NAMES : place === 5 ? WEEKDAY_NAMES : [];
+    const position = parts.length === 5 ? index + 1 : index;
+    const [min, max] = FIELD_ENDS[position] ?? [];
+    const names = position === 4 ? MONTH_NAMES : position === 5 ? WEEKDAY_NAMES : [];
     if (min === undefined || max === undefined) return field;
     return field.replaceAll(/(?<=^|,)(\w+)-(\w+)(?=,|$)/gu, (range, from, to) => {
       const [first = NaN, last = NaN] = [from, to].map((end) => Number(withNumbers(end, names, min)));

@@ -5,7 +5,7 @@
  */
 
 import { describe } from "../../base/errors.ts";
-import { sleep } from "../../base/sleep.ts";
+import { sleep } from "../../base/waits.ts";
 import type { Witness } from "../../host/witness.ts";
 import { Calls } from "../calls.ts";
 import type { DenoKvClient } from "./client.ts";

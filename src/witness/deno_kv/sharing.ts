@@ -7,7 +7,7 @@
 import { readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { isGranted, optional } from "../../base/permission.ts";
-import { withAttach } from "../../host/attachment.ts";
+import { withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { DESCRIPTOR_LINKS, hasDescriptorLinks, isInContainer } from "../proofs/machine.ts";
 import { fileSystemTypeOf } from "../proofs/mounts.ts";

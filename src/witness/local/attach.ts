@@ -5,7 +5,7 @@
  */
 
 import { onAbort } from "../../base/abort.ts";
-import type { Attach, Attachment } from "../../host/attachment.ts";
+import type { Attach, Attachment } from "../../host/seams.ts";
 import { type Entry, listEntries } from "../proofs/entries.ts";
 import type { Folder } from "../proofs/folder.ts";
 import { Monitor } from "../proofs/monitor.ts";
@@ -16,7 +16,7 @@ import { localUpkeep, sweepAtStart } from "./upkeep.ts";
 
 /** Resolves once the member is registered and has been told of the ends so far. Later ends follow until it closes. */
 export async function attach(folder: Folder, attachment: Attachment, isOutlived: boolean): ReturnType<Attach> {
-  const { place, signal } = attachment;
+  const { id, signal } = attachment;
   if (signal.aborted) return;
   const self = thisMember(attachment, isOutlived);
   const registration = new Registration(folder, self);
@@ -31,7 +31,7 @@ export async function attach(folder: Folder, attachment: Attachment, isOutlived:
   }
 
   // Of two members that register and then list, at least one sees the other.
-  const listOthers = async (): Promise<Entry[]> => (await listEntries(folder.path)).filter((e) => e.place !== place);
+  const listOthers = async (): Promise<Entry[]> => (await listEntries(folder.path)).filter((e) => e.place !== id);
   const others = await listOthers();
   const evidence = localEvidence(folder.path, self);
   const { proved, unprovable } = await survey(evidence, others);

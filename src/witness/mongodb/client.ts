@@ -5,7 +5,7 @@
  */
 
 import { onAbort } from "../../base/abort.ts";
-import { type Attachment, attachOf, withAttach } from "../../host/attachment.ts";
+import { type Attachment, attachOf, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { clientError, hasMethods } from "../clients.ts";
 import { collectionWitness, type MongodbDatabase } from "./collection.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { withAttach } from "../../host/attachment.ts";
+import { withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { Calls } from "../calls.ts";
 import { Slots } from "./slots.ts";

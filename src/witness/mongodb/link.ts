@@ -4,7 +4,7 @@
  * @module
  */
 
-import { type Attachment, attachOf, withAttach } from "../../host/attachment.ts";
+import { type Attachment, attachOf, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import type { TableOptions } from "../table/options.ts";
 import { type Connect, CONNECTING_TIME, type Emitter, ignore, type Link } from "../urls/link.ts";

@@ -7,7 +7,7 @@
 
 import { onAbort } from "../../base/abort.ts";
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
-import { endsWithin } from "../../base/within.ts";
+import { endsWithin } from "../../base/waits.ts";
 
 /** Runs a limited number of calls at once, in the order of their arrival. */
 export class Slots {

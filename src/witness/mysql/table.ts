@@ -6,7 +6,7 @@
  */
 
 import { Buffer } from "node:buffer";
-import { type Attachment, withAttach } from "../../host/attachment.ts";
+import { type Attachment, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { checkText } from "../../options/checks.ts";
 import { replyText } from "../clients.ts";

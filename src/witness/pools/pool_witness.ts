@@ -5,7 +5,7 @@
  * @module
  */
 
-import { type Attachment, attachOf, withAttach } from "../../host/attachment.ts";
+import { type Attachment, attachOf, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { hasMethods } from "../clients.ts";
 import { type PostgresClient, type Query, queryThrough } from "../postgres_client.ts";

@@ -5,7 +5,7 @@
  */
 
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
-import { endsWithin } from "../../base/within.ts";
+import { endsWithin } from "../../base/waits.ts";
 import type { PostgresJsClient, Query } from "../postgres_client.ts";
 import { type ParsedOptions, unheldOptions } from "../postgres_sockets.ts";
 import { exportsOf, importPackage } from "../urls/drivers.ts";

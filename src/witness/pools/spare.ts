@@ -5,7 +5,7 @@
  */
 
 import { withoutPasswords } from "../../base/passwords.ts";
-import type { Attachment } from "../../host/attachment.ts";
+import type { Attachment } from "../../host/seams.ts";
 import { type PostgresClient, type Query, queryThrough, type Row } from "../postgres_client.ts";
 import { reasonOf } from "../urls/failures.ts";
 import { ignore } from "../urls/link.ts";

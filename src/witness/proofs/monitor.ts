@@ -6,7 +6,7 @@
 
 import { clearInterval, setInterval } from "node:timers";
 import { onAbort } from "../../base/abort.ts";
-import type { Attachment } from "../../host/attachment.ts";
+import type { Attachment } from "../../host/seams.ts";
 import { type Entry, listEntries } from "./entries.ts";
 import { endsOf, type Evidence, type Survey } from "./proof.ts";
 import type { Registration } from "./registration.ts";
@@ -80,7 +80,7 @@ export class Monitor {
     this.#isSweepDue = false;
     const entries = await listEntries(this.#evidence.folder);
     if (this.#attachment.signal.aborted) return;
-    const others = entries.filter(({ place }) => place !== this.#attachment.place);
+    const others = entries.filter(({ place }) => place !== this.#attachment.id);
     // The folder was deleted. Without an entry, every later member could believe that it is alone.
     if (isSweep && others.length === entries.length) await this.#registration.register();
     this.#forgetAllBut(new Set(others.map(({ place }) => place)));

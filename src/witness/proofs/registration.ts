@@ -9,7 +9,7 @@ import type { Server, Socket } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
 import { isOnMainThread } from "../../base/main_thread.ts";
-import type { Attachment } from "../../host/attachment.ts";
+import type { Attachment } from "../../host/seams.ts";
 import { closedName, entryName, type Member, originName, socketName } from "./entries.ts";
 import { PRIVATE_FILE, touch } from "./files.ts";
 import type { Folder } from "./folder.ts";
@@ -21,9 +21,9 @@ import { listenAt, probe } from "./sockets.ts";
 const MOST_INCOMING = 256;
 
 /** Describes the member of an attachment. `isOutlived` says that its lease may be in use after its end. */
-export function thisMember({ place, timeout }: Attachment, isOutlived: boolean): Member {
+export function thisMember({ id, timeout }: Attachment, isOutlived: boolean): Member {
   // The views of a member in a worker thread live on in other threads.
-  return { place, timeout, pid: process.pid, isOutlived: isOutlived || !isOnMainThread(), ...thisMachine() };
+  return { place: id, timeout, pid: process.pid, isOutlived: isOutlived || !isOnMainThread(), ...thisMachine() };
 }
 
 /** Shows a member to the others. Nothing may close its socket while it can vote or lead. */

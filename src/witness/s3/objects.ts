@@ -6,7 +6,7 @@
 
 import { createHash, randomUUID } from "node:crypto";
 import { onAbort } from "../../base/abort.ts";
-import { type Attachment, withAttach } from "../../host/attachment.ts";
+import { type Attachment, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { Calls } from "../calls.ts";
 import type { Bucket, S3Write, WriteCondition } from "./bucket.ts";

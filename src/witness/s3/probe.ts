@@ -4,7 +4,7 @@
  * @module
  */
 
-import { sleep } from "../../base/sleep.ts";
+import { sleep } from "../../base/waits.ts";
 import { ignore } from "../urls/link.ts";
 import type { Bucket, S3Write, WriteCondition } from "./bucket.ts";
 

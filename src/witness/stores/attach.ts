@@ -9,7 +9,7 @@ import { homedir } from "node:os";
 import { dirname } from "node:path";
 import process from "node:process";
 import { onAbort } from "../../base/abort.ts";
-import type { Attachment } from "../../host/attachment.ts";
+import type { Attachment } from "../../host/seams.ts";
 import { listEntries } from "../proofs/entries.ts";
 import { unlessMissing } from "../proofs/files.ts";
 import { Folder } from "../proofs/folder.ts";
@@ -47,7 +47,7 @@ export async function attachNearby(
   attachment: Attachment,
   { directory, isOutlived }: ProofSettings,
 ): Promise<Presence | undefined> {
-  const { key, place, signal } = attachment;
+  const { key, id, signal } = attachment;
   // Deno shows the kernel only with all permissions, so nothing after this can prompt.
   if (thisKernel() === "") return undefined;
   const folder = new Folder(directory, key, STORES_SECTION);
@@ -60,7 +60,7 @@ export async function attachNearby(
   await registration.register();
 
   const evidence = storeEvidence(folder);
-  const others = (await listEntries(folder.path)).filter((entry) => entry.place !== place);
+  const others = (await listEntries(folder.path)).filter((entry) => entry.place !== id);
   const { proved } = await survey(evidence, others);
   // Some runtimes never report a refusal, so the sweep must look at all other entries too.
   const found = { proved, unprovable: others.filter((entry) => !proved.includes(entry)) };
@@ -68,7 +68,7 @@ export async function attachNearby(
   // Never alone, because the folder does not list the members of other machines.
   attachment.onEnds(endsOf(found.proved, false));
 
-  const upkeep = new StoreUpkeep(folder.path, place);
+  const upkeep = new StoreUpkeep(folder.path, id);
   const monitor = new Monitor(evidence, upkeep, registration, attachment);
   monitor.start(found.proved);
   // A member in a crash loop never lives until the monitor sweeps.

@@ -6,8 +6,8 @@
 
 import { onAbort } from "../../base/abort.ts";
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
-import { endsWithin } from "../../base/within.ts";
-import { attachOf, withAttach } from "../../host/attachment.ts";
+import { endsWithin } from "../../base/waits.ts";
+import { attachOf, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { attachNearby, type Presence } from "./attach.ts";
 import type { StoreOptions } from "./options.ts";

@@ -7,8 +7,8 @@
 import { onAbort } from "../../base/abort.ts";
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
 import { codeOf } from "../../base/error_code.ts";
-import { endsWithin } from "../../base/within.ts";
-import { isSplit } from "../../host/attachment.ts";
+import { endsWithin } from "../../base/waits.ts";
+import { isSplit } from "../../host/seams.ts";
 import { type Action, BATCH, type Form, SINGLE } from "./statements.ts";
 
 /** The most calls in one statement, and about the most characters. */

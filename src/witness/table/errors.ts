@@ -5,7 +5,7 @@
  */
 
 import { codeOf } from "../../base/error_code.ts";
-import { asSplit } from "../../host/attachment.ts";
+import { asSplit } from "../../host/seams.ts";
 import type { Query } from "../postgres_client.ts";
 import { COLUMNS } from "./creation.ts";
 import { identifier, nameOf, ofTable, OWN, type Place, RELEASED, schemaOid } from "./places.ts";

@@ -5,8 +5,8 @@
  */
 
 import { DEFAULTS } from "../../base/limits.ts";
-import { sleep } from "../../base/sleep.ts";
-import { attachOf, withAttach } from "../../host/attachment.ts";
+import { sleep } from "../../base/waits.ts";
+import { attachOf, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { warnOfKillTimeout } from "../pm2.ts";
 import type { TableOptions } from "../table/options.ts";

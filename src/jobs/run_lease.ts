@@ -33,8 +33,8 @@ const ANSWERS_PER_LEASE = 4;
 /** The `duration` of a lease with `leaderWaits`. Commit 0becef5 reads only this, and must not take such a run over. */
 const NO_END = Number.MAX_SAFE_INTEGER;
 
-/** What a tenure needs of its job. */
-export interface TenureOwner {
+/** What a run's lease needs of its job. */
+export interface RunLeaseOwner {
   readonly host: JobHost;
   readonly store: JobStore;
   readonly calls: StoreCalls;
@@ -42,10 +42,10 @@ export interface TenureOwner {
 }
 
 /** The leases of one run, from its claim to the end of its work. */
-export class Tenure {
+export class RunLease {
   /** The token of the lead under which the run begins, or `null` if it begins under a lease in the record. */
   readonly token: number | null;
-  readonly #job: TenureOwner;
+  readonly #job: RunLeaseOwner;
   readonly #handle: ElectionHandle;
   readonly #aborted = new AbortController();
   readonly #backoff: Backoff;
@@ -66,7 +66,7 @@ export class Tenure {
   #state: "claiming" | "held" | "over" = "claiming";
   #cancelTimer: (() => void) | undefined;
 
-  constructor(job: TenureOwner, handle: ElectionHandle, token: number | null) {
+  constructor(job: RunLeaseOwner, handle: ElectionHandle, token: number | null) {
     this.#job = job;
     this.#handle = handle;
     this.token = this.#lead = token;

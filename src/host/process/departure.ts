@@ -4,11 +4,11 @@
  * @module
  */
 
-import { onAbort } from "../base/abort.ts";
-import type { ResolvedOptions } from "../options/resolved_options.ts";
-import type { ElectionHandle } from "./election_handle.ts";
+import { onAbort } from "../../base/abort.ts";
+import type { ResolvedOptions } from "../../options/resolved_options.ts";
+import type { ElectionHandle } from "../election_handle.ts";
 import { atExit } from "./exit.ts";
-import type { Host } from "./host.ts";
+import type { Host } from "../host.ts";
 import { warnOfProcessOne } from "./process_one.ts";
 import { closeOn } from "./signals.ts";
 
@@ -19,7 +19,7 @@ const UNRECORDED = "This voter's process exits before close() has resolved, so t
   "the exit";
 
 /** The member, as far as its departure needs it. */
-export interface Departer {
+export interface ClosableMember {
   readonly host: Host;
   /** Aborts when the member closes or fails. */
   readonly over: AbortSignal;
@@ -32,8 +32,19 @@ export interface Departer {
   warn(message: string): void;
 }
 
+/**
+ * Closes the member on its signals and at the exit, and returns a function that calls off the latter. A member that a test
+ * simulates does not end with the process.
+ */
+export function closeWithProcess(member: ClosableMember, options: ResolvedOptions, isSimulated: boolean): () => void {
+  const callOff = isSimulated ? (): void => {} : departAtExit(member, options);
+  if (!isSimulated) warnOfLostSignal(member, options);
+  closeOnSignals(member, options);
+  return callOff;
+}
+
 /** Closes the member on its `signals` and its `signal`. */
-export function closeOnSignals(member: Departer, { signals, signal, witness }: ResolvedOptions): void {
+function closeOnSignals(member: ClosableMember, { signals, signal, witness }: ResolvedOptions): void {
   const isRecorded = witness !== undefined;
   if (signals.length > 0) {
     const close = async (name: NodeJS.Signals, isInsistent: boolean): Promise<boolean> => {
@@ -48,12 +59,12 @@ export function closeOnSignals(member: Departer, { signals, signal, witness }: R
 }
 
 /** Warns if a member that should record its end on SIGTERM may never get that signal. */
-export function warnOfLostSignal({ warn }: Departer, { signals, witness }: ResolvedOptions): void {
+function warnOfLostSignal({ warn }: ClosableMember, { signals, witness }: ResolvedOptions): void {
   if (witness !== undefined && signals.includes(REPLACED)) warnOfProcessOne(warn);
 }
 
 /** Hands over when the process exits, unless `handOverOnExit` is off. Returns a function that calls that off. */
-export function departAtExit(member: Departer, { witness, handOverOnExit }: ResolvedOptions): () => void {
+function departAtExit(member: ClosableMember, { witness, handOverOnExit }: ResolvedOptions): () => void {
   const nothing = (): void => {};
   // The witness runs on this thread, which does nothing asynchronous any more.
   const warn = (): void => {

@@ -10,7 +10,7 @@
 
 import process from "node:process";
 import { clearInterval, setInterval } from "node:timers";
-import { LIMITS } from "../base/limits.ts";
+import { LIMITS } from "../../base/limits.ts";
 
 /** A member in an exiting process. */
 export interface Departing {
@@ -78,8 +78,8 @@ function handOverAll(event: Event): void {
 function settleAll(depart: (member: Departing) => void): void {
   const members = [...departing];
   members.forEach(depart);
-  const sent = performance.now() + LIMITS.exitWorkerPatience;
+  const sent = performance.now() + LIMITS.exitWorkerWait;
   for (const member of members) member.flush(sent - performance.now());
-  const end = performance.now() + LIMITS.exitPatience;
+  const end = performance.now() + LIMITS.exitAnswerWait;
   for (const member of members) member.settle(end - performance.now());
 }

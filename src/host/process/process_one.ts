@@ -4,8 +4,8 @@
  * @module
  */
 
-import { builtin } from "../base/builtin.ts";
-import { optional } from "../base/permission.ts";
+import { builtin } from "../../base/builtin.ts";
+import { optional } from "../../base/permission.ts";
 
 const SHELL_NAME = /^(?:sh|ash|bash|dash|ksh|mksh|zsh)$/u;
 const PACKAGE_MANAGER = /^(npm|npx|pnpm|pnpx|yarn|yarnpkg|corepack)(?:-cli|-[\d.]+)?(?:\.[cm]?js)?$/u;

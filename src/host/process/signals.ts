@@ -7,7 +7,7 @@
 import type { EventEmitter } from "node:events";
 import process from "node:process";
 import { setTimeout } from "node:timers";
-import { builtin } from "../base/builtin.ts";
+import { builtin } from "../../base/builtin.ts";
 
 /**
  * `isInsistent` means that a user has pressed Ctrl-C again, and no longer wants to wait. It resolves with whether
@@ -16,7 +16,7 @@ import { builtin } from "../base/builtin.ts";
 type Close = (name: NodeJS.Signals, isInsistent: boolean) => Promise<boolean>;
 
 /** How long to wait for a re-raised signal to end the process before exiting explicitly, in ms. */
-const PATIENCE = 100;
+const EXIT_DELAY = 100;
 /** A launcher such as npm repeats Ctrl-C at once. One that comes this many ms later is the user's. */
 const INSISTENCE = 1000;
 /** PID 1 in a container is not terminated by unhandled signals. */
@@ -120,5 +120,5 @@ function end(name: NodeJS.Signals, mayExit: boolean): void {
     // Deno may not be allowed to send signals.
     exit();
   }
-  setTimeout(exit, PATIENCE);
+  setTimeout(exit, EXIT_DELAY);
 }

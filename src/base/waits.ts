@@ -1,0 +1,46 @@
+/**
+ * Waits that a signal or a time limit ends. None leaves a timer or a listener behind.
+ *
+ * @module
+ */
+
+import { onAbort } from "./abort.ts";
+import { type Clock, SYSTEM_CLOCK } from "./clock.ts";
+
+/** Resolves after `ms`, or as soon as any of the signals aborts. */
+export function sleep(
+  ms: number,
+  signal: AbortSignal | readonly AbortSignal[],
+  clock: Pick<Clock, "after"> = SYSTEM_CLOCK,
+): Promise<void> {
+  const signals = [signal].flat();
+  if (signals.some(({ aborted }) => aborted)) return Promise.resolve();
+  return new Promise((resolve) => {
+    const end = (): void => {
+      for (const callOff of callOffs) callOff();
+      resolve();
+    };
+    const callOffs = [clock.after(ms, end), ...signals.map((each) => onAbort(each, end))];
+  });
+}
+
+/** Follows a promise, but rejects with the signal's reason as soon as that aborts. */
+export function unlessAborted<Result>(promise: Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
+  if (signal === undefined) return promise;
+  return new Promise((resolve, reject) => {
+    const callOff = onAbort(signal, () => reject(signal.reason));
+    promise.then(resolve, reject).finally(callOff);
+  });
+}
+
+/** Waits for `work`, for `ms` at most. Resolves with whether it ended in time. */
+export function endsWithin(work: Promise<unknown>, ms: number, clock: Pick<Clock, "after">): Promise<boolean> {
+  return new Promise((resolve) => {
+    const cancel = clock.after(ms, () => resolve(false));
+    const end = (): void => {
+      cancel();
+      resolve(true);
+    };
+    work.then(end, end);
+  });
+}

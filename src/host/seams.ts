@@ -1,0 +1,104 @@
+/**
+ * The hooks by which this package's other entry points reach a member: its witnesses, the stores of its jobs, and
+ * `@polis/democracy/testing`. What jobs need of a member is in `job_host.ts`.
+ *
+ * The symbols come from the global registry, because the npm package has a copy of this module in each entry point.
+ *
+ * @module
+ */
+
+import type { Ends } from "../core/input.ts";
+import type { Witness } from "./witness.ts";
+import type { Clock } from "../base/clock.ts";
+import type { Thread } from "../ipc/port.ts";
+import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
+
+/** One member's use of a witness. */
+export interface Attachment {
+  /** The record's key. */
+  readonly key: string;
+  /** Stands for this member in `Ends`, and in the record's text while it is a voter: 16 random hex digits. */
+  readonly id: string;
+  /** Identifies the member. Its jobs see the same object. */
+  readonly settings?: object;
+  /** The longest lease that this member can have, in ms. */
+  readonly timeout: number;
+  /** Aborts once the member has closed or failed. It will never vote again by then, and has no lease. */
+  readonly signal: AbortSignal;
+  warn(message: string): void;
+  /** Takes what the host has proved about other members. A false proof can cause two leaders. */
+  onEnds(ends: Ends): void;
+  /** Called once this member's successors can expect a proof of its end. */
+  onProvable?(): void;
+}
+
+/** The member neither votes nor reads before this resolves. If it rejects, so does `ready`. */
+export type Attach = (attachment: Attachment) => Promise<void>;
+
+const ATTACH = Symbol.for("@polis/democracy/attach");
+
+/** Returns a witness that calls `attach` for each member that uses it. */
+export function withAttach(witness: Witness, attach: Attach): Witness {
+  return Object.assign(witness, { [ATTACH]: attach });
+}
+
+/** Returns what {@linkcode withAttach} gave the witness, if anything. */
+export function attachOf(witness: Witness): Attach | undefined {
+  return Reflect.get(witness, ATTACH);
+}
+
+const SPLIT = Symbol.for("@polis/democracy/split");
+
+/**
+ * Marks the error of a witness that knows of members with another record of this cluster. They may lead at any moment,
+ * so a member that gets it gives up all leads at once, and stands again after the next answer.
+ */
+export function asSplit(error: Error): Error {
+  return Object.assign(error, { [SPLIT]: true });
+}
+
+/** Whether an error, or one of its causes, comes from {@linkcode asSplit}. */
+export function isSplit(error: unknown): boolean {
+  return error instanceof Error && (SPLIT in error || isSplit(error.cause));
+}
+
+/** A test's replacement for the real clock and loop. */
+export interface Platform {
+  readonly clock: Clock;
+  /** Ends the patience of hand-overs, if `clock` never would. */
+  readonly timers?: Pick<Clock, "after">;
+  /** Wraps the promise of a hand-over that has to wait for work. */
+  readonly watch?: (handOver: Promise<void>) => Promise<void>;
+  /** The time and the store of jobs, if `clock` stands still. `onWait` is called when one waits for its lead. */
+  readonly jobs?: { readonly clock: Clock; readonly store: Witness; onWait(election: string): void };
+  /** Starts the member's loop on this thread. */
+  start(): Thread<LoopCommand, LoopReport>;
+}
+
+const PLATFORM = Symbol.for("@polis/democracy/platform");
+
+/** Returns options for a member that runs on `platform` and leaves the process's exit and signals alone. */
+export function onPlatform<Given extends object>(options: Given, platform: Platform): Given {
+  return {
+    ...options,
+    isolation: "none",
+    workerUrl: undefined,
+    handOverOnExit: false,
+    signals: [],
+    [PLATFORM]: platform,
+  };
+}
+
+/** Returns the platform that {@linkcode onPlatform} put into the options, if any. */
+export function platformOf(options: object): Platform | undefined {
+  return Reflect.get(options, PLATFORM);
+}
+
+/** A store has this property if it belongs to one service, whatever the name of the cluster. */
+export const OF_ONE_SERVICE: unique symbol = Symbol.for("@polis/democracy/of-one-service");
+
+/** A store has this property if it has room only for the jobs that one list of names can hold. */
+export const LIMITED_ROOM: unique symbol = Symbol.for("@polis/democracy/job-room");
+
+/** Sets the elections of jobs apart from the application's own. */
+export const JOB_PREFIX = "job:";
