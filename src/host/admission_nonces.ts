@@ -5,13 +5,8 @@
  */
 
 import { describe } from "../base/errors.ts";
+import { type CheckedStore, WITNESS_FIELD } from "../base/store_calls.ts";
 import type { NonceOutcome } from "../ipc/protocol.ts";
-
-/** The two calls of a witness, with their results checked. */
-export interface Texts {
-  read(key: string): Promise<string | undefined>;
-  swap(key: string, expected: string | undefined, next: string): Promise<boolean>;
-}
 
 const NONCES_FIELD = "democracy-admission";
 const NONCES_FORMAT = 1;
@@ -26,7 +21,7 @@ const NONCE_KEY = /^(.*)-admission-\d+$/su;
 const DENIED = /\bNOPERM\b/u;
 
 /** Stores a nonce that differs from `drawn` in its last byte, and returns it. The oldest under its key gives way. */
-export async function storeNonce(texts: Texts, cluster: string, drawn: string): Promise<string> {
+export async function storeNonce(store: CheckedStore, cluster: string, drawn: string): Promise<string> {
   for (let attempt = 0; attempt < STORE_ATTEMPTS; attempt++) {
     // Each attempt goes by another of the seven random bytes that stay.
     const byte = parseInt(drawn.slice(attempt % 7 * 2).slice(0, 2), 16);
@@ -34,26 +29,26 @@ export async function storeNonce(texts: Texts, cluster: string, drawn: string): 
     const nonce = drawn.slice(0, -2) + number.toString(16).padStart(2, "0");
     const key = nonceKey(cluster, nonce);
     // A witness that ignores the key would put the nonce in the place of a missing record.
-    const [text, record] = await Promise.all([texts.read(key), attempt > 0 || texts.read(cluster)]);
+    const [text, record] = await Promise.all([store.read(key), attempt > 0 || store.read(cluster)]);
     if (record === undefined) throw new Error("it has no record");
     const nonces = noncesIn(text);
     if (nonces === undefined) throw new Error(`the key ${describe(key)} holds something else, which is left as it is`);
     const next = JSON.stringify({ [NONCES_FIELD]: NONCES_FORMAT, nonces: [...nonces, nonce].slice(-NONCES_PER_KEY) });
-    if (await texts.swap(key, text, next)) return nonce;
+    if (await store.swap(key, text, next)) return nonce;
   }
   throw new Error(`other members were faster in each of ${STORE_ATTEMPTS} attempts`);
 }
 
 /** Looks for a newcomer's nonce. Only a store that says that it has no such key is excused: any other may be failing. */
-export async function findNonce(texts: Texts, cluster: string, nonce: string): Promise<NonceOutcome> {
+export async function findNonce(store: CheckedStore, cluster: string, nonce: string): Promise<NonceOutcome> {
   try {
-    const text = await texts.read(nonceKey(cluster, nonce));
-    if (text?.includes('"democracy-witness"')) return "unsupported";
+    const text = await store.read(nonceKey(cluster, nonce));
+    if (text?.includes(`"${WITNESS_FIELD}"`)) return "unsupported";
     return noncesIn(text)?.includes(nonce) ? "present" : "missing";
   } catch (error) {
     if (!DENIED.test(String(Object(error).message))) throw error;
     // A user that may do nothing at all gets the same answer.
-    await texts.read(cluster);
+    await store.read(cluster);
     return "unsupported";
   }
 }

@@ -11,7 +11,7 @@ import { describe, HandOverError } from "../base/errors.ts";
 import { emit, type LifecycleEvents } from "./events/events.ts";
 import { type Minter, Minting } from "./minting.ts";
 import type { Requests } from "./requests.ts";
-import type { Self } from "./roster.ts";
+import type { Roster } from "./roster.ts";
 import { RunningWork } from "./work/running_work.ts";
 import type { ViewHandle } from "../ipc/view_handle.ts";
 import { Work } from "./work/work.ts";
@@ -39,7 +39,7 @@ export type HandleCommand =
 
 /** The member that has the handle. */
 export interface HandleOwner {
-  readonly self: Self;
+  readonly roster: Roster;
   /** Aborts with a reason when the member closes or fails. */
   readonly over: AbortSignal;
   readonly requests: Requests<string | undefined>;
@@ -91,8 +91,8 @@ export class ElectionHandle {
   readonly running: RunningWork;
   /** The name; undefined for the default election. */
   readonly election: string | undefined;
-  /** The last reported leader. */
-  known: LeaderInfo | null = null;
+  /** Set once the member has left the election. The handle then knows no leader. */
+  hasWithdrawn = false;
   readonly #owner: HandleOwner;
   readonly #target: EventTarget;
   readonly #isShard: boolean;
@@ -114,7 +114,7 @@ export class ElectionHandle {
   /** Events are dispatched on `target`. */
   constructor(options: HandleOptions, view: LeadView, target: EventTarget, owner: HandleOwner) {
     const { election, settle, patience, isShard = false } = options;
-    const { minter, self, over, clock, timers, period, warn } = owner;
+    const { minter, roster: { self }, over, clock, timers, period, warn } = owner;
     this.view = view;
     this.election = election;
     this.#owner = owner;
@@ -159,6 +159,11 @@ export class ElectionHandle {
     return this.view.term() ?? null;
   }
 
+  /** The last reported leader. */
+  get known(): LeaderInfo | null {
+    return this.hasWithdrawn ? null : this.#owner.roster.leaderOf(this.election);
+  }
+
   /** Whether the lease has to be kept for work that has not ended. */
   get isBusy(): boolean {
     return this.#runs === undefined ? this.work.isRunning : this.running.isRunning;
@@ -167,7 +172,7 @@ export class ElectionHandle {
   /** Returns the leader as seen by the member, or `null`. */
   leader(): LeaderInfo | null {
     const { token, known } = this;
-    const { id, source, metadata } = this.#owner.self;
+    const { id, source, metadata } = this.#owner.roster.self;
     if (token !== null) return { id, source, token, ...(metadata && { metadata }) };
     return known?.id === id ? null : known;
   }
@@ -304,9 +309,8 @@ export class ElectionHandle {
     this.work.begin(office.token);
   }
 
-  /** Records a change of leader. */
+  /** Handles a change of leader, which the roster already has. */
   follow(leader: LeaderInfo | null): void {
-    this.known = leader;
     this.#tell("leader", leader);
     // With quorum "none" a leader that meets another continues under a higher token, without a new `elected`.
     if (leader !== null && leader.id === this.#office?.id && leader.token !== this.#office.token) {

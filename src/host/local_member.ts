@@ -18,7 +18,7 @@ import { Minter } from "./minting.ts";
 import { type Platform, platformOf } from "./seams.ts";
 import { NO_CONTACT, NO_TALLY, type QuorumInfo, reasonOf } from "../ipc/quorum.ts";
 import { Requests } from "./requests.ts";
-import { refreshed, Roster } from "./roster.ts";
+import { Roster } from "./roster.ts";
 import { awaitable, ElectionHandle, type HandleOwner } from "./election_handle.ts";
 import { noteSubscription } from "./events/updated_messages.ts";
 import { type Journal, journalOf } from "../base/logger.ts";
@@ -130,7 +130,7 @@ export class LocalMember {
     const { settings } = this;
     const logger = this.#logger;
     return {
-      self: this.roster.self,
+      roster: this.roster,
       over: this.#over.signal,
       requests: this.#requests,
       minter: fencing && new Minter(fencing, settings.timeout, this.host.clock),
@@ -283,11 +283,7 @@ export class LocalMember {
     this.#over.abort(closedError("lead", this.settings.id, signal));
     await closed;
     this.#following.stop();
-    for (const handle of this.#handles()) {
-      handle.lose("closed");
-      handle.known = null;
-    }
-    this.named.forgetLeaders();
+    for (const handle of this.#handles()) handle.lose("closed");
     this.roster.clear();
     this.#endRequests();
   }
@@ -352,8 +348,7 @@ export class LocalMember {
   #noteUpdate(member: MemberInfo): void {
     if (member.id !== this.settings.id) this.roster.set(member);
     else if (this.settings.witness !== undefined) this.roster.self.voter = member.voter;
-    this.named.refreshLeaders(member);
-    for (const handle of this.#handles()) handle.known &&= refreshed(handle.known, member);
+    this.roster.refreshLeaders(member);
     this.#emit("updated", member);
   }
 
@@ -362,8 +357,7 @@ export class LocalMember {
   }
 
   #follow({ election, leader }: Extract<News, { type: "leader" }>): void {
-    if (election === undefined) this.roster.leader = leader;
-    else this.named.noteLeader(election, leader);
+    this.roster.setLeader(election, leader);
     this.#handleOf(election)?.follow(leader);
   }
 
@@ -396,14 +390,16 @@ export class LocalMember {
     this.#following.stop();
     this.#settle.reject(error);
     this.#over.abort(error);
+    // Two handles can share an election, while the earlier one withdraws.
+    const withLeader = new Set(this.#handles().filter(({ known }) => known !== null));
     for (const handle of this.#handles()) {
       handle.view.silence(true);
       void handle.quit("worker-died");
       handle.running.abandon();
       handle.lose("worker-died");
-      if (handle.known !== null) handle.follow(null);
+      this.roster.setLeader(handle.election, null);
+      if (withLeader.has(handle)) handle.follow(null);
     }
-    this.named.forgetLeaders();
     const peers = this.roster.clear();
     for (const peer of peers) this.#emit("removed", peer);
     this.#endRequests();

@@ -4,11 +4,10 @@
  * @module
  */
 
-import type { LeaderInfo, MemberInfo } from "../core/effect.ts";
+import type { LeaderInfo } from "../core/effect.ts";
 import { ClosedError, describe } from "../base/errors.ts";
 import { LeaseClock } from "../ipc/lease_clock.ts";
 import { LeaseView } from "../ipc/lease_view.ts";
-import { refreshed } from "./roster.ts";
 import { awaitable, ElectionHandle, type HandleOptions, type HandleOwner } from "./election_handle.ts";
 import { LIMITS } from "../base/limits.ts";
 import type { ElectionTerms } from "../options/election_options.ts";
@@ -22,7 +21,7 @@ export interface NamedHandle {
   withdraw(): Promise<void>;
 }
 
-/** The handles of one member, and the leaders of all named elections that it knows. */
+/** One member's handles in named elections. */
 export class NamedHandles {
   readonly #handles = new Map<string, NamedHandle>();
   /**
@@ -30,7 +29,6 @@ export class NamedHandles {
    * later handle wait here.
    */
   readonly #leaving = new Map<string, { readonly handle: ElectionHandle; readonly held: LoopCommand[] }>();
-  readonly #leaders = new Map<string, LeaderInfo>();
   readonly #host: Host;
   readonly #owner: HandleOwner;
   readonly #warn: (text: string) => void;
@@ -95,7 +93,6 @@ export class NamedHandles {
       post,
       warn: (message, error) => owner.warn(`${election}: ${message}`, error),
     });
-    handle.known = this.#leaders.get(election) ?? null;
     let withdrawal: Promise<void> | undefined;
     const withdraw = (): Promise<void> => {
       if (withdrawal === undefined) {
@@ -113,7 +110,7 @@ export class NamedHandles {
   }
 
   async #withdraw(election: string, handle: ElectionHandle, post: (command: LoopCommand) => void): Promise<void> {
-    const { self, requests, over } = this.#owner;
+    const { roster: { self }, requests, over } = this.#owner;
     handle.work.withdraw(new ClosedError(`Cannot lead: ${self.id} has withdrawn from ${describe(election)}`));
     const ended = handle.quit("requested");
     // Abort listeners have run by now. If one had entered this election again, the withdrawal would end the new handle.
@@ -129,37 +126,24 @@ export class NamedHandles {
     for (const command of held) this.#host.post(command);
     await done;
     handle.lose("requested");
-    handle.known = null;
-  }
-
-  /** Records an election's leader. */
-  noteLeader(election: string, leader: LeaderInfo | null): void {
-    if (leader === null) this.#leaders.delete(election);
-    else this.#leaders.set(election, leader);
-  }
-
-  /** Updates a member's metadata in every election that it leads. */
-  refreshLeaders(member: MemberInfo): void {
-    for (const [election, leader] of this.#leaders) this.#leaders.set(election, refreshed(leader, member));
-  }
-
-  /** Forgets all leaders once no more reports can arrive. */
-  forgetLeaders(): void {
-    this.#leaders.clear();
+    handle.hasWithdrawn = true;
   }
 
   /** Returns an election's leader as seen by this member. */
   leaderOf(election: string): LeaderInfo | null {
     const named = this.#handles.get(election);
     if (named !== undefined) return named.handle.leader();
-    const leader = this.#leaders.get(election) ?? null;
-    return leader?.id === this.#owner.self.id ? null : leader;
+    const { roster } = this.#owner;
+    const leader = roster.leaderOf(election);
+    return leader?.id === roster.self.id ? null : leader;
   }
 
   /** Returns the leader of each known election, by name. The record has no prototype. */
   leaders(): Record<string, LeaderInfo | null> {
     const leaders: Record<string, LeaderInfo | null> = Object.create(null);
-    for (const name of [...this.#leaders.keys(), ...this.#handles.keys()]) leaders[name] ??= this.leaderOf(name);
+    for (const name of [...this.#owner.roster.elections(), ...this.#handles.keys()]) {
+      leaders[name] ??= this.leaderOf(name);
+    }
     return leaders;
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The application thread's cache of the members and the leader.
+ * The application thread's cache of the members and the leaders.
  *
  * @module
  */
@@ -34,23 +34,14 @@ export interface NodeInfo {
 /** The local member's own attributes. */
 export type Self = Mutable<Pick<NodeInfo, "id" | "source" | "weight" | "eligible" | "voter" | "metadata">>;
 
-/** Returns the leader, with updated metadata if `member` is the leader. */
-export function refreshed(
-  leader: LeaderInfo,
-  { id, source, metadata }: Pick<MemberInfo, "id" | "source" | "metadata">,
-): LeaderInfo {
-  // A leader can be removed before its lease ends, and anybody may then take its id.
-  if (leader.id !== id || leader.source !== source) return leader;
-  return { id, source, token: leader.token, ...(metadata && { metadata }) };
-}
-
 /** The members of one cluster, seen by one of them. */
 export class Roster {
   readonly self: Self;
-  leader: LeaderInfo | null = null;
   /** Whether the local member is ready. */
   ready = false;
   readonly #peers = new Map<Boot, MemberInfo>();
+  /** The last reported leader of each election that has one. The default election has no name. */
+  readonly #leaders = new Map<string | undefined, LeaderInfo>();
 
   constructor(self: Self) {
     this.self = self;
@@ -75,6 +66,30 @@ export class Roster {
     this.#peers.delete(peer.boot);
   }
 
+  /** Returns an election's last reported leader. Only its lease says whether the local member still leads. */
+  leaderOf(election: string | undefined): LeaderInfo | null {
+    return this.#leaders.get(election) ?? null;
+  }
+
+  setLeader(election: string | undefined, leader: LeaderInfo | null): void {
+    if (leader === null) this.#leaders.delete(election);
+    else this.#leaders.set(election, leader);
+  }
+
+  /** Returns the names of the named elections that have a leader. */
+  elections(): string[] {
+    return [...this.#leaders.keys()].filter((election) => election !== undefined);
+  }
+
+  /** Updates a member's metadata in every election that it leads. */
+  refreshLeaders({ id, source, metadata }: MemberInfo): void {
+    for (const [election, leader] of this.#leaders) {
+      // A leader can be removed before its lease ends, and anybody may then take its id.
+      if (leader.id !== id || leader.source !== source) continue;
+      this.#leaders.set(election, { id, source, token: leader.token, ...(metadata && { metadata }) });
+    }
+  }
+
   /** Whether a peer is alive at this `ip:port`. */
   isAt(source: string): boolean {
     for (const peer of this.#peers.values()) if (peer.source === source) return true;
@@ -96,7 +111,7 @@ export class Roster {
   clear(): MemberInfo[] {
     const peers = [...this.#peers.values()];
     this.#peers.clear();
-    this.leader = null;
+    this.#leaders.clear();
     this.ready = false;
     return peers;
   }
@@ -115,7 +130,7 @@ export class Roster {
   }
 
   #node({ id, source, weight, eligible, voter, metadata }: MemberInfo): NodeInfo {
-    const leader = this.leader?.id === id;
+    const leader = this.leaderOf(undefined)?.id === id;
     const state = leader ? "leader" : "citizen";
     return { id, source, weight, state, eligible, voter, leader, self: false, ...(metadata && { metadata }) };
   }

@@ -9,12 +9,13 @@ import { closestTo } from "../base/closest.ts";
 import { describe, JobError } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
 import { isPrintable } from "../base/printable.ts";
+import { describeFailure } from "../base/store_calls.ts";
 import { textBytes } from "../core/message/size.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
+import { CommandStore, type Control, type ControlChange, versionOf } from "./commands.ts";
 import { checkText } from "../options/checks.ts";
 import { NO_MEMBER, StoreCalls } from "./calls.ts";
-import { CommandStore, type Control } from "./commands.ts";
 import { clearHistory, readHistory } from "./history.ts";
 import { listJobs, readRecord } from "./listing.ts";
 import { addName, dropName, readNames } from "./names.ts";
@@ -212,7 +213,7 @@ class Admin {
     return explained(`remove the job ${describe(name)}`, async () => {
       const { calls } = await this.#find(name);
       const key = jobKey(cluster, name);
-      await calls.update(key, await calls.get(key, UNENDING), (text) => {
+      await calls.update(key, (text) => {
         const record = text === undefined ? undefined : parseJob(text, key);
         if (isRunning(record) && !force) {
           const runner = describe(record!.last!.runner);
@@ -234,11 +235,15 @@ class Admin {
     });
   }
 
-  async #change(calls: StoreCalls, name: string, change: Parameters<CommandStore["change"]>[2]): Promise<void> {
+  async #change(calls: StoreCalls, name: string, change: ControlChange): Promise<void> {
     const news = this.#host && News.of(this.#host);
-    await news?.reread(calls.witness);
-    const version = await new CommandStore(calls, this.#cluster).change(name, this.#now(), change, UNENDING);
-    await news?.announce(calls.witness, version);
+    const watch = news?.watchOf(calls.witness);
+    const version = watch === undefined
+      ? versionOf(await new CommandStore(calls, this.#cluster).change(name, this.#now(), change, UNENDING))
+      : await watch.change(calls, name, change, UNENDING);
+    news?.announce(version);
+    // A schedule that was declared meanwhile may have read too early.
+    if (watch === undefined) await news?.watchOf(calls.witness)?.reread();
   }
 
   async #find(name: string): Promise<Found> {
@@ -313,7 +318,6 @@ async function explained<Result>(action: string, act: () => Promise<Result>): Pr
         `Cannot ${action}: ${cause.message}`,
       );
     }
-    const failure = Object(cause).message || describe(cause);
-    throw new AdminError("store", `Cannot ${action}: its store fails: ${failure}`, { cause });
+    throw new AdminError("store", `Cannot ${action}: its store fails: ${describeFailure(cause)}`, { cause });
   }
 }

@@ -1,26 +1,29 @@
 /**
- * Calls to the store of jobs: their deadlines, their repetition, and what they show of the store's health.
+ * Calls to the store of jobs: their repetition, and what they show of the store's health.
  *
  * @module
  */
 
-import { onAbort } from "../base/abort.ts";
 import { Backoff } from "../base/backoff.ts";
 import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
-import { describe, JobError } from "../base/errors.ts";
-import { DEFAULTS, LIMITS } from "../base/limits.ts";
+import { JobError } from "../base/errors.ts";
+import { DEFAULTS } from "../base/limits.ts";
+import { WarningLimit } from "../base/rate_limit.ts";
+import { callStore, type CheckedStore, describeFailure } from "../base/store_calls.ts";
 import type { Witness } from "../host/witness.ts";
-import { sleep, unlessAborted } from "../base/waits.ts";
+import { sleep } from "../base/waits.ts";
 
 /** The first and the longest pause after a failed call, in ms. */
 export const STORE_RETRY = { first: 100, longest: 2000 } as const;
 /** Timeouts for which calls fail before the store counts as away. */
 export const STORE_AWAY = 2;
-/** In ms: until a warning is repeated, and until a member whose writes fail may try to lead again. */
-const WARNS_AGAIN = 600_000;
+/** The ms until a member whose writes fail may try to lead again. */
 const WRITES_AGAIN = 30_000;
 
 type CallKind = "read" | "swap";
+
+/** Returns the text that is to replace a stored one, or undefined to leave it. */
+type Change = (text: string | undefined) => string | undefined | Promise<string | undefined>;
 
 /** Who hears of the store's health. */
 export interface StoreListener {
@@ -60,7 +63,7 @@ export class StoreCalls {
   readonly #listener: StoreListener | undefined;
   /** When the first of the failures in a row began, and when the last one ended, in monotonic ms. */
   readonly #failing = new Map<CallKind, { readonly since: number; readonly last: number }>();
-  #warnedAt = -Infinity;
+  readonly #warnings = new WarningLimit();
 
   constructor(host: CallHost, witness: Witness, listener?: StoreListener) {
     this.#host = host;
@@ -72,10 +75,7 @@ export class StoreCalls {
   async get(key: string, signal: AbortSignal): Promise<string | undefined> {
     const sentAt = this.#host.clock.now();
     try {
-      const text = await this.#limit("read", signal, (call) => this.witness.read(key, call)) ?? undefined;
-      if (text !== undefined && typeof text !== "string") {
-        throw new TypeError(`its read() must return a string or undefined, got ${describe(text)}`);
-      }
+      const text = await this.#call("read", signal, (store) => store.read(key));
       this.#noteAnswer("read");
       return text;
     } catch (error) {
@@ -90,8 +90,7 @@ export class StoreCalls {
     let failure: { readonly error: unknown } | undefined;
     let text: string | undefined;
     try {
-      const swap = (call: AbortSignal): Promise<unknown> => this.witness.swap(key, expected, next, call);
-      if (await this.#limit("swap", signal, swap) === true) text = next;
+      if (await this.#call("swap", signal, (store) => store.swap(key, expected, next))) text = next;
     } catch (error) {
       failure = { error };
     }
@@ -106,14 +105,16 @@ export class StoreCalls {
     return text;
   }
 
-  /**
-   * Replaces a text with what `change` makes of it, again after each conflict. `change` returns undefined to leave it.
-   * `text` is what is believed to be stored. Returns what is stored afterwards.
-   */
-  async update(
+  /** Reads a text and replaces it with what `change` makes of it, again after each conflict. Returns what is stored then. */
+  async update(key: string, change: Change, signal: AbortSignal): Promise<string | undefined> {
+    return await this.updateFrom(key, await this.get(key, signal), change, signal);
+  }
+
+  /** As `update`, without the first read. `text` is what is believed to be stored. */
+  async updateFrom(
     key: string,
     text: string | undefined,
-    change: (text: string | undefined) => string | undefined | Promise<string | undefined>,
+    change: Change,
     signal: AbortSignal,
   ): Promise<string | undefined> {
     for (;;) {
@@ -146,7 +147,7 @@ export class StoreCalls {
   }
 
   #noteFailure(kind: CallKind, sentAt: number, error: unknown): void {
-    const [last, message] = [this.#host.clock.now(), Object(error).message || describe(error)];
+    const [last, message] = [this.#host.clock.now(), describeFailure(error)];
     this.trouble = { at: last, what: `failed: ${message}` };
     this.#failing.set(kind, { since: this.#failing.get(kind)?.since ?? sentAt, last });
     if (this.review()) this.#report(message, error);
@@ -158,39 +159,28 @@ export class StoreCalls {
     // A member that does not lead the job has nothing to write, and would never learn that it can again.
     if (clock.now() - (this.#failing.get("swap")?.last ?? Infinity) >= WRITES_AGAIN) this.#failing.delete("swap");
     const isAway = [...this.#failing.values()].some(({ since, last }) => last - since >= STORE_AWAY * timeout);
-    if (this.#failing.size === 0) this.#warnedAt = -Infinity;
+    if (this.#failing.size === 0) this.#warnings.reset();
     this.#listener?.onAway(isAway);
     return isAway;
   }
 
   #report(message: string, error: unknown): void {
-    const { clock } = this.#host;
     this.#listener?.onFailure(error);
-    if (clock.now() - this.#warnedAt < WARNS_AGAIN) return;
-    this.#warnedAt = clock.now();
-    this.#listener?.warn(`waits, because its store fails: ${message}`);
+    if (this.#warnings.allows(this.#host.clock.now())) {
+      this.#listener?.warn(`waits, because its store fails: ${message}`);
+    }
   }
 
-  /** A store may ignore the signal, so the call is also abandoned. */
-  async #limit(
+  async #call<Result>(
     kind: CallKind,
     signal: AbortSignal,
-    call: (signal: AbortSignal) => Promise<unknown>,
-  ): Promise<unknown> {
-    signal.throwIfAborted();
+    use: (store: CheckedStore) => Promise<Result>,
+  ): Promise<Result> {
     const { clock, settings: { timeout } } = this.#host;
-    const [controller, sentAt, ms] = [new AbortController(), clock.now(), LIMITS.storeCallTimeout];
-    const callOffs = [
-      clock.after(ms, () => controller.abort(new Error(`no answer within ${ms} ms`))),
-      onAbort(signal, () => controller.abort(signal.reason)),
-    ];
-    try {
-      const answer = await unlessAborted(call(controller.signal), controller.signal);
-      const took = this.latency[kind] = Math.round(clock.now() - sentAt);
-      if (took > timeout) this.trouble = { at: clock.now(), what: `took ${took} ms to answer` };
-      return answer;
-    } finally {
-      for (const callOff of callOffs) callOff();
-    }
+    const sentAt = clock.now();
+    const answer = await callStore(this.witness, { clock, timeout, signal }, use);
+    const took = this.latency[kind] = Math.round(clock.now() - sentAt);
+    if (took > timeout) this.trouble = { at: clock.now(), what: `took ${took} ms to answer` };
+    return answer;
   }
 }

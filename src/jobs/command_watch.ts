@@ -9,7 +9,7 @@ import { JobError } from "../base/errors.ts";
 import type { JobHost } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
 import { STORE_AWAY, STORE_RETRY, StoreCalls } from "./calls.ts";
-import { type Commands, CommandStore, type Control, type Entry, versionOf } from "./commands.ts";
+import { type Commands, CommandStore, type Control, type ControlChange, type Entry, versionOf } from "./commands.ts";
 import type { Job } from "./job.ts";
 import { sleep } from "../base/waits.ts";
 import { DistinctWarnings } from "./warnings.ts";
@@ -33,6 +33,8 @@ export interface CommandNews {
 /** A job whose commands are followed. */
 interface Watched {
   readonly job: Job;
+  /** The longest time between two polls that it allows, in ms. */
+  readonly poll: number;
   /** As this member obeys it. */
   control: Control;
   /** Whether the job's own key may have a later one. */
@@ -41,6 +43,14 @@ interface Watched {
   resumedAt?: number;
   /** Since when its commands cannot be read, in monotonic ms. */
   failingSince?: number;
+}
+
+/** The moment at which a read was sent. */
+interface ReadStart {
+  /** In monotonic ms. */
+  readonly sentAt: number;
+  /** How often the member had been told of a change by then. */
+  readonly notices: number;
 }
 
 /** One member's view of the commands in one store. */
@@ -53,13 +63,13 @@ export class CommandWatch {
   readonly #confirming = new Set<string>();
   #latest: Commands | undefined;
   #version = 0;
-  /** When this member sent its last read that was answered, and when a read last confirmed `#latest`, in monotonic ms. */
-  #readAt = -Infinity;
+  /** The last read that was answered. It alone orders the commands after a job's record, or after a message. */
+  #lastRead: ReadStart = { sentAt: -Infinity, notices: 0 };
+  /** How often this member was told that the commands may have changed. A count orders events within one instant. */
+  #notices = 0;
+  /** When its own read or a peer's poll last confirmed `#latest`, in monotonic ms. */
   #confirmedAt = -Infinity;
   #reading: { readonly sentAt: number; readonly done: Promise<void> } | undefined;
-  /** How often this member was told of other commands, and how often before it sent its last read that was answered. */
-  readonly #told = { ever: 0, read: 0 };
-  #poll = Infinity;
   #timer: { readonly at: number; readonly isPoll: boolean; cancel(): void } | undefined;
   readonly #warnings = new DistinctWarnings((text) => this.#host.warn(text));
 
@@ -71,10 +81,16 @@ export class CommandWatch {
 
   /** Follows the commands to a job, at least every `poll` ms. */
   add(job: Job, poll: number): void {
-    this.#jobs.set(job.name, { job, control: {}, isUnknown: true });
-    if (poll >= this.#poll) return;
-    this.#poll = poll;
-    this.#plan(poll);
+    const isSooner = poll < this.#poll;
+    this.#jobs.set(job.name, { job, poll, control: {}, isUnknown: true });
+    if (isSooner) this.#plan(poll);
+  }
+
+  /** The time between two polls, in ms. */
+  get #poll(): number {
+    let shortest = Infinity;
+    for (const { poll } of this.#jobs.values()) shortest = Math.min(shortest, poll);
+    return shortest;
   }
 
   /** Returns whether any job is left. */
@@ -118,15 +134,15 @@ export class CommandWatch {
     const { clock, isFake } = this.#host;
     const { name, calls, signal, store } = own.job;
     // Later messages must not keep a job from ever deciding.
-    const [told, freshSince] = [this.#told.ever, isFake ? -Infinity : clock.now() - COMMANDS_STALE];
+    const [notices, freshSince] = [this.#notices, isFake ? -Infinity : clock.now() - COMMANDS_STALE];
     for (;;) {
       signal.throwIfAborted();
       const [latest, { record, seenAt }] = [this.#latest, store.known!];
       // An older member drops the record's `trigger`, so only later commands show that this one is still to run.
       const isTriggered = own.control.trigger !== undefined && own.control.trigger !== record?.trigger;
-      const isStale = this.#told.read < told || this.#confirmedAt < freshSince;
-      if (latest === undefined || isStale || this.#readAt < Math.max(readSince, isTriggered ? seenAt : -Infinity)) {
-        await this.refresh(-Infinity, calls);
+      const sentAt = Math.max(readSince, isTriggered ? seenAt : -Infinity);
+      if (latest === undefined || !this.#hasReadSince({ sentAt, notices }) || this.#confirmedAt < freshSince) {
+        await this.#refresh(-Infinity, calls);
       } else if (own.isUnknown) {
         const control = await this.#storeOn(calls).controlOf(name, latest, signal);
         if (latest === this.#latest) this.#obey(own, control);
@@ -134,14 +150,33 @@ export class CommandWatch {
     }
   }
 
+  #hasReadSince({ sentAt, notices }: ReadStart): boolean {
+    return this.#lastRead.sentAt >= sentAt && this.#lastRead.notices >= notices;
+  }
+
+  /**
+   * Stores a change of a job's control, and returns the new version. This member's schedules know of it by then, unless
+   * the store has failed.
+   */
+  async change(calls: StoreCalls, name: string, change: ControlChange, signal: AbortSignal): Promise<number> {
+    const { clock } = this.#host;
+    const [before, start] = [this.#latest, { sentAt: clock.now(), notices: this.#notices }];
+    const lastRead = this.#lastRead;
+    const latest = await this.#storeOn(calls).change(name, clock.wall(), change, signal, before);
+    // A read that overlapped the change may be the earlier or the later of the two.
+    if (this.#reading !== undefined || this.#lastRead !== lastRead) await this.reread();
+    else this.#noteRead(latest, start);
+    return versionOf(latest);
+  }
+
   /** Notes that the commands may have changed. Resolves once they are read, or that has failed. */
   async reread(): Promise<void> {
-    this.#told.ever += 1;
-    await this.refresh(this.#host.clock.now()).catch(() => this.#plan(HEARD_GAP * 2, false));
+    this.#notices += 1;
+    await this.#refresh(this.#host.clock.now()).catch(() => this.#plan(HEARD_GAP * 2, false));
   }
 
   /** Resolves once a read has been answered that was sent at the monotonic time `since` or later. */
-  async refresh(since: number, calls: StoreCalls = new StoreCalls(this.#host, this.#witness)): Promise<void> {
+  async #refresh(since: number, calls: StoreCalls = new StoreCalls(this.#host, this.#witness)): Promise<void> {
     while (this.#reading !== undefined) {
       const { sentAt, done } = this.#reading;
       if (sentAt > since) return await done;
@@ -155,13 +190,11 @@ export class CommandWatch {
 
   /** Records that a trigger's run has begun. */
   confirm(name: string, trigger: number): void {
-    const { clock, over } = this.#host;
     if (this.#confirming.has(name)) return;
     this.#confirming.add(name);
     const without = (control: Control): Control | undefined =>
       control.trigger === trigger ? { ...control, trigger: undefined } : undefined;
-    this.#storeOn(new StoreCalls(this.#host, this.#witness)).change(name, clock.wall(), without, over)
-      .then(() => this.refresh(clock.now()))
+    this.change(new StoreCalls(this.#host, this.#witness), name, without, this.#host.over)
       // The job's leader tries again as long as the trigger is there.
       .catch(() => {})
       .finally(() => this.#confirming.delete(name));
@@ -173,8 +206,8 @@ export class CommandWatch {
     const isOurs = store === "" ? this.#witness === this.#host.store : store === undefined || this.#jobs.has(store);
     if (!isOurs || this.#latest === undefined) return;
     if (version !== this.#version) {
-      this.#told.ever += 1;
-      const wait = Math.max(0, this.#readAt + HEARD_GAP - clock.now());
+      this.#notices += 1;
+      const wait = Math.max(0, this.#lastRead.sentAt + HEARD_GAP - clock.now());
       if (clock.now() + wait < (this.#timer?.at ?? Infinity)) this.#plan(wait, false);
     } else if (store !== undefined && [...this.#jobs.values()].some(({ job }) => job.leader() === from)) {
       this.#confirmedAt = clock.now();
@@ -194,7 +227,7 @@ export class CommandWatch {
     if (this.#jobs.size === 0 || isFake) return;
     const cancel = clock.after(ms, () => {
       this.#plan(this.#poll + (isPoll ? 0 : this.#lag()));
-      this.refresh(clock.now() - (isPoll ? this.#poll : 0))
+      this.#refresh(clock.now() - (isPoll ? this.#poll : 0))
         .then(() => isPoll && this.#tellOfPoll(), () => this.#plan(isPoll ? STORE_RETRY.longest : HEARD_GAP * 2));
     });
     this.#timer = { at: clock.now() + ms, isPoll, cancel };
@@ -206,18 +239,22 @@ export class CommandWatch {
   }
 
   async #read(calls: StoreCalls, sentAt: number): Promise<void> {
-    const [before, told] = [this.#latest, this.#told.ever];
+    const [before, notices] = [this.#latest, this.#notices];
     const latest = await this.#storeOn(calls).read(this.#host.over, before).catch((error) => {
       // Without the commands, a job that is paused could run.
       if (!(error instanceof JobError) || before === undefined) throw error;
       this.#warnings.warn(`Jobs take no commands. ${error.message}`);
       return before;
     });
-    const version = versionOf(latest);
+    this.#noteRead(latest, { sentAt, notices });
+  }
+
+  #noteRead(latest: Commands, start: ReadStart): void {
+    const [before, version] = [this.#latest, versionOf(latest)];
     if (before === undefined || version !== this.#version) this.#adopt(latest, before);
     this.#version = version;
-    this.#readAt = this.#confirmedAt = sentAt;
-    this.#told.read = told;
+    this.#lastRead = start;
+    this.#confirmedAt = start.sentAt;
   }
 
   #adopt(latest: Commands, before: Commands | undefined): void {

@@ -9,7 +9,7 @@ import { LIMITS } from "../base/limits.ts";
 import { textBytes } from "../core/message/size.ts";
 import { hashOf } from "../core/util/hash.ts";
 import type { StoreCalls } from "./calls.ts";
-import { isText, isTime, isTrue, isWhole, listOf, optional, parseStored, shaped } from "./format.ts";
+import { isText, isTime, isTrue, isWhole, listOf, optional, parseIfKind, parseStored, shaped } from "./format.ts";
 import { jobKey } from "./record.ts";
 
 const COMMANDS_FIELD = "democracy-commands";
@@ -25,6 +25,9 @@ export interface Control {
   /** The last trigger since the pause. Only its run gets further attempts meanwhile. */
   readonly exempt?: number;
 }
+
+/** Returns a job's next control, or undefined to leave it. */
+export type ControlChange = (control: Control) => Control | undefined | Promise<Control | undefined>;
 
 /** A job's control as of one change. */
 export interface Entry extends Control {
@@ -62,17 +65,7 @@ export class CommandStore {
 
   /** Reads the latest commands. Writes back those of the `remembered` entries that the store has lost. */
   async read(signal: AbortSignal, remembered?: Commands): Promise<Commands> {
-    const key = this.#key;
-    const restore = (text: string | undefined): Promise<string> | undefined => {
-      const { entries, moved } = parseCommands(text, key);
-      const isStored = ({ name, serial }: Entry): boolean =>
-        serial <= moved || entries.some((each) => each.name === name && each.serial >= serial);
-      const lost = remembered?.entries.filter((entry) => !isStored(entry)) ?? [];
-      return lost.length === 0
-        ? undefined
-        : this.#with({ entries, moved: Math.max(moved, remembered!.moved) }, lost, signal);
-    };
-    return parseCommands(await this.#calls.update(key, await this.#calls.get(key, signal), restore, signal), key);
+    return await this.#update((commands) => commands, signal, remembered);
   }
 
   /** Returns a job's control as of `latest` or later. That takes a read if its entry may have moved. */
@@ -83,18 +76,17 @@ export class CommandStore {
     return parseCommands(await this.#calls.get(key, signal), key).entries[0] ?? {};
   }
 
-  /** Stores what `change` makes of a job's control, unless it returns undefined. Returns the new version. */
-  async change(
+  /** Stores what `change` makes of a job's control, unless it returns undefined. Otherwise like `read`. */
+  change(
     name: string,
     now: number,
-    change: (control: Control) => Control | undefined | Promise<Control | undefined>,
+    change: ControlChange,
     signal: AbortSignal,
-  ): Promise<number> {
-    const key = this.#key;
-    const stored = await this.#calls.update(key, await this.#calls.get(key, signal), async (text) => {
-      const before = parseCommands(text, key);
+    remembered?: Commands,
+  ): Promise<Commands> {
+    const withChange = async (before: Commands): Promise<Commands> => {
       const control = await change(await this.controlOf(name, before, signal));
-      if (control === undefined) return undefined;
+      if (control === undefined) return before;
       const { isPaused, resumedAt, trigger, exempt } = control;
       const entry = {
         name,
@@ -105,19 +97,43 @@ export class CommandStore {
         exempt,
       };
       return await this.#with(before, [entry], signal);
-    }, signal);
-    return versionOf(parseCommands(stored, key));
+    };
+    return this.#update(withChange, signal, remembered);
   }
 
-  /** Returns the text with these entries in place of their jobs' earlier ones. Moves the oldest until it fits. */
-  async #with(before: Commands, added: readonly Entry[], signal: AbortSignal): Promise<string> {
+  /** Writes nothing if no remembered entry is lost, and `change` returns its argument. */
+  async #update(
+    change: (commands: Commands) => Commands | Promise<Commands>,
+    signal: AbortSignal,
+    remembered: Commands | undefined,
+  ): Promise<Commands> {
+    const key = this.#key;
+    const replace = async (text: string | undefined): Promise<string | undefined> => {
+      const stored = parseCommands(text, key);
+      const next = await change(remembered === undefined ? stored : await this.#restored(stored, remembered, signal));
+      return next === stored ? undefined : formatCommands(next);
+    };
+    return parseCommands(await this.#calls.update(key, replace, signal), key);
+  }
+
+  async #restored(stored: Commands, remembered: Commands, signal: AbortSignal): Promise<Commands> {
+    const { entries, moved } = stored;
+    const isStored = ({ name, serial }: Entry): boolean =>
+      serial <= moved || entries.some((each) => each.name === name && each.serial >= serial);
+    const lost = remembered.entries.filter((entry) => !isStored(entry));
+    if (lost.length === 0) return stored;
+    return await this.#with({ entries, moved: Math.max(moved, remembered.moved) }, lost, signal);
+  }
+
+  /** Adds entries, which replace their jobs' earlier ones. Moves the oldest until the text fits. */
+  async #with(before: Commands, added: readonly Entry[], signal: AbortSignal): Promise<Commands> {
     const kept = before.entries.filter(({ name }) => !added.some((each) => each.name === name));
     const entries = [...kept, ...added].sort((one, other) => one.serial - other.serial);
     let { moved } = before;
     while (textBytes(formatCommands({ entries, moved })) > LIMITS.recordBytes) {
       moved = Math.max(moved, await this.#move(entries.shift()!, signal));
     }
-    return formatCommands({ entries, moved });
+    return { entries, moved };
   }
 
   /** Copies an entry to its job's key, unless that has a later one. Returns its serial. */
@@ -127,9 +143,17 @@ export class CommandStore {
       serialOf(parseCommands(text, key)) < entry.serial
         ? formatCommands({ entries: [entry], moved: entry.serial })
         : undefined;
-    await this.#calls.update(key, undefined, replace, signal);
+    await this.#calls.updateFrom(key, undefined, replace, signal);
     return entry.serial;
   }
+}
+
+/** Whether a stored text is a job's own text of commands that asks for nothing. */
+export function isEmptyCommands(text: string): boolean {
+  const [entry] = parseIfKind(text, COMMANDS_FIELD, parseCommands)?.entries ?? [];
+  if (entry === undefined) return false;
+  const { name, serial } = entry;
+  return text === formatCommands({ entries: [{ name, serial }], moved: serial });
 }
 
 function formatCommands({ entries, moved }: Commands): string {

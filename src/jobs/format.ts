@@ -34,6 +34,24 @@ export function parseStored<Parsed>(
   return Object.fromEntries(Object.keys(checks).map((name) => [name, json[name]])) as Parsed;
 }
 
+/** Whether a text is of the kind that `field` names. It may be damaged all the same. */
+export function isOfKind(text: string, field: string): boolean {
+  return text.startsWith(`{"${field}":`);
+}
+
+/** Parses a text whose key is unknown. Returns undefined if it is of another kind, or cannot be read. */
+export function parseIfKind<Parsed>(
+  text: string,
+  field: string,
+  parse: (text: string, key: string) => Parsed,
+): Parsed | undefined {
+  try {
+    return isOfKind(text, field) ? parse(text, "") : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
 export function shaped(checks: Record<string, Check>): Check {
   return (value) => Object.entries(checks).every(([name, check]) => check(Object(value)[name]));
 }

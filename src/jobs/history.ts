@@ -7,7 +7,7 @@
 import { LIMITS } from "../base/limits.ts";
 import { textBytes } from "../core/message/size.ts";
 import type { StoreCalls } from "./calls.ts";
-import { listOf, parseStored } from "./format.ts";
+import { isOfKind, listOf, parseStored } from "./format.ts";
 import { isRun, isSameRun, jobKey, type RunInfo } from "./record.ts";
 
 const HISTORY_FIELD = "democracy-history";
@@ -47,7 +47,7 @@ export class History {
         const runs = this.#waiting;
         const withRuns = (text: string | undefined): string =>
           formatHistory(merged(runs, parseHistory(text, this.#key)));
-        this.#text = await this.#calls.update(this.#key, this.#text, withRuns, this.#signal);
+        this.#text = await this.#calls.updateFrom(this.#key, this.#text, withRuns, this.#signal);
         this.#waiting = this.#waiting.filter((run) => !runs.includes(run));
       }
     } catch {
@@ -77,7 +77,12 @@ export async function clearHistory(
   signal: AbortSignal,
 ): Promise<void> {
   const key = historyKey(cluster, name);
-  await calls.update(key, await calls.get(key, signal), (text) => text && formatHistory([]), signal);
+  await calls.update(key, (text) => text && formatHistory([]), signal);
+}
+
+/** Whether a stored text is a job's history. */
+export function isHistory(text: string): boolean {
+  return isOfKind(text, HISTORY_FIELD);
 }
 
 function historyKey(cluster: string, name: string): string {

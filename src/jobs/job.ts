@@ -10,6 +10,7 @@ import type { ElectionHandle, Runs } from "../host/election_handle.ts";
 import type { JobHost } from "../host/job_host.ts";
 import type { NamedHandle } from "../host/named_handles.ts";
 import { JOB_PREFIX } from "../host/seams.ts";
+import { watchForStuck } from "../host/work/stuck_work.ts";
 import { StoreCalls } from "./calls.ts";
 import { History } from "./history.ts";
 import { warnOfKilledJob, warnOfSharedKeys } from "./warnings.ts";
@@ -147,23 +148,17 @@ export class Job {
   /** Calls the application's work. If it outlives its signal by `graceMs()`, this member cannot begin the next run. */
   async watch(signal: AbortSignal, work: () => unknown, graceMs: () => number): Promise<void> {
     const { clock, over } = this.host;
-    const callOffs: (() => void)[] = [];
     const onStuck = (): void => {
       if (this.isEnding()) return;
       this.warn("is still running after its signal aborted, and may overlap with its next run");
       this.setObstacle(signal, true);
     };
-    callOffs.push(onAbort(signal, () => {
-      const cancel = clock.after(graceMs(), onStuck);
-      callOffs.push(cancel, onAbort(over, cancel));
-    }));
+    const onUnstuck = (): void => this.setObstacle(signal, false);
     this.#working += 1;
     try {
-      await work();
+      await watchForStuck(work, { signal, over, clock, grace: graceMs, onStuck, onUnstuck });
     } finally {
       this.#working -= 1;
-      for (const callOff of callOffs) callOff();
-      this.setObstacle(signal, false);
     }
   }
 

@@ -82,7 +82,7 @@ export async function readNames(calls: StoreCalls, cluster: string, signal: Abor
 /** Takes a name off every list. */
 export async function dropName(calls: StoreCalls, cluster: string, name: string, signal: AbortSignal): Promise<void> {
   for await (const { key, text } of lists(calls, cluster, signal)) {
-    await calls.update(key, text, (stored) => {
+    await calls.updateFrom(key, text, (stored) => {
       const names = parseNames(stored, key);
       return names.includes(name) ? formatNames(names.filter((each) => each !== name)) : undefined;
     }, signal);
@@ -119,7 +119,7 @@ async function lastList(calls: StoreCalls, cluster: string, signal: AbortSignal)
 
 /** Moves as many of the waiting names to one list as fit. */
 async function fill(calls: StoreCalls, key: string, waiting: Additions["waiting"], signal: AbortSignal): Promise<void> {
-  const text = await calls.update(key, await calls.get(key, signal), (stored) => {
+  const text = await calls.update(key, (stored) => {
     const names = new Set(parseNames(stored, key));
     const before = names.size;
     let bytes = textBytes(formatNames([...names]));

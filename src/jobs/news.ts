@@ -64,8 +64,13 @@ export class News {
     return watch;
   }
 
-  /** Tells the peers of a command. Resolves once this member's own schedules know of it, or the store has failed. */
-  async announce(store: Witness, version: number): Promise<void> {
+  /** Returns the watch of the commands in a store, if this member has a schedule there. */
+  watchOf(store: Witness): CommandWatch | undefined {
+    return this.#watches.get(store);
+  }
+
+  /** Tells the peers of a command. */
+  announce(version: number): void {
     const { clock, over, publish, roster } = this.#host;
     const repeat = async (): Promise<void> => {
       for (const ms of COMMAND_REPEATS) {
@@ -74,12 +79,6 @@ export class News {
       }
     };
     if (roster.size > 1) void repeat();
-    await this.reread(store);
-  }
-
-  /** Makes this member's schedules read the commands in a store, and write back those that it has lost. */
-  async reread(store: Witness): Promise<void> {
-    await this.#watches.get(store)?.reread();
   }
 
   #tell(name: string, text: string): void {

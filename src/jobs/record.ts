@@ -7,7 +7,7 @@
 import { describe } from "../base/errors.ts";
 import { escapeUnprintable } from "../base/printable.ts";
 import { textBytes } from "../core/message/size.ts";
-import { isText, isTime, isTrue, isWhole, optional, orNull, parseStored, shaped } from "./format.ts";
+import { isText, isTime, isTrue, isWhole, optional, orNull, parseIfKind, parseStored, shaped } from "./format.ts";
 
 const JOB_FIELD = "democracy-job";
 const JOB_FORMAT = 1;
@@ -180,6 +180,11 @@ export function parseJob(text: string, key: string): JobRecord {
     floor: optional(isWhole),
     isRemoved: optional(isTrue),
   });
+}
+
+/** Whether a stored text is the record of a removed job. */
+export function isRemovedJob(text: string): boolean {
+  return parseIfKind(text, JOB_FIELD, parseJob)?.isRemoved === true;
 }
 
 /** Returns the start of an error's message, as a record holds it. */

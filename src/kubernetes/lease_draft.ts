@@ -6,16 +6,14 @@
  */
 
 import { Buffer } from "node:buffer";
+import { isEmptyCommands } from "../jobs/commands.ts";
+import { isHistory } from "../jobs/history.ts";
+import { isRemovedJob } from "../jobs/record.ts";
 import type { JsonObject } from "./json.ts";
 import { RECORD } from "./labels.ts";
 import { STORE_LIMITS } from "./limits.ts";
 import { annotationBytesOf, annotationOf, annotationsOf } from "./record_lease.ts";
 
-/** An annotation's name has only a hash of its key, so a history is known by how its text begins. */
-const HISTORY_START = '{"democracy-history":';
-/** The record of a removed job, and a job's own text of commands that asks for nothing. */
-const LEFTOVER =
-  /^\{"democracy-job":1,.*,"isRemoved":true\}$|^\{"democracy-commands":1,"moved":(\d+),"entries":\[\{"name":"(?:[^"\\]|\\.)*","serial":\1\}\]\}$/su;
 /** The size of all annotations beyond which histories give way. */
 const ROOM_WITH_HISTORIES = STORE_LIMITS.annotationBytes - STORE_LIMITS.spareBytes;
 
@@ -37,7 +35,7 @@ export class LeaseDraft {
     const growth = bytesOf(name, text) - bytesOf(name, this.#texts.get(name));
     let bytes = this.#bytes + growth;
     if (growth > 0 && bytes > ROOM_WITH_HISTORIES) {
-      if (text.startsWith(HISTORY_START)) return false;
+      if (isHistory(text)) return false;
       const evicted: string[] = [];
       for (const [other, size] of this.#expendable()) {
         if (bytes <= ROOM_WITH_HISTORIES) break;
@@ -55,7 +53,7 @@ export class LeaseDraft {
   /** Returns the annotations that may give way, with their sizes, the largest first. */
   #expendable(): [name: string, bytes: number][] {
     return [...this.#texts]
-      .filter(([name, text]) => name.startsWith(RECORD) && (text.startsWith(HISTORY_START) || LEFTOVER.test(text)))
+      .filter(([name, text]) => name.startsWith(RECORD) && isExpendable(text))
       .map(([name, text]): [string, number] => [name, bytesOf(name, text)])
       .sort(([, one], [, other]) => other - one);
   }
@@ -66,6 +64,11 @@ export class LeaseDraft {
     if (text === undefined) this.#texts.delete(name);
     else this.#texts.set(name, text);
   }
+}
+
+/** An annotation's name has only a hash of its key, so the text has to tell. */
+function isExpendable(text: string): boolean {
+  return isHistory(text) || isRemovedJob(text) || isEmptyCommands(text);
 }
 
 function bytesOf(name: string, text: string | undefined): number {

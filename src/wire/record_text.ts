@@ -7,11 +7,11 @@
 import { canonicalAddress } from "../base/address.ts";
 import { WitnessError } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
+import { WITNESS_FIELD } from "../base/store_calls.ts";
 import type { RecordedSet, RecordedVoter, WitnessRecord } from "../core/message/record.ts";
 import { textBytes } from "../core/message/size.ts";
 import { flawIn } from "./record.ts";
 
-const FORMAT_FIELD = "democracy-witness";
 const RECORD_FORMAT = 1;
 const BOOT = /^(?!0{16})[0-9a-f]{16}$/u;
 const KEY = /^[0-9a-f]{64}$/u;
@@ -35,7 +35,7 @@ export function formatRecord(
     voters: voters.map(({ address, boot, place }) => ({ address, boot, place: place || undefined })),
   }));
   return JSON.stringify({
-    [FORMAT_FIELD]: RECORD_FORMAT,
+    [WITNESS_FIELD]: RECORD_FORMAT,
     lineage,
     version,
     notice,
@@ -57,15 +57,15 @@ export function parseRecord(text: string, cluster: string): Stored {
     fail(`has more than ${LIMITS.recordBytes} bytes, so it is not Democracy's`, foreign);
   }
   const json = objectIn(text);
-  if (json === undefined && (text.includes(FORMAT_FIELD) || text.trim() === "")) {
+  if (json === undefined && (text.includes(WITNESS_FIELD) || text.trim() === "")) {
     fail("is damaged: it is not JSON", DELETE);
   }
-  const format = json?.[FORMAT_FIELD] ?? fail("is not Democracy's", foreign);
+  const format = json?.[WITNESS_FIELD] ?? fail("is not Democracy's", foreign);
   if (Number.isSafeInteger(format) && Number(format) > RECORD_FORMAT) {
     fail(`has format ${format}, but this version reads only format ${RECORD_FORMAT}`, "Upgrade this member");
   }
   try {
-    field(json, FORMAT_FIELD, (value) => value === RECORD_FORMAT);
+    field(json, WITNESS_FIELD, (value) => value === RECORD_FORMAT);
     const record = recordIn(json);
     const flaw = flawIn(record);
     if (flaw !== undefined) throw new RangeError(flaw);

@@ -2,6 +2,7 @@ import { assertEquals } from "@std/assert";
 import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
 import { Requests } from "../../src/host/requests.ts";
 import { ElectionHandle } from "../../src/host/election_handle.ts";
+import { Roster } from "../../src/host/roster.ts";
 import { LeaseView, SharedLeases } from "../../src/ipc/lease_view.ts";
 
 /** A handle whose shared view shows `shown.term`, whatever has been reported. */
@@ -9,7 +10,7 @@ function handleWith(shown: { term: number }, settle = 0): ElectionHandle {
   const ignore = (): void => {};
   const view = Object.assign(new LeaseView(new SharedLeases()), { term: () => shown.term });
   return new ElectionHandle({ election: undefined, settle }, view, new EventTarget(), {
-    self: { id: "a", source: "127.0.0.1:1", weight: 1, eligible: true, voter: true },
+    roster: new Roster({ id: "a", source: "127.0.0.1:1", weight: 1, eligible: true, voter: true }),
     over: new AbortController().signal,
     requests: new Requests(),
     fencing: undefined,

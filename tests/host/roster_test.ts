@@ -26,7 +26,7 @@ Deno.test("the roster takes its own leadership from the caller, and a peer's fro
   all.set(peer("a"));
   assertEquals(all.nodes(true).self?.state, "leader");
   assertEquals(all.nodes(false).self?.leader, false);
-  all.leader = { id: "a", source: "127.0.0.1:2", token: 7 };
+  all.setLeader(undefined, { id: "a", source: "127.0.0.1:2", token: 7 });
   const { a, self } = all.nodes(false);
   assertEquals([a?.state, a?.leader, a?.self], ["leader", true, false]);
   assertEquals([self?.state, self?.leader, self?.self], ["citizen", false, true]);
@@ -44,8 +44,19 @@ Deno.test("prototype property names are ordinary ids", () => {
 Deno.test("clearing a roster keeps only self, and returns the removed peers", () => {
   const all = roster();
   all.set(peer("a"));
-  all.leader = { id: "a", source: "127.0.0.1:2", token: 7 };
+  all.setLeader(undefined, { id: "a", source: "127.0.0.1:2", token: 7 });
   assertEquals(all.clear(), [peer("a")]);
   assertEquals(Object.keys(all.nodes(false)), ["self"]);
-  assertStrictEquals(all.leader, null);
+  assertStrictEquals(all.leaderOf(undefined), null);
+});
+
+Deno.test("a leader gets new metadata in all its elections, but not from another address with its id", () => {
+  const [all, elections] = [roster(), [undefined, "invoices"]];
+  const leader = { id: "a", source: "127.0.0.1:2", token: 7, metadata: { url: "old" } };
+  for (const election of elections) all.setLeader(election, leader);
+  const member = { ...peer("a"), metadata: { url: "new" } };
+  all.refreshLeaders({ ...member, source: "127.0.0.1:9" });
+  for (const election of elections) assertEquals(all.leaderOf(election), leader);
+  all.refreshLeaders(member);
+  for (const election of elections) assertEquals(all.leaderOf(election), { ...leader, metadata: member.metadata });
 });

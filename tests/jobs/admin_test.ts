@@ -375,3 +375,23 @@ Deno.test("a follower that has not heard of a pause does not run the job in its 
   await scene.run(30 * SECOND);
   assertEquals(scene.runs.length, 1);
 });
+
+Deno.test("a command whose answer is late does not undo a later one that the member has read", async () => {
+  await using scene = await cluster(1, { interval: 300 });
+  const [member, answer] = [scene.leader(), Promise.withResolvers()];
+  let isLate = false;
+  const store = through(
+    scene,
+    (call, args) => call === "swap" && isLate ? scene.jobs.swap(...args).then(() => answer.promise) : undefined,
+  );
+  schedule(member, "report", NEVER_SOON, () => {}, { store, poll: SECOND });
+  await scene.run(3 * SECOND);
+  isLate = true;
+  const resumed = jobAdmin(member).resume("report");
+  await scene.run(100);
+  await jobAdmin({ cluster: "billing", store: scene.jobs }).pause("report");
+  await scene.run(2 * SECOND);
+  answer.resolve(true);
+  await resumed;
+  assertEquals(jobsOf(member)[0].isPaused, true);
+});

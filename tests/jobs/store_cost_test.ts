@@ -1,9 +1,9 @@
 /** Holds the figures of docs/hosted-stores.md, in virtual time. */
 
 import { assert, assertAlmostEquals, assertEquals, assertLess, assertLessOrEqual } from "@std/assert";
-import { schedule } from "../../src/jobs/mod.ts";
+import { jobAdmin, jobsOf, schedule } from "../../src/jobs/mod.ts";
+import { cluster, EVERY_MINUTE, SECOND, through } from "./scene.ts";
 import { fleet, settled } from "../witness/fleet.ts";
-import { cluster, EVERY_MINUTE, SECOND } from "./scene.ts";
 
 const MINUTE = 60 * SECOND;
 const HOUR = 60 * MINUTE;
@@ -88,4 +88,26 @@ Deno.test("with a long poll, an idle schedule lets the store sleep for ten minut
   schedule(scene.leader(), "report", "0 12 * * *", () => {}, { poll: HOUR });
   await scene.run(MINUTE);
   assertEquals(await callsTo(scene.jobs, () => scene.network.advance(10 * MINUTE)), { reads: 2, writes: 0 });
+});
+
+Deno.test("the poll is long again once the schedule with the shortest one has stopped", async () => {
+  await using scene = await cluster(1, HOURLY);
+  schedule(scene.leader(), "report", "0 12 * * *", () => {}, { poll: HOUR });
+  const eager = schedule(scene.leader(), "eager", "0 12 * * *", () => {}, { poll: SECOND });
+  await scene.run(10 * SECOND);
+  assertEquals(await callsTo(scene.jobs, () => scene.network.advance(10 * SECOND)), { reads: 10, writes: 0 });
+  void eager.stop();
+  await scene.run(10 * SECOND);
+  assertEquals(await callsTo(scene.jobs, () => scene.network.advance(MINUTE)), { reads: 0, writes: 0 });
+});
+
+Deno.test("a command through a member reads the commands once, and its schedule knows of it at once", async () => {
+  await using scene = await cluster(1, HOURLY);
+  const calls = [];
+  const store = through(scene, (call, [key]) => void (key.endsWith("-commands") && calls.push(call)));
+  schedule(scene.leader(), "report", "0 12 * * *", () => {}, { store });
+  await scene.run(10 * SECOND);
+  calls.length = 0;
+  await jobAdmin(scene.leader()).pause("report");
+  assertEquals([calls, jobsOf(scene.leader())[0].isPaused], [["read", "swap"], true]);
 });

@@ -197,3 +197,12 @@ Deno.test("a member that closes with an outcome that it cannot record says that,
   await scene.close(scene.members());
   assertEquals([said(scene, /closes before its store/).length, said(scene, /still running/)], [1, []]);
 });
+
+Deno.test("a store whose swap returns a number of rows still serves jobs", async () => {
+  await using scene = await cluster(3);
+  const store = through(scene, (call, args) => call === "swap" ? scene.jobs.swap(...args).then(Number) : undefined);
+  let runs = 0;
+  const calls = scene.members().map((member) => watched(runOnce(member, "migration", () => runs++, { store })));
+  await scene.until(() => calls.every(({ state }) => state === "resolved"));
+  assertEquals([runs, scene.warnings], [1, []]);
+});

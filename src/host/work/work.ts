@@ -12,6 +12,7 @@ import { ClosedError, describe } from "../../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 import { type LeadContext, LeadTasks } from "./lead_tasks.ts";
 import type { RunningWork } from "./running_work.ts";
+import { watchForStuck } from "./stuck_work.ts";
 
 /**
  * A function that runs while this member leads.
@@ -154,21 +155,15 @@ export class Work {
   #watchingEnd(work: LeadWork<unknown>, stop: AbortSignal | undefined): LeadWork<unknown> {
     const { clock, over, running, period, patience = 0 } = this.#context;
     if (running === undefined) return work;
-    return async (lead) => {
-      let isStuck = false;
-      const callOffs: (() => void)[] = [];
-      callOffs.push(onAbort(lead.signal, () => {
-        if (stop?.aborted === true) return;
-        const cancel = clock.after(Math.max(patience, period), () => this.#leave(isStuck = true));
-        callOffs.push(cancel, onAbort(over, cancel));
-      }));
-      try {
-        await work(lead);
-      } finally {
-        for (const callOff of callOffs) callOff();
-        if (isStuck) this.#enter();
-      }
-    };
+    return (lead) =>
+      watchForStuck(() => work(lead), {
+        signal: lead.signal,
+        over,
+        clock,
+        grace: () => stop?.aborted === true ? undefined : Math.max(patience, period),
+        onStuck: () => this.#leave(true),
+        onUnstuck: () => this.#enter(),
+      });
   }
 
   #enter(): void {

@@ -1,0 +1,81 @@
+/**
+ * Calls to the application's store, for the witness and for jobs: their deadline, and the checks of their replies.
+ *
+ * @module
+ */
+
+import { onAbort } from "./abort.ts";
+import type { Clock } from "./clock.ts";
+import { describe } from "./errors.ts";
+import { LIMITS } from "./limits.ts";
+import { unlessAborted } from "./waits.ts";
+
+/** The first field of the witness's record, which tells it from the other texts in a store. */
+export const WITNESS_FIELD = "democracy-witness";
+
+/** A `Witness` as the application wrote it, so its replies may be anything. */
+interface UncheckedStore {
+  read(key: string, signal: AbortSignal): Promise<unknown>;
+  swap(key: string, expected: string | undefined, next: string, signal: AbortSignal): Promise<unknown>;
+}
+
+/** The two calls of a store, with their replies checked. */
+export interface CheckedStore {
+  read(key: string): Promise<string | undefined>;
+  swap(key: string, expected: string | undefined, next: string): Promise<boolean>;
+}
+
+/** What ends a call early. */
+export interface CallLimits {
+  readonly clock: Pick<Clock, "after">;
+  /** The member's `timeout`, in ms. The deadline is never shorter. */
+  readonly timeout: number;
+  readonly signal: AbortSignal;
+}
+
+/** Gives `use` one deadline for all its calls. Rejects then, or when the signal aborts, even if the store ignores that. */
+export async function callStore<Result>(
+  store: UncheckedStore,
+  { clock, timeout, signal }: CallLimits,
+  use: (store: CheckedStore) => Promise<Result>,
+): Promise<Result> {
+  signal.throwIfAborted();
+  const controller = new AbortController();
+  const ms = Math.max(LIMITS.storeCallTimeout, timeout);
+  const cancel = clock.after(ms, () => controller.abort(new Error(`no answer within ${ms} ms`)));
+  const callOff = onAbort(signal, () => {
+    cancel();
+    controller.abort(signal.reason);
+  });
+  try {
+    return await unlessAborted(use(checked(store, controller.signal)), controller.signal);
+  } finally {
+    cancel();
+    callOff();
+  }
+}
+
+/** No call begins after the signal has aborted. */
+function checked(store: UncheckedStore, signal: AbortSignal): CheckedStore {
+  return {
+    async read(key) {
+      signal.throwIfAborted();
+      // Most clients say `null` for a missing value.
+      const text = await store.read(key, signal) ?? undefined;
+      if (text === undefined || typeof text === "string") return text;
+      throw new TypeError(`its read() must return a string or undefined, got ${describe(text)}`);
+    },
+    async swap(key, expected, next) {
+      signal.throwIfAborted();
+      const isStored = await store.swap(key, expected, next, signal);
+      if (typeof isStored === "boolean") return isStored;
+      throw new TypeError(`its swap() must return true or false, got ${describe(isStored)}`);
+    },
+  };
+}
+
+/** Describes why a call failed. Some errors of sockets have a code and no message. */
+export function describeFailure(error: unknown): string {
+  const { message, code } = Object(error);
+  return typeof message === "string" && message !== "" ? message : describe(code ?? error);
+}

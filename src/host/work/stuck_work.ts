@@ -1,0 +1,44 @@
+/**
+ * Notices work that goes on after its signal has aborted.
+ *
+ * @module
+ */
+
+import { onAbort } from "../../base/abort.ts";
+import type { Clock } from "../../base/clock.ts";
+
+/** When work counts as stuck, and who is told. */
+export interface StuckWatch {
+  /** The work's signal. */
+  readonly signal: AbortSignal;
+  /** Aborts when the member closes or fails, which ends the watch. */
+  readonly over: AbortSignal;
+  readonly clock: Clock;
+  /** Asked at the abort. Returns the ms that the work may still take, or undefined for no limit. */
+  grace(): number | undefined;
+  onStuck(): void;
+  /** Called when stuck work ends after all. */
+  onUnstuck(): void;
+}
+
+/** Calls `work`, and reports if it outlives its signal by more than the grace period. */
+export async function watchForStuck(work: () => unknown, watch: StuckWatch): Promise<void> {
+  const { signal, over, clock } = watch;
+  let isStuck = false;
+  const callOffs: (() => void)[] = [];
+  callOffs.push(onAbort(signal, () => {
+    const ms = watch.grace();
+    if (ms === undefined) return;
+    const cancel = clock.after(ms, () => {
+      isStuck = true;
+      watch.onStuck();
+    });
+    callOffs.push(cancel, onAbort(over, cancel));
+  }));
+  try {
+    await work();
+  } finally {
+    for (const callOff of callOffs) callOff();
+    if (isStuck) watch.onUnstuck();
+  }
+}
