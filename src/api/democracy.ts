@@ -4,6 +4,7 @@
  * @module
  */
 
+import { SPREAD, Spread, type SpreadHandlers, type SpreadOptions } from "./spread.ts";
 import type { LeaderInfo } from "../core/effect.ts";
 import type { Election } from "./election.ts";
 import { checkMessageName } from "../base/message_name.ts";
@@ -15,13 +16,7 @@ import type { LeadWork, WhileLeadingOptions } from "../host/work/work.ts";
 import { hostJobs } from "../host/job_host.ts";
 import { LocalMember } from "../host/local_member.ts";
 import { NamedElection } from "./named_election.ts";
-import {
-  checkElectionName,
-  type ElectionOptions,
-  readElectionOptions,
-  readWaits,
-} from "../options/election_options.ts";
-import { Spread, type SpreadHandlers, type SpreadOptions } from "./spread.ts";
+import { type ElectionOptions, readElection, readWaits } from "../options/election_options.ts";
 import type { Options, WitnessOptions } from "../options/options.ts";
 import type { UpdateOptions } from "../options/update.ts";
 import type { Stats } from "../ipc/counters.ts";
@@ -154,8 +149,8 @@ export class Democracy extends TypedEvents implements Election {
    * ```
    */
   election(name: string, options: ElectionOptions = {}): NamedElection {
-    const terms = readElectionOptions(options, this.#member.waits);
-    const known = this.#elections.get(checkElectionName(name));
+    const terms = readElection(name, options, this.#member.waits);
+    const known = this.#elections.get(name);
     if (known !== undefined) return known;
     const member = this.#member;
     member.checkMayEnter([name]);
@@ -192,7 +187,7 @@ export class Democracy extends TypedEvents implements Election {
    * @throws {ClosedError} If the member is closed.
    */
   spread(names: Iterable<string>, handlers: SpreadHandlers, options: SpreadOptions = {}): Spread {
-    return new Spread(names, handlers, readWaits(options, this.#member.waits), this.#member);
+    return new Spread(names, handlers, readWaits(options, this.#member.waits, SPREAD), this.#member);
   }
 
   /**

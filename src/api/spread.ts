@@ -4,11 +4,15 @@
  * @module
  */
 
+import { Checks } from "../base/checks.ts";
+import { BOUNDS } from "../base/limits.ts";
 import type { LeaderInfo } from "../core/effect.ts";
-import { ClosedError, describe } from "../base/errors.ts";
+import { ClosedError } from "../base/errors.ts";
 import type { LocalMember } from "../host/local_member.ts";
-import { checkElectionName } from "../options/election_options.ts";
 import { type ShardContext, ShardRunner, type SpreadHandlers } from "./shard.ts";
+
+/** Validates the arguments of `spread`. */
+export const SPREAD: Checks = new Checks("spread");
 
 export type { Shard, SpreadHandlers } from "./shard.ts";
 
@@ -159,16 +163,12 @@ export class Spread {
 }
 
 function checkNames(names: Iterable<string>): Set<string> {
-  if (typeof names === "string" || typeof names !== "object" || names === null) {
-    throw new TypeError(`Cannot spread: "names" must be a list of names, got ${describe(names)}`);
-  }
-  return new Set([...names].map((name) => checkElectionName(name)));
+  if (typeof names !== "object" || names === null) throw SPREAD.wrongType("names", "a list of names", names);
+  return new Set([...names].map((name, index) => SPREAD.text(`names[${index}]`, name, BOUNDS.maxElectionBytes)));
 }
 
 function checkHandlers(handlers: SpreadHandlers): SpreadHandlers {
-  if (typeof handlers?.start !== "function") {
-    throw new TypeError(`Cannot spread: "start" must be a function, got ${describe(handlers?.start)}`);
-  }
-  if (handlers.stop === undefined || typeof handlers.stop === "function") return handlers;
-  throw new TypeError(`Cannot spread: "stop" must be a function, got ${describe(handlers.stop)}`);
+  SPREAD.callable("start", handlers?.start);
+  if (handlers.stop !== undefined) SPREAD.callable("stop", handlers.stop);
+  return handlers;
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { numberIn } from "../options/typed_text.ts";
+import { numberIn } from "../base/typed_text.ts";
 import type { Setting } from "./setting.ts";
 import { parseBoolean, parseDuration, parseNumber, type Warn } from "./values.ts";
 import { parseWitness } from "./witness/choice.ts";

@@ -26,7 +26,7 @@ import { NamedHandles } from "./named_handles.ts";
 import { type Options, resolveOptions, type WitnessOptions } from "../options/options.ts";
 import type { Settings } from "../options/settings.ts";
 import { adviceOn, adviceOnElections } from "../options/advice.ts";
-import { wrongType } from "../options/checks.ts";
+import { JOIN } from "../base/checks.ts";
 import type { Waits } from "../options/election_options.ts";
 import { secretSourceOf } from "../options/secret_source.ts";
 import { readUpdate, type UpdateOptions } from "../options/update.ts";
@@ -76,7 +76,7 @@ export class LocalMember {
     const { settings, discovery, witness, fencing, logger: given, workerUrl, waits, search } = resolved;
     const platform = platformOf(options);
     if (platform !== undefined && search !== undefined) {
-      throw wrongType("source", "an ip:port in a test", options.source);
+      throw JOIN.wrongType("source", "an ip:port in a test", options.source);
     }
     const logger = journalOf(given);
     this.settings = settings;

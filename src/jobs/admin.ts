@@ -14,7 +14,7 @@ import { textBytes } from "../core/message/size.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
 import { CommandStore, type Control, type ControlChange, versionOf } from "./commands.ts";
-import { checkText } from "../options/checks.ts";
+import { Checks } from "../base/checks.ts";
 import { NO_MEMBER, StoreCalls } from "./calls.ts";
 import { clearHistory, readHistory } from "./history.ts";
 import { listJobs, readRecord } from "./listing.ts";
@@ -156,7 +156,7 @@ class Admin {
         'Cannot control jobs: give a Democracy, or { cluster, store } with a "store" such as postgres(url)',
       );
     }
-    this.#cluster = checkText("cluster", cluster, BOUNDS.maxNameBytes);
+    this.#cluster = new Checks("control jobs").text("cluster", cluster, BOUNDS.maxNameBytes);
     this.#store = store?.jobs ?? store;
   }
 

@@ -6,7 +6,7 @@
 
 import { BOUNDS } from "../base/limits.ts";
 import { textBytes } from "../core/message/size.ts";
-import { invalid } from "./options.ts";
+import { DECLARE } from "./options.ts";
 import { cronTimes, isPlainCron } from "./patterns/cron_times.ts";
 import { otherReading } from "./patterns/dialects.ts";
 import { faultIn, hintFor } from "./patterns/hints.ts";
@@ -33,7 +33,7 @@ export class Firings {
 
   /** Throws a TypeError or a RangeError if either is invalid. */
   constructor(pattern: unknown, timezone?: unknown) {
-    if (typeof pattern !== "string") throw invalid("pattern", A_CRON_PATTERN, pattern);
+    if (typeof pattern !== "string") throw DECLARE.wrongType("pattern", A_CRON_PATTERN, pattern);
     this.pattern = singleSpaced(pattern);
     const isTooLong = textBytes(this.pattern) > BOUNDS.maxPatternBytes;
     const { zone, body } = lineOf(isTooLong ? "" : this.pattern);
@@ -95,7 +95,7 @@ export class Firings {
   }
 
   #refusal(must: string, Type: new (text: string) => Error): Error {
-    const { message } = invalid("pattern", must, this.pattern);
+    const { message } = DECLARE.wrongType("pattern", must, this.pattern);
     const hint = hintFor(this.pattern, this.timezone);
     return new Type(hint === undefined ? message : `${message}. ${hint}`);
   }

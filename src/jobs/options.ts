@@ -4,11 +4,9 @@
  * @module
  */
 
-import { closestTo } from "../base/closest.ts";
+import { Checks } from "../base/checks.ts";
 import { describe } from "../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../base/limits.ts";
-import { isPrintable } from "../base/printable.ts";
-import { textBytes } from "../core/message/size.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
 
@@ -65,16 +63,8 @@ export interface JobTerms extends RetryOptions {
   readonly patience: number;
 }
 
-/** Returns the error for an argument of a job. It never quotes a store, which may be a URL with a password. */
-export function invalid(
-  label: string,
-  must: string,
-  value: unknown,
-  Type: new (text: string) => Error = TypeError,
-): Error {
-  const got = label === "store" ? typeof value : describe(value);
-  return new Type(`Cannot declare the job: "${label}" must be ${must}, got ${got}`);
-}
+/** Validates the arguments of a job. */
+export const DECLARE: Checks = new Checks("declare the job");
 
 /** Validates what all jobs share. `more` names the other options. Throws a TypeError or a RangeError. */
 export function readJob(
@@ -85,22 +75,14 @@ export function readJob(
   more: string[],
 ): JobTerms {
   const host = jobHostOf(democracy);
-  if (host === undefined) throw invalid("democracy", "a Democracy", democracy);
-  if (typeof name !== "string" || name === "" || name !== name.trim() || !isPrintable(name)) {
-    throw invalid("name", "a printable text without white space around it", name);
+  if (host === undefined) throw DECLARE.wrongType("democracy", "a Democracy", democracy);
+  if (typeof name !== "string" || name !== name.trim()) {
+    throw DECLARE.wrongType("name", "a text without white space around it", name);
   }
-  if (textBytes(name) > BOUNDS.maxJobBytes) {
-    throw invalid("name", `at most ${BOUNDS.maxJobBytes} bytes`, name, RangeError);
-  }
-  if (typeof work !== "function") throw invalid("work", "a function", work);
-  if (typeof options !== "object" || options === null) throw invalid("options", "an object", options);
-  const known = ["store", "patience", "timeLimit", "retries", "backoff", ...more];
-  const unknown = Object.keys(options).find((key) => !known.includes(key));
-  if (unknown !== undefined) {
-    const meant = OTHER_NAMES.get(unknown) ?? closestTo(unknown, known);
-    const error = invalid("options", `among ${known.join(", ")}`, unknown);
-    throw meant === undefined ? error : new TypeError(`${error.message}. Did you mean "${meant}"?`);
-  }
+  DECLARE.text("name", name, BOUNDS.maxJobBytes);
+  DECLARE.callable("work", work);
+  DECLARE.object("options", options);
+  DECLARE.known(options, ["store", "patience", "timeLimit", "retries", "backoff", ...more], OTHER_NAMES);
   const { store = host.store, patience = DEFAULTS.jobPatience } = options;
   if (store === undefined) {
     throw new TypeError(
@@ -109,31 +91,24 @@ export function readJob(
     );
   }
   if (typeof store?.read !== "function" || typeof store.swap !== "function") {
-    throw invalid("store", "an object with the methods read and swap", store);
+    // The value is not quoted, because it may be a URL with a password.
+    throw new TypeError(
+      DECLARE.message(`"store" must be an object with the methods read and swap, got ${typeof store}`),
+    );
   }
-  checkDuration("patience", patience, 0, BOUNDS.maxTimeout);
+  DECLARE.number("patience", patience, { min: 0, max: BOUNDS.maxTimeout, unit: "ms" });
   return { host, name, store: options.store?.jobs ?? store, patience, ...readRetryOptions(options) };
 }
 
 /** Validates the options on failing runs. Throws a TypeError or a RangeError. */
 export function readRetryOptions({ timeLimit, retries, backoff }: RetryOptions): RetryOptions {
-  if (timeLimit !== undefined) checkDuration("timeLimit", timeLimit, 1, LONGEST_TIME_LIMIT);
-  if (backoff !== undefined) checkDuration("backoff", backoff, 0, BOUNDS.maxBackoff);
-  if (retries !== undefined && !(Number.isInteger(retries) && retries >= 0 && retries <= MOST_RETRIES)) {
-    const Type = typeof retries === "number" ? RangeError : TypeError;
-    throw invalid("retries", `a whole number from 0 to ${MOST_RETRIES}`, retries, Type);
-  }
+  if (timeLimit !== undefined) DECLARE.number("timeLimit", timeLimit, { min: 1, max: LONGEST_TIME_LIMIT, unit: "ms" });
+  if (backoff !== undefined) DECLARE.number("backoff", backoff, { min: 0, max: BOUNDS.maxBackoff, unit: "ms" });
+  if (retries !== undefined) DECLARE.number("retries", retries, { min: 0, max: MOST_RETRIES, whole: true });
   return { timeLimit, retries, backoff };
 }
 
 /** Returns the option `jitter` in whole ms. Throws a TypeError or a RangeError. */
 export function readJitter(jitter: unknown = 0): number {
-  return Math.floor(checkDuration("jitter", jitter, 0, BOUNDS.maxBackoff));
-}
-
-/** Returns an option that is a number of ms. Throws a TypeError or a RangeError. */
-export function checkDuration(label: string, value: unknown, least: number, most: number): number {
-  if (typeof value !== "number") throw invalid(label, "a number of ms", value);
-  if (!(value >= least && value <= most)) throw invalid(label, `from ${least} to ${most} ms`, value, RangeError);
-  return value;
+  return Math.floor(DECLARE.number("jitter", jitter, { min: 0, max: BOUNDS.maxBackoff, unit: "ms" }));
 }

@@ -10,7 +10,7 @@ import { ClosedError, describe } from "../base/errors.ts";
 import type { JobContext } from "./context.ts";
 import { Job } from "./job.ts";
 import { Once } from "./once.ts";
-import { invalid, type JobOptions, readJob } from "./options.ts";
+import { DECLARE, type JobOptions, readJob } from "./options.ts";
 import { unlessAborted } from "../base/waits.ts";
 import { declaredBy, statusFrom } from "./status.ts";
 
@@ -50,11 +50,13 @@ export function runOnce(
 ): Promise<void> {
   const terms = readJob(democracy, name, work, options, ["signal"]);
   const { signal } = options;
-  if (signal !== undefined && typeof signal?.aborted !== "boolean") throw invalid("signal", "an AbortSignal", signal);
+  if (signal !== undefined && typeof signal?.aborted !== "boolean") {
+    throw DECLARE.wrongType("signal", "an AbortSignal", signal);
+  }
   const declared = declaredBy(terms.host);
   const earlier = declared.get(name);
   if (earlier?.isActive()) {
-    if (earlier.result === undefined) throw invalid("name", "one that no schedule has", name);
+    if (earlier.result === undefined) throw DECLARE.wrongType("name", "one that no schedule has", name);
     return unlessAborted(earlier.result, signal);
   }
   const job = new Job(terms);

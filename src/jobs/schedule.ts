@@ -10,7 +10,7 @@ import { BOUNDS } from "../base/limits.ts";
 import { COMMAND_POLL } from "./command_watch.ts";
 import { Firings } from "./firings.ts";
 import { Job } from "./job.ts";
-import { checkDuration, invalid, type JobOptions, readJitter, readJob } from "./options.ts";
+import { DECLARE, type JobOptions, readJitter, readJob } from "./options.ts";
 import { warnOfPattern } from "./patterns/warnings.ts";
 import { Scheduler } from "./scheduler.ts";
 import { Starts } from "./starts.ts";
@@ -120,13 +120,13 @@ export function schedule(
     );
   const { timezone, catchUp = "last", rerun = true, onError } = options;
   const firings = new Firings(pattern, timezone);
-  if (!["none", "last", "all"].includes(catchUp)) throw invalid("catchUp", '"none", "last" or "all"', catchUp);
-  if (typeof rerun !== "boolean") throw invalid("rerun", "true or false", rerun);
-  if (onError !== undefined && typeof onError !== "function") throw invalid("onError", "a function", onError);
+  DECLARE.choice("catchUp", catchUp, ["none", "last", "all"]);
+  DECLARE.boolean("rerun", rerun);
+  if (onError !== undefined) DECLARE.callable("onError", onError);
   const starts = new Starts(firings, name, readJitter(options.jitter));
-  const poll = checkDuration("poll", options.poll ?? COMMAND_POLL, 1000, BOUNDS.maxBackoff);
+  const poll = DECLARE.number("poll", options.poll ?? COMMAND_POLL, { min: 1000, max: BOUNDS.maxBackoff, unit: "ms" });
   const declared = declaredBy(host);
-  if (declared.get(name)?.isActive()) throw invalid("name", "one that no other job of this member has", name);
+  if (declared.get(name)?.isActive()) throw DECLARE.wrongType("name", "one that no other job of this member has", name);
   const job = new Job(terms);
   warnOfPattern(job, firings, options.timezone);
   // A signal may have closed the member during the runOnce before this call.

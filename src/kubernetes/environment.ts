@@ -7,8 +7,8 @@
 import { env } from "node:process";
 import { type Address, canonicalHost, formatAddress } from "../base/address.ts";
 import { describe } from "../base/errors.ts";
-import { DURATION, millisecondsIn } from "../options/duration_text.ts";
-import { cleaned } from "../options/typed_text.ts";
+import { DURATION, millisecondsIn } from "../base/duration_text.ts";
+import { cleaned } from "../base/typed_text.ts";
 import { settingIn } from "../options/variables.ts";
 import { LONGEST_NAME } from "./limits.ts";
 

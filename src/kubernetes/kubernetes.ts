@@ -16,7 +16,7 @@ import { followSecretFile } from "../options/secret_file.ts";
 import { secretFrom } from "../options/secret_source.ts";
 import { refuseEmptySecret, secretsIn, secretsOfFile } from "../options/secret_text.ts";
 import { pathAsMeant } from "../options/text_file.ts";
-import { numberIn } from "../options/typed_text.ts";
+import { numberIn } from "../base/typed_text.ts";
 import { settingIn, verbatimIn } from "../options/variables.ts";
 import { API_OPTIONS, type ApiOptions } from "./api_client.ts";
 import {

@@ -6,7 +6,7 @@
 
 import { describe } from "../base/errors.ts";
 import type { WitnessOptions } from "../options/options.ts";
-import { booleanIn } from "../options/typed_text.ts";
+import { booleanIn } from "../base/typed_text.ts";
 import { checkName, durationOf, type Environment, textOf } from "./environment.ts";
 import { jobsLeaseIn, jobsLeaseOf } from "./jobs_lease.ts";
 import { isObject } from "./json.ts";

@@ -5,7 +5,7 @@
  */
 
 import { describe } from "../base/errors.ts";
-import { booleanIn, cleaned } from "../options/typed_text.ts";
+import { booleanIn, cleaned } from "../base/typed_text.ts";
 import { isName } from "./environment.ts";
 
 /** No witness, a Lease with the Service's name, or a Lease with this name. */

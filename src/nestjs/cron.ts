@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalid } from "../jobs/options.ts";
+import { DECLARE } from "../jobs/options.ts";
 import { cronFieldsOf, isAnyDay, lineOf, WEEKDAY_NAMES } from "../jobs/patterns/line.ts";
 import { isInterval } from "../jobs/patterns/interval_text.ts";
 import { valuesIn, withNumbers } from "../jobs/patterns/values.ts";
@@ -26,9 +26,9 @@ export function checkCronArguments(pattern: unknown, options: ScheduledOptions):
     if (option in options) throw new TypeError(`The option "${option}" of @Cron is not supported: ${remedy}`);
   }
   const { disabled = false, waitForCompletion = true } = options;
-  if (typeof disabled !== "boolean") throw invalid("disabled", "true or false", disabled);
+  if (typeof disabled !== "boolean") throw DECLARE.wrongType("disabled", "true or false", disabled);
   if (waitForCompletion !== true) {
-    throw invalid("waitForCompletion", "true or left out, because runs never overlap", waitForCompletion);
+    throw DECLARE.wrongType("waitForCompletion", "true or left out, because runs never overlap", waitForCompletion);
   }
   if (typeof pattern === "string") checkDays(pattern);
 }
@@ -42,14 +42,14 @@ function checkDays(pattern: string): void {
   });
   if (reachesSunday) {
     const must = "one with a list of weekdays, because in @Cron this step includes Sunday and here it does not";
-    throw invalid("pattern", must, pattern);
+    throw DECLARE.wrongType("pattern", must, pattern);
   }
   if (isAnyDay(day) || isAnyDay(weekday)) return;
   const isEveryDay = valuesIn(day, 1, 31)?.length === 31;
   const isEveryWeekday = new Set(valuesIn(weekday, 0, 7)?.map((each) => each % 7)).size === 7;
   if (isEveryDay !== isEveryWeekday) {
     const must = `one with "*" for every ${isEveryDay ? "day" : "weekday"}, or it fires daily, unlike in @Cron`;
-    throw invalid("pattern", must, pattern);
+    throw DECLARE.wrongType("pattern", must, pattern);
   }
 }
 
@@ -60,7 +60,9 @@ function checkDays(pattern: string): void {
 export function zoneOf(pattern: string, options: ScheduledOptions, ofModule: string | undefined): string | undefined {
   const { timeZone, utcOffset } = options;
   if (utcOffset !== undefined) {
-    if (timeZone !== undefined) throw invalid("utcOffset", 'left out, because there is a "timeZone"', utcOffset);
+    if (timeZone !== undefined) {
+      throw DECLARE.wrongType("utcOffset", 'left out, because there is a "timeZone"', utcOffset);
+    }
     return zoneAt(utcOffset);
   }
   const { zone, body } = lineOf(pattern);
@@ -75,11 +77,11 @@ export function zoneOf(pattern: string, options: ScheduledOptions, ofModule: str
 }
 
 function zoneAt(minutes: unknown): string {
-  if (typeof minutes !== "number") throw invalid("utcOffset", "a number of minutes", minutes);
+  if (typeof minutes !== "number") throw DECLARE.wrongType("utcOffset", "a number of minutes", minutes);
   const hours = minutes / 60;
   if (!Number.isInteger(hours) || hours < -12 || hours > 14) {
     const must = 'whole hours in minutes, from -720 to 840, or give way to a "timeZone" such as "Asia/Kolkata"';
-    throw invalid("utcOffset", must, minutes, RangeError);
+    throw DECLARE.outOfRange("utcOffset", must, minutes);
   }
   // The signs in these names are reversed.
   return hours === 0 ? "UTC" : `Etc/GMT${hours > 0 ? "-" : "+"}${Math.abs(hours)}`;

@@ -10,7 +10,7 @@ import { describe } from "../base/errors.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
 import { Firings } from "../jobs/firings.ts";
-import { invalid, type JobOptions, readJob } from "../jobs/options.ts";
+import { DECLARE, type JobOptions, readJob } from "../jobs/options.ts";
 import { runOnce } from "../jobs/run_once.ts";
 import { schedule } from "../jobs/schedule.ts";
 import { isObject } from "./container.ts";
@@ -65,7 +65,7 @@ const SCHEDULED_OPTIONS: Record<keyof ScheduledOptions, true> = {
 };
 
 function optionsOf({ options }: Mark): object {
-  if (!isObject(options)) throw invalid("options", "an object", options);
+  if (!isObject(options)) throw DECLARE.wrongType("options", "an object", options);
   return options;
 }
 
@@ -73,7 +73,7 @@ function checkNames(options: object, known: readonly string[]): void {
   const unknown = Object.keys(options).find((key) => !known.includes(key));
   if (unknown === undefined) return;
   const meant = closestTo(unknown, known);
-  const { message } = invalid("options", `among ${known.join(", ")}`, unknown);
+  const { message } = DECLARE.wrongType("options", `among ${known.join(", ")}`, unknown);
   throw new TypeError(meant === undefined ? message : `${message}. Did you mean "${meant}"?`);
 }
 
@@ -85,7 +85,7 @@ function scheduledTask(method: MarkedMethod, { democracy, store, timeZone }: Set
     given;
   if (disabled) return undefined;
   if (given.name === undefined && method.className === "") {
-    throw invalid("name", "given in a nameless class", undefined);
+    throw DECLARE.wrongType("name", "given in a nameless class", undefined);
   }
   const { pattern } = new Firings(method.argument);
   const options = { ...rest, store: rest.store ?? store, timezone: zoneOf(pattern, given, timeZone) };

@@ -8,7 +8,7 @@ import { isMesh } from "../core/membership/swim.ts";
 import { BOUNDS } from "../base/limits.ts";
 import type { Secrets } from "../wire/wire.ts";
 import { CHOSEN } from "../core/voters/select.ts";
-import { adviceOnTyping } from "./typed_text.ts";
+import { adviceOnTyping } from "../base/typed_text.ts";
 
 const encoder = new TextEncoder();
 

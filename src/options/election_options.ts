@@ -5,10 +5,8 @@
  */
 
 import type { Ranking } from "../core/input.ts";
-import { isPrintable } from "../base/printable.ts";
-import { describe } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
-import { checkBoolean, checkChoice, checkKnown, checkNumber, wrongType } from "./checks.ts";
+import { Checks } from "../base/checks.ts";
 
 /** Options for a named election. All members should use the same values. */
 export interface ElectionOptions {
@@ -58,48 +56,27 @@ const OPTION_NAMES: { readonly [Name in keyof Required<ElectionOptions>]: true }
   patience: true,
 };
 
-const encoder = new TextEncoder();
+const STAND = new Checks("stand for election");
 
-/**
- * Validates an election name.
- *
- * @param name The user's input.
- * @returns The name, unchanged.
- * @throws {TypeError} If it is not a nonempty, printable string.
- * @throws {RangeError} If it exceeds 64 bytes of UTF-8.
- */
-export function checkElectionName(name: unknown): string {
-  if (typeof name !== "string") throw new TypeError(`The name of an election must be a string, got ${describe(name)}`);
-  if (name === "" || !isPrintable(name)) {
-    throw new TypeError(
-      `The name of an election must not be empty or contain control or format characters, got ${describe(name)}`,
-    );
-  }
-  const { length } = encoder.encode(name);
-  if (length <= BOUNDS.maxElectionBytes) return name;
-  throw new RangeError(
-    `The name of an election must be at most ${BOUNDS.maxElectionBytes} bytes, got ${length}: ${describe(name)}`,
-  );
-}
-
-/** Validates election options. Throws a TypeError or RangeError that names the invalid option. */
-export function readElectionOptions(options: ElectionOptions, defaults: Waits): ElectionTerms {
-  if (typeof options !== "object" || options === null) throw wrongType("options", "an object", options);
-  checkKnown(options, Object.keys(OPTION_NAMES));
+/** Validates the name and the options of an election. Throws a TypeError or RangeError that names what is invalid. */
+export function readElection(name: string, options: ElectionOptions, defaults: Waits): ElectionTerms {
+  STAND.text("name", name, BOUNDS.maxElectionBytes);
+  STAND.object("options", options);
+  STAND.known(options, Object.keys(OPTION_NAMES));
   const { rank = "spread", rebalance = true } = options;
   return {
-    byWeight: checkChoice("rank", rank, ["spread", "weight"]) === "weight",
-    rebalances: checkBoolean("rebalance", rebalance),
-    ...readWaits(options, defaults),
+    byWeight: STAND.choice("rank", rank, ["spread", "weight"]) === "weight",
+    rebalances: STAND.boolean("rebalance", rebalance),
+    ...readWaits(options, defaults, STAND),
   };
 }
 
 /** Reads `settle` and `patience`. */
-export function readWaits(given: { readonly [Name in keyof Waits]?: unknown }, defaults: Waits): Waits {
+export function readWaits(given: { readonly [Name in keyof Waits]?: unknown }, defaults: Waits, checks: Checks): Waits {
   const rules = { min: 0, max: BOUNDS.maxTimeout, unit: "ms" };
   const { settle = defaults.settle, patience } = given;
   return {
-    settle: checkNumber("settle", settle, rules),
-    patience: checkNumber("patience", patience ?? defaults.patience, rules),
+    settle: checks.number("settle", settle, rules),
+    patience: checks.number("patience", patience ?? defaults.patience, rules),
   };
 }

@@ -6,7 +6,7 @@
 
 import { type Address, formatAddress, isUnicast, isWildcard, parseAddress } from "../base/address.ts";
 import { describe } from "../base/errors.ts";
-import { checkNumber, notNumber, outOfRange, wrongType } from "./checks.ts";
+import { JOIN } from "../base/checks.ts";
 import { ALL_VOTE, CHOSEN, chosenQuorum, chosenVoters } from "../core/voters/select.ts";
 import type { Discovery } from "../discovery/discovery.ts";
 import type { SourceSearch } from "../discovery/find_source.ts";
@@ -45,12 +45,12 @@ export function readOwnAddresses(options: AddressOptions): OwnAddresses {
 }
 
 function amongPeers(options: AddressOptions): OwnAddresses {
-  if (options.advertise !== undefined) throw wrongType("source", 'set together with "advertise"', undefined);
+  if (options.advertise !== undefined) throw JOIN.wrongType("source", 'set together with "advertise"', undefined);
   const peers = distinctPeers(options.peers) ?? [];
   // The number of voters is the same whichever peer this member turns out to be.
   const source = peers.find(({ kind }) => kind !== "name") ?? peers[0];
   if (source === undefined) {
-    throw wrongType("source", 'set unless "peers" is a list with this machine in it', undefined);
+    throw JOIN.wrongType("source", 'set unless "peers" is a list with this machine in it', undefined);
   }
   return { source, advertise: source, search: { name: undefined, peers } };
 }
@@ -72,12 +72,14 @@ function withAdvertise(source: Address, options: AddressOptions): OwnAddresses {
   }
   const advertise = parseIp(options.advertise, "advertise");
   const text = formatAddress(advertise);
-  if (isWildcard(advertise)) throw wrongType("advertise", "an address that others can send to, not a wildcard", text);
+  if (isWildcard(advertise)) {
+    throw JOIN.wrongType("advertise", "an address that others can send to, not a wildcard", text);
+  }
   if (advertise.port === 0 && source.port !== 0) {
-    throw outOfRange("advertise", `an address with a port other than 0, unless "source" has port 0`, text);
+    throw JOIN.outOfRange("advertise", `an address with a port other than 0, unless "source" has port 0`, text);
   }
   if (!reaches(source, advertise)) {
-    throw wrongType("advertise", `${family(source)} like "source" (${formatAddress(source)})`, text);
+    throw JOIN.wrongType("advertise", `${family(source)} like "source" (${formatAddress(source)})`, text);
   }
   return { source, advertise };
 }
@@ -85,10 +87,10 @@ function withAdvertise(source: Address, options: AddressOptions): OwnAddresses {
 function parseIp(value: unknown, label: string): Address {
   const address = parseAddress(value, { label, portZero: true });
   if (address.kind === "name") {
-    throw wrongType(label, "an IP address and a port, not a host name, because one socket has one address", value);
+    throw JOIN.wrongType(label, "an IP address and a port, not a host name, because one socket has one address", value);
   }
   if (!isWildcard(address) && !isUnicast(address)) {
-    throw wrongType(label, "the address of one machine, not a multicast or broadcast address", value);
+    throw JOIN.wrongType(label, "the address of one machine, not a multicast or broadcast address", value);
   }
   return address;
 }
@@ -123,7 +125,7 @@ export interface ElectorateOptions {
 /** Reads `peers`, `voters`, `clusterSize` and `quorum` and checks that they are consistent. */
 export function readElectorate(options: ElectorateOptions, own: OwnAddresses): Electorate {
   const quorum = readQuorum(options.quorum);
-  const given = options.clusterSize === undefined ? undefined : checkNumber("clusterSize", options.clusterSize, {
+  const given = options.clusterSize === undefined ? undefined : JOIN.number("clusterSize", options.clusterSize, {
     min: 1,
     max: BOUNDS.maxClusterSize,
     whole: true,
@@ -149,7 +151,7 @@ export function readElectorate(options: ElectorateOptions, own: OwnAddresses): E
   // With quorum "none" a member needs only its own vote.
   if (given === undefined && most > ALL_VOTE && quorum !== "none") return withChosenVoters(peers, quorum, own);
   if (given !== undefined && given < least) {
-    throw outOfRange("clusterSize", `at least ${least}, counting "peers" and this member`, given);
+    throw JOIN.outOfRange("clusterSize", `at least ${least}, counting "peers" and this member`, given);
   }
   const clusterSize = checkQuorum(quorum, given ?? most);
   // A user who sets `clusterSize` manages it manually, so the automatic voter rules must not apply.
@@ -175,9 +177,9 @@ interface Count {
 function withVoters(peers: Discovery | readonly Address[], value: unknown, { given, quorum, own }: Count): Electorate {
   const addresses = readPeers("voters", value, own.source);
   const voters = [...new Set(addresses.map(formatAddress))];
-  if (voters.length === 0) throw outOfRange("voters", "at least one address, or nobody could ever be elected", []);
+  if (voters.length === 0) throw JOIN.outOfRange("voters", "at least one address, or nobody could ever be elected", []);
   if (given !== undefined && given < voters.length) {
-    throw outOfRange("clusterSize", `at least ${voters.length}, the number of "voters"`, given);
+    throw JOIN.outOfRange("clusterSize", `at least ${voters.length}, the number of "voters"`, given);
   }
   const clusterSize = checkQuorum(quorum, given ?? voters.length);
   const found = isList(peers) ? new StaticPeers(peers.map(formatAddress)) : peers;
@@ -203,7 +205,7 @@ function withChosenVoters(
   const all = peers.map(formatAddress);
   if (advertise.kind === "name") {
     const must = `an IP address, or left out, to choose the voters among more than ${ALL_VOTE} members`;
-    throw wrongType("source", must, formatAddress(advertise));
+    throw JOIN.wrongType("source", must, formatAddress(advertise));
   }
   const members = new Set(advertise.port === 0 ? all : [...all, formatAddress(advertise)]);
   const voters = chosenVoters(members);
@@ -232,18 +234,18 @@ function isDiscovery(value: unknown): value is Discovery {
 function readQuorum(value: unknown): "majority" | "none" | number {
   if (value === undefined || value === "majority") return "majority";
   if (value === "none") return "none";
-  if (typeof value !== "number") throw notNumber("quorum", '"majority", "none" or a number', value);
-  return checkNumber("quorum", value, { min: 1, max: BOUNDS.maxClusterSize, whole: true });
+  if (typeof value !== "number") throw JOIN.notNumber("quorum", '"majority", "none" or a number', value);
+  return JOIN.number("quorum", value, { min: 1, max: BOUNDS.maxClusterSize, whole: true });
 }
 
 /** Returns the cluster size. */
 function checkQuorum(quorum: "majority" | "none" | number, clusterSize: number): number {
   if (typeof quorum === "string") return clusterSize;
   if (quorum > clusterSize) {
-    throw outOfRange("quorum", `at most "clusterSize" (${clusterSize}), or nobody could ever be elected`, quorum);
+    throw JOIN.outOfRange("quorum", `at most "clusterSize" (${clusterSize}), or nobody could ever be elected`, quorum);
   }
   if (quorum <= clusterSize / 2) {
-    throw outOfRange(
+    throw JOIN.outOfRange(
       "quorum",
       `more than half of "clusterSize" (${clusterSize}), or two sides of a partition could each elect a leader; if ` +
         'that is what you want, use "none"',
@@ -263,17 +265,17 @@ function readPeers(option: "peers" | "voters", value: unknown, source?: Address)
   if (!Array.isArray(value)) {
     const what = option === "voters" ? "" : " (empty for a cluster of one) or a discovery";
     const example = typeof value === "string" && value !== "" ? `, like ${listIn(value)}` : "";
-    throw wrongType(option, `an array of addresses${what}${example}`, value);
+    throw JOIN.wrongType(option, `an array of addresses${what}${example}`, value);
   }
   if (value.length > BOUNDS.maxConfiguredPeers) {
-    throw outOfRange(option, `at most ${BOUNDS.maxConfiguredPeers} addresses`, value.length);
+    throw JOIN.outOfRange(option, `at most ${BOUNDS.maxConfiguredPeers} addresses`, value.length);
   }
   return Array.from(value, (peer: unknown, index) => {
     const label = `${option}[${index}]`;
     const address = parseAddress(peer, { label });
-    if (!isUnicast(address)) throw wrongType(label, "the address of one machine, not a wildcard or group", peer);
+    if (!isUnicast(address)) throw JOIN.wrongType(label, "the address of one machine, not a wildcard or group", peer);
     if (source !== undefined && !reaches(source, address)) {
-      throw wrongType(label, `${family(source)} like "source" (${formatAddress(source)})`, peer);
+      throw JOIN.wrongType(label, `${family(source)} like "source" (${formatAddress(source)})`, peer);
     }
     return address;
   });

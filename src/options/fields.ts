@@ -6,15 +6,14 @@
 
 import { resolve } from "node:path";
 import { builtin, OWN_PID } from "../base/builtin.ts";
+import { type Checks, JOIN } from "../base/checks.ts";
 import { isOnMainThread } from "../base/main_thread.ts";
-import { describe } from "../base/errors.ts";
 import type { Fencing } from "../host/fencing.ts";
 import { checkMessageName } from "../base/message_name.ts";
 import { BOUNDS, DEFAULTS } from "../base/limits.ts";
 import { defaultLogger, isLogger, type Logger } from "../base/logger.ts";
 import { ownHostName } from "../base/permission.ts";
 import type { Secrets } from "../wire/wire.ts";
-import { checkBoolean, checkChoice, checkNumber, checkText, notNumber, outOfRange, wrongType } from "./checks.ts";
 
 /** The characters of a host name that a default id keeps. Every heartbeat carries the id. */
 const HOST_IN_ID = { most: 40, start: 26, end: 12 };
@@ -33,18 +32,18 @@ export interface Identity {
 export function readIdentity(given: { readonly [Name in Exclude<keyof Identity, "anonymous">]?: unknown }): Identity {
   const { id = defaultId(), weight = randomWeight(), cluster = DEFAULTS.cluster, eligible = true } = given;
   return {
-    id: checkText("id", id, BOUNDS.maxNameBytes),
+    id: JOIN.text("id", id, BOUNDS.maxNameBytes),
     anonymous: given.id === undefined,
     weight: readWeight(weight),
-    cluster: checkText("cluster", cluster, BOUNDS.maxNameBytes),
-    eligible: checkBoolean("eligible", eligible),
+    cluster: JOIN.text("cluster", cluster, BOUNDS.maxNameBytes),
+    eligible: JOIN.boolean("eligible", eligible),
   };
 }
 
 /** Reads `weight`. */
-export function readWeight(weight: unknown): number {
-  if (typeof weight !== "number") throw notNumber("weight", "a number", weight);
-  if (!Number.isFinite(weight)) throw outOfRange("weight", "a finite number", weight);
+export function readWeight(weight: unknown, checks: Checks = JOIN): number {
+  if (typeof weight !== "number") throw checks.notNumber("weight", "a number", weight);
+  if (!Number.isFinite(weight)) throw checks.outOfRange("weight", "a finite number", weight);
   // Normalize -0 to 0, because they rank equally.
   return weight + 0;
 }
@@ -88,31 +87,31 @@ export function readDurations(given: { readonly [Name in DurationOption]?: unkno
   const { minInterval, maxTimeout, minIntervalsPerTimeout, maxStallTimeout } = BOUNDS;
   const maxInterval = maxTimeout / minIntervalsPerTimeout;
   const { interval: i = DEFAULTS.interval, timeout: t = DEFAULTS.timeout } = given;
-  const interval = checkNumber("interval", i, { min: minInterval, max: maxInterval, unit: "ms" });
+  const interval = JOIN.number("interval", i, { min: minInterval, max: maxInterval, unit: "ms" });
   const least = minInterval * minIntervalsPerTimeout;
-  const timeout = checkNumber("timeout", t, { min: least, max: maxTimeout, unit: "ms" });
+  const timeout = JOIN.number("timeout", t, { min: least, max: maxTimeout, unit: "ms" });
   if (timeout < minIntervalsPerTimeout * interval) {
-    throw outOfRange(
+    throw JOIN.outOfRange(
       "timeout",
       `at least ${minIntervalsPerTimeout} times "interval" (${interval}), so that a lease survives a lost datagram`,
       timeout,
     );
   }
   const { stallTimeout: s = Math.max(DEFAULTS.stallTimeout, timeout) } = given;
-  const stallTimeout = checkNumber("stallTimeout", s, { min: 0, max: maxStallTimeout, unit: "ms" });
-  if (stallTimeout < timeout) throw outOfRange("stallTimeout", `at least "timeout" (${timeout})`, stallTimeout);
+  const stallTimeout = JOIN.number("stallTimeout", s, { min: 0, max: maxStallTimeout, unit: "ms" });
+  if (stallTimeout < timeout) throw JOIN.outOfRange("stallTimeout", `at least "timeout" (${timeout})`, stallTimeout);
   const quarantine = readQuarantine(given.quarantine, timeout);
-  const drift = checkNumber("drift", given.drift ?? DEFAULTS.drift, BOUNDS.drift);
+  const drift = JOIN.number("drift", given.drift ?? DEFAULTS.drift, BOUNDS.drift);
   return { interval, timeout, drift, stallTimeout, quarantine, preemptAfter: readPreempt(given.preempt, timeout) };
 }
 
 function readQuarantine(value: unknown, timeout: number): number | "until-idle" {
   if (value === undefined) return timeout;
   if (value === "until-idle") return value;
-  if (typeof value !== "number") throw notNumber("quarantine", 'a number of ms or "until-idle"', value);
-  const quarantine = checkNumber("quarantine", value, { min: 0, max: BOUNDS.maxTimeout, unit: "ms" });
+  if (typeof value !== "number") throw JOIN.notNumber("quarantine", 'a number of ms or "until-idle"', value);
+  const quarantine = JOIN.number("quarantine", value, { min: 0, max: BOUNDS.maxTimeout, unit: "ms" });
   if (quarantine < timeout) {
-    throw outOfRange(
+    throw JOIN.outOfRange(
       "quarantine",
       `at least "timeout" (${timeout}), to outlast any vote cast before a restart`,
       value,
@@ -125,34 +124,37 @@ function readPreempt(value: unknown, timeout: number): number | undefined {
   if (value === undefined || value === false) return undefined;
   if (value === true) return timeout;
   if (typeof value !== "object" || value === null || !("after" in value)) {
-    throw wrongType("preempt", "true, false, or { after: ms }", value);
+    throw JOIN.wrongType("preempt", "true, false, or { after: ms }", value);
   }
-  return checkNumber("preempt.after", value.after, { min: 0, max: BOUNDS.maxPreemptAfter, unit: "ms" });
+  return JOIN.number("preempt.after", value.after, { min: 0, max: BOUNDS.maxPreemptAfter, unit: "ms" });
 }
 
 /** Reads `secret`. Errors never include its value. */
-export function readSeal({ secret }: { readonly secret?: unknown }): { readonly secrets: Secrets } {
+export function readSeal(
+  { secret }: { readonly secret?: unknown },
+  checks: Checks = JOIN,
+): { readonly secrets: Secrets } {
   if (secret === undefined) return { secrets: [] };
-  if (typeof secret === "string") return { secrets: [checkSecret("secret", secret)] };
-  if (!Array.isArray(secret)) throw new TypeError('Cannot join: "secret" must be a string or an array of strings');
+  if (typeof secret === "string") return { secrets: [checkSecret("secret", secret, checks)] };
+  if (!Array.isArray(secret)) throw new TypeError(checks.message('"secret" must be a string or an array of strings'));
   if (secret.every((each) => each === null)) {
     throw new RangeError(
-      'Cannot join: "secret" must have at least one secret; leave it out to send unsealed datagrams',
+      checks.message('"secret" must have at least one secret; leave it out to send unsealed datagrams'),
     );
   }
   if (secret.length > BOUNDS.maxSecrets) {
-    throw new RangeError(`Cannot join: "secret" must have at most ${BOUNDS.maxSecrets} secrets, got ${secret.length}`);
+    throw new RangeError(
+      checks.message(`"secret" must have at most ${BOUNDS.maxSecrets} secrets, got ${secret.length}`),
+    );
   }
-  const read = (each: unknown, index: number) => each === null ? null : checkSecret(`secret[${index}]`, each);
+  const read = (each: unknown, index: number) => each === null ? null : checkSecret(`secret[${index}]`, each, checks);
   return { secrets: Array.from(secret, read) };
 }
 
-function checkSecret(name: string, value: unknown): string {
-  if (typeof value !== "string") throw new TypeError(`Cannot join: "${name}" must be a string`);
-  if (value === "") {
-    throw new TypeError(`Cannot join: "${name}" must not be empty; leave it out to send unsealed datagrams`);
-  }
-  return value;
+function checkSecret(name: string, value: unknown, checks: Checks): string {
+  if (typeof value !== "string") throw new TypeError(checks.message(`"${name}" must be a string`));
+  if (value !== "") return value;
+  throw new TypeError(checks.message(`"${name}" must not be empty; leave it out to send unsealed datagrams`));
 }
 
 /** A member's messaging settings. */
@@ -170,7 +172,7 @@ export function readMessaging(given: { readonly [Name in keyof Messaging]?: unkn
     channels: readChannels(given.channels),
     maxPacketSize: readPacketSize(maxPacketSize),
     broadcast: readBroadcast(broadcast),
-    isolation: checkChoice("isolation", isolation, ["worker", "none"]),
+    isolation: JOIN.choice("isolation", isolation, ["worker", "none"]),
   };
 }
 
@@ -179,14 +181,14 @@ function readPacketSize(value: unknown): number {
   const size = typeof value === "number" && Number.isInteger(value) && value >= minDeprecatedPacketSize
     ? Math.max(value, min)
     : value;
-  return checkNumber("maxPacketSize", size, { min, max, unit: "bytes", whole: true });
+  return JOIN.number("maxPacketSize", size, { min, max, unit: "bytes", whole: true });
 }
 
 function readChannels(value: unknown): readonly string[] {
   if (value === undefined) return [];
-  if (!Array.isArray(value)) throw wrongType("channels", "an array of names", value);
+  if (!Array.isArray(value)) throw JOIN.wrongType("channels", "an array of names", value);
   if (value.length > BOUNDS.maxChannels) {
-    throw outOfRange("channels", `at most ${BOUNDS.maxChannels} names`, value.length);
+    throw JOIN.outOfRange("channels", `at most ${BOUNDS.maxChannels} names`, value.length);
   }
   const names = Array.from(value, (name: unknown, index) => {
     checkMessageName(`Cannot join with "channels[${index}]"`, name);
@@ -197,15 +199,17 @@ function readChannels(value: unknown): readonly string[] {
 
 function readBroadcast(value: unknown): string | false {
   if (value === false) return false;
-  if (typeof value !== "string") throw wrongType("broadcast", "the name of a BroadcastChannel or false", value);
-  return checkText("broadcast", value, BOUNDS.maxNameBytes);
+  if (typeof value !== "string") throw JOIN.wrongType("broadcast", "the name of a BroadcastChannel or false", value);
+  return JOIN.text("broadcast", value, BOUNDS.maxNameBytes);
 }
 
 /** Reads `state`, as an absolute path: the working directory may change later. */
 export function readState(value: unknown, quorum: string | number): string | undefined {
   if (value === undefined) return undefined;
-  if (typeof value !== "string" || value === "") throw wrongType("state", "the path of a file", value);
-  if (quorum === "none") throw outOfRange("state", 'left out with quorum "none", which has no votes to keep', value);
+  if (typeof value !== "string" || value === "") throw JOIN.wrongType("state", "the path of a file", value);
+  if (quorum === "none") {
+    throw JOIN.outOfRange("state", 'left out with quorum "none", which has no votes to keep', value);
+  }
   return resolve(value);
 }
 
@@ -213,12 +217,9 @@ export function readState(value: unknown, quorum: string | number): string | und
 export function readWorkerUrl(value: unknown): string | undefined {
   if (value === undefined) return undefined;
   if (value instanceof URL) return value.href;
-  if (typeof value !== "string") throw wrongType("workerUrl", "a URL or a string", value);
+  if (typeof value !== "string") throw JOIN.wrongType("workerUrl", "a URL or a string", value);
   if (!URL.canParse(value)) {
-    throw new TypeError(
-      `Cannot join: "workerUrl" must be an absolute URL, like new URL("./worker.js", import.meta.url), got ` +
-        describe(value),
-    );
+    throw JOIN.wrongType("workerUrl", 'an absolute URL, like new URL("./worker.js", import.meta.url)', value);
   }
   return new URL(value).href;
 }
@@ -226,15 +227,15 @@ export function readWorkerUrl(value: unknown): string | undefined {
 /** Reads `signal`. */
 export function readSignal(value: unknown): AbortSignal | undefined {
   if (value === undefined || value instanceof AbortSignal) return value;
-  throw wrongType("signal", "an AbortSignal", value);
+  throw JOIN.wrongType("signal", "an AbortSignal", value);
 }
 
 /** Reads `signals`. */
 export function readSignals(value: unknown): readonly NodeJS.Signals[] {
   if (value === undefined) return [];
-  if (!Array.isArray(value)) throw wrongType("signals", "an array of signal names", value);
+  if (!Array.isArray(value)) throw JOIN.wrongType("signals", "an array of signal names", value);
   const names = Array.from(value, (name: unknown, index) => {
-    if (!isSignal(name)) throw wrongType(`signals[${index}]`, "a signal that can be caught, like SIGTERM", name);
+    if (!isSignal(name)) throw JOIN.wrongType(`signals[${index}]`, "a signal that can be caught, like SIGTERM", name);
     return name;
   });
   return [...new Set(names)];
@@ -248,15 +249,17 @@ function isSignal(name: unknown): name is NodeJS.Signals {
 /** Reads `logger`. */
 export function readLogger(value: unknown): Logger {
   if (value === undefined) return defaultLogger();
-  if (!isLogger(value)) throw wrongType("logger", "an object with debug, info, warn and error, like console", value);
+  if (!isLogger(value)) {
+    throw JOIN.wrongType("logger", "an object with debug, info, warn and error, like console", value);
+  }
   return value;
 }
 
 /** Reads `fencing`. */
 export function readFencing(fencing: unknown): Fencing | undefined {
   if (fencing === undefined) return undefined;
-  if (!isFencing(fencing)) throw wrongType("fencing", "an object with a mint method", fencing);
-  checkNumber("fencing.mintTimeout", fencing.mintTimeout ?? 1, { min: 1, max: BOUNDS.maxBackoff, unit: "ms" });
+  if (!isFencing(fencing)) throw JOIN.wrongType("fencing", "an object with a mint method", fencing);
+  JOIN.number("fencing.mintTimeout", fencing.mintTimeout ?? 1, { min: 1, max: BOUNDS.maxBackoff, unit: "ms" });
   return fencing;
 }
 

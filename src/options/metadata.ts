@@ -4,24 +4,31 @@
  * @module
  */
 
+import { type Checks, JOIN } from "../base/checks.ts";
 import { MACHINE_BYTES, metadataBytes, RECORD_STATUS_BYTES, textBytes } from "../core/message/size.ts";
 import { BOUNDS } from "../base/limits.ts";
-import { outOfRange, wrongType } from "./checks.ts";
 
 /** Reads `metadata` as JSON text, and checks that it fits into a datagram of `maxPacketSize` bytes. */
-export function readMetadata(value: unknown, maxPacketSize: number, hasWitness = false): string | undefined {
+export function readMetadata(
+  value: unknown,
+  maxPacketSize: number,
+  hasWitness = false,
+  checks: Checks = JOIN,
+): string | undefined {
   if (value === undefined) return undefined;
-  if (value !== null && !isPlainObject(value)) throw wrongType("metadata", "a plain object, like { url }", value);
-  checkJson("metadata", value, []);
+  if (value !== null && !isPlainObject(value)) {
+    throw checks.wrongType("metadata", "a plain object, like { url }", value);
+  }
+  checkJson("metadata", value, [], checks);
   const text = JSON.stringify(value);
   const bytes = textBytes(text);
   if (bytes > BOUNDS.maxMetadataBytes) {
-    throw outOfRange("metadata", `at most ${BOUNDS.maxMetadataBytes} bytes as JSON`, bytes);
+    throw checks.outOfRange("metadata", `at most ${BOUNDS.maxMetadataBytes} bytes as JSON`, bytes);
   }
   // The smallest datagram has room to spare for the machine.
   const least = BOUNDS.minPacketSize + metadataBytes(text) + (hasWitness ? RECORD_STATUS_BYTES - MACHINE_BYTES : 0);
   if (maxPacketSize >= least) return text;
-  throw outOfRange("maxPacketSize", `at least ${least} to carry ${bytes} bytes of "metadata"`, maxPacketSize);
+  throw checks.outOfRange("maxPacketSize", `at least ${least} to carry ${bytes} bytes of "metadata"`, maxPacketSize);
 }
 
 function isPlainObject(value: unknown): value is object {
@@ -32,13 +39,13 @@ function isPlainObject(value: unknown): value is object {
 }
 
 /** Rejects values that JSON would silently change or drop. */
-function checkJson(path: string, value: unknown, parents: readonly unknown[]): void {
+function checkJson(path: string, value: unknown, parents: readonly unknown[], checks: Checks): void {
   if (value === null || typeof value === "string" || typeof value === "boolean" || Number.isFinite(value)) return;
   if (!Array.isArray(value) && !isPlainObject(value)) {
-    throw wrongType(path, "a string, a finite number, a boolean, null, an array or a plain object", value);
+    throw checks.wrongType(path, "a string, a finite number, a boolean, null, an array or a plain object", value);
   }
-  if (parents.includes(value)) throw wrongType(path, "free of cycles", value);
+  if (parents.includes(value)) throw checks.wrongType(path, "free of cycles", value);
   for (const [key, item] of Object.entries(value)) {
-    if (item !== undefined || Array.isArray(value)) checkJson(`${path}.${key}`, item, [...parents, value]);
+    if (item !== undefined || Array.isArray(value)) checkJson(`${path}.${key}`, item, [...parents, value], checks);
   }
 }

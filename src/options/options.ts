@@ -9,7 +9,7 @@ import type { Metadata } from "../core/message/metadata.ts";
 import type { Discovery } from "../discovery/discovery.ts";
 import type { Fencing } from "../host/fencing.ts";
 import type { Logger } from "../base/logger.ts";
-import { checkBoolean, checkKnown, wrongType } from "./checks.ts";
+import { JOIN } from "../base/checks.ts";
 import { readWaits } from "./election_options.ts";
 import { readElectorate, readOwnAddresses, TO_BE_CHOSEN } from "./electorate.ts";
 import {
@@ -345,9 +345,9 @@ const NAMES: { readonly [Name in keyof Required<Options>]: true } = {
  */
 export function resolveOptions(options: Options | WitnessOptions): ResolvedOptions {
   if (typeof options !== "object" || options === null || Array.isArray(options)) {
-    throw wrongType("options", "an object", options);
+    throw JOIN.wrongType("options", "an object", options);
   }
-  checkKnown(options, Object.keys(NAMES));
+  JOIN.known(options, Object.keys(NAMES));
   const given: { readonly [Name in keyof Options]?: unknown } = { ...options };
   const witness = readWitness(given);
   const listed = witness !== undefined && given.peers === undefined ? { ...given, peers: [] } : given;
@@ -375,9 +375,9 @@ export function resolveOptions(options: Options | WitnessOptions): ResolvedOptio
     fencing: readFencing(given.fencing),
     logger: readLogger(given.logger),
     signal: readSignal(given.signal),
-    handOverOnExit: checkBoolean("handOverOnExit", given.handOverOnExit ?? true),
+    handOverOnExit: JOIN.boolean("handOverOnExit", given.handOverOnExit ?? true),
     signals: readSignals(given.signals ?? (witness && defaultSignals())),
-    waits: readWaits(given, { settle: 0, patience: settings.timeout }),
+    waits: readWaits(given, { settle: 0, patience: settings.timeout }, JOIN),
     workerUrl: readWorkerUrl(given.workerUrl),
   };
 }

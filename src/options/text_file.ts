@@ -10,7 +10,7 @@ import { codeOf } from "../base/error_code.ts";
 import { readAtMost } from "../base/read_at_most.ts";
 import { describe } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
-import { cleaned } from "./typed_text.ts";
+import { cleaned } from "../base/typed_text.ts";
 
 /** Returns the path without quotes and white space around it, unless a file really has that name. */
 export function pathAsMeant(typed: string): string {

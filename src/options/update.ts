@@ -7,9 +7,11 @@
 import type { Metadata } from "../core/message/metadata.ts";
 import { describe } from "../base/errors.ts";
 import type { Settings } from "./settings.ts";
-import { checkBoolean, wrongType } from "./checks.ts";
+import { Checks } from "../base/checks.ts";
 import { readSeal, readWeight } from "./fields.ts";
 import { readMetadata } from "./metadata.ts";
+
+const UPDATE = new Checks("update");
 
 /** The options that `update()` can change. An omitted option keeps its value. */
 export interface UpdateOptions {
@@ -31,17 +33,7 @@ export type SettingsUpdate = Partial<Pick<Settings, "weight" | "eligible" | "met
 
 /** Checks an update by the rules of the constructor's options. Throws a TypeError or a RangeError. */
 export function readUpdate(options: UpdateOptions, maxPacketSize: number, hasWitness = false): SettingsUpdate {
-  try {
-    return readChanges(options, maxPacketSize, hasWitness);
-  } catch (error) {
-    if (!(error instanceof TypeError || error instanceof RangeError)) throw error;
-    const message = error.message.replace(/^Cannot join/u, "Cannot update");
-    throw error instanceof TypeError ? new TypeError(message) : new RangeError(message);
-  }
-}
-
-function readChanges(options: UpdateOptions, maxPacketSize: number, hasWitness: boolean): SettingsUpdate {
-  if (typeof options !== "object" || options === null) throw wrongType("options", "an object", options);
+  UPDATE.object("options", options);
   const { weight, eligible, metadata, secret, ...others } = options;
   const [other] = Object.keys(others);
   if (other !== undefined) {
@@ -50,9 +42,9 @@ function readChanges(options: UpdateOptions, maxPacketSize: number, hasWitness: 
     );
   }
   return {
-    weight: weight === undefined ? undefined : readWeight(weight),
-    eligible: eligible === undefined ? undefined : checkBoolean("eligible", eligible),
-    metadata: readMetadata(metadata, maxPacketSize, hasWitness),
-    secrets: secret === undefined ? undefined : readSeal({ secret }).secrets,
+    weight: weight === undefined ? undefined : readWeight(weight, UPDATE),
+    eligible: eligible === undefined ? undefined : UPDATE.boolean("eligible", eligible),
+    metadata: readMetadata(metadata, maxPacketSize, hasWitness, UPDATE),
+    secrets: secret === undefined ? undefined : readSeal({ secret }, UPDATE).secrets,
   };
 }

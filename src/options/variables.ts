@@ -4,7 +4,7 @@
  * @module
  */
 
-import { withoutLineEnd } from "./typed_text.ts";
+import { withoutLineEnd } from "../base/typed_text.ts";
 
 /** Environment variables by name. */
 export type Variables = Readonly<Record<string, string | undefined>>;

@@ -8,7 +8,7 @@ import { BOUNDS, DEFAULTS } from "../base/limits.ts";
 import type { WitnessConfig } from "../core/input.ts";
 import { StaticPeers } from "../discovery/static_peers.ts";
 import type { Witness } from "../host/witness.ts";
-import { checkBoolean, checkNumber, checkText, outOfRange, wrongType } from "./checks.ts";
+import { JOIN } from "../base/checks.ts";
 
 /** What the worker needs to know about the witness. */
 export interface WitnessSettings extends WitnessConfig {
@@ -39,7 +39,7 @@ export function readWitness(given: Given): Witness | undefined {
   if (witness === undefined) {
     const stray = ["outage", "adaptiveOutage", "patient"].find((name) => given[name] !== undefined);
     if (stray === undefined) return undefined;
-    throw wrongType(stray, 'left out unless "witness" is set', given[stray]);
+    throw JOIN.wrongType(stray, 'left out unless "witness" is set', given[stray]);
   }
   if (!isWitness(witness)) {
     // A connection string may hold a password.
@@ -49,11 +49,11 @@ export function readWitness(given: Given): Witness | undefined {
   }
   for (const [name, why] of Object.entries(NEEDLESS)) {
     if (given[name] === undefined || (name === "quorum" && given[name] === "majority")) continue;
-    throw wrongType(name, `left out beside "witness", because ${why}`, given[name]);
+    throw JOIN.wrongType(name, `left out beside "witness", because ${why}`, given[name]);
   }
   if (given.peers === undefined && given.cluster === undefined) {
     const must = 'set when "witness" has no "peers", or two applications with one store would form one cluster';
-    throw wrongType("cluster", must, undefined);
+    throw JOIN.wrongType("cluster", must, undefined);
   }
   return witness;
 }
@@ -65,11 +65,11 @@ export function readWitnessSettings(
   { timeout, maxPacketSize }: { readonly timeout: number; readonly maxPacketSize: number },
 ): WitnessSettings {
   if (maxPacketSize < BOUNDS.minWitnessPacketSize) {
-    throw outOfRange("maxPacketSize", `at least ${BOUNDS.minWitnessPacketSize} with "witness"`, maxPacketSize);
+    throw JOIN.outOfRange("maxPacketSize", `at least ${BOUNDS.minWitnessPacketSize} with "witness"`, maxPacketSize);
   }
   const rules = { min: BOUNDS.minTimeoutsPerOutage * timeout, max: BOUNDS.maxOutage, unit: "ms" };
-  const outage = given.outage === undefined ? undefined : checkNumber("outage", given.outage, rules);
-  const isAdaptive = checkBoolean("adaptiveOutage", given.adaptiveOutage ?? adaptiveOutage === true);
+  const outage = given.outage === undefined ? undefined : JOIN.number("outage", given.outage, rules);
+  const isAdaptive = JOIN.boolean("adaptiveOutage", given.adaptiveOutage ?? adaptiveOutage === true);
   const long = outage ?? Math.max(DEFAULTS.outage, OUTAGE_TIMEOUTS * timeout);
   const short = outage ?? Math.max(DEFAULTS.shortOutage, SHORT_OUTAGE_TIMEOUTS * timeout);
   const named = isAdaptive ? machine : undefined;
@@ -80,8 +80,8 @@ export function readWitnessSettings(
     shortOutage: short,
     isAdaptive,
     founding: foundingOf(given, patient === true),
-    machine: named === undefined ? undefined : checkText("witness.machine", named, BOUNDS.maxMachineBytes),
-    place: place === undefined ? undefined : checkText("witness.place", place, BOUNDS.maxNameBytes),
+    machine: named === undefined ? undefined : JOIN.text("witness.machine", named, BOUNDS.maxMachineBytes),
+    place: place === undefined ? undefined : JOIN.text("witness.place", place, BOUNDS.maxNameBytes),
     sharesKey: given.peers === undefined && given.secret === undefined,
     isOnlyDiscovery: given.peers === undefined,
     choosesSource: choosesSource(given),
@@ -94,7 +94,7 @@ export function choosesSource({ witness, peers, source, advertise }: Given): boo
 }
 
 function foundingOf({ patient, peers = [] }: Given, losesRecords: boolean): WitnessConfig["founding"] {
-  if (patient !== undefined) return checkBoolean("patient", patient) ? "patient" : "quick";
+  if (patient !== undefined) return JOIN.boolean("patient", patient) ? "patient" : "quick";
   if (losesRecords) return "patient";
   // A fixed list also names members that do not run.
   return Array.isArray(peers) || peers instanceof StaticPeers ? "quick" : "when-heard";

@@ -9,7 +9,7 @@ import { BOUNDS } from "../base/limits.ts";
 import { clusterOfNonces } from "../host/admission_nonces.ts";
 import { withAttach } from "../host/seams.ts";
 import type { Witness } from "../host/witness.ts";
-import { checkKnown, checkText, wrongType } from "../options/checks.ts";
+import { JOIN } from "../base/checks.ts";
 import type { WitnessOptions } from "../options/options.ts";
 import { attach } from "./local/attach.ts";
 import { checkDirectory, explained, Folder } from "./proofs/folder.ts";
@@ -48,11 +48,11 @@ export interface LocalOptions {
  * ```
  */
 export function local(name: string, options: LocalOptions = {}): WitnessOptions {
-  const cluster = checkText("name", name, BOUNDS.maxNameBytes);
+  const cluster = JOIN.text("name", name, BOUNDS.maxNameBytes);
   if (typeof options !== "object" || options === null || Array.isArray(options)) {
-    throw wrongType("options", 'an object, such as { directory: "/var/lib/app" }', options);
+    throw JOIN.wrongType("options", 'an object, such as { directory: "/var/lib/app" }', options);
   }
-  checkKnown(options, ["directory"]);
+  JOIN.known(options, ["directory"]);
   return { cluster, source: "127.0.0.1:0", witness: localWitness({ directory: options.directory, isOutlived: false }) };
 }
 

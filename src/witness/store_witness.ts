@@ -6,7 +6,7 @@
 
 import { attachOf, withAttach } from "../host/seams.ts";
 import type { Witness } from "../host/witness.ts";
-import { cleaned } from "../options/typed_text.ts";
+import { cleaned } from "../base/typed_text.ts";
 import { warnOfKillTimeout } from "./pm2.ts";
 import type { StoreOptions } from "./stores/options.ts";
 import { withProofs } from "./stores/with_proofs.ts";

@@ -6,7 +6,7 @@
 
 import { onAbort } from "../../base/abort.ts";
 import { BOUNDS } from "../../base/limits.ts";
-import { checkNumber } from "../../options/checks.ts";
+import { JOIN } from "../../base/checks.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
 import { type Environment, type Values, withoutSecrets } from "../settings.ts";
 import { UsageError } from "../usage_error.ts";
@@ -28,8 +28,8 @@ export function readCheck(values: Values, environment: Environment): HealthCheck
     throw new UsageError('"checkInterval" and "checkTimeout" need a "check": set --check to a command or a URL');
   }
   const bounds = { min: 10, max: BOUNDS.maxTimeout, unit: "ms" } as const;
-  const interval = checkNumber("checkInterval", checkInterval ?? 1000, bounds);
-  const timeout = checkNumber("checkTimeout", checkTimeout ?? 5000, bounds);
+  const interval = JOIN.number("checkInterval", checkInterval ?? 1000, bounds);
+  const timeout = JOIN.number("checkTimeout", checkTimeout ?? 5000, bounds);
   const probe = probeOf(String(check), withoutSecrets(environment, values.witness, values.store));
   return { interval, run: (stop) => failureOf(probe, timeout, stop) };
 }

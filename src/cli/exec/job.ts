@@ -14,7 +14,7 @@ import { readJitter, readRetryOptions } from "../../jobs/options.ts";
 import { runOnce } from "../../jobs/run_once.ts";
 import { schedule, type ScheduleOptions } from "../../jobs/schedule.ts";
 import { declaredBy } from "../../jobs/status.ts";
-import { checkNumber, checkText } from "../../options/checks.ts";
+import { JOIN } from "../../base/checks.ts";
 import type { Values } from "../settings.ts";
 import { isDenial } from "./denial.ts";
 import { JobCommand, type JobCommandOptions, timeOf } from "./job_command.ts";
@@ -53,9 +53,9 @@ export function planOf(values: Values): JobPlan {
   readRetryOptions(retrying);
   readJitter(jitter);
   return {
-    name: checkText("job", job, BOUNDS.maxJobBytes),
+    name: JOIN.text("job", job, BOUNDS.maxJobBytes),
     pattern: schedule === undefined ? undefined : new Firings(schedule, timezone).pattern,
-    patience: checkNumber("patience", patience ?? DEFAULTS.jobPatience, { min: 0, max: BOUNDS.maxTimeout, unit: "ms" }),
+    patience: JOIN.number("patience", patience ?? DEFAULTS.jobPatience, { min: 0, max: BOUNDS.maxTimeout, unit: "ms" }),
     retrying,
     options: { timezone, catchUp, rerun, jitter } as JobPlan["options"],
   };

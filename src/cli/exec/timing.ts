@@ -6,7 +6,7 @@
 
 import { leaseLength } from "../../core/lease/length.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
-import { checkNumber } from "../../options/checks.ts";
+import { JOIN } from "../../base/checks.ts";
 
 /** Command timings derived from the member's timings, in ms. */
 export interface Timing {
@@ -57,7 +57,7 @@ const VALIDATED_DRIFT = 0.01;
  */
 export function timingOf(pace: Pace, warn: (message: string) => void = () => {}): Timing {
   const { interval, timeout, grace } = pace;
-  const drift = checkNumber("drift", pace.drift ?? DEFAULTS.drift, BOUNDS.drift);
+  const drift = JOIN.number("drift", pace.drift ?? DEFAULTS.drift, BOUNDS.drift);
   const fullMargin = Math.min(MOST_MARGIN, Math.max(LEAST_MARGIN, timeout / 10));
   const longestLease = leaseLength(timeout, Math.min(drift, VALIDATED_DRIFT));
   const allowed = Math.floor(longestLease - fullMargin - (RENEWAL_GAP + SLACK) * interval);

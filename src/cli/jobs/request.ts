@@ -4,7 +4,7 @@
  * @module
  */
 
-import { booleanIn } from "../../options/typed_text.ts";
+import { booleanIn } from "../../base/typed_text.ts";
 import { refuseLogin } from "../passwords.ts";
 import { readSettings } from "../read_settings.ts";
 import type { Setting } from "../setting.ts";

@@ -5,7 +5,7 @@
  */
 
 import { type LeaseChoice, leaseChoiceIn, plainWordOf } from "../../kubernetes/witness_choice.ts";
-import { cleaned } from "../../options/typed_text.ts";
+import { cleaned } from "../../base/typed_text.ts";
 import { isStoreUrl, STORE_KINDS, storeUrlIn } from "../../witness/urls/kinds.ts";
 import type { StoreUrl } from "../../witness/urls/store_url.ts";
 import { UsageError } from "../usage_error.ts";

@@ -6,13 +6,16 @@
 
 import { onAbort } from "../../base/abort.ts";
 import { Backoff } from "../../base/backoff.ts";
+import { Checks } from "../../base/checks.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { ResignReason } from "../../core/effect.ts";
-import { ClosedError, describe } from "../../base/errors.ts";
+import { ClosedError } from "../../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 import { type LeadContext, LeadTasks } from "./lead_tasks.ts";
 import type { RunningWork } from "./running_work.ts";
 import { watchForStuck } from "./stuck_work.ts";
+
+const LEAD = new Checks("lead");
 
 /**
  * A function that runs while this member leads.
@@ -110,7 +113,7 @@ export class Work {
 
   /** Waits for leadership and runs `work` once. If it throws, resigns before rejecting. */
   async lead<Result>(work: LeadWork<Result>, { signal }: { readonly signal?: AbortSignal } = {}): Promise<Result> {
-    checkWork("Cannot lead", work);
+    LEAD.callable("work", work);
     let token: number | undefined;
     let isCancelled = false;
     this.#enter();
@@ -128,7 +131,7 @@ export class Work {
 
   /** Runs `work` for every leadership until the member is closed or `signal` aborts. */
   async whileLeading(work: LeadWork<unknown>, options: WhileLeadingOptions = {}): Promise<void> {
-    checkWork("Cannot lead", work);
+    LEAD.callable("work", work);
     const { signal } = options;
     const standAside = readBackoff(this.#context.clock, options.backoff);
     const { over } = this.#context;
@@ -295,23 +298,15 @@ export class Work {
   }
 }
 
-function checkWork(action: string, work: unknown): void {
-  if (typeof work !== "function") throw new TypeError(`${action}: "work" must be a function, got ${describe(work)}`);
-}
-
 function readBackoff(clock: Clock, { first, longest }: NonNullable<WhileLeadingOptions["backoff"]> = {}): StandAside {
-  const most = checkWait("longest", longest ?? Math.max(DEFAULTS.longestBackoff, first ?? 0));
-  const least = checkWait("first", first ?? Math.min(DEFAULTS.firstBackoff, most));
+  const most = checkWait("backoff.longest", longest ?? Math.max(DEFAULTS.longestBackoff, first ?? 0));
+  const least = checkWait("backoff.first", first ?? Math.min(DEFAULTS.firstBackoff, most));
   if (least <= most) return { waits: new Backoff(least, most, clock), longest: most };
-  throw new RangeError(`Cannot lead: "backoff.first" must be at most "backoff.longest" (${most}), got ${least}`);
+  throw LEAD.outOfRange("backoff.first", `at most "backoff.longest" (${most})`, least);
 }
 
 function checkWait(name: string, value: unknown): number {
-  if (typeof value !== "number") {
-    throw new TypeError(`Cannot lead: "backoff.${name}" must be a number of ms, got ${describe(value)}`);
-  }
+  if (typeof value !== "number") throw LEAD.notNumber(name, "a number of ms", value);
   if (value > 0 && value <= BOUNDS.maxBackoff) return value;
-  throw new RangeError(
-    `Cannot lead: "backoff.${name}" must be above 0 and at most ${BOUNDS.maxBackoff} ms, got ${value}`,
-  );
+  throw LEAD.outOfRange(name, `above 0 and at most ${BOUNDS.maxBackoff} ms`, value);
 }

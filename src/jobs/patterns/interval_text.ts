@@ -4,7 +4,7 @@
  * @module
  */
 
-import { millisecondsIn } from "../../options/duration_text.ts";
+import { millisecondsIn } from "../../base/duration_text.ts";
 
 /** Whether a line is meant as an interval, be it valid or not. */
 export function isInterval(body: string): boolean {

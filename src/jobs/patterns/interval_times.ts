@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalid } from "../options.ts";
+import { DECLARE } from "../options.ts";
 import { intervalIn } from "./interval_text.ts";
 import type { Times } from "./times.ts";
 
@@ -18,12 +18,12 @@ const MOST_INTERVAL_DAYS = 3660;
 export function intervalTimes(body: string): Times {
   const length = intervalIn(body);
   if (length === undefined) {
-    throw invalid("pattern", 'an interval in s, m, h or d, such as "@every 90m" or "@every 1h30m"', body);
+    throw DECLARE.wrongType("pattern", 'an interval in s, m, h or d, such as "@every 90m" or "@every 1h30m"', body);
   }
   if (length < 1000 || length > MOST_INTERVAL_DAYS * 86_400_000) {
-    throw invalid("pattern", `an interval from 1s to ${MOST_INTERVAL_DAYS}d`, body, RangeError);
+    throw DECLARE.outOfRange("pattern", `an interval from 1s to ${MOST_INTERVAL_DAYS}d`, body);
   }
-  if (length % 1000 !== 0) throw invalid("pattern", "an interval of whole seconds", body, RangeError);
+  if (length % 1000 !== 0) throw DECLARE.outOfRange("pattern", "an interval of whole seconds", body);
   return {
     after: (time) => (Math.floor(time / length) + 1) * length,
     before: (time, count) => count > 0 ? (Math.ceil(time / length) - count) * length : undefined,

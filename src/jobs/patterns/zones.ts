@@ -7,7 +7,7 @@
 import process from "node:process";
 import { describe } from "../../base/errors.ts";
 import { optional } from "../../base/permission.ts";
-import { invalid } from "../options.ts";
+import { DECLARE } from "../options.ts";
 import { Recent } from "./recent.ts";
 
 const UTC_ALIAS = /^(?:(?:Etc\/)?(?:UTC|UCT|GMT|Greenwich|Universal|Zulu|Z)(?:[+-]?0+(?::00)*)?)?$/iu;
@@ -29,7 +29,7 @@ export function chooseZone(ofLine: string | undefined, option: unknown): string 
   if (ofLine === undefined) return given ?? "UTC";
   const zone = checkZone("CRON_TZ", ofLine);
   if (given === undefined || canonicalZone(given) === canonicalZone(zone)) return zone;
-  throw invalid("timezone", `left out, because the pattern names ${describe(zone)}`, option, RangeError);
+  throw DECLARE.outOfRange("timezone", `left out, because the pattern names ${describe(zone)}`, option);
 }
 
 /** Returns the variable by which cron would choose its zone, unless that is UTC. */
@@ -48,8 +48,8 @@ export function zoneVariable(): ZoneVariable | undefined {
 
 function checkZone(label: string, value: unknown): string {
   const must = 'the name of a time zone such as "Europe/Berlin"';
-  if (typeof value !== "string") throw invalid(label, must, value);
-  if (canonicalZone(value.trim()) === undefined) throw invalid(label, must, value, RangeError);
+  if (typeof value !== "string") throw DECLARE.wrongType(label, must, value);
+  if (canonicalZone(value.trim()) === undefined) throw DECLARE.outOfRange(label, must, value);
   return value.trim();
 }
 

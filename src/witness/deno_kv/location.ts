@@ -6,7 +6,7 @@
 
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { cleaned } from "../../options/typed_text.ts";
+import { cleaned } from "../../base/typed_text.ts";
 import { serverUrlIn, type StoreUrl } from "../urls/store_url.ts";
 
 /** How the URLs of Deno KV begin. */

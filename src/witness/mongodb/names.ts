@@ -4,7 +4,7 @@
  * @module
  */
 
-import { checkText, outOfRange } from "../../options/checks.ts";
+import { JOIN } from "../../base/checks.ts";
 
 /** With a dot between them, the two fit the 235 bytes that a sharded collection's full name may have. */
 const MONGODB_NAME_BYTES = { database: 63, collection: 171 } as const;
@@ -19,18 +19,18 @@ export function databaseFault(name: string): string | undefined {
 /** Returns the value of the option, or throws a TypeError or RangeError. */
 export function checkDatabaseName(option: string, name: string | undefined): string | undefined {
   if (name === undefined) return undefined;
-  checkText(option, name, MONGODB_NAME_BYTES.database);
+  JOIN.text(option, name, MONGODB_NAME_BYTES.database);
   const fault = databaseFault(name);
-  if (fault !== undefined) throw outOfRange(option, fault, name);
+  if (fault !== undefined) throw JOIN.outOfRange(option, fault, name);
   return name;
 }
 
 /** Returns the value of the option, or throws a TypeError or RangeError. */
 export function checkCollectionName(option: string, name: string | undefined): string | undefined {
   if (name === undefined) return undefined;
-  checkText(option, name, MONGODB_NAME_BYTES.collection);
+  JOIN.text(option, name, MONGODB_NAME_BYTES.collection);
   if (/^(?:system)?\.|\.\.|\.$|[$\p{Cc}]/u.test(name)) {
-    throw outOfRange(option, 'a name without a $, a stray dot or the reserved prefix "system."', name);
+    throw JOIN.outOfRange(option, 'a name without a $, a stray dot or the reserved prefix "system."', name);
   }
   return name;
 }

@@ -8,7 +8,7 @@
 import { Buffer } from "node:buffer";
 import { type Attachment, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
-import { checkText } from "../../options/checks.ts";
+import { JOIN } from "../../base/checks.ts";
 import { replyText } from "../clients.ts";
 import type { TableOptions } from "../table/options.ts";
 import type { Link } from "../urls/link.ts";
@@ -41,8 +41,8 @@ const MYSQL_ERRNO = {
 
 /** Returns the two validated options and ignores all others, or throws a TypeError or RangeError. */
 export function readMysqlTable({ schema, table }: TableOptions): TableOptions {
-  if (schema !== undefined) checkText("schema", schema, MYSQL_NAME_BYTES);
-  if (table !== undefined) checkText("table", table, MYSQL_NAME_BYTES);
+  if (schema !== undefined) JOIN.text("schema", schema, MYSQL_NAME_BYTES);
+  if (table !== undefined) JOIN.text("table", table, MYSQL_NAME_BYTES);
   return { schema, table };
 }
 

@@ -10,8 +10,8 @@ import { dirname, isAbsolute, join, resolve } from "node:path";
 import process from "node:process";
 import { codeOf } from "../../base/error_code.ts";
 import { PermissionError, WitnessError } from "../../base/errors.ts";
-import { checkText, wrongType } from "../../options/checks.ts";
-import { cleaned } from "../../options/typed_text.ts";
+import { JOIN } from "../../base/checks.ts";
+import { cleaned } from "../../base/typed_text.ts";
 import { syncFolder, unlessMissing } from "./files.ts";
 import { digestOf } from "./machine.ts";
 
@@ -27,8 +27,8 @@ export const FOLDER_NAME = /^[a-z\d-]+-[\da-f]{16}$/u;
 /** Validates the option `directory`, and makes it independent of later changes of the working directory. */
 export function checkDirectory(value: unknown): string | undefined {
   if (value === undefined) return undefined;
-  const path = checkText("directory", value, DIRECTORY_BYTES);
-  if (cleaned(path) !== path) throw wrongType("directory", "a path without quotes or white space around it", path);
+  const path = JOIN.text("directory", value, DIRECTORY_BYTES);
+  if (cleaned(path) !== path) throw JOIN.wrongType("directory", "a path without quotes or white space around it", path);
   return IN_HOME.test(path) ? path : resolve(path);
 }
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { checkBoolean, checkKnown, wrongType } from "../../options/checks.ts";
+import { JOIN } from "../../base/checks.ts";
 import { checkDirectory } from "../proofs/folder.ts";
 
 /** Options for every witness in a store, such as `postgres()`. */
@@ -38,16 +38,16 @@ export function readStoreOptions(options: StoreOptions, others: readonly string[
   if (typeof options !== "object" || options === null || Array.isArray(options)) {
     // A connection string may hold a password.
     if (typeof options === "string") throw new TypeError('Cannot join: "options" must be an object, got a string');
-    throw wrongType("options", "an object, such as { proofs: false }", options);
+    throw JOIN.wrongType("options", "an object, such as { proofs: false }", options);
   }
-  checkKnown(options, ["proofs", "directory", "driver", ...others]);
+  JOIN.known(options, ["proofs", "directory", "driver", ...others]);
   if (options.driver !== undefined && Object(options.driver) !== options.driver) {
     throw new TypeError(
       `Cannot join: "driver" must be an imported package, got a value of type ${typeof options.driver}`,
     );
   }
   return {
-    proofs: options.proofs === undefined ? undefined : checkBoolean("proofs", options.proofs),
+    proofs: options.proofs === undefined ? undefined : JOIN.boolean("proofs", options.proofs),
     directory: checkDirectory(options.directory),
     driver: options.driver,
   };

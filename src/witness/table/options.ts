@@ -4,7 +4,7 @@
  * @module
  */
 
-import { checkText, outOfRange } from "../../options/checks.ts";
+import { JOIN } from "../../base/checks.ts";
 
 /** Where `postgres()` keeps the records. All members of a cluster need the same values. */
 export interface TableOptions {
@@ -30,9 +30,9 @@ const NAME_BYTES = 63;
 
 /** Returns the two validated options and ignores all others, or throws a TypeError or RangeError. */
 export function readTableOptions({ schema, table }: TableOptions): TableOptions {
-  if (schema !== undefined) checkText("schema", schema, NAME_BYTES);
-  if (table !== undefined) checkText("table", table, NAME_BYTES);
+  if (schema !== undefined) JOIN.text("schema", schema, NAME_BYTES);
+  if (table !== undefined) JOIN.text("table", table, NAME_BYTES);
   // In pg_temp, each connection would have a table of its own.
-  if (schema?.startsWith("pg_")) throw outOfRange("schema", 'a name without the reserved prefix "pg_"', schema);
+  if (schema?.startsWith("pg_")) throw JOIN.outOfRange("schema", 'a name without the reserved prefix "pg_"', schema);
   return { schema, table };
 }

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { isPrintable } from "../base/printable.ts";
+import { isPrintable } from "./printable.ts";
 
 /** A pair of straight or typographic quotes around the whole text. */
 const QUOTED = /^(?:"([^"]*)"|'([^']*)'|“([^“”]*)”|‘([^‘’]*)’)$/u;
