@@ -7,15 +7,18 @@
 import { WatchedPromise } from "../base/watched_promise.ts";
 import type { MemberInfo } from "../core/effect.ts";
 import { metadataField, parseMetadata } from "../core/message/metadata.ts";
+import type { Voters } from "../discovery/follow.ts";
 import { deliver, type Listener } from "./delivery.ts";
 import { Following } from "../discovery/following.ts";
 import { ClosedError, closedError } from "../base/errors.ts";
 import { emit, type LifecycleEvents } from "./events/events.ts";
+import type { Fencing } from "./fencing.ts";
 import { keptBy, quitAll } from "./hand_overs.ts";
 import { Minter } from "./minting.ts";
+import { type Platform, platformOf } from "./seams.ts";
 import { NO_CONTACT, NO_QUORUM, type QuorumInfo, reasonOf } from "../ipc/quorum.ts";
 import { Requests } from "./requests.ts";
-import { refreshed, Roster } from "./roster.ts";
+import { Roster } from "./roster.ts";
 import { awaitable, ElectionHandle, type HandleOwner } from "./election_handle.ts";
 import { noteSubscription } from "./events/updated_messages.ts";
 import { type Journal, journalOf } from "../base/logger.ts";
@@ -23,13 +26,12 @@ import { NamedHandles } from "./named_handles.ts";
 import { type Options, resolveOptions, type WitnessOptions } from "../options/options.ts";
 import type { Settings } from "../options/settings.ts";
 import { adviceOn, adviceOnElections } from "../options/advice.ts";
-import { wrongType } from "../options/checks.ts";
+import { JOIN } from "../base/checks.ts";
 import type { Waits } from "../options/election_options.ts";
 import { secretSourceOf } from "../options/secret_source.ts";
 import { readUpdate, type UpdateOptions } from "../options/update.ts";
-import { closeOnSignals, departAtExit, type Departer, warnOfLostSignal } from "./departure.ts";
+import { closeWithProcess } from "./process/departure.ts";
 import { Host, type News } from "./host.ts";
-import { platformOf } from "./platform.ts";
 import { leaveListenerOf } from "../ipc/prepared_leave.ts";
 import { type EncodedMessage, transferOf } from "../ipc/protocol.ts";
 
@@ -57,8 +59,8 @@ export class LocalMember {
   readonly #over = new AbortController();
   /** Resignations, withdrawals and updates that await the loop. An answer says why a named successor cannot lead. */
   readonly #requests = new Requests<string | undefined>();
-  /** Functions that unregister the process exit handlers. */
-  readonly #callOffs: (() => void)[] = [];
+  /** Unregisters the handler of the process's exit. */
+  readonly #callOffExit: () => void;
   #closing: Promise<void> | undefined;
   /** False once any call has asked to close without grace. */
   #isGraceful = true;
@@ -74,7 +76,7 @@ export class LocalMember {
     const { settings, discovery, witness, fencing, logger: given, workerUrl, waits, search } = resolved;
     const platform = platformOf(options);
     if (platform !== undefined && search !== undefined) {
-      throw wrongType("source", "an ip:port in a test", options.source);
+      throw JOIN.wrongType("source", "an ip:port in a test", options.source);
     }
     const logger = journalOf(given);
     this.settings = settings;
@@ -84,13 +86,7 @@ export class LocalMember {
       logger,
       settings,
       isAlive: (peer) => this.roster.isAt(peer),
-      onVoters: (found) => {
-        this.host.post({ type: "peers", ...found });
-        if (witness !== undefined) return;
-        this.#isVoter = found.voters?.includes(this.roster.self.source) ?? true;
-        this.roster.self.voter = this.#isVoter && !this.#isDelisted;
-        this.named.advise(adviceOnElections(Math.max(found.addresses.length, found.clusterSize), found.clusterSize));
-      },
+      onVoters: (found) => this.#noteVoters(found),
       onStale: (isStale) => this.host.post({ type: "stale", isStale }),
     });
     this.#logger = logger;
@@ -105,8 +101,36 @@ export class LocalMember {
       onLeave: leaveListenerOf(options),
       onDeath: (error) => this.#die(error),
     });
-    this.#owner = {
-      self: this.roster.self,
+    this.#owner = this.#asOwner(fencing, platform);
+    this.handle = new ElectionHandle({ election: undefined, ...waits }, this.host.view, listener.target, this.#owner);
+    this.named = new NamedHandles(this.host, this.#owner, warn);
+    secretSourceOf(options)?.follow({
+      signal: this.#over.signal,
+      update: (changes) => this.update(changes),
+      info: (message) => logger.info(message),
+      warn: this.#owner.warn,
+    });
+    this.#callOffExit = closeWithProcess(
+      {
+        host: this.host,
+        over: this.#over.signal,
+        warn,
+        isVoter: () => this.roster.self.voter,
+        handles: () => this.#handles(),
+        end: (how) => this.#end(how),
+        leave: () => this.#leave(),
+      },
+      resolved,
+      platform !== undefined,
+    );
+  }
+
+  /** Returns what the handles of its elections need of this member. */
+  #asOwner(fencing: Fencing | undefined, platform: Platform | undefined): HandleOwner {
+    const { settings } = this;
+    const logger = this.#logger;
+    return {
+      roster: this.roster,
       over: this.#over.signal,
       requests: this.#requests,
       minter: fencing && new Minter(fencing, settings.timeout, this.host.clock),
@@ -118,28 +142,6 @@ export class LocalMember {
       warn: (message, error) => error === undefined ? logger.warn(message) : logger.warn(message, error),
       info: (message, detail) => logger.info(message, detail),
     };
-    this.handle = new ElectionHandle({ election: undefined, ...waits }, this.host.view, listener.target, this.#owner);
-    this.named = new NamedHandles(this.host, this.#owner, warn);
-    secretSourceOf(options)?.follow({
-      signal: this.#over.signal,
-      update: (changes) => this.update(changes),
-      info: (message) => logger.info(message),
-      warn: this.#owner.warn,
-    });
-    const departer: Departer = {
-      host: this.host,
-      over: this.#over.signal,
-      warn,
-      isVoter: () => this.roster.self.voter,
-      handles: () => this.#handles(),
-      end: (how) => this.#end(how),
-      leave: () => this.#leave(),
-    };
-    if (platform === undefined) {
-      this.#callOffs.push(departAtExit(departer, resolved));
-      warnOfLostSignal(departer, resolved);
-    }
-    closeOnSignals(departer, resolved);
   }
 
   /** Aborts with a reason when this member has closed or failed. */
@@ -283,18 +285,14 @@ export class LocalMember {
     this.#over.abort(closedError("lead", this.settings.id, signal));
     await closed;
     this.#following.stop();
-    for (const handle of this.#handles()) {
-      handle.lose("closed");
-      handle.known = null;
-    }
-    this.named.forgetLeaders();
+    for (const handle of this.#handles()) handle.lose("closed");
     this.roster.clear();
     this.#endRequests();
   }
 
   #endRequests(): void {
     this.#requests.end(undefined);
-    for (const callOff of this.#callOffs) callOff();
+    this.#callOffExit();
   }
 
   #hear(news: News): void {
@@ -335,6 +333,14 @@ export class LocalMember {
     }
   }
 
+  #noteVoters(found: Voters): void {
+    this.host.post({ type: "peers", ...found });
+    if (this.settings.witness !== undefined) return;
+    this.#isVoter = found.voters?.includes(this.roster.self.source) ?? true;
+    this.roster.self.voter = this.#isVoter && !this.#isDelisted;
+    this.named.advise(adviceOnElections(Math.max(found.addresses.length, found.clusterSize), found.clusterSize));
+  }
+
   #noteListing(isDelisted: boolean): void {
     this.#isDelisted = isDelisted;
     if (this.settings.witness === undefined) this.roster.self.voter = this.#isVoter && !isDelisted;
@@ -344,8 +350,7 @@ export class LocalMember {
   #noteUpdate(member: MemberInfo): void {
     if (member.id !== this.settings.id) this.roster.set(member);
     else if (this.settings.witness !== undefined) this.roster.self.voter = member.voter;
-    this.named.refreshLeaders(member);
-    for (const handle of this.#handles()) handle.known &&= refreshed(handle.known, member);
+    this.roster.refreshLeaders(member);
     this.#emit("updated", member);
   }
 
@@ -354,8 +359,7 @@ export class LocalMember {
   }
 
   #follow({ election, leader }: Extract<News, { type: "leader" }>): void {
-    if (election === undefined) this.roster.leader = leader;
-    else this.named.noteLeader(election, leader);
+    this.roster.setLeader(election, leader);
     this.#handleOf(election)?.follow(leader);
   }
 
@@ -388,14 +392,16 @@ export class LocalMember {
     this.#following.stop();
     this.#settle.reject(error);
     this.#over.abort(error);
+    // Two handles can share an election, while the earlier one withdraws.
+    const withLeader = new Set(this.#handles().filter(({ known }) => known !== null));
     for (const handle of this.#handles()) {
       handle.view.silence(true);
       void handle.quit("worker-died");
       handle.running.abandon();
       handle.lose("worker-died");
-      if (handle.known !== null) handle.follow(null);
+      this.roster.setLeader(handle.election, null);
+      if (withLeader.has(handle)) handle.follow(null);
     }
-    this.named.forgetLeaders();
     const peers = this.roster.clear();
     for (const peer of peers) this.#emit("removed", peer);
     this.#endRequests();

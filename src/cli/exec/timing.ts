@@ -5,8 +5,8 @@
  */
 
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
+import { JOIN } from "../../base/checks.ts";
 import { leaseLength } from "../../core/lease/mod.ts";
-import { checkNumber } from "../../options/checks.ts";
 
 /** Command timings derived from the member's timings, in ms. */
 export interface Timing {
@@ -57,7 +57,7 @@ const VALIDATED_DRIFT = 0.01;
  */
 export function timingOf(pace: Pace, warn: (message: string) => void = () => {}): Timing {
   const { interval, timeout, grace } = pace;
-  const drift = checkNumber("drift", pace.drift ?? DEFAULTS.drift, BOUNDS.drift);
+  const drift = JOIN.number("drift", pace.drift ?? DEFAULTS.drift, BOUNDS.drift);
   const fullMargin = Math.min(MOST_MARGIN, Math.max(LEAST_MARGIN, timeout / 10));
   const longestLease = leaseLength(timeout, Math.min(drift, VALIDATED_DRIFT));
   const allowed = Math.floor(longestLease - fullMargin - (RENEWAL_GAP + SLACK) * interval);

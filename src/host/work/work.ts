@@ -6,12 +6,16 @@
 
 import { onAbort } from "../../base/abort.ts";
 import { Backoff } from "../../base/backoff.ts";
+import { Checks } from "../../base/checks.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { ResignReason } from "../../core/effect.ts";
-import { ClosedError, describe } from "../../base/errors.ts";
+import { ClosedError } from "../../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 import { type LeadContext, LeadTasks } from "./lead_tasks.ts";
 import type { RunningWork } from "./running_work.ts";
+import { watchForStuck } from "./stuck_work.ts";
+
+const LEAD = new Checks("lead");
 
 /**
  * A function that runs while this member leads.
@@ -109,7 +113,7 @@ export class Work {
 
   /** Waits for leadership and runs `work` once. If it throws, resigns before rejecting. */
   async lead<Result>(work: LeadWork<Result>, { signal }: { readonly signal?: AbortSignal } = {}): Promise<Result> {
-    checkWork("Cannot lead", work);
+    LEAD.callable("work", work);
     let token: number | undefined;
     let isCancelled = false;
     this.#enter();
@@ -127,7 +131,7 @@ export class Work {
 
   /** Runs `work` for every leadership until the member is closed or `signal` aborts. */
   async whileLeading(work: LeadWork<unknown>, options: WhileLeadingOptions = {}): Promise<void> {
-    checkWork("Cannot lead", work);
+    LEAD.callable("work", work);
     const { signal } = options;
     const standAside = readBackoff(this.#context.clock, options.backoff);
     const { over } = this.#context;
@@ -154,21 +158,15 @@ export class Work {
   #watchingEnd(work: LeadWork<unknown>, stop: AbortSignal | undefined): LeadWork<unknown> {
     const { clock, over, running, period, patience = 0 } = this.#context;
     if (running === undefined) return work;
-    return async (lead) => {
-      let isStuck = false;
-      const callOffs: (() => void)[] = [];
-      callOffs.push(onAbort(lead.signal, () => {
-        if (stop?.aborted === true) return;
-        const cancel = clock.after(Math.max(patience, period), () => this.#leave(isStuck = true));
-        callOffs.push(cancel, onAbort(over, cancel));
-      }));
-      try {
-        await work(lead);
-      } finally {
-        for (const callOff of callOffs) callOff();
-        if (isStuck) this.#enter();
-      }
-    };
+    return (lead) =>
+      watchForStuck(() => work(lead), {
+        signal: lead.signal,
+        over,
+        clock,
+        grace: () => stop?.aborted === true ? undefined : Math.max(patience, period),
+        onStuck: () => this.#leave(true),
+        onUnstuck: () => this.#enter(),
+      });
   }
 
   #enter(): void {
@@ -221,13 +219,13 @@ export class Work {
     signal: AbortSignal | undefined,
   ): Promise<void> {
     const startedAt = this.#context.clock.now();
-    let hasLapsed = false;
+    let hasExpired = false;
     try {
-      await this.#run(this.#watchingEnd(work, signal), token, signal, () => hasLapsed = true);
+      await this.#run(this.#watchingEnd(work, signal), token, signal, () => hasExpired = true);
       waits.reset();
     } catch (error) {
       // Aborted work may throw, which is not a failure.
-      if (!hasLapsed && this.#office.token() === token && signal?.aborted !== true) {
+      if (!hasExpired && this.#office.token() === token && signal?.aborted !== true) {
         // Reset the backoff after a long successful run.
         if (this.#context.clock.now() - startedAt >= longest) waits.reset();
         const ms = Math.ceil(waits.next());
@@ -241,7 +239,7 @@ export class Work {
     while (this.#office.token() === token && !this.#context.over.aborted) {
       if (signal?.aborted === true) return await this.#giveAway(token, "requested");
       // The work stopped because the lease seemed to have expired, but a renewal arrived afterwards.
-      if (hasLapsed) return;
+      if (hasExpired) return;
       await this.#change(signal);
     }
   }
@@ -250,11 +248,11 @@ export class Work {
     work: LeadWork<Result>,
     token: number,
     signal: AbortSignal | undefined,
-    onLapse?: () => void,
+    onExpiry?: () => void,
   ): Promise<Result> {
     const holds = (): boolean => {
       if (this.#office.token() === token) return true;
-      onLapse?.();
+      onExpiry?.();
       return false;
     };
     const { running, period } = this.#context;
@@ -300,23 +298,15 @@ export class Work {
   }
 }
 
-function checkWork(action: string, work: unknown): void {
-  if (typeof work !== "function") throw new TypeError(`${action}: "work" must be a function, got ${describe(work)}`);
-}
-
 function readBackoff(clock: Clock, { first, longest }: NonNullable<WhileLeadingOptions["backoff"]> = {}): StandAside {
-  const most = checkWait("longest", longest ?? Math.max(DEFAULTS.longestBackoff, first ?? 0));
-  const least = checkWait("first", first ?? Math.min(DEFAULTS.firstBackoff, most));
+  const most = checkWait("backoff.longest", longest ?? Math.max(DEFAULTS.longestBackoff, first ?? 0));
+  const least = checkWait("backoff.first", first ?? Math.min(DEFAULTS.firstBackoff, most));
   if (least <= most) return { waits: new Backoff(least, most, clock), longest: most };
-  throw new RangeError(`Cannot lead: "backoff.first" must be at most "backoff.longest" (${most}), got ${least}`);
+  throw LEAD.outOfRange("backoff.first", `at most "backoff.longest" (${most})`, least);
 }
 
 function checkWait(name: string, value: unknown): number {
-  if (typeof value !== "number") {
-    throw new TypeError(`Cannot lead: "backoff.${name}" must be a number of ms, got ${describe(value)}`);
-  }
+  if (typeof value !== "number") throw LEAD.notNumber(name, "a number of ms", value);
   if (value > 0 && value <= BOUNDS.maxBackoff) return value;
-  throw new RangeError(
-    `Cannot lead: "backoff.${name}" must be above 0 and at most ${BOUNDS.maxBackoff} ms, got ${value}`,
-  );
+  throw LEAD.outOfRange(name, `above 0 and at most ${BOUNDS.maxBackoff} ms`, value);
 }
