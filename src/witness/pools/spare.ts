@@ -7,7 +7,7 @@
 import { withoutPasswords } from "../../base/passwords.ts";
 import type { Attachment } from "../../host/attachment.ts";
 import { type PostgresClient, type Query, queryThrough, type Row } from "../postgres_client.ts";
-import { reasonOf } from "../urls/failures.ts";
+import { reasonOf } from "../urls/reason.ts";
 import { ignore } from "../urls/link.ts";
 import { Usage } from "../usage.ts";
 

@@ -9,8 +9,6 @@ import { STORE_KINDS, titleOf } from "./kinds.ts";
 import { reasonOf } from "./reason.ts";
 import type { StoreUrl } from "./store_url.ts";
 
-export { reasonOf };
-
 /** Redis quotes the arguments of a command that it does not know, which may be AUTH or HELLO. */
 const QUOTED_ARGUMENTS = /, with args beginning with:.*/su;
 /** Where a driver's error keeps the command, the client or the URL that has the password. */
