@@ -7,6 +7,14 @@
 import { mustRun } from "./process.ts";
 import { launch, type Server, type ServerOptions, type Site, unprivileged } from "./servers.ts";
 
+/** The library that makes MariaDB a node of Galera. */
+export const GALERA_LIBRARY = "/usr/lib/galera/libgalera_smm.so";
+
+/** Returns why Galera's library cannot be used, or undefined if it can. */
+export function missingGalera(library: string = GALERA_LIBRARY): Promise<string | undefined> {
+  return Deno.stat(library).then(() => undefined, () => `${library} is missing; it is in Debian's package galera-4`);
+}
+
 const SMALL = ["--innodb-buffer-pool-size=16M", "--performance-schema=OFF"];
 
 function flagsOf({ host, port, folder }: Site, { settings = {} }: ServerOptions): string[] {

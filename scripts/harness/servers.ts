@@ -19,6 +19,7 @@ export const SERVER_TOOLS = {
   pgbouncer: { program: "pgbouncer", source: "Debian's package pgbouncer" },
   redis: { program: "redis-server", source: "Debian's package redis-server" },
   mariadb: { program: "mariadbd", source: "Debian's package mariadb-server" },
+  rsync: { program: "rsync", source: "Debian's package rsync" },
   mysql: { program: "mysqld", source: "conda-forge's package mysql-server" },
   mongodb: { program: "mongod", source: "conda-forge's package mongodb" },
   minio: { program: "minio", source: "conda-forge's package minio-server" },

@@ -1,5 +1,11 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { startMariadb, startMysql, startTlsMariadb } from "../../scripts/harness/mysql_servers.ts";
+import {
+  GALERA_LIBRARY,
+  missingGalera,
+  startMariadb,
+  startMysql,
+  startTlsMariadb,
+} from "../../scripts/harness/mysql_servers.ts";
 import { capture, NPM_IMPORTS } from "../../scripts/harness/process.ts";
 import { freePort, type Server } from "../../scripts/harness/servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
@@ -83,12 +89,12 @@ Deno.test("mysql: the types of the real clients fit", async () => {
   assert(ok, stderr);
 });
 
-await serverTest(["mariadb"], "mysql: two nodes of Galera are one store", async () => {
+await serverTest(["mariadb", "rsync"], "mysql: two nodes of Galera are one store", async () => {
   const start = async (port: number, peer: string): Promise<Server> =>
     await startMariadb({
       settings: {
         "wsrep-on": "ON",
-        "wsrep-provider": "/usr/lib/galera/libgalera_smm.so",
+        "wsrep-provider": GALERA_LIBRARY,
         "wsrep-cluster-address": `gcomm://${peer}`,
         "wsrep-node-address": `127.0.0.1:${port}`,
         "wsrep-provider-options": `gmcast.listen_addr=tcp://127.0.0.1:${port};gcache.size=16M;` +
@@ -101,7 +107,7 @@ await serverTest(["mariadb"], "mysql: two nodes of Galera are one store", async 
   await using first = await start(port, "");
   await using second = await start(await freePort(), `127.0.0.1:${port}`);
   await assertOneStore(first, second);
-});
+}, await missingGalera());
 
 await serverTest(["mysql"], "mysql: two primaries of Group Replication are one store", async () => {
   const ports = [await freePort(), await freePort()];

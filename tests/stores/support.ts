@@ -12,13 +12,14 @@ import type { Witness } from "../../src/host/witness.ts";
 /** A signal that never aborts. */
 export const NEVER: AbortSignal = new AbortController().signal;
 
-/** Registers a test that needs servers, or skips it with the reason. */
+/** Registers a test that needs servers, or skips it with the reason. `lack` says what else is missing. */
 export async function serverTest(
   kinds: readonly (keyof typeof SERVER_TOOLS)[],
   name: string,
   fn: (t: Deno.TestContext) => Promise<void>,
+  lack?: string,
 ): Promise<void> {
-  const why = await missingServer(...kinds);
+  const why = await missingServer(...kinds) ?? lack;
   // The drivers close their sockets and timers some time after they say so.
   const lenient = { sanitizeOps: false, sanitizeResources: false };
   Deno.test({ name: why === undefined ? name : `${name} (skipped: ${why})`, ignore: !!why, fn, ...lenient });
