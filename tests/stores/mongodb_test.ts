@@ -4,7 +4,6 @@ import { startMongodb, startReplicaSet } from "../../scripts/harness/mongodb_ser
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { mongodb, type MongodbDatabase } from "../../src/witness/mongodb.ts";
 import { connectionStringOf } from "../../src/witness/mongodb/link.ts";
-import { Slots } from "../../src/witness/mongodb/slots.ts";
 import { storeUrlIn, titleOf } from "../../src/witness/urls/kinds.ts";
 import { mongoWitness, openMongo } from "./mongodb_support.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";
@@ -63,29 +62,6 @@ Deno.test("mongodb: bad arguments are refused", async () => {
   assertThrows(() => mongodb(client, { collection: "system.users" }), RangeError, '"collection"');
   assertThrows(() => mongodb(client, { database: 1 as never }), TypeError, '"database"');
   assertThrows(() => mongodb("mongodb://127.0.0.1", { driver: {} }), TypeError, "imported package mongodb");
-});
-
-Deno.test("mongodb: queued calls start in order, and an aborted one never starts", async () => {
-  const [slots, stop, first] = [new Slots(1, 60_000), new AbortController(), Promise.withResolvers<void>()];
-  const started: number[] = [];
-  const calls = [NEVER, stop.signal, NEVER, NEVER].map((signal, index) =>
-    slots.run(signal, () => (started.push(index), first.promise))
-  );
-  stop.abort();
-  await assertRejects(() => calls[1]!);
-  assertEquals(started, [0]);
-  first.reject(new Error("failed"));
-  await Promise.allSettled(calls);
-  assertEquals(started, [0, 2, 3]);
-  assertEquals(await slots.run(NEVER, () => Promise.resolve("free")), "free");
-});
-
-Deno.test("mongodb: a call that the driver has lost gives up its slot", async () => {
-  const [slots, stop] = [new Slots(1, 1), new AbortController()];
-  const lost = slots.run(stop.signal, () => new Promise(() => {}));
-  assertEquals(await slots.run(NEVER, () => Promise.resolve("next")), "next");
-  stop.abort();
-  await assertRejects(() => lost);
 });
 
 await serverTest(["mongodb"], "mongodb: a standalone server", async (t) => {

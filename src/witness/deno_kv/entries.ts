@@ -6,10 +6,10 @@
 
 import { describe } from "../../base/errors.ts";
 import { sleep } from "../../base/sleep.ts";
+import { withAttach } from "../../host/attachment.ts";
 import type { Witness } from "../../host/witness.ts";
-import { Calls } from "../calls.ts";
+import { CallQueue, type JobSlots } from "../call_queue.ts";
 import type { DenoKvClient } from "./client.ts";
-import { JobQueue } from "./job_queue.ts";
 
 const KV_NAMESPACE = "democracy";
 /** Deno KV takes 2048 bytes, with the namespace and its own encoding. */
@@ -18,6 +18,8 @@ const LONGEST_KV_KEY = 2000;
 const KV_LOCK = { patience: 10_000, pause: 50 };
 /** No remote client repeats a request sooner than this many ms after the first. */
 const KV_RESEND_PAUSE = 200;
+/** A file serves its calls in order. A remote client opens a connection for each, and repeats it until it is answered. */
+const KV_SLOTS: JobSlots = { count: 16, patience: 300_000 };
 const KV_ENCODER = new TextEncoder();
 const KV_DECODER = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
@@ -27,16 +29,21 @@ interface TextEntry {
   readonly versionstamp: string | null;
 }
 
+/** Returns the queue for the calls to one database. */
+export function kvQueue(): CallQueue {
+  return new CallQueue("Deno KV", KV_SLOTS);
+}
+
 /** Returns the two calls of a witness on the database that `database` gives. */
-export function entryWitness(database: () => Promise<DenoKvClient>, calls: Calls = new Calls("Deno KV")): Witness {
-  const queue = new JobQueue();
+export function entryWitness(database: () => Promise<DenoKvClient>, queue: CallQueue = kvQueue()): Witness {
   const run = <Value>(key: string, signal: AbortSignal, call: (kv: DenoKvClient) => Promise<Value>): Promise<Value> =>
-    queue.run(key, signal, () => calls.run(signal, () => whenUnlocked(signal, () => database().then(call))));
-  return {
+    queue.run(key, signal, () => whenUnlocked(signal, () => database().then(call)));
+  const witness: Witness = {
     adaptiveOutage: true,
     read: (key, signal) => run(key, signal, async (kv) => (await readEntry(kv, key)).text),
     swap: (key, expected, next, signal) => run(key, signal, (kv) => swapEntry(kv, key, expected, next, signal)),
   };
+  return withAttach(witness, (member) => Promise.resolve(queue.attach(member)));
 }
 
 /** Repeats an attempt that another process's write has made fail. SQLite has then changed nothing. */

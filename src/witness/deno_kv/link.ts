@@ -7,11 +7,11 @@
 import { statSync } from "node:fs";
 import process from "node:process";
 import { onAbort } from "../../base/abort.ts";
-import { Calls } from "../calls.ts";
+import type { CallQueue } from "../call_queue.ts";
 import { CONNECTING_TIME, type Link } from "../urls/link.ts";
 import type { StoreUrl } from "../urls/store_url.ts";
 import type { DenoKvClient } from "./client.ts";
-import { entryWitness, whenUnlocked } from "./entries.ts";
+import { entryWitness, kvQueue, whenUnlocked } from "./entries.ts";
 import { KV_TOKEN_VARIABLE } from "./location.ts";
 import { fileRisk, warningOf } from "./sharing.ts";
 
@@ -23,15 +23,15 @@ export interface KvDriver {
 }
 
 /** Deno's remote client repeats a call until the server answers, even once closed. So a witness's links count together. */
-const CALLS_BY_KV_URL = new WeakMap<StoreUrl, Calls>();
+const QUEUES_BY_KV_URL = new WeakMap<StoreUrl, CallQueue>();
 
 /** Opens the database at the first call, because that creates a missing file. */
 export function kvLink(driver: KvDriver, url: StoreUrl): Link {
   const closed = new AbortController();
-  const calls = CALLS_BY_KV_URL.get(url) ?? new Calls("Deno KV");
-  CALLS_BY_KV_URL.set(url, calls);
+  const queue = QUEUES_BY_KV_URL.get(url) ?? kvQueue();
+  QUEUES_BY_KV_URL.set(url, queue);
   let opened: Promise<OpenKv> | undefined;
-  const witness = entryWitness(() => opened ??= openDatabase(driver, url, closed.signal), calls);
+  const witness = entryWitness(() => opened ??= openDatabase(driver, url, closed.signal), queue);
   const isFile = url.scheme === "file";
   return {
     witness: isFile ? warningOf(witness, () => fileRisk(url.database)) : witness,

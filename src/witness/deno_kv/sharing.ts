@@ -7,7 +7,7 @@
 import { readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { isGranted, optional } from "../../base/permission.ts";
-import { withAttach } from "../../host/attachment.ts";
+import { attachOf, withAttach } from "../../host/attachment.ts";
 import type { Witness } from "../../host/witness.ts";
 import { DESCRIPTOR_LINKS, hasDescriptorLinks, isInContainer } from "../proofs/machine.ts";
 import { fileSystemTypeOf } from "../proofs/mounts.ts";
@@ -21,9 +21,11 @@ const SHARED_KV = "Use a KV Connect server, or a file on a volume that all conta
 
 /** Returns the witness, changed so that each member warns of what `risk` finds. */
 export function warningOf(witness: Witness, risk: () => string | undefined | Promise<string | undefined>): Witness {
-  return withAttach(witness, async ({ warn }) => {
+  const attach = attachOf(witness);
+  return withAttach(witness, async (member) => {
+    await attach?.(member);
     const warning = await risk();
-    if (warning !== undefined) warn(warning);
+    if (warning !== undefined) member.warn(warning);
   });
 }
 

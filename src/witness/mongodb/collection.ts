@@ -7,8 +7,7 @@
 
 import { withAttach } from "../../host/attachment.ts";
 import type { Witness } from "../../host/witness.ts";
-import { Calls } from "../calls.ts";
-import { Slots } from "./slots.ts";
+import { CallQueue, type JobSlots } from "../call_queue.ts";
 
 /** The part of a `Db` of the package `mongodb` that the witness uses. */
 export interface MongodbDatabase {
@@ -57,27 +56,19 @@ const JOURNALED_ALONE = { w: 1, j: true } as const;
 /** Overrides a collection's default, which may ignore case or accents. */
 const EXACT_COLLATION = { locale: "simple" } as const;
 const DOCUMENT_ATTEMPTS = 3;
-/** The most calls of jobs that are under way at once. Each takes a connection, of which a client has 100 by default. */
-const JOB_SLOTS = 32;
+/** Each call takes a connection, of which a client has 100 by default. */
+const MONGODB_SLOTS: JobSlots = { count: 32, patience: 2 * COMMAND_TIME };
 
 /** Returns the two calls of a witness. The names are validated. */
 export function collectionWitness(database: MongodbDatabase, name = "democracy_witness"): Witness {
   const documents = new Documents(database, name);
-  const calls = new Calls("MongoDB");
-  const slots = new Slots(JOB_SLOTS, 2 * COMMAND_TIME);
-  const clusters = new Set<string>();
-  // The voters' record does not wait behind a burst of jobs.
-  const run = <Value>(key: string, signal: AbortSignal, call: () => Promise<Value>): Promise<Value> =>
-    clusters.has(key) ? calls.run(signal, call) : slots.run(signal, call);
+  const queue = new CallQueue("MongoDB", MONGODB_SLOTS);
   const witness: Witness = {
     adaptiveOutage: true,
-    read: (key, signal) => run(key, signal, () => documents.read(key)),
-    swap: (key, expected, next, signal) => run(key, signal, () => documents.swap(key, expected, next, signal)),
+    read: (key, signal) => queue.run(key, signal, () => documents.read(key)),
+    swap: (key, expected, next, signal) => queue.run(key, signal, () => documents.swap(key, expected, next, signal)),
   };
-  return withAttach(witness, ({ key }) => {
-    clusters.add(key);
-    return Promise.resolve();
-  });
+  return withAttach(witness, (member) => Promise.resolve(queue.attach(member)));
 }
 
 /** One document `{ _id: KEY, text: TEXT }` for each key. */

@@ -5,12 +5,16 @@
  */
 
 import { clearTimeout, setTimeout } from "node:timers";
+import type { JobSlots } from "../call_queue.ts";
 import type { MysqlSession, OpenSession } from "./driver.ts";
 
-/** The server commits the writes of several connections together. One of these is kept from jobs. */
+/** The server commits the writes of several connections together. */
 const MOST_SESSIONS = 4;
 /** How often idle connections other than the first are closed, in ms. */
 const SESSION_IDLE_TIME = 10_000;
+
+/** One connection is kept from jobs. */
+export const MYSQL_SLOTS: JobSlots = { count: MOST_SESSIONS - 1, patience: 60_000 };
 
 interface SessionCall {
   readonly signal: AbortSignal;
@@ -19,16 +23,16 @@ interface SessionCall {
   reject(error: unknown): void;
 }
 
-/** The connections of one link. The voters' calls go first, so that a burst of jobs ends no lease. */
+/** The connections of one link. */
 export class MysqlSessions {
   readonly #open: OpenSession;
   readonly #all = new Set<MysqlSession>();
-  readonly #voters: SessionCall[] = [];
-  readonly #jobs: SessionCall[] = [];
+  readonly #waiting: SessionCall[] = [];
   #idle: MysqlSession[] = [];
-  #runningJobs = 0;
   #isOpening = false;
   #isClosed = false;
+  /** Why no connection could be opened. The link is then replaced, so the jobs that are queued for it need not try. */
+  #failure: { readonly error: unknown } | undefined;
   /** Whether the server has refused a further connection. */
   #isAtLimit = false;
   #shrinking: ReturnType<typeof setTimeout> | undefined;
@@ -38,10 +42,10 @@ export class MysqlSessions {
   }
 
   /** Runs `work` once a connection is free, unless `signal` has aborted by then. */
-  run<Value>(isJob: boolean, signal: AbortSignal, work: (session: MysqlSession) => Promise<Value>): Promise<Value> {
+  run<Value>(signal: AbortSignal, work: (session: MysqlSession) => Promise<Value>): Promise<Value> {
     return new Promise((resolve, reject) => {
       const run = (session: MysqlSession): Promise<void> => work(session).then(resolve, reject);
-      (isJob ? this.#jobs : this.#voters).push({ signal, run, reject });
+      this.#waiting.push({ signal, run, reject });
       this.#dispatch();
     });
   }
@@ -55,21 +59,17 @@ export class MysqlSessions {
 
   #dispatch(): void {
     if (this.#isClosed) return this.#rejectAll(new Error("the witness has closed its connections"));
-    for (;;) {
-      const isJob = this.#voters.length === 0;
-      const queue = isJob ? this.#jobs : this.#voters;
-      if (queue.length === 0 || isJob && this.#runningJobs >= MOST_SESSIONS - 1) return;
+    if (this.#failure !== undefined) return this.#rejectAll(this.#failure.error);
+    while (this.#waiting.length > 0) {
       if (this.#idle.length === 0) return void this.#grow();
-      const call = queue.shift()!;
+      const call = this.#waiting.shift()!;
       if (call.signal.aborted) call.reject(call.signal.reason);
-      else void this.#serve(call, this.#idle.pop()!, Number(isJob));
+      else void this.#serve(call, this.#idle.pop()!);
     }
   }
 
-  async #serve(call: SessionCall, session: MysqlSession, jobs: number): Promise<void> {
-    this.#runningJobs += jobs;
+  async #serve(call: SessionCall, session: MysqlSession): Promise<void> {
     await call.run(session);
-    this.#runningJobs -= jobs;
     if (this.#all.has(session)) this.#idle.push(session);
     this.#dispatch();
   }
@@ -86,7 +86,7 @@ export class MysqlSessions {
       else this.#shrinkLater();
     } catch (error) {
       this.#isAtLimit = this.#all.size > 0;
-      if (!this.#isAtLimit) this.#rejectAll(error);
+      if (!this.#isAtLimit && this.#waiting.length > 0) this.#failure = { error };
     }
     this.#isOpening = false;
     this.#dispatch();
@@ -108,6 +108,6 @@ export class MysqlSessions {
   }
 
   #rejectAll(error: unknown): void {
-    for (const call of [...this.#voters.splice(0), ...this.#jobs.splice(0)]) call.reject(error);
+    for (const call of this.#waiting.splice(0)) call.reject(error);
   }
 }

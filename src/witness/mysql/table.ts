@@ -9,12 +9,13 @@ import { Buffer } from "node:buffer";
 import { type Attachment, withAttach } from "../../host/attachment.ts";
 import type { Witness } from "../../host/witness.ts";
 import { checkText } from "../../options/checks.ts";
+import { CallQueue } from "../call_queue.ts";
 import { replyText } from "../clients.ts";
 import type { TableOptions } from "../table/options.ts";
 import type { Link } from "../urls/link.ts";
 import type { MysqlSession, OpenSession } from "./driver.ts";
 import { prepareSession } from "./server.ts";
-import { MysqlSessions } from "./sessions.ts";
+import { MYSQL_SLOTS, MysqlSessions } from "./sessions.ts";
 
 /** Binary columns have no collation, which could ignore case or trailing blanks. */
 const MYSQL_COLUMNS = "(`key` VARBINARY(767) NOT NULL PRIMARY KEY, `value` BLOB NOT NULL) ENGINE=InnoDB";
@@ -63,27 +64,30 @@ export function mysqlLink(open: OpenSession, database: string, options: TableOpt
     members.forEach(advise);
     return session;
   });
+  const queue = new CallQueue("MySQL", MYSQL_SLOTS);
   let created: Promise<void> | undefined;
+  const onTable = async <Value>(session: MysqlSession, work: (on: MysqlSession) => Promise<Value>): Promise<Value> => {
+    try {
+      await (created ??= table.ensure(session));
+      return await work(session);
+    } catch (error) {
+      throw await table.explained(session, error);
+    }
+  };
   const run = <Value>(key: string, signal: AbortSignal, work: (on: MysqlSession) => Promise<Value>): Promise<Value> =>
-    sessions.run(key.includes("/jobs"), signal, async (session) => {
-      try {
-        await (created ??= table.ensure(session));
-        return await work(session);
-      } catch (error) {
-        throw await table.explained(session, error);
-      }
-    });
+    queue.run(key, signal, () => sessions.run(signal, (session) => onTable(session, work)));
   const witness: Witness = {
     read: (key, signal) => run(key, signal, (session) => table.read(session, key)),
     swap: (key, expected, next, signal) => run(key, signal, (session) => table.swap(session, key, expected, next)),
   };
   return {
     witness: withAttach(witness, (member) => {
+      queue.attach(member);
       members.add(member);
       advise(member);
       return Promise.resolve();
     }),
-    lacksTable: (signal) => sessions.run(false, signal, async (session) => !await table.exists(session)),
+    lacksTable: (signal) => sessions.run(signal, async (session) => !await table.exists(session)),
     close: () => sessions.close(),
   };
 }

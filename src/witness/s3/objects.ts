@@ -8,12 +8,12 @@ import { createHash, randomUUID } from "node:crypto";
 import { onAbort } from "../../base/abort.ts";
 import { type Attachment, withAttach } from "../../host/attachment.ts";
 import type { Witness } from "../../host/witness.ts";
-import { Calls } from "../calls.ts";
+import { CallQueue, type JobSlots } from "../call_queue.ts";
 import type { Bucket, S3Write, WriteCondition } from "./bucket.ts";
 import { ConditionProbe, pauseAfter, WRITE_TRIES } from "./probe.ts";
 
-/** The most calls that run at once. Those of jobs thus leave some of a client's 50 sockets free. */
-const S3_CALLS_AT_ONCE = 32;
+/** These leave some of a client's 50 sockets free. */
+const S3_SLOTS: JobSlots = { count: 32, patience: 60_000 };
 
 const S3_WARNINGS = {
   busy: "All sockets of the witness's S3 client are in use. A long queue of requests can end a lease or a job. Pass " +
@@ -32,7 +32,7 @@ export function objectNameOf(key: string): string {
 
 /** Returns the witness. `probe` may be that of an earlier client of the same store. */
 export function objectWitness(bucket: Bucket, probe: ConditionProbe = new ConditionProbe()): Witness {
-  const [forVoters, forJobs] = [new CallQueue(), new CallQueue()];
+  const queue = new CallQueue("S3", S3_SLOTS);
   /** The members that have not closed, and the warnings that each has had. */
   const members = new Map<Attachment, Set<string>>();
   const warn = (message: string): void => {
@@ -43,8 +43,7 @@ export function objectWitness(bucket: Bucket, probe: ConditionProbe = new Condit
   };
   const run = <Value>(key: string, signal: AbortSignal, call: (own: AbortSignal) => Promise<Value>): Promise<Value> => {
     if (bucket.isBusy()) warn(S3_WARNINGS.busy);
-    // A burst of jobs must not delay the calls on which leases depend.
-    return (key.includes("/jobs") ? forJobs : forVoters).run(signal, call);
+    return queue.run(key, signal, () => withOwnSignal(signal, call));
   };
   const witness: Witness = {
     adaptiveOutage: true,
@@ -62,6 +61,7 @@ export function objectWitness(bucket: Bucket, probe: ConditionProbe = new Condit
   };
   return withAttach(witness, async (member) => {
     await bucket.driver();
+    queue.attach(member);
     members.set(member, new Set());
     onAbort(member.signal, () => members.delete(member));
   });
@@ -100,40 +100,9 @@ async function swapObject(
   }
 }
 
-/** Runs a limited number of calls at once, in the order of their arrival. */
-class CallQueue {
-  readonly #calls = new Calls("S3");
-  readonly #waiting = new Set<() => void>();
-  #free = S3_CALLS_AT_ONCE;
-
-  /** `call` gets a signal of its own, because the SDK adds a listener for each request, and Node warns of eleven. */
-  async run<Value>(signal: AbortSignal, call: (own: AbortSignal) => Promise<Value>): Promise<Value> {
-    if (this.#free > 0) this.#free--;
-    else await this.#turn(signal);
-    const own = new AbortController();
-    const stopWatching = onAbort(signal, () => own.abort(signal.reason));
-    try {
-      return await this.#calls.run(signal, () => call(own.signal));
-    } finally {
-      stopWatching();
-      const [next] = this.#waiting;
-      if (next === undefined) this.#free++;
-      else next();
-    }
-  }
-
-  #turn(signal: AbortSignal): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const start = (): void => {
-        this.#waiting.delete(start);
-        stopWatching();
-        resolve();
-      };
-      this.#waiting.add(start);
-      const stopWatching = onAbort(signal, () => {
-        this.#waiting.delete(start);
-        reject(signal.reason);
-      });
-    });
-  }
+/** The SDK adds a listener to the signal for each request, and Node warns of eleven. */
+function withOwnSignal<Value>(signal: AbortSignal, call: (own: AbortSignal) => Promise<Value>): Promise<Value> {
+  const own = new AbortController();
+  const stopWatching = onAbort(signal, () => own.abort(signal.reason));
+  return call(own.signal).finally(stopWatching);
 }
