@@ -33,6 +33,8 @@ function interrupted(kv: Deno.Kv, interfere: () => Promise<unknown>): DenoKvClie
 Deno.test("denoKv: a URL names a file or a server", () => {
   const locations = {
     "denokv:data/kv #1.db": resolve("data/kv #1.db"),
+    "denokv:./4512": resolve("4512"),
+    "denokv:2027/kv.db": resolve("2027/kv.db"),
     "DenoKV:///data/kv.db": "/data/kv.db",
     "denokv:file:///data/a%20b.db": "/data/a b.db",
     "denokv:HTTPS://kv.example/databases/1/connect": "https://kv.example/databases/1/connect",
@@ -49,6 +51,10 @@ Deno.test("denoKv: a bad argument is refused, and not quoted", () => {
     ["denokv:", "its own leader"],
     ["file::memory:", "must look like"],
     ["denokv://kv.example/hunter2", "must look like"],
+    ["10.0.0.5:4512", "http:// or https://"],
+    ["[::1]:4512", "http:// or https://"],
+    ["kv_1:4512", "http:// or https://"],
+    ["denokv:4512", "http:// or https://"],
     ["~/kv.db", "home directory"],
     ["file:///a%2Fb", "malformed"],
     ["postgres://app:hunter2@db/app", "must look like"],

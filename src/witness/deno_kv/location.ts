@@ -34,6 +34,12 @@ export function kvUrlIn(text: string, label: string): StoreUrl {
         "its own database, and so its own leader",
     );
   }
+  // As a path, this would give each machine its own database. The port alone is what remains of "denokv:4512".
+  if (/^(?:\d+\/?$|(?:[\w.-]{2,}|\[[\da-f:.]+\]):\d+(?:\/|$))/iu.test(location)) {
+    throw new TypeError(
+      `${label} looks like a server's address: begin a server with http:// or https://, and a file with ./`,
+    );
+  }
   // One letter is a drive of Windows. Two slashes begin a host, and three a path.
   if (/^(?:[a-z][a-z\d+.-]+:|\/\/(?!\/)|~)|\p{Cc}/iu.test(location)) {
     throw new TypeError(
