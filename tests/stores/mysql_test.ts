@@ -16,6 +16,8 @@ Deno.test("mysql: bad arguments are refused without the password", () => {
     [`${ADDRESS}?useSSL=true`]: "a parameter other than",
     [`${ADDRESS}?ssl-mode=hunter2`]: "its ssl-mode is not",
     [`${ADDRESS}?ssl={hunter2`]: "its ssl is not",
+    [`${ADDRESS}?ssl=Amazon%20RDS&ssl-mode=VERIFY_IDENTITY`]: "neither check the host",
+    [`${ADDRESS}?ssl=Amazon%20RDS&ssl-ca=own.crt`]: "nor use a file",
   };
   for (const [url, message] of Object.entries(urls)) {
     assert(!assertThrows(() => mysql(url), TypeError, message).message.includes("hunter2"));

@@ -45,10 +45,16 @@ const MYSQL_URL: UrlForm = {
     /^(?:multipleStatements|namedPlaceholders|nestTables|rowsAsArray|typeCast|stringifyObjects|disableEval)$/u,
     /^(?:(?:date|json|bigNumber)Strings|supportBigNumbers|decimalNumbers)$/u,
   ],
-  fault({ parameters: { ssl, sslmode, sslaccept } }): string | undefined {
+  fault({ parameters }): string | undefined {
+    const { ssl, sslmode, sslaccept, sslrootcert, sslcert, sslkey } = parameters;
     if ([sslmode, sslaccept].some((mode) => mode !== undefined && checkOfMode(mode) === undefined)) {
       return "its ssl-mode is not DISABLED, REQUIRED, VERIFY_CA or VERIFY_IDENTITY, or its sslaccept is not strict or " +
         "accept_invalid_certs";
+    }
+    const checksHost = [sslmode, sslaccept].some((mode) => checkOfMode(mode ?? "") === "host");
+    // The driver takes a profile only by itself.
+    if (typeof driverTlsIn(ssl ?? "") === "string" && (checksHost || (sslrootcert ?? sslcert ?? sslkey))) {
+      return 'its ssl "Amazon RDS" can neither check the host nor use a file; put ssl-ca=FILE in its place';
     }
     const isKnown = ssl === undefined || checkOfMode(ssl) !== undefined || driverTlsIn(ssl) !== undefined;
     return isKnown ? undefined : 'its ssl is not true, false, "Amazon RDS" or a JSON object';
