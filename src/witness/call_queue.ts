@@ -36,14 +36,15 @@ export class CallQueue {
     this.#patience = patience;
   }
 
-  /** Notes the key of a member's record, because a cluster's name may look like the key of a job. */
+  /** Notes the key of a member's record. Before that, keys are judged by their looks, which a cluster's name can mimic. */
   attach({ key }: Pick<Attachment, "key">): void {
     this.#clusters.add(key);
   }
 
   /** Runs the call for `key` in its turn. Rejects as soon as `signal` aborts. */
   run<Value>(key: string, signal: AbortSignal, call: () => Promise<Value>): Promise<Value> {
-    if (this.#clusters.has(key) || !key.includes("/jobs")) return this.#voters.run(signal, call);
+    const isRecord = this.#clusters.size === 0 ? !key.includes("/jobs") : this.#clusters.has(key);
+    if (isRecord) return this.#voters.run(signal, call);
     return new Promise((resolve, reject) => {
       signal.throwIfAborted();
       const begin = (): Promise<void> =>
