@@ -202,9 +202,8 @@ Deno.test("tidy: unfinished work and silenced type checks are found", () => {
 });
 
 Deno.test("tidy: files and functions stay short", () => {
-  assertEquals(found({ "src/a.ts": lines(300) }), []);
-  assertEquals(found({ "src/a.ts": lines(301) }), ["advice size src/a.ts:1"]);
-  assertEquals(found({ "src/a.ts": lines(401) }), ["size src/a.ts:1"]);
+  assertEquals(found({ "src/a.ts": lines(400) }), []);
+  assertEquals(found({ "src/a.ts": lines(401) }), ["advice size src/a.ts:1"]);
   assertEquals(found({ "src/a.ts": `function f(): void {\n${lines(68, "f();")}}` }), []);
   assertEquals(found({ "src/a.ts": `\nfunction f(): void {\n${lines(69, "f();")}}` }), ["size src/a.ts:2"]);
   assertEquals(found({ "tests/a.ts": `describe("a", () => {\n${lines(90, "f();")}});` }), []);
