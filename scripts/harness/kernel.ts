@@ -15,7 +15,11 @@ import { sayRecord } from "../../src/core/voters/mod.ts";
 export type KernelConfig = Pick<MemberConfig, "address" | "boot" | "timeout" | "drift"> & Partial<MemberConfig>;
 
 /** Starts a kernel. Its effects collect in `context.effects`, and its pooled messages last until `context.pool.reset()`. */
-export function startKernel(options: KernelConfig, at: Instant): LeaseState {
+export function startKernel(
+  options: KernelConfig,
+  at: Instant,
+  observer: Partial<LeaseState["observer"]> = {},
+): LeaseState {
   const config: MemberConfig = {
     id: options.address,
     weight: 0,
@@ -30,7 +34,13 @@ export function startKernel(options: KernelConfig, at: Instant): LeaseState {
     nonceSeed: [],
     ...options,
   };
-  return createLeaseState(createContext(config, at), { isAlive: () => false, voted() {}, won() {}, ended() {} });
+  return createLeaseState(createContext(config, at), {
+    isAlive: () => false,
+    voted() {},
+    won() {},
+    ended() {},
+    ...observer,
+  });
 }
 
 /** Returns the status that goes out with a kernel's messages now, if it has a witness. */

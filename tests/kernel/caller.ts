@@ -9,7 +9,7 @@ import { recordStatusOf } from "../../scripts/harness/kernel.ts";
 import type { Candidacy, HeldAnswers, LeaseState } from "../../src/core/lease/mod.ts";
 import type { Answer, Claim, Request, TermId, Vote } from "../../src/core/message/message.ts";
 import type { RecordStatus } from "../../src/core/message/record.ts";
-import type { Draft, NewSet, Process } from "../../src/core/voters/mod.ts";
+import type { Draft, NewSet, Process, Recorded } from "../../src/core/voters/mod.ts";
 import { type Dice, ELECTIONS, lease, type Member, OUTAGE, TIMEOUT, voters, World } from "./world.ts";
 
 type Action = (member: Member) => void;
@@ -19,7 +19,10 @@ export function play(seed: number, steps: number): void {
   const world = new World(seed);
   const actions = new Caller(world).actions();
   for (let step = 0; step < steps; step++) {
-    if (world.running.length === 0) world.start(world.dice.pick(world.addresses));
+    const vacant = world.addresses.filter((address) => !world.running.some((member) => member.address === address));
+    if (world.running.length === 0 || (vacant.length > 0 && world.dice.chance(0.03))) {
+      world.start(world.dice.pick(vacant));
+    }
     world.dice.pick(actions)(world.dice.pick(world.running));
     world.serveCalls();
   }
@@ -41,10 +44,13 @@ class Caller {
     readonly claim: Claim;
   }[] = [];
   readonly #held = new Map<Member, HeldAnswers>();
+  /** The share of writes that are made without a look at the rules. */
+  readonly #folly: number;
 
   constructor(world: World) {
     this.#world = world;
     this.#dice = world.dice;
+    this.#folly = world.dice.pick([0.03, 0.1, 0.3]);
   }
 
   /** Returns the actions, each repeated by its weight. Each seed leaves some out, so that the others go further. */
@@ -53,15 +59,21 @@ class Caller {
     const usual: [number, Action][] = [
       [12, () => world.time += dice.pick([1, 5, 10, 20, 40]) * dice.unit()],
       [8, (member) => this.#stand(member)],
-      [16, (member) => this.#ask(member)],
+      [8, (member) => this.#ask(member)],
+      [
+        10,
+        () =>
+          world.running.filter(({ kernel }) => kernel.proposer.leases.some(Boolean)).forEach((each) => this.#ask(each)),
+      ],
       [4, () => dice.recent(world.datagrams)?.()],
-      [4, (member) => this.#ping(member)],
+      [8, (member) => this.#ping(member)],
       [4, (member) => member.step((kernel) => this.#review(kernel))],
       [2, (member) => this.#end(member)],
+      [1, (member) => member.kernel.hasLeft && world.end(member)],
     ];
     const withWitness: [number, Action][] = [
       [12, (member) => member.step(({ context }) => voters.sendRead(context.voters.recorded!))],
-      [dice.pick([1, 4]), (member) => this.#write(member)],
+      [dice.pick([2, 5]), (member) => this.#write(member)],
     ];
     const rare: [number, Action][] = [
       [1, () => world.time += dice.pick([TIMEOUT, OUTAGE]) * dice.pick([0.5, 0.9, 1])],
@@ -70,7 +82,7 @@ class Caller {
       [1, () => dice.chance(0.4) && world.start(dice.pick(world.addresses))],
       [1, () => dice.chance(0.1) && dice.some(world.running, 0.8).forEach((member) => world.end(member))],
       [1, (member) => dice.chance(0.1) && (member.skew += 2 * TIMEOUT)],
-      [1, () => dice.chance(0.1) && world.deleteRecord()],
+      [1, () => dice.chance(0.3) && world.deleteRecord()],
       [1, (member) => dice.chance(0.3) && this.#leave(member)],
       [2, (member) => this.#release(member)],
       [2, (member) => this.#grantUnasked(member)],
@@ -93,12 +105,12 @@ class Caller {
     for (const to of this.#dice.some(this.#world.running, 0.85)) this.#world.send(from, to, receive);
   }
 
-  #stand(member: Member): void {
-    const election = this.#dice.pick(ELECTIONS);
+  #stand(member: Member, election = this.#dice.pick(ELECTIONS)): void {
     const succeeds = this.#dice.chance(0.5) ? this.#dice.recent(this.#candidacies)?.id : undefined;
     const candidacy = member.step((kernel) => {
       const running = kernel.proposer.candidacies.get(election);
       if (running?.elected === false && this.#dice.chance(0.7)) lease.endCandidacy(kernel, running, "requested");
+      if (this.#dice.chance(0.7)) lease.noteTerm(kernel, election, (this.#candidacies.at(-1)?.id.term ?? 0) + 1);
       return lease.beginCandidacy(kernel, election, succeeds);
     });
     if (candidacy) {
@@ -142,13 +154,20 @@ class Caller {
       return { ...lease.requestWith(kernel, isNew ? 0 : 1, true, dice.some(this.#own(member), 0.9)) };
     });
     const [process, status] = [processOf(member), recordStatusOf(member.kernel)];
+    const record = member.kernel.context.voters.recorded?.record;
     if (request === undefined) return;
     this.#tellAll(member, (voter) =>
       this.#answer(voter, member, process, (kernel) => {
+        if (record !== undefined && dice.chance(0.5)) voters.takeFromPeer(kernel.context.voters.recorded!, record);
         if (lease.supportRequest(kernel, process.boot, request, status) !== true) return undefined;
         for (const claim of request.claims) this.#claims.push({ voter, from: member, process, claim });
         return dice.some(request.claims, 0.9).map((claim) =>
-          lease.vote(kernel, process, claim, dice.chance(0.05) ? "held" : undefined)
+          lease.vote(
+            kernel,
+            process,
+            claim,
+            dice.chance(0.05) ? dice.pick(["held", "future-term"] as const) : undefined,
+          )
         );
       }));
   }
@@ -190,13 +209,14 @@ class Caller {
         isIdle: lease.isIdle(kernel),
         record: kernel.context.voters.recorded?.record,
       }));
+      if (said === undefined) return;
       const [from, status] = [processOf(peer), recordStatusOf(peer.kernel)];
       this.#world.send(peer, member, () =>
         member.step((kernel) => {
           const { recorded } = kernel.context.voters;
-          if (said!.isIdle) lease.noteIdle(kernel, from.address);
+          if (said.isIdle) lease.noteIdle(kernel, from.address);
           if (recorded === undefined) return;
-          if (said!.record !== undefined && this.#dice.chance(0.5)) voters.takeFromPeer(recorded, said!.record);
+          if (said.record !== undefined && this.#dice.chance(0.5)) voters.takeFromPeer(recorded, said.record);
           voters.noteStatus(recorded, from.boot, status!);
           voters.confirmByAnswer(kernel.context.voters, status, sentAt);
         }));
@@ -258,25 +278,52 @@ class Caller {
     const dice = this.#dice;
     member.step((kernel) => {
       const recorded = kernel.context.voters.recorded!;
-      const sets = recorded.base?.sets ?? [];
-      const append = this.#anySet(member);
-      // Most drafts are what the kernel says that it would allow, so that the record moves on.
       voters.reviewMoves(recorded);
-      const kept = sets.filter((set) =>
-        recorded.base !== recorded.record || kernel.context.now < voters.lapsesAt(recorded, set)
-      );
-      const keep = dice.chance(0.8) ? kept : dice.some(sets);
-      const change = {
-        keep,
-        append: dice.chance(0.6) ? append : undefined,
-        notice: dice.chance(0.15),
-        renews: dice.chance(0.1),
-      };
-      const start = dice.pick<Draft>([{ found: append }, "blank"]);
-      const draft = dice.chance(recorded.base === null ? 0.9 : 0.01) ? start : change;
+      const draft = dice.chance(this.#folly) ? this.#anyDraft(member, recorded) : this.#likelyDraft(member, recorded);
+      if (draft === undefined) return;
       if (dice.chance(0.8)) lease.writeRecord(kernel, draft);
       else voters.sendWrite(recorded, draft, 0);
     });
+    if (dice.chance(0.3)) return;
+    // A wrong write shows only if somebody wins while the former leader's lease lasts.
+    this.#world.serveCalls();
+    for (const election of ELECTIONS) this.#stand(member, election);
+  }
+
+  #anyDraft(writer: Member, { base }: Recorded): Draft {
+    const [dice, append] = [this.#dice, this.#anySet(writer)];
+    const change = {
+      keep: dice.some(base?.sets ?? []),
+      append: dice.chance(0.8) ? append : undefined,
+      notice: dice.chance(0.2),
+      renews: dice.chance(0.2),
+    };
+    return dice.pick<Draft>([change, change, change, { found: append }, { found: append }, "blank"]);
+  }
+
+  /** Returns a draft that the kernel says it allows, so that the record gets somewhere. */
+  #likelyDraft(writer: Member, recorded: Recorded): Draft | undefined {
+    const { base, record, config, owner: { now } } = recorded;
+    const [dice, append] = [this.#dice, this.#anySet(writer)];
+    if (base === undefined) return undefined;
+    if (voters.knowsNoCluster(recorded) && config.founding === "quick") return { found: append };
+    if (base === null || (base !== record && base.sets.length > 0)) return "blank";
+    const keep = base.sets.filter((set) => now < voters.lapsesAt(recorded, set));
+    const isWaiting = base.notice &&
+      (base === record ? keep.length === base.sets.length : now < voters.blankEnds(recorded));
+    if (isWaiting && (base !== record || dice.chance(0.9))) {
+      // Any write would make the wait begin again.
+      this.#world.time += dice.unit() * TIMEOUT / 2;
+      return undefined;
+    }
+    const isNeeded = !keep.includes(base.sets.at(-1)!);
+    const notice = !base.notice && dice.chance(keep.length > 1 ? 0.2 : 0.1);
+    return {
+      keep,
+      append: isNeeded || dice.chance(0.4) ? append : undefined,
+      notice,
+      renews: isNeeded && keep.length === 0 && dice.chance(0.2),
+    };
   }
 
   /** Its voters even come with the places of other processes. */

@@ -102,29 +102,39 @@ export class Member {
       wall < held.wallDeadline;
   }
 
-  /** Runs one step of calls. Returns undefined if the kernel has refused one. */
+  /** Runs one step of calls. Returns undefined, so that nothing is sent, if the kernel has refused one or a save has failed. */
   step<Result>(calls: (kernel: leaseEntry.LeaseState) => Result): Result | undefined {
     const { kernel, kernel: { context }, world } = this;
     if (this.state !== "runs") return undefined;
     context.pool.reset();
+    let result: Result | undefined;
     try {
       if (lease.advance(kernel, this.clocks) && world.hasWitness) lease.reboot(kernel, world.drawBoot());
-      return calls(kernel);
+      result = calls(kernel);
     } catch (error) {
       if (!(error instanceof BrokenInvariant) || LAST_DEFENCE.test(error.message)) throw error;
       note(error.message);
-      return undefined;
-    } finally {
-      lease.saveState(kernel, world.dice.chance(0.3));
-      for (const effect of context.effects.splice(0)) this.#apply(effect);
     }
+    const isSaved = this.#save();
+    for (const effect of context.effects.splice(0)) this.#apply(effect);
+    return isSaved ? result : undefined;
+  }
+
+  #save(): boolean {
+    const { kernel, world } = this;
+    lease.saveState(kernel, world.dice.chance(0.3));
+    const [first] = kernel.context.effects;
+    if (first?.kind !== "save") return true;
+    const isSaved = world.dice.chance(0.85);
+    if (isSaved) world.disks.set(this.address, first.state);
+    if (lease.noteSave(kernel, isSaved) && !isSaved) lease.retractStep(kernel);
+    return isSaved;
   }
 
   #apply(effect: Effect): void {
     const { world } = this;
     if (effect.kind === "lead") this.#leads.set(effect.election ?? "", effect);
     if (effect.kind === "lease") this.#leases.set(effect.slot, effect);
-    if (effect.kind === "save") world.disks.set(this.address, effect.state);
     if (effect.kind === "witness") world.askWitness(this, effect);
     if (effect.kind === "elected") note(world.hasWitness ? "a win under a record" : "a win under a list");
     // Other threads read the view between two effects.

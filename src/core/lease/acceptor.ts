@@ -100,8 +100,10 @@ export function answerWith(self: LeaseState, to: Boot | undefined, votes: readon
 
 function trueVotes(self: LeaseState, to: Boot | undefined, known: Support | undefined, votes: readonly Vote[]): Vote[] {
   return votes.filter(({ election, term, refusal }) => {
+    if (refusal !== undefined) return true;
     const state = stateIn(self, election);
-    return refusal !== undefined || (isVoteFor(state, to!, term) && state.holder?.epoch === known?.epoch);
+    // After a failed save, a vote may exist only in memory.
+    return self.durability?.isFailing !== true && (isVoteFor(state, to!, term) && state.holder?.epoch === known?.epoch);
   });
 }
 
@@ -154,9 +156,10 @@ function grant(self: LeaseState, from: Boot, known: Support, claim: Claim): void
   expect(!isWithholding(self) && !isHeldAgainst(self, from, claim), "a voter backs one candidate at a time");
   const state = raisePromise(self, election, term);
   if (isVoteFor(state, from, term) && state.holder?.epoch === known.epoch) return;
-  self.observer.voted(election, state.holder);
+  const replaced = state.holder;
   requireSave(self, state, from, claim);
   setVote(self, state, holderOf(known, from, known.epoch), term);
+  self.observer.voted(election, replaced);
 }
 
 /** Ensures that a new vote is saved before it counts. A vote that is in force was saved when it was first given. */

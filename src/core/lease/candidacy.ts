@@ -26,7 +26,7 @@ export function beginCandidacy(self: LeaseState, election: ElectionName, succeed
   const candidacy: Candidacy = {
     election,
     term,
-    succeeds: succeeds && isReleased(self, election, succeeds, term) ? succeeds : undefined,
+    succeeds: succeeds && isReleased(self, election, succeeds, term) ? { ...succeeds } : undefined,
     startedAt: now,
     granted: new Set(),
     refusedAt: undefined,
@@ -42,12 +42,17 @@ export function beginCandidacy(self: LeaseState, election: ElectionName, succeed
 /** Whether a term is known to have ended, as this member begins the term `next`. Voters take a successor's word for it. */
 function isReleased(self: LeaseState, election: ElectionName, { boot, term }: TermId, next: number): boolean {
   const released = self.proposer.inherited.get(election);
-  return boot === self.context.config.boot ? term < next : boot === released?.boot && term <= released.term;
+  return boot === self.context.config.boot ? term < next : boot === released?.boot && term === released.term;
 }
 
-/** Throws unless the candidacy has not ended. */
-export function expectRunning({ proposer }: LeaseState, candidacy: Candidacy): void {
-  expect(proposer.candidacies.get(candidacy.election) === candidacy, "a candidacy that has ended is never used again");
+/** Whether the candidacy has not ended. The observer may end any while it is told of another. */
+export function isRunning({ proposer }: LeaseState, candidacy: Candidacy): boolean {
+  return proposer.candidacies.get(candidacy.election) === candidacy;
+}
+
+/** Throws unless the candidacy is running. */
+export function expectRunning(self: LeaseState, candidacy: Candidacy): void {
+  expect(isRunning(self, candidacy), "a candidacy that has ended is never used again");
 }
 
 /** Returns the claim to send to a voter. */
@@ -116,6 +121,7 @@ export function endCandidacy(self: LeaseState, candidacy: Candidacy, reason: Res
 
 /** Ends a candidacy that must not go on. */
 export function abort(self: LeaseState, candidacy: Candidacy, cause: ResignReason | "outdated"): void {
+  if (!isRunning(self, candidacy)) return;
   endCandidacy(self, candidacy, cause === "outdated" ? "lease-expired" : cause);
   self.observer.ended(candidacy, cause);
 }

@@ -10,7 +10,7 @@
 import { LIMITS } from "../../base/limits.ts";
 import { type Boot, DEFAULT_ELECTION } from "../message/message.ts";
 import { validAt } from "../voters/mod.ts";
-import { abort, isOutdated, isQuorum, setLease, show, win } from "./candidacy.ts";
+import { abort, isOutdated, isQuorum, isRunning, setLease, show, win } from "./candidacy.ts";
 import { leaseLength, type SendTime } from "./length.ts";
 import type { Candidacy, Lease, LeaseState } from "./state.ts";
 
@@ -44,9 +44,8 @@ export function reviewLeases(self: LeaseState, voter?: string): void {
     } else if (lease.waiting.size > 0) {
       for (const each of [...lease.waiting]) {
         if (isOutdated(self, each)) abort(self, each, "outdated");
-        else win(self, each, lease);
+        else if (lease.waiting.delete(each)) win(self, each, lease);
       }
-      lease.waiting.clear();
     }
   }
 }
@@ -70,6 +69,7 @@ export function reviewVoters(self: LeaseState): boolean {
  * view between two effects: its old lease may be renewed next, or lose its slot. The caller then reviews all leases.
  */
 export function assignLease(self: LeaseState, candidacy: Candidacy): void {
+  if (!isRunning(self, candidacy)) return;
   if (candidacy.elected && keepsDeadlines(self)) return moveLead(self, candidacy);
   const lease = leaseFor(self, candidacy);
   setLease(self, candidacy, lease);

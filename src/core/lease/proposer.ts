@@ -10,7 +10,7 @@ import type { RecordStatus } from "../message/record.ts";
 import { expect } from "../util/invariant.ts";
 import { confirmByAnswer, mayCount, type Process } from "../voters/mod.ts";
 import { voteForSelf } from "./acceptor.ts";
-import { claimOf, expectRunning } from "./candidacy.ts";
+import { claimOf, expectRunning, isRunning } from "./candidacy.ts";
 import { assignLease, reviewLeases, voidVotes, withinSet } from "./leases.ts";
 import { leaseLength, type SendTime } from "./length.ts";
 import { type Acknowledgement, type Candidacy, isWithholding, type LeaseState } from "./state.ts";
@@ -83,6 +83,7 @@ function answerSelf(self: LeaseState, sentAt: SendTime): void {
   const changed = acknowledge(self, address, { boot, epoch: own.epoch, sequence, sentAt });
   if (changed === undefined || (changed.length === 0 && withoutOwnVote.size === 0)) return;
   for (const candidacy of new Set([...changed, ...withoutOwnVote])) {
+    if (!isRunning(self, candidacy)) continue;
     if (voteForSelf(self, own, claimOf(candidacy))) {
       candidacy.granted.add(address);
       withoutOwnVote.delete(candidacy);

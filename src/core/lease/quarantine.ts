@@ -28,9 +28,9 @@ export function noteClocks(self: LeaseState): void {
   const isForward = wall - now > self.skew;
   self.skew = wall - now;
   if (!voters.kind.hasVotes || !isJump) return;
-  acceptor.quarantinedAt = now;
   acceptor.quarantineUntil = Math.max(acceptor.quarantineUntil, now + quarantineLength(config));
   acceptor.floorTerm = 0;
+  acceptor.idleAt = undefined;
   for (const known of acceptor.supports.values()) known.expiresAt = known.restoredUntil = -Infinity;
   if (durability !== undefined) {
     // The disk may have been set back, too: a restart must not end this quarantine.
@@ -62,8 +62,8 @@ export function shortenQuarantine(self: LeaseState, aliveSince: (address: string
   if (!isQuarantined(self) || (hasVotes && (config.quarantine !== "until-idle" || !proposal.isAll))) return;
   const areIdle = [...set.addresses].filter((address) => address !== config.address).every((address) => {
     const since = aliveSince(address);
-    const idleAt = acceptor.idleAt.get(address) ?? -Infinity;
-    return since !== undefined && (!hasVotes || idleAt >= Math.max(since, acceptor.quarantinedAt));
+    const idleAt = acceptor.idleAt?.get(address) ?? -Infinity;
+    return since !== undefined && (!hasVotes || idleAt >= since);
   });
   if (areIdle && set.isComplete) acceptor.quarantineUntil = now;
 }
@@ -71,7 +71,7 @@ export function shortenQuarantine(self: LeaseState, aliveSince: (address: string
 /** Takes a voter's word that it is idle. */
 export function noteIdle(self: LeaseState, address: string): void {
   if (isQuarantined(self) && self.context.voters.set.isVoter(address)) {
-    self.acceptor.idleAt.set(address, self.context.now);
+    self.acceptor.idleAt?.set(address, self.context.now);
   }
 }
 
@@ -79,7 +79,7 @@ export function noteIdle(self: LeaseState, address: string): void {
 export function reviewFloor(self: LeaseState): boolean {
   if (self.acceptor.floorTerm > 0 || isQuarantined(self)) return false;
   self.acceptor.floorTerm = Math.max(self.terms.seen, 1);
-  self.acceptor.idleAt.clear();
+  self.acceptor.idleAt?.clear();
   return true;
 }
 

@@ -61,11 +61,13 @@ export interface Acceptor {
   forgottenTerm: number;
   /** The highest term seen when the quarantine ended, and 0 before. Lower terms are refused. */
   floorTerm: number;
-  /** In between, the acceptor grants nothing, because it may have forgotten a vote. */
-  quarantinedAt: number;
+  /** Until then the acceptor grants nothing, because it may have forgotten a vote. */
   quarantineUntil: number;
-  /** By address, when each voter last said during the quarantine that it is idle. */
-  readonly idleAt: Map<string, number>;
+  /**
+   * By address, when each voter last said during the quarantine that it is idle. Undefined after a clock jump under this
+   * boot, because a message that arrives then may be older than the jump.
+   */
+  idleAt: Map<string, number> | undefined;
   /** The claims of the request that it has just supported. Only these can still be a leader's. */
   claims: readonly Claim[];
 }
@@ -209,7 +211,6 @@ export function createLeaseState(context: Context, observer: Observer): LeaseSta
       states: new Map([[DEFAULT_ELECTION, newAcceptorState()]]),
       forgottenTerm: 0,
       floorTerm: 0,
-      quarantinedAt: now,
       quarantineUntil,
       idleAt: new Map(),
       claims: NO_CLAIMS,

@@ -51,12 +51,9 @@ export function highestTermOf({ terms, context }: LeaseState): number {
 
 /** Whether this member stands for no term up to `term` in that election, and never will. */
 export function hasEnded(self: LeaseState, election: ElectionName, term: number): boolean {
-  const { proposer, terms: { seen, distant } } = self;
-  const running = proposer.candidacies.get(election);
+  const running = self.proposer.candidacies.get(election);
   if (running !== undefined) return term < running.term;
-  // A term that was taken back is the exception. Only a voter whose clock is as far ahead accepts its release.
-  const isTakenBack = distant !== undefined && term >= distant.from && term <= distant.to;
-  return term <= seen || (election !== DEFAULT_ELECTION && term < leastNamedTerm(self, election)) || isTakenBack;
+  return election === DEFAULT_ELECTION ? term <= self.terms.seen : term < leastNamedTerm(self, election);
 }
 
 /** Takes back the term of a failed candidacy if it was far ahead. It would block this member's vote and later terms. */
@@ -65,7 +62,7 @@ export function retractTerm(self: LeaseState, { election, term, refusedAt }: Can
   const state = acceptor.states.get(election);
   if (state === undefined) return;
   if (election !== DEFAULT_ELECTION) return retractPromise(self, state, refusedAt ?? wall);
-  if (refusedAt === undefined) return;
+  if (refusedAt === undefined || term <= refusedAt + LIMITS.clockLead) return;
   terms.seen = terms.before.seen;
   state.promisedTerm = terms.before.promised;
   noteDistant(self, term);

@@ -13,12 +13,12 @@ export const MESSAGES: readonly Mutant[] = [
   },
   {
     bug: "a request keeps the claims of its last use",
-    changes: [{ of: "requestTo", without: ["request", "claims"] }],
+    changes: [{ of: "requestWith", without: ["request", "claims"] }],
     byTests: "tests/core/support_test.ts",
   },
   {
     bug: "a request keeps the sequence of its last use",
-    changes: [{ of: "requestTo", without: ["request", "sequence"] }],
+    changes: [{ of: "requestWith", without: ["request", "sequence"] }],
   },
   { bug: "an answer keeps the epoch of its last use", changes: [{ of: "answerWith", without: ["answer", "epoch"] }] },
   {
