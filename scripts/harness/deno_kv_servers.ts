@@ -17,6 +17,7 @@ export function startKvConnect(options: ServerOptions = {}): Promise<Server> {
     command: [
       Deno.execPath(),
       "run",
+      "--quiet",
       "-A",
       "--no-config",
       "--unstable-kv",

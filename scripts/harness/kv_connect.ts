@@ -63,7 +63,9 @@ if (import.meta.main) {
   const [hostname, port, file, token] = Deno.args;
   const kv = await Deno.openKv(file);
   let fault = "/recover";
-  Deno.serve({ hostname, port: Number(port) }, async (request) => {
+  // With --quiet, Deno does not print this line itself.
+  const onListen = (): void => console.log("Listening");
+  Deno.serve({ hostname, port: Number(port), onListen }, async (request) => {
     const { pathname } = new URL(request.url);
     const body = new Uint8Array(await request.arrayBuffer());
     if (["/lose-reply", "/fail", "/recover"].includes(pathname)) return new Response(fault = pathname);
