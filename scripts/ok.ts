@@ -6,12 +6,12 @@
 
 import { CHECKS } from "./checks.ts";
 import { runSteps, type Step } from "./steps.ts";
-import { quickTests, testFilesInLanes } from "./test.ts";
+import { portableTests, testFilesInLanes } from "./test.ts";
 import { testNpm } from "./test_npm.ts";
 
 const STEPS: readonly Step[] = [
   ...CHECKS,
-  { name: "tests", run: () => quickTests({ types: false }) },
+  { name: "tests", run: () => portableTests() },
   { name: "npm package in the local Node", run: () => testNpm({ here: true, others: [] }) },
   { name: "earlier releases", run: () => testFilesInLanes(["tests/releases/releases_test.ts"]) },
 ];

@@ -12,8 +12,9 @@ import { ensureBinaries } from "./kubernetes/binaries.ts";
 import { ensurePrograms } from "./kubernetes/cluster_programs.ts";
 import { UnavailableError } from "./kubernetes/unavailable_error.ts";
 import { runSteps, type Step } from "./steps.ts";
-import { testFilesInLanes } from "./test.ts";
-import { isIn, isNightly, isRest, REST, testFiles } from "./test/groups.ts";
+import type { Tally } from "./tally.ts";
+import { testFilesInBackground, testFilesInLanes } from "./test.ts";
+import { isCpuBound, isIn, isNightly, isQuick, REST, SLOW, testFiles } from "./test/groups.ts";
 import { tellNeeds } from "./test/needs.ts";
 import { OTHERS, testNpm } from "./test_npm.ts";
 
@@ -21,7 +22,7 @@ import { OTHERS, testNpm } from "./test_npm.ts";
 const CLUSTER = "tests/kubernetes/cluster";
 
 const IS_CI = Deno.args.includes("--ci");
-const FILES = (await testFiles()).filter((file) => isRest(file) && !(IS_CI && isNightly(file)));
+const FILES = (await testFiles()).filter((file) => !isQuick(file) && !(IS_CI && isNightly(file)));
 
 /** Floods run alone: the sender needs one processor, and the member another to drain its socket. */
 function isFlood(file: string): boolean {
@@ -33,7 +34,8 @@ async function tellAll(): Promise<void> {
   for (const line of await tellNeeds(REST.flatMap(({ need }) => need ?? []))) console.log(line);
   if (!IS_CI) console.log(`  the npm package in other runtimes: run where npm has Node or Bun ${OTHERS.join(", ")}`);
   const chosen = REST.filter(({ isNightly }) => !(IS_CI && isNightly));
-  console.log(`and runs\n${chosen.map(({ path, why }) => `  ${path}: ${why}`).join("\n")}\n`);
+  const lines = [...SLOW, ...chosen.map(({ path, why }) => `${path}: ${why}`)];
+  console.log(`and runs\n${lines.map((line) => `  ${line}`).join("\n")}\n`);
 }
 
 /** Obtains the binaries up front, because a concurrent build would slow other tests. */
@@ -47,20 +49,43 @@ async function prepareKubernetes(): Promise<void> {
   }
 }
 
+/** The files that run in lanes, beside each other. */
+const IN_LANES = FILES.filter((file) => !isCpuBound(file) && !isIn(file, CLUSTER) && !isFlood(file));
+
+const foreground = Promise.withResolvers<void>();
+let background: Promise<Tally> | undefined;
+
+/** Starts the files that only compute, once. They go on beside the steps that mostly wait. */
+function computeInBackground(): Promise<Tally> {
+  return background ??= testFilesInBackground(FILES.filter(isCpuBound), foreground.promise);
+}
+
 const STEPS: readonly Step[] = [
   {
     name: "long tests",
     async run() {
       // Several files use the package, and must not build it at the same time.
       await Promise.all([currentNpm(), prepareKubernetes()]);
-      return await testFilesInLanes(FILES.filter((file) => !isIn(file, CLUSTER) && !isFlood(file)));
+      // A later step reports the outcome.
+      computeInBackground().catch(() => {});
+      return await testFilesInLanes(IN_LANES.filter((file) => !isNightly(file)));
+    },
+  },
+  // One nightly file among the others would leave all real-time tests a single lane.
+  ...IS_CI ? [] : [{ name: "nightly tests", run: () => testFilesInLanes(IN_LANES.filter(isNightly)) }],
+  {
+    name: `npm package in ${IS_CI ? "the local Node" : "other Nodes and in Bun"}`,
+    run: async () => await testNpm({ here: IS_CI, others: IS_CI ? [] : OTHERS }, await currentNpm()),
+  },
+  {
+    name: "simulations and mutants",
+    run() {
+      foreground.resolve();
+      return computeInBackground();
     },
   },
   { name: "floods", run: () => testFilesInLanes(FILES.filter(isFlood)) },
   { name: "kubelets", run: () => testFilesInLanes(FILES.filter((file) => isIn(file, CLUSTER))) },
-  IS_CI
-    ? { name: "npm package in the local Node", run: () => testNpm({ here: true, others: [] }) }
-    : { name: "npm package in other Nodes and in Bun", run: () => testNpm({ here: false, others: OTHERS }) },
 ];
 
 if (import.meta.main) {

@@ -185,9 +185,9 @@ async function runSuite(runtime: Runtime, folder: string, { paired, alone }: Fil
   return tally;
 }
 
-/** Packs, installs and tests the package, showing all output. */
-export async function testNpm(wanted: WantedRuntimes): Promise<Tally> {
-  const tarball = await buildNpm();
+/** Installs and tests the package, showing all output. It packs the package first unless `packed` names a tarball. */
+export async function testNpm(wanted: WantedRuntimes, packed?: string): Promise<Tally> {
+  const tarball = packed ?? await buildNpm();
   const folder = await consumer(tarball);
   try {
     await using _stores = await startStores(folder);

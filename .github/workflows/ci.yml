@@ -69,7 +69,7 @@ jobs:
       - uses: denoland/setup-deno@v2
         with:
           deno-version: v2.x
-      - run: deno task test
+      - run: deno task test --slow
 
   node:
     name: Node ${{ matrix.node }} on ${{ matrix.os }}

@@ -15,6 +15,9 @@ export const ROOT: string = fileURLToPath(new URL("../..", import.meta.url)).rep
  */
 export const NPM_IMPORTS: string = `--import-map=${ROOT}/tests/npm_only.import_map.json`;
 
+/** Makes Deno collect garbage less often and in one thread, which saves processor time in simulations. */
+export const GC_FLAGS = "--v8-flags=--single-threaded-gc,--min-semi-space-size=64,--max-semi-space-size=64";
+
 /** Options for running a program. */
 export interface RunOptions {
   readonly cwd?: string;
@@ -76,6 +79,7 @@ export async function show(program: string, args: readonly string[], options: Ru
 
 /** A running program that can be killed with its descendants. */
 export interface Followed {
+  readonly pid: number;
   /** Resolves once it has exited and all output has been forwarded. */
   readonly ended: Promise<Deno.CommandStatus>;
   /** Kills its process group. */
@@ -144,6 +148,7 @@ export function follow(
     return readText(child[stream], (text) => take(text, stream));
   });
   const result: Followed = {
+    pid: child.pid,
     ended: child.status.then(async (status) => {
       // Leftover children may keep the pipes open forever.
       const limit = setTimeout(() => readings.forEach(({ stop }) => stop()), LEFTOVER);

@@ -1,14 +1,14 @@
 /**
- * Splits test files into those run for every change and those that are slow or need more than Deno and npm.
+ * Decides which command runs a test file, and what may run beside it.
  *
  * @module
  */
 
 import { ROOT } from "../harness/process.ts";
 import { CLUSTER, CONTROL_PLANE, NAMESPACES, type Need } from "./needs.ts";
-import { PATIENCE, type Patience } from "./watched.ts";
+import { TIME_LIMITS, type TimeLimits } from "./watched.ts";
 
-/** A file or folder of tests that `deno task test` leaves to `deno task test:all`. */
+/** A file or folder of tests that only `deno task test:all` runs. */
 interface Rest {
   readonly path: string;
   /** Why it does not run for every change. */
@@ -16,19 +16,60 @@ interface Rest {
   readonly need?: Need;
   /** Whether `test:all --ci` omits it, to keep `.ci/run` within 25 minutes. */
   readonly isNightly?: true;
-  /** Extended timeouts, if needed. */
-  readonly patience?: Patience;
+  /** Longer time limits, if needed. */
+  readonly limits?: TimeLimits;
 }
 
 /** A manual run may first build a program, which takes 10 to 20 minutes on two idle cores. */
-const BUILDING: Patience = { test: 3_600_000, start: 3_600_000 };
+const BUILDING: TimeLimits = { test: 3_600_000, start: 3_600_000 };
 
-/** The tests that `deno task test:all` runs. */
+/**
+ * Tests that are too slow for `deno task test`, but run on every system. `test --slow`, `ok` and `test:all` run them.
+ * An entry in {@linkcode REST} takes precedence.
+ */
+export const SLOW: readonly string[] = [
+  "tests/api/unfit_members_test.ts",
+  "tests/cli/exec_cluster_test.ts",
+  "tests/cli/job_limits_test.ts",
+  "tests/cli/job_test.ts",
+  "tests/cli/local_witness_test.ts",
+  "tests/cli/program_test.ts",
+  "tests/cli/store_witness_test.ts",
+  "tests/end_to_end/endings_test.ts",
+  "tests/end_to_end/jobs_test.ts",
+  "tests/end_to_end/messages_test.ts",
+  "tests/end_to_end/readme_test.ts",
+  "tests/end_to_end/strangers_test.ts",
+  "tests/jobs/admin_test.ts",
+  "tests/jobs/hindrances_test.ts",
+  "tests/jobs/store_cost_test.ts",
+  "tests/jobs/store_faults_test.ts",
+  "tests/kubernetes/job_tokens_test.ts",
+  "tests/local/processes_test.ts",
+  "tests/local/store_processes_test.ts",
+  "tests/metrics/promtool_test.ts",
+  "tests/omissions_test.ts",
+  "tests/promises/liveness_test.ts",
+  "tests/registry/",
+  "tests/scripts/demo_test.ts",
+  "tests/scripts/test_runner_test.ts",
+  "tests/sidecar/haproxy_test.ts",
+  "tests/simulation/sweep_test.ts",
+  "tests/simulation/witness/sweep_test.ts",
+  "tests/stores/",
+  "tests/sweeps/",
+  "tests/ui/browser/",
+  "tests/wire/fuzz_test.ts",
+  "tests/witness/outage_test.ts",
+  "tests/witness/reads_test.ts",
+  "tests/witness/scenes_test.ts",
+  "tests/witness/unreachable_test.ts",
+];
+
+/** The tests that only `deno task test:all` runs. */
 export const REST: readonly Rest[] = [
-  {
-    path: "tests/simulation/mutants_test.ts",
-    why: "runs seeds, walks or tests for each planted bug",
-  },
+  { path: "tests/simulation/mutants_test.ts", why: "runs seeds and walks for each planted bug" },
+  { path: "tests/simulation/mutants_by_tests_test.ts", why: "runs tests for each planted bug that seeds do not find" },
   { path: "tests/simulation/disks_test.ts", why: "seeds and walks in which members have disks", isNightly: true },
   { path: "tests/simulation/witness/mutants_test.ts", why: "a process for each weakened rule of the witness" },
   { path: "tests/simulation/witness/long_sweep_test.ts", why: "a thousand more runs with a witness", isNightly: true },
@@ -45,7 +86,7 @@ export const REST: readonly Rest[] = [
   {
     path: "tests/docs/benchmarks_test.ts",
     why: "a smoke run of each documented benchmark",
-    patience: BUILDING,
+    limits: BUILDING,
     isNightly: true,
   },
   { path: "tests/docs/tasks_test.ts", why: "runs the documented tasks", isNightly: true },
@@ -68,7 +109,7 @@ export const REST: readonly Rest[] = [
   { path: "tests/nestjs/installed_long_test.ts", why: "installs NestJS 11 and 12", isNightly: true },
   { path: "tests/recipes", why: "installs Next.js, Bun, Prisma and others", isNightly: true },
   { path: "tests/stores/tls_test.ts", why: "a hundred handshakes with servers that demand TLS" },
-  { path: "tests/stores/every_store_test.ts", why: "one suite on the real server of each store", isNightly: true },
+  { path: "tests/stores/every_store_test.ts", why: "one suite on the real server of each store" },
   { path: "tests/stores/mysql_long_test.ts", why: "clusters of MySQL and MariaDB, TLS and ORMs", isNightly: true },
   { path: "tests/stores/mongodb_long_test.ts", why: "faults of a replica set, and each driver", isNightly: true },
   { path: "tests/stores/s3_long_test.ts", why: "other versions of the SDK, and bursts of calls", isNightly: true },
@@ -78,7 +119,7 @@ export const REST: readonly Rest[] = [
     path: "tests/kubernetes/control_plane",
     why: "a real API server, which may have to be built first",
     need: CONTROL_PLANE,
-    patience: BUILDING,
+    limits: BUILDING,
   },
   { path: "tests/kubernetes/control_plane/jobs_lease_test.ts", why: "200 jobs in one Lease", isNightly: true },
   { path: "tests/kubernetes/control_plane/members_test.ts", why: "pods that wait for leases", isNightly: true },
@@ -86,7 +127,7 @@ export const REST: readonly Rest[] = [
     path: "tests/kubernetes/cluster",
     why: "minutes of scenes on kubelets, each with its own containerd",
     need: CLUSTER,
-    patience: BUILDING,
+    limits: BUILDING,
   },
 ];
 
@@ -125,16 +166,41 @@ export const TIMED: readonly string[] = [
   "tests/worker/",
 ];
 
+/**
+ * Files that only compute: they open no port and wait for no real timer. They can run at a low priority beside any
+ * other file.
+ */
+export const CPU_BOUND: readonly string[] = [
+  "tests/core/",
+  "tests/jobs/store_cost_test.ts",
+  "tests/omissions_test.ts",
+  "tests/promises/",
+  "tests/simulation/",
+  "tests/sweeps/",
+  "tests/wire/",
+  "tests/witness/outage_test.ts",
+];
+
 /** What the type checker reads. Of the tests, it reads only those that test a type. */
 export const TYPED: readonly string[] = ["mod.ts", "src", "scripts", "tests/wire/fields_test.ts"];
 
 /** The slowest files start first, so that all lanes finish together. */
-const FIRST_FILES: readonly string[] = [
+export const FIRST_FILES: readonly string[] = [
   "tests/releases/",
+  "tests/netns/",
+  "tests/stores/every_store_test.ts",
+  "tests/kubernetes/control_plane/",
+  "tests/ui/browser/",
+  "tests/local/",
+  "tests/end_to_end/",
+  "tests/cli/",
+  "tests/simulation/mutants_by_tests_test.ts",
+  "tests/simulation/mutants_test.ts",
+  "tests/simulation/sweep_test.ts",
   "tests/simulation/",
   "tests/registry/",
-  "tests/wire/",
   "tests/sweeps/",
+  "tests/wire/",
 ];
 
 /** Whether `path` is that file, or in that folder. */
@@ -162,7 +228,12 @@ export async function testFiles(): Promise<string[]> {
   return files.sort((one, other) => rank(one) - rank(other));
 }
 
-/** Whether a file is left to `deno task test:all`. */
+/** Whether plain `deno task test` runs a file. */
+export function isQuick(path: string): boolean {
+  return !isRest(path) && !SLOW.some((place) => isIn(path, place));
+}
+
+/** Whether only `deno task test:all` runs a file. */
 export function isRest(path: string): boolean {
   return REST.some((rest) => isIn(path, rest.path));
 }
@@ -172,12 +243,22 @@ export function isNightly(path: string): boolean {
   return REST.some((rest) => rest.isNightly && isIn(path, rest.path));
 }
 
-/** Returns the timeouts for a run of these files and folders. */
-export function patienceFor(places: readonly string[]): Patience {
-  const longer = REST.find(({ path, patience }) =>
-    patience !== undefined && places.some((place) => isIn(place, path) || isIn(path, place))
+/** Returns the time limits for a run of these files and folders. */
+export function limitsFor(places: readonly string[]): TimeLimits {
+  const longer = REST.find(({ path, limits }) =>
+    limits !== undefined && places.some((place) => isIn(place, path) || isIn(path, place))
   );
-  return longer?.patience ?? PATIENCE;
+  return longer?.limits ?? TIME_LIMITS;
+}
+
+/** Names what a file needs of the machine, such as network namespaces. Files with the same need take turns. */
+export function resourceOf(path: string): string | undefined {
+  return REST.find((rest) => rest.need !== undefined && isIn(path, rest.path))?.need?.tests;
+}
+
+/** Whether a file's tests only compute. */
+export function isCpuBound(path: string): boolean {
+  return CPU_BOUND.some((place) => isIn(path, place));
 }
 
 /** Whether a file's tests run in real time. */

@@ -9,6 +9,8 @@ export interface Job<Result> {
   readonly name: string;
   /** Whether it depends on the real clock. */
   readonly timed: boolean;
+  /** Jobs that use the same resource run one at a time. They must agree in `timed`. */
+  readonly resource?: string;
   /** `lane` counts from 0. */
   run(lane: number): Promise<Result>;
 }
@@ -24,16 +26,22 @@ export interface Lanes {
 export async function runJobs<Result>(jobs: readonly Job<Result>[], lanes: Lanes): Promise<Result[]> {
   const results: Result[] = [];
   const waiting = jobs.map((job, index) => ({ job, index }));
+  const inUse = new Set<string>();
+  const isFree = ({ resource }: Job<Result>): boolean => resource === undefined || !inUse.has(resource);
   const take = (timedToo: boolean): typeof waiting[number] | undefined => {
-    const timed = timedToo ? waiting.findIndex(({ job }) => job.timed) : -1;
-    const chosen = timed === -1 ? waiting.findIndex(({ job }) => !job.timed) : timed;
+    const timed = timedToo ? waiting.findIndex(({ job }) => job.timed && isFree(job)) : -1;
+    const chosen = timed === -1 ? waiting.findIndex(({ job }) => !job.timed && isFree(job)) : timed;
     return chosen === -1 ? undefined : waiting.splice(chosen, 1)[0];
   };
   const work = async (lane: number): Promise<void> => {
     for (;;) {
       const next = take(lane < lanes.timed);
+      // Jobs that wait for a resource are left to the lane that holds it.
       if (next === undefined) return;
-      results[next.index] = await next.job.run(lane);
+      const { job, index } = next;
+      if (job.resource !== undefined) inUse.add(job.resource);
+      results[index] = await job.run(lane);
+      if (job.resource !== undefined) inUse.delete(job.resource);
     }
   };
   await Promise.all(Array.from({ length: lanes.all }, (_, lane) => work(lane)));

@@ -7,9 +7,10 @@
 import { follow, type RunOptions, sayBeforeEnding } from "../harness/process.ts";
 import { closingLine, sum, type Tally } from "../tally.ts";
 import type { LiveReport } from "./live_report.ts";
+import { lowerPriority } from "./priority.ts";
 
-/** A run's timeouts in ms. */
-export interface Patience {
+/** A run's time limits, in ms. */
+export interface TimeLimits {
   /** Maximum time without a test or step starting or finishing. */
   readonly test: number;
   /** Maximum time until the first test. It covers downloads, type checks and builds. */
@@ -17,7 +18,7 @@ export interface Patience {
 }
 
 /** Long enough for every test, even on a busy machine. */
-export const PATIENCE: Patience = { test: 300_000, start: 600_000 };
+export const TIME_LIMITS: TimeLimits = { test: 300_000, start: 600_000 };
 
 /** The result of a test run. */
 export interface TestRun {
@@ -28,7 +29,9 @@ export interface TestRun {
 
 /** Watchdog options. */
 export interface Watching {
-  readonly patience?: Patience;
+  readonly limits?: TimeLimits;
+  /** Whether the program runs at a low priority. */
+  readonly isBackground?: boolean;
   /** Receives output as it arrives. */
   readonly write: (text: string) => void;
   /** Called every minute with the run's current position. */
@@ -62,7 +65,7 @@ export function brokenRun(live: LiveReport, why: string): TestRun {
 export async function watch(
   [program, args, options]: readonly [string, readonly string[], Omit<RunOptions, "timeout">],
   live: LiveReport,
-  { patience = PATIENCE, write, onWait = () => {} }: Watching,
+  { limits = TIME_LIMITS, isBackground = false, write, onWait = () => {} }: Watching,
 ): Promise<{ readonly status: Deno.CommandStatus; readonly hung: string | undefined }> {
   let since = performance.now();
   let told = since;
@@ -74,7 +77,7 @@ export async function watch(
   const timer = setInterval(() => {
     const now = performance.now();
     const seconds = Math.round((now - since) / 1000);
-    if (now - since > (live.file === undefined ? patience.start : patience.test)) {
+    if (now - since > (live.file === undefined ? limits.start : limits.test)) {
       hung ??= `${placeIn(live)}: made no progress for ${seconds} s`;
       child.kill();
     } else if (now - told > MINUTE) {
@@ -84,7 +87,7 @@ export async function watch(
   }, 200);
   going.add(live);
   sayBeforeEnding(soFar);
-  const status = await child.ended;
+  const [status] = await Promise.all([child.ended, isBackground && lowerPriority(child.pid)]);
   clearInterval(timer);
   going.delete(live);
   gone.push(live.tally);

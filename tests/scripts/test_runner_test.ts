@@ -1,12 +1,28 @@
+import { getPriority } from "node:os";
 import process from "node:process";
 import { assert, assertEquals, assertGreater, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import { follow, ROOT } from "../../scripts/harness/process.ts";
 import { runDenoTests } from "../../scripts/test/deno_tests.ts";
-import { isRest, isTimed, patienceFor, REST, testFiles, TIMED } from "../../scripts/test/groups.ts";
+import {
+  CPU_BOUND,
+  FIRST_FILES,
+  isCpuBound,
+  isIn,
+  isQuick,
+  isRest,
+  isTimed,
+  limitsFor,
+  resourceOf,
+  REST,
+  SLOW,
+  testFiles,
+  TIMED,
+} from "../../scripts/test/groups.ts";
 import { LiveReport } from "../../scripts/test/live_report.ts";
 import { tellNeeds } from "../../scripts/test/needs.ts";
 import { type Job, runJobs } from "../../scripts/test/pool.ts";
-import { PATIENCE, type TestRun, watch } from "../../scripts/test/watched.ts";
+import { NICENESS } from "../../scripts/test/priority.ts";
+import { type TestRun, TIME_LIMITS, watch } from "../../scripts/test/watched.ts";
 import { sleep, until } from "../../scripts/harness/waiting.ts";
 import { type Tool, toolTest } from "../tools.ts";
 
@@ -51,14 +67,14 @@ Deno.test("live report: only tests that begin or end are progress", () => {
 /** Runs a test file with a separate runner. */
 async function runFile(
   source: string,
-  patience: { test: number; start: number },
+  limits: { test: number; start: number },
 ): Promise<{ run: TestRun; text: string }> {
   const folder = await Deno.makeTempDir({ prefix: "democracy_runner_" });
   try {
     await Deno.writeTextFile(`${folder}/some_test.ts`, source);
     let text = "";
     const run = await runDenoTests(["--no-check", `${folder}/some_test.ts`], {
-      patience,
+      limits,
       write: (part) => text += part,
     });
     return { run, text };
@@ -79,7 +95,7 @@ function isThere(pid: number): boolean {
   }
 }
 
-const PATIENT = { test: 120_000, start: 120_000 };
+const GENEROUS = { test: 120_000, start: 120_000 };
 
 Deno.test("runner: a hanging test is named and cleaned up, and earlier passes are counted", async () => {
   const { run, text } = await runFile(
@@ -121,14 +137,14 @@ Deno.test("runner: a process that exits mid-test fails, and the test is named", 
       await new Promise((resolve) => setTimeout(resolve, 500));
       process.kill(process.pid, "SIGKILL");
     });`,
-    PATIENT,
+    GENEROUS,
   );
   assertEquals(run.tally, { passed: 1, failed: 1 }, text);
   assertStringIncludes(run.failures.join(), "some_test.ts: ends it all");
 });
 
 Deno.test("runner: a file that cannot be loaded fails, and is named", async () => {
-  const { run } = await runFile(`import "./not_there.ts";`, PATIENT);
+  const { run } = await runFile(`import "./not_there.ts";`, GENEROUS);
   assertEquals(run.tally, { passed: 0, failed: 1 });
   assertStringIncludes(run.failures.join(), "some_test.ts");
 });
@@ -155,13 +171,13 @@ Deno.test("runner: a terminated run reports its current test and the results so 
 });
 
 Deno.test("runner: a file that fails outside of its tests is named", async () => {
-  const exits = await runFile(`Deno.test("passes", () => {}); Deno.exit(4);`, PATIENT);
+  const exits = await runFile(`Deno.test("passes", () => {}); Deno.exit(4);`, GENEROUS);
   assertEquals([exits.run.tally.failed, exits.run.failures.length], [1, 1], exits.text);
   assertMatch(exits.run.failures[0] ?? "", /some_test\.ts called `Deno\.exit\(4\)`/);
   const throws = await runFile(
     `setTimeout(() => { throw new Error("late"); }, 1);
     Deno.test("waits", () => new Promise((resolve) => setTimeout(resolve, 50)));`,
-    PATIENT,
+    GENEROUS,
   );
   assertGreater(throws.run.tally.failed, 0, throws.text);
   assertStringIncludes(throws.run.failures.join("\n"), "some_test.ts: an uncaught error");
@@ -171,7 +187,7 @@ Deno.test("runner: a successful run is counted from its report", async () => {
   const { run, text } = await runFile(
     `Deno.test("one", () => console.log("two ... FAILED (1ms)"));
     Deno.test({ name: "skipped", ignore: true, fn() {} });`,
-    PATIENT,
+    GENEROUS,
   );
   assertEquals(run, { tally: { passed: 1, failed: 0 }, failures: [] }, text);
 });
@@ -217,7 +233,7 @@ await toolTest(
       let text = "";
       const program = ["node", ["--test", ...reporter, `${folder}/some.mjs`], { cwd: folder }] as const;
       const { hung } = await watch(program, live, {
-        patience: { test: 4000, start: 120_000 },
+        limits: { test: 4000, start: 120_000 },
         write: (part) => text += part,
       });
       assertMatch(hung ?? "", /^some\.mjs: .*hangs: made no progress for \d+ s$/, text);
@@ -239,32 +255,36 @@ Deno.test("groups: every test file runs on each change or in test:all, and every
     "test files that no task would run",
   );
   assertEquals(new Set(files).size, files.length);
-  for (const place of [...REST.map(({ path }) => path), ...TIMED]) {
-    const inside = files.filter((file) => isTimed(file) || isRest(file)).filter((file) => file.startsWith(place));
-    assertGreater(inside.length, 0, `${place} names no test`);
+  for (const place of [...REST.map(({ path }) => path), ...SLOW, ...TIMED, ...CPU_BOUND, ...FIRST_FILES]) {
+    assert(files.some((file) => isIn(file, place)), `${place} names no test`);
   }
+  assertEquals(files.filter(isCpuBound).filter(isTimed), [], "real-time tests must not run in the background");
 });
 
 Deno.test("groups: the essential tests run on each change", async () => {
-  const quick = (await testFiles()).filter((file) => !isRest(file));
-  const heart = [
-    "core/voter_set",
-    "wire/wire",
-    "simulation/sweep",
-    "end_to_end/cluster",
-    "end_to_end/processes",
-    "cli/exec",
-  ];
-  for (const part of [...heart, "sidecar/app", "ui/respond", "registry/registry", "kubernetes/lease"]) {
-    assert(quick.includes(`tests/${part}_test.ts`), `tests/${part}_test.ts is left out`);
+  const files = await testFiles();
+  const quick = ["core/voter_set", "wire/wire", "simulation/explore", "end_to_end/cluster", "end_to_end/processes"];
+  for (const part of [...quick, "cli/exec", "sidecar/app", "ui/respond", "kubernetes/lease"]) {
+    assert(files.filter(isQuick).includes(`tests/${part}_test.ts`), `tests/${part}_test.ts is not a quick test`);
   }
+  const portable = files.filter((file) => !isRest(file));
+  for (const part of ["simulation/sweep", "registry/registry"]) {
+    assert(portable.includes(`tests/${part}_test.ts`), `tests/${part}_test.ts is left out`);
+  }
+});
+
+Deno.test("groups: files in network namespaces take turns, and so do those with an API server", () => {
+  const places = ["netns", "kubernetes/control_plane", "core"];
+  const [namespaces, apiServer, none] = places.map((place) => resourceOf(`tests/${place}/some_test.ts`));
+  assertEquals([new Set([namespaces, apiServer, none]).size, none], [3, undefined]);
+  assertEquals(resourceOf("tests/netns/stores_long_test.ts"), namespaces);
 });
 
 Deno.test("groups: only a run that may need a build gets a longer timeout", () => {
   for (const place of ["tests", "tests/kubernetes", "tests/kubernetes/control_plane/lease_test.ts"]) {
-    assertGreater(patienceFor(["--no-check", place]).start, PATIENCE.start, place);
+    assertGreater(limitsFor(["--no-check", place]).start, TIME_LIMITS.start, place);
   }
-  assertEquals(patienceFor(["tests/core", "tests/kubernetes/lease_test.ts"]), PATIENCE);
+  assertEquals(limitsFor(["tests/core", "tests/kubernetes/lease_test.ts"]), TIME_LIMITS);
 });
 
 Deno.test("pool: timed jobs keep to their lanes, others fill the rest, and results are in order", async () => {
@@ -294,6 +314,38 @@ Deno.test("pool: timed jobs keep to their lanes, others fill the rest, and resul
   together = 0;
   assertEquals(await runJobs(jobs, { all: 1, timed: 1 }), jobs.map(({ name }) => name));
   assertEquals(together, 1, "one lane runs one job at a time");
+});
+
+Deno.test("pool: jobs that use the same resource take turns, and others run beside them", async () => {
+  const running = new Set<string>();
+  const beside: Record<string, string[]> = {};
+  const job = (name: string, resource?: string): Job<void> => ({
+    name,
+    timed: true,
+    resource,
+    async run() {
+      beside[name] = [...running];
+      running.add(name);
+      await sleep(name === "other" ? 0 : 5);
+      running.delete(name);
+    },
+  });
+  await runJobs([job("first", "bridge"), job("second", "bridge"), job("other")], { all: 3, timed: 3 });
+  assertEquals([beside.other, beside.second?.includes("first")], [["first"], false]);
+});
+
+Deno.test("runner: a program in the background gets a low priority, and the runner keeps its own", {
+  ignore: Deno.build.os === "windows" || getPriority() >= NICENESS,
+}, async () => {
+  const before = getPriority();
+  const source = `import { getPriority } from "node:os";
+    while (getPriority() !== ${NICENESS}) await new Promise((resolve) => setTimeout(resolve, 10));`;
+  const { status, hung } = await watch([Deno.execPath(), ["eval", source], {}], new LiveReport(), {
+    limits: GENEROUS,
+    isBackground: true,
+    write: () => {},
+  });
+  assertEquals([status.code, hung, getPriority()], [0, undefined, before]);
 });
 
 Deno.test("needs: each is reported with its effect on the tests", async () => {

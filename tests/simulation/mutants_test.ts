@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { MUTANTS } from "./mutants/mod.ts";
-import { failingTest, simulateWith } from "./mutants/plant.ts";
+import { failingTest, simulateWith, titleOf } from "./mutants/plant.ts";
 
 /** The real core passes this many seeds in the sweep. */
 const SEEDS = 1000;
@@ -17,20 +17,13 @@ Deno.test("the liveness checker watches the seeds of the sweep", async () => {
   assert(found !== null, "the liveness checker should notice that nobody is ever elected");
 });
 
-for (const { bug, changes, byTests, crowd, first } of MUTANTS) {
-  const title = `${bug} (${[...new Set(changes.map(({ of }) => of))].join(", ")})`;
-  if (byTests === undefined) {
-    Deno.test(`seeds and walks find: ${title}`, async () => {
-      const found = await simulateWith(changes, { first, count: SEEDS, only: crowd ? "crowds" : undefined });
-      assert(found !== null, `not found by ${SEEDS} seeds and as many walks`);
-      assertNotEquals(found.check, "throws", found.text);
-      console.log(`  found by seed ${found.seed}: ${found.text}`);
-    });
-  } else {
-    Deno.test(`tests find: ${title}`, async () => {
-      const failed = await failingTest(changes, byTests);
-      assert(failed !== undefined, `the tests in ${byTests} pass with this bug`);
-      console.log(`  found by: ${failed}`);
-    });
-  }
+// The others are in mutants_by_tests_test.ts, so that both halves can run at once.
+for (const mutant of MUTANTS.filter(({ byTests }) => byTests === undefined)) {
+  const { changes, crowd, first } = mutant;
+  Deno.test(`seeds and walks find: ${titleOf(mutant)}`, async () => {
+    const found = await simulateWith(changes, { first, count: SEEDS, only: crowd ? "crowds" : undefined });
+    assert(found !== null, `not found by ${SEEDS} seeds and as many walks`);
+    assertNotEquals(found.check, "throws", found.text);
+    console.log(`  found by seed ${found.seed}: ${found.text}`);
+  });
 }

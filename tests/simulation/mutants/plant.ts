@@ -6,9 +6,9 @@
  */
 
 import { pathToFileURL } from "node:url";
-import { capture, type RunResult } from "../../../scripts/harness/process.ts";
+import { capture, GC_FLAGS, type RunResult } from "../../../scripts/harness/process.ts";
 import { edit } from "./edit.ts";
-import type { Change } from "./mutant.ts";
+import type { Change, Mutant } from "./mutant.ts";
 import type { Finding, Search } from "./search.ts";
 
 const ROOT = new URL("../../../", import.meta.url);
@@ -25,6 +25,11 @@ function sourcesIn(folder: string): [path: string, text: string][] {
 }
 
 const SOURCES = ["src/core", "src/wire", "src/jobs"].flatMap(sourcesIn);
+
+/** Names a mutant's bug and the functions that it changes. */
+export function titleOf({ bug, changes }: Mutant): string {
+  return `${bug} (${[...new Set(changes.map(({ of }) => of))].join(", ")})`;
+}
 
 /** Returns the new text of each changed file, by path. Throws unless each change fits exactly one function. */
 export function mutate(changes: readonly Change[]): ReadonlyMap<string, string> {
@@ -65,7 +70,7 @@ async function denoWith(
       imports[real.href] = copy.href;
     }
     await Deno.writeTextFile(`${folder}/imports.json`, JSON.stringify({ imports }));
-    const flags = ["-A", "--no-check", `--import-map=${folder}/imports.json`];
+    const flags = ["-A", "--no-check", GC_FLAGS, `--import-map=${folder}/imports.json`];
     return await capture(Deno.execPath(), [command, ...flags, ...args], { env: { NO_COLOR: "1" }, timeout: RUN_LIMIT });
   } finally {
     await Deno.remove(folder, { recursive: true });
