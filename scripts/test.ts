@@ -6,7 +6,7 @@
  */
 
 import { resolve } from "node:path";
-import { capture, GC_FLAGS, NPM_IMPORTS, print, ROOT } from "./harness/process.ts";
+import { capture, NPM_IMPORTS, print, ROOT } from "./harness/process.ts";
 import { closingLine, sum, type Tally } from "./tally.ts";
 import { runDenoTests } from "./test/deno_tests.ts";
 import {
@@ -49,7 +49,7 @@ async function runFile(
   env?: Record<string, string>,
 ): Promise<TestRun> {
   let text = "";
-  const run = await runDenoTests(["--no-check", ...isTimed(file) ? [] : [GC_FLAGS], file], {
+  const run = await runDenoTests(["--no-check", file], {
     ...watching,
     write: (part) => text += part,
     onWait: (at) => console.log(`... still at ${at}`),

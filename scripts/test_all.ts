@@ -18,7 +18,7 @@ import { isCpuBound, isIn, isNightly, isQuick, REST, SLOW, testFiles } from "./t
 import { tellNeeds } from "./test/needs.ts";
 import { OTHERS, testNpm } from "./test_npm.ts";
 
-/** The scenes on kubelets. They run alone, because they keep both processors busy and judge gaps in real time. */
+/** The scenes on kubelets. They are busy and judge gaps in real time, so only the background runs beside them. */
 const CLUSTER = "tests/kubernetes/cluster";
 
 const IS_CI = Deno.args.includes("--ci");
@@ -55,12 +55,13 @@ const IN_LANES = FILES.filter((file) => !isCpuBound(file) && !isIn(file, CLUSTER
 const foreground = Promise.withResolvers<void>();
 let background: Promise<Tally> | undefined;
 
-/** Starts the files that only compute, once. They go on beside the steps that mostly wait. */
+/** Starts the files that only compute, once. They go on beside the later steps. */
 function computeInBackground(): Promise<Tally> {
   return background ??= testFilesInBackground(FILES.filter(isCpuBound), foreground.promise);
 }
 
 const STEPS: readonly Step[] = [
+  { name: "floods", run: () => testFilesInLanes(FILES.filter(isFlood)) },
   {
     name: "long tests",
     async run() {
@@ -77,6 +78,7 @@ const STEPS: readonly Step[] = [
     name: `npm package in ${IS_CI ? "the local Node" : "other Nodes and in Bun"}`,
     run: async () => await testNpm({ here: IS_CI, others: IS_CI ? [] : OTHERS }, await currentNpm()),
   },
+  { name: "kubelets", run: () => testFilesInLanes(FILES.filter((file) => isIn(file, CLUSTER))) },
   {
     name: "simulations and mutants",
     run() {
@@ -84,8 +86,6 @@ const STEPS: readonly Step[] = [
       return computeInBackground();
     },
   },
-  { name: "floods", run: () => testFilesInLanes(FILES.filter(isFlood)) },
-  { name: "kubelets", run: () => testFilesInLanes(FILES.filter((file) => isIn(file, CLUSTER))) },
 ];
 
 if (import.meta.main) {

@@ -15,9 +15,6 @@ export const ROOT: string = fileURLToPath(new URL("../..", import.meta.url)).rep
  */
 export const NPM_IMPORTS: string = `--import-map=${ROOT}/tests/npm_only.import_map.json`;
 
-/** Makes Deno collect garbage less often and in one thread, which saves processor time in simulations. */
-export const GC_FLAGS = "--v8-flags=--single-threaded-gc,--min-semi-space-size=64,--max-semi-space-size=64";
-
 /** Options for running a program. */
 export interface RunOptions {
   readonly cwd?: string;

@@ -109,7 +109,7 @@ export const REST: readonly Rest[] = [
   { path: "tests/nestjs/installed_long_test.ts", why: "installs NestJS 11 and 12", isNightly: true },
   { path: "tests/recipes", why: "installs Next.js, Bun, Prisma and others", isNightly: true },
   { path: "tests/stores/tls_test.ts", why: "a hundred handshakes with servers that demand TLS" },
-  { path: "tests/stores/every_store_test.ts", why: "one suite on the real server of each store" },
+  { path: "tests/stores/every_store_test.ts", why: "one suite on the real server of each store", isNightly: true },
   { path: "tests/stores/mysql_long_test.ts", why: "clusters of MySQL and MariaDB, TLS and ORMs", isNightly: true },
   { path: "tests/stores/mongodb_long_test.ts", why: "faults of a replica set, and each driver", isNightly: true },
   { path: "tests/stores/s3_long_test.ts", why: "other versions of the SDK, and bursts of calls", isNightly: true },

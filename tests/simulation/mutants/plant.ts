@@ -6,15 +6,15 @@
  */
 
 import { pathToFileURL } from "node:url";
-import { capture, GC_FLAGS, type RunResult } from "../../../scripts/harness/process.ts";
+import { capture, type RunResult } from "../../../scripts/harness/process.ts";
 import { edit } from "./edit.ts";
 import type { Change, Mutant } from "./mutant.ts";
 import type { Finding, Search } from "./search.ts";
 
 const ROOT = new URL("../../../", import.meta.url);
 const IMPORT_MAP = new URL("tests/npm_only.import_map.json", ROOT);
-/** A bug may cause an endless loop: its process is killed after this many ms. */
-const RUN_LIMIT = 280_000;
+/** A bug may cause an endless loop: its process is killed after this many ms. It allows for a low priority. */
+const RUN_LIMIT = 840_000;
 
 function sourcesIn(folder: string): [path: string, text: string][] {
   return [...Deno.readDirSync(new URL(folder, ROOT))].flatMap(({ name, isDirectory }) => {
@@ -70,7 +70,7 @@ async function denoWith(
       imports[real.href] = copy.href;
     }
     await Deno.writeTextFile(`${folder}/imports.json`, JSON.stringify({ imports }));
-    const flags = ["-A", "--no-check", GC_FLAGS, `--import-map=${folder}/imports.json`];
+    const flags = ["-A", "--no-check", `--import-map=${folder}/imports.json`];
     return await capture(Deno.execPath(), [command, ...flags, ...args], { env: { NO_COLOR: "1" }, timeout: RUN_LIMIT });
   } finally {
     await Deno.remove(folder, { recursive: true });
