@@ -5,7 +5,7 @@
  */
 
 import { assertMatch } from "@std/assert";
-import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { currentNpm } from "../../scripts/build_npm.ts";
 import { cacheHome } from "../../scripts/harness/cache.ts";
 import { readLines } from "../../scripts/harness/lines.ts";
@@ -49,12 +49,39 @@ async function tarballOf(commit: string): Promise<string> {
   return cached;
 }
 
-/** Installs a commit's package, or today's, with `others`, and copies the test programs beside it. */
-export async function install(commit?: string, others: readonly string[] = CONSUMERS_NEED): Promise<Folder> {
-  const tarball = commit === undefined ? await currentNpm() : await tarballOf(commit);
+async function projectWith(packages: readonly string[]): Promise<Folder> {
   const project = temporaryFolder();
   await Deno.writeTextFile(`${project.cwd}/package.json`, "{}");
-  await mustRun(NPM, [...INSTALL, tarball, ...others], project);
+  await mustRun(NPM, [...INSTALL, ...packages], project);
+  return project;
+}
+
+const shared = new Map<string, Folder>();
+
+/** Installs these packages once, because they have thousands of files. Returns their `node_modules`. */
+async function sharedModules(packages: readonly string[]): Promise<string> {
+  const key = packages.join(" ");
+  if (!shared.has(key)) {
+    const project = await projectWith(packages);
+    globalThis.addEventListener("unload", () => project[Symbol.dispose]());
+    shared.set(key, project);
+  }
+  return `${shared.get(key)!.cwd}/node_modules`;
+}
+
+/** Links each package of `from` that `to` lacks. */
+function linkPackages(from: string, to: string): void {
+  mkdirSync(to, { recursive: true });
+  for (const name of readdirSync(from)) {
+    if (name.startsWith("@")) linkPackages(`${from}/${name}`, `${to}/${name}`);
+    else if (!existsSync(`${to}/${name}`)) symlinkSync(`${from}/${name}`, `${to}/${name}`, "junction");
+  }
+}
+
+/** Installs a commit's package, or today's, with `others`, and copies the test programs beside it. */
+export async function install(commit?: string, others: readonly string[] = CONSUMERS_NEED): Promise<Folder> {
+  const project = await projectWith([commit === undefined ? await currentNpm() : await tarballOf(commit)]);
+  linkPackages(await sharedModules(others), `${project.cwd}/node_modules`);
   for (const folder of ["consumers", "programs"]) {
     cpSync(new URL(folder, import.meta.url), project.cwd, { recursive: true });
   }
