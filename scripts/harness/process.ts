@@ -76,6 +76,7 @@ export async function show(program: string, args: readonly string[], options: Ru
 
 /** A running program that can be killed with its descendants. */
 export interface Followed {
+  readonly pid: number;
   /** Resolves once it has exited and all output has been forwarded. */
   readonly ended: Promise<Deno.CommandStatus>;
   /** Kills its process group. */
@@ -144,6 +145,7 @@ export function follow(
     return readText(child[stream], (text) => take(text, stream));
   });
   const result: Followed = {
+    pid: child.pid,
     ended: child.status.then(async (status) => {
       // Leftover children may keep the pipes open forever.
       const limit = setTimeout(() => readings.forEach(({ stop }) => stop()), LEFTOVER);

@@ -8,13 +8,13 @@
 import { pathToFileURL } from "node:url";
 import { capture, type RunResult } from "../../../scripts/harness/process.ts";
 import { edit } from "./edit.ts";
-import type { Change } from "./mutant.ts";
+import type { Change, Mutant } from "./mutant.ts";
 import type { Finding, Search } from "./search.ts";
 
 const ROOT = new URL("../../../", import.meta.url);
 const IMPORT_MAP = new URL("tests/npm_only.import_map.json", ROOT);
-/** A bug may cause an endless loop: its process is killed after this many ms. */
-const RUN_LIMIT = 280_000;
+/** A bug may cause an endless loop: its process is killed after this many ms. It allows for a low priority. */
+const RUN_LIMIT = 840_000;
 
 function sourcesIn(folder: string): [path: string, text: string][] {
   return [...Deno.readDirSync(new URL(folder, ROOT))].flatMap(({ name, isDirectory }) => {
@@ -25,6 +25,11 @@ function sourcesIn(folder: string): [path: string, text: string][] {
 }
 
 const SOURCES = ["src/core", "src/wire", "src/jobs"].flatMap(sourcesIn);
+
+/** Names a mutant's bug and the functions that it changes. */
+export function titleOf({ bug, changes }: Mutant): string {
+  return `${bug} (${[...new Set(changes.map(({ of }) => of))].join(", ")})`;
+}
 
 /** Returns the new text of each changed file, by path. Throws unless each change fits exactly one function. */
 export function mutate(changes: readonly Change[]): ReadonlyMap<string, string> {
