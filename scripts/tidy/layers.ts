@@ -83,6 +83,7 @@ const ABOUT: Readonly<Record<string, readonly string[]>> = {
   "tests/docs": ["scripts/bench", "scripts/demo", "scripts/simulate", "scripts/test", "tests/npm"],
   "tests/jobs": ["tests/witness"],
   "tests/kubernetes": ["scripts/kubernetes"],
+  "tests/model": ["tests/simulation"],
   "tests/nestjs": ["tests/recipes"],
   "tests/releases": ["tests/kubernetes"],
   "tests/simulation": ["scripts/simulate"],
