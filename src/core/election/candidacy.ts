@@ -14,14 +14,15 @@ import { nextRandom } from "../util/random.ts";
 import { setLeader } from "./announce/leader.ts";
 import { reviewLead, scheduleRebalance, updateEntry } from "./announce/lists.ts";
 import { adjustWindow, cancelClaims, queueClaims } from "./claims.ts";
-import type { Participation, Successor } from "./participation.ts";
+import { newSuccessor, type Participation, type Successor } from "./participation.ts";
 import { backoffAfter, RETRY, turnOf } from "./waits.ts";
 import { releaseTerm } from "./releases.ts";
 import { ask, requestTo } from "./requests.ts";
-import { type ElectionState, isQuorum, participationIn } from "./state.ts";
+import { type ElectionState, isNamedParticipation, isQuorum, participationIn } from "./state.ts";
 
 /** What the peers are told about the end of a term. */
 export interface Ending {
+  /** Only the release of a named election tells whether it was `chosen`. */
   readonly successor?: Pick<Successor, "boot" | "chosen">;
   /** Whether no quorum answered the candidacy. */
   readonly unanswered?: boolean;
@@ -29,13 +30,13 @@ export interface Ending {
   readonly isLeaving?: boolean;
 }
 
-/** Stands for a new term. `named` is set if the last leader named this member. */
-export function stand(self: ElectionState, participation: Participation, named: Successor | undefined): void {
-  const candidacy = beginCandidacy(self.lease, participation.election, named?.released);
-  participation.chosen = named?.chosen === true;
-  if (participation !== self.default) {
+/** Stands for a new term. `successor` is set if the last leader named this member. */
+export function stand(self: ElectionState, participation: Participation, successor: Successor | undefined): void {
+  const candidacy = beginCandidacy(self.lease, participation.election, successor?.released);
+  participation.chosen = successor?.chosen === true;
+  if (isNamedParticipation(participation)) {
     participation.successor = undefined;
-    self.named.open.delete(self.named.participations.get(participation.election)!);
+    self.named.open.delete(participation);
     self.named.candidates += 1;
     return queueClaims(self, candidacy);
   }
@@ -99,37 +100,32 @@ function backOff(self: ElectionState, candidacy: Candidacy): void {
   const isAnswered = isQuorum(self, ({ address }) => participation.answered.has(address));
   finish(self, candidacy, { unanswered: !isAnswered });
   if (isAnswered) return void (participation.notBefore = now + RETRY * turnOf(self) * nextRandom(random));
-  if (participation !== self.default) adjustWindow(self, candidacy);
+  if (isNamedParticipation(participation)) adjustWindow(self, candidacy);
   participation.notBefore = now + backoffAfter(self, participation.failures++) * (0.5 + nextRandom(random) / 2);
   self.steadySince = undefined;
 }
 
 function finish(self: ElectionState, candidacy: Candidacy, ending: Ending): void {
-  const { named, context: { now, config } } = self;
+  const { named, context, context: { now, config } } = self;
   const { election, term, elected } = candidacy;
   const participation = participationIn(self, election)!;
   const { successor, unanswered = false, isLeaving = false } = ending;
   if (elected) announce(self, candidacy, false);
-  if (participation !== self.default) {
-    cancelClaims(self, candidacy);
-    if (!elected) named.candidates -= 1;
-    if (participation.vacantSince !== undefined) named.open.add(named.participations.get(election)!);
-    named.isDirty = true;
-  }
   // Every claim is released: a grant whose answer was lost would otherwise last as long as the support.
   const claimed = [...participation.claimed.keys()];
   participation.claimed.clear();
   participation.answered.clear();
   const released = { election, term, successor: successor?.boot, unanswered: false };
-  if (participation === self.default) releaseTerm(self, { ...released, unanswered }, claimed);
-  else if (!isLeaving) releaseTerm(self, successor?.chosen ? { ...released, chosen: true } : released, claimed);
+  if (isNamedParticipation(participation)) {
+    cancelClaims(self, candidacy);
+    if (!elected) named.candidates -= 1;
+    if (participation.vacantSince !== undefined) named.open.add(participation);
+    named.isDirty = true;
+    if (!isLeaving) releaseTerm(self, successor?.chosen ? { ...released, chosen: true } : released, claimed);
+  } else releaseTerm(self, { ...released, unanswered }, claimed);
   if (!elected) return;
   if (successor === undefined) participation.notBefore = Math.max(participation.notBefore, now + config.interval);
-  else {participation.successor = {
-      boot: successor.boot,
-      released: { term, boot: config.boot },
-      until: now + config.interval,
-    };}
+  else participation.successor = newSuccessor(context, successor.boot, { term, boot: config.boot });
 }
 
 /** Tells the application and the peers whether this member leads in the candidacy's term. */

@@ -18,7 +18,14 @@ import { rankedRivals } from "./named/standing.ts";
 import { newParticipation } from "./participation.ts";
 import { RETIREMENT } from "./waits.ts";
 import { noteOffer } from "./preemption.ts";
-import { candidacyIn, type ElectionState, leadIn, namedCandidacies, participationIn } from "./state.ts";
+import {
+  candidacyIn,
+  type ElectionState,
+  isNamedParticipation,
+  leadIn,
+  namedCandidacies,
+  participationIn,
+} from "./state.ts";
 import { handOver } from "./succession.ts";
 
 /** Enters a named election. */
@@ -64,24 +71,24 @@ export function resign(self: ElectionState, resignation: Resignation): void {
   const { named, context: { now, config } } = self;
   const lead = leadIn(self, election);
   if (lead === undefined) return;
-  if (reason === "outweighed") {
-    if (election === DEFAULT_ELECTION) noteOffer(self, to);
-  } else if (aside > 0) {
-    participationIn(self, election)!.retiredUntil = now + Math.max(aside, RETIREMENT * config.timeout);
-    if (election !== DEFAULT_ELECTION) named.retired.add(named.participations.get(election)!);
-  }
-  if (reason === "failed") noteFailure(self, named.participations.get(election));
+  const participation = participationIn(self, election)!;
+  const retires = reason !== "outweighed" && aside > 0;
+  if (retires) participation.retiredUntil = now + Math.max(aside, RETIREMENT * config.timeout);
+  if (isNamedParticipation(participation)) {
+    if (retires) named.retired.add(participation);
+    if (reason === "failed") noteFailure(self, participation);
+  } else if (reason === "outweighed") noteOffer(self, to);
   handOver(self, lead, reason, { to });
 }
 
 /** Handles an external token that has reached `term`. A leader at or below that term stands for a newer one at once. */
 export function advanceTerm(self: ElectionState, election: ElectionName, term: number): void {
-  const { lease, named, context: { config } } = self;
+  const { lease, named, context: { config, voters } } = self;
   noteTerm(lease, election, term);
   const candidacy = candidacyIn(self, election);
   if (candidacy === undefined || candidacy.term > term) return;
   if (!candidacy.elected) return stepBack(self, candidacy);
-  if (!self.context.voters.kind.hasVotes) return overtake(self, candidacy, term);
+  if (!voters.kind.hasVotes) return overtake(self, candidacy, term);
   if (isWithholding(lease) || !mayLead(self)) return handOver(self, candidacy, "outweighed");
   // As its own successor it keeps a higher-ranked member from taking the lead in between.
   const participation = participationIn(self, election)!;
@@ -97,8 +104,8 @@ export function setLastResort(self: ElectionState, election: ElectionName, isLas
   if (participation === undefined) return;
   participation.isLastResort = isLastResort;
   if (isLastResort) stepBack(self, candidacyIn(self, election));
-  if (participation === self.default) return;
-  updateEntry(self, self.named.participations.get(election)!);
+  if (!isNamedParticipation(participation)) return;
+  updateEntry(self, participation);
   scheduleRebalance(self);
   self.named.isDirty = true;
 }

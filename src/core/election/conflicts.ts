@@ -14,8 +14,8 @@ import { type ElectionState, leadIn } from "./state.ts";
 
 /** Handles the news that a peer leads in `term`. The lower-ranked leader yields, and the other takes a term above both. */
 export function settleConflict(self: ElectionState, peer: Peer, election: ElectionName, term: number): void {
-  const { config } = self.context;
-  const lead = !self.context.voters.kind.hasVotes && term > 0 ? leadIn(self, election) : undefined;
+  const { config, voters } = self.context;
+  const lead = !voters.kind.hasVotes && term > 0 ? leadIn(self, election) : undefined;
   if (lead === undefined || !isTrusted(self.membership, peer)) return;
   const yields = election === DEFAULT_ELECTION ? outranks(peer, config) : precedesSelf(self, election, peer);
   if (yields) leaveOffice(self, lead, "outweighed");

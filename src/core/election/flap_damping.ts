@@ -5,6 +5,7 @@
  */
 
 import { LIMITS } from "../../base/limits.ts";
+import { evictOldest } from "../util/small_set.ts";
 import { outranks } from "./rank.ts";
 
 /** Identifies a leader. A restarted process has a new boot but often keeps one of these fields. */
@@ -114,10 +115,7 @@ export class FlapDamping {
       this.#records.delete(key);
       this.#records.set(key, record);
     }
-    for (const key of this.#records.keys()) {
-      if (this.#records.size <= LIMITS.flapRecords) break;
-      this.#records.delete(key);
-    }
+    evictOldest(this.#records, LIMITS.flapRecords);
   }
 }
 

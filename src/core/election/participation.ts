@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Context } from "../context.ts";
 import type { Peer } from "../membership/peer.ts";
 import type { Boot, ElectionName, TermId } from "../message/message.ts";
 
@@ -40,6 +41,18 @@ export interface Participation {
   readonly answered: Set<string>;
   /** Whether the application chose this member for the candidacy, so that rebalancing leaves the lead here. */
   chosen: boolean;
+}
+
+/** A time in which this member cannot stand in these elections. See `noteBlocked`. */
+export interface Blocked {
+  /** Since when it has been unable to stand. Undefined while it is able to. */
+  since: number | undefined;
+  readonly participations: Iterable<Participation>;
+}
+
+/** Returns the successor `boot`, which a leader has just named. */
+export function newSuccessor({ now, config }: Context, boot: Boot, released: TermId, chosen?: boolean): Successor {
+  return { boot, released, until: now + config.interval, chosen };
 }
 
 /** Creates the state of an election that this member enters. */

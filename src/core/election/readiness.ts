@@ -42,7 +42,7 @@ const MOST_TIMEOUTS_UNCOUNTED = 60;
 function isJoined(self: ElectionState): boolean {
   const { leader, lease, membership, context: { config, now, voters } } = self;
   if (voters.proposal.size === Infinity) return false;
-  if (!self.context.voters.kind.hasVotes) return true;
+  if (!voters.kind.hasVotes) return true;
   // Without a list, members need not reach each other. This one will take over through the witness.
   if (self.witnessNews.isCutOff && voters.discovered?.size === 0) return true;
   const isPatient = now - lease.startedAt < MOST_TIMEOUTS_UNCOUNTED * config.timeout;
@@ -71,8 +71,8 @@ function countsThis({ context: { now, config, voters }, membership }: ElectionSt
  * still holds a vote of this member. A closing leader does while its work ends.
  */
 export function isVoteWanted(self: ElectionState): boolean {
-  const { lease, membership, membership: { byBoot }, context: { now, config } } = self;
-  if (!self.context.voters.kind.hasVotes || !votes(membership) || isWithholding(lease)) return false;
+  const { lease, membership, membership: { byBoot }, context: { now, config, voters } } = self;
+  if (!voters.kind.hasVotes || !votes(membership) || isWithholding(lease)) return false;
   const isActive = (peer: Peer): boolean =>
     peer.alive && now - peer.lastSign <= config.timeout && recordOf(self, peer).voting;
   if (isQuorum(self, isActive, false)) return false;

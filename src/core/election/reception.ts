@@ -23,6 +23,7 @@ import { takeAnswer } from "./answers.ts";
 import { overtake } from "./candidacy.ts";
 import { completeAnswer, noteVoting } from "./changeover.ts";
 import { settleConflict } from "./conflicts.ts";
+import { newSuccessor } from "./participation.ts";
 import { outranks } from "./rank.ts";
 import { type ElectionState, leadIn, recordOf } from "./state.ts";
 import { takeRequest } from "./voting.ts";
@@ -114,22 +115,19 @@ function forgetDeferred(self: ElectionState, from: Boot, term: number): void {
 }
 
 function takeRelease(self: ElectionState, peer: Peer, from: Boot, { terms }: Release): void {
+  // A release from an earlier process at this address says nothing about the current one.
+  const isCurrent = peer.boot === from;
   for (const released of terms) {
-    const { election, term } = released;
-    if (!freeReleased(self.lease, from, released)) {
-      drop(self.context, "absurd-term");
-      continue;
-    }
-    if (election === DEFAULT_ELECTION) forgetDeferred(self, from, term);
-    // A release from an earlier process at this address says nothing about the current one.
-    if (peer.boot !== from) continue;
-    if (election === DEFAULT_ELECTION) takeDefaultEnd(self, peer, released);
-    else if (isTrusted(self.membership, peer)) takeNamedEnd(self, peer, released);
+    if (!freeReleased(self.lease, from, released)) drop(self.context, "absurd-term");
+    else if (released.election === DEFAULT_ELECTION) {
+      forgetDeferred(self, from, released.term);
+      if (isCurrent) takeDefaultEnd(self, peer, released);
+    } else if (isCurrent && isTrusted(self.membership, peer)) takeNamedEnd(self, peer, released);
   }
 }
 
 function takeDefaultEnd(self: ElectionState, peer: Peer, { term, successor, unanswered }: ReleasedTerm): void {
-  const { membership, context: { now, config } } = self;
+  const { membership, context, context: { config } } = self;
   const record = recordOf(self, peer);
   if (term <= record.endedTerm && !namesSecond(self, term, successor)) return;
   record.endedTerm = term;
@@ -140,7 +138,7 @@ function takeDefaultEnd(self: ElectionState, peer: Peer, { term, successor, unan
   if (successor === undefined || self.leader !== undefined) return;
   const next = membership.byBoot.get(successor);
   if (config.preemptAfter !== undefined && next !== undefined && outranks(next, peer)) self.damping.offer(next);
-  self.default.successor = { boot: successor, released: { term, boot: peer.boot }, until: now + config.interval };
+  self.default.successor = newSuccessor(context, successor, { term, boot: peer.boot });
 }
 
 /** Whether a repeated release names this member in place of a successor that has not stood. */
@@ -150,10 +148,10 @@ function namesSecond({ default: { successor }, lease, context }: ElectionState, 
 }
 
 function takeNamedEnd(self: ElectionState, { boot }: Peer, { election, term, successor, chosen }: ReleasedTerm): void {
-  const { named, context: { now, config } } = self;
+  const { named, context } = self;
   noteReleased(self, boot, election, term);
   const participation = named.participations.get(election);
   if (participation === undefined || successor === undefined || named.leads.has(election)) return;
-  participation.successor = { boot: successor, released: { term, boot }, until: now + config.interval, chosen };
+  participation.successor = newSuccessor(context, successor, { term, boot }, chosen);
   named.isDirty = true;
 }

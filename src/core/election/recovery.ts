@@ -6,7 +6,7 @@
 
 import { isSlow } from "../membership/congestion.ts";
 import { paceOf } from "../membership/pace.ts";
-import type { Participation } from "./participation.ts";
+import type { Blocked, Participation } from "./participation.ts";
 import { type ElectionState, isQuorum } from "./state.ts";
 
 /** Heartbeats within which a voter on a good link shows that it hears this member. */
@@ -27,8 +27,19 @@ export function reviewBackoffs(self: ElectionState): void {
   named.isDirty = true;
 }
 
+/**
+ * Records whether this member is unable to stand, and ends the backoffs once it can after a full timeout. Earlier
+ * failures say nothing about its current links.
+ */
+export function noteBlocked(self: ElectionState, blocked: Blocked, isBlocked: boolean): void {
+  const { now, config } = self.context;
+  const since = blocked.since ?? now;
+  blocked.since = isBlocked ? since : undefined;
+  if (!isBlocked && now - since >= config.timeout) endBackoffs(self, blocked.participations);
+}
+
 /** Lets this member stand in these elections again. */
-export function endBackoffs({ context: { now } }: ElectionState, participations: Iterable<Participation>): void {
+function endBackoffs({ context: { now } }: ElectionState, participations: Iterable<Participation>): void {
   for (const participation of participations) {
     participation.failures = 0;
     participation.notBefore = Math.min(participation.notBefore, now);

@@ -19,7 +19,7 @@ const BLIND_REPEATS = 16;
 
 /** Releases a term to its successor and to the voters it was `claimed` from. Named ones wait for the end of the step. */
 export function releaseTerm(self: ElectionState, released: ReleasedTerm, claimed: readonly Peer[]): void {
-  const { membership, named } = self;
+  const { membership, named, closing, context: { voters } } = self;
   const next = released.successor === undefined ? undefined : membership.byBoot.get(released.successor);
   const successor = next === undefined ? [] : [next];
   if (released.election !== DEFAULT_ELECTION) {
@@ -27,7 +27,7 @@ export function releaseTerm(self: ElectionState, released: ReleasedTerm, claimed
   }
   // The successor comes first, because it has the most to do. The release also tells followers of the vacancy.
   // A fleet that shrinks may close the successor and all voters at once, so the members that stay must hear it too.
-  const mayShrink = self.closing && self.context.voters.kind.votesByProcess && next !== undefined;
+  const mayShrink = closing && voters.kind.votesByProcess && next !== undefined;
   const followers = mayShrink ? membership.byBoot.values() : audience(membership);
   for (const peer of new Set([...successor, ...followers, ...claimed])) sendReleases(self, peer, [released]);
 }

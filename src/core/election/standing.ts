@@ -17,7 +17,7 @@ import { isEligible } from "./eligibility.ts";
 import type { Participation } from "./participation.ts";
 import { LAST_RESORT, turnOf } from "./waits.ts";
 import { outranks } from "./rank.ts";
-import { endBackoffs, hasPromptQuorum } from "./recovery.ts";
+import { hasPromptQuorum, noteBlocked } from "./recovery.ts";
 import { candidacyIn, type ElectionState, isQuorum, recordOf } from "./state.ts";
 import { reportedAge } from "./witness_news.ts";
 import { isVoteFree } from "./voting.ts";
@@ -44,7 +44,7 @@ const STAGGER = 0.25;
  */
 export function considerStanding(self: ElectionState, anew: boolean): void {
   if (!isVacant(self)) {
-    self.outOfReachSince = undefined;
+    self.blocked.since = undefined;
     self.default.vacantSince = undefined;
     self.readySince = undefined;
     self.standsAt = undefined;
@@ -54,16 +54,16 @@ export function considerStanding(self: ElectionState, anew: boolean): void {
     self.default.vacantSince = self.context.now;
     self.default.lot = nextRandom(self.context.random);
   }
-  noteReach(self);
+  noteBlocked(self, self.blocked, !reachesQuorum(self));
   if (candidacyIn(self) !== undefined) return;
-  const isNamed = isSuccessor(self, self.default);
-  const canStand = isVoteFree(self) && (isNamed || self.outOfReachSince === undefined);
+  const succeeds = isSuccessor(self, self.default);
+  const canStand = isVoteFree(self) && (succeeds || self.blocked.since === undefined);
   if (canStand !== (self.readySince !== undefined)) self.readySince = canStand ? self.context.now : undefined;
-  else if (!anew && !isNamed && !(canStand && isTurn(self))) return;
+  else if (!anew && !succeeds && !(canStand && isTurn(self))) return;
   self.rank = rankOf(self);
   self.standsAt = standingAt(self, self.default.vacantSince);
   if (!canStand || self.context.now < self.standsAt) return;
-  stand(self, self.default, isNamed ? self.default.successor : undefined);
+  stand(self, self.default, succeeds ? self.default.successor : undefined);
 }
 
 /** Keeps this member from standing for the next `ms`. */
@@ -74,21 +74,6 @@ export function postpone(self: ElectionState, ms: number): void {
 /** Whether this member's turn to stand has come, according to its last computed rank. */
 function isTurn({ standsAt, context }: ElectionState): boolean {
   return standsAt !== undefined && context.now >= standsAt;
-}
-
-/**
- * Resets the backoff if this member was cut off for a full timeout. Earlier failures say nothing about its current
- * links.
- */
-function noteReach(self: ElectionState): void {
-  const { outOfReachSince, context: { now, config } } = self;
-  if (!reachesQuorum(self)) {
-    self.outOfReachSince ??= now;
-    return;
-  }
-  if (outOfReachSince === undefined) return;
-  self.outOfReachSince = undefined;
-  if (now - outOfReachSince >= config.timeout) endBackoffs(self, [self.default]);
 }
 
 /** Whether this member will stand within an interval, if it can. */
@@ -147,12 +132,11 @@ function isConfirmed({ witnessNews, context, context: { config, voters: { set } 
 function rankOf(self: ElectionState): number {
   const { damping, context: { now, config } } = self;
   if (isSuccessor(self, self.default)) return 0;
-  const named = self.default.successor;
-  const waits = named !== undefined && now < named.until && self.membership.byBoot.has(named.boot);
+  const { successor } = self.default;
   const heavier = rivals(self).filter((peer) =>
-    named?.boot === peer.boot || (outranks(peer, config) && now >= damping.heldBackUntil(peer))
+    successor?.boot === peer.boot || (outranks(peer, config) && now >= damping.heldBackUntil(peer))
   );
-  return Math.max(heavier.length, waits ? 1 : 0);
+  return Math.max(heavier.length, awaitsSuccessor(self, self.default) ? 1 : 0);
 }
 
 /** Returns the intervals by which the heaviest member may learn of a vacancy later, because gossip takes time. */
@@ -161,15 +145,21 @@ function hearingOf({ membership }: ElectionState): number {
 }
 
 function standingAt(self: ElectionState, vacantSince: number): number {
-  const { now, config: { interval, timeout } } = self.context;
+  const { now, config: { interval } } = self.context;
   if (isSuccessor(self, self.default)) return vacantSince;
   const rank = waitOf(self.rank, self.default.lot);
   const inTurn = vacantSince + (rank + hearingOf(self)) * interval;
   const staggered = (self.readySince ?? now) + rank * STAGGER * interval;
-  const deferred = self.default.isLastResort
-    ? vacantSince + LAST_RESORT * timeout + self.default.lot * interval
-    : -Infinity;
-  return Math.max(inTurn, staggered, deferred, self.default.notBefore);
+  return Math.max(inTurn, staggered, lastResortAt(self, self.default, vacantSince), self.default.notBefore);
+}
+
+/** Returns when a member of last resort may stand, counting `from` then. Other members need not wait. */
+export function lastResortAt(
+  { context: { config } }: ElectionState,
+  { isLastResort, lot }: Participation,
+  from: number,
+): number {
+  return isLastResort ? from + LAST_RESORT * config.timeout + lot * config.interval : -Infinity;
 }
 
 /** Returns how many intervals a rank waits. `lot` is a random number in [0, 1) that stays fixed during a vacancy. */
@@ -183,8 +173,16 @@ export function isSuccessor(
   { successor }: Participation,
 ): boolean {
   // A release can arrive before the first record does.
-  const knowsVoters = voters.recorded === undefined || voters.recorded.record !== undefined;
+  const knowsVoters = !voters.kind.votesByProcess || voters.recorded?.record !== undefined;
   return successor?.boot === config.boot && now < successor.until && knowsVoters;
+}
+
+/** Whether the leader that released its term named a peer, which still goes first. */
+export function awaitsSuccessor(
+  { membership, context: { now } }: ElectionState,
+  { successor }: Participation,
+): boolean {
+  return successor !== undefined && now < successor.until && membership.byBoot.has(successor.boot);
 }
 
 /** Returns the peers that may take over the default election. */

@@ -12,8 +12,8 @@ import type { Peer } from "../membership/peer.ts";
 import type { Membership } from "../membership/state.ts";
 import { type Boot, type Claim, DEFAULT_ELECTION, type ElectionName, type Release } from "../message/message.ts";
 import { FlapDamping } from "./flap_damping.ts";
-import { createNamed, type Named } from "./named/state.ts";
-import { newParticipation, type Participation } from "./participation.ts";
+import { createNamed, type Named, type NamedParticipation } from "./named/state.ts";
+import { type Blocked, newParticipation, type Participation } from "./participation.ts";
 import type { WitnessNews } from "./witness_news.ts";
 
 /** The newest claim in the default election that was refused. It is answered if the vote is free while it is fresh. */
@@ -109,8 +109,8 @@ export interface ElectionState {
   readySince: number | undefined;
   /** When this member will stand, if it is ready by then. Undefined while there is a leader or it may not stand. */
   standsAt: number | undefined;
-  /** When the quorum became unreachable. Undefined while it is reachable. */
-  outOfReachSince: number | undefined;
+  /** For how long it has reached no quorum in this vacancy. */
+  readonly blocked: Blocked;
   /** Since when a quorum has missed no heartbeat while this member backs off. See `recovery.ts`. */
   steadySince: number | undefined;
   readonly damping: FlapDamping;
@@ -131,12 +131,13 @@ export interface ElectionState {
 /** Creates the policy's state for a member that has just started. */
 export function createElection(membership: Membership, lease: LeaseState): ElectionState {
   const { context } = membership;
+  const participation = newParticipation(DEFAULT_ELECTION, 0);
   return {
     context,
     membership,
     lease,
     records: new WeakMap(),
-    default: newParticipation(DEFAULT_ELECTION, 0),
+    default: participation,
     named: createNamed(),
     askedAt: -Infinity,
     isUrgent: true,
@@ -148,7 +149,7 @@ export function createElection(membership: Membership, lease: LeaseState): Elect
     rank: 0,
     readySince: undefined,
     standsAt: undefined,
-    outOfReachSince: context.now,
+    blocked: { since: context.now, participations: [participation] },
     steadySince: undefined,
     damping: new FlapDamping(context.config.timeout),
     witnessNews: { reportedAt: undefined, isCutOff: false },
@@ -164,6 +165,11 @@ export function createElection(membership: Membership, lease: LeaseState): Elect
 /** Returns this member's part in an election, if it has entered it. */
 export function participationIn(self: ElectionState, election: ElectionName): Participation | undefined {
   return election === DEFAULT_ELECTION ? self.default : self.named.participations.get(election);
+}
+
+/** Whether this is the member's part in a named election. */
+export function isNamedParticipation(participation: Participation): participation is NamedParticipation {
+  return participation.election !== DEFAULT_ELECTION;
 }
 
 /** Returns the term that this member stands for, or leads. */

@@ -19,7 +19,7 @@ import { candidatesOf, rankedRivals } from "./named/standing.ts";
 import { heaviest } from "./rank.ts";
 import { sendReleases } from "./releases.ts";
 import { isReady, rivals } from "./standing.ts";
-import type { ElectionState } from "./state.ts";
+import { type ElectionState, isNamedParticipation, participationIn } from "./state.ts";
 
 /** Round trips that a successor has to answer in. The second successor needs as many again to take office. */
 const ANSWER_TRIPS = 1.5;
@@ -37,16 +37,16 @@ interface Choice {
 
 /** Leaves office and names a successor. */
 export function handOver(self: ElectionState, lead: Candidacy, reason: ResignReason, choice: Choice = {}): void {
-  const { membership: { roundTrips }, context: { now } } = self;
+  const { membership: { roundTrips }, context: { now, voters } } = self;
   const { to, isLeaving } = choice;
-  const isDefault = lead.election === DEFAULT_ELECTION;
   const next = findSuccessor(self, lead.election, choice);
   if (next !== undefined && self.named.participations.get(lead.election)?.isShard) noteSuccessor(self, next.boot);
-  const chosen = !isDefault && to !== undefined && reason === "requested";
+  const chosen = to !== undefined && reason === "requested";
   leaveOffice(self, lead, reason, { successor: next && { boot: next.boot, chosen }, isLeaving });
   const { successor } = self.default;
+  if (lead.election !== DEFAULT_ELECTION || successor === undefined) return;
   // With quorum "none" no vote decides between two successors, so both would lead.
-  if (!isDefault || successor === undefined || to !== undefined || !self.context.voters.kind.hasVotes) return;
+  if (to !== undefined || !voters.kind.hasVotes) return;
   successor.answerDue = now + Math.max(LEAST_WAIT, ANSWER_TRIPS * (roundTrips.mean || 0), answerTime(roundTrips));
 }
 
@@ -66,13 +66,15 @@ export function findSuccessor(self: ElectionState, election: ElectionName, choic
 
 /** Returns the reason why the lead cannot be handed to member `to`, or undefined if it can. */
 export function obstacleTo(self: ElectionState, election: ElectionName, to: string): string | undefined {
-  const { membership, named, context: { config, voters } } = self;
-  const isDefault = election === DEFAULT_ELECTION;
-  if ((!isDefault && !named.participations.has(election)) || findSuccessor(self, election, { to })) return undefined;
+  const { membership, context: { config, voters } } = self;
+  const participation = participationIn(self, election);
+  if (participation === undefined || findSuccessor(self, election, { to })) return undefined;
   if (to === config.id) return "it is this member itself";
   const peer = membership.byId.get(to);
   if (peer === undefined) return "no member with that id is alive";
-  if (!isDefault) return "it is not a candidate in that election, has just resigned, or is not ready to lead";
+  if (isNamedParticipation(participation)) {
+    return "it is not a candidate in that election, has just resigned, or is not ready to lead";
+  }
   if (!peer.eligible) return "it is not eligible";
   if (!isTrusted(membership, peer) || isDelisted(voters, peer.address)) return "it is not in the list of members";
   return rivals(self).includes(peer) ? "it has just started, and does not vote yet" : "it is suspected to have failed";

@@ -199,7 +199,7 @@ function takeAck(self: Membership, packet: Packet, message: Ack): Heard | undefi
 
 /** Returns when an unanswered ping was sent. Only a member with a witness needs to know. */
 function sendTimeOf({ context }: Membership, peer: Peer, nonce: number): Instant | undefined {
-  const ping = context.config.witness && peer.pings.find(nonce);
+  const ping = context.voters.kind.votesByProcess ? peer.pings.find(nonce) : undefined;
   return ping && { now: ping.sentAt, wall: ping.wall };
 }
 

@@ -105,9 +105,9 @@ function compare(self: Membership, peer: Peer): void {
 }
 
 function mismatchOf(self: Membership, peer: Peer): Mismatch["what"] | undefined {
-  const { config } = self.context;
+  const { config, voters } = self.context;
   const { voterList } = peer;
-  if (voterList === undefined || voterList.isMany || !self.context.voters.kind.hasVotes) return undefined;
+  if (voterList === undefined || voterList.isMany || !voters.kind.hasVotes) return undefined;
   if (voterList.hashes.includes(hashOf(peer.address)) && !isVoter(self, peer)) return "unlisted";
   return self.context.voters.role === "current" && !voterList.hashes.includes(hashOf(config.address))
     ? "own-unlisted"

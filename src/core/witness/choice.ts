@@ -11,7 +11,7 @@ import { isMeshed, isTrusted, isVoter } from "../membership/state.ts";
 import { currentOf, type RecordedSet, type RecordedVoter, UNKNOWN_MACHINE } from "../message/record.ts";
 import { halfOf, type NewSet, quorumOf } from "../voters/mod.ts";
 import { type Nominee, spreadVoters } from "./machines.ts";
-import { chooseOutage, uptimeOf } from "./outage.ts";
+import { chooseOutage, prolongDamping, uptimeOf } from "./outage.ts";
 import { isLeaving, statusOf, type WitnessState } from "./state.ts";
 
 /** The number of members from which on a cluster has the most voters. */
@@ -97,7 +97,10 @@ export function turnAmongPeers(self: WitnessState): number {
   return peers.filter((peer) => peer.address < address && reachesPeer(self, peer)).length;
 }
 
-/** Returns the set that this member would append. It prefers the current voters, and then the oldest members. */
+/**
+ * Returns the set that this member would append. It prefers the current voters, and then the oldest members. A choice
+ * that finds the cluster unsettled prolongs the damping of the long outage, even if it is never written.
+ */
 export function chooseSet(self: WitnessState): NewSet {
   const { config, election, context: { now, config: { timeout } } } = self;
   const staying = stayingPeers(self);
@@ -110,6 +113,7 @@ export function chooseSet(self: WitnessState): NewSet {
   // Without a leader every member tends the set, and one that names no machine may want no even one.
   const mayBeEven = leadIn(election) !== undefined || nominees.every(({ machine }) => machine !== UNKNOWN_MACHINE);
   const chosen = config.isAdaptive ? spreadVoters(nominees, count, { probation, mayBeEven }) : nominees.slice(0, count);
+  prolongDamping(self, chosen, uptimes);
   return { voters: chosen.map(({ voter }) => voter), timeout, outage: chooseOutage(self, chosen, uptimes) };
 }
 

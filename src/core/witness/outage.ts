@@ -23,10 +23,7 @@ export function chooseOutage(self: WitnessState, voters: readonly Nominee[], upt
   const { config: { outage, shortOutage, isAdaptive }, election, recorded: { record }, context: { now } } = self;
   // If nobody stays, the voters are about to vanish together.
   if (!isAdaptive) return uptimes.length === 0 || isLone(self, voters) ? shortOutage : outage;
-  if (!isSettled(voters, uptimes, outage)) {
-    if (now < self.dampedUntil) self.dampedUntil = now + self.damping;
-    return shortOutage;
-  }
+  if (!isSettled(voters, uptimes, outage)) return shortOutage;
   // A new member cannot know whether the choice is damped.
   const mayChoose = now - election.lease.startedAt >= outage || (record && currentOf(record).outage >= outage);
   return mayChoose && now >= self.dampedUntil ? outage : shortOutage;
@@ -49,6 +46,14 @@ export function noteShortened(self: WitnessState): void {
   const isAgain = now - self.dampedUntil < most;
   self.damping = isAgain ? Math.min(Math.max(2 * self.damping, DAMPING.first * outage), most) : 0;
   self.dampedUntil = now + self.damping;
+}
+
+/** Starts the wait for a calm cluster anew if it is still running, and the cluster is not settled with these voters. */
+export function prolongDamping(self: WitnessState, voters: readonly Nominee[], uptimes: readonly number[]): void {
+  const { config: { outage, isAdaptive }, context: { now } } = self;
+  if (isAdaptive && now < self.dampedUntil && !isSettled(voters, uptimes, outage)) {
+    self.dampedUntil = now + self.damping;
+  }
 }
 
 /** The rule without `adaptiveOutage`. Voters on one host count as one while a member elsewhere posts notices. */

@@ -25,28 +25,53 @@ export function periodOf({ config, recorded: { record } }: WitnessState): number
 
 /** Whether this member should read now. */
 export function isReadDue(self: WitnessState): boolean {
-  const { recorded: { base, record, confirmedAt }, context, context: { now, voters, config: { timeout } } } = self;
+  if (self.recorded.base === undefined || self.unanswered > 0 || doubtsLineage(self)) return true;
+  if (!needsRecord(self)) return missesReports(self);
+  return (isOnItsOwn(self) || isTurnToRead(self)) && mayReadAgain(self);
+}
+
+/** Whether a peer has shown another lineage since the last request, and that request is no longer recent. */
+function doubtsLineage(self: WitnessState): boolean {
+  const { otherLineageAt, askedAt, context: { now, config } } = self;
+  return otherLineageAt > askedAt && now - askedAt >= Math.min(periodOf(self), config.timeout);
+}
+
+/** Whether this member votes, leads, or has been on its own without a leader for a timeout. */
+function needsRecord(self: WitnessState): boolean {
+  const { election, vacantSince, context: { now, voters, config } } = self;
+  if (voters.role !== "none" || leadIn(election) !== undefined) return true;
+  return isOnItsOwn(self) && now - (vacantSince ?? now) >= config.timeout;
+}
+
+/** Whether a member that needs no record should read, only to tell why the voters have had no answer. */
+function missesReports(self: WitnessState): boolean {
+  const { election, askedAt, context } = self;
   const period = periodOf(self);
-  if (base === undefined || self.unanswered > 0) return true;
-  const isPuzzled = self.otherLineageAt > self.askedAt;
-  if (isPuzzled && now - self.askedAt >= Math.min(period, timeout)) return true;
-  const [age, reported] = [ageOf(confirmedAt, context), reportedAge(self.election.witnessNews, context)];
-  // Without a quorum, only the record shows what the other members do.
-  const isOnItsOwn = !self.hasQuorum || base !== record;
-  const waitsForRecord = isOnItsOwn && now - (self.vacantSince ?? now) >= timeout;
-  if (voters.role === "none" && !waitsForRecord && leadIn(self.election) === undefined) {
-    // Such a member reads only to tell why the voters have had no answer.
-    return now - self.askedAt >= period && reported >= 2 * period;
-  }
-  const isStale = age >= period;
-  if (!isOnItsOwn) {
-    // A report takes time to arrive. A voter needs the confirmation too, because the reader may die.
-    const grace = Math.min(period, Math.max(timeout, LEAST_GRACE));
-    const isOverdue = reported >= period + grace || age >= 2 * period + grace;
-    if (!isStale || !(isOverdue || isReader(self))) return false;
-  }
-  const mayConfirm = isStale && base === record && record?.notice === false;
-  return now - self.readAt >= period || (mayConfirm && now - self.askedAt >= REREAD * timeout);
+  return context.now - askedAt >= period && reportedAge(election.witnessNews, context) >= 2 * period;
+}
+
+/** Whether only the record shows what the other members do: there is no quorum, or the witness holds another record. */
+function isOnItsOwn({ hasQuorum, recorded: { base, record } }: WitnessState): boolean {
+  return !hasQuorum || base !== record;
+}
+
+/** Whether the confirmation is a period old, and this member is the reader or has waited for the reader long enough. */
+function isTurnToRead(self: WitnessState): boolean {
+  const { election, recorded, context } = self;
+  const period = periodOf(self);
+  const age = ageOf(recorded.confirmedAt, context);
+  // A report takes time to arrive. A voter needs the confirmation too, because the reader may die.
+  const grace = Math.min(period, Math.max(context.config.timeout, LEAST_GRACE));
+  const isOverdue = reportedAge(election.witnessNews, context) >= period + grace || age >= 2 * period + grace;
+  return age >= period && (isOverdue || isReader(self));
+}
+
+/** Whether the last read is a period old, or has confirmed nothing although the next one could. */
+function mayReadAgain(self: WitnessState): boolean {
+  const { recorded: { base, record, confirmedAt }, readAt, askedAt, context, context: { now, config } } = self;
+  const period = periodOf(self);
+  const mayConfirm = ageOf(confirmedAt, context) >= period && base === record && record?.notice === false;
+  return now - readAt >= period || (mayConfirm && now - askedAt >= REREAD * config.timeout);
 }
 
 /** The leader reads for the cluster. Without one, the first voter within reach does. */

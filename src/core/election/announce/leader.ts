@@ -81,7 +81,7 @@ export function takeLeaderHint(self: ElectionState, leaderHint: LeaderHint): voi
 }
 
 function follow(self: ElectionState, peer: Peer, { term, remaining }: Lead, beat: number): void {
-  const { leader: known, context: { now, config } } = self;
+  const { leader: known, context: { now, config, voters } } = self;
   const record = recordOf(self, peer);
   if (term <= record.endedTerm) return;
   const { leading } = record;
@@ -98,7 +98,7 @@ function follow(self: ElectionState, peer: Peer, { term, remaining }: Lead, beat
   const until = Math.min(followsLease ? leaseEnd + grace : Infinity, now + config.timeout);
   if (until <= now) return;
   if (known !== undefined && known.boot !== peer.boot && now < known.until) {
-    const supersedes = !self.context.voters.kind.hasVotes ? outranksKnown(self, peer, known) : term > known.term;
+    const supersedes = voters.kind.hasVotes ? term > known.term : outranksKnown(self, peer, known);
     if (!supersedes) return;
   }
   const isKnown = known?.boot === peer.boot && known.term === term && known.id === peer.id &&

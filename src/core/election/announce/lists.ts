@@ -22,6 +22,7 @@ import {
 } from "../../message/message.ts";
 import { metadataField } from "../../message/metadata.ts";
 import { ENTRY_BYTES, textBytes } from "../../message/size.ts";
+import { evictOldest } from "../../util/small_set.ts";
 import { isWilling, mayLead } from "../eligibility.ts";
 import { ownRank } from "../named/rank.ts";
 import { isUnfitFor, type KnownLead, type NamedParticipation, type OwnList, type PeerList } from "../named/state.ts";
@@ -237,10 +238,7 @@ export function forgetGone(self: ElectionState): void {
     const recent = (departures.get(list.key) ?? []).filter((at) => now - at < MEMORY * config.timeout);
     departures.delete(list.key);
     departures.set(list.key, [...recent.slice(-1), now]);
-    for (const key of departures.keys()) {
-      if (departures.size <= LIMITS.flapRecords) break;
-      departures.delete(key);
-    }
+    evictOldest(departures, LIMITS.flapRecords);
     for (const { election, term } of list.entries.values()) if (term > 0) reviewLead(self, election);
   }
 }
@@ -281,11 +279,12 @@ export function noteReleased(self: ElectionState, boot: Boot, election: Election
 
 /** Determines an election's leader: the member that reports leading with the highest term. */
 export function reviewLead(self: ElectionState, election: ElectionName): void {
-  const { named: { participations, open, lists, leads }, membership: { byBoot }, context: { config, now } } = self;
+  const { named: { participations, open, lists, leads }, membership: { byBoot }, context } = self;
+  const { config, now, voters } = context;
   const own = leadIn(self, election);
   let lead: KnownLead | undefined = own && { boot: config.boot, term: own.term };
   // A leader ignores what peers reported earlier, except with quorum "none", which allows two leaders.
-  const others = lead === undefined || !self.context.voters.kind.hasVotes ? lists.values() : [];
+  const others = lead === undefined || !voters.kind.hasVotes ? lists.values() : [];
   for (const { boot, entries } of others) {
     const term = byBoot.has(boot) ? entries.get(election)?.term ?? 0 : 0;
     if (term > (lead?.term ?? 0)) lead = { boot, term };
@@ -309,7 +308,7 @@ export function reviewLead(self: ElectionState, election: ElectionName): void {
   if (target !== undefined && (lead === undefined ? known?.boot === target : lead.boot !== target)) reviewTargets(self);
   if (lead === undefined) leads.delete(election);
   else leads.set(election, lead);
-  self.context.effects.push({ kind: "leader", election, leader: infoOf(self, lead) });
+  context.effects.push({ kind: "leader", election, leader: infoOf(self, lead) });
 }
 
 /** Returns an election's leader with its fencing token. */

@@ -19,9 +19,9 @@ const SLOW_ROUND = 10;
 
 /** Stands against the leaders that are out of touch, if a round is due. Call it on every heartbeat. */
 export function challengeStaleLeads(self: ElectionState): void {
-  const { named: { challenge }, context: { now, config, random } } = self;
+  const { named: { challenge }, context: { now, config, random, voters } } = self;
   // With quorum "none" no voter would refuse.
-  if (now < challenge.reviewAt || !self.context.voters.kind.hasVotes) return;
+  if (now < challenge.reviewAt || !voters.kind.hasVotes) return;
   challenge.reviewAt = now + config.timeout;
   const stale = reviewStaleLeads(self);
   if (stale.length !== challenge.stale) challenge.rounds = 0;

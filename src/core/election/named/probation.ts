@@ -22,8 +22,8 @@ const TRIAL_OVERDUE = 30;
 const BLAME = 60;
 
 /** Handles the failure of an election's work or mint. Call it before the hand-over. */
-export function noteFailure(self: ElectionState, participation: NamedParticipation | undefined): void {
-  if (participation?.isShard !== true) return;
+export function noteFailure(self: ElectionState, participation: NamedParticipation): void {
+  if (participation.isShard !== true) return;
   const { named: { probation }, context: { now, config } } = self;
   reviewGiver(self, participation);
   const { handedBy } = participation;

@@ -10,9 +10,17 @@ import { isMeshed, isTrusted } from "../../membership/state.ts";
 import { forgetGone, noteRankChange, updateEntry } from "../announce/lists.ts";
 import { abandon, stand } from "../candidacy.ts";
 import { mayLead } from "../eligibility.ts";
-import { isExhausted, LAST_RESORT, turnOf } from "../waits.ts";
-import { endBackoffs } from "../recovery.ts";
-import { healthyPeers, isSearchDue, isSuccessor, reachesQuorum, waitOf } from "../standing.ts";
+import { isExhausted, turnOf } from "../waits.ts";
+import { noteBlocked } from "../recovery.ts";
+import {
+  awaitsSuccessor,
+  healthyPeers,
+  isSearchDue,
+  isSuccessor,
+  lastResortAt,
+  reachesQuorum,
+  waitOf,
+} from "../standing.ts";
 import { candidacyIn, type ElectionState, namedCandidacies } from "../state.ts";
 import { placeShards } from "./placement.ts";
 import { ownRank, precedes, type Rival } from "./rank.ts";
@@ -39,7 +47,9 @@ export function considerNamed(self: ElectionState): void {
   named.dueAt = Infinity;
   endExhausted(self);
   returnFromRetirement(self);
-  noteReadiness(self);
+  const isBlocked = !mayStand(self);
+  noteBlocked(self, named.blocked, isBlocked);
+  named.readySince = isBlocked ? undefined : named.readySince ?? now;
   if (named.readySince === undefined) {
     if (named.open.size > 0) named.dueAt = Math.min(named.dueAt, now + config.interval);
   } else if (named.open.size > 0) standWhereDue(self, named.readySince);
@@ -60,23 +70,6 @@ export function seeksQuorum(self: ElectionState): boolean {
   return [...open].some((participation) =>
     isSearchDue(self, rankIn(self, participation, others), participation.lot, now - (participation.vacantSince ?? now))
   );
-}
-
-/**
- * Resets the backoff if this member could not stand for a full timeout. Earlier failures say nothing about its current
- * links.
- */
-function noteReadiness(self: ElectionState): void {
-  const { named, context: { now, config } } = self;
-  if (!mayStand(self)) {
-    named.readySince = undefined;
-    named.notReadySince ??= now;
-    return;
-  }
-  named.readySince ??= now;
-  const wasOut = named.notReadySince !== undefined && now - named.notReadySince >= config.timeout;
-  named.notReadySince = undefined;
-  if (wasOut) endBackoffs(self, named.open);
 }
 
 /**
@@ -142,20 +135,17 @@ function standingAt(
 ): number {
   const { context: { now, config }, lease } = self;
   const { successor, vacantSince = now, notBefore, election } = participation;
-  const isNamed = successor !== undefined && now < successor.until;
-  if (isNamed && successor.boot === config.boot) return Math.max(vacantSince, participation.retiredUntil);
+  const succeeds = successor?.boot === config.boot && now < successor.until;
+  if (succeeds) return Math.max(vacantSince, participation.retiredUntil);
   const before = rankIn(self, participation, others);
-  const rank = isNamed && self.membership.byBoot.has(successor.boot) ? Math.max(before, 1) : before;
+  const rank = awaitsSuccessor(self, participation) ? Math.max(before, 1) : before;
   // Wait while a peer holds this member's vote. Standing would obstruct candidates that have their own.
   const { holder } = stateIn(lease, election);
   const freeAt = holder?.boot === config.boot ? -Infinity : forceEnds(lease, holder);
   // The top-ranked member may have many elections to stand in, and it handles them in batches.
   const crowd = rank > 0 ? self.named.open.size / self.named.window : 0;
   const inTurn = Math.max(vacantSince, readySince) + (waitOf(rank, participation.lot) + crowd) * turnOf(self);
-  const deferred = participation.isLastResort
-    ? inTurn + LAST_RESORT * config.timeout + participation.lot * config.interval
-    : inTurn;
-  return Math.max(deferred, notBefore, participation.retiredUntil, freeAt);
+  return Math.max(inTurn, lastResortAt(self, participation, inTurn), notBefore, participation.retiredUntil, freeAt);
 }
 
 /**

@@ -9,7 +9,7 @@ import type { Ranking } from "../../input.ts";
 import type { Candidacy } from "../../lease/mod.ts";
 import type { Peer } from "../../membership/peer.ts";
 import type { Boot, ElectionList, ElectionName, ListEntry, ReleasedTerm } from "../../message/message.ts";
-import type { Participation } from "../participation.ts";
+import type { Blocked, Participation } from "../participation.ts";
 
 /** This member's part in a named election. */
 export interface NamedParticipation extends Participation, Ranking {
@@ -144,9 +144,10 @@ export interface Named {
   isDirty: boolean;
   /** When to next check whether this member should stand. */
   dueAt: number;
-  /** When this member became able to stand, or unable to. */
+  /** When this member became able to stand. */
   readySince: number | undefined;
-  notReadySince: number | undefined;
+  /** For how long it has been unable to stand in the open elections. */
+  readonly blocked: Blocked;
   /** Counts changes to the peers' election lists. */
   listChanges: number;
   /** The value of `membership.changes` at the last review. */
@@ -157,7 +158,7 @@ export interface Named {
   rebalanceAt: number;
   /** When this member's own election list last changed. */
   listedAt: number;
-  /** Recent removal times, by rank key. */
+  /** Recent removal times, by rank key. Unlike `FlapDamping`, this covers members that never led. */
   readonly departures: Map<string, number[]>;
 }
 
@@ -169,9 +170,10 @@ export function isUnfitFor({ reach, probation }: Named, participation: NamedPart
 
 /** Creates the empty state of a newly started member. */
 export function createNamed(): Named {
+  const open = new Set<NamedParticipation>();
   return {
     participations: new Map(),
-    open: new Set(),
+    open,
     retired: new Set(),
     candidates: 0,
     window: LIMITS.candidacies,
@@ -197,7 +199,7 @@ export function createNamed(): Named {
     isDirty: false,
     dueAt: Infinity,
     readySince: undefined,
-    notReadySince: undefined,
+    blocked: { since: undefined, participations: open },
     listChanges: 0,
     seenChanges: 0,
     seenRankChanges: 0,
