@@ -139,7 +139,7 @@ export function readSeal(
   if (!Array.isArray(secret)) throw new TypeError(checks.message('"secret" must be a string or an array of strings'));
   if (secret.every((each) => each === null)) {
     throw new RangeError(
-      checks.message('"secret" must have at least one secret; leave it out to send unsealed datagrams'),
+      checks.message('"secret" must have at least one secret; leave it out to use no secret of your own'),
     );
   }
   if (secret.length > BOUNDS.maxSecrets) {
@@ -154,7 +154,7 @@ export function readSeal(
 function checkSecret(name: string, value: unknown, checks: Checks): string {
   if (typeof value !== "string") throw new TypeError(checks.message(`"${name}" must be a string`));
   if (value !== "") return value;
-  throw new TypeError(checks.message(`"${name}" must not be empty; leave it out to send unsealed datagrams`));
+  throw new TypeError(checks.message(`"${name}" must not be empty; leave it out to use no secret of your own`));
 }
 
 /** A member's messaging settings. */

@@ -97,5 +97,7 @@ export function refuseEmptySecret(variables: Variables): void {
     variables[name] !== undefined && isEmptyValue(variables[name])
   );
   if (name === undefined) return;
-  throw new TypeError(`Cannot join: ${name} is set but empty; give it a value, or unset it to send unsealed datagrams`);
+  throw new TypeError(
+    `Cannot join: ${name} is set but empty; give it a value, or unset it to use no secret of your own`,
+  );
 }

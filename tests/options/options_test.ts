@@ -326,11 +326,11 @@ Deno.test("inconsistent durations are refused", () => {
 Deno.test("an invalid secret is refused, and not shown", () => {
   const many = new Array(9).fill("hush");
   refused([
-    [{ secret: "" }, TypeError, '"secret" must not be empty; leave it out to send unsealed datagrams'],
+    [{ secret: "" }, TypeError, '"secret" must not be empty; leave it out to use no secret of your own'],
     [{ secret: 12345 }, TypeError, '"secret" must be a string or an array of strings'],
     [{ secret: null }, TypeError, '"secret" must be a string or an array of strings'],
-    [{ secret: [] }, RangeError, '"secret" must have at least one secret; leave it out to send unsealed datagrams'],
-    [{ secret: ["hush", ""] }, TypeError, '"secret[1]" must not be empty; leave it out to send unsealed datagrams'],
+    [{ secret: [] }, RangeError, '"secret" must have at least one secret; leave it out to use no secret of your own'],
+    [{ secret: ["hush", ""] }, TypeError, '"secret[1]" must not be empty; leave it out to use no secret of your own'],
     [{ secret: [12345] }, TypeError, '"secret[0]" must be a string'],
     [{ secret: many }, RangeError, '"secret" must have at most 8 secrets, got 9'],
   ]);

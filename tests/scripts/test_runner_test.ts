@@ -8,7 +8,6 @@ import {
   FIRST_FILES,
   isCpuBound,
   isIn,
-  isRest,
   isTimed,
   limitsFor,
   resourceOf,

@@ -31,6 +31,7 @@ export const WITNESS: readonly Weakening[] = [
     bug: "a record is adopted before it is stored",
     changes: [{
       of: "writeRecord",
+      in: "lease/member",
       instead:
         "(real, self, ...rest) => { const next = real(self, ...rest); if (next.version > 1) self.context.voters.recorded.adopt(next); return next; }",
     }, {
