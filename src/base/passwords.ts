@@ -8,7 +8,7 @@
 const PASSWORD_IN_URL = /(:\/\/[^\s:/[]*:)(?!\d+[/\s])(?:\S{0,8192}|[^/@]{0,8192})@/gu;
 /** A bucket has no port, and its secret may begin with digits and a slash. */
 const SECRET_IN_S3_URL = /(\bs3:\/\/\w{1,256}:)[\w+/=]{1,8192}@/giu;
-const PASSWORD_PARAMETER = /(password=)(?:'[^']*'|"[^"]*"|[^&\s]+)/giu;
+const PASSWORD_PARAMETER = /((?:password|authMechanismProperties)=)(?:'[^']*'|"[^"]*"|[^&\s]+)/giu;
 
 /** Masks by position. To mask a password's text wherever it occurs would reveal one that is also a name or a word. */
 export function withoutPasswords(text: string): string {

@@ -52,6 +52,8 @@ export interface JobHost {
   /** Called before each wait for a lead. */
   readonly onWait: ((election: string) => void) | undefined;
   warn(message: string, error?: unknown): void;
+  /** Warns that a store fails. The member adds the reason, unless it has just given it. */
+  warnOfStore(message: string, reason: string): void;
 }
 
 // Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
@@ -101,6 +103,7 @@ export function hostJobs(
       if (!over.aborted && !isFake) host.post({ type: "subscribe", channel: JOB_CHANNEL });
     },
     warn: (message, error) => error === undefined ? member.advise(message) : member.warn(message, error),
+    warnOfStore: (message, reason) => member.warnOfStore(`${message}: ${reason}`, reason),
   };
   Object.defineProperty(democracy, JOB_HOST, { value });
 }

@@ -34,6 +34,7 @@ import { closeWithProcess } from "./process/departure.ts";
 import { Host, type News } from "./host.ts";
 import { leaveListenerOf } from "../ipc/prepared_leave.ts";
 import { type EncodedMessage, transferOf } from "../ipc/protocol.ts";
+import { StoreReason } from "./store_reason.ts";
 
 const DELISTED = "This member is no longer in the list of peers, and does not lead until it is listed again";
 
@@ -55,6 +56,7 @@ export class LocalMember {
   readonly #listener: Listener;
   readonly #following: Following;
   readonly #logger: Journal;
+  readonly #storeReason = new StoreReason();
   /** Aborts with a reason when this member closes or fails. */
   readonly #over = new AbortController();
   /** Resignations, withdrawals and updates that await the loop. An answer says why a named successor cannot lead. */
@@ -237,6 +239,11 @@ export class LocalMember {
     this.#logger.warnWithStack(message, error);
   }
 
+  /** Logs a warning that may quote why a store fails, if one does. */
+  warnOfStore(text: string, reason: string | undefined): void {
+    this.#logger.warn(reason === undefined ? text : this.#storeReason.abridge(text, reason, this.host.clock.now()));
+  }
+
   /** Logs a warning of one line. */
   advise(text: string, ...details: unknown[]): void {
     this.#logger.warn(text, ...details);
@@ -326,7 +333,7 @@ export class LocalMember {
       case "quorum":
         return void (this.#quorumReport = news.quorum);
       case "warning":
-        return this.#logger.warn(news.text);
+        return this.warnOfStore(news.text, news.reason);
       default:
         // Only `done` remains. Any other unhandled report would fail to compile here.
         this.#requests.answer(news.request, news.obstacle);

@@ -150,7 +150,7 @@ export type LoopReport =
   /** The current state of the voters. */
   | { readonly type: "quorum"; readonly quorum: QuorumReport }
   /** A peer's behavior or report needs attention. */
-  | { readonly type: "warning"; readonly text: string }
+  | { readonly type: "warning"; readonly text: string; readonly reason?: string }
   /** Completes a request. `obstacle` is set if it was not carried out. */
   | { readonly type: "done"; readonly request: number; readonly obstacle?: string }
   /** The loop has ended and freed its resources. */

@@ -27,7 +27,9 @@ export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number
   const cause = error === null ? "" : ` The witness fails: ${error}`;
   switch (wait.reason) {
     case "unread":
-      return `Nobody can be elected: the witness has not answered yet.${cause}`;
+      return error === null
+        ? "Nobody can be elected: the witness has not answered yet."
+        : `Nobody can be elected, because the witness fails: ${error}`;
     case "other-kind":
       return "Nobody can be elected: a member without a witness runs. Stop all members once to add or remove a witness";
     case "other-record":

@@ -31,8 +31,8 @@ export interface StoreListener {
   onAway(isAway: boolean): void;
   /** Told of each failure while they have. */
   onFailure(error: unknown): void;
-  /** Takes a warning, which continues a sentence that begins with the job. */
-  warn(text: string): void;
+  /** Told why they fail, when that is worth a warning. */
+  warn(reason: string): void;
 }
 
 /** The time of a member, or of a program without one. */
@@ -166,9 +166,7 @@ export class StoreCalls {
 
   #report(message: string, error: unknown): void {
     this.#listener?.onFailure(error);
-    if (this.#warnings.allows(this.#host.clock.now())) {
-      this.#listener?.warn(`waits, because its store fails: ${message}`);
-    }
+    if (this.#warnings.allows(this.#host.clock.now())) this.#listener?.warn(message);
   }
 
   async #call<Result>(

@@ -6,6 +6,7 @@
  */
 
 import { JobError } from "../base/errors.ts";
+import { describeFailure } from "../base/store_calls.ts";
 import type { JobHost } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
 import { STORE_AWAY, STORE_RETRY, StoreCalls } from "./calls.ts";
@@ -123,7 +124,10 @@ export class CommandWatch {
       if (clock.now() - (own.failingSince ??= clock.now()) >= STORE_AWAY * timeout) {
         job.setObstacle(this, true);
         job.onFailure?.(error);
-        this.#warnings.warn(`Schedules wait, because the store fails to give their commands: ${Object(error).message}`);
+        const reason = describeFailure(error);
+        if (this.#warnings.allows(reason)) {
+          this.#host.warnOfStore("Schedules wait, because the store fails to give their commands", reason);
+        }
       }
       job.store.isDoubtful = true;
       await sleep(timeout, job.signal, clock);

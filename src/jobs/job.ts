@@ -63,7 +63,7 @@ export class Job {
     this.host = host;
     this.name = name;
     this.calls = new StoreCalls(host, store, {
-      warn: (text) => this.warn(text),
+      warn: (reason) => host.warnOfStore(`The job ${describe(name)} waits, because its store fails`, reason),
       onAway: (isAway) => this.setObstacle(this.calls, isAway),
       onFailure: (error) => this.onFailure?.(error),
     });

@@ -54,7 +54,14 @@ export class DistinctWarnings {
   }
 
   warn(text: string): void {
-    if (text !== this.#last) this.#log(this.#last = text);
+    if (this.allows(text)) this.#log(text);
+  }
+
+  /** Whether to give this warning in another way. If so, it counts as given. */
+  allows(text: string): boolean {
+    const isNew = text !== this.#last;
+    this.#last = text;
+    return isNew;
   }
 
   /** Allows the last warning again, because its problem has ended. */

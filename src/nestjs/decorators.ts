@@ -58,7 +58,8 @@ export function Scheduled(pattern: string, options: ScheduledOptions = {}): Work
 
 /**
  * Runs a method once in the cluster, as `runOnce` does. Every member's bootstrap waits for its success, and fails with
- * a `JobError` after its last attempt. Invalid arguments fail the bootstrap with a `TypeError` or a `RangeError`.
+ * a `JobError` after its last attempt, or if the store refuses the login or a right. Invalid arguments fail the
+ * bootstrap with a `TypeError` or a `RangeError`.
  *
  * @param name Stands for this work for good, at most 60 bytes.
  * @param options The retries, the time limit, and where the record is kept.

@@ -9,6 +9,7 @@ import { closestTo } from "../base/closest.ts";
 import { describe } from "../base/errors.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
+import { refusalOf } from "../jobs/denial.ts";
 import { Firings } from "../jobs/firings.ts";
 import { DECLARE, type JobOptions, readJob } from "../jobs/options.ts";
 import { runOnce } from "../jobs/run_once.ts";
@@ -99,7 +100,10 @@ function onceTask(method: MarkedMethod, { democracy, store }: Setting): Task {
   const given: JobOptions = optionsOf(method);
   const options = { ...given, store: given.store ?? store };
   const { name } = readJob(democracy, method.argument, method.work, options, []);
-  return { name, start: () => runOnce(democracy, name, method.work, options) };
+  return {
+    name,
+    start: () => Promise.race([runOnce(democracy, name, method.work, options), refusalOf(democracy, name, "run")]),
+  };
 }
 
 function leadingTask(method: MarkedMethod, { democracy, host }: Setting): Task {

@@ -5,7 +5,7 @@
  */
 
 import type { Witness } from "../host/witness.ts";
-import { clientWitness, type MongodbClient, type MongodbDatabase } from "./mongodb/client.ts";
+import { clientWitness, type MongodbClient, type MongodbDatabase, withoutMongoose } from "./mongodb/client.ts";
 import { checkCollectionName, checkDatabaseName } from "./mongodb/names.ts";
 import { storeWitness } from "./store_witness.ts";
 import { readStoreOptions, type StoreOptions } from "./stores/options.ts";
@@ -38,7 +38,7 @@ export interface MongodbOptions extends StoreOptions {
  * With a client, await the member's `close()` before you close the client.
  *
  * @param client A `mongodb://` or `mongodb+srv://` URL, or a `MongoClient` or `Db` of the package `mongodb` from version 6
- * on. With Mongoose, pass `connection.getClient()`. The type allows `undefined` so that a variable of the environment fits.
+ * on, or an open connection of Mongoose. The type allows `undefined` so that a variable of the environment fits.
  * @param options Where the records are, the driver, and whether and where the members of one machine prove each other's
  * ends.
  * @returns The value for the option `witness`.
@@ -55,11 +55,16 @@ export interface MongodbOptions extends StoreOptions {
  * ```
  */
 export function mongodb(
-  client: string | URL | MongodbClient | MongodbDatabase | undefined,
+  client: string | URL | MongodbClient | MongodbDatabase | { getClient(): MongodbClient } | undefined,
   options: MongodbOptions = {},
 ): Witness {
   const common = readStoreOptions(options, ["database", "collection"]);
   const schema = checkDatabaseName("database", options.database);
   const table = checkCollectionName("collection", options.collection);
-  return storeWitness("mongodb", client, { ...common, schema, table }, (own) => clientWitness(own, schema, table));
+  return storeWitness(
+    "mongodb",
+    client,
+    { ...common, schema, table },
+    (own) => clientWitness(withoutMongoose(own), schema, table),
+  );
 }

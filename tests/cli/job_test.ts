@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { PermissionError } from "../../src/base/errors.ts";
-import { isDenial } from "../../src/cli/exec/denial.ts";
+import { isDenial } from "../../src/jobs/denial.ts";
 import { jobKey } from "../../src/jobs/record.ts";
 import { local } from "../../src/witness/local.ts";
 import { temporaryFolder } from "../repository_copy.ts";

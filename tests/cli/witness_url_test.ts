@@ -164,10 +164,38 @@ Deno.test("children get neither the witness nor a copy of the command line, but 
   assertEquals(withoutSecrets({ ...own, ...copies }), { ...own, ...copies });
 });
 
+Deno.test("children get no copy of the command line with any secret of any store", () => {
+  const secretive = [
+    "postgres://127.0.0.1/shop?sslpassword=hunter2",
+    "postgres://127.0.0.1/shop?oauth_client_secret=hunter2",
+    "redis://127.0.0.1?password=hunter2",
+    "mysql://127.0.0.1/shop?sslpassword=hunter2",
+    'mysql://127.0.0.1/shop?ssl={"passphrase":"hunter2"}',
+    "mongodb://app:hunter2@127.0.0.1:1,127.0.0.1:2/shop",
+    "mongodb://127.0.0.1/shop?tlsCertificateKeyFilePassword=hunter2",
+    "mongodb://127.0.0.1/shop?PROXYPASSWORD=hunter%402",
+    "mongodb://127.0.0.1/shop?authMechanismProperties=AWS_SESSION_TOKEN:hunter2",
+    "s3://KEY:12/hunter2=@state?endpoint=127.0.0.1:1",
+  ];
+  const open = [
+    "mongodb://app@127.0.0.1/shop?authSource=admin",
+    'mysql://127.0.0.1/shop?ssl={"rejectUnauthorized":true}',
+  ];
+  const isInherited = (url) => "SUDO_COMMAND" in withoutSecrets({ SUDO_COMMAND: `x --witness ${url}` }, parse(url));
+  assertEquals([...secretive, ...open].filter(isInherited), open);
+  assertEquals(withoutPasswords("?authMechanismProperties=A:hunter2&b=c"), "?authMechanismProperties=***&b=c");
+});
+
 Deno.test("a missing driver is named, and a broken one is not taken for missing", async () => {
   const absent = (name) => Promise.reject(new Error(`Cannot find package '${name}'`));
   const { message } = await assertRejects(() => commandDriver("redis", absent), UsageError, '"ioredis" or "redis"');
   assertStringIncludes(message, "deno add npm:ioredis");
+  await assertRejects(
+    () => commandDriver("s3", absent, false),
+    UsageError,
+    'Cannot use s3:// URLs without the npm package "@aws-sdk/client-s3". Install it beside',
+  );
+  await assertRejects(() => commandDriver("redis", absent, false), UsageError, "Install one beside");
   await assertRejects(
     () => commandDriver("postgres", () => absent("pg-pool")),
     Error,

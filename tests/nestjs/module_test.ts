@@ -184,6 +184,20 @@ Deno.test("a real member with fixed voters uses the module's store, and a fake d
   assert(texts.has("billing/jobs/migration"));
 });
 
+Deno.test("a store's denial fails the bootstrap with its reason, and its absence does not", async () => {
+  const absence = new Error("connect ECONNREFUSED");
+  const denial = Object.assign(new Error("password authentication failed"), { code: "28P01" });
+  let failure = absence;
+  const store = { read: () => Promise.reject(failure), swap: () => Promise.reject(failure) };
+  // A job warns once it has found its store to be away.
+  const warn = (text: string): void => void (text.includes(absence.message) && (failure = denial));
+  const logger = { debug() {}, info() {}, warn, error: warn };
+  const imports = [DemocracyModule.forRoot({ ...ALONE, cluster: "billing", store, logger })];
+  const app = await Test.createTestingModule({ imports, providers: [serviceWith(RunOnce("migration"))] }).compile();
+  await assertRejects(() => app.init(), JobError, `Cannot run the job "migration": ${denial.message}`);
+  await assertRejects(() => app.get(Democracy).lead(() => {}), ClosedError);
+});
+
 Deno.test("a misused module or decorator throws", async () => {
   assertThrows(() => DemocracyModule.forRoot(undefined as never), TypeError, "must be an object");
   assertThrows(() => DemocracyModule.forRoot({ ...ALONE, timeZone: "Mars" }), RangeError, '"timeZone"');

@@ -15,3 +15,4 @@ declare const connection: Connection;
 
 for (const client of clients) mongodb(client);
 mongodb(connection.getClient());
+mongodb(connection);

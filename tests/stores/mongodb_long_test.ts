@@ -4,7 +4,7 @@ import { administer, startMongodb, startReplicaSet } from "../../scripts/harness
 import { capture, mustRun, NPM_IMPORTS } from "../../scripts/harness/process.ts";
 import type { Server } from "../../scripts/harness/servers.ts";
 import { sleep } from "../../scripts/harness/waiting.ts";
-import { isDenial } from "../../src/cli/exec/denial.ts";
+import { isDenial } from "../../src/jobs/denial.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { docBlock } from "../doc_pages.ts";
 import { mongoWitness, openMongo } from "./mongodb_support.ts";
@@ -55,13 +55,14 @@ await serverTest(["mongodb"], "mongodb: drivers and failures in a replica set", 
     mongoose.set("transactionAsyncLocalStorage", true);
     const connection = await mongoose.createConnection(set.url).asPromise();
     await using _closing = { [Symbol.asyncDispose]: () => connection.close() };
-    const witness = mongoWitness(connection.getClient());
+    const witness = mongoWitness(connection);
     const work = async (): Promise<void> => {
       assert(await witness.swap("mongoose", undefined, "kept", NEVER));
       throw new Error("rolled back");
     };
     await assertRejects(() => connection.transaction(work), Error, "rolled back");
     assertEquals(await witness.read("mongoose", NEVER), "kept");
+    assertEquals(await mongoWitness(connection.useDb("other")).read("mongoose", NEVER), "kept");
   });
 });
 

@@ -55,7 +55,8 @@ Deno.test("mongodb: a bad URL is refused with the cause, and without the passwor
 
 Deno.test("mongodb: bad arguments are refused", async () => {
   await using client = openMongo("mongodb://127.0.0.1/app");
-  assertThrows(() => mongodb({ db: {} } as never), TypeError, "connection.getClient()");
+  assertThrows(() => mongodb({ db: {} } as never), TypeError, "Mongoose's connection, got");
+  assertThrows(() => mongodb({ getClient() {} } as never), TypeError, "await mongoose.connect() first");
   assertThrows(() => mongodb(Promise.resolve(client) as never), TypeError, "await it first");
   assertThrows(() => mongodb(client.db("local")), RangeError, "does not replicate");
   assertThrows(() => mongodb(client.db(), { database: "other" }), TypeError, "differs");

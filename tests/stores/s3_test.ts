@@ -2,9 +2,10 @@ import { assert, assertEquals, assertRejects, assertStringIncludes, assertThrows
 import { inspect } from "node:util";
 import { BUCKET, S3_LOGIN, startMinio } from "../../scripts/harness/s3_servers.ts";
 import { withoutPasswords } from "../../src/base/passwords.ts";
-import { isDenial } from "../../src/cli/exec/denial.ts";
+import { isDenial } from "../../src/jobs/denial.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { s3 } from "../../src/witness/s3.ts";
+import { storeFailure } from "../../src/witness/urls/failures.ts";
 import { storeUrlIn, titleOf } from "../../src/witness/urls/kinds.ts";
 import { allowProxies, driver, openClient, refusal, RIGHTS, startProxy, witnessAt } from "./s3_support.ts";
 import { NEVER, serverTest } from "./support.ts";
@@ -15,6 +16,18 @@ Deno.test("s3: a URL may have a pasted secret, which no message shows", () => {
   assertEquals([url.user, url.password, url.host, url.database], ["KEY", "12/hush+x=", "state", "a/b/"]);
   assertEquals(titleOf(url), "S3 bucket state at 127.0.0.1:9000");
   assertEquals(withoutPasswords(text), text.replace("12/hush+x=", "***"));
+});
+
+Deno.test("s3: a server without TLS is named in one line, without OpenSSL's codes", () => {
+  const cause = new Error(
+    "write EPROTO 4068F1C5A07F0000:error:0A00010B:SSL routines:ssl3_get_record:wrong version number:" +
+      "../deps/openssl/openssl/ssl/record/ssl3_record.c:350:\n",
+  );
+  assertEquals(
+    storeFailure(storeUrlIn("s3://state?endpoint=127.0.0.1:9000", "It"), cause).message,
+    "S3 bucket state at 127.0.0.1:9000: write EPROTO (TLS: wrong version number); if the server has no TLS, begin the " +
+      "endpoint with http://",
+  );
 });
 
 Deno.test("s3: a malformed URL is refused with the reason", () => {

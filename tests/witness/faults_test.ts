@@ -59,7 +59,7 @@ Deno.test("a witness that returns the wrong types elects nobody, and the reason 
   const cases = [
     [{ read: () => ({ rows: [] }), swap: () => true }, /read\(\) must return a string or undefined, got an object/],
     [{ read: () => null, swap: () => ({ rowCount: 0 }) }, /swap\(\) must return true or false, got an object/],
-    [{ read: () => new Promise(() => {}), swap() {} }, /has not answered yet.*no answer within 10000 ms/],
+    [{ read: () => new Promise(() => {}), swap() {} }, /elected, because the witness fails: no answer within 10000 ms/],
   ];
   for (const [witness, expected] of cases) {
     await using scene = fleet({ witness });

@@ -7,16 +7,14 @@
 import type { Democracy } from "../../api/democracy.ts";
 import { describe, JobError } from "../../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
-import { jobHostOf } from "../../host/job_host.ts";
 import type { Witness } from "../../host/witness.ts";
+import { refusalOf } from "../../jobs/denial.ts";
 import { Firings } from "../../jobs/firings.ts";
 import { readJitter, readRetryOptions } from "../../jobs/options.ts";
 import { runOnce } from "../../jobs/run_once.ts";
 import { schedule, type ScheduleOptions } from "../../jobs/schedule.ts";
-import { declaredBy } from "../../jobs/status.ts";
 import { JOIN } from "../../base/checks.ts";
 import type { Values } from "../settings.ts";
-import { isDenial } from "./denial.ts";
 import { JobCommand, type JobCommandOptions, timeOf } from "./job_command.ts";
 import type { SignalRelay } from "./signal_relay.ts";
 import { exitCodeOf } from "./signals.ts";
@@ -99,16 +97,6 @@ async function runOnSchedule(execution: JobExecution, pattern: string, command: 
   const outlook = next === null ? "it will never fire again" : `its next firing is at ${timeOf(next)}`;
   tell(`Scheduled the job ${describe(name)} as ${democracy.id}; ${outlook}`);
   throw await Promise.race([failed, refusalOf(democracy, name, "schedule")]);
-}
-
-/** Rejects with a JobError if the store refuses the job for a reason that only a person can cure. */
-function refusalOf(democracy: Democracy, name: string, verb: string): Promise<never> {
-  return new Promise((_, reject) => {
-    declaredBy(jobHostOf(democracy)!).get(name)?.whileUnrecorded((cause) => {
-      if (!isDenial(cause)) return;
-      reject(new JobError(`Cannot ${verb} the job ${describe(name)}: ${Object(cause).message}`, { cause }));
-    });
-  });
 }
 
 /**

@@ -1,16 +1,16 @@
 /**
- * Recognizes a copy of the command line that holds a store's password.
+ * Recognizes a copy of the command line that holds a secret of a store's URL.
  *
  * @module
  */
 
-import { isStoreUrl } from "../../witness/urls/kinds.ts";
+import { isStoreUrl, secretsOfUrl } from "../../witness/urls/kinds.ts";
 import { decoded, type StoreUrl } from "../../witness/urls/store_url.ts";
 
 const BEFORE_STORE = /(?:--|DEMOCRACY_)(?:witness|store)[\s="'\\]+/giu;
 
-/** Whether the text is a command line that gives this URL's password to a setting. npm and sudo keep such a copy. */
-export function isCommandWith(text: string, { host, password, parameters: { sslpassword = "" } }: StoreUrl): boolean {
+/** Whether the text is a command line that gives a secret of this URL to a setting. npm and sudo keep such a copy. */
+export function isCommandWith(text: string, url: StoreUrl): boolean {
   const start = [...text.matchAll(BEFORE_STORE)].find((flag) => isStoreUrl(text.slice(flag.index + flag[0].length)))
     ?.index;
   if (start === undefined) return false;
@@ -18,6 +18,5 @@ export function isCommandWith(text: string, { host, password, parameters: { sslp
   const typed = text.slice(start);
   const spellings = [typed, typed.replace(/(?:%[\da-f]{2})+/giu, decoded)].map(unquoted);
   const has = (part: string): boolean => spellings.some((each) => each.includes(unquoted(part)));
-  const secrets = [password, sslpassword].filter((each) => each !== "");
-  return has(host) && secrets.some((each) => has(`:${each}@`) || has(`password=${each}`));
+  return has(url.host) && secretsOfUrl(url).some((each) => has(`:${each}@`) || has(`=${each}`));
 }

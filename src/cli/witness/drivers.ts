@@ -11,14 +11,21 @@ import type { Connect } from "../../witness/urls/link.ts";
 import type { StoreUrl } from "../../witness/urls/store_url.ts";
 import { UsageError } from "../usage_error.ts";
 
+const IS_DENO = "deno" in process.versions;
+
 /** Returns the way to connect with the first installed driver. Throws a UsageError if there is none. */
-export async function commandDriver(kind: StoreUrl["kind"], load: Load = importPackage): Promise<Connect> {
+export async function commandDriver(
+  kind: StoreUrl["kind"],
+  load: Load = importPackage,
+  isDeno: boolean = IS_DENO,
+): Promise<Connect> {
   const connect = await findDriver(kind, load);
   if (connect !== undefined) return connect;
-  const [name] = STORE_KINDS[kind].packages;
-  if (!("deno" in process.versions)) {
+  const [name, ...others] = STORE_KINDS[kind].packages;
+  if (!isDeno) {
+    const which = others.length === 0 ? "it" : "one";
     throw new UsageError(
-      `${lackOfDriver(kind)} Install one beside @polis/democracy, with --global if that is global:\n` +
+      `${lackOfDriver(kind)} Install ${which} beside @polis/democracy, with --global if that is global:\n` +
         `  npm install ${name}\nOutside a project, run\n  npx -p @polis/democracy -p ${name} democracy ...`,
     );
   }

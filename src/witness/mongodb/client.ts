@@ -31,11 +31,21 @@ interface PoolEvents {
   off(event: "connectionCheckedOut", listener: CheckOutListener): unknown;
 }
 
+/** Returns the client of Mongoose's connection, or anything else as it is. Throws a TypeError if there is none yet. */
+export function withoutMongoose(
+  given: MongodbClient | MongodbDatabase | { getClient(): MongodbClient },
+): MongodbClient | MongodbDatabase {
+  if (!hasMethods(given, "getClient")) return given as MongodbClient | MongodbDatabase;
+  const client = (given as { getClient(): MongodbClient | undefined }).getClient();
+  if (client) return client;
+  throw new TypeError("mongodb() takes Mongoose's connection only once it is open; await mongoose.connect() first");
+}
+
 /** Returns the witness on a client or a database. Throws a TypeError or RangeError if that cannot hold the records. */
 export function clientWitness(given: MongodbClient | MongodbDatabase, name?: string, collection?: string): Witness {
   const isClient = hasMethods(given, "db");
   if (!isClient && !(hasMethods(given, "command") && "databaseName" in given)) {
-    throw clientError("mongodb", "a MongoClient, a Db or Mongoose's connection.getClient()", given);
+    throw clientError("mongodb", "a MongoClient, a Db or Mongoose's connection", given);
   }
   const database = isClient ? (given as MongodbClient).db(name) : given as MongodbDatabase;
   if (name !== undefined && name !== database.databaseName) {

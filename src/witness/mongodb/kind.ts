@@ -59,6 +59,8 @@ export const MONGODB_KIND: StoreKind = {
     if (code === MONGODB_CODES.atlasRefusal) return /bad auth|not allowed/iu.test(message);
     return code === MONGODB_CODES.unauthorized || code === MONGODB_CODES.authenticationFailed;
   },
+  // Such as AWS_SESSION_TOKEN.
+  hidesSecret: (name) => name.toLowerCase() === "authmechanismproperties",
   remedy: (url, reason) => certificateRemedy(reason, MONGODB_TLS) ?? mongodbRemedy(url, reason),
 };
 

@@ -35,6 +35,7 @@ export const MYSQL_KIND: StoreKind = {
     return (url, options) => mysqlLink(mysqlUrlSource(driver as MysqlDriver, url), url.database, options);
   },
   isDenial: (error) => MYSQL_DENIAL.test(codeOf(error) ?? ""),
+  hidesSecret: (name, value) => name === "ssl" && /"(?:passphrase|key|pfx)"/u.test(value),
   // The URL of the application's client has no scheme, and no parameter to change.
   remedy: ({ scheme }, reason) =>
     scheme === "" ? undefined : certificateRemedy(reason, MYSQL_CERTIFICATES) ?? mysqlRemedy(reason),

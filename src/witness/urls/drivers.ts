@@ -49,7 +49,7 @@ export async function loadDriver(kind: StoreUrl["kind"], load: Load = importPack
 /** Says that no driver is installed. */
 export function lackOfDriver(kind: StoreUrl["kind"]): string {
   const { prefixes: [prefix], packages } = STORE_KINDS[kind];
-  return `Cannot use a ${prefix} witness without the npm package ${packages.map((name) => `"${name}"`).join(" or ")}.`;
+  return `Cannot use ${prefix} URLs without the npm package ${packages.map((name) => `"${name}"`).join(" or ")}.`;
 }
 
 /** Returns the way to connect with an imported package, or throws a TypeError if it is no driver of this store. */

@@ -34,6 +34,8 @@ export interface StoreKind {
   through(driver: unknown): Connect | undefined;
   /** Whether a driver's error is a refusal that no waiting ends: of the login, of a right, or of the database's name. */
   isDenial(error: Error): boolean;
+  /** Whether a parameter can hold a secret, although its name does not say so. */
+  hidesSecret?(name: string, value: string): boolean;
   /** Says what to change in the URL after a call has failed for this reason, if that is known. */
   remedy?(url: StoreUrl, reason: string): string | undefined;
 }

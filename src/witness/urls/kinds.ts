@@ -24,6 +24,7 @@ export const STORE_KINDS: Readonly<Record<StoreUrl["kind"], StoreKind>> = {
 };
 
 const LONGEST_STORE_URL = 8192;
+const SECRET_NAME = /password|secret|token/iu;
 
 /** Whether the text begins like the URL of a store. */
 export function isStoreUrl(text: string): boolean {
@@ -45,6 +46,14 @@ export function kindOfUrl(text: string): StoreKind | undefined {
   return Object.values(STORE_KINDS).find(({ prefixes }) =>
     prefixes.some((prefix) => text.slice(0, prefix.length).toLowerCase() === prefix)
   );
+}
+
+/** Returns the password of a URL, and the values of its parameters that can hold a secret. */
+export function secretsOfUrl({ kind, password, parameters }: StoreUrl): string[] {
+  const secrets = Object.entries(parameters)
+    .filter(([name, value]) => SECRET_NAME.test(name) || STORE_KINDS[kind].hidesSecret?.(name, value))
+    .map(([, value]) => value);
+  return password === "" ? secrets : [password, ...secrets];
 }
 
 /** Names the server for messages, without the login and the parameters. */

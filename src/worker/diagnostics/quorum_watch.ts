@@ -36,6 +36,8 @@ export class QuorumWatch {
     }
     this.#since ??= now;
     if (now - this.#since < this.#quietTime) return undefined;
+    // The warning that the witness cannot be used says the same.
+    if (report.wait?.reason === "unread" && report.witness?.error) return undefined;
     // Discovery may drop the members long after they fell silent.
     const isNews = (listsTooFew(report) && !this.#saidTooFew) ||
       (report.wait !== undefined && topicOf(report) !== this.#saidWait);

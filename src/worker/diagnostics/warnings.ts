@@ -20,7 +20,7 @@ import { QuorumReporter } from "./quorum_reporter.ts";
 
 /** A warning or a report on the quorum. */
 export type WarningReport =
-  | { readonly type: "warning"; readonly text: string }
+  | { readonly type: "warning"; readonly text: string; readonly reason?: string }
   | { readonly type: "quorum"; readonly quorum: QuorumReport };
 
 /** Emits a member's warnings, and limits their repetition. Times are monotonic ms. */
@@ -30,7 +30,8 @@ export class Warnings {
   readonly #quorum: QuorumWatch;
   readonly #ignored: IgnoredVoters;
   readonly #reporter: QuorumReporter;
-  readonly #say: (text: string) => void;
+  /** `reason` is the witness's error, if other warnings may quote it too. */
+  readonly #say: (text: string, reason?: string) => void;
   /** Counts the witness's outages, so that each gets its warning. */
   #absences = 0;
   #wasAway = false;
@@ -41,7 +42,8 @@ export class Warnings {
     this.#ignored = new IgnoredVoters(own.timeout);
     this.#reporter = new QuorumReporter(this.#ignored, (quorum) => report({ type: "quorum", quorum }));
     this.#problems = new RecentProblems(now);
-    this.#say = (text) => report({ type: "warning", text });
+    this.#say = (text, reason) =>
+      report(reason === undefined ? { type: "warning", text } : { type: "warning", text, reason });
   }
 
   /** Records a dropped datagram. `context` is called only if a warning is emitted. */
@@ -78,12 +80,12 @@ export class Warnings {
   quorumStatus(quorumStatus: QuorumStatus, now: number, wall: number, error?: string): void {
     const quorum = this.#reporter.look(quorumStatus, now, wall, error);
     const text = this.#quorum.look(quorum, now, wall);
-    if (text !== undefined) this.#say(text);
+    if (text !== undefined) this.#say(text, error);
     const { isAway = false, isSilent = false } = quorumStatus.witness ?? {};
     if (isAway && !this.#wasAway) this.#absences += 1;
     this.#wasAway = isAway;
     if (!isAway || !this.#problems.isNews(`witness ${this.#absences} ${isSilent}`, now)) return;
-    this.#say(isSilent ? awayText(quorum.witness!, wall) : refusedWritesText(quorum.witness!));
+    this.#say(isSilent ? awayText(quorum.witness!, wall) : refusedWritesText(quorum.witness!), error);
   }
 
   /** Warns that the witness has lost the record. */
