@@ -291,9 +291,10 @@ class Caller {
   }
 
   #anyDraft(writer: Member, { base }: Recorded): Draft {
-    const [dice, append] = [this.#dice, this.#anySet(writer)];
+    const [dice, set] = [this.#dice, this.#anySet(writer)];
+    const append = dice.chance(0.5) ? { voters: [processOf(writer)], timeout: TIMEOUT, outage: OUTAGE } : set;
     const change = {
-      keep: dice.some(base?.sets ?? []),
+      keep: dice.some(base?.sets ?? [], dice.pick([0, 0.5])),
       append: dice.chance(0.8) ? append : undefined,
       notice: dice.chance(0.2),
       renews: dice.chance(0.2),

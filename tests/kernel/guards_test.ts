@@ -92,12 +92,14 @@ Deno.test("an idle voter's word ends the quarantine of a start or a new boot, bu
   const b = listed("b", { quarantine: "until-idle" });
   const isQuarantinedAmongIdle = () => {
     for (const address of "ac") lease.noteIdle(b, address);
-    lease.shortenQuarantine(b, () => 0);
+    lease.shortenQuarantine(b, () => -Infinity);
     return lease.isQuarantined(b);
   };
   lease.advance(b, at(TIMEOUT, 10 * TIMEOUT));
   assertEquals(isQuarantinedAmongIdle(), true);
   lease.reboot(b, "new");
+  lease.shortenQuarantine(b, () => -Infinity);
+  assertEquals(lease.isQuarantined(b), true, "nobody has said anything");
   assertEquals(isQuarantinedAmongIdle(), false);
 });
 

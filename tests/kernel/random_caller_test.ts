@@ -3,7 +3,7 @@ import { play } from "./caller.ts";
 import { seen } from "./world.ts";
 
 // KERNEL_SEEDS=100000 searches for longer.
-const SEEDS = Number(Deno.env.get("KERNEL_SEEDS") ?? 400);
+const SEEDS = Number(Deno.env.get("KERNEL_SEEDS") ?? 1200);
 const STEPS = 1000;
 
 /** The functions that an entry exports as decisions or facts. */

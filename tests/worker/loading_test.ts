@@ -28,7 +28,6 @@ Deno.test("the application's thread loads no loop, and only single helpers of th
     "core/message/metadata.ts",
     "core/message/size.ts",
     "core/util/nonce.ts",
-    "options/chosen_voters.ts",
     // Deno has these in memory already. Any other, such as node:fs, is loaded with `builtin` when it is needed.
     ...["node:events", "node:path", "node:process", "node:timers", "node:util"],
     ...["npm:@logtape/logtape", "npm:devalue"],

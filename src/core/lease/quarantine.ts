@@ -62,8 +62,8 @@ export function shortenQuarantine(self: LeaseState, aliveSince: (address: string
   if (!isQuarantined(self) || (hasVotes && (config.quarantine !== "until-idle" || !proposal.isAll))) return;
   const areIdle = [...set.addresses].filter((address) => address !== config.address).every((address) => {
     const since = aliveSince(address);
-    const idleAt = acceptor.idleAt?.get(address) ?? -Infinity;
-    return since !== undefined && (!hasVotes || idleAt >= since);
+    const idleAt = acceptor.idleAt?.get(address);
+    return since !== undefined && (!hasVotes || (idleAt !== undefined && idleAt >= since));
   });
   if (areIdle && set.isComplete) acceptor.quarantineUntil = now;
 }

@@ -111,7 +111,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
       of: "retireIfOver",
       instead:
         "(real, self, peer) => { const { alive } = peer; peer.alive = false; real(self, peer); peer.alive = alive; }",
-    }],
+    }, { of: "retire", without: ["until"] }],
     byTests: "tests/core/electorate_test.ts",
   },
   {
