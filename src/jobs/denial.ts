@@ -22,7 +22,7 @@ export function isDenial(error: unknown): boolean {
 }
 
 /** Rejects with a JobError if the store refuses the job for a reason that only a person can cure. */
-export function refusalOf(democracy: Democracy, name: string, verb: string): Promise<never> {
+export function lastingDenial(democracy: Democracy, name: string, verb: string): Promise<never> {
   return new Promise((_, reject) => {
     declaredBy(jobHostOf(democracy)!).get(name)?.whileUnrecorded((cause) => {
       if (!isDenial(cause)) return;

@@ -9,7 +9,7 @@ import { closestTo } from "../base/closest.ts";
 import { describe } from "../base/errors.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
-import { refusalOf } from "../jobs/denial.ts";
+import { lastingDenial } from "../jobs/denial.ts";
 import { Firings } from "../jobs/firings.ts";
 import { DECLARE, type JobOptions, readJob } from "../jobs/options.ts";
 import { runOnce } from "../jobs/run_once.ts";
@@ -102,7 +102,7 @@ function onceTask(method: MarkedMethod, { democracy, store }: Setting): Task {
   const { name } = readJob(democracy, method.argument, method.work, options, []);
   return {
     name,
-    start: () => Promise.race([runOnce(democracy, name, method.work, options), refusalOf(democracy, name, "run")]),
+    start: () => Promise.race([runOnce(democracy, name, method.work, options), lastingDenial(democracy, name, "run")]),
   };
 }
 

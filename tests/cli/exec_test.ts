@@ -151,5 +151,5 @@ Deno.test("exec --election runs its command under the lead of that election, wit
   assertEnded(run, 0);
   assertMatch(run.stdout, /^\d{13}\n$/u, `a token; it said:\n${run.stderr}`);
   const refused = await runCli([...args.slice(0, -2), "x".repeat(65), "--", "true"]);
-  assertStringIncludes(refused.stderr, "at most 64 bytes, got 65");
+  assertStringIncludes(refused.stderr, "at most 64 bytes long, got 65");
 });

@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { LIMITS } from "../../src/base/limits.ts";
 import { Cluster } from "./cluster.ts";
-import { EPOCH, TIMEOUT } from "./harness.ts";
+import { claimIn, EPOCH, INTERVAL, messages, puppetOf, Solo, TIMEOUT, voteFor } from "./harness.ts";
 
 const YEARS = 40 * 365 * 86_400_000;
 
@@ -109,3 +109,18 @@ Deno.test("one voter whose clock is days behind stops no named election", () => 
   cluster.command(3, JOB);
   cluster.runUntil(() => cluster.leadersOf("job")[0] === 3, 3 * TIMEOUT);
 });
+
+for (const isLate of [false, true]) {
+  Deno.test(`a term that a slow clock refuses is released to a voter that grants it ${isLate ? "late" : "in time"}`, () => {
+    const [granting, slow, ...others] = [2, 3, 4, 5].map((n) => puppetOf(n));
+    const solo = new Solo([granting, slow, ...others], { weight: 9, quarantine: TIMEOUT });
+    const claims = messages(solo.advance(TIMEOUT + INTERVAL), "ping").map(({ message }) => claimIn(message));
+    const claim = claims.findLast((each) => each?.term);
+    const grant = () => solo.ack(granting, 0, voteFor(claim));
+    if (!isLate) grant();
+    solo.ack(slow, 0, voteFor(claim, "future-term", solo.wall - YEARS));
+    const effects = [...solo.advance(TIMEOUT), ...isLate ? grant() : []];
+    const released = messages(effects, "release").filter(({ address }) => address === granting.address);
+    assert(released.some(({ message }) => message.terms[0].term === claim.term));
+  });
+}

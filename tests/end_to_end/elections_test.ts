@@ -73,7 +73,7 @@ Deno.test("a name maps to one election object until withdrawal, and only candida
 Deno.test("invalid names and options are refused at once, and a closed member does not stand", async () => {
   await withCluster({}, async ([member]) => {
     assertThrows(() => member!.election(""), TypeError, "must not be empty");
-    assertThrows(() => member!.election("x".repeat(65)), RangeError, "at most 64 bytes, got 65");
+    assertThrows(() => member!.election("x".repeat(65)), RangeError, "at most 64 bytes long, got 65");
     assertThrows(() => member!.election(7 as unknown as string), TypeError, "must be a string");
     assertThrows(() => member!.election("a", { rank: "heavy" as "weight" }), TypeError, '"rank"');
     assertThrows(() => member!.election("a", { settle: -1 }), RangeError, '"settle"');

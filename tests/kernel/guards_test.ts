@@ -88,19 +88,19 @@ Deno.test("a term that may be released is never used later, whatever a voter obj
   assertEquals(lease.beginCandidacy(a, "", undefined).term, first.term + 1001);
 });
 
-Deno.test("an idle voter's word ends the quarantine of a start or a new boot, but not that of a clock jump", () => {
-  const b = listed("b", { quarantine: "until-idle" });
-  const isQuarantinedAmongIdle = () => {
-    for (const address of "ac") lease.noteIdle(b, address);
+Deno.test("the word of all other voters that they are idle ends the quarantine of a start, but not that of a clock jump", () => {
+  const b = startKernel({ ...processOf("b"), timeout: TIMEOUT, drift: 0, quarantine: "until-idle" }, at(0));
+  voters.takeVoters(b.context.voters.listed, { addresses: [..."abc"], clusterSize: 3 }, false);
+  const isQuarantinedAfter = (idle: string) => {
+    for (const address of idle) lease.noteIdle(b, address);
     lease.shortenQuarantine(b, () => -Infinity);
     return lease.isQuarantined(b);
   };
-  lease.advance(b, at(TIMEOUT, 10 * TIMEOUT));
-  assertEquals(isQuarantinedAmongIdle(), true);
+  assertEquals(["", "a", "c"].map(isQuarantinedAfter), [true, true, false]);
+  lease.advance(b, at(1, 10 * TIMEOUT));
+  assertEquals(isQuarantinedAfter("ac"), true);
   lease.reboot(b, "new");
-  lease.shortenQuarantine(b, () => -Infinity);
-  assertEquals(lease.isQuarantined(b), true, "nobody has said anything");
-  assertEquals(isQuarantinedAmongIdle(), false);
+  assertEquals(isQuarantinedAfter("ac"), true);
 });
 
 Deno.test("a candidacy that the observer ends during another's win does not win", () => {

@@ -8,7 +8,7 @@ import type { Democracy } from "../../api/democracy.ts";
 import { describe, JobError } from "../../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 import type { Witness } from "../../host/witness.ts";
-import { refusalOf } from "../../jobs/denial.ts";
+import { lastingDenial } from "../../jobs/denial.ts";
 import { Firings } from "../../jobs/firings.ts";
 import { readJitter, readRetryOptions } from "../../jobs/options.ts";
 import { runOnce } from "../../jobs/run_once.ts";
@@ -83,7 +83,7 @@ async function runToSuccess({ democracy, plan, store, tell }: JobExecution, comm
   const { name, patience, retrying } = plan;
   const result = runOnce(democracy, name, (context) => command.run(context), { ...retrying, store, patience });
   democracy.ready.then(() => tell(`Waiting for the job ${describe(name)} as ${democracy.id}`), () => {});
-  await Promise.race([result, refusalOf(democracy, name, "run")]);
+  await Promise.race([result, lastingDenial(democracy, name, "run")]);
   tell(`The job ${describe(name)} has succeeded`);
 }
 
@@ -96,7 +96,7 @@ async function runOnSchedule(execution: JobExecution, pattern: string, command: 
   const next = schedule(democracy, name, pattern, (context) => command.run(context), terms).next();
   const outlook = next === null ? "it will never fire again" : `its next firing is at ${timeOf(next)}`;
   tell(`Scheduled the job ${describe(name)} as ${democracy.id}; ${outlook}`);
-  throw await Promise.race([failed, refusalOf(democracy, name, "schedule")]);
+  throw await Promise.race([failed, lastingDenial(democracy, name, "schedule")]);
 }
 
 /**

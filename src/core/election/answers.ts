@@ -6,7 +6,15 @@
 
 import { LIMITS } from "../../base/limits.ts";
 import { drop } from "../drop.ts";
-import { type Candidacy, countAnswer, countHeld, type HeldAnswers, isAbsurd, noteTerm } from "../lease/mod.ts";
+import {
+  type Candidacy,
+  countAnswer,
+  countHeld,
+  hasEnded,
+  type HeldAnswers,
+  isAbsurd,
+  noteTerm,
+} from "../lease/mod.ts";
 import { nameOf, type Peer } from "../membership/peer.ts";
 import { type Answer, type Boot, DEFAULT_ELECTION, type Vote } from "../message/message.ts";
 import type { RecordStatus } from "../message/record.ts";
@@ -42,7 +50,10 @@ function takeVote(self: ElectionState, peer: Peer, { election, term, refusal, li
   const { effects, wall } = self.context;
   const candidacy = candidacyIn(self, election);
   if (candidacy?.term !== term) {
-    if (refusal === undefined) releaseGrant(self, peer, election, term);
+    if (refusal !== undefined) return;
+    // The term may have been taken back because another voter's clock is far behind.
+    if (!hasEnded(self.lease, election, term) && !isAbsurd(self.lease, term)) noteTerm(self.lease, election, term);
+    releaseGrant(self, peer, election, term);
     return;
   }
   if (refusal === "future-term") {

@@ -35,7 +35,6 @@ export function reboot(self: LeaseState, boot: Boot): void {
   const { context, context: { voters } } = self;
   suspend(self);
   endOwnBoot(voters);
-  self.acceptor.idleAt = new Map();
   context.config = { ...context.config, boot };
   context.effects.unshift({ kind: "reboot", boot });
   if (voters.recorded !== undefined) followRecord(voters.recorded);

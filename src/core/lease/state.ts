@@ -64,8 +64,8 @@ export interface Acceptor {
   /** Until then the acceptor grants nothing, because it may have forgotten a vote. */
   quarantineUntil: number;
   /**
-   * By address, when each voter last said during the quarantine that it is idle. Undefined after a clock jump under this
-   * boot, because a message that arrives then may be older than the jump.
+   * By address, when each voter last said during the quarantine that it is idle. Undefined after a clock jump,
+   * because a message that arrives then may be older than the jump.
    */
   idleAt: Map<string, number> | undefined;
   /** The claims of the request that it has just supported. Only these can still be a leader's. */

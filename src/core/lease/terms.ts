@@ -57,10 +57,11 @@ export function hasEnded(self: LeaseState, election: ElectionName, term: number)
 }
 
 /** Takes back the term of a failed candidacy if it was far ahead. It would block this member's vote and later terms. */
-export function retractTerm(self: LeaseState, { election, term, refusedAt }: Candidacy): void {
-  const { terms, acceptor, context: { wall } } = self;
+export function retractTerm(self: LeaseState, { election, term, refusedAt, granted }: Candidacy): void {
+  const { terms, acceptor, context: { wall, voters } } = self;
   const state = acceptor.states.get(election);
-  if (state === undefined) return;
+  // A term that a peer has granted must stay ended, or it could not be released.
+  if (state === undefined || [...granted].some((address) => address !== voters.own)) return;
   if (election !== DEFAULT_ELECTION) return retractPromise(self, state, refusedAt ?? wall);
   if (refusedAt === undefined || term <= refusedAt + LIMITS.clockLead) return;
   terms.seen = terms.before.seen;
