@@ -41,7 +41,7 @@ export const SLOW: readonly string[] = [
   "tests/end_to_end/readme_test.ts",
   "tests/end_to_end/strangers_test.ts",
   "tests/jobs/admin_test.ts",
-  "tests/jobs/hindrances_test.ts",
+  "tests/jobs/obstacles_test.ts",
   "tests/jobs/store_cost_test.ts",
   "tests/jobs/store_faults_test.ts",
   "tests/kubernetes/job_tokens_test.ts",

@@ -80,7 +80,7 @@ async function plantRecordBreaks(step: Beside, { commit, release, today, stores 
     ] as const;
     const hasty = [
       [/outage:[\w$]+\([\w$]+,"outage",Number\.isFinite\)/gu, "outage:3000"],
-      [/(?<=highestTerm\?\?0\)\+1,[\w$]+),Math\.floor\([\w$]+\)/gu, ""],
+      [/(?<=\)\s*\+\s*1,\s*[\w$]+),\s*Math\.\s*floor\(\s*[\w$]+\)/gu, ""],
     ] as const;
     const found = await Promise.all([
       breaksOf("local", "closed", forgetful, { release }),

@@ -28,7 +28,7 @@ if (settings.thread !== undefined && isMain) {
 } else {
   await (await witnessOptions()).witness[Symbol.for("@polis/democracy/attach")]?.({
     key: "test",
-    place: settings.name,
+    id: settings.name,
     timeout: 600_000,
     signal: new AbortController().signal,
     warn: (message) => log("warning", { message }),
