@@ -55,6 +55,8 @@ export const SLOW: readonly string[] = [
   "tests/scripts/demo_test.ts",
   "tests/scripts/test_runner_test.ts",
   "tests/sidecar/haproxy_test.ts",
+  "tests/simulation/explore_test.ts",
+  "tests/simulation/jobs/sweep_test.ts",
   "tests/simulation/sweep_test.ts",
   "tests/simulation/witness/sweep_test.ts",
   "tests/stores/",

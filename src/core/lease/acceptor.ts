@@ -171,7 +171,7 @@ function requireSave(self: LeaseState, state: AcceptorState, from: Boot, { term,
   durability.isUrgent = true;
 }
 
-/** Builds the refusal of a claim, with the limit that it exceeded. */
+/** Builds the refusal of a claim, with the limit that it exceeded. Policy gets no function that builds a grant. */
 export function refusalTo(self: LeaseState, claim: Claim, refusal: Refusal): Vote {
   return answerTo(self, claim, refusal);
 }
