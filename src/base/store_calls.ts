@@ -42,7 +42,8 @@ export async function callStore<Result>(
   signal.throwIfAborted();
   const controller = new AbortController();
   const ms = Math.max(LIMITS.storeCallTimeout, timeout);
-  const cancel = clock.after(ms, () => controller.abort(new Error(`no answer within ${ms} ms`)));
+  // Stores tell an abort from their own failures by this name.
+  const cancel = clock.after(ms, () => controller.abort(new DOMException(`no answer within ${ms} ms`, "AbortError")));
   const callOff = onAbort(signal, () => {
     cancel();
     controller.abort(signal.reason);

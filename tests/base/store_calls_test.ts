@@ -22,7 +22,7 @@ for (const [timeout, deadline] of [[1000, 10_000], [30_000, 30_000]]) {
     const [{ ms, run }] = clock.timers;
     run();
     await assertRejects(() => call, Error, `no answer within ${deadline} ms`);
-    assertEquals([ms, signals.map(({ aborted }) => aborted)], [deadline, [true]]);
+    assertEquals([ms, signals.map(({ reason }) => reason.name)], [deadline, ["AbortError"]]);
   });
 }
 
