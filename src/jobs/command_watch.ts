@@ -60,6 +60,8 @@ export class CommandWatch {
   readonly #witness: Witness;
   readonly #tell: (news: CommandNews) => void;
   readonly #jobs = new Map<string, Watched>();
+  /** Kept, so that declaring thousands of jobs takes linear time. */
+  #shortestPoll: number | undefined;
   /** The triggers whose confirmation is being written. */
   readonly #confirming = new Set<string>();
   #latest: Commands | undefined;
@@ -82,21 +84,21 @@ export class CommandWatch {
 
   /** Follows the commands to a job, at least every `poll` ms. */
   add(job: Job, poll: number): void {
-    const isSooner = poll < this.#poll;
+    const before = this.#poll;
+    this.#shortestPoll = this.#jobs.has(job.name) ? undefined : Math.min(before, poll);
     this.#jobs.set(job.name, { job, poll, control: {}, isUnknown: true });
-    if (isSooner) this.#plan(poll);
+    if (poll < before) this.#plan(poll);
   }
 
   /** The time between two polls, in ms. */
   get #poll(): number {
-    let shortest = Infinity;
-    for (const { poll } of this.#jobs.values()) shortest = Math.min(shortest, poll);
-    return shortest;
+    return this.#shortestPoll ??= [...this.#jobs.values()].reduce((least, { poll }) => Math.min(least, poll), Infinity);
   }
 
   /** Returns whether any job is left. */
   delete(job: Job): boolean {
     if (this.#jobs.get(job.name)?.job === job) this.#jobs.delete(job.name);
+    this.#shortestPoll = undefined;
     if (this.#jobs.size === 0) this.#timer?.cancel();
     return this.#jobs.size > 0;
   }
