@@ -83,8 +83,9 @@ export class Checks {
   /** Validates a choice among fixed strings. Throws a TypeError for anything else. */
   choice<Choice extends string>(name: string, value: unknown, choices: readonly Choice[]): Choice {
     const found = choices.find((choice) => choice === value);
-    if (found === undefined) throw this.wrongType(name, choices.map((choice) => `"${choice}"`).join(" or "), value);
-    return found;
+    if (found !== undefined) return found;
+    const quoted = choices.map((choice) => `"${choice}"`);
+    throw this.wrongType(name, `${quoted.slice(0, -1).join(", ")} or ${quoted.at(-1)}`, value);
   }
 
   /** Throws a TypeError unless the value is a function. */

@@ -10,7 +10,7 @@ export const ALL_VOTE = 9;
  * The quorum for nine members. It is a majority plus one, because some lists may already contain a tenth member. Six of
  * nine always overlaps with {@linkcode CHOSEN_QUORUM} of the voters chosen from ten.
  */
-export const ALL_VOTE_QUORUM = 6;
+const ALL_VOTE_QUORUM = 6;
 /** The number of voters in a larger cluster. */
 export const CHOSEN = 7;
 /**

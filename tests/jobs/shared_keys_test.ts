@@ -65,7 +65,11 @@ Deno.test("a declaration that is refused does not warn", async () => {
   await using network = memoryNetwork();
   const { warnings, logger } = listener();
   const member = network.join({ ...ALONE, logger });
-  assertThrows(() => DECLARE.schedule(member, "a", { store: network.witness(), catchUp: "some" }), TypeError);
+  assertThrows(
+    () => DECLARE.schedule(member, "a", { store: network.witness(), catchUp: "some" }),
+    TypeError,
+    '"none", "last" or "all"',
+  );
   assertEquals(warnings, []);
 });
 
