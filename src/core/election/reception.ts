@@ -98,8 +98,14 @@ function takeLeading(self: ElectionState, peer: Peer, status: Status, term: numb
   followLeader(self, peer, status);
 }
 
+/** Reconsiders the vacant named elections, in which this member may be waiting for its vote to expire. */
+export function noteFreedVotes({ named }: ElectionState): void {
+  if (named.open.size > 0) named.isDirty = true;
+}
+
 function takeLeave(self: ElectionState, peer: Peer, from: Boot): void {
   freeLeaver(self.lease, { address: peer.address, boot: from });
+  noteFreedVotes(self);
   forgetProcess(self, peer, from);
 }
 
@@ -117,6 +123,7 @@ function forgetDeferred(self: ElectionState, from: Boot, term: number): void {
 function takeRelease(self: ElectionState, peer: Peer, from: Boot, { terms }: Release): void {
   // A release from an earlier process at this address says nothing about the current one.
   const isCurrent = peer.boot === from;
+  noteFreedVotes(self);
   for (const released of terms) {
     if (!freeReleased(self.lease, from, released)) drop(self.context, "absurd-term");
     else if (released.election === DEFAULT_ELECTION) {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { forgetProcess } from "../election/reception.ts";
+import { forgetProcess, noteFreedVotes } from "../election/reception.ts";
 import type { Ends } from "../input.ts";
 import { freeGone } from "../lease/mod.ts";
 import { depart } from "../membership/membership.ts";
@@ -14,6 +14,7 @@ import type { WitnessState } from "./state.ts";
 /** Passes the host's word to the kernel, and removes the peers that are gone. */
 export function hearEnds({ membership, election }: WitnessState, ends: Ends): void {
   for (const boot of freeGone(election.lease, ends)) {
+    noteFreedVotes(election);
     const peer = membership.byBoot.get(boot);
     if (peer === undefined) continue;
     depart(membership, peer);

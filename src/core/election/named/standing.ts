@@ -5,7 +5,7 @@
  * @module
  */
 
-import { forceEnds, isWithholding, stateIn } from "../../lease/mod.ts";
+import { forceEnds, isInForce, isRestored, isWithholding, stateIn } from "../../lease/mod.ts";
 import { isMeshed, isTrusted } from "../../membership/state.ts";
 import { forgetGone, noteRankChange, updateEntry } from "../announce/lists.ts";
 import { abandon, stand } from "../candidacy.ts";
@@ -136,7 +136,7 @@ function standingAt(
   const { context: { now, config }, lease } = self;
   const { successor, vacantSince = now, notBefore, election } = participation;
   const succeeds = successor?.boot === config.boot && now < successor.until;
-  if (succeeds) return Math.max(vacantSince, participation.retiredUntil);
+  if (succeeds && !backsRival(self, participation, others)) return Math.max(vacantSince, participation.retiredUntil);
   const before = rankIn(self, participation, others);
   const rank = awaitsSuccessor(self, participation) ? Math.max(before, 1) : before;
   // Wait while a peer holds this member's vote. Standing would obstruct candidates that have their own.
@@ -146,6 +146,18 @@ function standingAt(
   const crowd = rank > 0 ? self.named.open.size / self.named.window : 0;
   const inTurn = Math.max(vacantSince, readySince) + (waitOf(rank, participation.lot) + crowd) * turnOf(self);
   return Math.max(inTurn, lastResortAt(self, participation, inTurn), notBefore, participation.retiredUntil, freeAt);
+}
+
+/**
+ * Whether a candidate has this member's vote from before its restart. The release of that vote may have been lost in the
+ * restart, so even a successor lets that candidate go first.
+ */
+function backsRival(self: ElectionState, participation: NamedParticipation, others: readonly Rival[]): boolean {
+  const state = stateIn(self.lease, participation.election);
+  const { holder } = state;
+  if (holder === undefined || !isRestored(holder) || !isInForce(self.lease, state)) return false;
+  if (holder.boot === participation.successor?.released.boot) return false;
+  return candidatesOf(self, participation, others).some(({ peer }) => peer.boot === holder.boot);
 }
 
 /**
