@@ -18,12 +18,12 @@ Deno.test("a member stands as soon as a failed candidate releases its vote in a 
   cluster.runUntil(() => cluster.leadersOf("job").length === 1, 10 * INTERVAL);
 });
 
-Deno.test("a successor whose restored vote belongs to another candidate lets that one stand", () => {
-  const options = { timeout: 60_000, storage: { saved: undefined } };
-  const cluster = new Cluster([{ weight: 3 }, { weight: 2 }, { weight: 1 }], options);
+/** m1 leads "job". m2 has restored a vote for m3, whose release it missed while it was down. */
+function withRestoredVote(size) {
+  const configs = Array.from({ length: size }, (_, index) => ({ weight: size - index }));
+  const cluster = new Cluster(configs, { timeout: 60_000, storage: { saved: undefined } });
   cluster.start();
   cluster.runUntil(() => cluster.leaders.length === 1, 10 * INTERVAL);
-  // m2 grants a claim of m3, and is down when m3 releases it.
   cluster.command(3, JOB);
   cluster.runUntil(() => cluster.saves.get(2).at(-1).votes.some(([election]) => election === "job"), 10 * INTERVAL);
   cluster.crash(2);
@@ -34,12 +34,25 @@ Deno.test("a successor whose restored vote belongs to another candidate lets tha
   cluster.start(2);
   for (const n of [2, 3]) cluster.command(n, JOB);
   cluster.run(5 * INTERVAL);
+  return cluster;
+}
+
+/** Returns the members that claim "job" after m1 has named m2, until one of them leads. */
+function claimantsAfter(cluster, reason) {
   const claimants = new Set();
   cluster.onSend = (from, _to, { request }) => {
     if (request?.claims.some(({ election, inOffice }) => election === "job" && !inOffice)) claimants.add(from);
   };
-  cluster.command(1, { kind: "resign", election: "job", to: "m2" });
-  cluster.crash(1);
+  cluster.command(1, { kind: "resign", election: "job", to: "m2", reason });
   cluster.runUntil(() => cluster.leadersOf("job").length === 1, 10 * INTERVAL);
-  assertEquals([...claimants], [3]);
+  return [...claimants];
+}
+
+Deno.test("a successor that needs the old leader's vote lets the candidate that holds its own go first", () => {
+  assertEquals(claimantsAfter(withRestoredVote(3), "closed"), [3]);
+});
+
+Deno.test("a successor without its own vote stands if the others are a quorum, or the application chose it", () => {
+  assertEquals(claimantsAfter(withRestoredVote(5), "closed"), [2]);
+  assertEquals(claimantsAfter(withRestoredVote(3), "requested"), [2]);
 });

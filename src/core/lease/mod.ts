@@ -14,7 +14,7 @@ export { isOutdated } from "./candidacy.ts";
 export { leaseLength, quarantineLength } from "./length.ts";
 export { hasJumped, isIdle } from "./quarantine.ts";
 export { type Candidacy, type Holder, isQuarantined, isWithholding, type LeaseState } from "./state.ts";
-export { forceEnds, isInForce, isRestored } from "./support.ts";
+export { forceEnds, isInForce } from "./support.ts";
 export { hasEnded, highestTermOf, isAbsurd } from "./terms.ts";
 
 // Decisions, and the messages that they give.

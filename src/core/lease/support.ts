@@ -72,13 +72,8 @@ export function holderOf(known: Support, boot: Boot, epoch: number): Holder {
 export function forceEnds({ acceptor, context: { now } }: LeaseState, holder: Holder | undefined): number {
   const known = holder && acceptor.supports.get(holder.boot);
   if (holder === undefined || known === undefined) return -Infinity;
-  if (isRestored(holder)) return now < known.restoredUntil ? known.restoredUntil : -Infinity;
+  if (holder.epoch === RESTORED_EPOCH) return now < known.restoredUntil ? known.restoredUntil : -Infinity;
   return known.epoch === holder.epoch && now < known.expiresAt ? known.expiresAt : -Infinity;
-}
-
-/** Whether a vote was given before this member's restart. */
-export function isRestored({ epoch }: Holder): boolean {
-  return epoch === RESTORED_EPOCH;
 }
 
 /** Whether the election's latest vote is in force. */

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { forceEnds, isInForce, isRestored, isWithholding, stateIn } from "../../lease/mod.ts";
+import { forceEnds, isInForce, isWithholding, stateIn } from "../../lease/mod.ts";
 import { isMeshed, isTrusted } from "../../membership/state.ts";
 import { forgetGone, noteRankChange, updateEntry } from "../announce/lists.ts";
 import { abandon, stand } from "../candidacy.ts";
@@ -21,7 +21,7 @@ import {
   reachesQuorum,
   waitOf,
 } from "../standing.ts";
-import { candidacyIn, type ElectionState, namedCandidacies } from "../state.ts";
+import { candidacyIn, type ElectionState, isQuorum, namedCandidacies } from "../state.ts";
 import { placeShards } from "./placement.ts";
 import { ownRank, precedes, type Rival } from "./rank.ts";
 import { isInTouch } from "./reach.ts";
@@ -136,7 +136,7 @@ function standingAt(
   const { context: { now, config }, lease } = self;
   const { successor, vacantSince = now, notBefore, election } = participation;
   const succeeds = successor?.boot === config.boot && now < successor.until;
-  if (succeeds && !backsRival(self, participation, others)) return Math.max(vacantSince, participation.retiredUntil);
+  if (succeeds && !defersToRival(self, participation, others)) return Math.max(vacantSince, participation.retiredUntil);
   const before = rankIn(self, participation, others);
   const rank = awaitsSuccessor(self, participation) ? Math.max(before, 1) : before;
   // Wait while a peer holds this member's vote. Standing would obstruct candidates that have their own.
@@ -149,15 +149,16 @@ function standingAt(
 }
 
 /**
- * Whether a candidate has this member's vote from before its restart. The release of that vote may have been lost in the
- * restart, so even a successor lets that candidate go first.
+ * Whether a successor lets the candidate that holds its vote go first, because it could win only with the vote of the old
+ * leader, which may be leaving. The application's choice of a successor always stands.
  */
-function backsRival(self: ElectionState, participation: NamedParticipation, others: readonly Rival[]): boolean {
+function defersToRival(self: ElectionState, participation: NamedParticipation, others: readonly Rival[]): boolean {
   const state = stateIn(self.lease, participation.election);
-  const { holder } = state;
-  if (holder === undefined || !isRestored(holder) || !isInForce(self.lease, state)) return false;
-  if (holder.boot === participation.successor?.released.boot) return false;
-  return candidatesOf(self, participation, others).some(({ peer }) => peer.boot === holder.boot);
+  const { released, chosen } = participation.successor!;
+  const holder = state.holder?.boot;
+  if (chosen || holder === released.boot || !isInForce(self.lease, state)) return false;
+  if (isQuorum(self, ({ alive, boot }) => alive && boot !== released.boot, false)) return false;
+  return candidatesOf(self, participation, others).some(({ peer }) => peer.boot === holder);
 }
 
 /**
