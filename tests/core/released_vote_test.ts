@@ -56,3 +56,9 @@ Deno.test("a successor without its own vote stands if the others are a quorum, o
   assertEquals(claimantsAfter(withRestoredVote(5), "closed"), [2]);
   assertEquals(claimantsAfter(withRestoredVote(3), "requested"), [2]);
 });
+
+Deno.test("a successor stands after all if the holder of its vote does not", () => {
+  const cluster = withRestoredVote(3);
+  cluster.command(3, { kind: "withdraw", election: "job" });
+  assertEquals(claimantsAfter(cluster, "closed"), [2]);
+});

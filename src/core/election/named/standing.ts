@@ -5,11 +5,12 @@
  * @module
  */
 
-import { forceEnds, isInForce, isWithholding, stateIn } from "../../lease/mod.ts";
+import { forceEnds, isWithholding, stateIn } from "../../lease/mod.ts";
 import { isMeshed, isTrusted } from "../../membership/state.ts";
 import { forgetGone, noteRankChange, updateEntry } from "../announce/lists.ts";
 import { abandon, stand } from "../candidacy.ts";
 import { mayLead } from "../eligibility.ts";
+import type { Successor } from "../participation.ts";
 import { isExhausted, turnOf } from "../waits.ts";
 import { noteBlocked } from "../recovery.ts";
 import {
@@ -29,6 +30,8 @@ import { isUnfitFor, type NamedParticipation } from "./state.ts";
 
 /** Intervals that a new member is given to report which elections it stands in. */
 const INTRODUCTION = 3;
+/** Turns that a successor without its own vote waits before it relies on the old leader's. */
+const DEFERRAL = 4;
 
 /** Stands in vacant elections once all higher-ranked members have had their chance. */
 export function considerNamed(self: ElectionState): void {
@@ -135,13 +138,16 @@ function standingAt(
 ): number {
   const { context: { now, config }, lease } = self;
   const { successor, vacantSince = now, notBefore, election } = participation;
-  const succeeds = successor?.boot === config.boot && now < successor.until;
-  if (succeeds && !defersToRival(self, participation, others)) return Math.max(vacantSince, participation.retiredUntil);
-  const before = rankIn(self, participation, others);
-  const rank = awaitsSuccessor(self, participation) ? Math.max(before, 1) : before;
   // Wait while a peer holds this member's vote. Standing would obstruct candidates that have their own.
   const { holder } = stateIn(lease, election);
   const freeAt = holder?.boot === config.boot ? -Infinity : forceEnds(lease, holder);
+  if (successor?.boot === config.boot) {
+    const at = now < freeAt && holder!.boot !== successor.released.boot ? deferredUntil(self, successor) : undefined;
+    if (at !== undefined) return Math.max(Math.min(at, freeAt), participation.retiredUntil);
+    if (now < successor.until) return Math.max(vacantSince, participation.retiredUntil);
+  }
+  const before = rankIn(self, participation, others);
+  const rank = awaitsSuccessor(self, participation) ? Math.max(before, 1) : before;
   // The top-ranked member may have many elections to stand in, and it handles them in batches.
   const crowd = rank > 0 ? self.named.open.size / self.named.window : 0;
   const inTurn = Math.max(vacantSince, readySince) + (waitOf(rank, participation.lot) + crowd) * turnOf(self);
@@ -149,16 +155,12 @@ function standingAt(
 }
 
 /**
- * Whether a successor lets the candidate that holds its vote go first, because it could win only with the vote of the old
- * leader, which may be leaving. The application's choice of a successor always stands.
+ * Returns until when a successor lets the peer that holds its vote go first, or undefined if it need not. If it can win only
+ * with the old leader's vote, it waits to see whether that member leaves. A successor that the application chose never waits.
  */
-function defersToRival(self: ElectionState, participation: NamedParticipation, others: readonly Rival[]): boolean {
-  const state = stateIn(self.lease, participation.election);
-  const { released, chosen } = participation.successor!;
-  const holder = state.holder?.boot;
-  if (chosen || holder === released.boot || !isInForce(self.lease, state)) return false;
-  if (isQuorum(self, ({ alive, boot }) => alive && boot !== released.boot, false)) return false;
-  return candidatesOf(self, participation, others).some(({ peer }) => peer.boot === holder);
+function deferredUntil(self: ElectionState, { released, chosen, until }: Successor): number | undefined {
+  if (chosen || isQuorum(self, ({ alive, boot }) => alive && boot !== released.boot, false)) return undefined;
+  return isQuorum(self, ({ alive }) => alive, false) ? until + DEFERRAL * turnOf(self) : Infinity;
 }
 
 /**
