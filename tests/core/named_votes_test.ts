@@ -36,14 +36,14 @@ Deno.test("a candidate does not vote for itself below a term that it has since g
     return messages(solo.packet(rival, { kind: "claims", request }), "votes")[0].message.answer.votes[0].refusal;
   };
   const release = (from, term, successor?) => {
-    const terms = [{ election: "job", term, successor, unanswered: false }];
+    const terms = [{ election: "job", term, successor, unanswered: false, chosen: true }];
     return solo.packet(from, { kind: "release", nonce: 5000 + ++from.sequence, sequence: from.sequence, terms });
   };
   assertEquals(claim(solo.wall), undefined);
   solo.input(ENTER);
   solo.advance(5);
   const stood = release(former, solo.wall - 100, solo.config.boot);
-  assertEquals(messages(stood, "claims").length, 2, "the successor stands without its own vote");
+  assertEquals(messages(stood, "claims").length, 2, "a chosen successor stands without its own vote");
   answer(solo, former, stood);
   solo.advance(5);
   const higher = solo.wall;
