@@ -7,7 +7,7 @@
 import { DEFAULTS } from "../base/limits.ts";
 import type { Discovery } from "../discovery/discovery.ts";
 import type { LeaseChoice } from "../kubernetes/witness_choice.ts";
-import { STORE_KINDS } from "../witness/urls/kinds.ts";
+import { STORE_KINDS } from "../witness/connection/kinds.ts";
 import { type Environment, type Values, withoutSecrets } from "./settings.ts";
 import { UsageError } from "./usage_error.ts";
 import { isStore } from "./witness/choice.ts";

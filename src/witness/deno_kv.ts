@@ -11,7 +11,7 @@ import { entryWitness } from "./deno_kv/entries.ts";
 import { withKvScheme } from "./deno_kv/location.ts";
 import { clientRisk, warningOf } from "./deno_kv/sharing.ts";
 import { storeWitness } from "./store_witness.ts";
-import { readStoreOptions, type StoreOptions } from "./stores/options.ts";
+import { readStoreOptions, type StoreOptions } from "./proofs/store_options.ts";
 
 export type { DenoKvAtomic, DenoKvClient } from "./deno_kv/client.ts";
 

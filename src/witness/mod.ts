@@ -23,5 +23,5 @@ export { mysql, type MysqlClient, type MysqlTableOptions } from "./mysql.ts";
 export { type PgClient, postgres, type PostgresClient, type PostgresJsClient } from "./postgres.ts";
 export { type IoredisClient, type NodeRedisClient, redis, type RedisClient } from "./redis.ts";
 export { s3, type S3Client, type S3Options } from "./s3.ts";
-export type { StoreOptions } from "./stores/options.ts";
-export type { TableOptions } from "./table/options.ts";
+export type { StoreOptions } from "./proofs/store_options.ts";
+export type { TableOptions } from "./postgres/options.ts";

@@ -8,7 +8,7 @@ import type { Witness } from "../host/witness.ts";
 import { clientWitness, type MongodbClient, type MongodbDatabase, withoutMongoose } from "./mongodb/client.ts";
 import { checkCollectionName, checkDatabaseName } from "./mongodb/names.ts";
 import { storeWitness } from "./store_witness.ts";
-import { readStoreOptions, type StoreOptions } from "./stores/options.ts";
+import { readStoreOptions, type StoreOptions } from "./proofs/store_options.ts";
 
 export type { MongodbClient, MongodbDatabase } from "./mongodb/client.ts";
 

@@ -8,9 +8,9 @@ import type { Witness } from "../host/witness.ts";
 import { type MysqlClient, mysqlClientSource } from "./mysql/driver.ts";
 import { mysqlLink, readMysqlTable } from "./mysql/table.ts";
 import { storeWitness } from "./store_witness.ts";
-import { readStoreOptions, type StoreOptions } from "./stores/options.ts";
-import { TABLE_OPTIONS } from "./table/options.ts";
-import { StoreConnection } from "./urls/store_connection.ts";
+import { readStoreOptions, type StoreOptions } from "./proofs/store_options.ts";
+import { TABLE_OPTIONS } from "./postgres/options.ts";
+import { StoreConnection } from "./connection/store_connection.ts";
 
 export type { MysqlClient } from "./mysql/driver.ts";
 

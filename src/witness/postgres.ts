@@ -5,13 +5,13 @@
  */
 
 import type { Witness } from "../host/witness.ts";
-import { poolWitness } from "./pools/pool_witness.ts";
-import type { PostgresClient } from "./postgres_client.ts";
+import { poolWitness } from "./postgres/pool_witness.ts";
+import type { PostgresClient } from "./postgres/client.ts";
 import { storeWitness } from "./store_witness.ts";
-import { readStoreOptions, type StoreOptions } from "./stores/options.ts";
-import { readTableOptions, TABLE_OPTIONS, type TableOptions } from "./table/options.ts";
+import { readStoreOptions, type StoreOptions } from "./proofs/store_options.ts";
+import { readTableOptions, TABLE_OPTIONS, type TableOptions } from "./postgres/options.ts";
 
-export type { PgClient, PostgresClient, PostgresJsClient } from "./postgres_client.ts";
+export type { PgClient, PostgresClient, PostgresJsClient } from "./postgres/client.ts";
 
 /**
  * Returns a witness that keeps each cluster's record in a row of the table `_democracy.democracy_witness`, or of

@@ -5,12 +5,12 @@
  */
 
 import type { Witness } from "../host/witness.ts";
-import { evaluateThrough, type RedisClient } from "./redis_client.ts";
-import { keyWitness } from "./redis_key.ts";
+import { evaluateThrough, type RedisClient } from "./redis/client.ts";
+import { keyWitness } from "./redis/key.ts";
 import { storeWitness } from "./store_witness.ts";
-import { readStoreOptions, type StoreOptions } from "./stores/options.ts";
+import { readStoreOptions, type StoreOptions } from "./proofs/store_options.ts";
 
-export type { IoredisClient, NodeRedisClient, RedisClient } from "./redis_client.ts";
+export type { IoredisClient, NodeRedisClient, RedisClient } from "./redis/client.ts";
 
 /**
  * Returns a witness that keeps each cluster's record under the key `democracy:CLUSTER`, after the client's own prefix.

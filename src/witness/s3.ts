@@ -9,8 +9,8 @@ import { clientError, hasMethods } from "./clients.ts";
 import { Bucket, BUCKET_NAME, folderOf, PREFIX_RULE, type S3Client, type S3Driver } from "./s3/bucket.ts";
 import { objectWitness } from "./s3/objects.ts";
 import { storeWitness } from "./store_witness.ts";
-import { readStoreOptions, type StoreOptions } from "./stores/options.ts";
-import { exportsOf, importPackage, loadDriver, throughDriver } from "./urls/drivers.ts";
+import { readStoreOptions, type StoreOptions } from "./proofs/store_options.ts";
+import { exportsOf, importPackage, loadDriver, throughDriver } from "./connection/drivers.ts";
 
 export type { S3Client } from "./s3/bucket.ts";
 

@@ -8,13 +8,13 @@ import { attachOf, withAttach } from "../host/seams.ts";
 import type { Witness } from "../host/witness.ts";
 import { cleaned } from "../base/typed_text.ts";
 import { warnOfKillTimeout } from "./pm2.ts";
-import type { StoreOptions } from "./stores/options.ts";
-import { withProofs } from "./stores/with_proofs.ts";
-import type { TableOptions } from "./table/options.ts";
-import { loadDriver, throughDriver } from "./urls/drivers.ts";
-import { kindOfUrl, STORE_KINDS, storeUrlIn } from "./urls/kinds.ts";
-import { StoreConnection } from "./urls/store_connection.ts";
-import type { StoreUrl } from "./urls/store_url.ts";
+import type { StoreOptions } from "./proofs/store_options.ts";
+import { withProofs } from "./proofs/with_proofs.ts";
+import type { TableOptions } from "./postgres/options.ts";
+import { loadDriver, throughDriver } from "./connection/drivers.ts";
+import { kindOfUrl, STORE_KINDS, storeUrlIn } from "./connection/kinds.ts";
+import { StoreConnection } from "./connection/store_connection.ts";
+import type { StoreUrl } from "./connection/store_url.ts";
 
 /**
  * Returns the witness for a URL, or the one that `onClient` builds on the application's client. Throws a TypeError that

@@ -7,11 +7,11 @@ import { mustRun } from "../../scripts/harness/process.ts";
 import { DURABLE_REDIS, missingServer, type Server, startPostgres, startRedis } from "../../scripts/harness/servers.ts";
 import { parseWitness } from "../../src/cli/witness/choice.ts";
 import { commandDriver } from "../../src/cli/witness/drivers.ts";
-import { StoreConnection } from "../../src/witness/urls/store_connection.ts";
+import { StoreConnection } from "../../src/witness/connection/store_connection.ts";
 import { attachOf, isSplit, withAttach } from "../../src/host/seams.ts";
 import { listEntries } from "../../src/witness/proofs/entries.ts";
 import { Folder } from "../../src/witness/proofs/folder.ts";
-import { STORES_SECTION } from "../../src/witness/stores/attach.ts";
+import { STORES_SECTION } from "../../src/witness/proofs/store_attach.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { Commands, eventOf, pageOf } from "./commands.ts";
 

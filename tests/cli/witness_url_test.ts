@@ -14,7 +14,7 @@ import { MEMBER_SETTINGS, SIDECAR_SETTINGS, withoutSecrets } from "../../src/cli
 import { UsageError } from "../../src/cli/usage_error.ts";
 import { parseWitness } from "../../src/cli/witness/choice.ts";
 import { commandDriver } from "../../src/cli/witness/drivers.ts";
-import { StoreConnection } from "../../src/witness/urls/store_connection.ts";
+import { StoreConnection } from "../../src/witness/connection/store_connection.ts";
 import { kubernetes } from "../../src/kubernetes/kubernetes.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 

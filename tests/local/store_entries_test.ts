@@ -17,10 +17,10 @@ import { digestOf } from "../../src/witness/proofs/machine.ts";
 import { isOnLocalMount, mountsIn } from "../../src/witness/proofs/mounts.ts";
 import { knock } from "../../src/witness/proofs/proof.ts";
 import { Registration, thisMember } from "../../src/witness/proofs/registration.ts";
-import { attachNearby, type Presence, STORES_SECTION } from "../../src/witness/stores/attach.ts";
-import { storeEvidence } from "../../src/witness/stores/evidence.ts";
-import { sweepFolders } from "../../src/witness/stores/upkeep.ts";
-import { withProofs } from "../../src/witness/stores/with_proofs.ts";
+import { attachNearby, type Presence, STORES_SECTION } from "../../src/witness/proofs/store_attach.ts";
+import { storeEvidence } from "../../src/witness/proofs/store_evidence.ts";
+import { sweepFolders } from "../../src/witness/proofs/store_upkeep.ts";
+import { withProofs } from "../../src/witness/proofs/with_proofs.ts";
 import { inDirectory } from "./directory.ts";
 
 const NOTHING: Ends = { ended: [], gone: [], isAlone: false };

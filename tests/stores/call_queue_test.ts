@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { sleep } from "../../scripts/harness/waiting.ts";
-import { CallQueue } from "../../src/witness/call_queue.ts";
+import { CallQueue } from "../../src/witness/connection/call_queue.ts";
 import { denoKv, type DenoKvClient } from "../../src/witness/deno_kv.ts";
 import { mysqlLink } from "../../src/witness/mysql/table.ts";
 import { attach, NEVER } from "./support.ts";

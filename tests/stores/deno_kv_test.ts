@@ -7,8 +7,8 @@ import { sleep } from "../../scripts/harness/waiting.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { denoKv, type DenoKvClient } from "../../src/witness/deno_kv.ts";
 import { fileRisk } from "../../src/witness/deno_kv/sharing.ts";
-import { storeUrlIn } from "../../src/witness/urls/kinds.ts";
-import type { StoreConnection } from "../../src/witness/urls/store_connection.ts";
+import { storeUrlIn } from "../../src/witness/connection/kinds.ts";
+import type { StoreConnection } from "../../src/witness/connection/store_connection.ts";
 import { DENO_KV_FILE } from "./subjects/deno_kv.ts";
 import { NEVER, serverTest } from "./support.ts";
 

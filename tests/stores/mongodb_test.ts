@@ -4,7 +4,7 @@ import { startMongodb, startReplicaSet } from "../../scripts/harness/mongodb_ser
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { mongodb, type MongodbDatabase } from "../../src/witness/mongodb.ts";
 import { connectionStringOf } from "../../src/witness/mongodb/link.ts";
-import { storeUrlIn, titleOf } from "../../src/witness/urls/kinds.ts";
+import { storeUrlIn, titleOf } from "../../src/witness/connection/kinds.ts";
 import { mongoWitness, openMongo } from "./mongodb_support.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";
 import { join } from "./url_support.ts";

@@ -11,7 +11,7 @@ import type { Witness } from "../../src/host/witness.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { mysql, type MysqlTableOptions } from "../../src/witness/mysql.ts";
 import { MYSQL_KIND } from "../../src/witness/mysql/kind.ts";
-import { StoreConnection } from "../../src/witness/urls/store_connection.ts";
+import { StoreConnection } from "../../src/witness/connection/store_connection.ts";
 import { callbacks, promises } from "./mysql_clients.ts";
 import { eventually, NEVER } from "./support.ts";
 import { join } from "./url_support.ts";

@@ -5,8 +5,8 @@ import { type Server, startPostgres } from "../../scripts/harness/servers.ts";
 import { isSplit } from "../../src/host/seams.ts";
 import type { Witness } from "../../src/host/witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
-import { type Query, queryThrough } from "../../src/witness/postgres_client.ts";
-import { tableWitness } from "../../src/witness/postgres_table.ts";
+import { type Query, queryThrough } from "../../src/witness/postgres/client.ts";
+import { tableWitness } from "../../src/witness/postgres/table.ts";
 import { administer, openClient, openPool, POSTGRES_CLIENTS } from "./postgres_clients.ts";
 import { attach, eventually, NEVER, serverTest } from "./support.ts";
 

@@ -5,9 +5,9 @@ import { startPgBouncer, startPostgres } from "../../scripts/harness/servers.ts"
 import { isSplit } from "../../src/host/seams.ts";
 import type { Witness } from "../../src/host/witness.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
-import { type PostgresClient, type Query, queryThrough } from "../../src/witness/postgres_client.ts";
-import { lacksTable, readTableOptions, type TableOptions, tableWitness } from "../../src/witness/postgres_table.ts";
-import { COLUMNS, CREATION_LOCK } from "../../src/witness/table/creation.ts";
+import { type PostgresClient, type Query, queryThrough } from "../../src/witness/postgres/client.ts";
+import { lacksTable, readTableOptions, type TableOptions, tableWitness } from "../../src/witness/postgres/table.ts";
+import { COLUMNS, CREATION_LOCK } from "../../src/witness/postgres/creation.ts";
 import { docBlock } from "../doc_pages.ts";
 import { administer, asRole, LIBRARIES, openClient, openPool } from "./postgres_clients.ts";
 import { attach, eventually, NEVER, serverTest } from "./support.ts";

@@ -5,8 +5,8 @@ import { withoutPasswords } from "../../src/base/passwords.ts";
 import { isDenial } from "../../src/jobs/denial.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { s3 } from "../../src/witness/s3.ts";
-import { storeFailure } from "../../src/witness/urls/failures.ts";
-import { storeUrlIn, titleOf } from "../../src/witness/urls/kinds.ts";
+import { storeFailure } from "../../src/witness/connection/failures.ts";
+import { storeUrlIn, titleOf } from "../../src/witness/connection/kinds.ts";
 import { allowProxies, driver, openClient, refusal, RIGHTS, startProxy, witnessAt } from "./s3_support.ts";
 import { NEVER, serverTest } from "./support.ts";
 

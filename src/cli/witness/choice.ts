@@ -6,8 +6,8 @@
 
 import { type LeaseChoice, leaseChoiceIn, plainWordOf } from "../../kubernetes/witness_choice.ts";
 import { cleaned } from "../../base/typed_text.ts";
-import { isStoreUrl, STORE_KINDS, storeUrlIn } from "../../witness/urls/kinds.ts";
-import type { StoreUrl } from "../../witness/urls/store_url.ts";
+import { isStoreUrl, STORE_KINDS, storeUrlIn } from "../../witness/connection/kinds.ts";
+import type { StoreUrl } from "../../witness/connection/store_url.ts";
 import { UsageError } from "../usage_error.ts";
 
 /** A directory on this machine, for the cluster with this name. */

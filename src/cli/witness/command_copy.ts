@@ -4,8 +4,8 @@
  * @module
  */
 
-import { isStoreUrl, secretsOfUrl } from "../../witness/urls/kinds.ts";
-import { decoded, type StoreUrl } from "../../witness/urls/store_url.ts";
+import { isStoreUrl, secretsOfUrl } from "../../witness/connection/kinds.ts";
+import { decoded, type StoreUrl } from "../../witness/connection/store_url.ts";
 
 const BEFORE_STORE = /(?:--|DEMOCRACY_)(?:witness|store)[\s="'\\]+/giu;
 

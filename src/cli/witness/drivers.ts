@@ -5,10 +5,10 @@
  */
 
 import process from "node:process";
-import { findDriver, importPackage, lackOfDriver, type Load, throughDriver } from "../../witness/urls/drivers.ts";
-import { STORE_KINDS } from "../../witness/urls/kinds.ts";
-import type { Connect } from "../../witness/urls/link.ts";
-import type { StoreUrl } from "../../witness/urls/store_url.ts";
+import { findDriver, importPackage, lackOfDriver, type Load, throughDriver } from "../../witness/connection/drivers.ts";
+import { STORE_KINDS } from "../../witness/connection/kinds.ts";
+import type { Connect } from "../../witness/connection/link.ts";
+import type { StoreUrl } from "../../witness/connection/store_url.ts";
 import { UsageError } from "../usage_error.ts";
 
 const IS_DENO = "deno" in process.versions;

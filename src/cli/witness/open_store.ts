@@ -7,11 +7,11 @@
 import { describe } from "../../base/errors.ts";
 import type { Witness } from "../../host/witness.ts";
 import { localWitness } from "../../witness/local.ts";
-import { readStoreOptions } from "../../witness/stores/options.ts";
-import { withProofs } from "../../witness/stores/with_proofs.ts";
-import { STORE_KINDS } from "../../witness/urls/kinds.ts";
-import { StoreConnection } from "../../witness/urls/store_connection.ts";
-import type { StoreUrl } from "../../witness/urls/store_url.ts";
+import { readStoreOptions } from "../../witness/proofs/store_options.ts";
+import { withProofs } from "../../witness/proofs/with_proofs.ts";
+import { STORE_KINDS } from "../../witness/connection/kinds.ts";
+import { StoreConnection } from "../../witness/connection/store_connection.ts";
+import type { StoreUrl } from "../../witness/connection/store_url.ts";
 import type { Values } from "../settings.ts";
 import { UsageError } from "../usage_error.ts";
 import type { LocalChoice } from "./choice.ts";

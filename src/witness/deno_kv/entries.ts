@@ -8,7 +8,7 @@ import { describe } from "../../base/errors.ts";
 import { sleep } from "../../base/waits.ts";
 import { withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
-import { CallQueue, type JobSlots } from "../call_queue.ts";
+import { CallQueue, type JobSlots } from "../connection/call_queue.ts";
 import type { DenoKvClient } from "./client.ts";
 
 const KV_NAMESPACE = "democracy";

@@ -6,7 +6,7 @@
 
 import { WitnessError } from "../../base/errors.ts";
 import { hasMethods } from "../clients.ts";
-import type { StoreKind } from "../urls/kind.ts";
+import type { StoreKind } from "../connection/kind.ts";
 import { type KvDriver, kvLink } from "./link.ts";
 import { KV_SCHEME, KV_TOKEN_VARIABLE, kvUrlIn } from "./location.ts";
 

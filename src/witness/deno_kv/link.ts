@@ -7,9 +7,9 @@
 import { statSync } from "node:fs";
 import process from "node:process";
 import { onAbort } from "../../base/abort.ts";
-import type { CallQueue } from "../call_queue.ts";
-import { CONNECTING_TIME, type Link } from "../urls/link.ts";
-import type { StoreUrl } from "../urls/store_url.ts";
+import type { CallQueue } from "../connection/call_queue.ts";
+import { CONNECTING_TIME, type Link } from "../connection/link.ts";
+import type { StoreUrl } from "../connection/store_url.ts";
 import type { DenoKvClient } from "./client.ts";
 import { entryWitness, kvQueue, whenUnlocked } from "./entries.ts";
 import { KV_TOKEN_VARIABLE } from "./location.ts";

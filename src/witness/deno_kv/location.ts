@@ -7,7 +7,7 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { cleaned } from "../../base/typed_text.ts";
-import { serverUrlIn, type StoreUrl } from "../urls/store_url.ts";
+import { serverUrlIn, type StoreUrl } from "../connection/store_url.ts";
 
 /** How the URLs of Deno KV begin. */
 export const KV_SCHEME = "denokv:";

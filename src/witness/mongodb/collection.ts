@@ -7,7 +7,7 @@
 
 import { withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
-import { CallQueue, type JobSlots } from "../call_queue.ts";
+import { CallQueue, type JobSlots } from "../connection/call_queue.ts";
 
 /** The part of a `Db` of the package `mongodb` that the witness uses. */
 export interface MongodbDatabase {

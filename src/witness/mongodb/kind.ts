@@ -5,9 +5,9 @@
  */
 
 import { hasMethods } from "../clients.ts";
-import type { StoreKind } from "../urls/kind.ts";
-import { serverUrlIn, type StoreUrl, type UrlForm } from "../urls/store_url.ts";
-import { type CertificateParameters, certificateRemedy, NO_TLS } from "../urls/tls_remedies.ts";
+import type { StoreKind } from "../connection/kind.ts";
+import { serverUrlIn, type StoreUrl, type UrlForm } from "../connection/store_url.ts";
+import { type CertificateParameters, certificateRemedy, NO_TLS } from "../connection/tls_remedies.ts";
 import { MONGODB_CODES } from "./collection.ts";
 import { type MongodbDriver, throughMongodb } from "./link.ts";
 import { checkCollectionName, checkDatabaseName, databaseFault } from "./names.ts";

@@ -6,10 +6,10 @@
 
 import { type Attachment, attachOf, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
-import type { TableOptions } from "../table/options.ts";
-import { type Connect, CONNECTING_TIME, type Emitter, ignore, type Link } from "../urls/link.ts";
-import type { StoreUrl } from "../urls/store_url.ts";
-import { Usage } from "../usage.ts";
+import type { TableOptions } from "../postgres/options.ts";
+import { type Connect, CONNECTING_TIME, type Emitter, ignore, type Link } from "../connection/link.ts";
+import type { StoreUrl } from "../connection/store_url.ts";
+import { Usage } from "../connection/usage.ts";
 import type { MongodbClient } from "./client.ts";
 import { collectionWitness, COMMAND_TIME } from "./collection.ts";
 import { checkDatabaseName } from "./names.ts";

@@ -6,9 +6,9 @@
 
 import { connect, type Socket } from "node:net";
 import { clientError, hasMethods } from "../clients.ts";
-import { CONNECTING_TIME, ignore } from "../urls/link.ts";
-import type { StoreUrl } from "../urls/store_url.ts";
-import { bareHost } from "../urls/tls.ts";
+import { CONNECTING_TIME, ignore } from "../connection/link.ts";
+import type { StoreUrl } from "../connection/store_url.ts";
+import { bareHost } from "../connection/tls.ts";
 import { mysqlTls } from "./url.ts";
 
 /** A pool or a connection of the package `mysql2` or of `mysql2/promise`. */

@@ -6,8 +6,8 @@
 
 import { codeOf } from "../../base/error_code.ts";
 import { hasMethods } from "../clients.ts";
-import type { StoreKind } from "../urls/kind.ts";
-import { type CertificateParameters, certificateRemedy } from "../urls/tls_remedies.ts";
+import type { StoreKind } from "../connection/kind.ts";
+import { type CertificateParameters, certificateRemedy } from "../connection/tls_remedies.ts";
 import { type MysqlDriver, mysqlUrlSource } from "./driver.ts";
 import { mysqlLink, readMysqlTable } from "./table.ts";
 import { mysqlUrlIn } from "./url.ts";

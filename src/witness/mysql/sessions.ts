@@ -5,7 +5,7 @@
  */
 
 import { clearTimeout, setTimeout } from "node:timers";
-import type { JobSlots } from "../call_queue.ts";
+import type { JobSlots } from "../connection/call_queue.ts";
 import type { MysqlSession, OpenSession } from "./driver.ts";
 
 /** The server commits the writes of several connections together. */

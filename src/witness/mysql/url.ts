@@ -4,8 +4,8 @@
  * @module
  */
 
-import { serverUrlIn, type StoreUrl, type UrlForm } from "../urls/store_url.ts";
-import { filesOf } from "../urls/tls.ts";
+import { serverUrlIn, type StoreUrl, type UrlForm } from "../connection/store_url.ts";
+import { filesOf } from "../connection/tls.ts";
 
 /** What each `ssl-mode` checks. Those of libpq and of MariaDB's connectors are included. */
 const MYSQL_TLS_MODES: readonly (readonly [RegExp, "plain" | "nothing" | "given" | "authority" | "host"])[] = [

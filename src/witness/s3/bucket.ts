@@ -6,7 +6,7 @@
 
 import { codeOf } from "../../base/error_code.ts";
 import { replyText } from "../clients.ts";
-import { reasonOf } from "../urls/reason.ts";
+import { reasonOf } from "../connection/reason.ts";
 
 /** What the witness uses of an `S3Client` or `S3` of the package `@aws-sdk/client-s3`. */
 export interface S3Client {

@@ -8,7 +8,7 @@ import { createHash, randomUUID } from "node:crypto";
 import { onAbort } from "../../base/abort.ts";
 import { type Attachment, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
-import { CallQueue, type JobSlots } from "../call_queue.ts";
+import { CallQueue, type JobSlots } from "../connection/call_queue.ts";
 import type { Bucket, S3Write, WriteCondition } from "./bucket.ts";
 import { ConditionProbe, pauseAfter, WRITE_TRIES } from "./probe.ts";
 

@@ -5,7 +5,7 @@
  */
 
 import { sleep } from "../../base/waits.ts";
-import { ignore } from "../urls/link.ts";
+import { ignore } from "../connection/link.ts";
 import type { Bucket, S3Write, WriteCondition } from "./bucket.ts";
 
 /** No record has this name, because theirs end in a hash. */

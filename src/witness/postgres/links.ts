@@ -4,13 +4,13 @@
  * @module
  */
 
-import { type PgClient, type PostgresClient, type PostgresJsClient, queryThrough } from "../postgres_client.ts";
-import { unheldOptions } from "../postgres_sockets.ts";
-import { postgresStore } from "../postgres_store.ts";
-import type { TableOptions } from "../table/options.ts";
-import { type Connect, CONNECTING_TIME, type Emitter, ignore, type Link } from "./link.ts";
-import type { StoreUrl } from "./store_url.ts";
-import { postgresTls, TLS_PARAMETER } from "./tls.ts";
+import { type PgClient, type PostgresClient, type PostgresJsClient, queryThrough } from "./client.ts";
+import { unheldOptions } from "./sockets.ts";
+import { postgresStore } from "./store.ts";
+import type { TableOptions } from "./options.ts";
+import { type Connect, CONNECTING_TIME, type Emitter, ignore, type Link } from "../connection/link.ts";
+import type { StoreUrl } from "../connection/store_url.ts";
+import { postgresTls, TLS_PARAMETER } from "../connection/tls.ts";
 
 /** The exports of the package `pg`. */
 export interface PgDriver {

@@ -5,8 +5,8 @@
  */
 
 import { clearInterval, clearTimeout, setInterval, setTimeout } from "node:timers";
-import { onAbort } from "../base/abort.ts";
-import type { Attachment } from "../host/seams.ts";
+import { onAbort } from "../../base/abort.ts";
+import type { Attachment } from "../../host/seams.ts";
 
 const HOLDING_INTERVAL = 3_600_000;
 

@@ -10,17 +10,17 @@ import { dirname } from "node:path";
 import process from "node:process";
 import { onAbort } from "../../base/abort.ts";
 import type { Attachment } from "../../host/seams.ts";
-import { listEntries } from "../proofs/entries.ts";
-import { unlessMissing } from "../proofs/files.ts";
-import { Folder } from "../proofs/folder.ts";
-import { isInContainer, thisKernel } from "../proofs/machine.ts";
-import { Monitor } from "../proofs/monitor.ts";
-import { fileSystemTypeOf, isLocalType, isOnLocalMount } from "../proofs/mounts.ts";
-import { endsOf, survey } from "../proofs/proof.ts";
-import { Registration, thisMember } from "../proofs/registration.ts";
-import { removeStrays } from "../proofs/sweep.ts";
-import { storeEvidence } from "./evidence.ts";
-import { StoreUpkeep, sweepFolders } from "./upkeep.ts";
+import { listEntries } from "./entries.ts";
+import { unlessMissing } from "./files.ts";
+import { Folder } from "./folder.ts";
+import { isInContainer, thisKernel } from "./machine.ts";
+import { Monitor } from "./monitor.ts";
+import { fileSystemTypeOf, isLocalType, isOnLocalMount } from "./mounts.ts";
+import { endsOf, survey } from "./proof.ts";
+import { Registration, thisMember } from "./registration.ts";
+import { removeStrays } from "./sweep.ts";
+import { storeEvidence } from "./store_evidence.ts";
+import { StoreUpkeep, sweepFolders } from "./store_upkeep.ts";
 
 /** Keeps the stores' folders apart from those of `local()`, where every entry counts as a member. */
 export const STORES_SECTION = "stores";

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { onAbort } from "../base/abort.ts";
-import { clientError, hasMethods, replyText } from "./clients.ts";
+import { onAbort } from "../../base/abort.ts";
+import { clientError, hasMethods, replyText } from "../clients.ts";
 
 /** What {@linkcode PostgresClient} needs of a `Pool` or `Client` of the package `pg`. */
 export interface PgClient {

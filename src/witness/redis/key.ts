@@ -4,10 +4,10 @@
  * @module
  */
 
-import { type Attachment, withAttach } from "../host/seams.ts";
-import type { Witness } from "../host/witness.ts";
-import { Calls } from "./calls.ts";
-import type { Evaluate } from "./redis_client.ts";
+import { type Attachment, withAttach } from "../../host/seams.ts";
+import type { Witness } from "../../host/witness.ts";
+import { Calls } from "../connection/calls.ts";
+import type { Evaluate } from "./client.ts";
 
 const REDIS_NAMESPACE = "democracy:";
 

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { type Evaluate, evaluateThrough } from "../redis_client.ts";
-import { keyWitness } from "../redis_key.ts";
-import type { Connect } from "./link.ts";
-import type { OpenNode, RedisNode } from "./redis_nodes.ts";
-import { bareHost } from "./tls.ts";
+import { type Evaluate, evaluateThrough } from "./client.ts";
+import { keyWitness } from "./key.ts";
+import type { Connect } from "../connection/link.ts";
+import type { OpenNode, RedisNode } from "./nodes.ts";
+import { bareHost } from "../connection/tls.ts";
 
 const REDIS_PORT = 6379;
 /** A node's answer for a key of another node. The script has not run. An empty host means the same one. */

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { IoredisClient, NodeRedisClient, RedisClient } from "../redis_client.ts";
-import { CONNECTING_TIME, type Emitter, ignore } from "./link.ts";
-import type { StoreUrl } from "./store_url.ts";
-import { redisTls } from "./tls.ts";
+import type { IoredisClient, NodeRedisClient, RedisClient } from "./client.ts";
+import { CONNECTING_TIME, type Emitter, ignore } from "../connection/link.ts";
+import type { StoreUrl } from "../connection/store_url.ts";
+import { redisTls } from "../connection/tls.ts";
 
 /** A client of one server. */
 export interface RedisNode {

@@ -5,7 +5,7 @@
  */
 
 import { JOIN } from "../../base/checks.ts";
-import { checkDirectory } from "../proofs/folder.ts";
+import { checkDirectory } from "./folder.ts";
 
 /** Options for every witness in a store, such as `postgres()`. */
 export interface StoreOptions {

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { Witness } from "../host/witness.ts";
-import type { Query } from "./postgres_client.ts";
-import { lacksTable, tableWitness } from "./postgres_table.ts";
-import type { TableOptions } from "./table/options.ts";
+import type { Witness } from "../../host/witness.ts";
+import type { Query } from "./client.ts";
+import { lacksTable, tableWitness } from "./table.ts";
+import type { TableOptions } from "./options.ts";
 
 /** The uses of one table. */
 export interface PostgresStore {

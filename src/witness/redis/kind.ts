@@ -5,11 +5,11 @@
  */
 
 import { hasMethods } from "../clients.ts";
-import type { StoreKind } from "./kind.ts";
-import { throughNodes } from "./redis_link.ts";
-import { type IoredisDriver, ioredisNodes, type NodeRedisDriver, nodeRedisNodes } from "./redis_nodes.ts";
-import { serverUrlIn, type StoreUrl, type UrlForm } from "./store_url.ts";
-import { certificateRemedy, NO_TLS, SSL_PARAMETERS } from "./tls_remedies.ts";
+import type { StoreKind } from "../connection/kind.ts";
+import { throughNodes } from "./link.ts";
+import { type IoredisDriver, ioredisNodes, type NodeRedisDriver, nodeRedisNodes } from "./nodes.ts";
+import { serverUrlIn, type StoreUrl, type UrlForm } from "../connection/store_url.ts";
+import { certificateRemedy, NO_TLS, SSL_PARAMETERS } from "../connection/tls_remedies.ts";
 
 const REDIS_URL: UrlForm = {
   kind: "redis",

@@ -4,21 +4,21 @@
  * @module
  */
 
-import { onAbort } from "../base/abort.ts";
-import { codeOf } from "../base/error_code.ts";
-import { type Attachment, withAttach } from "../host/seams.ts";
-import type { Witness } from "../host/witness.ts";
-import { Calls } from "./calls.ts";
-import type { Query } from "./postgres_client.ts";
-import { Batches, type Call, type Send, sendAlone } from "./table/batches.ts";
-import { creationSql } from "./table/creation.ts";
-import { explained, FALLBACK_WARNING, replicaError, rivalError, SQLSTATE, twoTablesError } from "./table/errors.ts";
-import { type Layout, layoutOf, layoutSql } from "./table/layout.ts";
-import { readTableOptions, type TableOptions } from "./table/options.ts";
-import { type Plan, planOf } from "./table/names.ts";
-import { type Action, type Form, guardedSql } from "./table/statements.ts";
+import { onAbort } from "../../base/abort.ts";
+import { codeOf } from "../../base/error_code.ts";
+import { type Attachment, withAttach } from "../../host/seams.ts";
+import type { Witness } from "../../host/witness.ts";
+import { Calls } from "../connection/calls.ts";
+import type { Query } from "./client.ts";
+import { Batches, type Call, type Send, sendAlone } from "./batches.ts";
+import { creationSql } from "./creation.ts";
+import { explained, FALLBACK_WARNING, replicaError, rivalError, SQLSTATE, twoTablesError } from "./errors.ts";
+import { type Layout, layoutOf, layoutSql } from "./layout.ts";
+import { readTableOptions, type TableOptions } from "./options.ts";
+import { type Plan, planOf } from "./names.ts";
+import { type Action, type Form, guardedSql } from "./statements.ts";
 
-export { readTableOptions, TABLE_OPTIONS, type TableOptions } from "./table/options.ts";
+export { readTableOptions, TABLE_OPTIONS, type TableOptions } from "./options.ts";
 
 /** What a statement fails with if a table has gone, moved or lost a grant since the last look at the catalog. */
 const OUTDATED: readonly unknown[] = [SQLSTATE.noTable, SQLSTATE.noSchema, SQLSTATE.noPrivilege];

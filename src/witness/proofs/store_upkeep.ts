@@ -11,13 +11,13 @@
 import { lstat, rmdir } from "node:fs/promises";
 import { join } from "node:path";
 import { parseRecord } from "../../wire/record_text.ts";
-import { type Entry, lineageName, listEntries, socketName } from "../proofs/entries.ts";
-import { namesIn, remove, touch, unlessMissing } from "../proofs/files.ts";
-import { FOLDER_NAME } from "../proofs/folder.ts";
-import type { Upkeep } from "../proofs/monitor.ts";
-import type { Survey } from "../proofs/proof.ts";
-import { probe } from "../proofs/sockets.ts";
-import { removeEntries, removeStrays } from "../proofs/sweep.ts";
+import { type Entry, lineageName, listEntries, socketName } from "./entries.ts";
+import { namesIn, remove, touch, unlessMissing } from "./files.ts";
+import { FOLDER_NAME } from "./folder.ts";
+import type { Upkeep } from "./monitor.ts";
+import type { Survey } from "./proof.ts";
+import { probe } from "./sockets.ts";
+import { removeEntries, removeStrays } from "./sweep.ts";
 
 /** How many entries of ended members stay besides those in the record, which may be newer than the one last seen. */
 const KEPT_ENTRIES = { own: 8, unmarked: 8, foreign: 64 };

@@ -6,11 +6,11 @@
 
 import { codeOf } from "../../base/error_code.ts";
 import { hasMethods } from "../clients.ts";
-import { readTableOptions } from "../table/options.ts";
-import type { StoreKind } from "./kind.ts";
-import { isPostgresJs, type PgDriver, throughPg, throughPostgres } from "./postgres_links.ts";
-import { serverUrlIn, type UrlForm } from "./store_url.ts";
-import { certificateRemedy, NO_TLS, SSL_PARAMETERS } from "./tls_remedies.ts";
+import { readTableOptions } from "./options.ts";
+import type { StoreKind } from "../connection/kind.ts";
+import { isPostgresJs, type PgDriver, throughPg, throughPostgres } from "./links.ts";
+import { serverUrlIn, type UrlForm } from "../connection/store_url.ts";
+import { certificateRemedy, NO_TLS, SSL_PARAMETERS } from "../connection/tls_remedies.ts";
 
 /**
  * The parameters of Prisma, of Supabase, and of libpq that no driver reads. The package `postgres` would send them to the

@@ -6,7 +6,7 @@
 
 import { codeOf } from "../../base/error_code.ts";
 import { asSplit } from "../../host/seams.ts";
-import type { Query } from "../postgres_client.ts";
+import type { Query } from "./client.ts";
 import { COLUMNS } from "./creation.ts";
 import { identifier, nameOf, ofTable, OWN, RELEASED, schemaOid, type TableName } from "./names.ts";
 

@@ -9,8 +9,8 @@ import { SYSTEM_CLOCK } from "../../base/clock.ts";
 import { endsWithin } from "../../base/waits.ts";
 import { attachOf, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
-import { attachNearby, type Presence } from "./attach.ts";
-import type { StoreOptions } from "./options.ts";
+import { attachNearby, type Presence } from "./store_attach.ts";
+import type { StoreOptions } from "./store_options.ts";
 
 /** How long a start waits for the directory, in ms. Proofs that come later still count. */
 const DIRECTORY_WAIT = 250;

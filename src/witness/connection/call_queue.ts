@@ -5,8 +5,8 @@
  */
 
 import { clearTimeout, setTimeout } from "node:timers";
-import { onAbort } from "../base/abort.ts";
-import type { Attachment } from "../host/seams.ts";
+import { onAbort } from "../../base/abort.ts";
+import type { Attachment } from "../../host/seams.ts";
 import { Calls } from "./calls.ts";
 
 /** How many calls of jobs one client gets. */

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { onAbort } from "../base/abort.ts";
-import { LIMITS } from "../base/limits.ts";
+import { onAbort } from "../../base/abort.ts";
+import { LIMITS } from "../../base/limits.ts";
 
 /** A call is overdue after this many ms, or once it is aborted. With that many overdue, further calls are refused. */
 const OVERDUE = { after: 1000, most: 4 };

@@ -8,10 +8,10 @@
 import { type Attachment, attachOf, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { hasMethods } from "../clients.ts";
-import { type PostgresClient, type Query, queryThrough } from "../postgres_client.ts";
-import { postgresStore } from "../postgres_store.ts";
-import type { StoreOptions } from "../stores/options.ts";
-import type { TableOptions } from "../table/options.ts";
+import { type PostgresClient, type Query, queryThrough } from "./client.ts";
+import { postgresStore } from "./store.ts";
+import type { StoreOptions } from "../proofs/store_options.ts";
+import type { TableOptions } from "./options.ts";
 import { isFull, isPgPool, type PgPool, pgSpare } from "./pg_pool.ts";
 import { isPostgresJsPool, type PostgresJsPool, postgresJsSpares, unlessQueued } from "./postgres_js_pool.ts";
 import { type OpenSpare, Spare, starvationWarning } from "./spare.ts";

@@ -5,7 +5,7 @@
  */
 
 import { connect, type Socket } from "node:net";
-import { CONNECTING_TIME } from "./urls/link.ts";
+import { CONNECTING_TIME } from "../connection/link.ts";
 
 /** What an instance has made of its URL and options. */
 export interface ParsedOptions {

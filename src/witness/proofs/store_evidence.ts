@@ -5,11 +5,11 @@
  * @module
  */
 
-import type { Entry } from "../proofs/entries.ts";
-import type { Folder } from "../proofs/folder.ts";
-import { thisKernel } from "../proofs/machine.ts";
-import { describeSocket, isOriginal } from "../proofs/origin.ts";
-import type { Evidence } from "../proofs/proof.ts";
+import type { Entry } from "./entries.ts";
+import type { Folder } from "./folder.ts";
+import { thisKernel } from "./machine.ts";
+import { describeSocket, isOriginal } from "./origin.ts";
+import type { Evidence } from "./proof.ts";
 
 /** Returns what a member believes: only the very socket that another made under this kernel. */
 export function storeEvidence(folder: Folder): Evidence {

@@ -6,11 +6,11 @@
 
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
 import { endsWithin } from "../../base/waits.ts";
-import type { PostgresJsClient, Query } from "../postgres_client.ts";
-import { type ParsedOptions, unheldOptions } from "../postgres_sockets.ts";
-import { exportsOf, importPackage } from "../urls/drivers.ts";
-import { isPostgresJs } from "../urls/postgres_links.ts";
-import { ignore } from "../urls/link.ts";
+import type { PostgresJsClient, Query } from "./client.ts";
+import { type ParsedOptions, unheldOptions } from "./sockets.ts";
+import { exportsOf, importPackage } from "../connection/drivers.ts";
+import { isPostgresJs } from "./links.ts";
+import { ignore } from "../connection/link.ts";
 import { type OpenSpare, PROBE_STATEMENT } from "./spare.ts";
 
 /** A real instance. */

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { PgClient } from "../postgres_client.ts";
-import { CONNECTING_TIME, ignore } from "../urls/link.ts";
+import type { PgClient } from "./client.ts";
+import { CONNECTING_TIME, ignore } from "../connection/link.ts";
 import type { SpareClient } from "./spare.ts";
 
 /** A real pool. */

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { sleep } from "../base/waits.ts";
-import { clientError, hasMethods, replyText } from "./clients.ts";
+import { sleep } from "../../base/waits.ts";
+import { clientError, hasMethods, replyText } from "../clients.ts";
 
 /** What {@linkcode RedisClient} needs of a `Redis` or `Cluster` of the package `ioredis`. */
 export interface IoredisClient {

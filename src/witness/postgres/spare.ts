@@ -6,10 +6,10 @@
 
 import { withoutPasswords } from "../../base/passwords.ts";
 import type { Attachment } from "../../host/seams.ts";
-import { type PostgresClient, type Query, queryThrough, type Row } from "../postgres_client.ts";
-import { reasonOf } from "../urls/reason.ts";
-import { ignore } from "../urls/link.ts";
-import { Usage } from "../usage.ts";
+import { type PostgresClient, type Query, queryThrough, type Row } from "./client.ts";
+import { reasonOf } from "../connection/reason.ts";
+import { ignore } from "../connection/link.ts";
+import { Usage } from "../connection/usage.ts";
 
 /** A pool of one connection, with the options of the application's. */
 export interface SpareClient {

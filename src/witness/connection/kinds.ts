@@ -9,8 +9,8 @@ import { MONGODB_KIND } from "../mongodb/kind.ts";
 import { DENO_KV_KIND } from "../deno_kv/kind.ts";
 import { S3_KIND } from "../s3/kind.ts";
 import type { StoreKind } from "./kind.ts";
-import { POSTGRES_KIND } from "./postgres_kind.ts";
-import { REDIS_KIND } from "./redis_kind.ts";
+import { POSTGRES_KIND } from "../postgres/kind.ts";
+import { REDIS_KIND } from "../redis/kind.ts";
 import type { StoreUrl } from "./store_url.ts";
 
 /** Each store, by the name of its adapter. */
