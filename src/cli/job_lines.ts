@@ -5,7 +5,7 @@
  */
 
 import { escapeUnprintable } from "../base/printable.ts";
-import type { RunInfo } from "../jobs/record.ts";
+import type { RunInfo } from "../jobs/records/record.ts";
 import type { JobStatus } from "../jobs/status.ts";
 import { formatDuration } from "../ui/page/layout.ts";
 import { isRetry, UNDECLARED_HINT } from "../ui/page/overview.ts";

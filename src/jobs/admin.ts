@@ -13,14 +13,22 @@ import { describeFailure } from "../base/store_calls.ts";
 import { textBytes } from "../core/message/size.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
-import { CommandStore, type Control, type ControlChange, versionOf } from "./commands.ts";
+import { CommandStore, type Control, type ControlChange, versionOf } from "./records/commands.ts";
 import { Checks } from "../base/checks.ts";
-import { NO_MEMBER, StoreCalls } from "./calls.ts";
-import { clearHistory, readHistory } from "./history.ts";
+import { NO_MEMBER, StoreCalls } from "./records/calls.ts";
+import { clearHistory, readHistory } from "./records/history.ts";
 import { listJobs, readRecord } from "./listing.ts";
-import { addName, dropName, readNames } from "./names.ts";
-import { News } from "./news.ts";
-import { formatJob, isRunning, jobKey, type JobRecord, parseJob, type RunInfo, unlessRemoved } from "./record.ts";
+import { addName, dropName, readNames } from "./records/names.ts";
+import { News } from "./schedules/news.ts";
+import {
+  formatJob,
+  isRunning,
+  jobKey,
+  type JobRecord,
+  parseJob,
+  type RunInfo,
+  unlessRemoved,
+} from "./records/record.ts";
 import { type Declared, declaredBy, type JobStatus } from "./status.ts";
 
 /** Names the jobs of a cluster without joining it. */

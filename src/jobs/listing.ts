@@ -5,12 +5,12 @@
  */
 
 import type { Witness } from "../host/witness.ts";
-import { NO_MEMBER, StoreCalls } from "./calls.ts";
-import { CommandStore, type Control } from "./commands.ts";
-import { Firings } from "./firings.ts";
-import { readNames } from "./names.ts";
-import { jobKey, type JobRecord, MISSED_AFTER, parseJob } from "./record.ts";
-import { Starts } from "./starts.ts";
+import { NO_MEMBER, StoreCalls } from "./records/calls.ts";
+import { CommandStore, type Control } from "./records/commands.ts";
+import { Firings } from "./schedules/firings.ts";
+import { readNames } from "./records/names.ts";
+import { jobKey, type JobRecord, MISSED_AFTER, parseJob } from "./records/record.ts";
+import { Starts } from "./schedules/starts.ts";
 import { type JobStatus, statusFrom } from "./status.ts";
 
 /** The records that are read at once. */

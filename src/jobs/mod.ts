@@ -7,7 +7,7 @@
 export { JobError } from "../base/errors.ts";
 export { type JobAdmin, jobAdmin, type JobAdminOptions } from "./admin.ts";
 export type { JobOptions } from "./options.ts";
-export type { RunInfo } from "./record.ts";
+export type { RunInfo } from "./records/record.ts";
 export { runOnce, type RunOnceOptions } from "./run_once.ts";
 export { type FiringContext, type Schedule, schedule, type ScheduleOptions } from "./schedule.ts";
 export { jobsOf, type JobStatus } from "./status.ts";

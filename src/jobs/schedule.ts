@@ -7,13 +7,13 @@
 import type { Democracy } from "../api/democracy.ts";
 import { ClosedError, describe } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
-import { COMMAND_POLL } from "./command_watch.ts";
-import { Firings } from "./firings.ts";
-import { Job } from "./job.ts";
+import { COMMAND_POLL } from "./schedules/command_watch.ts";
+import { Firings } from "./schedules/firings.ts";
+import { Job } from "./runs/job.ts";
 import { DECLARE, type JobOptions, readJitter, readJob } from "./options.ts";
 import { warnOfPattern } from "./patterns/warnings.ts";
-import { Scheduler } from "./scheduler.ts";
-import { Starts } from "./starts.ts";
+import { Scheduler } from "./schedules/scheduler.ts";
+import { Starts } from "./schedules/starts.ts";
 import { type Declared, declaredBy } from "./status.ts";
 import type { JobContext } from "./context.ts";
 

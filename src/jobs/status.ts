@@ -7,7 +7,7 @@
 import type { Democracy } from "../api/democracy.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
-import type { JobRecord, RunInfo } from "./record.ts";
+import type { JobRecord, RunInfo } from "./records/record.ts";
 
 /** The state of one job. Times are in ms since the Unix epoch. */
 export interface JobStatus {

@@ -8,7 +8,7 @@ import { DEFAULTS } from "../base/limits.ts";
 import type { JobHost } from "../host/job_host.ts";
 import { OF_ONE_SERVICE } from "../host/seams.ts";
 import type { Witness } from "../host/witness.ts";
-import { jobKey } from "./record.ts";
+import { jobKey } from "./records/record.ts";
 import { killTimeoutToWarnOf, TIMEOUTS_TO_CLOSE } from "../witness/pm2.ts";
 
 const SHARED_KEYS =

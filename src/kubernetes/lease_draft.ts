@@ -6,9 +6,9 @@
  */
 
 import { Buffer } from "node:buffer";
-import { isEmptyCommands } from "../jobs/commands.ts";
-import { isHistory } from "../jobs/history.ts";
-import { isRemovedJob } from "../jobs/record.ts";
+import { isEmptyCommands } from "../jobs/records/commands.ts";
+import { isHistory } from "../jobs/records/history.ts";
+import { isRemovedJob } from "../jobs/records/record.ts";
 import type { JsonObject } from "./json.ts";
 import { RECORD } from "./labels.ts";
 import { STORE_LIMITS } from "./limits.ts";

@@ -10,7 +10,7 @@ import type { Witness } from "../host/witness.ts";
 import type { JobAdmin } from "../jobs/admin.ts";
 import { wordsOf } from "../jobs/patterns/words.ts";
 import { unlessAborted } from "../base/waits.ts";
-import type { RunInfo } from "../jobs/record.ts";
+import type { RunInfo } from "../jobs/records/record.ts";
 import { parseRecord } from "../wire/record_text.ts";
 import { judge, type Judged } from "./job_states.ts";
 import { BOARD_LIMITS } from "./limits.ts";

@@ -2,8 +2,8 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { PermissionError } from "../../src/base/errors.ts";
-import { isDenial } from "../../src/jobs/denial.ts";
-import { jobKey } from "../../src/jobs/record.ts";
+import { isDenial } from "../../src/jobs/records/denial.ts";
+import { jobKey } from "../../src/jobs/records/record.ts";
 import { local } from "../../src/witness/local.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { Commands, pageOf } from "./commands.ts";

@@ -3,8 +3,8 @@
 import { assert, assertEquals, assertLess, assertRejects, assertThrows } from "@std/assert";
 import { jobHostOf } from "../../src/host/job_host.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
-import { StoreCalls } from "../../src/jobs/calls.ts";
-import { addName } from "../../src/jobs/names.ts";
+import { StoreCalls } from "../../src/jobs/records/calls.ts";
+import { addName } from "../../src/jobs/records/names.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { cluster, logged, recordOf, refusal, said, SECOND, skew, through, watched } from "./scene.ts";
 

@@ -2,8 +2,8 @@ import { assert, assertEquals, assertLess, assertMatch, assertRejects, assertThr
 import { LIMITED_ROOM } from "../../src/host/seams.ts";
 import { readJobs } from "../../src/jobs/listing.ts";
 import { jobAdmin, JobError, runOnce, schedule } from "../../src/jobs/mod.ts";
-import { formatNames, parseNames } from "../../src/jobs/names.ts";
-import { formatJob, parseJob, recordedError } from "../../src/jobs/record.ts";
+import { formatNames, parseNames } from "../../src/jobs/records/names.ts";
+import { formatJob, parseJob, recordedError } from "../../src/jobs/records/record.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import FORMAT_1 from "./job_records_1.json" with { type: "json" };
 

@@ -5,7 +5,7 @@
  */
 
 import { BOUNDS } from "../../src/base/limits.ts";
-import { formatJob, recordedError } from "../../src/jobs/record.ts";
+import { formatJob, recordedError } from "../../src/jobs/records/record.ts";
 
 /** Returns a job's record with every field at its limit. `mark` tells one from another. */
 export function largestRecord(mark: string): string {

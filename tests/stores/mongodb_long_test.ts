@@ -4,7 +4,7 @@ import { administer, startMongodb, startReplicaSet } from "../../scripts/harness
 import { capture, mustRun, NPM_IMPORTS } from "../../scripts/harness/process.ts";
 import type { Server } from "../../scripts/harness/servers.ts";
 import { sleep } from "../../scripts/harness/waiting.ts";
-import { isDenial } from "../../src/jobs/denial.ts";
+import { isDenial } from "../../src/jobs/records/denial.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { docBlock } from "../doc_pages.ts";
 import { mongoWitness, openMongo } from "./mongodb_support.ts";

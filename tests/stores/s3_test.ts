@@ -2,7 +2,7 @@ import { assert, assertEquals, assertRejects, assertStringIncludes, assertThrows
 import { inspect } from "node:util";
 import { BUCKET, S3_LOGIN, startMinio } from "../../scripts/harness/s3_servers.ts";
 import { withoutPasswords } from "../../src/base/passwords.ts";
-import { isDenial } from "../../src/jobs/denial.ts";
+import { isDenial } from "../../src/jobs/records/denial.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { s3 } from "../../src/witness/s3.ts";
 import { storeFailure } from "../../src/witness/connection/failures.ts";

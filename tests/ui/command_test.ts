@@ -5,8 +5,8 @@ import { once } from "node:events";
 import { get } from "node:http";
 import { Command, runCli } from "../../scripts/harness/command.ts";
 import { until } from "../../scripts/harness/waiting.ts";
-import { formatNames } from "../../src/jobs/names.ts";
-import { formatJob, jobKey } from "../../src/jobs/record.ts";
+import { formatNames } from "../../src/jobs/records/names.ts";
+import { formatJob, jobKey } from "../../src/jobs/records/record.ts";
 import { localWitness } from "../../src/witness/local.ts";
 
 Deno.test("democracy ui serves a store on loopback, with buttons only by its flag", async () => {

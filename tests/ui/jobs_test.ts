@@ -2,9 +2,9 @@
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { jobAdmin } from "../../src/jobs/admin.ts";
-import { NO_MEMBER, StoreCalls } from "../../src/jobs/calls.ts";
-import { addName } from "../../src/jobs/names.ts";
-import { formatJob, jobKey } from "../../src/jobs/record.ts";
+import { NO_MEMBER, StoreCalls } from "../../src/jobs/records/calls.ts";
+import { addName } from "../../src/jobs/records/names.ts";
+import { formatJob, jobKey } from "../../src/jobs/records/record.ts";
 import { page } from "../../src/ui/mod.ts";
 import { jobTextsOf } from "../../src/ui/page/job_words.ts";
 import type { JobReport } from "../../src/ui/page/overview.ts";

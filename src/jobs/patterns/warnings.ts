@@ -6,8 +6,8 @@
 
 import { describe } from "../../base/errors.ts";
 import type { JobHost } from "../../host/job_host.ts";
-import type { Firings } from "../firings.ts";
-import type { Job } from "../job.ts";
+import type { Firings } from "../schedules/firings.ts";
+import type { Job } from "../runs/job.ts";
 import { otherReading } from "./dialects.ts";
 import { hintFor } from "./hints.ts";
 import { intervalIn, isInterval } from "./interval_text.ts";

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { BOUNDS } from "../base/limits.ts";
-import type { JobTerms } from "./options.ts";
-import { attemptsIn, type JobRecord } from "./record.ts";
+import { BOUNDS } from "../../base/limits.ts";
+import type { JobTerms } from "../options.ts";
+import { attemptsIn, type JobRecord } from "../records/record.ts";
 
 /** The lost runs after which a firing or a `runOnce` is given up. Without `retries`, `runOnce` counts its failures too. */
 export const JOB_ATTEMPTS = 3;

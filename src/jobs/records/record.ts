@@ -4,9 +4,9 @@
  * @module
  */
 
-import { describe } from "../base/errors.ts";
-import { escapeUnprintable } from "../base/printable.ts";
-import { textBytes } from "../core/message/size.ts";
+import { describe } from "../../base/errors.ts";
+import { escapeUnprintable } from "../../base/printable.ts";
+import { textBytes } from "../../core/message/size.ts";
 import { isText, isTime, isTrue, isWhole, optional, orNull, parseIfKind, parseStored, shaped } from "./format.ts";
 
 const JOB_FIELD = "democracy-job";

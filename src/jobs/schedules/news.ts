@@ -5,13 +5,13 @@
  * @module
  */
 
-import { onAbort } from "../base/abort.ts";
-import type { JobHost } from "../host/job_host.ts";
-import type { Witness } from "../host/witness.ts";
+import { onAbort } from "../../base/abort.ts";
+import type { JobHost } from "../../host/job_host.ts";
+import type { Witness } from "../../host/witness.ts";
 import { type CommandNews, CommandWatch } from "./command_watch.ts";
-import { isText, isWhole, listOf, optional, shaped } from "./format.ts";
-import type { Job } from "./job.ts";
-import { sleep } from "../base/waits.ts";
+import { isText, isWhole, listOf, optional, shaped } from "../records/format.ts";
+import type { Job } from "../runs/job.ts";
+import { sleep } from "../../base/waits.ts";
 
 /** In ms: how long records are collected, so that a short run is told once, and the pause between two messages. */
 const NEWS_PACE = { first: 300, between: 25 } as const;

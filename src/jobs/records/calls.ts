@@ -4,14 +4,14 @@
  * @module
  */
 
-import { Backoff } from "../base/backoff.ts";
-import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
-import { JobError } from "../base/errors.ts";
-import { DEFAULTS } from "../base/limits.ts";
-import { WarningLimit } from "../base/rate_limit.ts";
-import { callStore, type CheckedStore, describeFailure } from "../base/store_calls.ts";
-import type { Witness } from "../host/witness.ts";
-import { sleep } from "../base/waits.ts";
+import { Backoff } from "../../base/backoff.ts";
+import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
+import { JobError } from "../../base/errors.ts";
+import { DEFAULTS } from "../../base/limits.ts";
+import { WarningLimit } from "../../base/rate_limit.ts";
+import { callStore, type CheckedStore, describeFailure } from "../../base/store_calls.ts";
+import type { Witness } from "../../host/witness.ts";
+import { sleep } from "../../base/waits.ts";
 
 /** The first and the longest pause after a failed call, in ms. */
 export const STORE_RETRY = { first: 100, longest: 2000 } as const;

@@ -4,17 +4,17 @@
  * @module
  */
 
-import { JobError } from "../base/errors.ts";
-import { LIMITS } from "../base/limits.ts";
-import { type Attempt, Attempts, FIRST_ATTEMPT, JOB_ATTEMPTS } from "./attempts.ts";
+import { JobError } from "../../base/errors.ts";
+import { LIMITS } from "../../base/limits.ts";
+import { type Attempt, Attempts, FIRST_ATTEMPT, JOB_ATTEMPTS } from "../runs/attempts.ts";
 import type { CommandWatch } from "./command_watch.ts";
-import type { JobContext } from "./context.ts";
+import type { JobContext } from "../context.ts";
 import { Firings, LONGEST_SLEEP } from "./firings.ts";
-import type { Job } from "./job.ts";
-import { scheduleStatus } from "./listing.ts";
+import type { Job } from "../runs/job.ts";
+import { scheduleStatus } from "../listing.ts";
 import { reportLoss, reportSkip, watchOverrun } from "./missed.ts";
 import { News } from "./news.ts";
-import { sleep } from "../base/waits.ts";
+import { sleep } from "../../base/waits.ts";
 import {
   attemptsIn,
   isRunning,
@@ -24,13 +24,13 @@ import {
   type RunInfo,
   unlessRemoved,
   withoutRun,
-} from "./record.ts";
+} from "../records/record.ts";
 import { Rotation } from "./rotation.ts";
-import type { Task } from "./run.ts";
+import type { Task } from "../runs/run.ts";
 import type { Starts } from "./starts.ts";
-import { type JobStatus, statusFrom } from "./status.ts";
-import { type Agenda, type Step, Turns } from "./turns.ts";
-import { DistinctWarnings } from "./warnings.ts";
+import { type JobStatus, statusFrom } from "../status.ts";
+import { type Agenda, type Step, Turns } from "../runs/turns.ts";
+import { DistinctWarnings } from "../warnings.ts";
 
 /**
  * The ms from a firing to the next read, unless the leader tells of it, and the most that an overdue job adds. The runner

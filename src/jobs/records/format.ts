@@ -4,8 +4,8 @@
  * @module
  */
 
-import { JobError } from "../base/errors.ts";
-import { LIMITS } from "../base/limits.ts";
+import { JobError } from "../../base/errors.ts";
+import { LIMITS } from "../../base/limits.ts";
 
 /** Tells whether a value is valid. */
 export type Check = (value: unknown) => boolean;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { hashOf } from "../core/util/hash.ts";
+import { hashOf } from "../../core/util/hash.ts";
 import type { Firings } from "./firings.ts";
 
 /** The most of the time between two firings that a delay takes, so that the firings begin in their order. */

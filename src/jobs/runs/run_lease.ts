@@ -13,16 +13,16 @@
  * @module
  */
 
-import { Backoff } from "../base/backoff.ts";
-import { DEFAULTS } from "../base/limits.ts";
-import type { Instant } from "../core/input.ts";
-import { leaseLength } from "../core/lease/mod.ts";
-import { ageOf } from "../core/voters/mod.ts";
-import type { ElectionHandle } from "../host/election_handle.ts";
-import type { JobHost } from "../host/job_host.ts";
-import { STORE_RETRY, type StoreCalls } from "./calls.ts";
-import type { JobRecord, RecordLease } from "./record.ts";
-import type { JobStore, Version } from "./store.ts";
+import { Backoff } from "../../base/backoff.ts";
+import { DEFAULTS } from "../../base/limits.ts";
+import type { Instant } from "../../core/input.ts";
+import { leaseLength } from "../../core/lease/mod.ts";
+import { ageOf } from "../../core/voters/mod.ts";
+import type { ElectionHandle } from "../../host/election_handle.ts";
+import type { JobHost } from "../../host/job_host.ts";
+import { STORE_RETRY, type StoreCalls } from "../records/calls.ts";
+import type { JobRecord, RecordLease } from "../records/record.ts";
+import type { JobStore, Version } from "../records/store.ts";
 
 const RENEWALS_PER_LEASE = 5;
 /** A healthy lead's lease is up to this many intervals old, because a voter answers with its next heartbeat. */

@@ -5,14 +5,14 @@
  * @module
  */
 
-import { describe, JobError } from "../base/errors.ts";
-import { LIMITS } from "../base/limits.ts";
-import { textBytes } from "../core/message/size.ts";
-import { LIMITED_ROOM } from "../host/seams.ts";
-import type { Witness } from "../host/witness.ts";
+import { describe, JobError } from "../../base/errors.ts";
+import { LIMITS } from "../../base/limits.ts";
+import { textBytes } from "../../core/message/size.ts";
+import { LIMITED_ROOM } from "../../host/seams.ts";
+import type { Witness } from "../../host/witness.ts";
 import type { StoreCalls } from "./calls.ts";
 import { isText, listOf, parseStored } from "./format.ts";
-import { unlessAborted } from "../base/waits.ts";
+import { unlessAborted } from "../../base/waits.ts";
 import { jobKey } from "./record.ts";
 
 const NAMES_FIELD = "democracy-jobs";

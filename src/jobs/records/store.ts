@@ -4,8 +4,8 @@
  * @module
  */
 
-import { describe, JobError } from "../base/errors.ts";
-import type { JobHost } from "../host/job_host.ts";
+import { describe, JobError } from "../../base/errors.ts";
+import type { JobHost } from "../../host/job_host.ts";
 import type { StoreCalls } from "./calls.ts";
 import { addName } from "./names.ts";
 import { formatJob, isRunning, isSameRun, jobKey, type JobRecord, MISSED_AFTER, parseJob } from "./record.ts";

@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { Democracy } from "../api/democracy.ts";
-import { codeOf } from "../base/error_code.ts";
-import { describe, JobError } from "../base/errors.ts";
-import { jobHostOf } from "../host/job_host.ts";
-import { STORE_KINDS } from "../witness/connection/kinds.ts";
-import { declaredBy } from "./status.ts";
+import type { Democracy } from "../../api/democracy.ts";
+import { codeOf } from "../../base/error_code.ts";
+import { describe, JobError } from "../../base/errors.ts";
+import { jobHostOf } from "../../host/job_host.ts";
+import { STORE_KINDS } from "../../witness/connection/kinds.ts";
+import { declaredBy } from "../status.ts";
 
 /** The codes of this package's errors. */
 const OWN_DENIALS: readonly unknown[] = ["job", "witness", "permission"];

@@ -4,20 +4,20 @@
  * @module
  */
 
-import { onAbort } from "../base/abort.ts";
-import { describe, JobError } from "../base/errors.ts";
-import type { ElectionHandle, Runs } from "../host/election_handle.ts";
-import type { JobHost } from "../host/job_host.ts";
-import type { NamedHandle } from "../host/named_handles.ts";
-import { JOB_PREFIX } from "../host/seams.ts";
-import { watchForStuck } from "../host/work/stuck_work.ts";
-import { StoreCalls } from "./calls.ts";
-import { History } from "./history.ts";
-import { warnOfKilledJob, warnOfSharedKeys } from "./warnings.ts";
-import type { JobTerms } from "./options.ts";
-import { isRunning } from "./record.ts";
-import type { Counts } from "./status.ts";
-import { JobStore } from "./store.ts";
+import { onAbort } from "../../base/abort.ts";
+import { describe, JobError } from "../../base/errors.ts";
+import type { ElectionHandle, Runs } from "../../host/election_handle.ts";
+import type { JobHost } from "../../host/job_host.ts";
+import type { NamedHandle } from "../../host/named_handles.ts";
+import { JOB_PREFIX } from "../../host/seams.ts";
+import { watchForStuck } from "../../host/work/stuck_work.ts";
+import { StoreCalls } from "../records/calls.ts";
+import { History } from "../records/history.ts";
+import { warnOfKilledJob, warnOfSharedKeys } from "../warnings.ts";
+import type { JobTerms } from "../options.ts";
+import { isRunning } from "../records/record.ts";
+import type { Counts } from "../status.ts";
+import { JobStore } from "../records/store.ts";
 import type { RunLease } from "./run_lease.ts";
 
 /** A run on this member, from its claim until its outcome is recorded. */

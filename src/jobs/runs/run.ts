@@ -4,14 +4,14 @@
  * @module
  */
 
-import { onAbort } from "../base/abort.ts";
-import { describe } from "../base/errors.ts";
-import { endsWithin, unlessAborted } from "../base/waits.ts";
+import { onAbort } from "../../base/abort.ts";
+import { describe } from "../../base/errors.ts";
+import { endsWithin, unlessAborted } from "../../base/waits.ts";
 import type { Attempt } from "./attempts.ts";
-import { type JobContext, StoppedRun } from "./context.ts";
+import { type JobContext, StoppedRun } from "../context.ts";
 import type { Job } from "./job.ts";
-import { isRunning, type JobRecord, type Plan, recordedError, type RunInfo, withoutRun } from "./record.ts";
-import type { Version } from "./store.ts";
+import { isRunning, type JobRecord, type Plan, recordedError, type RunInfo, withoutRun } from "../records/record.ts";
+import type { Version } from "../records/store.ts";
 import { RunLease } from "./run_lease.ts";
 
 /** How long a member that cannot record an outcome keeps the job from members that can use the store, in ms. */

@@ -4,18 +4,18 @@
  * @module
  */
 
-import { BOUNDS } from "../base/limits.ts";
-import { textBytes } from "../core/message/size.ts";
-import { DECLARE } from "./options.ts";
-import { cronTimes, isPlainCron } from "./patterns/cron_times.ts";
-import { otherReading } from "./patterns/dialects.ts";
-import { faultIn, hintFor } from "./patterns/hints.ts";
-import { isInterval } from "./patterns/interval_text.ts";
-import { intervalTimes } from "./patterns/interval_times.ts";
-import { lineOf, singleSpaced } from "./patterns/line.ts";
-import type { Times } from "./patterns/times.ts";
-import { chooseZone } from "./patterns/zones.ts";
-import type { Plan } from "./record.ts";
+import { BOUNDS } from "../../base/limits.ts";
+import { textBytes } from "../../core/message/size.ts";
+import { DECLARE } from "../options.ts";
+import { cronTimes, isPlainCron } from "../patterns/cron_times.ts";
+import { otherReading } from "../patterns/dialects.ts";
+import { faultIn, hintFor } from "../patterns/hints.ts";
+import { isInterval } from "../patterns/interval_text.ts";
+import { intervalTimes } from "../patterns/interval_times.ts";
+import { lineOf, singleSpaced } from "../patterns/line.ts";
+import type { Times } from "../patterns/times.ts";
+import { chooseZone } from "../patterns/zones.ts";
+import type { Plan } from "../records/record.ts";
 
 /** The longest single wait for a time of day, in ms. The wall clock may be set meanwhile. */
 export const LONGEST_SLEEP = 600_000;

@@ -5,11 +5,11 @@
  * @module
  */
 
-import { LIMITS } from "../base/limits.ts";
+import { LIMITS } from "../../base/limits.ts";
 import { type Firings, LONGEST_SLEEP } from "./firings.ts";
-import type { Job } from "./job.ts";
-import { sleep } from "../base/waits.ts";
-import { MISSED_AFTER, type RunInfo } from "./record.ts";
+import type { Job } from "../runs/job.ts";
+import { sleep } from "../../base/waits.ts";
+import { MISSED_AFTER, type RunInfo } from "../records/record.ts";
 
 /** Firings that will never begin. Times are in ms since the Unix epoch. */
 export interface Skip {

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { describe, JobError } from "../base/errors.ts";
+import { describe, JobError } from "../../base/errors.ts";
 import { Attempts, FIRST_ATTEMPT } from "./attempts.ts";
-import type { JobContext } from "./context.ts";
+import type { JobContext } from "../context.ts";
 import type { Job } from "./job.ts";
-import { attemptsIn, isRunning, type JobRecord, MISSED_AFTER, unlessRemoved, withoutRun } from "./record.ts";
-import type { Version } from "./store.ts";
+import { attemptsIn, isRunning, type JobRecord, MISSED_AFTER, unlessRemoved, withoutRun } from "../records/record.ts";
+import type { Version } from "../records/store.ts";
 import { type Agenda, type Step, Turns } from "./turns.ts";
 
 /** A wait that is worth a warning, in ms. */

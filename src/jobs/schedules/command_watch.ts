@@ -5,15 +5,22 @@
  * @module
  */
 
-import { JobError } from "../base/errors.ts";
-import { describeFailure } from "../base/store_calls.ts";
-import type { JobHost } from "../host/job_host.ts";
-import type { Witness } from "../host/witness.ts";
-import { STORE_AWAY, STORE_RETRY, StoreCalls } from "./calls.ts";
-import { type Commands, CommandStore, type Control, type ControlChange, type Entry, versionOf } from "./commands.ts";
-import type { Job } from "./job.ts";
-import { sleep } from "../base/waits.ts";
-import { DistinctWarnings } from "./warnings.ts";
+import { JobError } from "../../base/errors.ts";
+import { describeFailure } from "../../base/store_calls.ts";
+import type { JobHost } from "../../host/job_host.ts";
+import type { Witness } from "../../host/witness.ts";
+import { STORE_AWAY, STORE_RETRY, StoreCalls } from "../records/calls.ts";
+import {
+  type Commands,
+  CommandStore,
+  type Control,
+  type ControlChange,
+  type Entry,
+  versionOf,
+} from "../records/commands.ts";
+import type { Job } from "../runs/job.ts";
+import { sleep } from "../../base/waits.ts";
+import { DistinctWarnings } from "../warnings.ts";
 
 /** The default time between two polls, in ms. */
 export const COMMAND_POLL = 24_000;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { isRunning, type JobRecord } from "./record.ts";
+import { isRunning, type JobRecord } from "../records/record.ts";
 
 /**
  * Returns the ms for which a member must have seen a text before it may replace it, or Infinity. `isLeader` says whether

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { LIMITS } from "../base/limits.ts";
-import { textBytes } from "../core/message/size.ts";
+import { LIMITS } from "../../base/limits.ts";
+import { textBytes } from "../../core/message/size.ts";
 import type { StoreCalls } from "./calls.ts";
 import { isOfKind, listOf, parseStored } from "./format.ts";
 import { isRun, isSameRun, jobKey, type RunInfo } from "./record.ts";

@@ -5,9 +5,9 @@
  * @module
  */
 
-import { LIMITS } from "../base/limits.ts";
-import { textBytes } from "../core/message/size.ts";
-import { hashOf } from "../core/util/hash.ts";
+import { LIMITS } from "../../base/limits.ts";
+import { textBytes } from "../../core/message/size.ts";
+import { hashOf } from "../../core/util/hash.ts";
 import type { StoreCalls } from "./calls.ts";
 import { isText, isTime, isTrue, isWhole, listOf, optional, parseIfKind, parseStored, shaped } from "./format.ts";
 import { jobKey } from "./record.ts";

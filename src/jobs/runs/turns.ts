@@ -8,11 +8,11 @@
  */
 
 import type { Job } from "./job.ts";
-import { sleep } from "../base/waits.ts";
-import { LONGEST_SLEEP } from "./firings.ts";
-import { formatJob, isRunning, type JobRecord } from "./record.ts";
+import { sleep } from "../../base/waits.ts";
+import { LONGEST_SLEEP } from "../schedules/firings.ts";
+import { formatJob, isRunning, type JobRecord } from "../records/record.ts";
 import { run, type Task } from "./run.ts";
-import type { Version } from "./store.ts";
+import type { Version } from "../records/store.ts";
 import { takeoverAfter } from "./takeover.ts";
 
 /** How long a member waits for a leader of the job before it goes on without one, in ms. */

@@ -5,8 +5,8 @@
  * @module
  */
 
-import type { Job } from "./job.ts";
-import { type JobRecord, MISSED_AFTER } from "./record.ts";
+import type { Job } from "../runs/job.ts";
+import { type JobRecord, MISSED_AFTER } from "../records/record.ts";
 
 /** The most members that get a turn before one whose run has failed gets its next. */
 const MOST_TURNS = 8;
