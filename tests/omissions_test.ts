@@ -29,7 +29,7 @@ const ADDITIONS: readonly Addition[] = [
       "src/worker/announcer.ts",
     ],
   },
-  { file: "src/options/options.ts", to: "Options", wanted: ["src/cli/settings.ts", "src/options/options.ts"] },
+  { file: "src/options/options.ts", to: "Options", wanted: ["src/cli/settings/settings.ts", "src/options/options.ts"] },
   { file: "src/options/settings.ts", to: "Settings", wanted: ["src/options/options.ts"] },
 ];
 

@@ -14,8 +14,8 @@ import { refuseEmptySecret, secretsOfFile } from "../options/secret_text.ts";
 import { type LeaveListener, withLeaveListener } from "../ipc/prepared_leave.ts";
 import { CheckedDemocracy } from "./check/checked_democracy.ts";
 import { readCheck } from "./check/health_check.ts";
-import { clusterOf, isPodsVoters, readClusterOptions } from "./cluster_options.ts";
-import { type Environment, type Indirect, MEMBER_SETTINGS, type Values } from "./settings.ts";
+import { clusterOf, isPodsVoters, readClusterOptions } from "./settings/cluster_options.ts";
+import { type Environment, type Indirect, MEMBER_SETTINGS, type Values } from "./settings/settings.ts";
 import { complain, complainOf } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
 

@@ -11,14 +11,14 @@
 import complete from "@bomb.sh/tab/commander";
 import { Argument, Command, CommanderError, InvalidArgumentError } from "commander";
 import { escapeUnprintable } from "../base/printable.ts";
-import { readExecSettings } from "./exec_settings.ts";
-import { optionsOf } from "./flags.ts";
+import { readExecSettings } from "./settings/exec_settings.ts";
+import { optionsOf } from "./settings/flags.ts";
 import { HELP } from "./help.ts";
 import { actionHint, JOB_ACTIONS, JOBS_SETTINGS, readJobsRequest, withBareFlags } from "./jobs/request.ts";
-import { MANIFEST_SETTINGS } from "./manifest_settings.ts";
+import { MANIFEST_SETTINGS } from "./settings/manifest_settings.ts";
 import { withoutLogins } from "./passwords.ts";
-import { misspeltVariables, readSettings } from "./read_settings.ts";
-import type { Setting } from "./setting.ts";
+import { misspeltVariables, readSettings } from "./settings/read_settings.ts";
+import type { Setting } from "./settings/setting.ts";
 import {
   ASKING_SETTINGS,
   CORDON_SETTINGS,
@@ -31,7 +31,7 @@ import {
   STATUS_SETTINGS,
   UI_SETTINGS,
   type Values,
-} from "./settings.ts";
+} from "./settings/settings.ts";
 import { complain, complainOf } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
 import { VERSION } from "./version.ts";
@@ -101,7 +101,7 @@ function addJoining(program: Command, environment: Environment, start: Start): v
     command.action((flags) =>
       start(async () => {
         const values = readAll(settings, flags, environment);
-        const { join } = await import("./join.ts");
+        const { join } = await import("./commands/join.ts");
         return join({ values, environment, serves });
       })
     );
@@ -117,7 +117,7 @@ function addExec(program: Command, environment: Environment, start: Start): void
     start(async () => {
       misspeltVariables(environment).forEach(complain);
       const values = readExecSettings(flags, environment, complain);
-      const { exec } = await import("./exec.ts");
+      const { exec } = await import("./commands/exec.ts");
       return exec(words, values, environment);
     })
   );
@@ -138,7 +138,7 @@ function addStatus(program: Command, environment: Environment, start: Start): vo
         { ...flags, http: address ?? flags.http },
         environment,
       );
-      const { status } = await import("./status.ts");
+      const { status } = await import("./commands/status.ts");
       return status(http, json === true);
     })
   );
@@ -157,7 +157,7 @@ async function readRecord(flags: Values, environment: Environment): Promise<numb
       '--witness must name a witness, unless DEMOCRACY_WITNESS or "witness" in the configuration does',
     );
   }
-  const { recordStatus } = await import("./record_status.ts");
+  const { recordStatus } = await import("./commands/record_status.ts");
   return recordStatus(values, environment);
 }
 
@@ -203,7 +203,7 @@ function addCordon(program: Command, environment: Environment, start: Start): vo
     command.action((address: string | undefined, flags) =>
       start(async () => {
         const values = readAll(CORDON_SETTINGS, { ...flags, http: address ?? flags.http }, environment);
-        const { cordon } = await import("./cordon.ts");
+        const { cordon } = await import("./commands/cordon.ts");
         return cordon(name, values);
       })
     );
@@ -216,7 +216,7 @@ function addManifests(program: Command, environment: Environment, start: Start):
   command.action((flags) =>
     start(async () => {
       const values = readAll(MANIFEST_SETTINGS, flags, environment);
-      const { printManifests } = await import("./manifests.ts");
+      const { printManifests } = await import("./commands/manifests.ts");
       return printManifests(values);
     })
   );
@@ -229,7 +229,7 @@ function addUi(program: Command, environment: Environment, start: Start): void {
     start(async () => {
       const witness = flags.witness === true ? undefined : flags.witness;
       const values = readAll(UI_SETTINGS, { ...flags, witness }, environment);
-      const { ui } = await import("./ui.ts");
+      const { ui } = await import("./commands/ui.ts");
       // The address in a variable or the file is a member's, and may be open to the network.
       return ui(flags.http === undefined ? { ...values, http: undefined } : values, environment);
     })

@@ -4,7 +4,7 @@ import { Command, runCli } from "../../scripts/harness/command.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 import { CheckedDemocracy } from "../../src/cli/check/checked_democracy.ts";
 import { readCheck } from "../../src/cli/check/health_check.ts";
-import type { Values } from "../../src/cli/settings.ts";
+import type { Values } from "../../src/cli/settings/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 
 const MAX_WAIT = 60_000;

@@ -1,6 +1,6 @@
 import { assertEquals, assertRejects } from "@std/assert";
-import { directStatus, directText } from "../../src/cli/direct_request.ts";
-import { MOST_RESPONSE_BYTES, ResponseReader } from "../../src/cli/response_reader.ts";
+import { directStatus, directText } from "../../src/cli/http/direct_request.ts";
+import { MOST_RESPONSE_BYTES, ResponseReader } from "../../src/cli/http/response_reader.ts";
 
 const OK = "HTTP/1.1 200 OK\r\n";
 const CHUNKED = `${OK}Transfer-Encoding: chunked\r\n\r\n`;

@@ -1,9 +1,9 @@
 /** What `exec --job` refuses before it joins, and how it treats the store's password. */
 
 import { assert, assertEquals, assertInstanceOf, assertRejects, assertThrows } from "@std/assert";
-import { exec } from "../../src/cli/exec.ts";
-import { readExecSettings } from "../../src/cli/exec_settings.ts";
-import { type Environment, type Values, withoutSecrets } from "../../src/cli/settings.ts";
+import { exec } from "../../src/cli/commands/exec.ts";
+import { readExecSettings } from "../../src/cli/settings/exec_settings.ts";
+import { type Environment, type Values, withoutSecrets } from "../../src/cli/settings/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 import { openJobStore } from "../../src/cli/witness/job_store.ts";
 import { LeaseStore } from "../../src/kubernetes/lease_store.ts";

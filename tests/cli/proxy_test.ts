@@ -5,7 +5,7 @@ import { Command, runCli } from "../../scripts/harness/command.ts";
 import { capture } from "../../scripts/harness/process.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 import { isThisMachine } from "../../src/cli/check/probe.ts";
-import { directStatus } from "../../src/cli/direct_request.ts";
+import { directStatus } from "../../src/cli/http/direct_request.ts";
 import { type Tool, toolTest } from "../tools.ts";
 
 const OPENSSL: Tool = { program: "openssl", probe: ["version"], debian: "openssl" };

@@ -1,7 +1,7 @@
 import process from "node:process";
 import { assertEquals, assertThrows } from "@std/assert";
-import { MANIFEST_SETTINGS } from "../../src/cli/manifest_settings.ts";
-import { misspeltVariables, readSettings as readAndWarn } from "../../src/cli/read_settings.ts";
+import { MANIFEST_SETTINGS } from "../../src/cli/settings/manifest_settings.ts";
+import { misspeltVariables, readSettings as readAndWarn } from "../../src/cli/settings/read_settings.ts";
 import {
   EXEC_SETTINGS,
   flagOf,
@@ -9,7 +9,7 @@ import {
   SECRET_VARIABLES,
   SIDECAR_SETTINGS,
   variableOf,
-} from "../../src/cli/settings.ts";
+} from "../../src/cli/settings/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 
 const readSettings = (settings, flags, environment) => readAndWarn(settings, flags, environment, () => {});

@@ -1,10 +1,10 @@
 import { Buffer } from "node:buffer";
 import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { Command } from "commander";
-import { optionsOf } from "../../src/cli/flags.ts";
-import { misspeltVariables, readSettings } from "../../src/cli/read_settings.ts";
-import { MANIFEST_SETTINGS } from "../../src/cli/manifest_settings.ts";
-import { MEMBER_SETTINGS, SIDECAR_SETTINGS } from "../../src/cli/settings.ts";
+import { optionsOf } from "../../src/cli/settings/flags.ts";
+import { misspeltVariables, readSettings } from "../../src/cli/settings/read_settings.ts";
+import { MANIFEST_SETTINGS } from "../../src/cli/settings/manifest_settings.ts";
+import { MEMBER_SETTINGS, SIDECAR_SETTINGS } from "../../src/cli/settings/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 import { kubernetes } from "../../src/kubernetes/kubernetes.ts";
 

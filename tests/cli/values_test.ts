@@ -11,7 +11,7 @@ import {
   parseSecrets,
   parseText,
   parseToken,
-} from "../../src/cli/values.ts";
+} from "../../src/cli/settings/values.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 
 Deno.test("durations are read as Go's flags and as plain ms", () => {

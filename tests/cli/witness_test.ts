@@ -6,8 +6,8 @@ import { Command } from "../../scripts/harness/command.ts";
 import { freeAddresses } from "../../scripts/harness/addresses.ts";
 import { until } from "../../scripts/harness/waiting.ts";
 import { startMember } from "../../src/cli/member.ts";
-import { readSettings } from "../../src/cli/read_settings.ts";
-import { MEMBER_SETTINGS } from "../../src/cli/settings.ts";
+import { readSettings } from "../../src/cli/settings/read_settings.ts";
+import { MEMBER_SETTINGS } from "../../src/cli/settings/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 
 const POD = {

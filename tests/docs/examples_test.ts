@@ -15,10 +15,10 @@ import { capture, ROOT } from "../../scripts/harness/process.ts";
 import { parseArguments as parseSimulate } from "../../scripts/simulate.ts";
 import { parseScale } from "../../scripts/simulate/scale/arguments.ts";
 import { isIn, modulesIn, testFiles } from "../../scripts/test/groups.ts";
-import { optionsOf } from "../../src/cli/flags.ts";
+import { optionsOf } from "../../src/cli/settings/flags.ts";
 import { JOBS_SETTINGS } from "../../src/cli/jobs/request.ts";
-import { MANIFEST_SETTINGS } from "../../src/cli/manifest_settings.ts";
-import * as cli from "../../src/cli/settings.ts";
+import { MANIFEST_SETTINGS } from "../../src/cli/settings/manifest_settings.ts";
+import * as cli from "../../src/cli/settings/settings.ts";
 import { type Block, commandsLike, docBlock, docBlocks, docCommands, readPages } from "../doc_pages.ts";
 
 /** The language and beginning that each call of `docBlock` in the tests asks for. */

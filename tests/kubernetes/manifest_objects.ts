@@ -6,8 +6,8 @@
 
 import { assert } from "@std/assert";
 import { parseAllDocuments } from "yaml";
-import { manifestOptions, manifestYaml } from "../../src/cli/manifests.ts";
-import type { Values } from "../../src/cli/settings.ts";
+import { manifestOptions, manifestYaml } from "../../src/cli/commands/manifests.ts";
+import type { Values } from "../../src/cli/settings/settings.ts";
 
 /** The least settings that are valid. */
 export const FINE: Values = { name: "app", image: "registry.example/app:1" };

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes, assertThrows } from "@std/assert";
 import { parse, parseAllDocuments, stringify } from "yaml";
-import { manifestOptions, manifestYaml } from "../../src/cli/manifests.ts";
-import type { Values } from "../../src/cli/settings.ts";
+import { manifestOptions, manifestYaml } from "../../src/cli/commands/manifests.ts";
+import type { Values } from "../../src/cli/settings/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 import { at, listAt } from "../../src/kubernetes/json.ts";
 import { CLUSTER_SIZE } from "../../src/kubernetes/labels.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Values } from "../../src/cli/settings.ts";
+import type { Values } from "../../src/cli/settings/settings.ts";
 
 const CHOICES: readonly (readonly Values[])[] = [
   [{ workload: "statefulset" }, { workload: "deployment" }],

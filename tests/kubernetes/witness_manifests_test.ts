@@ -1,5 +1,5 @@
 import { assertEquals, assertThrows } from "@std/assert";
-import { manifestOptions } from "../../src/cli/manifests.ts";
+import { manifestOptions } from "../../src/cli/commands/manifests.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 import { runCli } from "../../scripts/harness/command.ts";
 import { CLUSTER_SIZE } from "../../src/kubernetes/labels.ts";

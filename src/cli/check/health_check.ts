@@ -8,7 +8,7 @@ import { onAbort } from "../../base/abort.ts";
 import { BOUNDS } from "../../base/limits.ts";
 import { JOIN } from "../../base/checks.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
-import { type Environment, type Values, withoutSecrets } from "../settings.ts";
+import { type Environment, type Values, withoutSecrets } from "../settings/settings.ts";
 import { UsageError } from "../usage_error.ts";
 import { type Probe, probeOf } from "./probe.ts";
 

@@ -11,9 +11,9 @@ import { onAbort } from "../../base/abort.ts";
 import { canonicalHost } from "../../base/address.ts";
 import { isLoopback } from "../../discovery/own_addresses.ts";
 import { describe } from "../../base/errors.ts";
-import { directStatus } from "../direct_request.ts";
+import { directStatus } from "../http/direct_request.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
-import type { Environment } from "../settings.ts";
+import type { Environment } from "../settings/settings.ts";
 import { UsageError } from "../usage_error.ts";
 
 /** Resolves if the check passes, and rejects with the reason if not. Ends soon after `signal` aborts. */

@@ -18,7 +18,7 @@ import type { Election } from "../../api/election.ts";
 import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
 import type { CheckedDemocracy } from "../check/checked_democracy.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
-import type { Environment } from "../settings.ts";
+import type { Environment } from "../settings/settings.ts";
 import type { SignalRelay } from "./signal_relay.ts";
 import { exitCodeOf } from "./signals.ts";
 import { renewalsOf, supervise, whyUnstarted } from "./supervise.ts";

@@ -14,7 +14,7 @@ import { readJitter, readRetryOptions } from "../../jobs/options.ts";
 import { runOnce } from "../../jobs/run_once.ts";
 import { schedule, type ScheduleOptions } from "../../jobs/schedule.ts";
 import { JOIN } from "../../base/checks.ts";
-import type { Values } from "../settings.ts";
+import type { Values } from "../settings/settings.ts";
 import { JobCommand, type JobCommandOptions, timeOf } from "./job_command.ts";
 import type { SignalRelay } from "./signal_relay.ts";
 import { exitCodeOf } from "./signals.ts";

@@ -6,11 +6,11 @@
 
 import { booleanIn } from "../../base/typed_text.ts";
 import { refuseLogin } from "../passwords.ts";
-import { readSettings } from "../read_settings.ts";
-import type { Setting } from "../setting.ts";
-import { type Environment, RECORD_SETTINGS, type Values } from "../settings.ts";
+import { readSettings } from "../settings/read_settings.ts";
+import type { Setting } from "../settings/setting.ts";
+import { type Environment, RECORD_SETTINGS, type Values } from "../settings/settings.ts";
 import { UsageError } from "../usage_error.ts";
-import { parseBoolean, type Warn } from "../values.ts";
+import { parseBoolean, type Warn } from "../settings/values.ts";
 import { isStore, parseWitness } from "../witness/choice.ts";
 
 /** The first argument. */

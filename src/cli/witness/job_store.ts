@@ -6,8 +6,8 @@
 
 import { parseAddress } from "../../base/address.ts";
 import type { Witness } from "../../host/witness.ts";
-import { clusterOf, readClusterOptions } from "../cluster_options.ts";
-import type { Environment, Values } from "../settings.ts";
+import { clusterOf, readClusterOptions } from "../settings/cluster_options.ts";
+import type { Environment, Values } from "../settings/settings.ts";
 import { UsageError } from "../usage_error.ts";
 import { isStore } from "./choice.ts";
 import { openStore } from "./open_store.ts";

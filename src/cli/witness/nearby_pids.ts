@@ -8,7 +8,7 @@ import { listEntries } from "../../witness/proofs/entries.ts";
 import { checkDirectory, Folder } from "../../witness/proofs/folder.ts";
 import { thisMachine } from "../../witness/proofs/machine.ts";
 import { STORES_SECTION } from "../../witness/proofs/store_attach.ts";
-import type { Values } from "../settings.ts";
+import type { Values } from "../settings/settings.ts";
 import { isStore } from "./choice.ts";
 
 /** Returns the pids of the members that have registered on this host, by their place. Never rejects. */

@@ -12,7 +12,7 @@ import { withProofs } from "../../witness/proofs/with_proofs.ts";
 import { STORE_KINDS } from "../../witness/connection/kinds.ts";
 import { StoreConnection } from "../../witness/connection/store_connection.ts";
 import type { StoreUrl } from "../../witness/connection/store_url.ts";
-import type { Values } from "../settings.ts";
+import type { Values } from "../settings/settings.ts";
 import { UsageError } from "../usage_error.ts";
 import type { LocalChoice } from "./choice.ts";
 import { commandDriver } from "./drivers.ts";

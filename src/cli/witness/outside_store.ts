@@ -5,8 +5,8 @@
  */
 
 import type { Witness } from "../../host/witness.ts";
-import { clusterOf, readClusterOptions } from "../cluster_options.ts";
-import type { Environment, Values } from "../settings.ts";
+import { clusterOf, readClusterOptions } from "../settings/cluster_options.ts";
+import type { Environment, Values } from "../settings/settings.ts";
 
 /** The exit code for a record that cannot be read: `EX_DATAERR` of sysexits.h. */
 export const UNREADABLE = 65;

@@ -8,7 +8,7 @@
 import { parseAllDocuments } from "yaml";
 import { capture } from "../../../scripts/harness/process.ts";
 import type { AdminClient, Json } from "../../../scripts/kubernetes/admin_client.ts";
-import { manifestOptions, manifestYaml } from "../../../src/cli/manifests.ts";
+import { manifestOptions, manifestYaml } from "../../../src/cli/commands/manifests.ts";
 import type { Cluster } from "./cluster.ts";
 import { eventually, PATIENCE } from "./eventually.ts";
 import { IMAGES } from "./images.ts";

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { manifestOptions, manifestYaml } from "../../../src/cli/manifests.ts";
+import { manifestOptions, manifestYaml } from "../../../src/cli/commands/manifests.ts";
 import { capture } from "../../../scripts/harness/process.ts";
 import { manifestVariants } from "../variants.ts";
 import { makeNamespace, planeTest } from "./plane.ts";

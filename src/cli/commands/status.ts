@@ -4,12 +4,12 @@
  * @module
  */
 
-import { secondsOf } from "../ipc/witness_text.ts";
-import { jobStatusOf } from "../sidecar/jobs.ts";
-import type { SidecarState } from "../sidecar/sidecar.ts";
-import { jobLines } from "./job_lines.ts";
-import { askSidecar, UNAVAILABLE } from "./sidecar_client.ts";
-import { say } from "./terminal.ts";
+import { secondsOf } from "../../ipc/witness_text.ts";
+import { jobStatusOf } from "../../sidecar/jobs.ts";
+import type { SidecarState } from "../../sidecar/sidecar.ts";
+import { jobLines } from "../job_lines.ts";
+import { askSidecar, UNAVAILABLE } from "../http/sidecar_client.ts";
+import { say } from "../terminal.ts";
 
 /** The exit code when nobody leads. */
 const LEADERLESS = 3;

@@ -10,7 +10,7 @@
 import { Buffer } from "node:buffer";
 import { connect, isIP, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
-import { onAbort } from "../base/abort.ts";
+import { onAbort } from "../../base/abort.ts";
 import { ResponseReader } from "./response_reader.ts";
 
 /** A request without a body. The caller checks that headers have no line breaks. */

@@ -4,19 +4,19 @@
  * @module
  */
 
-import { JobError } from "../base/errors.ts";
-import type { RecordedSet, WitnessRecord } from "../core/message/record.ts";
-import type { Witness } from "../host/witness.ts";
-import { readJobs } from "../jobs/listing.ts";
-import type { JobStatus } from "../jobs/status.ts";
-import { sidecarJobOf } from "../sidecar/jobs.ts";
-import { parseRecord } from "../wire/record_text.ts";
-import { jobLines } from "./job_lines.ts";
-import type { Environment, Values } from "./settings.ts";
-import { UNAVAILABLE } from "./sidecar_client.ts";
-import { complain, say } from "./terminal.ts";
-import { nearbyPids } from "./witness/nearby_pids.ts";
-import { openOutside, UNREADABLE } from "./witness/outside_store.ts";
+import { JobError } from "../../base/errors.ts";
+import type { RecordedSet, WitnessRecord } from "../../core/message/record.ts";
+import type { Witness } from "../../host/witness.ts";
+import { readJobs } from "../../jobs/listing.ts";
+import type { JobStatus } from "../../jobs/status.ts";
+import { sidecarJobOf } from "../../sidecar/jobs.ts";
+import { parseRecord } from "../../wire/record_text.ts";
+import { jobLines } from "../job_lines.ts";
+import type { Environment, Values } from "../settings/settings.ts";
+import { UNAVAILABLE } from "../http/sidecar_client.ts";
+import { complain, say } from "../terminal.ts";
+import { nearbyPids } from "../witness/nearby_pids.ts";
+import { openOutside, UNREADABLE } from "../witness/outside_store.ts";
 
 /** The exit code when no voters are recorded, unless the store holds only jobs. */
 const VOTERLESS = 3;

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { Values } from "./settings.ts";
-import { askSidecar, UNAVAILABLE } from "./sidecar_client.ts";
-import { complain, say } from "./terminal.ts";
-import { UsageError } from "./usage_error.ts";
+import type { Values } from "../settings/settings.ts";
+import { askSidecar, UNAVAILABLE } from "../http/sidecar_client.ts";
+import { complain, say } from "../terminal.ts";
+import { UsageError } from "../usage_error.ts";
 
 type CordonAnswer = { readonly id: string; readonly eligible: boolean } | { readonly error: string };
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { NETWORK_POLICIES, UPDATE_STRATEGIES } from "../kubernetes/manifests/manifest_options.ts";
+import { NETWORK_POLICIES, UPDATE_STRATEGIES } from "../../kubernetes/manifests/manifest_options.ts";
 import { EVENT_FORMATS, MANIFEST_FORMATS, type Setting } from "./setting.ts";
 import { PACE_SETTINGS, witnessSettings } from "./shared_settings.ts";
 import { parseBoolean, parseLease, parseNumber, parsePath } from "./values.ts";

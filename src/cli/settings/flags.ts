@@ -5,7 +5,7 @@
  */
 
 import { Option } from "commander";
-import { secretLinesIn } from "../options/secret_text.ts";
+import { secretLinesIn } from "../../options/secret_text.ts";
 import type { Setting } from "./setting.ts";
 import { flagOf, variableOf } from "./settings.ts";
 import { parseAddresses, parseNames, parseSecrets } from "./values.ts";

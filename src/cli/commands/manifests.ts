@@ -7,22 +7,22 @@
 
 import { mkdir, writeFile } from "node:fs/promises";
 import { stringify } from "yaml";
-import { codeOf } from "../base/error_code.ts";
-import { describe } from "../base/errors.ts";
-import { BOUNDS, DEFAULTS } from "../base/limits.ts";
+import { codeOf } from "../../base/error_code.ts";
+import { describe } from "../../base/errors.ts";
+import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 import {
   type ManifestOptions,
   NETWORK_POLICIES,
   UPDATE_STRATEGIES,
   usesApi,
-} from "../kubernetes/manifests/manifest_options.ts";
-import { jobsLeaseOf } from "../kubernetes/jobs_lease.ts";
-import { LONGEST_NAME } from "../kubernetes/limits.ts";
-import { ALL_VOTE, CHOSEN } from "../options/chosen_voters.ts";
-import { flagOf, type Values } from "./settings.ts";
-import { complain, say } from "./terminal.ts";
-import { UsageError } from "./usage_error.ts";
-import { isStore } from "./witness/choice.ts";
+} from "../../kubernetes/manifests/manifest_options.ts";
+import { jobsLeaseOf } from "../../kubernetes/jobs_lease.ts";
+import { LONGEST_NAME } from "../../kubernetes/limits.ts";
+import { ALL_VOTE, CHOSEN } from "../../options/chosen_voters.ts";
+import { flagOf, type Values } from "../settings/settings.ts";
+import { complain, say } from "../terminal.ts";
+import { UsageError } from "../usage_error.ts";
+import { isStore } from "../witness/choice.ts";
 
 /** A Kubernetes naming rule. */
 interface NameRule {
@@ -286,9 +286,9 @@ function told(value: unknown): string {
   return value === undefined ? "nothing" : describe(value);
 }
 
-async function load(): Promise<typeof import("../kubernetes/manifests/mod.ts")> {
+async function load(): Promise<typeof import("../../kubernetes/manifests/mod.ts")> {
   try {
-    return await import("../kubernetes/manifests/mod.ts");
+    return await import("../../kubernetes/manifests/mod.ts");
   } catch (error) {
     if (!isMissing(error)) throw error;
     throw new UsageError(

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { DEFAULTS } from "../base/limits.ts";
-import type { Discovery } from "../discovery/discovery.ts";
-import type { LeaseChoice } from "../kubernetes/witness_choice.ts";
-import { STORE_KINDS } from "../witness/connection/kinds.ts";
+import { DEFAULTS } from "../../base/limits.ts";
+import type { Discovery } from "../../discovery/discovery.ts";
+import type { LeaseChoice } from "../../kubernetes/witness_choice.ts";
+import { STORE_KINDS } from "../../witness/connection/kinds.ts";
 import { type Environment, type Values, withoutSecrets } from "./settings.ts";
-import { UsageError } from "./usage_error.ts";
-import { isStore } from "./witness/choice.ts";
-import type { OpenStore } from "./witness/open_store.ts";
+import { UsageError } from "../usage_error.ts";
+import { isStore } from "../witness/choice.ts";
+import type { OpenStore } from "../witness/open_store.ts";
 
 /** Returns the options that follow from those settings, and the store that the caller must close, if any. */
 export async function readClusterOptions(
@@ -34,7 +34,7 @@ export async function readClusterOptions(
     );
   }
   if (!isStore(witness)) return { options: await readPeers(values, environment) };
-  const { openStore } = await import("./witness/open_store.ts");
+  const { openStore } = await import("../witness/open_store.ts");
   const store = await openStore(witness, values);
   return { options: { ...await readPeers(values, environment), ...store.options }, store };
 }
@@ -72,7 +72,7 @@ async function dnsDiscovery(text: string): Promise<Discovery> {
   if (host === undefined) {
     throw new UsageError(`A "dns:..." entry must look like dns:app.default.svc:12345, got ${JSON.stringify(text)}`);
   }
-  const { dnsPeers } = await import("../discovery/dns_peers.ts");
+  const { dnsPeers } = await import("../../discovery/dns_peers.ts");
   return dnsPeers({ host, ...(digits === undefined ? {} : { port: Number(digits) }) });
 }
 
@@ -83,7 +83,7 @@ export function isPodsVoters({ service, voters }: Values): boolean {
 
 /** Reads the pod's options. Explicit settings override its environment. */
 async function readPod(values: Values, environment: Environment): Promise<Values> {
-  const { kubernetes, kubernetesLease } = await import("../kubernetes/mod.ts");
+  const { kubernetes, kubernetesLease } = await import("../../kubernetes/mod.ts");
   const { service, port, discovery, clusterSize, quorum, lease, outage, adaptiveOutage, patient } = values;
   // A store takes the Lease's place afterwards, and needs no size either.
   const witness = isStore(values.witness) || (values.witness ?? false) as LeaseChoice;

@@ -9,7 +9,7 @@ import { JOB_SETTINGS, SCHEDULE_SETTINGS } from "./job_settings.ts";
 import { readSettings } from "./read_settings.ts";
 import type { Setting } from "./setting.ts";
 import { type Environment, EXEC_SETTINGS, flagOf, MEMBER_SETTINGS, type Values, WATCH_SETTINGS } from "./settings.ts";
-import { UsageError } from "./usage_error.ts";
+import { UsageError } from "../usage_error.ts";
 import type { Warn } from "./values.ts";
 
 /** Settings that do not apply, and the end of the error for such a flag. */

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { DEFAULT_HTTP, formatHttpAddress } from "../sidecar/http_address.ts";
-import { openHttpServer } from "./http_server.ts";
-import { type Member, startMember } from "./member.ts";
-import { type Format, report } from "./report.ts";
-import type { Environment, Values } from "./settings.ts";
-import { endingSignal, isTerminal, say } from "./terminal.ts";
+import { DEFAULT_HTTP, formatHttpAddress } from "../../sidecar/http_address.ts";
+import { openHttpServer } from "../http/http_server.ts";
+import { type Member, startMember } from "../member.ts";
+import { type Format, report } from "../report.ts";
+import type { Environment, Values } from "../settings/settings.ts";
+import { endingSignal, isTerminal, say } from "../terminal.ts";
 
 /** Parameters of {@linkcode join}. */
 export interface JoinOptions {

@@ -6,20 +6,20 @@
 
 import { once } from "node:events";
 import process from "node:process";
-import { BOUNDS, DEFAULTS } from "../base/limits.ts";
-import type { PreparedLeave } from "../ipc/prepared_leave.ts";
-import { CheckedDemocracy } from "./check/checked_democracy.ts";
-import { openHttpServer } from "./http_server.ts";
-import { execute, type Execution } from "./exec/execute.ts";
-import { yieldToInit } from "./exec/init.ts";
-import { SignalRelay } from "./exec/signal_relay.ts";
-import { exitCodeOf } from "./exec/signals.ts";
-import { type Pace, timingOf } from "./exec/timing.ts";
-import { type Member, startMember } from "./member.ts";
-import { refuseLogin } from "./passwords.ts";
-import { type Environment, type Values, withoutSecrets } from "./settings.ts";
-import { complain } from "./terminal.ts";
-import { UsageError } from "./usage_error.ts";
+import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
+import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
+import { CheckedDemocracy } from "../check/checked_democracy.ts";
+import { openHttpServer } from "../http/http_server.ts";
+import { execute, type Execution } from "../exec/execute.ts";
+import { yieldToInit } from "../exec/init.ts";
+import { SignalRelay } from "../exec/signal_relay.ts";
+import { exitCodeOf } from "../exec/signals.ts";
+import { type Pace, timingOf } from "../exec/timing.ts";
+import { type Member, startMember } from "../member.ts";
+import { refuseLogin } from "../passwords.ts";
+import { type Environment, type Values, withoutSecrets } from "../settings/settings.ts";
+import { complain } from "../terminal.ts";
+import { UsageError } from "../usage_error.ts";
 
 /** What a service and a job both need to run their command. */
 type Launch = Pick<Execution, "command" | "timing" | "signals" | "environment" | "leave" | "tell">;
@@ -87,8 +87,8 @@ function serviceOf({ election: name, ...values }: Values): Mode {
 
 async function jobOf(given: Values, environment: Environment): Promise<Mode> {
   const [{ executeJob, planOf }, { openJobStore }] = await Promise.all([
-    import("./exec/job.ts"),
-    import("./witness/job_store.ts"),
+    import("../exec/job.ts"),
+    import("../witness/job_store.ts"),
   ]);
   const plan = planOf(given);
   const { store, values, close } = await openJobStore(given, environment);

@@ -4,17 +4,17 @@
  * @module
  */
 
-import { canonicalHost } from "../base/address.ts";
-import type { Witness } from "../host/witness.ts";
-import { isKnownHost, readHostNames } from "../sidecar/host_check.ts";
-import { parseHttpAddress } from "../sidecar/http_address.ts";
-import { listen } from "../sidecar/listen.ts";
-import { page } from "../ui/handler.ts";
-import { textResponse } from "../ui/respond.ts";
-import { clusterOf, readClusterOptions } from "./cluster_options.ts";
-import type { Environment, Values } from "./settings.ts";
-import { complain, endingSignal } from "./terminal.ts";
-import { UsageError } from "./usage_error.ts";
+import { canonicalHost } from "../../base/address.ts";
+import type { Witness } from "../../host/witness.ts";
+import { isKnownHost, readHostNames } from "../../sidecar/host_check.ts";
+import { parseHttpAddress } from "../../sidecar/http_address.ts";
+import { listen } from "../../sidecar/listen.ts";
+import { page } from "../../ui/handler.ts";
+import { textResponse } from "../../ui/respond.ts";
+import { clusterOf, readClusterOptions } from "../settings/cluster_options.ts";
+import type { Environment, Values } from "../settings/settings.ts";
+import { complain, endingSignal } from "../terminal.ts";
+import { UsageError } from "../usage_error.ts";
 
 /** Beside the sidecar's port, so that both can run on one machine. */
 const UI_ADDRESS = "127.0.0.1:4041";

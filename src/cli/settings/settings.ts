@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Options } from "../options/options.ts";
+import type { Options } from "../../options/options.ts";
 import { JOB_SETTINGS } from "./job_settings.ts";
 import { MANIFEST_SETTINGS } from "./manifest_settings.ts";
 import { EVENT_FORMATS, MANIFEST_FORMATS, type Setting } from "./setting.ts";
@@ -28,8 +28,8 @@ import {
   parseSecrets,
   parseToken,
 } from "./values.ts";
-import { isStore, parseWitness } from "./witness/choice.ts";
-import { isCommandWith } from "./witness/command_copy.ts";
+import { isStore, parseWitness } from "../witness/choice.ts";
+import { isCommandWith } from "../witness/command_copy.ts";
 
 /** Options that cannot be written as text, or that apply only to an application's own process. */
 type Unspoken = "fencing" | "handOverOnExit" | "logger" | "signal" | "signals" | "workerUrl";

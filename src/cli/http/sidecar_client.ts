@@ -4,9 +4,9 @@
  * @module
  */
 
-import { DEFAULT_HTTP, formatHttpAddress, parseHttpAddress } from "../sidecar/http_address.ts";
+import { DEFAULT_HTTP, formatHttpAddress, parseHttpAddress } from "../../sidecar/http_address.ts";
 import { type DirectRequest, directText } from "./direct_request.ts";
-import { complain } from "./terminal.ts";
+import { complain } from "../terminal.ts";
 
 /** The exit code when no sidecar answers: `EX_UNAVAILABLE` of sysexits.h. */
 export const UNAVAILABLE = 69;

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { numberIn } from "../base/typed_text.ts";
+import { numberIn } from "../../base/typed_text.ts";
 import type { Setting } from "./setting.ts";
 import { parseBoolean, parseDuration, parseNumber, type Warn } from "./values.ts";
-import { parseWitness } from "./witness/choice.ts";
+import { parseWitness } from "../witness/choice.ts";
 
 /** Settings that only a job with a schedule reads. */
 export const SCHEDULE_SETTINGS: readonly Setting[] = [

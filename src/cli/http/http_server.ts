@@ -5,12 +5,12 @@
  * @module
  */
 
-import { canonicalHost } from "../base/address.ts";
-import { parseHttpAddress } from "../sidecar/http_address.ts";
-import type { Answer, Listening } from "../sidecar/listen.ts";
-import type { Member } from "./member.ts";
-import type { Values } from "./settings.ts";
-import { complain } from "./terminal.ts";
+import { canonicalHost } from "../../base/address.ts";
+import { parseHttpAddress } from "../../sidecar/http_address.ts";
+import type { Answer, Listening } from "../../sidecar/listen.ts";
+import type { Member } from "../member.ts";
+import type { Values } from "../settings/settings.ts";
+import { complain } from "../terminal.ts";
 
 /** An HTTP server that is bound but responds with 503 until the member exists. */
 export interface HttpServer {
@@ -23,7 +23,7 @@ export interface HttpServer {
 /** Binds the address, given as `--http` takes it. */
 export async function openHttpServer(http: unknown): Promise<HttpServer> {
   const address = parseHttpAddress(String(http));
-  const { createApp, listen, Sidecar } = await import("../sidecar/mod.ts");
+  const { createApp, listen, Sidecar } = await import("../../sidecar/mod.ts");
   let answer: Answer = () => new Response("starting\n", { status: 503 });
   const listening: Listening = await listen((request, client) => answer(request, client), address);
   const endings: (() => void)[] = [];
@@ -57,9 +57,9 @@ export async function openHttpServer(http: unknown): Promise<HttpServer> {
 }
 
 async function openPage(options: Pick<Member, "democracy" | "cluster" | "timeout">) {
-  const { Board } = await import("../ui/board.ts");
-  const { MemberPage } = await import("../ui/member_page.ts");
-  const { mountPage } = await import("../ui/mount.ts");
+  const { Board } = await import("../../ui/board.ts");
+  const { MemberPage } = await import("../../ui/member_page.ts");
+  const { mountPage } = await import("../../ui/mount.ts");
   const board = new Board(options.democracy);
   const page = new MemberPage({ ...options, streamsJobs: true });
   return { mount: (app: Parameters<typeof mountPage>[0]) => mountPage(app, page, board), stop: () => page.stop() };

@@ -6,9 +6,9 @@
 
 import stripJsonComments from "strip-json-comments";
 import { type Document, isScalar, LineCounter, parseDocument, visit, YAMLError, YAMLParseError } from "yaml";
-import { closestTo } from "../base/closest.ts";
-import { textOfFile } from "../options/text_file.ts";
-import { UsageError } from "./usage_error.ts";
+import { closestTo } from "../../base/closest.ts";
+import { textOfFile } from "../../options/text_file.ts";
+import { UsageError } from "../usage_error.ts";
 
 function readConfigText(path: string): string {
   let text: string;

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { closestTo } from "../base/closest.ts";
-import { describe } from "../base/errors.ts";
-import { isServiceLink, settingIn, verbatimIn } from "../options/variables.ts";
+import { closestTo } from "../../base/closest.ts";
+import { describe } from "../../base/errors.ts";
+import { isServiceLink, settingIn, verbatimIn } from "../../options/variables.ts";
 import { readConfig } from "./config_file.ts";
-import { refuseLogin } from "./passwords.ts";
+import { refuseLogin } from "../passwords.ts";
 import type { Setting } from "./setting.ts";
 import { ALL_SETTINGS, type Environment, flagOf, type Values, variableOf } from "./settings.ts";
-import { UsageError } from "./usage_error.ts";
+import { UsageError } from "../usage_error.ts";
 import { parsePath, parseText, type Warn, wordOf } from "./values.ts";
 
 /** Settings that are free text, or whose own errors quote no login. */
