@@ -13,16 +13,16 @@ import { COLD_START, CRASH, FALSE_FAILOVERS, FAST_CRASH, HAND_OVER } from "./ben
 import { cells, COLUMNS, type Figure, type Section, unjudged } from "./bench/figure.ts";
 import { benchFootprint } from "./bench/cost/footprint.ts";
 import { LONE } from "./bench/latency/lone.ts";
-import { median, percentile } from "./harness/statistics.ts";
+import { median, percentile } from "../tests/support/harness/statistics.ts";
 import { BLOCK, STOP } from "./bench/latency/pauses.ts";
 import { benchPeers } from "./bench/peers/peers.ts";
 import { benchRecovery } from "./bench/recovery/recovery.ts";
 import { benchSchedules } from "./bench/schedules/schedules.ts";
 import { STATE } from "./bench/latency/state.ts";
 import { UnavailableError } from "./bench/unavailable.ts";
-import { SMOKE_HELP, SMOKE_NOTICE } from "./harness/smoke.ts";
-import { table } from "./harness/table.ts";
-import { Arguments, readWanted } from "./wanted.ts";
+import { SMOKE_HELP, SMOKE_NOTICE } from "../tests/support/harness/smoke.ts";
+import { table } from "../tests/support/harness/table.ts";
+import { Arguments, readWanted } from "../tests/support/harness/wanted.ts";
 
 /** These need much time or quiet, so they run only if `--only` names them. */
 const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS];

@@ -8,7 +8,7 @@
  */
 
 import { cpSync, existsSync, readdirSync, rmSync, statSync } from "node:fs";
-import { mustRun, ROOT } from "./harness/process.ts";
+import { mustRun, ROOT } from "../tests/support/harness/process.ts";
 import { NPM } from "./npm/runtimes.ts";
 import { bundle } from "./npm/bundle.ts";
 import { buildDeclarations, copyDeclarations } from "./npm/declarations.ts";

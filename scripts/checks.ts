@@ -4,7 +4,7 @@
  * @module
  */
 
-import { NPM_IMPORTS, show } from "./harness/process.ts";
+import { NPM_IMPORTS, show } from "../tests/support/harness/process.ts";
 import { readConfig } from "./npm/manifest.ts";
 import { runSteps, type Step } from "./steps.ts";
 import type { Tally } from "./tally.ts";

@@ -7,13 +7,13 @@
 
 import { outdatedFiles } from "./build_manifest.ts";
 import { buildNpm } from "./build_npm.ts";
-import { capture, ROOT } from "./harness/process.ts";
+import { capture, ROOT } from "../tests/support/harness/process.ts";
 import { findRepository, readConfig } from "./npm/manifest.ts";
 import { NPM } from "./npm/runtimes.ts";
 import { type Candidate, obstaclesOf } from "./release/checks.ts";
 import { stageJsr } from "./release/jsr.ts";
 import { publish, type Run } from "./release/publish.ts";
-import { readWanted } from "./wanted.ts";
+import { readWanted } from "../tests/support/harness/wanted.ts";
 
 const USAGE = "Usage: deno task release [--dry-run | --publish] [--tag v1.2.3]";
 

@@ -4,16 +4,23 @@
  * @module
  */
 
-import { walkPlanOf } from "./simulate/explore/walk_plan.ts";
-import { reportFleet } from "./simulate/fleet/report.ts";
-import { hasJobs, jobPlanOf } from "./simulate/jobs/plan.ts";
-import { simulateScale } from "./simulate/scale/scale.ts";
-import { planOf } from "./simulate/faults/seed_plan.ts";
-import { include, noTotals, outcomeOf, replayCommand, seedsFrom, type Totals } from "./simulate/sweep.ts";
-import { recordSeed, serveStory } from "./simulate/ui.ts";
-import { runWithWorkers } from "./simulate/workers.ts";
-import type { WorldPlan } from "./simulate/world/world_plan.ts";
-import { DEFAULT_PORT } from "./harness/serve_page.ts";
+import { walkPlanOf } from "../tests/support/simulate/explore/walk_plan.ts";
+import { reportFleet } from "../tests/support/simulate/fleet/report.ts";
+import { hasJobs, jobPlanOf } from "../tests/support/simulate/jobs/plan.ts";
+import { simulateScale } from "../tests/support/simulate/scale/scale.ts";
+import { planOf } from "../tests/support/simulate/faults/seed_plan.ts";
+import {
+  include,
+  noTotals,
+  outcomeOf,
+  replayCommand,
+  seedsFrom,
+  type Totals,
+} from "../tests/support/simulate/sweep.ts";
+import { recordSeed, serveStory } from "../tests/support/simulate/ui.ts";
+import { runWithWorkers } from "../tests/support/simulate/workers.ts";
+import type { WorldPlan } from "../tests/support/simulate/world/world_plan.ts";
+import { DEFAULT_PORT } from "../tests/support/harness/serve_page.ts";
 
 const USAGE = `Usage: deno task simulate [--explore] [--seeds N] [--from S] [--workers W]
        deno task simulate [--explore] --seed S [--verbose]

@@ -6,7 +6,7 @@
  */
 
 import { resolve } from "node:path";
-import { capture, NPM_IMPORTS, print, ROOT } from "./harness/process.ts";
+import { capture, NPM_IMPORTS, print, ROOT } from "../tests/support/harness/process.ts";
 import { closingLine, sum, type Tally } from "./tally.ts";
 import { runDenoTests } from "./test/deno_tests.ts";
 import {

@@ -8,9 +8,9 @@
  */
 
 import { currentNpm } from "./build_npm.ts";
-import { ensureBinaries } from "./kubernetes/binaries.ts";
-import { ensurePrograms } from "./kubernetes/cluster_programs.ts";
-import { UnavailableError } from "./kubernetes/unavailable_error.ts";
+import { ensureBinaries } from "../tests/support/kubernetes/binaries.ts";
+import { ensurePrograms } from "../tests/support/kubernetes/cluster_programs.ts";
+import { UnavailableError } from "../tests/support/kubernetes/unavailable_error.ts";
 import { runSteps, type Step } from "./steps.ts";
 import type { Tally } from "./tally.ts";
 import { testFilesInBackground, testFilesInLanes } from "./test.ts";

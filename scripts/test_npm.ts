@@ -8,8 +8,8 @@
 
 import { buildNpm, OUTPUT } from "./build_npm.ts";
 import { writeExamples } from "../tests/examples.ts";
-import { capture, print, ROOT, type RunOptions, show } from "./harness/process.ts";
-import { missingServer, startPostgres, startRedis } from "./harness/servers.ts";
+import { capture, print, ROOT, type RunOptions, show } from "../tests/support/harness/process.ts";
+import { missingServer, startPostgres, startRedis } from "../tests/support/harness/servers.ts";
 import { INLINED, rangesOf, readConfig } from "./npm/manifest.ts";
 import { lintPackage } from "./npm/lint.ts";
 import { INSTALL, NPM, type Runtime, runtimes, type WantedRuntimes } from "./npm/runtimes.ts";

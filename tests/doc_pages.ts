@@ -4,7 +4,7 @@
  * @module
  */
 
-import { ROOT } from "../scripts/harness/process.ts";
+import { ROOT } from "./support/harness/process.ts";
 import { pagePaths } from "../scripts/npm/documents.ts";
 
 /** The text of every page, by path. */

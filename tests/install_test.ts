@@ -4,7 +4,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { readdirSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import config from "../deno.json" with { type: "json" };
-import { capture, mustRun } from "../scripts/harness/process.ts";
+import { capture, mustRun } from "./support/harness/process.ts";
 import { NPM } from "../scripts/npm/runtimes.ts";
 import { commandsLike, docBlock } from "./doc_pages.ts";
 import { startNpmRegistry } from "./registry/npm_registry.ts";

@@ -5,7 +5,7 @@
 
 import { assertEquals } from "@std/assert";
 import ts from "typescript";
-import { ROOT } from "../scripts/harness/process.ts";
+import { ROOT } from "./support/harness/process.ts";
 
 /**
  * An addition to the interface `to` in `file`. `wanted` lists the files in which the compiler must report it as

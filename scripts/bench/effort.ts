@@ -4,8 +4,8 @@
  * @module
  */
 
-import { ROOT } from "../harness/process.ts";
-import { DEFAULT_TIMING, type Timing } from "../harness/stand.ts";
+import { ROOT } from "../../tests/support/harness/process.ts";
+import { DEFAULT_TIMING, type Timing } from "../../tests/support/harness/stand.ts";
 
 /** Chooses a value. A benchmark names the values of a full run and, if it differs, of a quick run. */
 type Choice<Value> = (full: Value, quick?: Value) => Value;

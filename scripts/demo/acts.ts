@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { Cluster, ClusterRecord } from "../harness/cluster.ts";
-import { pause } from "../harness/stand.ts";
-import { sleep } from "../harness/waiting.ts";
-import type { MemberProcess } from "../harness/member_process.ts";
+import type { Cluster, ClusterRecord } from "../../tests/support/harness/cluster.ts";
+import { pause } from "../../tests/support/harness/stand.ts";
+import { sleep } from "../../tests/support/harness/waiting.ts";
+import type { MemberProcess } from "../../tests/support/harness/member_process.ts";
 
 /** An assertion and its result. */
 export interface Check {

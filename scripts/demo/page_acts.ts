@@ -5,8 +5,8 @@
  */
 
 import type { Deed } from "../../src/ui/page/roster.ts";
-import type { Cluster } from "../harness/cluster.ts";
-import type { MemberProcess } from "../harness/member_process.ts";
+import type { Cluster } from "../../tests/support/harness/cluster.ts";
+import type { MemberProcess } from "../../tests/support/harness/member_process.ts";
 
 /** How long the two buttons block the main thread, in ms: below and above `stallTimeout`. */
 export const BLOCKS = { block: 1500, hang: 5000 } as const;

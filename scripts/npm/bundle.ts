@@ -15,7 +15,7 @@
 
 import { build, type BuildOptions, type OutputFile, type Plugin, stop } from "esbuild";
 import { basename, dirname, parse, relative, resolve } from "node:path";
-import { ROOT } from "../harness/process.ts";
+import { ROOT } from "../../tests/support/harness/process.ts";
 import { BUILTINS } from "./builtins.ts";
 import { loadersOf, LOOP, LOOP_FOOTER } from "./loaders.ts";
 import { commonJsForm } from "./commonjs.ts";

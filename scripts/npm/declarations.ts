@@ -6,7 +6,7 @@
  */
 
 import { dirname, posix } from "node:path";
-import { capture, mustRun, ROOT } from "../harness/process.ts";
+import { capture, mustRun, ROOT } from "../../tests/support/harness/process.ts";
 import { type Config, manifestOf, TYPES, typesOf } from "./manifest.ts";
 
 /** dnt's build options, declared here because `@deno/dnt` cannot be resolved everywhere. */

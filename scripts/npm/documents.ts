@@ -5,7 +5,7 @@
  */
 
 import { dirname } from "node:path";
-import { ROOT } from "../harness/process.ts";
+import { ROOT } from "../../tests/support/harness/process.ts";
 
 /** The folder of the manual. Every Markdown file in it is a page. */
 export const MANUAL = "docs";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { capture, show } from "../harness/process.ts";
+import { capture, show } from "../../tests/support/harness/process.ts";
 import type { Tally } from "../tally.ts";
 import { INSTALL, NPM } from "./runtimes.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { capture } from "../harness/process.ts";
+import { capture } from "../../tests/support/harness/process.ts";
 
 /** On Windows, npm is a script. */
 export const NPM: string = Deno.build.os === "windows" ? "npm.cmd" : "npm";

@@ -7,7 +7,7 @@
 
 import { build, stop } from "esbuild";
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { capture, ROOT } from "../harness/process.ts";
+import { capture, ROOT } from "../../tests/support/harness/process.ts";
 
 const FOLDER = "src/worker";
 const BUNDLE = "start.bundle.js";

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { RunResult } from "../harness/process.ts";
+import type { RunResult } from "../../tests/support/harness/process.ts";
 
 /** What to publish. */
 export interface Publication {

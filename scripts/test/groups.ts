@@ -4,7 +4,7 @@
  * @module
  */
 
-import { ROOT } from "../harness/process.ts";
+import { ROOT } from "../../tests/support/harness/process.ts";
 import { CLUSTER, CONTROL_PLANE, NAMESPACES, type Need } from "./needs.ts";
 import { TIME_LIMITS, type TimeLimits } from "./watched.ts";
 
@@ -186,7 +186,7 @@ export const CPU_BOUND: readonly string[] = [
 ];
 
 /** What the type checker reads. Of the tests, it reads only those that test a type. */
-export const TYPED: readonly string[] = ["mod.ts", "src", "scripts", "tests/wire/fields_test.ts"];
+export const TYPED: readonly string[] = ["mod.ts", "src", "scripts", "tests/support", "tests/wire/fields_test.ts"];
 
 /** The slowest files start first, so that all lanes finish together. */
 export const FIRST_FILES: readonly string[] = [

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { capture } from "../harness/process.ts";
-import { whatIsMissing } from "../kubernetes/binaries.ts";
-import { refuseCluster, waysToPrograms } from "../kubernetes/cluster_programs.ts";
-import { UnavailableError } from "../kubernetes/unavailable_error.ts";
+import { capture } from "../../tests/support/harness/process.ts";
+import { whatIsMissing } from "../../tests/support/kubernetes/binaries.ts";
+import { refuseCluster, waysToPrograms } from "../../tests/support/kubernetes/cluster_programs.ts";
+import { UnavailableError } from "../../tests/support/kubernetes/unavailable_error.ts";
 
 /** A prerequisite of some tests. */
 export interface Need {

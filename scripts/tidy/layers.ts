@@ -74,21 +74,22 @@ function kernelProblem(path: string, target: string): string | undefined {
   return `imports ${target}: the only entry to that folder is its mod.ts`;
 }
 
-/** Matches an area of the scripts or tests. Shared code belongs in `scripts/harness/` or directly in `tests/`. */
-const ROOM = /^(?:scripts\/(?:bench|demo|kubernetes|simulate|test|tidy)(?=\/|\.ts$)|tests\/[^/]+(?=\/))/;
+/** Matches an area of the scripts or tests. Shared code belongs in `tests/support/harness/` or directly in `tests/`. */
+const ROOM =
+  /^(?:scripts\/(?:bench|demo|test|tidy)(?=\/|\.ts$)|tests\/(?!support\/harness\/)(?:support\/)?[^/]+(?=\/))/;
 
 /** The other areas that each area may import. `tests/scripts/` needs no entry. */
 const ABOUT: Readonly<Record<string, readonly string[]>> = {
-  "scripts/test": ["scripts/kubernetes"],
-  "tests/docs": ["scripts/bench", "scripts/demo", "scripts/simulate", "scripts/test", "tests/npm"],
+  "scripts/test": ["tests/support/kubernetes"],
+  "tests/docs": ["scripts/bench", "scripts/demo", "tests/support/simulate", "scripts/test", "tests/npm"],
   "tests/jobs": ["tests/witness"],
-  "tests/kubernetes": ["scripts/kubernetes"],
+  "tests/kubernetes": ["tests/support/kubernetes"],
   "tests/model": ["tests/simulation"],
   "tests/nestjs": ["tests/recipes"],
   "tests/releases": ["tests/kubernetes"],
-  "tests/simulation": ["scripts/simulate"],
+  "tests/simulation": ["tests/support/simulate"],
   "tests/sweeps": ["tests/core"],
-  "tests/ui": ["scripts/demo", "scripts/simulate"],
+  "tests/ui": ["scripts/demo", "tests/support/simulate"],
 };
 
 function roomOf(path: string): string | undefined {
@@ -97,11 +98,11 @@ function roomOf(path: string): string | undefined {
 
 function roomProblem(path: string, target: string): string | undefined {
   const room = roomOf(target);
-  const own = roomOf(path) ?? (path.startsWith("scripts/harness/") ? "scripts/harness" : undefined);
+  const own = roomOf(path) ?? (path.startsWith("tests/support/harness/") ? "tests/support/harness" : undefined);
   if (room === undefined || own === undefined || room === own) return undefined;
   if (own === "tests/scripts" && room.startsWith("scripts/")) return undefined;
   if (ABOUT[own]?.includes(room)) return undefined;
-  return `imports ${target}: move code that ${own} shares with ${room} to scripts/harness`;
+  return `imports ${target}: move code that ${own} shares with ${room} to tests/support/harness`;
 }
 
 /** The path of an imported file of this repository; undefined for anything else. */

@@ -2,7 +2,7 @@ import { assertEquals } from "@std/assert";
 import { CustomMessageEvent } from "../../mod.ts";
 import { onEach } from "../../src/host/events/events.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { quiet } from "../../scripts/harness/members.ts";
+import { quiet } from "../support/harness/members.ts";
 
 const FORGED = { id: "forged" };
 

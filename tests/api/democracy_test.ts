@@ -3,9 +3,9 @@ import { createSocket } from "node:dgram";
 import { AddressInUseError, BindError, ClosedError, Democracy, WorkerError } from "../../mod.ts";
 import defaultExport from "../../mod.ts";
 import type { Options } from "../../mod.ts";
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import { QUICK, quiet } from "../../scripts/harness/members.ts";
-import { sleep, until } from "../../scripts/harness/waiting.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import { QUICK, quiet } from "../support/harness/members.ts";
+import { sleep, until } from "../support/harness/waiting.ts";
 
 function single(options: Partial<Options> = {}): Democracy {
   const cluster = `test ${crypto.randomUUID()}`;

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { ClosedError, Democracy, type MemberInfo, type UpdateOptions } from "../../mod.ts";
-import { agreed, QUICK, quiet, withCluster } from "../../scripts/harness/members.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { agreed, QUICK, quiet, withCluster } from "../support/harness/members.ts";
+import { until } from "../support/harness/waiting.ts";
 
 /** A lease that outlasts a busy machine, without the wait of a cold start. */
 const STEADY = { timeout: 60_000, quarantine: "until-idle", isolation: "none" } as const;

@@ -6,7 +6,7 @@ import { isMessageName } from "../../src/base/message_name.ts";
 import { journalOf, type Logger } from "../../src/base/logger.ts";
 import { type Options, resolveOptions } from "../../src/options/options.ts";
 import { escapeUnprintable, isPrintable } from "../../src/base/printable.ts";
-import { quiet } from "../../scripts/harness/members.ts";
+import { quiet } from "../support/harness/members.ts";
 
 const PRINTABLE = ["", "m1", "größte Müllabfuhr", "日本 語", "🗑️", "a\u0301", "{}<>&\"'\\"];
 const UNPRINTABLE = [

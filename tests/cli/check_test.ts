@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { existsSync } from "node:fs";
-import { Command, runCli } from "../../scripts/harness/command.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { Command, runCli } from "../support/harness/command.ts";
+import { until } from "../support/harness/waiting.ts";
 import { CheckedDemocracy } from "../../src/cli/check/checked_democracy.ts";
 import { readCheck } from "../../src/cli/check/health_check.ts";
 import type { Values } from "../../src/cli/settings/settings.ts";

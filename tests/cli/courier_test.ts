@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { assertEquals } from "@std/assert";
-import { until } from "../../scripts/harness/waiting.ts";
+import { until } from "../support/harness/waiting.ts";
 import { runCourier } from "../../src/cli/exec/courier.ts";
 
 Deno.test("the courier sends nothing while a process of the group is left", async () => {

@@ -1,9 +1,9 @@
 /** Runs the documented `democracy` commands. Their three machines become one member on loopback. */
 
 import { assertEquals, assertMatch } from "@std/assert";
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import { Command, runCli } from "../../scripts/harness/command.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import { Command, runCli } from "../support/harness/command.ts";
+import { until } from "../support/harness/waiting.ts";
 import { commandsLike } from "../doc_pages.ts";
 
 /** A lease that outlasts a busy machine, without the wait of a cold start. */

@@ -2,10 +2,10 @@ import { execFileSync } from "node:child_process";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { assert, assertEquals, assertGreater } from "@std/assert";
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import { sleep, until } from "../../scripts/harness/waiting.ts";
-import { Command } from "../../scripts/harness/command.ts";
-import { withCluster } from "../../scripts/harness/members.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import { sleep, until } from "../support/harness/waiting.ts";
+import { Command } from "../support/harness/command.ts";
+import { withCluster } from "../support/harness/members.ts";
 
 const WRITER = fileURLToPath(new URL("./writer.ts", import.meta.url));
 const PACE = ["--interval", "100ms", "--timeout", "1500ms", "--grace", "200ms"];

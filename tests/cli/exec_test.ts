@@ -1,7 +1,7 @@
 import process from "node:process";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { sleep, until } from "../../scripts/harness/waiting.ts";
-import { Command, runCli } from "../../scripts/harness/command.ts";
+import { sleep, until } from "../support/harness/waiting.ts";
+import { Command, runCli } from "../support/harness/command.ts";
 
 /** Uses a long lease. These tests cover commands, and a busy machine must not lose the lease during a test. */
 const ALONE = [

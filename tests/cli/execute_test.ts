@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import process from "node:process";
 import { assertEquals } from "@std/assert";
-import { until } from "../../scripts/harness/waiting.ts";
+import { until } from "../support/harness/waiting.ts";
 import { execute, type Execution, LOST } from "../../src/cli/exec/execute.ts";
 import { SignalRelay } from "../../src/cli/exec/signal_relay.ts";
 import type { ResignReason } from "../../src/core/effect.ts";

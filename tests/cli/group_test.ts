@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import process from "node:process";
 import { assertEquals } from "@std/assert";
-import { sleep } from "../../scripts/harness/waiting.ts";
+import { sleep } from "../support/harness/waiting.ts";
 import { Group, isBusyByPs, runsIn } from "../../src/cli/exec/group.ts";
 
 Deno.test("a group is busy while a child runs, but not with only its leader and a zombie", async () => {

@@ -1,8 +1,8 @@
 /** `exec --job` among real processes that fail, are killed, or are asked to stop. */
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import type { Command } from "../../scripts/harness/command.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import type { Command } from "../support/harness/command.ts";
 import { commandsLike } from "../doc_pages.ts";
 import { JobStage, UNTIL_ALLOWED } from "./job_stage.ts";
 

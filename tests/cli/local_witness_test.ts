@@ -2,8 +2,8 @@
 
 import { existsSync } from "node:fs";
 import { assert, assertEquals, assertGreaterOrEqual, assertMatch, assertStringIncludes } from "@std/assert";
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import { sleep } from "../../scripts/harness/waiting.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import { sleep } from "../support/harness/waiting.ts";
 import { formatRecord, parseRecord } from "../../src/wire/record_text.ts";
 import { local } from "../../src/witness/local.ts";
 import { commandsLike } from "../doc_pages.ts";

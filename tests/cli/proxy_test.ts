@@ -1,9 +1,9 @@
 /** Tests which requests follow the proxy variables in Deno. `tests/npm/suite/proxy.mjs` does so in Node and Bun. */
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { Command, runCli } from "../../scripts/harness/command.ts";
-import { capture } from "../../scripts/harness/process.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { Command, runCli } from "../support/harness/command.ts";
+import { capture } from "../support/harness/process.ts";
+import { until } from "../support/harness/waiting.ts";
 import { isThisMachine } from "../../src/cli/check/probe.ts";
 import { directStatus } from "../../src/cli/http/direct_request.ts";
 import { type Tool, toolTest } from "../tools.ts";

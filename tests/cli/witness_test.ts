@@ -2,9 +2,9 @@
 
 import { fileURLToPath } from "node:url";
 import { assertEquals, assertMatch, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
-import { Command } from "../../scripts/harness/command.ts";
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { Command } from "../support/harness/command.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import { until } from "../support/harness/waiting.ts";
 import { startMember } from "../../src/cli/member.ts";
 import { readSettings } from "../../src/cli/settings/read_settings.ts";
 import { MEMBER_SETTINGS } from "../../src/cli/settings/settings.ts";

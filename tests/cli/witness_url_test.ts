@@ -1,7 +1,7 @@
 /** What `--witness` accepts, and where its password must never show. */
 
 import { assert, assertEquals, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
-import { runCli } from "../../scripts/harness/command.ts";
+import { runCli } from "../support/harness/command.ts";
 import { readCheck } from "../../src/cli/check/health_check.ts";
 import { MANIFEST_SETTINGS } from "../../src/cli/settings/manifest_settings.ts";
 import { manifestOptions } from "../../src/cli/commands/manifests.ts";

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { resignationFor } from "../../scripts/harness/relocation.ts";
-import { Views } from "../../scripts/harness/views.ts";
-import { keepMessage } from "../../scripts/harness/keep.ts";
+import { resignationFor } from "../support/harness/relocation.ts";
+import { Views } from "../support/harness/views.ts";
+import { keepMessage } from "../support/harness/keep.ts";
 import { createMember, type MemberState, step, wakeAt } from "../../src/core/step.ts";
 import type { InputEvent, MemberConfig } from "../../src/core/input.ts";
 import type { SavedState } from "../../src/core/saved_state.ts";

@@ -1,7 +1,7 @@
 import { assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { ClosedError, Democracy, type Options, SourceError } from "../../mod.ts";
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import { QUICK, quiet } from "../../scripts/harness/members.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import { QUICK, quiet } from "../support/harness/members.ts";
 import { parseAddress } from "../../src/base/address.ts";
 import { type FindOptions, findSource, type LocalNetwork } from "../../src/discovery/find_source.ts";
 import { resolveOptions } from "../../src/options/options.ts";

@@ -1,7 +1,7 @@
 /** Links resolve in the repository and in the JSR package. `tests/npm/suite/package.mjs` checks the npm tarball. */
 
 import { assert, assertEquals } from "@std/assert";
-import { capture, ROOT } from "../../scripts/harness/process.ts";
+import { capture, ROOT } from "../support/harness/process.ts";
 import { documentPaths, pagePaths } from "../../scripts/npm/documents.ts";
 import { brokenLinks } from "../npm/suite/links.mjs";
 

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { existsSync } from "node:fs";
-import { ROOT } from "../../scripts/harness/process.ts";
+import { ROOT } from "../support/harness/process.ts";
 import { EVENT_NAMES } from "../../src/base/message_name.ts";
 import { Counters, SUSPICIOUS } from "../../src/ipc/counters.ts";
 import { DURATIONS, NUMBERS } from "../../src/metrics/catalogue.ts";

@@ -1,10 +1,10 @@
 /** Runs the documented tasks. */
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { capture, follow, ROOT, type RunOptions } from "../../scripts/harness/process.ts";
-import { until } from "../../scripts/harness/waiting.ts";
-import { parseScale } from "../../scripts/simulate/scale/arguments.ts";
-import { EXPERIMENTS } from "../../scripts/simulate/scale/experiments.ts";
+import { capture, follow, ROOT, type RunOptions } from "../support/harness/process.ts";
+import { until } from "../support/harness/waiting.ts";
+import { parseScale } from "../support/simulate/scale/arguments.ts";
+import { EXPERIMENTS } from "../support/simulate/scale/experiments.ts";
 import { commandsLike } from "../doc_pages.ts";
 import { repositoryCopy } from "../repository_copy.ts";
 

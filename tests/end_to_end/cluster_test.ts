@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertGreater } from "@std/assert";
 import type { Democracy } from "../../mod.ts";
-import { agreed, leaders, QUICK, withCluster } from "../../scripts/harness/members.ts";
-import { block, sleep, until } from "../../scripts/harness/waiting.ts";
+import { agreed, leaders, QUICK, withCluster } from "../support/harness/members.ts";
+import { block, sleep, until } from "../support/harness/waiting.ts";
 
 function others(members: readonly Democracy[], member: Democracy): Democracy[] {
   return members.filter((other) => other !== member);

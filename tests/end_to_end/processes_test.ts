@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertGreater, assertNotEquals } from "@std/assert";
-import { QUICK } from "../../scripts/harness/members.ts";
-import { sleep, until } from "../../scripts/harness/waiting.ts";
+import { QUICK } from "../support/harness/members.ts";
+import { sleep, until } from "../support/harness/waiting.ts";
 import { type MemberProcess, overlaps, withProcesses } from "./processes.ts";
 
 /** The leader first, then the others. */

@@ -2,8 +2,8 @@ import { assert, assertEquals, assertGreater, assertMatch } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { docBlock, firstSteps } from "../doc_pages.ts";
 import { temporaryFolder } from "../repository_copy.ts";
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import { until } from "../support/harness/waiting.ts";
 
 const IMPORT_MAP = fileURLToPath(new URL("../npm_only.import_map.json", import.meta.url));
 /** The programs get another home directory, but keep Deno's cache. */

@@ -7,9 +7,9 @@ import type { Claim, Message, Request, Rumor } from "../../src/core/message/mess
 import { fragment } from "../../src/wire/fragments.ts";
 import { encodeValue } from "../../src/wire/value.ts";
 import { Attacker } from "./attacker.ts";
-import { agreed, quiet, withCluster } from "../../scripts/harness/members.ts";
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import { sleep, until } from "../../scripts/harness/waiting.ts";
+import { agreed, quiet, withCluster } from "../support/harness/members.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import { sleep, until } from "../support/harness/waiting.ts";
 
 const CLUSTER = `strangers ${crypto.randomUUID()}`;
 const SLOW = { interval: 100, timeout: 1000, cluster: CLUSTER, broadcast: false } as const;

@@ -2,8 +2,8 @@
 
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { Democracy } from "../../mod.ts";
-import { capture, NPM_IMPORTS, ROOT } from "../../scripts/harness/process.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { capture, NPM_IMPORTS, ROOT } from "../support/harness/process.ts";
+import { until } from "../support/harness/waiting.ts";
 import { withAttach } from "../../src/host/seams.ts";
 
 Deno.test("members find each other through the record, and the last one leads alone", async () => {

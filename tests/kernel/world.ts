@@ -5,7 +5,7 @@
  * @module
  */
 
-import { startKernel } from "../../scripts/harness/kernel.ts";
+import { startKernel } from "../support/harness/kernel.ts";
 import type { Effect } from "../../src/core/effect.ts";
 import type { Ends, List, MemberConfig } from "../../src/core/input.ts";
 import * as leaseEntry from "../../src/core/lease/mod.ts";

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertLess, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
 import { Democracy } from "../../mod.ts";
-import { QUICK, quiet } from "../../scripts/harness/members.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { QUICK, quiet } from "../support/harness/members.ts";
+import { until } from "../support/harness/waiting.ts";
 import { JobError, PermissionError, WitnessError } from "../../src/base/errors.ts";
 import { LIMITS } from "../../src/base/limits.ts";
 import type { Witness } from "../../src/host/witness.ts";

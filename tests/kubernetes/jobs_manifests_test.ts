@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertGreater } from "@std/assert";
 import { parseAllDocuments, stringify } from "yaml";
 import { printManifests } from "../../src/cli/commands/manifests.ts";
-import { capture } from "../../scripts/harness/process.ts";
+import { capture } from "../support/harness/process.ts";
 import { type Tool, toolTest } from "../tools.ts";
 import { FINE, type Objects, objectsOf, workloadOf } from "./manifest_objects.ts";
 

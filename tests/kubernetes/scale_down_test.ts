@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { Democracy, type Discovery } from "../../mod.ts";
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import { until } from "../support/harness/waiting.ts";
 import { dnsPeers } from "../../src/discovery/dns_peers.ts";
 import { endpointsPeers, kubernetesPeers } from "../../src/kubernetes/mod.ts";
 import { FakeApiServer } from "./fake/api_server.ts";

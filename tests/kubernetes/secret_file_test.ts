@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { Democracy, type Options } from "../../mod.ts";
-import { quiet } from "../../scripts/harness/members.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { quiet } from "../support/harness/members.ts";
+import { until } from "../support/harness/waiting.ts";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
 
 const POD = { POD_NAME: "app-0", POD_IP: "127.0.0.1", POD_NAMESPACE: "shop" };

@@ -1,9 +1,9 @@
 import { writeFile } from "node:fs/promises";
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { capture } from "../../scripts/harness/process.ts";
+import { capture } from "../support/harness/process.ts";
 import { FakeApiServer } from "./fake/api_server.ts";
 import { makeCertificate } from "./fake/certificate.ts";
-import { HAS_IPV6 } from "../../scripts/harness/loopbacks.ts";
+import { HAS_IPV6 } from "../support/harness/loopbacks.ts";
 
 const PROBE = new URL("./tls_probe.ts", import.meta.url).pathname;
 /** Environment variables that users set to work around TLS errors. */

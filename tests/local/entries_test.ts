@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
 import type { Socket } from "node:net";
-import { sleep, until } from "../../scripts/harness/waiting.ts";
+import { sleep, until } from "../support/harness/waiting.ts";
 import type { Ends } from "../../src/core/input.ts";
 import { attachOf } from "../../src/host/seams.ts";
 import { localWitness } from "../../src/witness/local.ts";

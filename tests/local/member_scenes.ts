@@ -5,8 +5,8 @@
  */
 
 import { assert, assertEquals } from "@std/assert";
-import { capture } from "../../scripts/harness/process.ts";
-import { sleep } from "../../scripts/harness/waiting.ts";
+import { capture } from "../support/harness/process.ts";
+import { sleep } from "../support/harness/waiting.ts";
 import { local } from "../../src/witness/local.ts";
 import { type Logged, type Runner, Stage } from "./stage.ts";
 

@@ -6,8 +6,8 @@
 
 import { assert } from "@std/assert";
 import { cpSync } from "node:fs";
-import { follow, type Followed, mustRun, ROOT } from "../../scripts/harness/process.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { follow, type Followed, mustRun, ROOT } from "../support/harness/process.ts";
+import { until } from "../support/harness/waiting.ts";
 import { bundle } from "../../scripts/npm/bundle.ts";
 import { rangesOf, readConfig } from "../../scripts/npm/manifest.ts";
 import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";

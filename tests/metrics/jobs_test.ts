@@ -3,8 +3,8 @@ import { MeterProvider } from "@opentelemetry/sdk-metrics";
 import { schedule } from "../../src/jobs/mod.ts";
 import { instrument, PrometheusText } from "../../src/metrics/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
-import { quiet } from "../../scripts/harness/members.ts";
-import { capture, ROOT } from "../../scripts/harness/process.ts";
+import { quiet } from "../support/harness/members.ts";
+import { capture, ROOT } from "../support/harness/process.ts";
 import { Collector } from "./collector.ts";
 
 const NAME = 'a\\"} 1 {x="é';

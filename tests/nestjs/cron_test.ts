@@ -1,7 +1,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import type { FiringContext } from "../../src/jobs/mod.ts";
 import { type JobDefaults, Scheduled, type ScheduledOptions } from "../../src/nestjs/mod.ts";
-import { capture } from "../../scripts/harness/process.ts";
+import { capture } from "../support/harness/process.ts";
 import { bootstrap, DAY, decorate } from "./application.ts";
 
 /** Returns the times of day in UTC at which a job fires in its first day, a Friday in January. */

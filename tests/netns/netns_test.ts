@@ -1,8 +1,8 @@
-import { reasonAgainst } from "../../scripts/harness/netns/ability.ts";
+import { reasonAgainst } from "../support/harness/netns/ability.ts";
 import { badManners, JITTER, TWICE } from "./bad_manners.ts";
 import { CUTS } from "./cuts.ts";
 import { LOSSES } from "./losses.ts";
-import type { Network } from "../../scripts/harness/netns/network.ts";
+import type { Network } from "../support/harness/netns/network.ts";
 import { PLAIN } from "./plain.ts";
 import { RelayProcess } from "./relay_process.ts";
 import { Runtimes } from "./runtimes.ts";

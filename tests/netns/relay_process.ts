@@ -4,10 +4,10 @@
  * @module
  */
 
-import { IN_DENO } from "../../scripts/harness/member_process.ts";
-import { readLines } from "../../scripts/harness/lines.ts";
-import { capture, ROOT } from "../../scripts/harness/process.ts";
-import type { Network } from "../../scripts/harness/netns/network.ts";
+import { IN_DENO } from "../support/harness/member_process.ts";
+import { readLines } from "../support/harness/lines.ts";
+import { capture, ROOT } from "../support/harness/process.ts";
+import type { Network } from "../support/harness/netns/network.ts";
 
 const PROGRAM = "tests/netns/relay_program.ts";
 const RELAY_ANSWER_TIME = 15_000;

@@ -1,8 +1,8 @@
 /** Prisma and Drizzle set up a new database inside `runOnce`, and leave the witness's table alone. */
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { mustRun } from "../../scripts/harness/process.ts";
-import { missingServer, startPostgres } from "../../scripts/harness/servers.ts";
+import { mustRun } from "../support/harness/process.ts";
+import { missingServer, startPostgres } from "../support/harness/servers.ts";
 import { Project } from "./project.ts";
 
 const PACKAGES = ["pg@8", "prisma@6.19", "@prisma/adapter-pg@7", "drizzle-kit@0.31", "drizzle-orm@0.44"];

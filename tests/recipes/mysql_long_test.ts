@@ -1,8 +1,8 @@
 /** The installed package reaches MySQL from Node, and Drizzle leaves its table alone. */
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { startMysql, startTlsMariadb } from "../../scripts/harness/mysql_servers.ts";
-import { missingServer } from "../../scripts/harness/servers.ts";
+import { startMysql, startTlsMariadb } from "../support/harness/mysql_servers.ts";
+import { missingServer } from "../support/harness/servers.ts";
 import { docBlock } from "../doc_pages.ts";
 import { Project } from "./project.ts";
 

@@ -2,8 +2,8 @@
 
 import { assertEquals } from "@std/assert";
 import { existsSync } from "node:fs";
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import { sleep } from "../../scripts/harness/waiting.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import { sleep } from "../support/harness/waiting.ts";
 import { docBlock } from "../doc_pages.ts";
 import { Project, withPattern } from "./project.ts";
 import { assertHandsOver } from "./shutdown.ts";

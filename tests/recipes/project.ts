@@ -11,8 +11,8 @@ import { rmSync } from "node:fs";
 import { dirname } from "node:path";
 import process from "node:process";
 import { currentNpm } from "../../scripts/build_npm.ts";
-import { capture, mustRun, ROOT } from "../../scripts/harness/process.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { capture, mustRun, ROOT } from "../support/harness/process.ts";
+import { until } from "../support/harness/waiting.ts";
 import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
 
 /** How long a busy machine may take to compile, or `Deno.cron` to fire, in ms. */

@@ -3,11 +3,11 @@
 import { assert, assertMatch } from "@std/assert";
 import { fetchRuntime } from "../../scripts/npm/runtimes.ts";
 import { OUTPUT } from "../../scripts/build_npm.ts";
-import { capture } from "../../scripts/harness/process.ts";
-import { freePort, missingServer } from "../../scripts/harness/servers.ts";
+import { capture } from "../support/harness/process.ts";
+import { freePort, missingServer } from "../support/harness/servers.ts";
 import { docBlock } from "../doc_pages.ts";
 import { temporaryFolder } from "../repository_copy.ts";
-import { startTlsPostgres, startTlsRedis } from "../../scripts/harness/tls_servers.ts";
+import { startTlsPostgres, startTlsRedis } from "../support/harness/tls_servers.ts";
 import { Project } from "./project.ts";
 
 const bun = await fetchRuntime("Bun", "1", OUTPUT);

@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { capture } from "../../scripts/harness/process.ts";
+import { capture } from "../support/harness/process.ts";
 import { jsrFiles, stageJsr } from "../../scripts/release/jsr.ts";
 import { commandsLike } from "../doc_pages.ts";
 import { type Registry, startRegistry } from "./registry.ts";

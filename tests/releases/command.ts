@@ -5,8 +5,8 @@
  * @module
  */
 
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import { sleep, until } from "../../scripts/harness/waiting.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import { sleep, until } from "../support/harness/waiting.ts";
 import { type Project, runIn, Running } from "./projects.ts";
 
 const COMMAND = "node_modules/.bin/democracy";

@@ -2,8 +2,8 @@
 
 import { assertEquals } from "@std/assert";
 import { pathToFileURL } from "node:url";
-import { quiet } from "../../scripts/harness/members.ts";
-import { mustRun } from "../../scripts/harness/process.ts";
+import { quiet } from "../support/harness/members.ts";
+import { mustRun } from "../support/harness/process.ts";
 import * as today from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { temporaryFolder } from "../repository_copy.ts";

@@ -2,8 +2,8 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { pathToFileURL } from "node:url";
-import { mustRun } from "../../scripts/harness/process.ts";
-import { resignationFor } from "../../scripts/harness/relocation.ts";
+import { mustRun } from "../support/harness/process.ts";
+import { resignationFor } from "../support/harness/relocation.ts";
 import type { InputEvent } from "../../src/core/input.ts";
 import { createMember, type MemberState, step } from "../../src/core/step.ts";
 import { createWire, type Wire } from "../../src/wire/wire.ts";

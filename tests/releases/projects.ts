@@ -7,9 +7,9 @@
 import { assertMatch } from "@std/assert";
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { currentNpm } from "../../scripts/build_npm.ts";
-import { cacheHome } from "../../scripts/harness/cache.ts";
-import { readLines } from "../../scripts/harness/lines.ts";
-import { capture, mustRun, type RunResult } from "../../scripts/harness/process.ts";
+import { cacheHome } from "../support/harness/cache.ts";
+import { readLines } from "../support/harness/lines.ts";
+import { capture, mustRun, type RunResult } from "../support/harness/process.ts";
 import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
 import { type Folder, temporaryFolder } from "../repository_copy.ts";
 

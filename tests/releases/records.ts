@@ -6,8 +6,8 @@
 
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import { until } from "../support/harness/waiting.ts";
 import type { Project } from "./projects.ts";
 import { type Firing, PERIOD, RecordedMember, type Settings } from "./recorded_member.ts";
 import { folderOf } from "./stored.ts";

@@ -10,7 +10,7 @@ import { hostname } from "node:os";
 import { dirname } from "node:path";
 import { Redis } from "npm:ioredis@^5";
 import pg from "npm:pg@^8";
-import { missingServer, type Server, startPostgres, startRedis } from "../../scripts/harness/servers.ts";
+import { missingServer, type Server, startPostgres, startRedis } from "../support/harness/servers.ts";
 import { FakeApiServer, type Json } from "../kubernetes/fake/api_server.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 

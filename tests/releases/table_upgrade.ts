@@ -5,8 +5,8 @@
  */
 
 import { assert, assertEquals } from "@std/assert";
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import { until } from "../support/harness/waiting.ts";
 import { docBlock } from "../doc_pages.ts";
 import type { Project } from "./projects.ts";
 import { RecordedMember } from "./recorded_member.ts";

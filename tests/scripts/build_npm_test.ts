@@ -2,7 +2,7 @@
 // against code that it cannot handle.
 import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { outdatedFiles } from "../../scripts/build_manifest.ts";
-import { ROOT } from "../../scripts/harness/process.ts";
+import { ROOT } from "../support/harness/process.ts";
 import { sharedNames } from "../../scripts/npm/bundle.ts";
 import { copyDeclarations, dntOptions } from "../../scripts/npm/declarations.ts";
 import { type Config, manifestOf, rangesOf, repositoryPage, TYPES } from "../../scripts/npm/manifest.ts";

@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { capture, ROOT } from "../../scripts/harness/process.ts";
+import { capture, ROOT } from "../support/harness/process.ts";
 import { type Candidate, obstaclesOf } from "../../scripts/release/checks.ts";
 import { type Publication, publish } from "../../scripts/release/publish.ts";
 import { toolTest } from "../tools.ts";

@@ -1,7 +1,7 @@
 import { getPriority } from "node:os";
 import process from "node:process";
 import { assert, assertEquals, assertGreater, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
-import { follow, ROOT } from "../../scripts/harness/process.ts";
+import { follow, ROOT } from "../support/harness/process.ts";
 import { runDenoTests } from "../../scripts/test/deno_tests.ts";
 import {
   CPU_BOUND,
@@ -21,7 +21,7 @@ import { tellNeeds } from "../../scripts/test/needs.ts";
 import { type Job, runJobs } from "../../scripts/test/pool.ts";
 import { NICENESS } from "../../scripts/test/priority.ts";
 import { type TestRun, TIME_LIMITS, watch } from "../../scripts/test/watched.ts";
-import { sleep, until } from "../../scripts/harness/waiting.ts";
+import { sleep, until } from "../support/harness/waiting.ts";
 import { type Tool, toolTest } from "../tools.ts";
 
 Deno.test("live report: finished and running tests and their files are tracked, however the output is split", () => {

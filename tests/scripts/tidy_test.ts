@@ -51,11 +51,11 @@ Deno.test("tidy: an import against the layering is found", () => {
 
 Deno.test("tidy: tests, bench, demo and simulator share only the harness", () => {
   const shared = {
-    "scripts/demo.ts": `import "./demo/a.ts";\nimport "./harness/a.ts";`,
-    "scripts/bench/scale/a.ts": `import "../figure.ts";\nimport "../../harness/a.ts";`,
-    "tests/cli/a.ts": `import "../assert.ts";\nimport "./b.ts";\nimport "../../scripts/harness/a.ts";`,
+    "scripts/demo.ts": `import "./demo/a.ts";\nimport "../tests/support/harness/a.ts";`,
+    "scripts/bench/scale/a.ts": `import "../figure.ts";\nimport "../../../tests/support/harness/a.ts";`,
+    "tests/cli/a.ts": `import "../assert.ts";\nimport "./b.ts";\nimport "../../tests/support/harness/a.ts";`,
     "tests/scripts/a.ts": `import "../../scripts/bench/a.ts";\nimport "../../scripts/demo.ts";`,
-    "tests/simulation/a.ts": `import "../../scripts/simulate/a.ts";`,
+    "tests/simulation/a.ts": `import "../../tests/support/simulate/a.ts";`,
     "scripts/ok.ts": `import "./test/a.ts";`,
   };
   assertEquals(found(shared), []);
@@ -67,7 +67,7 @@ Deno.test("tidy: tests, bench, demo and simulator share only the harness", () =>
       "../../scripts/bench/b.ts",
     ],
     ["tests/netns/a.ts", "../end_to_end/b.ts"],
-    ["scripts/harness/a.ts", "../demo/b.ts"],
+    ["tests/support/harness/a.ts", "../simulate/b.ts"],
   ];
   for (const [path = "", target] of borrowed) {
     assertEquals(found({ [path]: `import "${target}";` }), [`layers ${path}:1`]);
@@ -120,7 +120,7 @@ Deno.test("tidy: an unused allowance in a rule is found", () => {
     `"yaml" of cli`,
     "discovery",
     "src/core/input.ts",
-    "scripts/simulate of tests/ui",
+    "tests/support/simulate of tests/ui",
   ];
   for (const name of gone) assertEquals(stale.includes(name), true, `${name} is stale`);
 });

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertGreater, assertLess, assertStringIncludes } from "@std/assert";
 import { createSocket } from "node:dgram";
 import { connect } from "node:net";
-import { until } from "../../scripts/harness/waiting.ts";
+import { until } from "../support/harness/waiting.ts";
 import { withSidecar } from "./serving.ts";
 
 /** Returns the status of a raw request. Uses HTTP/1.0 if `host` is undefined. */

@@ -1,8 +1,8 @@
 import { assert, assertEquals } from "@std/assert";
-import { capture } from "../../scripts/harness/process.ts";
-import { Command } from "../../scripts/harness/command.ts";
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import { sleep } from "../../scripts/harness/waiting.ts";
+import { capture } from "../support/harness/process.ts";
+import { Command } from "../support/harness/command.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import { sleep } from "../support/harness/waiting.ts";
 import { docBlock } from "../doc_pages.ts";
 import { type Tool, toolTest } from "../tools.ts";
 

@@ -1,8 +1,8 @@
 import { assert, assertEquals } from "@std/assert";
 import * as core from "../../src/core/step.ts";
-import { carryOf } from "../../scripts/simulate/world/carry.ts";
-import { runWalk } from "../../scripts/simulate/explore/run_walk.ts";
-import { replayCommand, seedsFrom } from "../../scripts/simulate/sweep.ts";
+import { carryOf } from "../support/simulate/world/carry.ts";
+import { runWalk } from "../support/simulate/explore/run_walk.ts";
+import { replayCommand, seedsFrom } from "../support/simulate/sweep.ts";
 import type { Mutant } from "./mutants/mutant.ts";
 import { simulateWith } from "./mutants/plant.ts";
 

@@ -1,9 +1,9 @@
 import { assert, assertEquals } from "@std/assert";
 import * as core from "../../src/core/step.ts";
-import { carryOf } from "../../scripts/simulate/world/carry.ts";
-import { runSeed } from "../../scripts/simulate/run_seed.ts";
-import { planOf } from "../../scripts/simulate/faults/seed_plan.ts";
-import { seedsFrom } from "../../scripts/simulate/sweep.ts";
+import { carryOf } from "../support/simulate/world/carry.ts";
+import { runSeed } from "../support/simulate/run_seed.ts";
+import { planOf } from "../support/simulate/faults/seed_plan.ts";
+import { seedsFrom } from "../support/simulate/sweep.ts";
 import { FIRST, SEEDS, testParts } from "./sweep_parts.ts";
 
 // The other eight hundred are in long_sweep_test.ts.

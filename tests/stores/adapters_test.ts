@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
-import { capture } from "../../scripts/harness/process.ts";
+import { capture } from "../support/harness/process.ts";
 import { Calls } from "../../src/witness/connection/calls.ts";
 import { postgres } from "../../src/witness/postgres.ts";
 import { redis } from "../../src/witness/redis.ts";

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
-import { capture } from "../../scripts/harness/process.ts";
-import { startPostgres } from "../../scripts/harness/servers.ts";
+import { capture } from "../support/harness/process.ts";
+import { startPostgres } from "../support/harness/servers.ts";
 import type { Witness } from "../../src/host/witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
 import { ending, oldPg, openClient, openPool, pg, postgres3, postgres4 } from "./postgres_clients.ts";

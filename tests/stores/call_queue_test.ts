@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { sleep } from "../../scripts/harness/waiting.ts";
+import { sleep } from "../support/harness/waiting.ts";
 import { CallQueue } from "../../src/witness/connection/call_queue.ts";
 import { denoKv, type DenoKvClient } from "../../src/witness/deno_kv.ts";
 import { mysqlLink } from "../../src/witness/mysql/table.ts";

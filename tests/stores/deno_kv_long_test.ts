@@ -1,12 +1,12 @@
 /// <reference lib="deno.unstable" />
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import { KV_TOKEN, startKvConnect } from "../../scripts/harness/deno_kv_servers.ts";
-import { capture, mustRun, NPM_IMPORTS, ROOT, type RunResult } from "../../scripts/harness/process.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import { KV_TOKEN, startKvConnect } from "../support/harness/deno_kv_servers.ts";
+import { capture, mustRun, NPM_IMPORTS, ROOT, type RunResult } from "../support/harness/process.ts";
 import { bundle } from "../../scripts/npm/bundle.ts";
 import { rangesOf, readConfig } from "../../scripts/npm/manifest.ts";
 import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { until } from "../support/harness/waiting.ts";
 import { Democracy } from "../../mod.ts";
 import { denoKv } from "../../src/witness/deno_kv.ts";
 import { docBlock } from "../doc_pages.ts";

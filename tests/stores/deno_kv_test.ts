@@ -2,8 +2,8 @@
 import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { DatabaseSync } from "node:sqlite";
 import { resolve } from "node:path";
-import { KV_TOKEN, startKvConnect } from "../../scripts/harness/deno_kv_servers.ts";
-import { sleep } from "../../scripts/harness/waiting.ts";
+import { KV_TOKEN, startKvConnect } from "../support/harness/deno_kv_servers.ts";
+import { sleep } from "../support/harness/waiting.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { denoKv, type DenoKvClient } from "../../src/witness/deno_kv.ts";
 import { fileRisk } from "../../src/witness/deno_kv/sharing.ts";

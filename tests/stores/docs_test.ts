@@ -1,6 +1,6 @@
 import { assert, assertMatch } from "@std/assert";
-import { capture, NPM_IMPORTS } from "../../scripts/harness/process.ts";
-import { DURABLE_REDIS, startPostgres, startRedis } from "../../scripts/harness/servers.ts";
+import { capture, NPM_IMPORTS } from "../support/harness/process.ts";
+import { DURABLE_REDIS, startPostgres, startRedis } from "../support/harness/servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
 import { docBlock } from "../doc_pages.ts";

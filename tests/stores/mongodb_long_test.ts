@@ -1,9 +1,9 @@
 import { assert, assertEquals, assertMatch, assertRejects, assertStringIncludes } from "@std/assert";
 import { inspect } from "node:util";
-import { administer, startMongodb, startReplicaSet } from "../../scripts/harness/mongodb_servers.ts";
-import { capture, mustRun, NPM_IMPORTS } from "../../scripts/harness/process.ts";
-import type { Server } from "../../scripts/harness/servers.ts";
-import { sleep } from "../../scripts/harness/waiting.ts";
+import { administer, startMongodb, startReplicaSet } from "../support/harness/mongodb_servers.ts";
+import { capture, mustRun, NPM_IMPORTS } from "../support/harness/process.ts";
+import type { Server } from "../support/harness/servers.ts";
+import { sleep } from "../support/harness/waiting.ts";
 import { isDenial } from "../../src/jobs/records/denial.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { docBlock } from "../doc_pages.ts";

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
 import { inspect } from "node:util";
-import { startMongodb, startReplicaSet } from "../../scripts/harness/mongodb_servers.ts";
+import { startMongodb, startReplicaSet } from "../support/harness/mongodb_servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { mongodb, type MongodbDatabase } from "../../src/witness/mongodb.ts";
 import { connectionStringOf } from "../../src/witness/mongodb/link.ts";

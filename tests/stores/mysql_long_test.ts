@@ -5,9 +5,9 @@ import {
   startMariadb,
   startMysql,
   startTlsMariadb,
-} from "../../scripts/harness/mysql_servers.ts";
-import { capture, NPM_IMPORTS } from "../../scripts/harness/process.ts";
-import { freePort, type Server } from "../../scripts/harness/servers.ts";
+} from "../support/harness/mysql_servers.ts";
+import { capture, NPM_IMPORTS } from "../support/harness/process.ts";
+import { freePort, type Server } from "../support/harness/servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { mysql } from "../../src/witness/mysql.ts";
 import { docBlock } from "../doc_pages.ts";

@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import { startMariadb } from "../../scripts/harness/mysql_servers.ts";
+import { startMariadb } from "../support/harness/mysql_servers.ts";
 import { mysql } from "../../src/witness/mysql.ts";
 import { mysqlTls, mysqlUrlIn } from "../../src/witness/mysql/url.ts";
 import { callbacks } from "./mysql_clients.ts";

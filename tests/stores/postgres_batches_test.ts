@@ -1,7 +1,7 @@
 /** Calls that overlap share a statement, and each still has the outcome that it would have alone. */
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { type Server, startPostgres } from "../../scripts/harness/servers.ts";
+import { type Server, startPostgres } from "../support/harness/servers.ts";
 import { isSplit } from "../../src/host/seams.ts";
 import type { Witness } from "../../src/host/witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";

@@ -1,7 +1,7 @@
 /** All members find the same table, and notice when there are two. */
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
-import { startPgBouncer, startPostgres } from "../../scripts/harness/servers.ts";
+import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";
 import { isSplit } from "../../src/host/seams.ts";
 import type { Witness } from "../../src/host/witness.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";

@@ -1,9 +1,9 @@
 /** Runs the service of docs/production.md against a real Postgres. */
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { NPM_IMPORTS } from "../../scripts/harness/process.ts";
-import { freePort, startPostgres } from "../../scripts/harness/servers.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { NPM_IMPORTS } from "../support/harness/process.ts";
+import { freePort, startPostgres } from "../support/harness/servers.ts";
+import { until } from "../support/harness/waiting.ts";
 import { docBlock } from "../doc_pages.ts";
 import { openPool } from "./postgres_clients.ts";
 import { eventually, serverTest } from "./support.ts";

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { DURABLE_REDIS, freePort, startRedis, startSentinel } from "../../scripts/harness/servers.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { DURABLE_REDIS, freePort, startRedis, startSentinel } from "../support/harness/servers.ts";
+import { until } from "../support/harness/waiting.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { redis } from "../../src/witness/redis.ts";
 import {

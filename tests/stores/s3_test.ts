@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
 import { inspect } from "node:util";
-import { BUCKET, S3_LOGIN, startMinio } from "../../scripts/harness/s3_servers.ts";
+import { BUCKET, S3_LOGIN, startMinio } from "../support/harness/s3_servers.ts";
 import { withoutPasswords } from "../../src/base/passwords.ts";
 import { isDenial } from "../../src/jobs/records/denial.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";

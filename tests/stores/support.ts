@@ -4,8 +4,8 @@
  * @module
  */
 
-import { missingServer, type SERVER_TOOLS } from "../../scripts/harness/servers.ts";
-import { sleep } from "../../scripts/harness/waiting.ts";
+import { missingServer, type SERVER_TOOLS } from "../support/harness/servers.ts";
+import { sleep } from "../support/harness/waiting.ts";
 import { attachOf } from "../../src/host/seams.ts";
 import type { Witness } from "../../src/host/witness.ts";
 

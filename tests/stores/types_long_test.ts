@@ -1,5 +1,5 @@
 import { assert } from "@std/assert";
-import { capture } from "../../scripts/harness/process.ts";
+import { capture } from "../support/harness/process.ts";
 
 Deno.test("stores: the types of the real clients fit", async () => {
   const files = ["postgres", "redis"].map((store) => `tests/stores/${store}_clients.ts`);

@@ -1,8 +1,8 @@
 import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { connect, createServer } from "node:net";
 import { inspect } from "node:util";
-import { capture } from "../../scripts/harness/process.ts";
-import { freePort, startPostgres, startRedis } from "../../scripts/harness/servers.ts";
+import { capture } from "../support/harness/process.ts";
+import { freePort, startPostgres, startRedis } from "../support/harness/servers.ts";
 import { WitnessError } from "../../src/base/errors.ts";
 import { asSplit, isSplit } from "../../src/host/seams.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";

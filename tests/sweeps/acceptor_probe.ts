@@ -1,6 +1,6 @@
 /** Prints the bytes that a voter keeps for an election, without its name. Needs `--expose-gc`. */
 
-import { heapUsed } from "../../scripts/harness/heap.ts";
+import { heapUsed } from "../support/harness/heap.ts";
 import { remindHolders } from "../../src/core/election/reminders.ts";
 import { freeReleased, supportRequest, vote } from "../../src/core/lease/mod.ts";
 import { bootOf, EPOCH, puppetOf, Solo } from "../core/harness.ts";

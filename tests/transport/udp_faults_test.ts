@@ -2,7 +2,7 @@
 
 import { assertEquals, assertInstanceOf, assertMatch, assertRejects } from "@std/assert";
 import type { Socket, SocketOptions } from "node:dgram";
-import { until } from "../../scripts/harness/waiting.ts";
+import { until } from "../support/harness/waiting.ts";
 import { builtin } from "../../src/base/builtin.ts";
 import { AddressInUseError, BindError } from "../../src/base/errors.ts";
 import type { Datagram } from "../../src/transport/datagram.ts";

@@ -3,8 +3,8 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { once } from "node:events";
 import { get } from "node:http";
-import { Command, runCli } from "../../scripts/harness/command.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { Command, runCli } from "../support/harness/command.ts";
+import { until } from "../support/harness/waiting.ts";
 import { formatNames } from "../../src/jobs/records/names.ts";
 import { formatJob, jobKey } from "../../src/jobs/records/record.ts";
 import { localWitness } from "../../src/witness/local.ts";

@@ -5,7 +5,7 @@
  */
 
 import type { Witness } from "../../mod.ts";
-import { quiet } from "../../scripts/harness/members.ts";
+import { quiet } from "../support/harness/members.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import type { Page } from "../../src/ui/mod.ts";

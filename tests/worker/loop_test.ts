@@ -12,7 +12,7 @@ import { Latch } from "../../src/ipc/latch.ts";
 import { serve } from "../../src/worker/serve.ts";
 import { localPorts, type Port } from "../../src/ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../../src/ipc/protocol.ts";
-import { block, until } from "../../scripts/harness/waiting.ts";
+import { block, until } from "../support/harness/waiting.ts";
 
 interface Bench {
   readonly port: Port<LoopCommand, LoopReport>;

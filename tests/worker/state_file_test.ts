@@ -1,9 +1,9 @@
 import { assertEquals, assertInstanceOf, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import fs from "node:fs";
 import { AddressInUseError, Democracy, StateError } from "../../mod.ts";
-import { freeAddresses } from "../../scripts/harness/addresses.ts";
-import { QUICK, quiet } from "../../scripts/harness/members.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { freeAddresses } from "../support/harness/addresses.ts";
+import { QUICK, quiet } from "../support/harness/members.ts";
+import { until } from "../support/harness/waiting.ts";
 import type { SavedState } from "../../src/core/saved_state.ts";
 import { BOUNDS, LIMITS } from "../../src/base/limits.ts";
 import { resolveOptions } from "../../src/options/options.ts";

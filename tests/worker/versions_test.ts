@@ -19,7 +19,7 @@ import { Latch } from "../../src/ipc/latch.ts";
 import { serve } from "../../src/worker/serve.ts";
 import { localPorts, type Port } from "../../src/ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../../src/ipc/protocol.ts";
-import { until } from "../../scripts/harness/waiting.ts";
+import { until } from "../support/harness/waiting.ts";
 
 const CLUSTER = "two versions";
 const BODY = FIXED_BYTES + 1 + CLUSTER.length + 2 * BOOT_BYTES;

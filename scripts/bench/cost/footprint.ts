@@ -9,13 +9,13 @@ import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { currentNpm, OUTPUT } from "../../build_npm.ts";
-import { ROOT } from "../../harness/process.ts";
-import { SMOKE_HELP } from "../../harness/smoke.ts";
-import { median } from "../../harness/statistics.ts";
-import { table } from "../../harness/table.ts";
+import { ROOT } from "../../../tests/support/harness/process.ts";
+import { SMOKE_HELP } from "../../../tests/support/harness/smoke.ts";
+import { median } from "../../../tests/support/harness/statistics.ts";
+import { table } from "../../../tests/support/harness/table.ts";
 import { runtimes } from "../../npm/runtimes.ts";
 import { stageJsr } from "../../release/jsr.ts";
-import { readWanted } from "../../wanted.ts";
+import { readWanted } from "../../../tests/support/harness/wanted.ts";
 import { type Effort, effortOf } from "../effort.ts";
 import { playRound, type Sample, type Subject } from "./footprint/round.ts";
 

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { Cluster } from "../../harness/cluster.ts";
-import { sleep } from "../../harness/waiting.ts";
+import type { Cluster } from "../../../tests/support/harness/cluster.ts";
+import { sleep } from "../../../tests/support/harness/waiting.ts";
 import { bounded, digits, type Figure, type Section, unjudged, zero } from "../figure.ts";
-import { deafening, losing, parting, type Passes, Relay } from "../../harness/relay.ts";
+import { deafening, losing, parting, type Passes, Relay } from "../../../tests/support/harness/relay.ts";
 import {
   countHappenings,
   DEFAULT_TIMING,
@@ -15,7 +15,7 @@ import {
   QUICK_TIMING,
   type Timing,
   withProcesses,
-} from "../../harness/stand.ts";
+} from "../../../tests/support/harness/stand.ts";
 
 const LOSS_TIMING: Timing = { interval: 100, timeout: 500 };
 

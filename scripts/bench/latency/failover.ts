@@ -4,8 +4,8 @@
  * @module
  */
 
-import { percentile } from "../../harness/statistics.ts";
-import { sleep } from "../../harness/waiting.ts";
+import { percentile } from "../../../tests/support/harness/statistics.ts";
+import { sleep } from "../../../tests/support/harness/waiting.ts";
 import { bounded, digits, type Figure, type Section, zero } from "../figure.ts";
 import {
   countHappenings,
@@ -16,7 +16,7 @@ import {
   QUICK_TIMING,
   type Timing,
   withProcesses,
-} from "../../harness/stand.ts";
+} from "../../../tests/support/harness/stand.ts";
 
 async function* crashes(
   timing: Timing,

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { sleep } from "../../harness/waiting.ts";
-import type { MemberProcess } from "../../harness/member_process.ts";
+import { sleep } from "../../../tests/support/harness/waiting.ts";
+import type { MemberProcess } from "../../../tests/support/harness/member_process.ts";
 import { bounded, type Figure, type Section, zero } from "../figure.ts";
 import {
   countHappenings,
@@ -16,7 +16,7 @@ import {
   QUICK_TIMING,
   type Timing,
   withProcesses,
-} from "../../harness/stand.ts";
+} from "../../../tests/support/harness/stand.ts";
 
 const BELOW = 5_000;
 

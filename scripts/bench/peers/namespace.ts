@@ -4,8 +4,8 @@
  * @module
  */
 
-import { ownName } from "../../harness/leftovers.ts";
-import { capture, mustRun } from "../../harness/process.ts";
+import { ownName } from "../../../tests/support/harness/leftovers.ts";
+import { capture, mustRun } from "../../../tests/support/harness/process.ts";
 import type { Program } from "./contender.ts";
 
 /** A private network namespace, or the host network. */

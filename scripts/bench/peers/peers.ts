@@ -4,11 +4,11 @@
  * @module
  */
 
-import { removeLeftovers } from "../../harness/leftovers.ts";
-import { capture } from "../../harness/process.ts";
-import { table } from "../../harness/table.ts";
-import { sleep } from "../../harness/waiting.ts";
-import { readWanted } from "../../wanted.ts";
+import { removeLeftovers } from "../../../tests/support/harness/leftovers.ts";
+import { capture } from "../../../tests/support/harness/process.ts";
+import { table } from "../../../tests/support/harness/table.ts";
+import { sleep } from "../../../tests/support/harness/waiting.ts";
+import { readWanted } from "../../../tests/support/harness/wanted.ts";
 import type { Effort } from "../effort.ts";
 import { cells, COLUMNS, unjudged } from "../figure.ts";
 import { parsePeersArguments, PEERS_USAGE, type PeersArguments } from "./arguments.ts";

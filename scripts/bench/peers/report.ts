@@ -4,8 +4,8 @@
  * @module
  */
 
-import { greatest, median } from "../../harness/statistics.ts";
-import { table } from "../../harness/table.ts";
+import { greatest, median } from "../../../tests/support/harness/statistics.ts";
+import { table } from "../../../tests/support/harness/table.ts";
 import { labelOf } from "./contender.ts";
 import type { Row } from "./outcome.ts";
 

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { Conversation } from "../../harness/conversation.ts";
-import { readLines } from "../../harness/lines.ts";
-import { until } from "../../harness/waiting.ts";
+import { Conversation } from "../../../tests/support/harness/conversation.ts";
+import { readLines } from "../../../tests/support/harness/lines.ts";
+import { until } from "../../../tests/support/harness/waiting.ts";
 import type { Program } from "./contender.ts";
 
 /** The result of a member's leadership check. */

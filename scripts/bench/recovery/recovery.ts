@@ -5,10 +5,10 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { reasonAgainst } from "../../harness/netns/ability.ts";
-import { capture } from "../../harness/process.ts";
-import { missingServer } from "../../harness/servers.ts";
-import { readWanted } from "../../wanted.ts";
+import { reasonAgainst } from "../../../tests/support/harness/netns/ability.ts";
+import { capture } from "../../../tests/support/harness/process.ts";
+import { missingServer } from "../../../tests/support/harness/servers.ts";
+import { readWanted } from "../../../tests/support/harness/wanted.ts";
 import { entriesFor, peerPackages } from "../peers/installs.ts";
 import { parseRecoveryArguments, RECOVERY_USAGE, type RecoveryArguments, turnsOf } from "./arguments.ts";
 import { reasonAgainstContainers } from "./container.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { capture } from "../../harness/process.ts";
-import { type Server, startPostgres } from "../../harness/servers.ts";
+import { capture } from "../../../tests/support/harness/process.ts";
+import { type Server, startPostgres } from "../../../tests/support/harness/servers.ts";
 
 const COUNTING = { shared_preload_libraries: "pg_stat_statements", "pg_stat_statements.max": "50000" };
 /** The unit of the times in `/proc/PID/stat`, in ms. */

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { missingServer } from "../../harness/servers.ts";
-import { readWanted } from "../../wanted.ts";
+import { missingServer } from "../../../tests/support/harness/servers.ts";
+import { readWanted } from "../../../tests/support/harness/wanted.ts";
 import { wantProgram } from "../peers/installs.ts";
 import { UnavailableError } from "../unavailable.ts";
 import { parseSchedulesArguments, SCHEDULES_USAGE, type SchedulesArguments } from "./arguments.ts";

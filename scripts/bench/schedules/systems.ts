@@ -4,10 +4,10 @@
  * @module
  */
 
-import { cacheHome } from "../../harness/cache.ts";
-import { capture } from "../../harness/process.ts";
-import type { Server } from "../../harness/servers.ts";
-import { sleep } from "../../harness/waiting.ts";
+import { cacheHome } from "../../../tests/support/harness/cache.ts";
+import { capture } from "../../../tests/support/harness/process.ts";
+import type { Server } from "../../../tests/support/harness/servers.ts";
+import { sleep } from "../../../tests/support/harness/waiting.ts";
 import { INSTALL, NPM } from "../../npm/runtimes.ts";
 import { entriesFor } from "../peers/installs.ts";
 import type { Rival } from "../peers/rival.ts";

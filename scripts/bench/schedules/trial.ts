@@ -5,8 +5,8 @@
  */
 
 import { fileURLToPath } from "node:url";
-import { greatest } from "../../harness/statistics.ts";
-import { sleep } from "../../harness/waiting.ts";
+import { greatest } from "../../../tests/support/harness/statistics.ts";
+import { sleep } from "../../../tests/support/harness/waiting.ts";
 import type { Effort } from "../effort.ts";
 import { Rival } from "../peers/rival.ts";
 import { cpuOf, memoryOf } from "../peers/usage.ts";

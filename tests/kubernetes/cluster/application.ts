@@ -6,8 +6,8 @@
  */
 
 import { parseAllDocuments } from "yaml";
-import { capture } from "../../../scripts/harness/process.ts";
-import type { AdminClient, Json } from "../../../scripts/kubernetes/admin_client.ts";
+import { capture } from "../../support/harness/process.ts";
+import type { AdminClient, Json } from "../../support/kubernetes/admin_client.ts";
 import { manifestOptions, manifestYaml } from "../../../src/cli/commands/manifests.ts";
 import type { Cluster } from "./cluster.ts";
 import { eventually, PATIENCE } from "./eventually.ts";

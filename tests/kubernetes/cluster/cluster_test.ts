@@ -1,11 +1,11 @@
 import { assert, assertEquals } from "@std/assert";
-import { NPM_IMPORTS, ROOT } from "../../../scripts/harness/process.ts";
-import { table } from "../../../scripts/harness/table.ts";
-import { UnavailableError } from "../../../scripts/kubernetes/unavailable_error.ts";
+import { NPM_IMPORTS, ROOT } from "../../support/harness/process.ts";
+import { table } from "../../support/harness/table.ts";
+import { UnavailableError } from "../../support/kubernetes/unavailable_error.ts";
 import { Ground } from "./ground.ts";
 import { APPLICATION, makeImages } from "./images.ts";
 import type { Line, Task } from "./play.ts";
-import { ensurePrograms, type Programs } from "../../../scripts/kubernetes/cluster_programs.ts";
+import { ensurePrograms, type Programs } from "../../support/kubernetes/cluster_programs.ts";
 import { chosenScenes } from "./scenes.ts";
 
 const NODES = [1, 2, 3];

@@ -5,14 +5,14 @@
  * @module
  */
 
-import { capture } from "../../../scripts/harness/process.ts";
-import { sleep } from "../../../scripts/harness/waiting.ts";
-import { isLeftover, killIn, ownName, removeLeftovers } from "../../../scripts/harness/leftovers.ts";
-import { UnavailableError } from "../../../scripts/kubernetes/unavailable_error.ts";
+import { capture } from "../../support/harness/process.ts";
+import { sleep } from "../../support/harness/waiting.ts";
+import { isLeftover, killIn, ownName, removeLeftovers } from "../../support/harness/leftovers.ts";
+import { UnavailableError } from "../../support/kubernetes/unavailable_error.ts";
 import { cgroupOf } from "./cluster.ts";
 import { ClusterNetwork } from "./network.ts";
 import { removeCgroups } from "./node.ts";
-import { CGROUPS } from "../../../scripts/kubernetes/cluster_programs.ts";
+import { CGROUPS } from "../../support/kubernetes/cluster_programs.ts";
 import { restoreSysctls, saveSysctls } from "./sysctls.ts";
 
 const FOLDERS = "/tmp";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { capture, mustRun } from "../../../scripts/harness/process.ts";
+import { capture, mustRun } from "../../support/harness/process.ts";
 
 /** The metadata of an image. */
 export interface ImageOptions {

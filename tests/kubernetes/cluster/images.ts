@@ -7,9 +7,9 @@
 
 import { resolve } from "node:path";
 import { currentNpm } from "../../../scripts/build_npm.ts";
-import { capture, mustRun, ROOT } from "../../../scripts/harness/process.ts";
-import { onPath } from "../../../scripts/kubernetes/program_cache.ts";
-import { UnavailableError } from "../../../scripts/kubernetes/unavailable_error.ts";
+import { capture, mustRun, ROOT } from "../../support/harness/process.ts";
+import { onPath } from "../../support/kubernetes/program_cache.ts";
+import { UnavailableError } from "../../support/kubernetes/unavailable_error.ts";
 import { INSTALL, NPM } from "../../../scripts/npm/runtimes.ts";
 import { docBlock } from "../../doc_pages.ts";
 import { copyProgram, packImage } from "./image.ts";

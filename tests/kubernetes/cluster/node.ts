@@ -5,11 +5,11 @@
  * @module
  */
 
-import { capture, mustRun } from "../../../scripts/harness/process.ts";
+import { capture, mustRun } from "../../support/harness/process.ts";
 import { CONTROL, DNS_SERVICE, nodeAddress, nodeName, podSubnet } from "./addresses.ts";
 import { eventually } from "./eventually.ts";
-import { Daemon } from "../../../scripts/kubernetes/daemon.ts";
-import { CGROUPS, CNI_FOLDER, CONTROLLERS, type Programs } from "../../../scripts/kubernetes/cluster_programs.ts";
+import { Daemon } from "../../support/kubernetes/daemon.ts";
+import { CGROUPS, CNI_FOLDER, CONTROLLERS, type Programs } from "../../support/kubernetes/cluster_programs.ts";
 
 /** The image that holds a pod's namespaces. */
 export const PAUSE = "registry.example/pause:1";

@@ -6,8 +6,8 @@
 
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { parse } from "yaml";
-import { follow } from "../../../scripts/harness/process.ts";
-import { sleep } from "../../../scripts/harness/waiting.ts";
+import { follow } from "../../support/harness/process.ts";
+import { sleep } from "../../support/harness/waiting.ts";
 import { at, listAt } from "../../../src/kubernetes/json.ts";
 import { docBlock } from "../../doc_pages.ts";
 import type { Application } from "./application.ts";

@@ -5,8 +5,8 @@
  */
 
 import { assert } from "@std/assert";
-import { sleep } from "../../../scripts/harness/waiting.ts";
-import type { Json } from "../../../scripts/kubernetes/admin_client.ts";
+import { sleep } from "../../support/harness/waiting.ts";
+import type { Json } from "../../support/kubernetes/admin_client.ts";
 import { at, listAt } from "../../../src/kubernetes/json.ts";
 import type { Application, PodState } from "./application.ts";
 import type { Cluster } from "./cluster.ts";

@@ -1,8 +1,8 @@
 import { assertEquals } from "@std/assert";
-import { until } from "../../../scripts/harness/waiting.ts";
-import type { ControlPlane } from "../../../scripts/kubernetes/control_plane.ts";
+import { until } from "../../support/harness/waiting.ts";
+import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
 import { docBlock } from "../../doc_pages.ts";
-import { LOOPBACKS } from "../../../scripts/harness/loopbacks.ts";
+import { LOOPBACKS } from "../../support/harness/loopbacks.ts";
 import { Proxy } from "../proxy.ts";
 import { makePodAccess, planeTest } from "./plane.ts";
 import { PodStarter } from "./pods.ts";

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { manifestOptions, manifestYaml } from "../../../src/cli/commands/manifests.ts";
-import { capture } from "../../../scripts/harness/process.ts";
+import { capture } from "../../support/harness/process.ts";
 import { manifestVariants } from "../variants.ts";
 import { makeNamespace, planeTest } from "./plane.ts";
 

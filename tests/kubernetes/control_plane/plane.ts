@@ -4,10 +4,10 @@
  * @module
  */
 
-import { ensureBinaries } from "../../../scripts/kubernetes/binaries.ts";
-import { ControlPlane } from "../../../scripts/kubernetes/control_plane.ts";
-import type { Json } from "../../../scripts/kubernetes/admin_client.ts";
-import { UnavailableError } from "../../../scripts/kubernetes/unavailable_error.ts";
+import { ensureBinaries } from "../../support/kubernetes/binaries.ts";
+import { ControlPlane } from "../../support/kubernetes/control_plane.ts";
+import type { Json } from "../../support/kubernetes/admin_client.ts";
+import { UnavailableError } from "../../support/kubernetes/unavailable_error.ts";
 
 async function availability() {
   try {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { capture, ROOT } from "../../../scripts/harness/process.ts";
+import { capture, ROOT } from "../../support/harness/process.ts";
 
 /** The runtime of a pod's program. */
 export type Runtime = "deno" | "node";

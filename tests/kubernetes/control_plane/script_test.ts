@@ -1,5 +1,5 @@
 import { assert, assertMatch } from "@std/assert";
-import { capture } from "../../../scripts/harness/process.ts";
+import { capture } from "../../support/harness/process.ts";
 import { commandsLike } from "../../doc_pages.ts";
 import { HAS_CONTROL_PLANE } from "./plane.ts";
 

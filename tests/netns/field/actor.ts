@@ -4,10 +4,10 @@
  * @module
  */
 
-import { readLines } from "../../../scripts/harness/lines.ts";
-import { capture } from "../../../scripts/harness/process.ts";
-import { until } from "../../../scripts/harness/waiting.ts";
-import type { Network } from "../../../scripts/harness/netns/network.ts";
+import { readLines } from "../../support/harness/lines.ts";
+import { capture } from "../../support/harness/process.ts";
+import { until } from "../../support/harness/waiting.ts";
+import type { Network } from "../../support/harness/netns/network.ts";
 import type { Task, Word } from "./member.ts";
 
 const MEMBER = "tests/netns/field/member.ts";

@@ -5,12 +5,12 @@
  */
 
 import { assert, assertEquals } from "@std/assert";
-import { contradiction } from "../../../scripts/harness/belief.ts";
-import { readLines } from "../../../scripts/harness/lines.ts";
-import { ROOT } from "../../../scripts/harness/process.ts";
-import { type Server, startPostgres, startRedis } from "../../../scripts/harness/servers.ts";
-import { until } from "../../../scripts/harness/waiting.ts";
-import { Network } from "../../../scripts/harness/netns/network.ts";
+import { contradiction } from "../../support/harness/belief.ts";
+import { readLines } from "../../support/harness/lines.ts";
+import { ROOT } from "../../support/harness/process.ts";
+import { type Server, startPostgres, startRedis } from "../../support/harness/servers.ts";
+import { until } from "../../support/harness/waiting.ts";
+import { Network } from "../../support/harness/netns/network.ts";
 import type { Command, Driver, State, Task } from "./member.ts";
 
 /** The member program. */

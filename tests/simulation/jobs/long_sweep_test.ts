@@ -1,4 +1,4 @@
-import { STORE_FAULTS } from "../../../scripts/simulate/jobs/store.ts";
+import { STORE_FAULTS } from "../../support/simulate/jobs/store.ts";
 import { QUICK_SEEDS, testSweep } from "./parts.ts";
 
 const RARE = [...STORE_FAULTS.map((kind) => `store ${kind}`), "flush"];

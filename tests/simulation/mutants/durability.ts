@@ -4,8 +4,8 @@
  * @module
  */
 
-import { FIRST_SEED_WITH_DISKS } from "../../../scripts/simulate/world/disks.ts";
-import { seedsFrom } from "../../../scripts/simulate/sweep.ts";
+import { FIRST_SEED_WITH_DISKS } from "../../support/simulate/world/disks.ts";
+import { seedsFrom } from "../../support/simulate/sweep.ts";
 import type { Mutant } from "./mutant.ts";
 
 const first = [...seedsFrom(FIRST_SEED_WITH_DISKS + 3, 300)];

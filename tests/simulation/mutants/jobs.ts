@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Check } from "../../../scripts/simulate/checkers/failure.ts";
+import type { Check } from "../../support/simulate/checkers/failure.ts";
 import type { Mutant } from "./mutant.ts";
 
 /** Only a failure of `check` counts as finding the bug. */

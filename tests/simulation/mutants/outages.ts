@@ -4,8 +4,8 @@
  * @module
  */
 
-import { FIRST_SEED_WITH_HOSTS } from "../../../scripts/simulate/world/witness_plan.ts";
-import { seedsFrom } from "../../../scripts/simulate/sweep.ts";
+import { FIRST_SEED_WITH_HOSTS } from "../../support/simulate/world/witness_plan.ts";
+import { seedsFrom } from "../../support/simulate/sweep.ts";
 import type { Mutant } from "./mutant.ts";
 
 const first = [...seedsFrom(FIRST_SEED_WITH_HOSTS, 40)];

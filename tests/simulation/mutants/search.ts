@@ -4,13 +4,13 @@
  * @module
  */
 
-import { carryOf } from "../../../scripts/simulate/world/carry.ts";
-import { runWalk } from "../../../scripts/simulate/explore/run_walk.ts";
-import { FIRST_SEED_WITH_JOBS } from "../../../scripts/simulate/jobs/plan.ts";
-import { runJobSeed } from "../../../scripts/simulate/jobs/run_job_seed.ts";
-import { runSeed } from "../../../scripts/simulate/run_seed.ts";
-import { isCrowd } from "../../../scripts/simulate/faults/seed_plan.ts";
-import { seedsFrom } from "../../../scripts/simulate/sweep.ts";
+import { carryOf } from "../../support/simulate/world/carry.ts";
+import { runWalk } from "../../support/simulate/explore/run_walk.ts";
+import { FIRST_SEED_WITH_JOBS } from "../../support/simulate/jobs/plan.ts";
+import { runJobSeed } from "../../support/simulate/jobs/run_job_seed.ts";
+import { runSeed } from "../../support/simulate/run_seed.ts";
+import { isCrowd } from "../../support/simulate/faults/seed_plan.ts";
+import { seedsFrom } from "../../support/simulate/sweep.ts";
 import * as core from "../../../src/core/step.ts";
 import { playScene, type Scene, SCENES } from "../witness/scenes.ts";
 

@@ -5,13 +5,13 @@
  */
 
 import { assertEquals, assertGreater } from "@std/assert";
-import { runWalk } from "../../../scripts/simulate/explore/run_walk.ts";
-import { measureCrowd, measureScene, measureSteady } from "../../../scripts/simulate/fleet/measure.ts";
-import { FLEET_SCENES } from "../../../scripts/simulate/fleet/scenes.ts";
-import { runSeed } from "../../../scripts/simulate/run_seed.ts";
-import { include, noTotals, replayCommand, seedsFrom } from "../../../scripts/simulate/sweep.ts";
-import { carryOf } from "../../../scripts/simulate/world/carry.ts";
-import { FIRST_SEED_WITH_WITNESS } from "../../../scripts/simulate/world/witness_plan.ts";
+import { runWalk } from "../../support/simulate/explore/run_walk.ts";
+import { measureCrowd, measureScene, measureSteady } from "../../support/simulate/fleet/measure.ts";
+import { FLEET_SCENES } from "../../support/simulate/fleet/scenes.ts";
+import { runSeed } from "../../support/simulate/run_seed.ts";
+import { include, noTotals, replayCommand, seedsFrom } from "../../support/simulate/sweep.ts";
+import { carryOf } from "../../support/simulate/world/carry.ts";
+import { FIRST_SEED_WITH_WITNESS } from "../../support/simulate/world/witness_plan.ts";
 import * as core from "../../../src/core/step.ts";
 
 const RUNS_FOR_A_MEDIAN = 5;

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
-import { measureScene } from "../../../scripts/simulate/fleet/measure.ts";
-import { FLEET_SCENES } from "../../../scripts/simulate/fleet/scenes.ts";
-import { FIRST_SEED_WITH_HOSTS, FIRST_SEED_WITH_PROOFS } from "../../../scripts/simulate/world/witness_plan.ts";
+import { measureScene } from "../../support/simulate/fleet/measure.ts";
+import { FLEET_SCENES } from "../../support/simulate/fleet/scenes.ts";
+import { FIRST_SEED_WITH_HOSTS, FIRST_SEED_WITH_PROOFS } from "../../support/simulate/world/witness_plan.ts";
 import { testFleet, testSweep } from "./parts.ts";
 
 // Many more are in long_sweep_test.ts.

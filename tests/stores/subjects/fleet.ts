@@ -6,7 +6,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { Democracy } from "../../../mod.ts";
-import { until } from "../../../scripts/harness/waiting.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { runOnce, schedule } from "../../../src/jobs/mod.ts";
 import type { OwnClient, RunningStore } from "./subject.ts";
 

@@ -5,7 +5,7 @@
  */
 
 import { assertEquals, assertMatch } from "@std/assert";
-import { runCli } from "../../../scripts/harness/command.ts";
+import { runCli } from "../../support/harness/command.ts";
 import { checkWitness } from "../../../src/testing/mod.ts";
 import { eventually, NEVER } from "../support.ts";
 import { Fleet } from "./fleet.ts";

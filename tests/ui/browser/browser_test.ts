@@ -1,8 +1,8 @@
 import { assert, assertEquals, assertGreater, assertMatch, assertNotEquals } from "@std/assert";
 import type { Locator, Page } from "playwright-core";
 import { startPageDemo } from "../../../scripts/demo/ui.ts";
-import { servePage } from "../../../scripts/harness/serve_page.ts";
-import { recordSeed, serveStory } from "../../../scripts/simulate/ui.ts";
+import { servePage } from "../../support/harness/serve_page.ts";
+import { recordSeed, serveStory } from "../../support/simulate/ui.ts";
 import type { Story } from "../../../src/ui/page/change.ts";
 import { browserTest, contrasts, openPage, overflow, type Trouble } from "./chromium.ts";
 

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { freeAddresses } from "../../../harness/addresses.ts";
-import { readLines } from "../../../harness/lines.ts";
-import { ROOT } from "../../../harness/process.ts";
+import { freeAddresses } from "../../../../tests/support/harness/addresses.ts";
+import { readLines } from "../../../../tests/support/harness/lines.ts";
+import { ROOT } from "../../../../tests/support/harness/process.ts";
 
 /** A probe's report. */
 interface ProcessUsage {

@@ -1,0 +1,136 @@
+/**
+ * The process of one member, seen by the script that started it.
+ *
+ * @module
+ */
+
+import { ROOT } from "./process.ts";
+import { Conversation } from "./conversation.ts";
+import { readLines } from "./lines.ts";
+import type { Answers, Command, Line, MemberStatus } from "./protocol.ts";
+
+/** The known state of a process. */
+export type Condition = "starting" | "running" | "blocked" | "paused" | "killed" | "ended";
+
+/** Graceful exit timeout in ms. */
+const FAREWELL = 5_000;
+const KEPT_STDERR = 2_000;
+
+/** How to start a member's program. */
+export interface Launch {
+  readonly program: string;
+  readonly args: readonly string[];
+  /** The worker module's URL, if a bundler has moved it. */
+  readonly workerUrl?: string;
+}
+
+/** Runs the member in Deno on the host network. */
+export const IN_DENO: Launch = {
+  program: Deno.execPath(),
+  args: ["run", "--quiet", "--allow-net", "--allow-read", "tests/support/harness/member.ts"],
+};
+
+const encoder = new TextEncoder();
+
+/** A process that runs `member.ts`. */
+export class MemberProcess {
+  readonly id: string;
+  readonly pid: number;
+  condition: Condition = "starting";
+  /** The last reported status. */
+  status: MemberStatus | undefined;
+  /** Called on every status report. */
+  onStatus: () => void = () => {};
+  readonly #child: Deno.ChildProcess;
+  readonly #stdin: WritableStreamDefaultWriter<Uint8Array<ArrayBuffer>>;
+  readonly #conversation: Conversation;
+  #stderr = "";
+
+  constructor(id: string, { program, args }: Launch = IN_DENO) {
+    this.id = id;
+    this.#child = new Deno.Command(program, {
+      args: [...args],
+      cwd: ROOT,
+      stdin: "piped",
+      stdout: "piped",
+      stderr: "piped",
+    }).spawn();
+    this.pid = this.#child.pid;
+    this.#stdin = this.#child.stdin.getWriter();
+    this.#conversation = new Conversation(id, (line) => {
+      this.#stdin.write(encoder.encode(`${line}\n`)).catch(() => {});
+    });
+    void this.#readStdout();
+    void this.#readStderr();
+    void this.#awaitEnd();
+  }
+
+  /** Whether it has reported a status and is able to respond. */
+  get answers(): boolean {
+    return this.condition === "running" && this.status !== undefined;
+  }
+
+  /** Sends a command. Rejects if it fails or times out, or if the process exits. */
+  async ask<Name extends keyof Answers>(
+    command: Extract<Command, { name: Name }>,
+    patience?: number,
+  ): Promise<Answers[Name]> {
+    return await this.#conversation.ask(command, patience) as Answers[Name];
+  }
+
+  /** Sends a signal, unless the process is gone already. */
+  signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
+    if (this.condition === "killed" || this.condition === "ended") return;
+    this.condition = name === "SIGKILL" ? "killed" : name === "SIGSTOP" ? "paused" : "running";
+    this.#child.kill(name);
+  }
+
+  /** Resolves when the process is gone. */
+  async gone(): Promise<void> {
+    await this.#child.status;
+  }
+
+  /** Asks the process to exit and kills it after a timeout. Resolves with whether it exited cleanly. */
+  async end(): Promise<boolean> {
+    if (this.condition === "killed") {
+      await this.#child.status;
+      return true;
+    }
+    if (this.condition === "paused") this.signal("SIGCONT");
+    // Closing stdin makes it exit.
+    this.#stdin.close().catch(() => {});
+    let forced = false;
+    const timer = setTimeout(() => {
+      forced = true;
+      this.signal("SIGKILL");
+    }, FAREWELL);
+    const { success } = await this.#child.status;
+    clearTimeout(timer);
+    return success && !forced;
+  }
+
+  async #readStdout(): Promise<void> {
+    for await (const line of readLines(this.#child.stdout)) this.#hear(JSON.parse(line));
+  }
+
+  async #readStderr(): Promise<void> {
+    for await (const line of readLines(this.#child.stderr)) {
+      this.#stderr = `${this.#stderr}${line}\n`.slice(-KEPT_STDERR);
+    }
+  }
+
+  async #awaitEnd(): Promise<void> {
+    const { code, signal } = await this.#child.status;
+    if (this.condition !== "killed") this.condition = "ended";
+    this.#conversation.end(new Error(`${this.id} has ended with ${signal ?? `code ${code}`}\n${this.#stderr}`));
+  }
+
+  #hear(line: Line): void {
+    if ("status" in line) {
+      this.status = line.status;
+      if (this.condition === "starting") this.condition = "running";
+      return this.onStatus();
+    }
+    this.#conversation.hear(line);
+  }
+}

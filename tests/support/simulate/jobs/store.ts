@@ -1,0 +1,105 @@
+/**
+ * A linearizable store, and the ways in which it fails its members.
+ *
+ * @module
+ */
+
+import type { Witness } from "../../../../src/host/witness.ts";
+import type { RunInfo } from "../../../../src/jobs/mod.ts";
+import { CLUSTER, type JobName, JOBS } from "./plan.ts";
+import { EPOCH, forever, type Life, type Scene, seconds } from "./scene.ts";
+
+export const STORE_FAULTS = ["away", "hanging", "slow", "unanswered", "late"] as const;
+
+/** An `unanswered` call takes effect and then fails. A `late` one fails first, and takes effect after `ms`. */
+export interface StoreFault {
+  readonly kind: typeof STORE_FAULTS[number];
+  readonly calls: "reads" | "writes" | "calls";
+  /** Undefined for all members. */
+  readonly victim: Life | undefined;
+  /** The share of those calls that it hits. */
+  readonly share: number;
+  readonly ms: number;
+}
+
+/** What the checks read of a job's record. */
+export interface Stored {
+  readonly last: RunInfo | null;
+  readonly lease?: unknown;
+}
+
+/** Is told of each swap of a job's record. `record` is undefined if another text was there. */
+export type OnSwap = (job: JobName, writer: Life, record: Stored | undefined) => void;
+
+export class Store {
+  readonly faults = new Set<StoreFault>();
+  readonly #texts = new Map<string, string>();
+  readonly #scene: Scene;
+  readonly #onSwap: OnSwap;
+
+  constructor(scene: Scene, onSwap: OnSwap) {
+    this.#scene = scene;
+    this.#onSwap = onSwap;
+  }
+
+  /** The store as one member reaches it. */
+  clientOf(life: Life): Witness {
+    return {
+      read: (key) => this.#call(life, "reads", () => this.#read(life, key)),
+      swap: (key, expected, next) => this.#call(life, "writes", () => this.#swap(life, key, expected, next)),
+    };
+  }
+
+  /** Spares the record of the voters, whose loss can cause two leaders. */
+  flush(): void {
+    for (const key of this.#texts.keys()) if (key !== CLUSTER) this.#texts.delete(key);
+  }
+
+  async #call<Result>(life: Life, calls: StoreFault["calls"], act: () => Result): Promise<Result> {
+    const scene = this.#scene;
+    const random = scene.random.store;
+    if (life.crashedAt < Infinity) return forever();
+    const fault = [...this.faults].find(({ victim = life, calls: hit, share }) =>
+      victim === life && (hit === calls || hit === "calls") && random.chance(share)
+    );
+    if (fault !== undefined) life.troubledAt = scene.now;
+    const fail = (): Promise<never> => random.chance(0.3) ? forever() : Promise.reject(new Error("connection reset"));
+    const delay = fault?.kind === "slow" ? fault.ms : random.whole(2, 10);
+    const there = delay * random.unit();
+    if (fault?.kind === "hanging") return forever();
+    await scene.sleep(there);
+    if (fault?.kind === "away") throw new Error("connection refused");
+    if (fault?.kind === "late") {
+      void scene.sleep(fault.ms).then(act);
+      return fail();
+    }
+    const result = act();
+    await scene.sleep(delay - there);
+    if (life.crashedAt < Infinity) return forever();
+    return fault?.kind === "unanswered" ? fail() : result;
+  }
+
+  #read(life: Life, key: string): string | undefined {
+    this.#scene.detail(life.name, `reads ${key}`);
+    return this.#texts.get(key);
+  }
+
+  #swap(life: Life, key: string, expected: string | undefined, next: string): boolean {
+    const isStored = this.#texts.get(key) === expected;
+    if (isStored) this.#texts.set(key, next);
+    this.#scene.detail(life.name, `${isStored ? "writes" : "fails to write"} ${key}: ${next}`);
+    const job = JOBS.find((name) => key === `${CLUSTER}/jobs/${name}`);
+    if (job === undefined) return isStored;
+    const record: Stored | undefined = isStored ? JSON.parse(next) : undefined;
+    if (record !== undefined) this.#scene.line(life.name, `records ${job}: ${describeStored(record)}`);
+    this.#onSwap(job, life, record);
+    return isStored;
+  }
+}
+
+function describeStored({ last, lease }: Stored): string {
+  if (last === null) return "no run";
+  const firing = last.at === null ? "" : `${seconds(last.at - EPOCH)} `;
+  const leased = lease === undefined ? "" : `, lease ${JSON.stringify(lease)}`;
+  return `${firing}${last.outcome} on ${last.runner}, attempt ${last.attempt}${leased}`;
+}
