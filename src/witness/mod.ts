@@ -24,4 +24,4 @@ export { type PgClient, postgres, type PostgresClient, type PostgresJsClient } f
 export { type IoredisClient, type NodeRedisClient, redis, type RedisClient } from "./redis.ts";
 export { s3, type S3Client, type S3Options } from "./s3.ts";
 export type { StoreOptions } from "./proofs/store_options.ts";
-export type { TableOptions } from "./postgres/options.ts";
+export type { TableOptions } from "./connection/table_options.ts";

@@ -9,7 +9,7 @@ import { type MysqlClient, mysqlClientSource } from "./mysql/driver.ts";
 import { mysqlLink, readMysqlTable } from "./mysql/table.ts";
 import { storeWitness } from "./store_witness.ts";
 import { readStoreOptions, type StoreOptions } from "./proofs/store_options.ts";
-import { TABLE_OPTIONS } from "./postgres/options.ts";
+import { TABLE_OPTIONS } from "./connection/table_options.ts";
 import { StoreConnection } from "./connection/store_connection.ts";
 
 export type { MysqlClient } from "./mysql/driver.ts";

@@ -9,7 +9,7 @@ import { poolWitness } from "./postgres/pool_witness.ts";
 import type { PostgresClient } from "./postgres/client.ts";
 import { storeWitness } from "./store_witness.ts";
 import { readStoreOptions, type StoreOptions } from "./proofs/store_options.ts";
-import { readTableOptions, TABLE_OPTIONS, type TableOptions } from "./postgres/options.ts";
+import { readTableOptions, TABLE_OPTIONS, type TableOptions } from "./connection/table_options.ts";
 
 export type { PgClient, PostgresClient, PostgresJsClient } from "./postgres/client.ts";
 

@@ -10,7 +10,7 @@ import { cleaned } from "../base/typed_text.ts";
 import { warnOfKillTimeout } from "./pm2.ts";
 import type { StoreOptions } from "./proofs/store_options.ts";
 import { withProofs } from "./proofs/with_proofs.ts";
-import type { TableOptions } from "./postgres/options.ts";
+import type { TableOptions } from "./connection/table_options.ts";
 import { loadDriver, throughDriver } from "./connection/drivers.ts";
 import { kindOfUrl, STORE_KINDS, storeUrlIn } from "./connection/kinds.ts";
 import { StoreConnection } from "./connection/store_connection.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { TableOptions } from "../postgres/options.ts";
+import type { TableOptions } from "./table_options.ts";
 import type { Connect } from "./link.ts";
 import type { StoreUrl } from "./store_url.ts";
 

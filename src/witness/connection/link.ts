@@ -5,7 +5,7 @@
  */
 
 import type { Witness } from "../../host/witness.ts";
-import type { TableOptions } from "../postgres/options.ts";
+import type { TableOptions } from "./table_options.ts";
 import type { StoreUrl } from "./store_url.ts";
 
 /** One client, and the witness on it. Its idle sockets do not keep the process alive. */

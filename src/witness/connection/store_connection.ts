@@ -9,7 +9,7 @@ import { sleep } from "../../base/waits.ts";
 import { attachOf, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { warnOfKillTimeout } from "../pm2.ts";
-import type { TableOptions } from "../postgres/options.ts";
+import type { TableOptions } from "./table_options.ts";
 import { Usage } from "./usage.ts";
 import { storeFailure } from "./failures.ts";
 import { STORE_KINDS } from "./kinds.ts";

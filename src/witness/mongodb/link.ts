@@ -6,7 +6,7 @@
 
 import { type Attachment, attachOf, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
-import type { TableOptions } from "../postgres/options.ts";
+import type { TableOptions } from "../connection/table_options.ts";
 import { type Connect, CONNECTING_TIME, type Emitter, ignore, type Link } from "../connection/link.ts";
 import type { StoreUrl } from "../connection/store_url.ts";
 import { Usage } from "../connection/usage.ts";

@@ -11,7 +11,7 @@ import type { Witness } from "../../host/witness.ts";
 import { JOIN } from "../../base/checks.ts";
 import { CallQueue } from "../connection/call_queue.ts";
 import { replyText } from "../clients.ts";
-import type { TableOptions } from "../postgres/options.ts";
+import type { TableOptions } from "../connection/table_options.ts";
 import type { Link } from "../connection/link.ts";
 import type { MysqlSession, OpenSession } from "./driver.ts";
 import { prepareSession } from "./server.ts";

@@ -6,7 +6,7 @@
 
 import { codeOf } from "../../base/error_code.ts";
 import { hasMethods } from "../clients.ts";
-import { readTableOptions } from "./options.ts";
+import { readTableOptions } from "../connection/table_options.ts";
 import type { StoreKind } from "../connection/kind.ts";
 import { isPostgresJs, type PgDriver, throughPg, throughPostgres } from "./links.ts";
 import { serverUrlIn, type UrlForm } from "../connection/store_url.ts";

@@ -7,7 +7,7 @@
 import { type PgClient, type PostgresClient, type PostgresJsClient, queryThrough } from "./client.ts";
 import { unheldOptions } from "./sockets.ts";
 import { postgresStore } from "./store.ts";
-import type { TableOptions } from "./options.ts";
+import type { TableOptions } from "../connection/table_options.ts";
 import { type Connect, CONNECTING_TIME, type Emitter, ignore, type Link } from "../connection/link.ts";
 import type { StoreUrl } from "../connection/store_url.ts";
 import { postgresTls, TLS_PARAMETER } from "../connection/tls.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { TableOptions } from "./options.ts";
+import type { TableOptions } from "../connection/table_options.ts";
 
 /** A table that may or may not exist. */
 export interface TableName {

@@ -11,7 +11,7 @@ import { hasMethods } from "../clients.ts";
 import { type PostgresClient, type Query, queryThrough } from "./client.ts";
 import { postgresStore } from "./store.ts";
 import type { StoreOptions } from "../proofs/store_options.ts";
-import type { TableOptions } from "./options.ts";
+import type { TableOptions } from "../connection/table_options.ts";
 import { isFull, isPgPool, type PgPool, pgSpare } from "./pg_pool.ts";
 import { isPostgresJsPool, type PostgresJsPool, postgresJsSpares, unlessQueued } from "./postgres_js_pool.ts";
 import { type OpenSpare, Spare, starvationWarning } from "./spare.ts";

@@ -7,7 +7,7 @@
 import type { Witness } from "../../host/witness.ts";
 import type { Query } from "./client.ts";
 import { lacksTable, tableWitness } from "./table.ts";
-import type { TableOptions } from "./options.ts";
+import type { TableOptions } from "../connection/table_options.ts";
 
 /** The uses of one table. */
 export interface PostgresStore {

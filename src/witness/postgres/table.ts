@@ -14,11 +14,11 @@ import { Batches, type Call, type Send, sendAlone } from "./batches.ts";
 import { creationSql } from "./creation.ts";
 import { explained, FALLBACK_WARNING, replicaError, rivalError, SQLSTATE, twoTablesError } from "./errors.ts";
 import { type Layout, layoutOf, layoutSql } from "./layout.ts";
-import { readTableOptions, type TableOptions } from "./options.ts";
+import { readTableOptions, type TableOptions } from "../connection/table_options.ts";
 import { type Plan, planOf } from "./names.ts";
 import { type Action, type Form, guardedSql } from "./statements.ts";
 
-export { readTableOptions, TABLE_OPTIONS, type TableOptions } from "./options.ts";
+export { readTableOptions, TABLE_OPTIONS, type TableOptions } from "../connection/table_options.ts";
 
 /** What a statement fails with if a table has gone, moved or lost a grant since the last look at the catalog. */
 const OUTDATED: readonly unknown[] = [SQLSTATE.noTable, SQLSTATE.noSchema, SQLSTATE.noPrivilege];
