@@ -101,7 +101,7 @@ export const NAMED: readonly Mutant[] = [
   {
     bug: "a backoff outlives the packet loss that caused it",
     changes: [{ of: "reviewBackoffs", instead: "() => {}" }],
-    byTests: "tests/promises/liveness_test.ts",
+    byTests: "tests/promises/liveness_slow_test.ts",
   },
   {
     bug: "election lists are not sent",

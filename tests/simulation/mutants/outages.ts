@@ -25,11 +25,11 @@ export const OUTAGES: readonly Mutant[] = [
   {
     bug: "new members count as settled",
     changes: [{ of: "isSettled", instead: "(real, voters, uptimes) => real(voters, uptimes, 0)" }],
-    byTests: "tests/witness/outage_test.ts",
+    byTests: "tests/witness/outage_slow_test.ts",
   },
   {
     bug: "every voter reads for itself",
     changes: [{ of: "isReader", instead: "() => true" }],
-    byTests: "tests/witness/reads_test.ts",
+    byTests: "tests/witness/reads_slow_test.ts",
   },
 ];

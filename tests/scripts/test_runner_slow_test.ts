@@ -263,7 +263,7 @@ Deno.test("groups: files in network namespaces take turns, and so do those with 
   const places = ["netns", "kubernetes/control_plane", "core"];
   const [namespaces, apiServer, none] = places.map((place) => resourceOf(`tests/${place}/some_test.ts`));
   assertEquals([new Set([namespaces, apiServer, none]).size, none], [3, undefined]);
-  assertEquals(resourceOf("tests/netns/stores_long_test.ts"), namespaces);
+  assertEquals(resourceOf("tests/netns/stores_nightly_test.ts"), namespaces);
 });
 
 Deno.test("groups: only a run that may need a build gets a longer timeout", () => {
