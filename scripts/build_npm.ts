@@ -8,6 +8,7 @@
  */
 
 import { cpSync, existsSync, readdirSync, rmSync, statSync } from "node:fs";
+import { lockFolder } from "../tests/support/harness/cache.ts";
 import { mustRun, ROOT } from "../tests/support/harness/process.ts";
 import { NPM } from "./npm/runtimes.ts";
 import { bundle } from "./npm/bundle.ts";
@@ -105,6 +106,7 @@ function lastChange(path: string): number {
 
 /** Builds the package unless it is newer than its sources; resolves to the path of its tarball. */
 export async function currentNpm(): Promise<string> {
+  using _lock = await lockFolder(OUTPUT);
   const tarball = await tarballPath();
   const built = statSync(tarball, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   return SOURCES.every((path) => lastChange(path) < built) ? tarball : await buildNpm();

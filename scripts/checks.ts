@@ -1,37 +1,45 @@
 /**
- * `deno task checks`: checks style, types and documentation. It needs no program but Deno.
+ * `deno task checks`: checks style, types, documentation and all that a rename can break. It needs no program but Deno.
  *
  * @module
  */
 
-import { NPM_IMPORTS, show } from "../tests/support/harness/process.ts";
-import { readConfig } from "./npm/manifest.ts";
-import { runSteps, type Step } from "./steps.ts";
-import type { Tally } from "./tally.ts";
-import { denoTest } from "./test.ts";
-import { TYPED } from "./test/groups.ts";
+import { type Job, runJobs } from "../tests/support/harness/lanes.ts";
+import { capture, NPM_IMPORTS } from "../tests/support/harness/process.ts";
+import config from "../deno.json" with { type: "json" };
+import { groupOf, testFiles } from "./test/groups.ts";
+import { denoTest, runFiles } from "./test/run_files.ts";
+import { conclude, type Result } from "./test/tally.ts";
+import { runTestProcess } from "./test/test_process.ts";
 
-/** Creates a step from a Deno command that passes or fails as a whole. */
-function deno(name: string, ...args: string[]): Step {
+/** What the type checker reads. Of the tests, it reads only their support and those that test a type. */
+const TYPED = ["mod.ts", "src", "scripts", "tests/support", "tests/wire/fields_test.ts"];
+
+/** A Deno command that passes or fails as a whole. */
+function deno(name: string, ...args: string[]): Job<Result> {
   return {
-    name,
-    async run(): Promise<Tally> {
-      const ok = await show(Deno.execPath(), args);
-      return { passed: ok ? 1 : 0, failed: ok ? 0 : 1 };
+    async run(): Promise<Result> {
+      const { ok, stdout, stderr } = await capture(Deno.execPath(), args, { timeout: 600_000 });
+      console.log(`${stdout}${stderr}== ${name}: ${ok ? "ok" : "FAILED"}\n`);
+      return { name, outcome: ok ? "passed" : "failed" };
     },
   };
 }
 
-/** The steps of this task. */
-export const CHECKS: readonly Step[] = [
-  deno("format", "fmt", "--check"),
-  deno("lint", "lint"),
+const COMMANDS = [
   deno("types", "check", "--quiet", NPM_IMPORTS, ...TYPED),
   deno("tidy", "task", "tidy"),
-  // Other packages document their own types.
-  deno("public API docs", "doc", "--lint", "--no-npm", NPM_IMPORTS, ...Object.values((await readConfig()).exports)),
-  { name: "docs", run: () => denoTest(["--doc", "--parallel", "mod.ts", "src", "README.md", "docs"]) },
   deno("publish dry run", "publish", "--dry-run", "--allow-dirty", "--quiet"),
+  deno("format", "fmt", "--check"),
+  deno("lint", "lint"),
+  // Other packages document their own types.
+  deno("public API docs", "doc", "--lint", "--no-npm", NPM_IMPORTS, ...Object.values(config.exports)),
 ];
 
-if (import.meta.main) Deno.exit(await runSteps(CHECKS));
+conclude([
+  ...await runFiles(testFiles().filter((file) => groupOf(file) === "check")),
+  ...(await Promise.all([
+    runJobs(COMMANDS, 1),
+    runTestProcess(denoTest("examples", ["--doc", "--parallel", "mod.ts", "src", "README.md", "docs"])),
+  ])).flat(),
+]);

@@ -68,8 +68,10 @@ async function release({ dryRun, publishes, tag }: Wanted): Promise<number> {
   if (!publishes) return 0;
   const hasToken = Boolean(Deno.env.get("NODE_AUTH_TOKEN"));
   using jsr = await stageJsr();
+  // CI hides newer versions from npm, but this must see the one that it has just published.
+  const env = { npm_config_before: "" };
   const run: Run = (program, args) =>
-    program === "npm" ? capture(NPM, args) : capture(Deno.execPath(), args, { cwd: jsr.cwd });
+    program === "npm" ? capture(NPM, args, { env }) : capture(Deno.execPath(), args, { cwd: jsr.cwd });
   await publish({ ...await readConfig(), tarball, hasToken }, run);
   console.log(`release: ${wanted.version} is on npm and JSR`);
   return 0;

@@ -23,6 +23,10 @@ export async function toolTest(
 ): Promise<void> {
   if ((await capture(program, probe)).ok) return Deno.test(name, body);
   const why = `${program} is not installed${debian === undefined ? "" : `; it is in Debian's package ${debian}`}`;
-  console.log(`skipped: ${name}: ${why}`);
-  Deno.test({ name: `${name} (skipped: ${why})`, ignore: true, fn: () => {} });
+  Deno.test(skipIf(why, name), body);
+}
+
+/** Names a test or step, and skips it if there is a reason. */
+export function skipIf(reason: string | false | undefined, name: string): { name: string; ignore: boolean } {
+  return { name: reason ? `${name} (skipped: ${reason})` : name, ignore: Boolean(reason) };
 }

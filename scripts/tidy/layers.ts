@@ -80,12 +80,12 @@ const ROOM =
 
 /** The other areas that each area may import. `tests/scripts/` needs no entry. */
 const ABOUT: Readonly<Record<string, readonly string[]>> = {
-  "scripts/test": ["tests/support/kubernetes"],
   "tests/docs": ["scripts/bench", "scripts/demo", "tests/support/simulate", "scripts/test", "tests/npm"],
   "tests/jobs": ["tests/witness"],
   "tests/kubernetes": ["tests/support/kubernetes"],
   "tests/model": ["tests/simulation"],
   "tests/nestjs": ["tests/recipes"],
+  "tests/npm": ["scripts/test"],
   "tests/releases": ["tests/kubernetes"],
   "tests/simulation": ["tests/support/simulate"],
   "tests/sweeps": ["tests/core"],

@@ -4,6 +4,7 @@ import { Democracy } from "../../mod.ts";
 import { defaultLogger, isLogger, journalOf, type Logger } from "../../src/base/logger.ts";
 import { freeAddresses } from "../support/harness/addresses.ts";
 import { until } from "../support/harness/waiting.ts";
+import { fileURLToPath } from "node:url";
 
 const LEVELS = ["debug", "info", "warn", "error"] as const;
 
@@ -166,7 +167,7 @@ Deno.test("the console does not treat a message as a format string", async () =>
 
 /** Runs a program in a separate process. */
 async function runDeno(script: string): Promise<{ readonly stdout: string; readonly stderr: string }> {
-  const map = new URL("../npm_only.import_map.json", import.meta.url).pathname;
+  const map = fileURLToPath(new URL("../npm_only.import_map.json", import.meta.url));
   const file = await Deno.makeTempFile({ suffix: ".ts" });
   await Deno.writeTextFile(file, script);
   try {

@@ -227,11 +227,11 @@ Deno.test("the CLI runs through a link, but not when imported or in a worker", a
   };
   try {
     const imports = `import { main } from ${JSON.stringify(new URL("../../src/cli/mod.ts", import.meta.url).href)};`;
-    await Deno.writeTextFile(`${folder}/worker.ts`, `${imports} postMessage(typeof main);`);
+    await Deno.writeTextFile(`${folder}/example_worker.ts`, `${imports} postMessage(typeof main);`);
     await Deno.writeTextFile(
       `${folder}/imports.ts`,
       `${imports}
-      const worker = new Worker(new URL("./worker.ts", import.meta.url), { type: "module" });
+      const worker = new Worker(new URL("./example_worker.ts", import.meta.url), { type: "module" });
       worker.onmessage = ({ data }) => { console.log(typeof main, data); worker.terminate(); };`,
     );
     assertEquals(await run(`${folder}/imports.ts`), { code: 0, stdout: "function function\n" });

@@ -2,6 +2,7 @@ import { assert, assertEquals, assertLess, assertStringIncludes, assertThrows } 
 import type { DiscoveryContext, DiscoveryUpdate } from "../../src/discovery/discovery.ts";
 import { localHosts } from "../../src/transport/interfaces.ts";
 import { type Resolve, StaticPeers } from "../../src/discovery/static_peers.ts";
+import { skipIf } from "../tools.ts";
 
 const SOURCE = "10.0.0.7:1";
 
@@ -342,22 +343,28 @@ Deno.test("another local address is another member if one entry is the member's 
   await updated(watched, "both are known", (found) => found.includes("127.0.1.1:1") && found.includes(SOURCE));
 });
 
-Deno.test("the member's own name is recognized by another local address as a last resort", async () => {
-  const [local] = [...localHosts()].filter((host) => host.includes(".") && !host.startsWith("127."));
-  if (local === undefined) return console.log("skipped: this machine has no address but loopback ones");
-  const names = new Names();
-  // Container bridges have the same address on many machines.
-  names.records.set("alpha", [local]).set("beta", [local, "10.255.0.9"]);
-  const source = "10.255.0.7:1";
-  await using own = watch(new StaticPeers(["alpha:1"], { resolve: names.resolve, ...QUICK }), source);
-  await updated(own, "it is found", (peers) => peers.includes(source));
-  await using other = watch(new StaticPeers(["beta:1"], { resolve: names.resolve, ...QUICK }), source);
-  await updated(
-    other,
-    "the other address is listed as a peer",
-    (peers) => peers.length === 1 && !peers.includes(source),
-  );
-});
+const [local] = [...localHosts()].filter((host) => host.includes(".") && !host.startsWith("127."));
+
+Deno.test(
+  skipIf(
+    !local && "this machine has only loopback addresses",
+    "the member's own name is recognized by another local address as a last resort",
+  ),
+  async () => {
+    const names = new Names();
+    // Container bridges have the same address on many machines.
+    names.records.set("alpha", [local]).set("beta", [local, "10.255.0.9"]);
+    const source = "10.255.0.7:1";
+    await using own = watch(new StaticPeers(["alpha:1"], { resolve: names.resolve, ...QUICK }), source);
+    await updated(own, "it is found", (peers) => peers.includes(source));
+    await using other = watch(new StaticPeers(["beta:1"], { resolve: names.resolve, ...QUICK }), source);
+    await updated(
+      other,
+      "the other address is listed as a peer",
+      (peers) => peers.length === 1 && !peers.includes(source),
+    );
+  },
+);
 
 Deno.test("an abandoned lookup is aborted", async () => {
   let given: AbortSignal | undefined;

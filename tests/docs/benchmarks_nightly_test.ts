@@ -8,12 +8,12 @@ import { labelOf } from "../../scripts/bench/peers/contender.ts";
 import type { Row } from "../../scripts/bench/peers/outcome.ts";
 import { parseRecoveryArguments } from "../../scripts/bench/recovery/arguments.ts";
 import { parseSchedulesArguments } from "../../scripts/bench/schedules/arguments.ts";
-import { subLane } from "../support/harness/addresses.ts";
 import { follow, mustRun } from "../support/harness/process.ts";
 import { SMOKE_NOTICE } from "../support/harness/smoke.ts";
-import { runJobs } from "../../scripts/test/pool.ts";
+import { runJobs } from "../support/harness/lanes.ts";
 import { commandsLike } from "../doc_pages.ts";
 import { repositoryCopy } from "../repository_copy.ts";
+import { skipIf } from "../tools.ts";
 
 /** Commands that run at once. They mostly wait for leases to end. */
 const LANES = 3;
@@ -85,17 +85,16 @@ const CHECKS = Object.entries({
   "--schedules": checkSchedules,
 });
 
-async function smoke(command: string, cwd: string, lane: number): Promise<void> {
+async function smoke(command: string, options, t): Promise<void> {
   const args = [...command.split(" ").slice(3), "--smoke"];
-  const reports = `${cwd}/tmp/smoke`;
+  const reports = `${options.cwd}/tmp/smoke`;
   rmSync(reports, { recursive: true, force: true });
   let output = "";
-  const options = { cwd, env: subLane(lane, LANES) };
   const task = follow(Deno.execPath(), ["task", "bench", ...args], options, (text) => output += text);
   const limit = setTimeout(task.kill, LIMIT);
   const { code } = await task.ended;
   clearTimeout(limit);
-  for (const line of new Set(output.match(/.*skipped.*/gu))) console.log(`${command}: ${line.trim()}`);
+  for (const line of new Set(output.match(/.*skipped.*/gu))) await t.step({ name: line.trim(), ignore: true, fn() {} });
   try {
     assertEquals(code, 0, "the exit code");
     assertStringIncludes(output, SMOKE_NOTICE);
@@ -106,26 +105,22 @@ async function smoke(command: string, cwd: string, lane: number): Promise<void> 
   }
 }
 
-const ignore = Deno.build.os !== "linux";
-
-Deno.test(`the documented benchmarks run${ignore ? " (skipped: some need Linux)" : ""}`, { ignore }, async (t) => {
+Deno.test(skipIf(Deno.build.os !== "linux" && "some need Linux", "the documented benchmarks run"), async (t) => {
   // Each lane has its own copy, because the commands install packages and write reports. One build serves all.
   using stack = new DisposableStack();
   const copies = Array.from({ length: LANES }, () => stack.use(repositoryCopy()).cwd);
   await mustRun(Deno.execPath(), ["task", "build:npm"], { cwd: copies[0] });
   for (const copy of copies.slice(1)) cpSync(`${copies[0]}/npm`, `${copy}/npm`, { recursive: true });
   const jobs = (await commandsLike(/^deno task bench\b/u)).map((name) => ({
-    name,
-    timed: true,
     // Steps can overlap only without sanitizers.
-    run: (lane: number) =>
+    run: (env, lane) =>
       t.step({
         name,
         sanitizeOps: false,
         sanitizeResources: false,
         sanitizeExit: false,
-        fn: () => smoke(name, copies[lane]!, lane),
+        fn: (step) => smoke(name, { cwd: copies[lane], env }, step),
       }),
   }));
-  await runJobs(jobs, { all: LANES, timed: LANES });
+  await runJobs(jobs, LANES);
 });

@@ -14,16 +14,17 @@ import { parseArguments as parseDemo } from "../../scripts/demo.ts";
 import { capture, ROOT } from "../support/harness/process.ts";
 import { parseArguments as parseSimulate } from "../../scripts/simulate.ts";
 import { parseScale } from "../support/simulate/scale/arguments.ts";
-import { isIn, modulesIn, testFiles } from "../../scripts/test/groups.ts";
+import { select } from "../../scripts/test.ts";
+import { modulesIn } from "../../scripts/test/groups.ts";
 import { optionsOf } from "../../src/cli/settings/flags.ts";
 import { JOBS_SETTINGS } from "../../src/cli/jobs/request.ts";
 import { MANIFEST_SETTINGS } from "../../src/cli/settings/manifest_settings.ts";
 import * as cli from "../../src/cli/settings/settings.ts";
-import { type Block, commandsLike, docBlock, docBlocks, docCommands, readPages } from "../doc_pages.ts";
+import { type Block, docBlock, docBlocks, docCommands, readPages } from "../doc_pages.ts";
 
 /** The language and beginning that each call of `docBlock` in the tests asks for. */
-async function requestedBlocks(): Promise<{ language: string; beginning: string }[]> {
-  return (await Array.fromAsync(modulesIn("tests"))).flatMap((path) =>
+function requestedBlocks(): { language: string; beginning: string }[] {
+  return modulesIn("tests").flatMap((path) =>
     [...Deno.readTextFileSync(`${ROOT}/${path}`).matchAll(/docBlock\(\s*"(\w+)",\s*(["'])(.*?)\2/gu)]
       .map(([, language = "", , text = ""]) => ({ language, beginning: text.replaceAll("\\n", "\n") }))
   );
@@ -35,7 +36,7 @@ function isDocTest({ path, language, ignored }: Block): boolean {
 }
 
 Deno.test("every example is a doc test or is read by a test, and every test finds its example", async () => {
-  const [blocks, requested] = [await docBlocks(), await requestedBlocks()];
+  const [blocks, requested] = [await docBlocks(), requestedBlocks()];
   const untested = new Set(blocks.filter((block) => !["sh", "text"].includes(block.language) && !isDocTest(block)));
   for (const { language, beginning } of requested) {
     const found = blocks.filter((block) => block.language === language && block.text.startsWith(beginning));
@@ -56,16 +57,17 @@ Deno.test("no example escapes the tests", async () => {
       `each block of ${path} needs a language, and no indent`,
     );
   }
-  const modules = ["mod.ts", ...await Array.fromAsync(modulesIn("src"))];
+  const modules = ["mod.ts", ...modulesIn("src")];
   const ignored = modules.flatMap((path) =>
     [...Deno.readTextFileSync(`${ROOT}/${path}`).matchAll(/```\w+ ignore/gu)].map(() => path)
   );
-  assertEquals(ignored, ["mod.ts"], "a docstring may ignore only the example that end_to_end/readme_test.ts runs");
+  assertEquals(ignored, ["mod.ts"], "a docstring may ignore only the example that end_to_end/readme_slow_test.ts runs");
 });
 
 /** Each task's own parser, which throws for arguments that the task would refuse. */
 const PARSERS: Readonly<Record<string, (args: string[]) => unknown>> = {
   demo: parseDemo,
+  test: select,
   simulate: (args) => args.includes("--scale") ? parseScale(args) : parseSimulate(args),
   bench(args) {
     if (args.includes("--footprint")) return parseFootprintArguments(args);
@@ -140,11 +142,4 @@ Deno.test("the Deno KV example refuses an older token", async () => {
     program,
   ]);
   assertEquals(stdout, 'A newer leader has written\n{"token":7,"total":1}\n', `token 7 should win: ${stderr}`);
-});
-
-Deno.test("every documented test command selects a test", async () => {
-  const files = await testFiles();
-  for (const command of await commandsLike(/^deno task test tests\//u)) {
-    assert(files.some((file) => isIn(file, command.split(" ")[3]!)), `"${command}" should select a test`);
-  }
 });

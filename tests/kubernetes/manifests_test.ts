@@ -11,6 +11,7 @@ import { capture, ROOT } from "../support/harness/process.ts";
 import { runCli } from "../support/harness/command.ts";
 import { FINE, type Objects, objectsOf, workloadOf } from "./manifest_objects.ts";
 import { manifestVariants } from "./variants.ts";
+import { skipIf } from "../tools.ts";
 
 Deno.test("every variant of the manifests fits its schema", () => {
   for (const values of manifestVariants("shop")) assert(manifests(manifestOptions(values)).length >= 4);
@@ -203,7 +204,7 @@ async function kustomizeBuild(): Promise<readonly [string, ...string[]] | undefi
   return (await capture("kubectl", ["kustomize", "--help"])).ok ? ["kubectl", "kustomize"] : undefined;
 }
 
-Deno.test("--format kustomize writes a base that declares its name references", async () => {
+Deno.test("--format kustomize writes a base that declares its name references", async (t) => {
   const folder = await Deno.makeTempDir({ prefix: "democracy_base_" });
   try {
     const base = ["manifests", "--name", "app", "--image", "registry.example/app:1", "--lease"];
@@ -214,18 +215,24 @@ Deno.test("--format kustomize writes a base that declares its name references", 
     const { resources, configurations } = parse(await read("kustomization.yaml"));
     assertEquals([resources, configurations], [["resources.yaml", "jobs-lease.yaml"], ["references.yaml"]]);
     const build = await kustomizeBuild();
-    if (build === undefined) return console.log("there is no kustomize to try the base with, and no kubectl");
-    const overlay = { resources: ["base"], namePrefix: "eu-", namespace: "shop" };
-    await Deno.writeTextFile(`${folder}/kustomization.yaml`, stringify(overlay));
-    const built = await capture(build[0], [...build.slice(1), folder]);
-    assert(built.ok, built.stderr);
-    const objects = Object.fromEntries(parseAllDocuments(built.stdout).map((each) => [each.toJS().kind, each.toJS()]));
-    const { StatefulSet, Service, Lease, Role } = objects as unknown as Objects;
-    const [{ env }] = StatefulSet!.spec.template.spec.containers;
-    const valueOf = (variable: string): unknown => env.find(({ name }) => name === variable)?.value;
-    assertEquals([Service.metadata.name, Lease?.metadata.name], ["eu-app", "eu-app"]);
-    assertEquals([valueOf("DEMOCRACY_SERVICE"), valueOf("DEMOCRACY_LEASE")], ["eu-app", "eu-app"]);
-    assertEquals((Role?.rules as { resourceNames?: string[] }[]).at(-1)?.resourceNames, ["eu-app", "eu-app.jobs"]);
+    await t.step({
+      ...skipIf(!build && "neither kustomize nor kubectl is installed", "an overlay renames them"),
+      async fn() {
+        const overlay = { resources: ["base"], namePrefix: "eu-", namespace: "shop" };
+        await Deno.writeTextFile(`${folder}/kustomization.yaml`, stringify(overlay));
+        const built = await capture(build[0], [...build.slice(1), folder]);
+        assert(built.ok, built.stderr);
+        const objects = Object.fromEntries(
+          parseAllDocuments(built.stdout).map((each) => [each.toJS().kind, each.toJS()]),
+        );
+        const { StatefulSet, Service, Lease, Role } = objects as unknown as Objects;
+        const [{ env }] = StatefulSet!.spec.template.spec.containers;
+        const valueOf = (variable: string): unknown => env.find(({ name }) => name === variable)?.value;
+        assertEquals([Service.metadata.name, Lease?.metadata.name], ["eu-app", "eu-app"]);
+        assertEquals([valueOf("DEMOCRACY_SERVICE"), valueOf("DEMOCRACY_LEASE")], ["eu-app", "eu-app"]);
+        assertEquals((Role?.rules as { resourceNames?: string[] }[]).at(-1)?.resourceNames, ["eu-app", "eu-app.jobs"]);
+      },
+    });
   } finally {
     await Deno.remove(folder, { recursive: true });
   }

@@ -4,8 +4,10 @@ import { capture } from "../support/harness/process.ts";
 import { FakeApiServer } from "./fake/api_server.ts";
 import { makeCertificate } from "./fake/certificate.ts";
 import { HAS_IPV6 } from "../support/harness/loopbacks.ts";
+import { skipIf } from "../tools.ts";
+import { fileURLToPath } from "node:url";
 
-const PROBE = new URL("./tls_probe.ts", import.meta.url).pathname;
+const PROBE = fileURLToPath(new URL("./tls_probe.ts", import.meta.url));
 /** Environment variables that users set to work around TLS errors. */
 const CARELESS: readonly Readonly<Record<string, string>>[] = [
   {},
@@ -18,7 +20,6 @@ async function* runtimes(
   folder: string,
 ): AsyncGenerator<{ readonly name: string; readonly command: readonly string[] }> {
   yield { name: "Deno", command: [Deno.execPath(), "run", "-A", "--quiet", PROBE] };
-  if (!(await capture("node", ["--version"])).ok) return console.log("skipped in Node: there is none here");
   const script = `${folder}/tls_probe.mjs`;
   const bundled = await capture(Deno.execPath(), ["bundle", "--quiet", "--platform", "deno", "-o", script, PROBE]);
   if (!bundled.ok) throw new Error(bundled.stderr);
@@ -45,17 +46,20 @@ Deno.test("the API server's certificate is verified, whatever variable is set", 
   }
 });
 
-Deno.test("an API server on IPv6 needs a trusted certificate for its address", { ignore: !HAS_IPV6 }, async () => {
-  await using valid = await FakeApiServer.start("::1");
-  await using elsewhere = await FakeApiServer.start("::1", makeCertificate(2));
-  await using untrusted = await FakeApiServer.start("::1", makeCertificate());
-  await Deno.copyFile(`${valid.folder}/ca.crt`, `${untrusted.folder}/ca.crt`);
-  for await (const { name, command: [program = "", ...args] } of runtimes(valid.folder)) {
-    const ask = async ({ options, folder }: FakeApiServer): Promise<string> =>
-      (await capture(program, [...args, options.server, folder], { env: CARELESS[1] })).stdout;
-    assertStringIncludes(await ask(valid), "answered", name);
-    assertStringIncludes(await ask(elsewhere), "refused: The API server's certificate is not for ::1", name);
-    assertStringIncludes(await ask(untrusted), "refused: ", name);
-    assertEquals([elsewhere.seen, untrusted.seen], [[], []], `${name}: no token was shown to either`);
-  }
-});
+Deno.test(
+  skipIf(!HAS_IPV6 && "this machine has no IPv6", "an API server on IPv6 needs a trusted certificate for its address"),
+  async () => {
+    await using valid = await FakeApiServer.start("::1");
+    await using elsewhere = await FakeApiServer.start("::1", makeCertificate(2));
+    await using untrusted = await FakeApiServer.start("::1", makeCertificate());
+    await Deno.copyFile(`${valid.folder}/ca.crt`, `${untrusted.folder}/ca.crt`);
+    for await (const { name, command: [program = "", ...args] } of runtimes(valid.folder)) {
+      const ask = async ({ options, folder }: FakeApiServer): Promise<string> =>
+        (await capture(program, [...args, options.server, folder], { env: CARELESS[1] })).stdout;
+      assertStringIncludes(await ask(valid), "answered", name);
+      assertStringIncludes(await ask(elsewhere), "refused: The API server's certificate is not for ::1", name);
+      assertStringIncludes(await ask(untrusted), "refused: ", name);
+      assertEquals([elsewhere.seen, untrusted.seen], [[], []], `${name}: no token was shown to either`);
+    }
+  },
+);

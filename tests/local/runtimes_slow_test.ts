@@ -8,7 +8,7 @@ import { DENO, install, NODE, type Runner } from "./stage.ts";
 
 const installed = await install("pm2@^6");
 const bun = await fetchRuntime("Bun", "1", installed);
-const runners: Runner[] = bun === undefined ? [DENO] : [DENO, { name: "Bun", command: [bun.program] }];
+const runners: Runner[] = [DENO, { name: "Bun", command: [bun.program] }];
 
 for (const runner of runners) {
   testMembers(installed, runner);
@@ -27,7 +27,6 @@ for (const [version, ...flags] of [["2.1", "--unstable-broadcast-channel"], ["2.
   const old = await fetchRuntime("Deno", version, installed);
   Deno.test(
     `members in Deno ${version} elect, and replace a killed leader`,
-    { ignore: old === undefined },
     async () => {
       await killLeader(
         installed,
@@ -41,6 +40,6 @@ for (const [version, ...flags] of [["2.1", "--unstable-broadcast-channel"], ["2.
 
 Deno.test("Node: PM2 starts, reloads, scales and kills members", () => pm2Scene(installed, "node"));
 
-Deno.test("Bun: PM2 starts, reloads, scales and kills members", { ignore: bun === undefined }, () => {
-  return pm2Scene(installed, bun!.program);
+Deno.test("Bun: PM2 starts, reloads, scales and kills members", () => {
+  return pm2Scene(installed, bun.program);
 });

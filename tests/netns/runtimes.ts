@@ -22,11 +22,9 @@ async function mustRun(args: readonly string[], what: string): Promise<void> {
 /** The runtimes available for starting members. */
 export class Runtimes {
   readonly #folder: string;
-  readonly #present: readonly Runtime[];
 
-  private constructor(folder: string, present: readonly Runtime[]) {
+  private constructor(folder: string) {
     this.#folder = folder;
-    this.#present = present;
   }
 
   /**
@@ -36,23 +34,18 @@ export class Runtimes {
   static async prepare(): Promise<Runtimes> {
     await mustRun(["cache", "--quiet", MEMBER], "cache what members import");
     const folder = await Deno.makeTempDir({ prefix: "democracy_netns_" });
-    const node = await capture("node", ["--version"]);
-    if (!node.ok) {
-      console.log("network namespaces: there is no Node on this machine, all members run in Deno");
-      return new Runtimes(folder, ["deno"]);
-    }
     await mustRun(
       ["bundle", "--quiet", "--platform", "deno", "--outdir", folder, MEMBER, WORKER],
       "bundle a member for Node",
     );
     // Otherwise Node treats the bundles as CommonJS.
     await Deno.writeTextFile(`${folder}/package.json`, JSON.stringify({ type: "module" }));
-    return new Runtimes(folder, ["deno", "node"]);
+    return new Runtimes(folder);
   }
 
-  /** Returns a member's runtime. Every second member runs in Node, if it is installed. */
+  /** Returns a member's runtime. Every second member runs in Node. */
   of(index: number): Runtime {
-    return this.#present[index % this.#present.length] ?? "deno";
+    return index % 2 === 0 ? "deno" : "node";
   }
 
   /** Returns the command that starts the member with this index in a place. */

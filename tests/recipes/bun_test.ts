@@ -14,7 +14,7 @@ const MAIN = `import { democracy } from "./hot.mjs";
   clearInterval(globalThis.watch);
   globalThis.watch = setInterval(() => logStep("seen", { id: democracy.id, ids: Object.keys(democracy.nodes()) }), 200);`;
 
-Deno.test("bun --hot keeps one member and one schedule, and runs the edited job", { ignore: !bun }, async () => {
+Deno.test("bun --hot keeps one member and one schedule, and runs the edited job", async () => {
   await using project = new Project();
   await project.install([]);
   project.add(withPattern(await docBlock("js", "// hot.mjs")));

@@ -9,6 +9,7 @@ import { docBlock } from "../doc_pages.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { startTlsPostgres, startTlsRedis } from "../support/harness/tls_servers.ts";
 import { Project } from "./project.ts";
+import { skipIf } from "../tools.ts";
 
 const bun = await fetchRuntime("Bun", "1", OUTPUT);
 const DRIVERS = ["pg@8", "postgres@3", "postgres4@npm:postgres@4", "ioredis@6", "redis@6"];
@@ -38,7 +39,7 @@ async function outputOf(cwd, [program, ...args]) {
   return stdout + stderr;
 }
 
-Deno.test("a store's URL", { ignore: await missingServer("postgres", "redis") !== undefined }, async ({ step }) => {
+Deno.test(skipIf(await missingServer("postgres", "redis"), "a store's URL"), async ({ step }) => {
   using elsewhere = temporaryFolder();
   await using project = new Project();
   await using server = await startTlsPostgres();
@@ -49,7 +50,7 @@ Deno.test("a store's URL", { ignore: await missingServer("postgres", "redis") !=
   await project.install([...DRIVERS, ...TOOLS]);
   project.write("main.mjs", 'import { run } from "./run.mjs"; run().catch((error) => console.log(String(error)));');
 
-  const runtimes = [["node"], [Deno.execPath(), "run", "--quiet", "-A"], ...bun ? [[bun.program]] : []];
+  const runtimes = [["node"], [Deno.execPath(), "run", "--quiet", "-A"], [bun.program]];
   const uses = [[postgres], [postgres, "postgres"], [postgres, "postgres4"], [redis], [redis, "redis"]];
   for (const runtime of runtimes) {
     for (const [url, driver] of uses) {

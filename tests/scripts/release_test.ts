@@ -2,6 +2,7 @@ import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { capture, ROOT } from "../support/harness/process.ts";
 import { type Candidate, obstaclesOf } from "../../scripts/release/checks.ts";
 import { type Publication, publish } from "../../scripts/release/publish.ts";
+import { filesIn } from "../../scripts/test/groups.ts";
 import { toolTest } from "../tools.ts";
 
 const READY: Candidate = {
@@ -83,7 +84,7 @@ Deno.test("publish: a first version needs a token, and a prerelease gets the tag
 });
 
 await toolTest({ program: "actionlint", probe: ["-version"] }, "workflows: actionlint finds nothing", async () => {
-  const files = [`${ROOT}/.github/workflows/ci.yml`, `${ROOT}/.github/workflows/release.yml`];
+  const files = filesIn(".github/workflows");
   const { ok, stdout, stderr } = await capture("actionlint", ["-shellcheck=", ...files]);
   assert(ok, stdout + stderr);
 });

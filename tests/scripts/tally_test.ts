@@ -1,27 +1,37 @@
 import { assertEquals } from "@std/assert";
-import { closingLine, sum, tallyOfJUnit, tallyOfTap, withExit } from "../../scripts/tally.ts";
+import { readJUnit, summarize } from "../../scripts/test/tally.ts";
+import { skipIf } from "../tools.ts";
 
-Deno.test("tally: a JUnit report is counted, ignored tests neither way", () => {
-  const report = `<testsuites name="deno test" tests="5" failures="1" errors="1" time="0.1">
-    <testcase name="a"></testcase><testcase name="b"><skipped/></testcase></testsuites>`;
-  assertEquals(tallyOfJUnit(report), { passed: 2, failed: 2 });
-  assertEquals(tallyOfJUnit(""), { passed: 0, failed: 0 });
+Deno.test("tally: a JUnit report gives each test's name and outcome", () => {
+  const report = `<testsuites>
+    <testcase name="a &gt; b"></testcase><testcase name="c > d"/><testcase name="e"><skipped/></testcase>
+    <testcase name="f"><skipped type="skipped" message="no Bun"/></testcase>
+    <testcase name="g"><failure message="no">&lt;skipped</failure></testcase><testcase name="h"><error/></testcase>
+  </testsuites>`;
+  assertEquals(readJUnit(report).map(({ name, outcome }) => `${outcome} ${name}`), [
+    ...["passed a > b", "passed c > d", "skipped e", "skipped f (skipped: no Bun)", "failed g", "failed h"],
+  ]);
 });
 
-Deno.test("tally: a TAP report is counted, cancelled tests as failed", () => {
-  assertEquals(tallyOfTap("1..2\n# tests 9\n# pass 5\n# fail 1\n# cancelled 2\n# skipped 1\n"), {
-    passed: 5,
-    failed: 3,
+const skipped = (reason) => ({ name: skipIf(reason, "b").name, outcome: "skipped" });
+
+Deno.test("tally: skips and failures are named and counted, and a run without a test fails", () => {
+  const results = [{ name: "a", outcome: "passed" }, skipped("why")];
+  assertEquals(summarize(results, false), {
+    ok: true,
+    text: "SKIPPED b (skipped: why)\n1 passed, 0 failed, 1 skipped",
   });
+  assertEquals(summarize([{ name: "c", outcome: "failed" }], false), {
+    ok: false,
+    text: "FAILED c\n0 passed, 1 failed, 0 skipped",
+  });
+  assertEquals(summarize([], false).ok, false);
 });
 
-Deno.test("tally: a run that ended badly has failed, whatever its report says", () => {
-  assertEquals(withExit({ passed: 3, failed: 0 }, false), { passed: 3, failed: 1 });
-  assertEquals(withExit({ passed: 3, failed: 2 }, false), { passed: 3, failed: 2 });
-  assertEquals(withExit({ passed: 3, failed: 0 }, true), { passed: 3, failed: 0 });
-});
-
-Deno.test("tally: sums and the closing line", () => {
-  const total = sum([{ passed: 1, failed: 2 }, { passed: 3, failed: 4 }]);
-  assertEquals(closingLine(total), "4 passed, 6 failed");
+Deno.test(skipIf(Deno.build.os !== "linux" && "needs Linux", "tally: in CI, only the listed skips pass"), () => {
+  assertEquals(summarize([skipped("this machine has no IPv6")], true).ok, true);
+  assertEquals(summarize([skipped("initdb is not installed")], true), {
+    ok: false,
+    text: "FAILED b (skipped: initdb is not installed): CI may not skip this\n0 passed, 1 failed, 0 skipped",
+  });
 });

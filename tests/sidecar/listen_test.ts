@@ -4,6 +4,7 @@ import { parseHttpAddress } from "../../src/sidecar/http_address.ts";
 import { listen } from "../../src/sidecar/mod.ts";
 import { sleep } from "../support/harness/waiting.ts";
 import { HAS_IPV6 } from "../support/harness/loopbacks.ts";
+import { skipIf } from "../tools.ts";
 
 const ANY = { host: "127.0.0.1", port: 0 } as const;
 
@@ -109,8 +110,10 @@ async function clientsOf(text: string): Promise<readonly (string | undefined)[]>
 }
 
 Deno.test(
-  "an address without a host serves both IP families, and 0.0.0.0 only IPv4",
-  { ignore: !HAS_IPV6 },
+  skipIf(
+    !HAS_IPV6 && "this machine has no IPv6",
+    "an address without a host serves both IP families, and 0.0.0.0 only IPv4",
+  ),
   async () => {
     assertEquals(await clientsOf(":0"), ["127.0.0.1", "0:0:0:0"]);
     assertEquals(await clientsOf("0.0.0.0:0"), ["127.0.0.1", undefined]);
@@ -131,12 +134,15 @@ Deno.test("an address without a host serves IPv4 on a system without IPv6", asyn
   }
 });
 
-Deno.test("a port that is taken on IPv6 is reported, not served on IPv4 alone", { ignore: !HAS_IPV6 }, async () => {
-  using taken = Deno.listen({ hostname: "::1", port: 0 });
-  const address = parseHttpAddress(`:${taken.addr.port}`);
-  await assertRejects(
-    () => listen(() => new Response(), address).then(({ close }) => close()),
-    Error,
-    "the address is in use",
-  );
-});
+Deno.test(
+  skipIf(!HAS_IPV6 && "this machine has no IPv6", "a port that is taken on IPv6 is reported, not served on IPv4 alone"),
+  async () => {
+    using taken = Deno.listen({ hostname: "::1", port: 0 });
+    const address = parseHttpAddress(`:${taken.addr.port}`);
+    await assertRejects(
+      () => listen(() => new Response(), address).then(({ close }) => close()),
+      Error,
+      "the address is in use",
+    );
+  },
+);

@@ -12,6 +12,7 @@ import { denoKv } from "../../src/witness/deno_kv.ts";
 import { docBlock } from "../doc_pages.ts";
 import { DENO_KV_FILE } from "./subjects/deno_kv.ts";
 import { NEVER, serverTest } from "./support.ts";
+import { skipIf } from "../tools.ts";
 
 const PLAIN = { proofs: false };
 const INSTALLED = await install();
@@ -112,8 +113,11 @@ await serverTest([], "denoKv: a database in memory gets a warning in Node", asyn
 });
 
 Deno.test({
-  name: "denoKv: a container's own file gets a warning, and one on a volume none (needs /var/tmp on the root's device)",
-  ignore: Deno.build.os !== "linux" || Deno.statSync("/var/tmp").dev !== Deno.statSync("/").dev,
+  ...skipIf(
+    (Deno.build.os !== "linux" || Deno.statSync("/var/tmp").dev !== Deno.statSync("/").dev) &&
+      "/var/tmp is not on the root file system of Linux",
+    "denoKv: a container's own file gets a warning, and one on a volume none",
+  ),
   async fn() {
     for (const [dir, isOwn] of [["/var/tmp", true], ["/dev/shm", false]] as const) {
       const folder = await Deno.makeTempDir({ dir, prefix: "democracy_kv_" });

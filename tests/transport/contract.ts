@@ -8,6 +8,7 @@ import { assert, assertEquals, assertInstanceOf, assertMatch, assertRejects } fr
 import { AddressInUseError, BindError } from "../../src/base/errors.ts";
 import { networkInterfaces } from "node:os";
 import type { Bind, Datagram, DatagramHandlers } from "../../src/transport/datagram.ts";
+import { skipIf } from "../tools.ts";
 
 const ARRIVAL_TIME = 5000;
 /** The maximum UDP payload over IPv4, in bytes. */
@@ -80,14 +81,14 @@ export function hasIpv6(): boolean {
 
 /** Registers the tests of one transport. */
 export function datagramContract(name: string, bind: Bind): void {
-  const test: Register = (what, fn, ignore = false) =>
-    Deno.test({ name: `${name}: ${what}`, fn, ignore, sanitizeOps: true, sanitizeResources: true });
+  const test: Register = (what, fn, reason) =>
+    Deno.test({ ...skipIf(reason, `${name}: ${what}`), fn, sanitizeOps: true, sanitizeResources: true });
   delivery(bind, test);
   sending(bind, test);
   binding(bind, test);
 }
 
-type Register = (what: string, fn: () => Promise<void>, ignore?: boolean) => void;
+type Register = (what: string, fn: () => Promise<void>, reason?: string | false) => void;
 
 function delivery(bind: Bind, test: Register): void {
   test("a datagram arrives whole, with its sender's canonical address", () =>
@@ -111,7 +112,7 @@ function delivery(bind: Bind, test: Register): void {
         await b.until(1, () => a.socket.send(new Uint8Array([6]), b.socket.address));
         assertEquals(b.received[0]?.from, a.socket.address);
       }),
-    !hasIpv6(),
+    !hasIpv6() && "this machine has no IPv6",
   );
 
   test("an empty and the largest datagram arrive", () =>

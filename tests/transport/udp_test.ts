@@ -3,36 +3,43 @@ import { setTimeout as delay } from "node:timers/promises";
 import { AddressInUseError, BindError } from "../../src/base/errors.ts";
 import { bindUdp } from "../../src/transport/udp.ts";
 import { datagramContract, hasIpv6 } from "./contract.ts";
+import { skipIf } from "../tools.ts";
 
 datagramContract("udp", bindUdp);
 
 const PACKET_SIZE = 1200;
 const SILENT = { onDatagram: () => {}, onError: () => {} };
 
-Deno.test("udp: a socket on [::] speaks IPv4 too, under canonical IPv4 addresses", { ignore: !hasIpv6() }, async () => {
-  const heard = { plain: "", dual: "" };
-  const met = Promise.withResolvers<void>();
-  const dual = await bindUdp("[::]:0", {
-    ...SILENT,
-    onDatagram: (bytes, from) => {
-      heard.dual = from;
-      dual.send(bytes, from);
-    },
-  }, PACKET_SIZE);
-  const plain = await bindUdp("127.0.0.1:0", {
-    ...SILENT,
-    onDatagram: (_bytes, from) => {
-      heard.plain = from;
-      met.resolve();
-    },
-  }, PACKET_SIZE);
-  const port = dual.address.slice(dual.address.lastIndexOf(":") + 1);
-  const timer = setInterval(() => plain.send(new Uint8Array([1]), `127.0.0.1:${port}`), 20);
-  await met.promise;
-  clearInterval(timer);
-  assertEquals(heard, { dual: plain.address, plain: `127.0.0.1:${port}` });
-  await Promise.all([plain.close(), dual.close()]);
-});
+Deno.test(
+  skipIf(
+    !hasIpv6() && "this machine has no IPv6",
+    "udp: a socket on [::] speaks IPv4 too, under canonical IPv4 addresses",
+  ),
+  async () => {
+    const heard = { plain: "", dual: "" };
+    const met = Promise.withResolvers<void>();
+    const dual = await bindUdp("[::]:0", {
+      ...SILENT,
+      onDatagram: (bytes, from) => {
+        heard.dual = from;
+        dual.send(bytes, from);
+      },
+    }, PACKET_SIZE);
+    const plain = await bindUdp("127.0.0.1:0", {
+      ...SILENT,
+      onDatagram: (_bytes, from) => {
+        heard.plain = from;
+        met.resolve();
+      },
+    }, PACKET_SIZE);
+    const port = dual.address.slice(dual.address.lastIndexOf(":") + 1);
+    const timer = setInterval(() => plain.send(new Uint8Array([1]), `127.0.0.1:${port}`), 20);
+    await met.promise;
+    clearInterval(timer);
+    assertEquals(heard, { dual: plain.address, plain: `127.0.0.1:${port}` });
+    await Promise.all([plain.close(), dual.close()]);
+  },
+);
 
 Deno.test("udp: a burst waits in the system's buffer while nobody reads, and a datagram takes little of the runtime's", async () => {
   const burst = 150;

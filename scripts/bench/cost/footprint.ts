@@ -13,7 +13,7 @@ import { ROOT } from "../../../tests/support/harness/process.ts";
 import { SMOKE_HELP } from "../../../tests/support/harness/smoke.ts";
 import { median } from "../../../tests/support/harness/statistics.ts";
 import { table } from "../../../tests/support/harness/table.ts";
-import { runtimes } from "../../npm/runtimes.ts";
+import { fetchRuntime, runtimeAt } from "../../npm/runtimes.ts";
 import { stageJsr } from "../../release/jsr.ts";
 import { readWanted } from "../../../tests/support/harness/wanted.ts";
 import { type Effort, effortOf } from "../effort.ts";
@@ -78,7 +78,9 @@ async function rowsFor(checkouts: readonly string[], jsr: string): Promise<Row[]
       }))
     ),
   ];
-  const nodes = await Array.fromAsync(runtimes({ here: true, others: ["20", "22"] }, OUTPUT));
+  const here = await runtimeAt("Node", "node");
+  const others = ["20", "22"].filter((major) => !here.version.startsWith(`v${major}.`));
+  const nodes = [here, ...await Promise.all(others.map((major) => fetchRuntime("Node", major, OUTPUT)))];
   const deno = [Deno.execPath(), "run", "-A", "--quiet"] as const;
   return [
     ...nodes.flatMap(({ version, program }) => rowsIn(`Node ${version}`, [program], { package: PACKAGE })),

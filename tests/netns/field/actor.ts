@@ -25,10 +25,6 @@ export interface Runtime {
 export async function prepareRuntimes(folder: string): Promise<readonly Runtime[]> {
   await mustRun(["cache", "--quiet", MEMBER, WORKER, MUTE]);
   const deno: Runtime = { name: "Deno", command: [Deno.execPath(), "run", "-A", "--quiet", "--cached-only", MEMBER] };
-  if (!(await capture("node", ["--version"])).ok) {
-    console.log("network namespaces: there is no Node on this machine, all members run in Deno");
-    return [deno];
-  }
   await mustRun(["bundle", "--quiet", "--platform", "deno", "--outdir", folder, MEMBER, WORKER]);
   await Deno.writeTextFile(`${folder}/package.json`, JSON.stringify({ type: "module" }));
   const script = (path: string): string => `${folder}/${path.replace(/\.ts$/u, ".js")}`;

@@ -102,7 +102,7 @@ describe("package", () => {
     const specifier = `@polis/democracy${entry.slice(1)}`;
     it(
       `${specifier} is required where Node can`,
-      { skip: can ? false : `Node ${process.version} cannot` },
+      { skip: can ? false : "this runtime cannot require an ES module" },
       async () => {
         const required = require(specifier);
         const imported = await import(specifier);
@@ -190,7 +190,7 @@ describe("package", () => {
   });
 
   it("maps stack traces to source lines", {
-    skip: "Bun" in globalThis ? "Bun reads no source maps of packages" : false,
+    skip: "Bun" in globalThis ? "this runtime cannot read the source maps of packages" : false,
   }, async () => {
     const program = `import { Democracy } from "@polis/democracy"; new Democracy({ source: 5 });`;
     const args = ["--enable-source-maps", "--input-type=module", "--eval", program];
@@ -201,7 +201,7 @@ describe("package", () => {
 
   for (const isolation of ["worker", "none"]) {
     it(`maps stack traces of the loop to source lines, isolation ${isolation}`, {
-      skip: "Bun" in globalThis ? "Bun reads no source maps of packages" : false,
+      skip: "Bun" in globalThis ? "this runtime cannot read the source maps of packages" : false,
     }, async () => {
       const { stdout } = await evaluate(
         `const first = new Democracy({ source: "127.0.0.1:0", peers: [], isolation: "none" });
@@ -218,7 +218,7 @@ describe("package", () => {
   }
 
   it("loads no built-in module that a plain member does not need", {
-    skip: "Bun" in globalThis ? "Bun does not list its modules" : false,
+    skip: "Bun" in globalThis ? "this runtime cannot list its modules" : false,
   }, async () => {
     const { stdout } = await evaluate(
       // Except on Linux, the host's name in the default id needs node:os.

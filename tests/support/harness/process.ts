@@ -86,20 +86,12 @@ export interface Followed {
 /** Programs to kill when this process is terminated. A terminal signals only its own process group. */
 const followed = new Set<Followed>();
 let forwarding = false;
-/** Messages to print on termination. */
-const lastWords = new Set<() => string>();
-
-/** Registers a message to print if a signal terminates this process while it follows programs. */
-export function sayBeforeEnding(words: () => string): void {
-  lastWords.add(words);
-}
 
 function forwardSignals(): void {
   if (forwarding || Deno.build.os === "windows") return;
   forwarding = true;
   for (const [signal, code] of [["SIGINT", 130], ["SIGTERM", 143], ["SIGHUP", 129]] as const) {
     Deno.addSignalListener(signal, () => {
-      for (const words of lastWords) print(words());
       for (const each of followed) each.kill();
       Deno.exit(code);
     });

@@ -1,0 +1,41 @@
+name: One job of .ci/run
+
+on:
+  workflow_call:
+    inputs:
+      job: { type: string, required: true }
+      os: { type: string, default: ubuntu-24.04 }
+      node: { type: string, default: "24" }
+      minutes: { type: number, default: 30 }
+      newest: { type: boolean, default: false }
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ${{ inputs.os }}
+    timeout-minutes: ${{ inputs.minutes }}
+    defaults:
+      run:
+        shell: bash
+    env:
+      JOB: ${{ inputs.job }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # The guard for releases builds them from the history.
+          fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ inputs.node }}
+      - if: runner.os == 'Linux'
+        uses: mamba-org/setup-micromamba@v2
+      - name: Unpin Deno and the packages
+        if: inputs.newest
+        run: sed -i '/minimumDependencyAge/d' deno.json
+      # Network namespaces and the installs need root.
+      - if: runner.os == 'Linux'
+        run: sudo env "PATH=$PATH" bash .ci/run "$JOB"
+      - if: runner.os != 'Linux'
+        run: bash .ci/run "$JOB"

@@ -1,0 +1,29 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 3 * * *"
+  workflow_dispatch:
+  pull_request:
+    paths: ["src/core/**", "src/wire/**", "src/jobs/**"]
+
+permissions:
+  contents: read
+
+jobs:
+  pinned:
+    uses: ./.github/workflows/job.yml
+    with:
+      job: ${{ github.event_name == 'pull_request' && 'mutants' || 'nightly' }}
+      minutes: 180
+
+  newest:
+    if: github.event_name != 'pull_request'
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [checks, quick, slow]
+    uses: ./.github/workflows/job.yml
+    with:
+      job: ${{ matrix.job }}
+      newest: true

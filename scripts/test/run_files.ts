@@ -1,0 +1,73 @@
+/**
+ * Runs each test file in its own `deno test`, several at a time.
+ *
+ * @module
+ */
+
+import { type Job, runJobs } from "../../tests/support/harness/lanes.ts";
+import { capture, NPM_IMPORTS } from "../../tests/support/harness/process.ts";
+import { groupOf, modulesIn, placeOf } from "./groups.ts";
+import type { Result } from "./tally.ts";
+import { runTestProcess, type TestProcess } from "./test_process.ts";
+
+const CORES = navigator.hardwareConcurrency;
+/** Tests in real time mostly wait, so there are more lanes than processors. */
+const LANES = Math.min(CORES + 1, 8);
+const MINUTE = 60_000;
+
+/** Describes `deno test` with these arguments. Each test has `limit` ms, and the process twice as long. */
+export function denoTest(name: string, args: readonly string[], limit: number = 5 * MINUTE): TestProcess {
+  const flags = ["-A", "--unstable-kv", NPM_IMPORTS, `--preload=${import.meta.resolve("./time_limit.ts")}?ms=${limit}`];
+  return {
+    name,
+    command: (report) => [Deno.execPath(), "test", ...flags, `--junit-path=${report}`, ...args],
+    timeout: 2 * limit,
+  };
+}
+
+function limitOf(file: string): number | undefined {
+  if (groupOf(file) === "nightly" || placeOf(file, "building")) return 60 * MINUTE;
+  // A test in the background stands nearly still while others keep the processors busy.
+  return placeOf(file, "background") ? 15 * MINUTE : undefined;
+}
+
+/** Fetches dependencies first, so that downloads do not delay the subprocesses of a test. */
+async function fetchAll(): Promise<void> {
+  const modules = modulesIn("src", "tests", "scripts");
+  const { ok, stderr } = await capture(Deno.execPath(), ["cache", NPM_IMPORTS, "mod.ts", ...modules]);
+  if (!ok) console.log(`Cannot fetch all dependencies of the tests:\n${stderr}`);
+}
+
+/** Runs test files, with further `flags` for `deno test`. */
+export async function runFiles(files: readonly string[], flags: readonly string[] = []): Promise<Result[]> {
+  await fetchAll();
+  let hasForeground = true;
+  const jobOf = (file: string): Job<Result[]> => ({
+    resource: placeOf(file, "serial"),
+    async run(env) {
+      const results = await runTestProcess({
+        ...denoTest(file, ["--no-check", file, ...flags], limitOf(file)),
+        env,
+        isLive: files.length === 1,
+        // Without a foreground, the file would yield only to other programs.
+        isBackground: hasForeground && placeOf(file, "background") !== undefined,
+      });
+      return results.length > 0 || flags.length > 0 ? results : [{ name: `${file} has no test`, outcome: "failed" }];
+    },
+  });
+  const run = async (some: string[], lanes: number): Promise<Result[]> =>
+    (await runJobs(some.map(jobOf), lanes)).flat();
+  const { alone = [], background = [], heavy = [], first = [], rest = [] } = Object.groupBy(
+    files,
+    (file) => (["alone", "background", "heavy", "first"] as const).find((list) => placeOf(file, list)) ?? "rest",
+  );
+
+  const results = await run(alone, 1);
+  hasForeground = first.length + rest.length + heavy.length > 0;
+  const computed = run(background, CORES);
+  // Nightly tests keep the processors busy.
+  results.push(...await run([...first, ...rest], files.some((file) => groupOf(file) === "nightly") ? 1 : LANES));
+  results.push(...await run(heavy, 1));
+  hasForeground = false;
+  return [...results, ...await computed];
+}

@@ -1,0 +1,60 @@
+/** The type checker does not read the tests. These checks find what a rename breaks there, before any of them runs. */
+
+import { assert, assertEquals, assertGreater } from "@std/assert";
+import { existsSync } from "node:fs";
+import { dirname } from "node:path";
+import { build, stop } from "esbuild";
+import { filesIn, isIn, PLACES, testFiles } from "../../scripts/test/groups.ts";
+import { ROOT } from "../support/harness/process.ts";
+
+const CODE = filesIn("tests", "scripts").filter((path) => /\.(ts|mjs)$/u.test(path));
+
+/** Returns each match in the code, with its file. */
+function matches(pattern) {
+  const found = CODE.flatMap((file) =>
+    [...Deno.readTextFileSync(`${ROOT}/${file}`).matchAll(pattern)].map(([text]) => ({ file, text }))
+  );
+  assertGreater(found.length, 10, `matches of ${pattern}`);
+  return found;
+}
+
+Deno.test("every module and name that a test imports exists", async () => {
+  await build({
+    absWorkingDir: ROOT,
+    entryPoints: CODE.filter((path) => path.startsWith("tests/") && path.endsWith(".ts")),
+    ...{
+      bundle: true,
+      splitting: true,
+      format: "esm",
+      platform: "node",
+      packages: "external",
+      outdir: "unused",
+      write: false,
+    },
+    logLevel: "silent",
+    logOverride: { "import-is-undefined": "error" },
+  }).finally(stop);
+});
+
+Deno.test("every file that a test or script names exists", () => {
+  const fromRoot = matches(/(?<=["`](?:\$\{ROOT\}\/|\.\/)?)(?:src|tests|scripts)\/[\w/.-]+(?=["`])/gu)
+    .filter(({ text }) => !existsSync(`${ROOT}/${text}`));
+  const relative = matches(/(?<=meta\.resolve\(")\.[\w/.-]+|(?<=new URL\(")[\w/.-]+(?<!\.js)(?=", import\.meta)/gu)
+    .filter(({ file, text }) => !existsSync(`${ROOT}/${dirname(file)}/${text}`));
+  // These folders name the files of other projects. Elsewhere, a made-up file has "example" or "no_such" in its name.
+  const isOurs = ({ file, text }) =>
+    !isIn(file, "tests/scripts") && !isIn(file, "tests/npm/suite") && !/example|no_such/u.test(text);
+  assertEquals([...fromRoot, ...relative].filter(isOurs), []);
+});
+
+Deno.test("every test file is run, and every place in the runner's lists has one", () => {
+  const files = testFiles();
+  assertEquals(filesIn("tests").filter((path) => /[._/]test\.m?[jt]sx?$/u.test(path)), files);
+  for (const place of Object.values(PLACES).flat()) {
+    assert(files.some((file) => isIn(file, place)), `${place} has no test`);
+  }
+});
+
+Deno.test("programs start quietly, so Deno's download messages stay out of compared output", () => {
+  assertEquals(matches(/(?<![\w.])"run",\s[^\]]*/gu).filter(({ text }) => !text.includes('"--quiet"')), []);
+});
