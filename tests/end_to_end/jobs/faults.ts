@@ -86,33 +86,38 @@ export async function deployAfterRun(service: Service): Promise<void> {
   await deploy(service, await nextSuccess(service));
 }
 
-/** Cuts the runner off in the middle of a run, which ends only after its successor has gone on to later firings. */
-async function partition(service: Service, isStoreAway: boolean): Promise<void> {
+/** Cuts the runner off from its peers in the middle of a run. Returns whether that run was aborted. */
+async function partition(service: Service, meanwhile: (run: Held) => Promise<unknown>): Promise<boolean> {
   const { log, relay, server } = service;
   const run = await server.holdRun();
   const { name, slot } = service.instances.get(run.name)!;
   log.add({ type: "cut", name });
   relay.passes = parting(new Set([slot]));
-  if (isStoreAway) server.refused.add(name);
-  await rerunOf(service, run);
-  await nextSuccess(service);
+  await meanwhile(run);
   run.release();
   const isItsEnd = (end: Entry): boolean => end.name === name && end.at === run.at;
   const { isAborted } = await log.until("the cut-off run ends", () => log.all("end").find(isItsEnd));
-  assertEquals(isAborted, true, "the signal of a run without a lease should abort");
   await nextSuccess(service);
   relay.passes = () => true;
   server.refused.clear();
   await service.settled();
   log.add({ type: "healed", name });
+  return isAborted;
 }
 
-/** The runner loses its peers, and can still write a stale outcome. */
-export function cutFromPeers(service: Service): Promise<void> {
-  return partition(service, false);
+/** The runner loses its peers for longer than their votes last. */
+export async function cutFromPeers(service: Service): Promise<void> {
+  const isAborted = await partition(service, () => sleep(3 * VOTE_LENGTH));
+  assertEquals(isAborted, false, "the run should go on under a lease in the record");
 }
 
-/** The runner loses its peers and the store. */
-export function cutFromAll(service: Service): Promise<void> {
-  return partition(service, true);
+/** The runner loses its peers and the store. It returns to write a stale outcome after its successor's firings. */
+export async function cutFromAll(service: Service): Promise<void> {
+  const isAborted = await partition(service, async (run) => {
+    service.server.refused.add(run.name);
+    await rerunOf(service, run);
+    await nextSuccess(service);
+    service.server.refused.clear();
+  });
+  assertEquals(isAborted, true, "the signal of a run without a lease should abort");
 }
