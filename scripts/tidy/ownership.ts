@@ -2,6 +2,8 @@
  * Checks that each part of the core writes only its own state. A part may read another's state but must change it
  * through that part's functions. So no policy can grant a vote, and the voter set has one writer.
  *
+ * Types already refuse a plain write to the kernel. They miss `Object.assign`, and an alias under a writable type.
+ *
  * @module
  */
 
@@ -39,17 +41,20 @@ const MUTATORS = [
 const ACCESSORS = ["get", "at", "find", "findLast", "values", "entries", "subarray"];
 /** Built-in functions that change their first argument. */
 const WRITERS = /^(Object|Reflect)\.(assign|set|defineProperty|defineProperties|deleteProperty|setPrototypeOf)$/;
-/** All parts hold the context, and may write it. */
-const SHARED = "/src/core/context.ts";
+/** The types in the kernel that all parts may write. */
+const SHARED = ["MessagePool", "PendingPings", "Random", "WithRecordStatus"];
 
 function partOf(node: ts.Node | undefined): Part | undefined {
-  return PARTS.find((part) => node?.getSourceFile().fileName.startsWith(`/src/core/${part}/`));
+  const path = node?.getSourceFile().fileName;
+  return path === "/src/core/context.ts" ? "lease" : PARTS.find((part) => path?.startsWith(`/src/core/${part}/`));
 }
 
 /** The part that owns an object: the one that declares its type, or else the one that holds it. */
 function ownerOf(checker: ts.TypeChecker, node: ts.Node): Part | undefined {
-  const declaration = checker.getTypeAtLocation(node).getNonNullableType().getSymbol()?.declarations?.[0];
-  if (declaration?.getSourceFile().fileName === SHARED) return undefined;
+  // A mapped type, such as a view, keeps only the declarations of its properties.
+  const declaration = checker.getTypeAtLocation(node).getNonNullableType().getProperties()[0]?.declarations?.[0]
+    ?.parent;
+  if (SHARED.includes(ts.getNameOfDeclaration(declaration as ts.Declaration)?.getText() ?? "")) return undefined;
   return partOf(declaration) ?? holderOf(checker, node);
 }
 
@@ -114,8 +119,10 @@ function changedBy(checker: ts.TypeChecker, node: ts.Node, callers: readonly ts.
   if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return undefined;
   if (WRITERS.test(node.expression.getText())) return node.arguments[0];
   const { name, expression: object } = node.expression;
-  if (MUTATORS.includes(name.text)) return object;
   const method = checker.getSymbolAtLocation(name)?.valueDeclaration;
+  // The type of a view says what may be pushed.
+  if (method?.getSourceFile().fileName === "/src/core/util/access.ts") return undefined;
+  if (MUTATORS.includes(name.text)) return object;
   if (method === undefined || !ts.isMethodDeclaration(method) || callers.includes(method)) return undefined;
   const writes = (part: ts.Node): boolean =>
     assignedBy(part).length > 0 || changedBy(checker, part, [...callers, method]) !== undefined ||

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { fact } from "./fact.ts";
 import { reboot } from "./lease/mod.ts";
 import { drawBoot, startOver } from "./membership/new_boot.ts";
 import type { MemberState } from "./state.ts";
@@ -15,7 +16,7 @@ export function reviewBoot(self: MemberState): void {
   const { context, membership, lease } = self;
   if (!self.isBootSpent || (context.config.hasKey !== true && self.witness === undefined)) return;
   self.isBootSpent = false;
-  reboot(lease, drawBoot(membership));
+  reboot(lease, fact(drawBoot(membership)));
   startOver(membership);
   if (self.witness !== undefined) applyRecord(self.witness, false);
   self.nextHeartbeat = context.now;

@@ -1,5 +1,6 @@
 /**
  * Packet handling. Membership processes a packet first and passes its result to the election. The reply is sent last.
+ * Only this file tells the kernel what a packet says.
  *
  * @module
  */
@@ -9,22 +10,27 @@ import { respond } from "./election/reception.ts";
 import { acknowledgeRelease } from "./election/releases.ts";
 import { roundTripOf } from "./election/requests.ts";
 import { deferAnswer } from "./election/voting.ts";
-import type { InputEvent } from "./input.ts";
-import { recordRoundTrip } from "./membership/membership.ts";
+import { fact } from "./fact.ts";
+import type { InputEvent, Instant } from "./input.ts";
+import { deliver, freeLeaver, noteIdle } from "./lease/mod.ts";
+import { depart, recordRoundTrip } from "./membership/membership.ts";
 import { take } from "./membership/reception.ts";
 import { ack, send } from "./membership/sending.ts";
-import { isVoter } from "./membership/state.ts";
-import { type Ack, type Boot, UNKNOWN_BOOT } from "./message/message.ts";
+import { hasSay, type Heard, isVoter, mayClaim } from "./membership/state.ts";
+import { declareDead } from "./membership/suspicion.ts";
+import { type Ack, type Boot, type Leave, UNKNOWN_BOOT } from "./message/message.ts";
 import { takeCue } from "./rhythm.ts";
 import type { Departure, MemberState } from "./state.ts";
-import { dropsOtherKind, hear, owesConfirmation } from "./witness/exchange.ts";
+import { confirmByAnswer, noteLeave, noteStatus, takeFromPeer } from "./voters/mod.ts";
+import { acceptsRecord, dropsOtherKind, hear, mayHaveStatus, owesConfirmation } from "./witness/exchange.ts";
 import { applyRecord } from "./witness/review.ts";
+import type { WitnessState } from "./witness/state.ts";
 
 type Packet = Extract<InputEvent, { kind: "packet" }>;
 
 /** Handles one packet. */
 export function receive(self: MemberState, packet: Packet): void {
-  const { membership, election, witness, context } = self;
+  const { membership, lease, election, witness, context } = self;
   const departure = self.closing?.departure;
   const { from, message } = packet;
   if (from === context.config.boot || from === UNKNOWN_BOOT) return drop(context, "misdirected");
@@ -32,11 +38,16 @@ export function receive(self: MemberState, packet: Packet): void {
   if (message.kind === "ack") acknowledgeRelease(election, from, message.nonce);
   if (departure !== undefined && message.kind === "ping") return;
   if (departure !== undefined && message.kind === "ack") return noteDeparture(departure, from, message);
+  const askedAt = witness !== undefined && message.kind === "ack" ? sendTimeOf(self, message) : undefined;
   const heard = take(membership, packet);
   if (heard === undefined) return;
-  const counts = witness === undefined || hear(witness, heard);
+  deliver(lease, heard.peer.address, from, fact(message));
+  if (message.kind === "leave") hearLeave(self, heard, message);
+  const counts = witness === undefined || !hasSay(membership, heard.peer) || hearOfRecord(witness, heard, askedAt);
   // New voters must be asked, and old ones shown that this member has moved on.
   if (witness !== undefined && applyRecord(witness, false)) self.nextHeartbeat = context.now;
+  const isIdle = heard.isNews && "status" in message && message.status.idle;
+  if (counts && isIdle && mayClaim(membership, heard.peer)) noteIdle(lease, fact(heard.peer.address));
   const answer = counts ? respond(election, heard) : undefined;
   if (message.kind === "claims") {
     if (answer !== undefined) send(membership, heard.peer, { kind: "votes", answer });
@@ -51,6 +62,33 @@ export function receive(self: MemberState, packet: Packet): void {
   }
   const wantsAck = heard.wantsAck || (witness !== undefined && owesConfirmation(witness, heard));
   if (wantsAck) ack(membership, heard.peer, from, message.kind === "ping" ? message.nonce : 0).answer = answer;
+}
+
+/** Returns when the ping was sent that an ack answers. Membership frees that ping as it takes the ack. */
+function sendTimeOf({ membership }: MemberState, { nonce, status }: Ack): Instant | undefined {
+  const ping = membership.peers.get(status.address)?.pings.find(nonce);
+  return ping && { now: ping.sentAt, wall: ping.wall };
+}
+
+function hearLeave({ membership, lease, context }: MemberState, { peer }: Heard, { idle }: Leave): void {
+  // A stranger could pose under the boot of a voter.
+  if (hasSay(membership, peer)) noteLeave(context.voters, fact(lease.received), idle);
+  depart(membership, peer);
+  if (peer.alive) declareDead(membership, peer);
+  if (hasSay(membership, peer)) freeLeaver(lease, fact(lease.received));
+}
+
+/** Returns whether the election may go by the message. */
+function hearOfRecord(witness: WitnessState, heard: Heard, askedAt: Instant | undefined): boolean {
+  const { recorded, context, election: { lease: { received } } } = witness;
+  // Membership has filled in `heard`, so the facts are not taken from there.
+  const message = received.message!;
+  if (message.kind === "record" && acceptsRecord(witness)) takeFromPeer(recorded, fact(message.record));
+  if (mayHaveStatus(message)) {
+    noteStatus(recorded, received.boot, fact(message.witness!));
+    if (askedAt !== undefined) confirmByAnswer(context.voters, message.witness, fact(askedAt));
+  }
+  return hear(witness, heard);
 }
 
 /** Marks a leave message as acknowledged if the ack matches it. */

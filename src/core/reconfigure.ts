@@ -7,17 +7,22 @@
 import { noteRankChange } from "./election/announce/lists.ts";
 import { standDown } from "./election/commands.ts";
 import { isWilling } from "./election/eligibility.ts";
+import { fact } from "./fact.ts";
 import type { ConfigChanges, Kept } from "./input.ts";
+import { updateConfig } from "./lease/mod.ts";
 import { tellEligible } from "./membership/gossip.ts";
 import { reviewCredibility } from "./membership/membership.ts";
 import { metadataField } from "./message/metadata.ts";
 import type { MemberState } from "./state.ts";
 
 /** Applies the changes. Those that peers must know start a new incarnation, which the next heartbeat announces. */
-export function reconfigure({ context, membership, election }: MemberState, changes: ConfigChanges & Kept): void {
+export function reconfigure(
+  { context, membership, lease, election }: MemberState,
+  changes: ConfigChanges & Kept,
+): void {
   const old = context.config;
-  const { weight = old.weight, eligible = old.eligible, metadata = old.metadata, sealed = old.sealed } = changes;
-  context.config = { ...old, weight, eligible, metadata, sealed, hasKey: changes.hasKey ?? old.hasKey };
+  updateConfig(lease, fact(changes));
+  const { weight, eligible, metadata, sealed } = context.config;
   if (sealed !== old.sealed) reviewCredibility(membership);
   const changesRank = weight !== old.weight || eligible !== old.eligible;
   if (!changesRank && metadata === old.metadata) return;

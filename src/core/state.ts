@@ -8,6 +8,7 @@ import { type Context, createContext } from "./context.ts";
 import { noteAbort, takeOffice } from "./election/candidacy.ts";
 import { createElection, type ElectionState } from "./election/state.ts";
 import { noteVote } from "./election/wasted_votes.ts";
+import { fact } from "./fact.ts";
 import type { Instant, MemberConfig } from "./input.ts";
 import { createLeaseState, type LeaseState, loadState } from "./lease/mod.ts";
 import { createMembership, type Membership } from "./membership/state.ts";
@@ -59,16 +60,16 @@ export interface MemberState {
 
 /** Creates a newly started member. It knows no peers and may have forgotten a grant. */
 export function createMember(config: MemberConfig, at: Instant): MemberState {
-  const context = createContext(config, at);
+  const context = createContext(fact(config), at);
   const membership = createMembership(context);
-  const lease = createLeaseState(context, {
+  const lease = createLeaseState(fact(context), {
     isAlive: (boot) => membership.byBoot.has(boot),
     voted: (name, replaced) => noteVote(election, name, replaced),
     won: (candidacy) => takeOffice(election, candidacy),
     ended: (candidacy, cause) => noteAbort(election, candidacy, cause),
   });
   const election: ElectionState = createElection(membership, lease);
-  if (config.storage !== undefined) loadState(lease, config.storage);
+  if (config.storage !== undefined) loadState(lease, fact(config.storage));
   return {
     context,
     membership,

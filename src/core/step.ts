@@ -24,15 +24,26 @@ import { nextDue, review, reviewCandidacy } from "./election/review.ts";
 import { postpone } from "./election/standing.ts";
 import { leadIn } from "./election/state.ts";
 import { obstacleTo as findObstacle } from "./election/succession.ts";
+import { fact } from "./fact.ts";
 import { catchUp, heartbeat, isRepeatDue, nextRepeatDue, repeat } from "./heartbeat.ts";
-import type { Input, Instant } from "./input.ts";
-import { advance, hasJumped, noteSave, restoreVotes, retractStep, reviewLeases, saveState } from "./lease/mod.ts";
+import type { Input, Instant, List } from "./input.ts";
+import {
+  advance,
+  freeGone,
+  hasJumped,
+  noteSave,
+  restoreVotes,
+  retractStep,
+  reviewLeases,
+  saveState,
+} from "./lease/mod.ts";
 import { reviewCongestion } from "./membership/congestion.ts";
+import { findSelf } from "./membership/listing.ts";
 import { cookieOf } from "./message/cookie.ts";
 import { setPeers, setStale } from "./membership/membership.ts";
 import { infoOf } from "./membership/peer.ts";
 import { forgiveSilence, nextProbeDue, reviewProbes } from "./membership/probing.ts";
-import { setMembers } from "./membership/recorded_voters.ts";
+import { followVoters } from "./membership/recorded_voters.ts";
 import { cookieTo, introduce } from "./membership/sending.ts";
 import { audience, isMeshed } from "./membership/state.ts";
 import { nextRemovalDue, reviewSuspects } from "./membership/suspicion.ts";
@@ -43,8 +54,8 @@ import { receive } from "./receive.ts";
 import { reconfigure } from "./reconfigure.ts";
 import { speak } from "./speak.ts";
 import type { MemberState } from "./state.ts";
-import { empty } from "./util/small_set.ts";
-import { hearEnds } from "./witness/ends.ts";
+import { noteDiscovered, takeFromWitness, takeVoters } from "./voters/mod.ts";
+import { removeGone } from "./witness/ends.ts";
 import { takeAnswer } from "./witness/requests.ts";
 import { applyRecord, noteRefusal, reviewWitness } from "./witness/review.ts";
 import { type WitnessStatus, witnessStatusOf } from "./witness/status.ts";
@@ -78,7 +89,7 @@ export function step(self: MemberState, input: Input): readonly Effect[] {
 export function afterSave(self: MemberState, isSaved: boolean): readonly Effect[] {
   const { election, context: { effects } } = self;
   // A member that withheld its vote during the step has promised nothing in it, so further failures change nothing.
-  if (!noteSave(self.lease, isSaved)) return effects;
+  if (!noteSave(self.lease, fact(isSaved))) return effects;
   if (!isSaved) {
     retractStep(self.lease);
     review(election, true);
@@ -89,7 +100,7 @@ export function afterSave(self: MemberState, isSaved: boolean): readonly Effect[
 }
 
 function obey(self: MemberState, input: Input): void {
-  const { membership, election, context: { voters } } = self;
+  const { membership, election } = self;
   switch (input.kind) {
     case "tick":
       tick(self);
@@ -98,8 +109,7 @@ function obey(self: MemberState, input: Input): void {
       receive(self, input);
       break;
     case "peers":
-      if (voters.listed !== undefined) setPeers(membership, voters.listed, input);
-      else setMembers(membership, voters.recorded, input.addresses);
+      hearList(self, input);
       restoreVotes(self.lease);
       self.nextHeartbeat = self.context.now;
       break;
@@ -110,7 +120,7 @@ function obey(self: MemberState, input: Input): void {
       noteRefusal(self.witness!);
       break;
     case "ends":
-      hearEnds(self.witness!, input);
+      removeGone(self.witness!, freeGone(self.lease, fact(input)));
       break;
     case "stale":
       if (self.witness === undefined) setStale(membership, input.isStale);
@@ -149,11 +159,26 @@ function obey(self: MemberState, input: Input): void {
   }
 }
 
+function hearList({ membership, context: { voters } }: MemberState, list: List): void {
+  const before = voters.set;
+  if (voters.listed !== undefined) {
+    findSelf(membership, list.addresses, list.voters);
+    takeVoters(voters.listed, fact(list), membership.listing.isDelisted);
+    setPeers(membership, before);
+  } else {
+    findSelf(membership, list.addresses, undefined);
+    noteDiscovered(voters.recorded, fact(list.addresses));
+    followVoters(membership, before, voters.role);
+  }
+}
+
 function hearWitness(
   self: MemberState,
   { ticket, record, isSplit = false }: Extract<Input, { kind: "witness" }>,
 ): void {
-  takeAnswer(self.witness!, ticket, record);
+  const { recorded, recorded: { base } } = self.witness!;
+  if (record !== undefined) takeFromWitness(recorded, record, fact(ticket));
+  takeAnswer(self.witness!, ticket, record, base);
   if (isSplit || record !== undefined) setSplit(self.election, isSplit);
   if (applyRecord(self.witness!, true)) self.nextHeartbeat = self.context.now;
   reviewLeases(self.lease);
@@ -265,9 +290,8 @@ export function leaveAddressees(self: MemberState): { address: string; cookie: C
 /** Advances the clocks and ends expired leases before the input is processed. */
 function begin(self: MemberState, input: Input): void {
   const { context, lease, election } = self;
-  empty(context.effects);
   context.pool.reset();
-  if (advance(lease, input) || isDeclaredEnded(self)) self.isBootSpent = true;
+  if (advance(lease, fact(input)) || isDeclaredEnded(self)) self.isBootSpent = true;
   reviewCandidacy(election);
   reviewBoot(self);
   const { interval, timeout } = context.config;

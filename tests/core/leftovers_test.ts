@@ -49,20 +49,21 @@ Deno.test("a reused probe keeps no earlier state", () => {
 
 Deno.test("an ack answers a ping once, and not later than a timeout", () => {
   const { solo: { state: { membership } }, peer } = pair();
-  const send = (nonce: number, ago: number) =>
-    Object.assign(peer.pings.add(), { nonce, sentAt: membership.context.now - ago });
-  send(7001, 0);
-  assertEquals([matchAck(membership, peer, 7001), matchAck(membership, peer, 7001)], [true, false]);
-  send(7002, TIMEOUT);
-  send(7003, TIMEOUT + 1);
-  assertEquals([matchAck(membership, peer, 7002), matchAck(membership, peer, 7003)], [true, false]);
+  const sentAgo = (ms: number) => peer.pings.add({ now: membership.context.now - ms }, membership.nonces.configured);
+  const [fresh, old, tooOld] = [0, TIMEOUT, TIMEOUT + 1].map(sentAgo);
+  assertEquals([fresh, fresh, old, tooOld].map((nonce) => matchAck(membership, peer, nonce)), [
+    true,
+    false,
+    true,
+    false,
+  ]);
 });
 
 Deno.test("an ack of a ping to the previous process does not admit the new one", () => {
   const { solo, puppet, peer } = pair();
-  Object.assign(peer.pings.add(), { nonce: 7001, sentAt: solo.state.membership.context.now });
+  const nonce = peer.pings.add(solo.state.context, solo.state.membership.nonces.configured);
   restart(solo, puppet);
-  assertEquals(peer.pings.find(7001), undefined);
+  assertEquals(peer.pings.find(nonce), undefined);
 });
 
 Deno.test("a new process at an address always receives the voter list", () => {

@@ -6,8 +6,8 @@
  */
 
 import { recordStatusOf } from "../support/harness/kernel.ts";
-import type { Candidacy, HeldAnswers, LeaseState } from "../../src/core/lease/mod.ts";
-import type { Answer, Claim, Request, TermId, Vote } from "../../src/core/message/message.ts";
+import type { Candidacy, HeldAnswers, LeaseState, PeerClaim } from "../../src/core/lease/mod.ts";
+import type { Answer, Request, TermId, Vote } from "../../src/core/message/message.ts";
 import type { RecordStatus } from "../../src/core/message/record.ts";
 import type { Draft, NewSet, Process, Recorded } from "../../src/core/voters/mod.ts";
 import { type Dice, ELECTIONS, lease, type Member, OUTAGE, TIMEOUT, voters, World } from "./world.ts";
@@ -40,8 +40,7 @@ class Caller {
   readonly #claims: {
     readonly voter: Member;
     readonly from: Member;
-    readonly process: Process;
-    readonly claim: Claim;
+    readonly claim: PeerClaim;
   }[] = [];
   readonly #held = new Map<Member, HeldAnswers>();
   /** The share of writes that are made without a look at the rules. */
@@ -140,9 +139,13 @@ class Caller {
       unanswered: false,
     };
     const release = member.step((kernel) => lease.releaseWith(kernel, 0, [released]));
-    const { boot } = member;
+    const { address, boot } = member;
     if (release !== undefined) {
-      this.#tellAll(member, (to) => to.step((kernel) => lease.freeReleased(kernel, boot, released)));
+      this.#tellAll(member, (to) =>
+        to.step((kernel) => {
+          lease.deliver(kernel, address, boot, release);
+          lease.freeReleased(kernel, 0);
+        }));
     }
   }
 
@@ -159,22 +162,21 @@ class Caller {
     this.#tellAll(member, (voter) =>
       this.#answer(voter, member, process, (kernel) => {
         if (record !== undefined && dice.chance(0.5)) voters.takeFromPeer(kernel.context.voters.recorded!, record);
-        if (lease.supportRequest(kernel, process.boot, request, status) !== true) return undefined;
-        for (const claim of request.claims) this.#claims.push({ voter, from: member, process, claim });
-        return dice.some(request.claims, 0.9).map((claim) =>
-          lease.vote(
-            kernel,
-            process,
-            claim,
-            dice.chance(0.05) ? dice.pick(["held", "future-term"] as const) : undefined,
-          )
+        lease.deliver(kernel, process.address, process.boot, { kind: "claims", request, witness: status });
+        const claims = lease.supportRequest(kernel);
+        if (typeof claims !== "object") return undefined;
+        for (const claim of claims) this.#claims.push({ voter, from: member, claim });
+        return dice.some(claims, 0.9).map((claim) =>
+          lease.vote(kernel, claim, dice.chance(0.05) ? dice.pick(["held", "future-term"] as const) : undefined)
         );
       }));
   }
 
   #voteLate(): void {
-    const { voter, from, process, claim } = this.#dice.recent(this.#claims) ?? {};
-    if (voter !== undefined) this.#answer(voter, from!, process!, (kernel) => [lease.vote(kernel, process!, claim!)]);
+    const { voter, from, claim } = this.#dice.recent(this.#claims) ?? {};
+    if (claim === undefined) return;
+    const late = claim.term % 2 === 0 ? claim : lease.deferredClaim(claim);
+    this.#answer(voter!, from!, claim, (kernel) => [lease.vote(kernel, late)]);
   }
 
   #grantUnasked(voter: Member): void {
@@ -195,8 +197,9 @@ class Caller {
   }
 
   #count(member: Member, kernel: LeaseState, from: Process, answer: Answer, status?: RecordStatus): void {
-    if (this.#dice.chance(0.9)) return void lease.countAnswer(kernel, from, answer, status);
-    const held = lease.holdAnswer(kernel, from, answer, this.#held.get(member));
+    lease.deliver(kernel, from.address, from.boot, { kind: "votes", answer, witness: status });
+    if (this.#dice.chance(0.9)) return void lease.countReceived(kernel);
+    const held = lease.holdAnswer(kernel, this.#held.get(member));
     this.#held.set(member, held);
     if (this.#dice.chance(0.5)) lease.countHeld(kernel, held);
   }

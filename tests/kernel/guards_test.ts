@@ -1,7 +1,7 @@
 /** Calls that the random caller seldom or never makes, each of which could otherwise give two leaders. */
 
 import { assertEquals, assertThrows } from "@std/assert";
-import { startKernel } from "../support/harness/kernel.ts";
+import { given, startKernel } from "../support/harness/kernel.ts";
 import * as lease from "../../src/core/lease/mod.ts";
 import { BrokenInvariant } from "../../src/core/util/invariant.ts";
 import * as voters from "../../src/core/voters/mod.ts";
@@ -45,13 +45,15 @@ function setOf(outage = OUTAGE) {
 function request(candidate, voter) {
   lease.openRequest(candidate, TIMEOUT);
   const asked = lease.requestWith(candidate, 1, true, [...candidate.proposer.candidacies.values()]);
-  return lease.supportRequest(voter, candidate.context.config.boot, asked) === true ? asked.claims : undefined;
+  return lease.supportRequest(
+    given(voter, processOf(candidate.context.config.boot), { kind: "claims", request: asked }),
+  );
 }
 
 function canvass(candidate, voter, objection?) {
   const [from, to] = [candidate, voter].map(({ context }) => processOf(context.config.boot));
-  const votes = request(candidate, voter).map((claim) => lease.vote(voter, from, claim, objection));
-  lease.countAnswer(candidate, to, lease.answerWith(voter, from.boot, votes));
+  const votes = request(candidate, voter).map((claim) => lease.vote(voter, claim, objection));
+  lease.countReceived(given(candidate, to, { kind: "votes", answer: lease.answerWith(voter, from.boot, votes) }));
 }
 
 Deno.test("a member leaves only without a candidacy, and then neither stands nor votes", () => {
@@ -62,15 +64,23 @@ Deno.test("a member leaves only without a candidacy, and then neither stands nor
   lease.beginCandidacy(a, "named", undefined);
   const [claim] = request(a, b);
   lease.leave(b);
-  assertEquals([lease.vote(b, processOf("a"), claim).refusal, request(a, b)], ["not-a-voter", undefined]);
+  assertEquals([lease.vote(b, claim).refusal, request(a, b)], ["not-a-voter", "not-a-voter"]);
   assertThrows(() => lease.beginCandidacy(b, "", undefined), BrokenInvariant);
+});
+
+Deno.test("a message is forgotten after its step, because the next packet overwrites it", () => {
+  const [a, b] = [listed("a"), listed("b")];
+  lease.beginCandidacy(a, "", undefined);
+  canvass(a, b);
+  lease.advance(a, at(TIMEOUT));
+  assertThrows(() => lease.countReceived(a), BrokenInvariant);
 });
 
 Deno.test("a grant that a failed save has left in memory does not go out", () => {
   const [a, b] = [listed("a"), listed("b")];
   lease.loadState(b, { saved: undefined });
   lease.beginCandidacy(a, "", undefined);
-  const grants = request(a, b).map((claim) => lease.vote(b, processOf("a"), claim));
+  const grants = request(a, b).map((claim) => lease.vote(b, claim));
   assertEquals(lease.answerWith(b, "a", grants).votes.length, 1);
   lease.saveState(b, false);
   lease.noteSave(b, false);
@@ -124,8 +134,9 @@ Deno.test("the observer hears of a vote only once it blocks other claims", () =>
 
 Deno.test("a successor names only the very term that was released to it", () => {
   const a = listed("a");
-  lease.freeReleased(a, "b", { election: "", term: 10, successor: "a", unanswered: false });
-  lease.freeReleased(a, "c", { election: "", term: 12, successor: "b", unanswered: false });
+  for (const [from, term, successor] of [["b", 10, "a"], ["c", 12, "b"]]) {
+    lease.freeReleased(given(a, processOf(from), { kind: "release", terms: [{ election: "", term, successor }] }), 0);
+  }
   const succeeded = [["b", 10], ["b", 9], ["b", 11], ["c", 12]].map(([boot, term]) => {
     const named = { boot, term };
     const candidacy = lease.beginCandidacy(a, "", named);

@@ -6,7 +6,7 @@
  */
 
 import { assertEquals } from "@std/assert";
-import { recordStatusOf, startKernel } from "../support/harness/kernel.ts";
+import { given, recordStatusOf, startKernel } from "../support/harness/kernel.ts";
 import type { Instant, Ticket } from "../../src/core/input.ts";
 import * as lease from "../../src/core/lease/mod.ts";
 import { newRecordStatus } from "../../src/core/message/blank.ts";
@@ -205,8 +205,9 @@ function vote(voter: Member, candidate: Member): void {
   const { request, status } = candidate.request!;
   const from = processOf(candidate.id);
   takeStatus(voter, candidate.id, status);
-  if (lease.supportRequest(kernel, from.boot, request, status) !== true) return;
-  const answer = lease.answerWith(kernel, from.boot, request.claims.map((claim) => lease.vote(kernel, from, claim)));
+  const claims = lease.supportRequest(given(kernel, from, { kind: "claims", request, witness: status }));
+  if (typeof claims !== "object") return;
+  const answer = lease.answerWith(kernel, from.boot, claims.map((claim) => lease.vote(kernel, claim)));
   candidate.answers.set(voter.id, { answer, status: statusOf(voter) });
 }
 
@@ -215,7 +216,9 @@ function count(member: Member, voter: number): void {
   if (sent === undefined) return;
   member.answers.delete(voter);
   takeStatus(member, voter, sent.status);
-  lease.countAnswer(member.kernel, processOf(voter), sent.answer, sent.status);
+  lease.countReceived(
+    given(member.kernel, processOf(voter), { kind: "votes", answer: sent.answer, witness: sent.status }),
+  );
 }
 
 function resign(member: Member): void {
@@ -226,9 +229,7 @@ function resign(member: Member): void {
 function release({ kernel }: Member, peer: Member): void {
   const term = peer.terms.findLast((each) => lease.hasEnded(peer.kernel, DEFAULT_ELECTION, each))!;
   const released = { election: DEFAULT_ELECTION, term, successor: undefined, unanswered: false };
-  for (const each of lease.releaseWith(peer.kernel, 0, [released]).terms) {
-    lease.freeReleased(kernel, processOf(peer.id).boot, each);
-  }
+  lease.freeReleased(given(kernel, processOf(peer.id), lease.releaseWith(peer.kernel, 0, [released])), 0);
 }
 
 function hear(member: Member, peer: Member): void {

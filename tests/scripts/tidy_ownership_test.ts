@@ -2,11 +2,10 @@ import { assertEquals } from "@std/assert";
 import { trespasses } from "../../scripts/tidy/ownership.ts";
 
 const STATE = `
-import type { Context } from "../context.ts";
 export class Queue { #n = 0; turn() { this.#step(); } #step() { this.#n++; } peek() { return this.#n; } }
 export interface Peer { alive: boolean; weight: number; tags: Set<string>; list: number[]; note?: string }
 export interface Membership {
-  context: Context; peers: Map<string, Peer>; voters: { items: readonly Peer[] }; lists: Map<string, number[]>;
+  peers: Map<string, Peer>; voters: { items: readonly Peer[] }; lists: Map<string, number[]>;
   queue: Queue; health: number;
 }
 export function untag(tags: Set<string>) { tags.clear(); }`;
@@ -50,7 +49,6 @@ const READS = [
   "let { health } = membership; health += 1;",
   `membership.peers.get("a");`,
   "membership.queue.peek();",
-  "membership.context.effects.push(1);",
   "[...peer.list].sort(); peer.list.filter(Boolean).sort(); new Set(peer.tags).clear();",
   "const own = new Set<Peer>(); own.add(peer);",
   "const own: { peer?: Peer } = {}; own.peer = peer;",
@@ -65,7 +63,6 @@ function refused(path: string): (string | undefined)[] {
   const head = `import { type Membership, type Peer, untag } from "/src/core/membership/state.ts"; ` +
     "declare const membership: Membership, peer: Peer;";
   return trespasses([
-    { path: "src/core/context.ts", text: "export interface Context { effects: number[] }" },
     { path: "src/core/membership/state.ts", text: STATE },
     { path, text: head + statements.map((statement) => `{ ${statement} }`).join("\n") },
   ]).map(({ line }) => statements[line - 1]);
@@ -81,4 +78,24 @@ Deno.test("tidy: the top of the core may not write a part's state", () => {
 
 Deno.test("tidy: a part may write its own state", () => {
   assertEquals(refused("src/core/membership/a.ts"), []);
+});
+
+Deno.test("tidy: policy may not get around the read-only view of the context", () => {
+  const context = `import type { ArrayView, View } from "./util/access.ts";
+    export interface Writable { now: number; config: { drift: number }; ends: Set<string> }
+    export declare const context: View<Writable> & { effects: ArrayView<number, 1> };`;
+  const statements = [
+    `import { context, type Writable } from "../context.ts"; context.effects.push(1);`,
+    "Object.assign(context.config, { drift: -1 });",
+    "const alias: Writable = context; alias.now = 0;",
+    "const effects: number[] = context.effects; effects.push(2);",
+    "function wipe(set: Set<string>) { set.clear(); } wipe(context.ends);",
+  ];
+  const access = "src/core/util/access.ts";
+  const found = trespasses([
+    { path: access, text: Deno.readTextFileSync(new URL(`../../${access}`, import.meta.url)) },
+    { path: "src/core/context.ts", text: context },
+    { path: "src/core/election/a.ts", text: statements.join("\n") },
+  ]);
+  assertEquals(found.map(({ line }) => statements[line - 1]), statements.slice(1));
 });

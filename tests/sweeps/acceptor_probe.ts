@@ -1,9 +1,10 @@
 /** Prints the bytes that a voter keeps for an election, without its name. Needs `--expose-gc`. */
 
 import { heapUsed } from "../support/harness/heap.ts";
+import { given } from "../support/harness/kernel.ts";
 import { remindHolders } from "../../src/core/election/reminders.ts";
 import { freeReleased, supportRequest, vote } from "../../src/core/lease/mod.ts";
-import { bootOf, EPOCH, puppetOf, Solo } from "../core/harness.ts";
+import { EPOCH, puppetOf, Solo } from "../core/harness.ts";
 
 /** With the default election, this many make a map double its table. An entry never costs more. */
 const ELECTIONS = 8192;
@@ -19,12 +20,12 @@ function busyVoter(): Solo {
   solo.introduce(candidate);
   const { election: self } = solo.state;
   const peer = self.membership.byBoot.get(candidate.boot)!;
-  supportRequest(self.lease, peer.boot, { sequence: 1, part: 0, lease: 1, urgent: false, claims: [] });
-  const predecessor = bootOf(3);
+  const predecessor = puppetOf(3);
   for (const [index, election] of names.entries()) {
-    freeReleased(self.lease, predecessor, { election, term: EPOCH + index, successor: undefined, unanswered: false });
+    freeReleased(given(self.lease, predecessor, { kind: "release", terms: [{ election, term: EPOCH + index }] }), 0);
     const claim = { election, term: EPOCH + index + 1, succeeds: undefined, inOffice: false };
-    const { refusal } = vote(self.lease, peer, claim);
+    const request = { sequence: index + 1, part: 0, lease: 1, urgent: false, claims: [claim] };
+    const { refusal } = vote(self.lease, supportRequest(given(self.lease, peer, { kind: "claims", request }))[0]);
     if (refusal !== undefined) throw new Error(`Expected a vote in ${election}, got ${refusal}`);
     remindHolders(self, [election]);
   }

@@ -8,16 +8,15 @@ import { LIMITS } from "../../base/limits.ts";
 import { drop } from "../drop.ts";
 import {
   type Candidacy,
-  countAnswer,
   countHeld,
+  countReceived,
   hasEnded,
   type HeldAnswers,
   isAbsurd,
   noteTerm,
 } from "../lease/mod.ts";
 import { nameOf, type Peer } from "../membership/peer.ts";
-import { type Answer, type Boot, DEFAULT_ELECTION, type Vote } from "../message/message.ts";
-import type { RecordStatus } from "../message/record.ts";
+import { type Answer, DEFAULT_ELECTION, type Vote } from "../message/message.ts";
 import { nextRandom } from "../util/random.ts";
 import { abandon, stepBack } from "./candidacy.ts";
 import { reviewOwed } from "./claims.ts";
@@ -25,10 +24,10 @@ import { releaseGrant } from "./releases.ts";
 import { noteShorterLease } from "./requests.ts";
 import { candidacyIn, type ElectionState, participationIn } from "./state.ts";
 
-/** Handles an answer from the process `boot` of a voter. */
-export function takeAnswer(self: ElectionState, peer: Peer, boot: Boot, answer: Answer, status?: RecordStatus): void {
+/** Handles the answer in this step's message. */
+export function takeAnswer(self: ElectionState, peer: Peer, answer: Answer): void {
   takeVotes(self, peer, answer.votes);
-  noteChanged(self, peer, countAnswer(self.lease, { address: peer.address, boot }, answer, status));
+  noteChanged(self, peer, countReceived(self.lease));
 }
 
 /** Handles the answers that were held back. */

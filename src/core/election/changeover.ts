@@ -48,7 +48,7 @@ export function completeAnswer(self: ElectionState, peer: Peer, from: Boot, answ
     record.changeover = undefined;
     if (!mayWait) return false;
   }
-  const held = holdAnswer(self.lease, { address: peer.address, boot: from }, answer, record.changeover?.held);
+  const held = holdAnswer(self.lease, record.changeover?.held);
   const changeover = record.changeover = { held, awaited: record.changeover?.awaited };
   noteVotes(self, peer, changeover, answer);
   if (mayWait && !hasAllVotes(self, held)) {

@@ -6,6 +6,7 @@
  */
 
 import { LIMITS } from "../../base/limits.ts";
+import { insertEffect } from "../context.ts";
 import { isWithholding } from "../lease/mod.ts";
 import { ofLate } from "../membership/pace.ts";
 import type { Peer } from "../membership/peer.ts";
@@ -26,7 +27,7 @@ export function reviewReadiness(self: ElectionState): void {
   const { effects } = self.context;
   // Work that this step starts must not find the member unready.
   const won = ready ? effects.findIndex(({ kind }) => kind === "elected") : -1;
-  effects.splice(won < 0 ? effects.length : won, 0, { kind: "readiness", ready });
+  insertEffect(self.context, won < 0 ? effects.length : won, { kind: "readiness", ready });
 }
 
 /**

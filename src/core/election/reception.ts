@@ -5,7 +5,7 @@
  */
 
 import { drop } from "../drop.ts";
-import { freeLeaver, freeReleased, isAbsurd, isVoteFor, noteIdle, noteTerm, stateIn } from "../lease/mod.ts";
+import { freeReleased, isAbsurd, isVoteFor, noteTerm, stateIn } from "../lease/mod.ts";
 import type { Peer } from "../membership/peer.ts";
 import { hasSay, type Heard, isTrusted, mayClaim } from "../membership/state.ts";
 import {
@@ -16,7 +16,6 @@ import {
   type ReleasedTerm,
   type Status,
 } from "../message/message.ts";
-import type { RecordStatus } from "../message/record.ts";
 import { followLeader, forgetLeader, takeLeaderHint } from "./announce/leader.ts";
 import { answerListRequest, noteReleased, noteVersion, takeList } from "./announce/lists.ts";
 import { takeAnswer } from "./answers.ts";
@@ -39,11 +38,11 @@ export function respond(self: ElectionState, heard: Heard): Answer | undefined {
     case "leave":
       return void (counts && takeLeave(self, peer, from));
     case "votes":
-      return void (counts && hearAnswer(self, peer, from, message.answer, message.witness));
+      return void (counts && hearAnswer(self, peer, from, message.answer));
     case "record":
       return undefined;
     case "claims":
-      return takeRequest(self, message.request, { peer, from, nonce: 0, status: undefined }, message.witness);
+      return takeRequest(self, message.request, { peer, from, nonce: 0, status: undefined });
     case "list-request":
       return void answerListRequest(self, peer, message.known);
     case "list":
@@ -55,31 +54,25 @@ export function respond(self: ElectionState, heard: Heard): Answer | undefined {
   }
   if (heard.isNews) takeStatus(self, peer, message.status);
   if (heard.leaderHint !== undefined) takeLeaderHint(self, heard.leaderHint);
-  if (counts && message.answer !== undefined) hearAnswer(self, peer, from, message.answer, message.witness);
+  if (counts && message.answer !== undefined) hearAnswer(self, peer, from, message.answer);
   if (message.kind === "ack" || message.request === undefined) return undefined;
-  return takeRequest(
-    self,
-    message.request,
-    { peer, from, nonce: message.nonce, status: message.status },
-    message.witness,
-  );
+  return takeRequest(self, message.request, { peer, from, nonce: message.nonce, status: message.status });
 }
 
-function hearAnswer(self: ElectionState, peer: Peer, from: Boot, answer: Answer, status?: RecordStatus): void {
-  if (!completeAnswer(self, peer, from, answer)) takeAnswer(self, peer, from, answer, status);
+function hearAnswer(self: ElectionState, peer: Peer, from: Boot, answer: Answer): void {
+  if (!completeAnswer(self, peer, from, answer)) takeAnswer(self, peer, answer);
 }
 
 function takeStatus(self: ElectionState, peer: Peer, status: Status): void {
   const record = recordOf(self, peer);
   if (status.voting && !record.voting) noteVoting(self, peer);
   record.voting = status.voting;
-  if (mayClaim(self.membership, peer)) takeTerms(self, peer, status);
+  if (mayClaim(self.membership, peer)) takeTerms(self, status);
   noteVersion(self, peer, status.list);
   if (status.leading !== undefined) takeLeading(self, peer, status, status.leading.term);
 }
 
-function takeTerms(self: ElectionState, peer: Peer, { idle, highestTerm }: Status): void {
-  if (idle) noteIdle(self.lease, peer.address);
+function takeTerms(self: ElectionState, { highestTerm }: Status): void {
   if (isAbsurd(self.lease, highestTerm)) return drop(self.context, "absurd-term");
   noteTerm(self.lease, DEFAULT_ELECTION, highestTerm);
   // With quorum "none", the other leader may have yielded before this one learned of it.
@@ -104,7 +97,6 @@ export function noteFreedVotes({ named }: ElectionState): void {
 }
 
 function takeLeave(self: ElectionState, peer: Peer, from: Boot): void {
-  freeLeaver(self.lease, { address: peer.address, boot: from });
   noteFreedVotes(self);
   forgetProcess(self, peer, from);
 }
@@ -117,15 +109,15 @@ export function forgetProcess(self: ElectionState, peer: Peer, from: Boot): void
 }
 
 function forgetDeferred(self: ElectionState, from: Boot, term: number): void {
-  if (self.deferred?.boot === from && self.deferred.claim.term <= term) self.deferred = undefined;
+  if (self.deferred?.claim.boot === from && self.deferred.claim.term <= term) self.deferred = undefined;
 }
 
 function takeRelease(self: ElectionState, peer: Peer, from: Boot, { terms }: Release): void {
   // A release from an earlier process at this address says nothing about the current one.
   const isCurrent = peer.boot === from;
   noteFreedVotes(self);
-  for (const released of terms) {
-    if (!freeReleased(self.lease, from, released)) drop(self.context, "absurd-term");
+  for (const [index, released] of terms.entries()) {
+    if (!freeReleased(self.lease, index)) drop(self.context, "absurd-term");
     else if (released.election === DEFAULT_ELECTION) {
       forgetDeferred(self, from, released.term);
       if (isCurrent) takeDefaultEnd(self, peer, released);

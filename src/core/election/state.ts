@@ -7,10 +7,10 @@
 
 import type { Context } from "../context.ts";
 import type { LeaderInfo } from "../effect.ts";
-import type { Candidacy, HeldAnswers, LeaseState } from "../lease/mod.ts";
+import type { Candidacy, HeldAnswers, LeaseState, PeerClaim } from "../lease/mod.ts";
 import type { Peer } from "../membership/peer.ts";
 import type { Membership } from "../membership/state.ts";
-import { type Boot, type Claim, DEFAULT_ELECTION, type ElectionName, type Release } from "../message/message.ts";
+import { type Boot, DEFAULT_ELECTION, type ElectionName, type Release } from "../message/message.ts";
 import { FlapDamping } from "./flap_damping.ts";
 import { createNamed, type Named, type NamedParticipation } from "./named/state.ts";
 import { type Blocked, newParticipation, type Participation } from "./participation.ts";
@@ -18,9 +18,7 @@ import type { WitnessNews } from "./witness_news.ts";
 
 /** The newest claim in the default election that was refused. It is answered if the vote is free while it is fresh. */
 export interface DeferredClaim {
-  readonly address: string;
-  readonly boot: Boot;
-  readonly claim: Claim;
+  readonly claim: PeerClaim;
   readonly nonce: number;
   readonly receivedAt: number;
 }

@@ -9,10 +9,12 @@ import { drop } from "../drop.ts";
 import {
   answerWith,
   barTo,
+  deferredClaim,
   isInForce,
   isQuarantined,
   isWithholding,
   leave,
+  type PeerClaim,
   refusalTo,
   stateIn,
   supportRequest,
@@ -33,7 +35,6 @@ import {
   type Status,
   type Vote,
 } from "../message/message.ts";
-import type { RecordStatus } from "../message/record.ts";
 import { stepBack } from "./candidacy.ts";
 import { precedesSelf } from "./named/rank.ts";
 import { outranks } from "./rank.ts";
@@ -58,25 +59,19 @@ export function isVoteFree({ lease }: ElectionState): boolean {
 }
 
 /** Handles a request. Duplicate and superseded requests get no answer. */
-export function takeRequest(
-  self: ElectionState,
-  request: Request,
-  asker: Asker,
-  status?: RecordStatus,
-): Answer | undefined {
+export function takeRequest(self: ElectionState, request: Request, asker: Asker): Answer | undefined {
   const { peer, from } = asker;
-  const { claims, urgent } = request;
   if (!self.context.voters.kind.hasVotes) return undefined;
-  const outcome = mayClaim(self.membership, peer) ? supportRequest(self.lease, from, request, status) : "not-a-voter";
-  if (outcome !== true) return outcome && refuseAll(self, peer, request, outcome);
-  const votes = claims.length === 0 ? NO_VOTES : claims.map((claim) => takeClaim(self, claim, asker));
+  const outcome = mayClaim(self.membership, peer) ? supportRequest(self.lease) : "not-a-voter";
+  if (typeof outcome !== "object") return outcome && refuseAll(self, peer, request, outcome);
+  const votes = outcome.length === 0 ? NO_VOTES : outcome.map((claim) => takeClaim(self, claim, asker));
   if (votes.length > 0) {
     remindHolders(
       self,
       votes.flatMap(({ election, refusal }) => refusal === "held" ? election : []),
     );
   }
-  if (peer.boot === from) recordOf(self, peer).awaitsAnswer = !urgent;
+  if (peer.boot === from) recordOf(self, peer).awaitsAnswer = !request.urgent;
   return answerWith(self.lease, from, votes);
 }
 
@@ -90,9 +85,9 @@ function refuseAll({ lease, context }: ElectionState, peer: Peer, request: Reque
   return answerWith(lease, undefined, claims.map((claim) => refusalTo(lease, claim, refusal)));
 }
 
-function takeClaim(self: ElectionState, claim: Claim, asker: Asker): Vote {
+function takeClaim(self: ElectionState, claim: PeerClaim, asker: Asker): Vote {
   const { lease } = self;
-  const { peer, from, nonce, status } = asker;
+  const { peer, nonce, status } = asker;
   const { election, term, inOffice } = claim;
   const bar = findBar(self, peer, claim);
   if (bar !== undefined) return refusalTo(lease, claim, bar);
@@ -100,10 +95,10 @@ function takeClaim(self: ElectionState, claim: Claim, asker: Asker): Vote {
   // Yielding to a claim that is refused anyway would end both candidacies.
   const isWorthIt = own?.elected === false && (inOffice || term > stateIn(lease, election).promisedTerm);
   if (isWorthIt && prevails(self, claim, asker)) stepBack(self, own);
-  if (election !== DEFAULT_ELECTION) return vote(lease, { address: peer.address, boot: from }, claim);
-  const answer = voteByDefault(self, peer, from, claim);
+  if (election !== DEFAULT_ELECTION) return vote(lease, claim);
+  const answer = voteByDefault(self, peer, claim);
   const isLater = answer.refusal === "held" || answer.refusal === "quarantined";
-  if (isLater && status !== undefined) deferClaim(self, peer, from, claim, nonce);
+  if (isLater && status !== undefined) deferClaim(self, peer, claim, nonce);
   return answer;
 }
 
@@ -130,13 +125,13 @@ function prevails(self: ElectionState, { election, inOffice }: Claim, { peer, st
 }
 
 /** Votes in the default election, where candidates that have wasted votes let others go first. */
-function voteByDefault(self: ElectionState, peer: Peer, from: Boot, claim: Claim): Vote {
+function voteByDefault(self: ElectionState, peer: Peer, claim: PeerClaim): Vote {
   const { lease } = self;
   const { term, inOffice, succeeds } = claim;
   const record = recordOf(self, peer);
   if (!isQuarantined(lease)) noteAsking(self, record);
   const objection = succeeds === undefined && comesLater(self, record) ? "held" : undefined;
-  const answer = vote(lease, { address: peer.address, boot: from }, claim, objection);
+  const answer = vote(lease, claim, objection);
   if (answer.refusal === undefined) {
     record.askedAt = -Infinity;
     if (inOffice) self.isUndecided = false;
@@ -157,14 +152,12 @@ function isInTheWay(self: ElectionState, rival: Peer, { succeeds }: Claim): bool
 }
 
 /** Stores a claim that may be granted soon. Prefers the heavier candidate, then the newer claim. */
-function deferClaim(self: ElectionState, peer: Peer, from: Boot, claim: Claim, nonce: number): void {
+function deferClaim(self: ElectionState, peer: Peer, claim: PeerClaim, nonce: number): void {
   const { deferred, membership, context: { now, config } } = self;
   const isFresh = deferred !== undefined && now - deferred.receivedAt <= config.interval;
-  const kept = isFresh ? membership.byBoot.get(deferred.boot) : undefined;
+  const kept = isFresh ? membership.byBoot.get(deferred.claim.boot) : undefined;
   if (kept !== undefined && kept !== peer && outranks(kept, peer)) return;
-  // Copy the claim, because the next packet overwrites it.
-  const copy = { ...claim, succeeds: claim.succeeds && { ...claim.succeeds }, inOffice: false };
-  self.deferred = { address: peer.address, boot: from, claim: copy, nonce, receivedAt: now };
+  self.deferred = { claim: deferredClaim(claim), nonce, receivedAt: now };
 }
 
 /**
@@ -174,16 +167,17 @@ function deferClaim(self: ElectionState, peer: Peer, from: Boot, claim: Claim, n
 export function reviewDeferred(self: ElectionState): void {
   const { lease, membership, deferred, context: { now, config } } = self;
   if (deferred === undefined) return;
-  const peer = membership.peers.get(deferred.address);
-  const known = lease.acceptor.supports.get(deferred.boot);
+  const { address, boot } = deferred.claim;
+  const peer = membership.peers.get(address);
+  const known = lease.acceptor.supports.get(boot);
   if (
     now - deferred.receivedAt > config.interval || peer === undefined || known === undefined || now >= known.expiresAt
   ) {
     self.deferred = undefined;
   } else if (isVoteFree(self) && candidacyIn(self) === undefined) {
     self.deferred = undefined;
-    const answer = voteByDefault(self, peer, deferred.boot, deferred.claim);
-    ack(membership, peer, deferred.boot, deferred.nonce).answer = answerWith(lease, deferred.boot, [answer]);
+    const answer = voteByDefault(self, peer, deferred.claim);
+    ack(membership, peer, boot, deferred.nonce).answer = answerWith(lease, boot, [answer]);
   }
 }
 

@@ -12,11 +12,9 @@ import {
   DEFAULT_ELECTION,
   type ElectionName,
   type Refusal,
-  type ReleasedTerm,
-  type Request,
   type Vote,
 } from "../message/message.ts";
-import type { RecordStatus } from "../message/record.ts";
+import type { Fields } from "../util/access.ts";
 import { expect } from "../util/invariant.ts";
 import { evictOldest } from "../util/small_set.ts";
 import { isDelisted, mayAnswer, mayVote, type Process } from "../voters/mod.ts";
@@ -26,6 +24,8 @@ import {
   isWithholding,
   type LeaseState,
   newAcceptorState,
+  NO_PEER_CLAIMS,
+  type PeerClaim,
   type Support,
 } from "./state.ts";
 import { holderOf, isInForce, support } from "./support.ts";
@@ -52,34 +52,43 @@ export function barTo(self: LeaseState, address: string, { term, inOffice }: Cla
 }
 
 /**
- * Gives or renews the support that a peer requests. `status` came with it. Returns true if its claims may be answered, the
- * reason to refuse them all, or undefined for a request that gets no answer.
+ * Gives or renews the support that this step's message requests. Returns the claims that may be answered, the reason to
+ * refuse them all, or undefined for a request that gets no answer.
  */
-export function supportRequest(
-  self: LeaseState,
-  from: Boot,
-  request: Request,
-  status?: RecordStatus,
-): true | Refusal | undefined {
-  if (!mayAnswer(self.context.voters, status)) return undefined;
-  const known = support(self, from, request);
+export function supportRequest(self: LeaseState): readonly PeerClaim[] | Refusal | undefined {
+  const { received, received: { boot, message } } = self;
+  if (message?.kind !== "ping" && message?.kind !== "claims") return undefined;
+  const { request, witness } = message;
+  if (request === undefined || !mayAnswer(self.context.voters, witness)) return undefined;
+  const known = support(self, boot, request);
   if (typeof known !== "object") return known;
-  self.acceptor.claims = request.claims;
-  return true;
+  return self.acceptor.claims = request.claims.length === 0 ? NO_PEER_CLAIMS : copyClaims(received, request.claims);
+}
+
+/** The next packet overwrites the originals. */
+function copyClaims({ address, boot }: Process, claims: readonly Claim[]): PeerClaim[] {
+  return claims.map(({ election, term, succeeds, inOffice }): Fields<PeerClaim> => (
+    { address, boot, election, term, succeeds: succeeds && { ...succeeds }, inOffice }
+  )) as PeerClaim[];
+}
+
+/** Returns a claim that has to wait. It is no longer a leader's, because that lease may end meanwhile. */
+export function deferredClaim(claim: PeerClaim): PeerClaim {
+  return { ...claim, inOffice: false } as PeerClaim;
 }
 
 /** Answers a claim of a peer that has support, at once or later. `objection` refuses a new vote that would be safe. */
-export function vote(self: LeaseState, from: Process, claimed: Claim, objection?: Refusal): Vote {
+export function vote(self: LeaseState, claimed: PeerClaim, objection?: Refusal): Vote {
   const { acceptor, context: { now, voters, config } } = self;
-  const known = acceptor.supports.get(from.boot);
-  expect(from.boot !== config.boot && now < (known?.expiresAt ?? now), "a peer's vote rests on its support");
-  // The lease that a leader's claim rests on may end while the claim waits.
-  const claim = claimed.inOffice && !acceptor.claims.includes(claimed) ? { ...claimed, inOffice: false } : claimed;
-  const bar = self.hasLeft || !mayVote(voters) ? "not-a-voter" : barTo(self, from.address, claim);
+  const { address, boot } = claimed;
+  const known = acceptor.supports.get(boot);
+  expect(boot !== config.boot && now < (known?.expiresAt ?? now), "a peer's vote rests on its support");
+  const claim = claimed.inOffice && !acceptor.claims.includes(claimed) ? deferredClaim(claimed) : claimed;
+  const bar = self.hasLeft || !mayVote(voters) ? "not-a-voter" : barTo(self, address, claim);
   if (bar !== undefined) return answerTo(self, claim, bar);
   noteTerm(self, claim.election, claim.term);
-  const refusal = refusalOf(self, from.boot, known!, claim, objection);
-  if (refusal === undefined) grant(self, from.boot, known!, claim);
+  const refusal = refusalOf(self, boot, known!, claim, objection);
+  if (refusal === undefined) grant(self, boot, known!, claim);
   return answerTo(self, claim, refusal);
 }
 
@@ -192,8 +201,12 @@ export function release(self: LeaseState, from: Boot, election: ElectionName, te
   if (state.holder?.boot === from && state.term <= term) setVote(self, state, undefined);
 }
 
-/** Takes a peer's release of a term. Returns false if the term is absurd, and so was ignored. */
-export function freeReleased(self: LeaseState, from: Boot, { election, term, successor }: ReleasedTerm): boolean {
+/** Takes the term at `index` of this step's release. Returns false if there is none, or it is absurd. */
+export function freeReleased(self: LeaseState, index: number): boolean {
+  const { boot: from, message } = self.received;
+  const released = message?.kind === "release" ? message.terms[index] : undefined;
+  if (released === undefined) return false;
+  const { election, term, successor } = released;
   if (isAbsurd(self, term)) return false;
   release(self, from, election, term);
   noteEnd(self, from, election, term);

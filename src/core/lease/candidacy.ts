@@ -6,6 +6,7 @@
 
 import type { ResignReason } from "../effect.ts";
 import { type Claim, DEFAULT_ELECTION, type ElectionName, type TermId } from "../message/message.ts";
+import type { View } from "../util/access.ts";
 import { expect } from "../util/invariant.ts";
 import { raisePromise, release, stateIn } from "./acceptor.ts";
 import { leaseLength } from "./length.ts";
@@ -13,7 +14,11 @@ import { type Candidacy, isWithholding, type Lease, type LeaseState } from "./st
 import { nextTerm, noteTerm, retractTerm } from "./terms.ts";
 
 /** Stands for a new term. `succeeds` is the term that was released to this member, if any. */
-export function beginCandidacy(self: LeaseState, election: ElectionName, succeeds: TermId | undefined): Candidacy {
+export function beginCandidacy(
+  self: LeaseState,
+  election: ElectionName,
+  succeeds: TermId | undefined,
+): View<Candidacy> {
   const { proposer, terms, context: { now } } = self;
   expect(!isWithholding(self) && !self.hasLeft, "a member that withholds its vote, or has left, does not stand");
   expect(!proposer.candidacies.has(election), "a member has one candidacy in an election");

@@ -12,12 +12,13 @@
  */
 
 import type { SavedState, SavedVote, Storage } from "../saved_state.ts";
+import type { Fact } from "../util/access.ts";
 import { restoreVote } from "./acceptor.ts";
 import { type Durability, type Holder, isQuarantined, type LeaseState } from "./state.ts";
 import { forceEnds, isInForce, restoreSupport } from "./support.ts";
 
 /** Makes a new member durable. It stays in quarantine until {@linkcode restoreVotes} ends that. */
-export function loadState(self: LeaseState, { saved }: Storage): void {
+export function loadState(self: LeaseState, { saved }: Fact<Storage>): void {
   const { acceptor, context: { config, now } } = self;
   const term = saved?.term ?? 0;
   self.durability = {
@@ -69,7 +70,7 @@ export function saveState(self: LeaseState, mayCatchUp: boolean): void {
 }
 
 /** Records the outcome of a save. Returns whether it differs from that of the save before. */
-export function noteSave({ durability }: LeaseState, isSaved: boolean): boolean {
+export function noteSave({ durability }: LeaseState, isSaved: Fact<boolean>): boolean {
   if (durability === undefined || durability.isFailing === !isSaved) return false;
   durability.isFailing = !isSaved;
   return true;

@@ -4,25 +4,28 @@
  * @module
  */
 
-import type { Ends, Instant } from "../input.ts";
-import { NO_CLAIMS } from "../message/blank.ts";
-import { type Boot, DEFAULT_ELECTION } from "../message/message.ts";
+import type { ConfigChanges, Ends, Instant } from "../input.ts";
+import { type Boot, DEFAULT_ELECTION, type Message } from "../message/message.ts";
 import type { WitnessRecord } from "../message/record.ts";
+import type { Fact } from "../util/access.ts";
 import { expect } from "../util/invariant.ts";
+import { empty } from "../util/small_set.ts";
 import { type Draft, endOwnBoot, followRecord, type Process, reviewSize, sendWrite, takeEnds } from "../voters/mod.ts";
 import { release } from "./acceptor.ts";
 import { endExpiredLeases, keepVotes } from "./leases.ts";
 import { hasJumped, hasNoVoteInForce, noteClocks, suspend } from "./quarantine.ts";
-import type { LeaseState } from "./state.ts";
+import { type LeaseState, NO_PEER_CLAIMS } from "./state.ts";
 import { endSupport } from "./support.ts";
 import { highestTermOf } from "./terms.ts";
 
-/** Sets the clocks, and ends the leases that have expired. Returns whether the clocks have jumped apart. */
-export function advance(self: LeaseState, { now, wall }: Instant): boolean {
+/** Begins a step: sets the clocks, and ends expired leases. Returns whether the clocks have jumped apart. */
+export function advance(self: LeaseState, { now, wall }: Fact<Instant>): boolean {
   const { context } = self;
   context.now = Math.max(context.now, now);
   context.wall = wall;
-  self.acceptor.claims = NO_CLAIMS;
+  self.acceptor.claims = NO_PEER_CLAIMS;
+  self.received.message = undefined;
+  empty(context.effects);
   const isJump = hasJumped(self, context);
   reviewSize(context.voters);
   noteClocks(self);
@@ -30,8 +33,22 @@ export function advance(self: LeaseState, { now, wall }: Instant): boolean {
   return isJump;
 }
 
+/** Keeps a peer's message until the next step. Policy decides whether its request, answer or release is taken. */
+export function deliver({ received }: LeaseState, address: string, boot: Boot, message: Fact<Message>): void {
+  received.address = address;
+  received.boot = boot;
+  received.message = message;
+}
+
+/** Changes the options that may change at run time. */
+export function updateConfig({ context }: LeaseState, changes: Fact<ConfigChanges>): void {
+  const old = context.config;
+  const { weight = old.weight, eligible = old.eligible, metadata = old.metadata, sealed = old.sealed } = changes;
+  context.config = { ...old, weight, eligible, metadata, sealed, hasKey: changes.hasKey ?? old.hasKey };
+}
+
 /** Goes on as a new process, whose boot has never been used. The former one has ended. */
-export function reboot(self: LeaseState, boot: Boot): void {
+export function reboot(self: LeaseState, boot: Fact<Boot>): void {
   const { context, context: { voters } } = self;
   suspend(self);
   endOwnBoot(voters);
@@ -49,13 +66,13 @@ export function leave(self: LeaseState): boolean {
 }
 
 /** Frees all votes for a process that has said that it leaves. */
-export function freeLeaver(self: LeaseState, { address, boot }: Process): void {
+export function freeLeaver(self: LeaseState, { address, boot }: Fact<Process>): void {
   keepVotes(self, address, boot);
   freeVotes(self, boot);
 }
 
 /** Takes the host's proofs, and frees the votes for the processes that are gone. Returns those. */
-export function freeGone(self: LeaseState, ends: Ends): readonly Boot[] {
+export function freeGone(self: LeaseState, ends: Fact<Ends>): readonly Boot[] {
   // The votes for a member that has only ended have to expire, because its lease may still be in use.
   const gone = takeEnds(self.context.voters.recorded!, ends);
   for (const boot of gone) freeVotes(self, boot);

@@ -5,8 +5,9 @@
  */
 
 import { NO_CLAIMS } from "../message/blank.ts";
-import type { Answer, ElectionName, Release, ReleasedTerm, Request, Vote } from "../message/message.ts";
+import type { Answer, ElectionName, Release, ReleasedTerm, Request, Vote, Votes } from "../message/message.ts";
 import type { RecordStatus } from "../message/record.ts";
+import type { Fact, Genuine, View } from "../util/access.ts";
 import { expect } from "../util/invariant.ts";
 import { confirmByAnswer, mayCount, type Process } from "../voters/mod.ts";
 import { voteForSelf } from "./acceptor.ts";
@@ -18,7 +19,7 @@ import { support } from "./support.ts";
 import { hasEnded } from "./terms.ts";
 
 /** A voter's answers under one epoch that have not been counted yet. */
-export interface HeldAnswers extends Process {
+export interface HeldAnswers extends Process, Genuine {
   readonly epoch: number;
   /** The newest request that it has answered. */
   sequence: number;
@@ -92,7 +93,18 @@ function answerSelf(self: LeaseState, sentAt: SendTime): void {
   }
 }
 
-/** Counts a voter's answer. `status` came with it. Returns the candidacies whose votes from it have changed. */
+/** Counts the answer in this step's message. Returns the candidacies whose votes from its sender have changed. */
+export function countReceived(self: LeaseState): readonly View<Candidacy>[] {
+  const { answer, witness } = receivedAnswer(self);
+  return countAnswer(self, self.received, answer, witness);
+}
+
+function receivedAnswer({ received: { message } }: LeaseState): Omit<Votes, "kind"> {
+  expect(message !== undefined && "answer" in message && message.answer !== undefined, "only an answer is counted");
+  return message as Votes;
+}
+
+/** Counts a voter's answer. `status` came with it. */
 export function countAnswer(
   self: LeaseState,
   from: Process,
@@ -103,7 +115,7 @@ export function countAnswer(
   if (!mayCount(voters, status)) return NONE;
   const { address, boot } = from;
   const sentAt = epoch > 0 ? sent.get(sequence) : undefined;
-  if (sentAt !== undefined) confirmByAnswer(voters, status, sentAt);
+  if (sentAt !== undefined) confirmByAnswer(voters, status, sentAt as Fact<SendTime>);
   const voided = sentAt && acknowledge(self, address, { boot, epoch, sequence, sentAt });
   if (votes.length === 0 && (voided === undefined || voided.length === 0)) {
     reviewLeases(self, address);
@@ -126,19 +138,15 @@ export function countAnswer(
 const NONE: readonly Candidacy[] = [];
 
 /**
- * Adds an answer to those that are held back, or begins anew if it has another process or epoch. To count them together
- * later is safe, because the network could delay them just as well.
+ * Adds this step's answer to those that are held back, or begins anew if it has another process or epoch. To count them
+ * together later is safe, because the network could delay them just as well.
  */
-export function holdAnswer(
-  self: LeaseState,
-  { address, boot }: Process,
-  answer: Answer,
-  before?: HeldAnswers,
-): HeldAnswers {
+export function holdAnswer(self: LeaseState, before?: HeldAnswers): View<HeldAnswers> {
   expect(!self.context.voters.kind.votesByProcess, "each answer counts under the version of the record that it shows");
-  const { epoch, sequence } = answer;
+  const { address, boot } = self.received;
+  const { answer, answer: { epoch, sequence } } = receivedAnswer(self);
   const isSame = before?.address === address && before.boot === boot && before.epoch === epoch;
-  const held = isSame ? before : { address, boot, epoch, sequence, votes: new Map() };
+  const held = isSame ? before : { address, boot, epoch, sequence, votes: new Map() } as HeldAnswers;
   held.sequence = Math.max(held.sequence, sequence);
   for (const vote of answer.votes) {
     if (self.proposer.candidacies.get(vote.election)?.term === vote.term) held.votes.set(vote.election, vote);
@@ -146,8 +154,8 @@ export function holdAnswer(
   return held;
 }
 
-/** Counts the answers that were held back as one. Returns what {@linkcode countAnswer} does. */
-export function countHeld(self: LeaseState, held: HeldAnswers): readonly Candidacy[] {
+/** Counts the answers that were held back as one. Returns what {@linkcode countReceived} does. */
+export function countHeld(self: LeaseState, held: HeldAnswers): readonly View<Candidacy>[] {
   return countAnswer(self, held, { sequence: held.sequence, epoch: held.epoch, votes: [...held.votes.values()] });
 }
 

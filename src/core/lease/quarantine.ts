@@ -7,6 +7,7 @@
 
 import type { Instant } from "../input.ts";
 import { DEFAULT_ELECTION } from "../message/message.ts";
+import type { Fact } from "../util/access.ts";
 import { abort } from "./candidacy.ts";
 import { quarantineLength } from "./length.ts";
 import { isQuarantined, type LeaseState } from "./state.ts";
@@ -69,7 +70,7 @@ export function shortenQuarantine(self: LeaseState, aliveSince: (address: string
 }
 
 /** Takes a voter's word that it is idle. */
-export function noteIdle(self: LeaseState, address: string): void {
+export function noteIdle(self: LeaseState, address: Fact<string>): void {
   if (isQuarantined(self) && self.context.voters.set.isVoter(address)) {
     self.acceptor.idleAt?.set(address, self.context.now);
   }

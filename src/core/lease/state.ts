@@ -6,11 +6,19 @@
  * @module
  */
 
-import type { Context } from "../context.ts";
+import type { KernelContext } from "../context.ts";
 import type { ResignReason } from "../effect.ts";
-import { NO_CLAIMS } from "../message/blank.ts";
-import { type Boot, type Claim, DEFAULT_ELECTION, type ElectionName, type TermId } from "../message/message.ts";
+import {
+  type Boot,
+  type Claim,
+  DEFAULT_ELECTION,
+  type ElectionName,
+  type Message,
+  type TermId,
+} from "../message/message.ts";
 import type { SavedState } from "../saved_state.ts";
+import type { Fact, Fields, Genuine, View } from "../util/access.ts";
+import type { Process } from "../voters/mod.ts";
 import { quarantineLength, type SendTime } from "./length.ts";
 
 /** An acceptor's promise to one process. It covers that process's votes in all elections. */
@@ -51,6 +59,19 @@ export interface AcceptorState {
   contestedAt: number | undefined;
 }
 
+/** A copy of a peer's claim, with its sender. Policy may keep it, and have it answered later. */
+export interface PeerClaim extends Claim, Process, Genuine {}
+
+/** Shared, because most requests carry no claims. */
+export const NO_PEER_CLAIMS: readonly PeerClaim[] = [];
+
+/** The message of this step, if any, and its sender. All steps reuse one object. */
+interface Received {
+  address: string;
+  boot: Boot;
+  message: Message | undefined;
+}
+
 /** This member as a voter. */
 export interface Acceptor {
   readonly supports: Map<Boot, Support>;
@@ -69,7 +90,7 @@ export interface Acceptor {
    */
   idleAt: Map<string, number> | undefined;
   /** The claims of the request that it has just supported. Only these can still be a leader's. */
-  claims: readonly Claim[];
+  claims: readonly PeerClaim[];
 }
 
 /** A voter's support of this process, as last reported. */
@@ -175,13 +196,14 @@ export interface Observer {
   isAlive(boot: Boot): boolean;
   /** A new vote was granted. `replaced` had the one before. */
   voted(election: ElectionName, replaced: Holder | undefined): void;
-  won(candidacy: Candidacy): void;
-  ended(candidacy: Candidacy, cause: ResignReason | "outdated"): void;
+  won(candidacy: View<Candidacy>): void;
+  ended(candidacy: View<Candidacy>, cause: ResignReason | "outdated"): void;
 }
 
 /** Times are monotonic ms. */
-export interface LeaseState {
-  readonly context: Context;
+export interface LeaseState extends Genuine {
+  readonly context: KernelContext;
+  readonly received: Received;
   readonly observer: Observer;
   readonly acceptor: Acceptor;
   readonly proposer: Proposer;
@@ -195,11 +217,12 @@ export interface LeaseState {
 }
 
 /** Creates the state of a member that has just started, and so is in quarantine unless it has a witness. */
-export function createLeaseState(context: Context, observer: Observer): LeaseState {
+export function createLeaseState(context: Fact<KernelContext>, observer: Observer): LeaseState {
   const { config, now, wall, voters } = context;
   const quarantineUntil = voters.kind.votesByProcess ? now : now + quarantineLength(config);
-  return {
+  const state: Fields<LeaseState> = {
     context,
+    received: { address: "", boot: "", message: undefined },
     observer,
     durability: undefined,
     startedAt: now,
@@ -213,7 +236,7 @@ export function createLeaseState(context: Context, observer: Observer): LeaseSta
       floorTerm: 0,
       quarantineUntil,
       idleAt: new Map(),
-      claims: NO_CLAIMS,
+      claims: NO_PEER_CLAIMS,
     },
     proposer: {
       sequence: 0,
@@ -232,6 +255,7 @@ export function createLeaseState(context: Context, observer: Observer): LeaseSta
     },
     terms: { seen: 0, namedSeen: 0, atNamedSeen: new Set(), before: { seen: 0, promised: 0 }, distant: undefined },
   };
+  return state as LeaseState;
 }
 
 /** Creates the state of an election in which nothing is promised. */

@@ -6,14 +6,12 @@
  */
 
 import { drop } from "../drop.ts";
-import type { List } from "../input.ts";
 import { type AliveRumor, type Boot, type Cookie, NO_COOKIE, type Status, UNKNOWN_BOOT } from "../message/message.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { cookieOf } from "../message/cookie.ts";
-import { type Listed, notePromise, retire, takeVoters } from "../voters/mod.ts";
+import { notePromise, retire, type VoterSet } from "../voters/mod.ts";
 import { lateAfter } from "./congestion.ts";
 import { foreignVoters, renewVoterList } from "./voter_lists.ts";
-import { findSelf } from "./listing.ts";
 import { forgetMetadata, storeMetadata } from "./metadata.ts";
 import { infoOf, type Peer, unknownPeer } from "./peer.ts";
 import { noteRoundTrip } from "./round_trip.ts";
@@ -23,13 +21,10 @@ import { isCredible, isOutgoing, isVoter, listed, type Membership, orderOf } fro
 const MOURNING = 20;
 
 /**
- * Sets the complete lists from options or discovery. New peers are pinged immediately. Delisted voters stay until they
- * fall silent.
+ * Brings the peers in line with a new list. The voter set was `before`. New peers are pinged immediately. Delisted voters
+ * stay until they fall silent.
  */
-export function setPeers(self: Membership, lists: Listed, list: List): void {
-  const before = self.context.voters.set;
-  findSelf(self, list.addresses, list.voters);
-  takeVoters(lists, list, self.listing.isDelisted);
+export function setPeers(self: Membership, before: VoterSet): void {
   for (const address of listed(self)) configure(self, address, before.isVoter(address));
   for (const peer of self.peers.values()) {
     if (isOutgoing(self, peer)) retireIfOver(self, peer);

@@ -8,7 +8,7 @@ import type { Context } from "../context.ts";
 import type { MemberInfo, Mismatch } from "../effect.ts";
 import { type Boot, type Cookie, NO_COOKIE, UNKNOWN_BOOT, type VoterList } from "../message/message.ts";
 import { metadataField } from "../message/metadata.ts";
-import { PendingPings } from "./pending_pings.ts";
+import { PendingPings } from "../voters/mod.ts";
 
 /** A probe that awaits a response. */
 export interface PendingProbe {

@@ -6,8 +6,7 @@
  */
 
 import { drop } from "../drop.ts";
-import type { InputEvent, Instant } from "../input.ts";
-import type { Mutable } from "../message/blank.ts";
+import type { InputEvent } from "../input.ts";
 import type {
   Ack,
   AliveRumor,
@@ -23,14 +22,12 @@ import type {
 } from "../message/message.ts";
 import { NO_COOKIE, UNKNOWN_BOOT } from "../message/message.ts";
 import { LIMITS } from "../../base/limits.ts";
-import { noteLeave } from "../voters/mod.ts";
 import { answerPull, pullAll, takePage } from "./anti_entropy.ts";
 import { takeToken } from "../util/bucket.ts";
 import { foreignVoters, takeVoterList } from "./voter_lists.ts";
 import { aliveRumor, spread } from "./gossip.ts";
 import {
   banish,
-  depart,
   expectedOf,
   findSender,
   isFull,
@@ -46,8 +43,7 @@ import { paceOf } from "./pace.ts";
 import type { Peer } from "./peer.ts";
 import { acceptNack, acceptVouch, answerProbe, noteSign } from "./probing.ts";
 import { ack, askForMetadata, challenge, cookieTo, showCookie, tellMetadata, tellVoters } from "./sending.ts";
-import { hasSay, type Heard, isCredible, isOutgoing, isVoter, listed, type Membership, orderOf } from "./state.ts";
-import { declareDead } from "./suspicion.ts";
+import { type Heard, isCredible, isOutgoing, isVoter, listed, type Membership, orderOf } from "./state.ts";
 import { isMesh } from "./swim.ts";
 import { believe, renew, spreadMetadata } from "./updates.ts";
 
@@ -164,7 +160,6 @@ function takeAck(self: Membership, packet: Packet, message: Ack): Heard | undefi
   const known = sender === "stranger" ? undefined : sender;
   const expected = expectedOf(self, status.address, from, known);
   const shows = cookie === expected;
-  const askedAt = known && sendTimeOf(self, known, nonce);
   const matched = known !== undefined && matchAck(self, known, nonce);
   // An ack without a recent challenge may be a replay.
   const isAsked = known === undefined || self.context.now - known.challengedAt <= self.context.config.timeout;
@@ -192,15 +187,7 @@ function takeAck(self: Membership, packet: Packet, message: Ack): Heard | undefi
   const isNews = learn(self, peer, status, metadataIn(message, from));
   if (isAnswer || isNews) noteSign(self, peer);
   const leaderHint = hear(self, peer, message.gossip);
-  const heard = result(self, peer, from, message, isNews, leaderHint, false);
-  heard.askedAt = askedAt;
-  return heard;
-}
-
-/** Returns when an unanswered ping was sent. Only a member with a witness needs to know. */
-function sendTimeOf({ context }: Membership, peer: Peer, nonce: number): Instant | undefined {
-  const ping = context.voters.kind.votesByProcess ? peer.pings.find(nonce) : undefined;
-  return ping && { now: ping.sentAt, wall: ping.wall };
+  return result(self, peer, from, message, isNews, leaderHint, false);
 }
 
 /**
@@ -243,13 +230,7 @@ function takeFarewell(self: Membership, packet: Packet, message: Release | Leave
     return drop(self.context, "bad-cookie");
   }
   ack(self, peer, from, message.nonce);
-  if (message.kind === "leave") {
-    if (peer.boot !== from || peer.departed === from) return undefined;
-    // A stranger could pose under the boot of a voter.
-    if (hasSay(self, peer)) noteLeave(self.context.voters, peer, message.idle);
-    depart(self, peer);
-    if (peer.alive) declareDead(self, peer);
-  }
+  if (message.kind === "leave" && (peer.boot !== from || peer.departed === from)) return undefined;
   return result(self, peer, from, message, false, undefined, false);
 }
 
@@ -272,14 +253,13 @@ function result(
     LeaderHint | undefined,
     boolean,
   ]
-): Mutable<Heard> {
+): Heard {
   heard.peer = peer;
   heard.from = from;
   heard.message = message;
   heard.isNews = isNews;
   heard.leaderHint = leaderHint;
   heard.wantsAck = wantsAck;
-  heard.askedAt = undefined;
   return heard;
 }
 

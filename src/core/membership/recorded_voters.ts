@@ -5,19 +5,10 @@
  */
 
 import { metadataField } from "../message/metadata.ts";
-import { noteDiscovered, type Recorded, type Role, type VoterSet } from "../voters/mod.ts";
-import { findSelf } from "./listing.ts";
+import type { Role, VoterSet } from "../voters/mod.ts";
 import { dismiss, enlist } from "./membership.ts";
 import { infoOf } from "./peer.ts";
 import { isVoter, listed, type Membership } from "./state.ts";
-
-/** Sets the complete list from options or discovery. It says who may vote and lead, but not who votes. */
-export function setMembers(self: Membership, recorded: Recorded, addresses: readonly string[]): void {
-  const { voters } = self.context;
-  findSelf(self, addresses, undefined);
-  noteDiscovered(recorded, addresses);
-  followVoters(self, voters.set, voters.role);
-}
 
 /** Brings the peers in line with the lists and the voter set, which was `before`. This member's role was `role`. */
 export function followVoters(self: Membership, before: VoterSet, role: Role): void {

@@ -21,7 +21,7 @@ import { voterListDue, voterListFor } from "./voter_lists.ts";
 import { rumorsFor } from "./gossip.ts";
 import { ofLate } from "./pace.ts";
 import type { Peer } from "./peer.ts";
-import { type Membership, nextNonce } from "./state.ts";
+import { type Membership, noncesFor } from "./state.ts";
 
 /** The nonce of an unsolicited ack that only presents a cookie. */
 const UNASKED_NONCE = 0;
@@ -40,11 +40,8 @@ export function send({ context }: Membership, peer: Peer, message: Message): voi
 
 /** Pings a peer. A candidate may add its request to the ping that is returned, and a voter its answer. */
 export function ping(self: Membership, peer: Peer): Mutable<Ping> {
-  const { context: { now, wall, effects, pool } } = self;
-  const pending = peer.pings.add();
-  pending.nonce = nextNonce(self, peer);
-  pending.sentAt = now;
-  pending.wall = wall;
+  const { context: { now, effects, pool } } = self;
+  const nonce = peer.pings.add(self.context, noncesFor(self, peer));
   peer.lastPing = now;
   if (peer.suspicion !== undefined) peer.suspicion.probedAt ??= now;
   const sent = pool.ping();
@@ -52,7 +49,7 @@ export function ping(self: Membership, peer: Peer): Mutable<Ping> {
   sent.cookie = cookieTo(peer);
   const { message } = sent;
   void ({
-    nonce: message.nonce = pending.nonce,
+    nonce: message.nonce = nonce,
     hears: message.hears = now - peer.lastHeard <= ofLate(self),
     request: message.request = undefined,
     answer: message.answer = undefined,

@@ -5,7 +5,6 @@
  */
 
 import type { Context } from "../context.ts";
-import type { Instant } from "../input.ts";
 import type {
   Ack,
   Boot,
@@ -21,7 +20,7 @@ import type {
   Votes,
 } from "../message/message.ts";
 import type { Mutable } from "../message/blank.ts";
-import { createNonces, drawNonce, type Nonces } from "../util/nonce.ts";
+import { createNonces, drawNonce, type Nonces, type Words } from "../util/nonce.ts";
 import { SmallSet } from "../util/small_set.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { type Bucket, fullBucket } from "../util/bucket.ts";
@@ -69,8 +68,6 @@ export interface Heard {
   readonly leaderHint: LeaderHint | undefined;
   /** Whether an ack is owed, which may carry an answer. */
   readonly wantsAck: boolean;
-  /** With a witness: when this member sent the ping that an ack answers. */
-  readonly askedAt: Instant | undefined;
 }
 
 /** Whether this member is on the list. See `listing.ts`. */
@@ -209,15 +206,19 @@ export function createMembership(context: Context): Membership {
       isNews: false,
       leaderHint: undefined,
       wantsAck: false,
-      askedAt: undefined,
     },
     newUntil: now + config.timeout,
   };
 }
 
 /** A nonce that only this peer can echo. */
-export function nextNonce({ nonces }: Membership, peer: Peer): number {
-  return drawNonce(peer.configured ? nonces.configured : nonces.strangers);
+export function nextNonce(self: Membership, peer: Peer): number {
+  return drawNonce(noncesFor(self, peer));
+}
+
+/** Returns the stream of the nonces that go to a peer. */
+export function noncesFor({ nonces }: Membership, peer: Peer): Words {
+  return peer.configured ? nonces.configured : nonces.strangers;
 }
 
 /** Whether the peer's vote counts. */

@@ -8,7 +8,7 @@
 import type { SipKey } from "./siphash.ts";
 
 /** The state of Chris Doty-Humphrey's sfc32 (PractRand): three words and a counter. */
-type Words = [number, number, number, number];
+export type Words = [number, number, number, number];
 
 /** Outputs to discard until every seed word has affected every bit. */
 const WARM_UP = 12;

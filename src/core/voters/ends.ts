@@ -8,12 +8,13 @@ import { LIMITS } from "../../base/limits.ts";
 import type { Ends } from "../input.ts";
 import type { Boot } from "../message/message.ts";
 import { lists } from "../message/record.ts";
+import type { Fact } from "../util/access.ts";
 import { evictOldest } from "../util/small_set.ts";
 import { notePromise } from "./listed.ts";
 import type { Process, Recorded, Voters } from "./state.ts";
 
 /** Takes a peer's word that it leaves, and whether none of its votes is in force. */
-export function noteLeave({ listed, recorded }: Voters, from: Process, isIdle: boolean): void {
+export function noteLeave({ listed, recorded }: Voters, from: Fact<Process>, isIdle: boolean): void {
   if (listed === undefined) noteEnded(recorded, from.boot);
   else if (!isIdle) notePromise(listed, from);
   else if (listed.promises.get(from.address)?.boot === from.boot) listed.promises.delete(from.address);
@@ -25,7 +26,7 @@ export function endOwnBoot({ recorded }: Voters): void {
 }
 
 /** Takes the host's word. Returns the processes that are gone: nothing uses their leases either. */
-export function takeEnds(self: Recorded, { ended, gone, isAlone }: Ends): Boot[] {
+export function takeEnds(self: Recorded, { ended, gone, isAlone }: Fact<Ends>): Boot[] {
   const { endedPlaces, places } = self;
   if (isAlone) self.predecessors = new Set(gone);
   for (const place of [...ended, ...gone]) endedPlaces.add(place);

@@ -6,11 +6,12 @@
  */
 
 import type { List } from "../input.ts";
+import type { Fact } from "../util/access.ts";
 import type { Listed, Process, Proposal, Role, Voters } from "./state.ts";
 import { configurationOf, VoterSet } from "./voter_set.ts";
 
 /** Adopts a list. `isDelisted` is as in {@linkcode setDelisted}. A smaller size applies in full after a timeout. */
-export function takeVoters(self: Listed, list: List, isDelisted: boolean): void {
+export function takeVoters(self: Listed, list: Fact<List>, isDelisted: boolean): void {
   const { dropped, owner: { now, config, voters } } = self;
   const [before, proposal] = [voters.proposal, proposalOf(list, config.address)];
   if (proposal.size < before.size && before.size !== Infinity) {

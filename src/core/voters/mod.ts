@@ -4,6 +4,12 @@
  * @module
  */
 
+import type { View } from "../util/access.ts";
+import type * as state from "./state.ts";
+
+export type Recorded = View<state.Recorded>;
+export type Voters = View<state.Voters>;
+
 // Questions.
 export { isDisplaced } from "./ends.ts";
 export type { ClusterKind } from "./kind.ts";
@@ -29,7 +35,7 @@ export {
   type NewSet,
   outvotedAt,
 } from "./rewrite.ts";
-export type { Listed, Process, Recorded, Role, Voters } from "./state.ts";
+export type { Process, Role } from "./state.ts";
 export { halfOf, quorumOf, type VoterSet } from "./voter_set.ts";
 
 // Decisions, which are safe at any time or are refused.
@@ -38,10 +44,11 @@ export { notePromise, retire, reviewSize, setDelisted } from "./listed.ts";
 export { followRecord, raiseFloor } from "./recorded.ts";
 export { reviewMoves, sendRead, sendWrite } from "./rewrite.ts";
 
-// Facts: lists, messages, the witness's answers and the host's proofs.
+// Facts: lists, messages, the witness's answers and the host's proofs. Policy cannot call these.
 export { noteLeave, takeEnds } from "./ends.ts";
 export { takeVoters } from "./listed.ts";
 export { confirmByAnswer, noteDiscovered, noteStatus, takeFromPeer, takeFromWitness } from "./recorded.ts";
 
-// For the code that creates a member.
+// For the code that creates a member or a peer.
+export { PendingPings } from "./pending_pings.ts";
 export { withVoters } from "./state.ts";

@@ -17,6 +17,7 @@ import {
   type RecordStatus,
   type WitnessRecord,
 } from "../message/record.ts";
+import type { Fact } from "../util/access.ts";
 import { notePlace, reviewEnds } from "./ends.ts";
 import type { Recorded, Voters } from "./state.ts";
 import { type Configuration, halfOf, quorumOf, VoterSet } from "./voter_set.ts";
@@ -33,12 +34,16 @@ export function ageOf(then: Instant | undefined, at: Instant): number {
 }
 
 /** Takes a record from a peer. Only a member that has none accepts one of another lineage. */
-export function takeFromPeer(self: Recorded, record: WitnessRecord): void {
+export function takeFromPeer(self: Recorded, record: Fact<WitnessRecord>): void {
   if (record.sets.length > 0 && (self.record === undefined || isNewer(self, record))) adopt(self, record);
 }
 
 /** Takes what the witness has answered to the request with this ticket. */
-export function takeFromWitness(self: Recorded, stored: WitnessRecord | null, { sentAt, adoptions }: Ticket): void {
+export function takeFromWitness(
+  self: Recorded,
+  stored: WitnessRecord | null,
+  { sentAt, adoptions }: Fact<Ticket>,
+): void {
   const isUsable = stored !== null && stored.sets.length > 0;
   if (isUsable && isNewer(self, stored)) adopt(self, stored);
   // Otherwise the answer may only be older than what this member has adopted since.
@@ -92,7 +97,7 @@ function configurationFor({ voters }: RecordedSet, needed: number): Configuratio
 }
 
 /** Takes the members that options or discovery list. They may lead, but only the record says who votes. */
-export function noteDiscovered({ owner: { voters } }: Recorded, addresses: readonly string[]): void {
+export function noteDiscovered({ owner: { voters } }: Recorded, addresses: Fact<readonly string[]>): void {
   voters.discovered = new Set(addresses.filter((address) => address !== voters.own));
   listMembers(voters);
 }
@@ -110,7 +115,7 @@ function confirm(self: Recorded, sentAt: Instant, age: number): void {
 }
 
 /** Takes a peer's confirmation from its answer to a claim or a ping that this member sent at `sentAt`. */
-export function confirmByAnswer(self: Voters, status: RecordStatus | undefined, sentAt: Instant): void {
+export function confirmByAnswer(self: Voters, status: RecordStatus | undefined, sentAt: Fact<Instant>): void {
   if (self.recorded !== undefined && mayCount(self, status)) confirm(self.recorded, sentAt, status!.age);
 }
 
@@ -140,7 +145,7 @@ export function mayVote({ recorded, role }: Voters): boolean {
 }
 
 /** Takes the status of the process `boot`. */
-export function noteStatus(self: Recorded, boot: Boot, status: RecordStatus): void {
+export function noteStatus(self: Recorded, boot: Boot, status: Fact<RecordStatus>): void {
   const { shown, record } = self;
   notePlace(self, boot, status.place);
   if (!isKin(self, status)) return;

@@ -9,6 +9,7 @@ import type { Instant, MemberConfig, WitnessConfig } from "../input.ts";
 import { cookieOf } from "../message/cookie.ts";
 import type { Boot } from "../message/message.ts";
 import type { WitnessRecord } from "../message/record.ts";
+import type { Fact, Fields, Genuine } from "../util/access.ts";
 import { type ClusterKind, kindOf } from "./kind.ts";
 import { configurationOf, VoterSet } from "./voter_set.ts";
 
@@ -22,7 +23,7 @@ export interface Process {
 }
 
 /** The member itself. The rules read its clocks and options here, so that no caller can give them others. */
-export interface Owner extends Instant {
+export interface Owner extends Instant, Genuine {
   readonly config: MemberConfig;
   readonly effects: Effect[];
   readonly voters: Voters;
@@ -40,7 +41,7 @@ export interface Proposal {
 }
 
 /** What a member keeps of the lists that name its voters. */
-export interface Listed {
+export interface Listed extends Genuine {
   readonly owner: Owner;
   /** The peers that a list has dropped, until they are retired. */
   readonly dropped: Set<string>;
@@ -55,7 +56,7 @@ export interface Listed {
 }
 
 /** A member's knowledge of the witness's record. */
-export interface Recorded {
+export interface Recorded extends Genuine {
   readonly owner: Owner;
   readonly config: WitnessConfig;
   /** This member's place. See `RecordedVoter`. */
@@ -102,7 +103,9 @@ export type Voters =
   | VotersOfAnyKind & { readonly listed: undefined; readonly recorded: Recorded };
 
 /** Gives a new member its voters. No number of votes is a majority until a list or a record gives the size. */
-export function withVoters<Member extends Omit<Owner, "voters">>(member: Member): Member & Owner {
+export function withVoters<Member extends Omit<Owner, "voters"> & { readonly config: Fact<MemberConfig> }>(
+  member: Member,
+): Member & Owner {
   const owner = member as Member & Owner;
   const { address, quorum, witness } = member.config;
   const common: VotersOfAnyKind = {
@@ -114,16 +117,16 @@ export function withVoters<Member extends Omit<Owner, "voters">>(member: Member)
     discovered: undefined,
   };
   const voters: Voters = witness
-    ? { ...common, listed: undefined, recorded: createRecorded(owner, witness) }
-    : { ...common, listed: createListed(owner), recorded: undefined };
+    ? { ...common, listed: undefined, recorded: createRecorded(owner, witness) as Recorded }
+    : { ...common, listed: createListed(owner) as Listed, recorded: undefined };
   return Object.assign(owner, { voters });
 }
 
-function createListed(owner: Owner): Listed {
+function createListed(owner: Owner): Fields<Listed> {
   return { owner, dropped: new Set(), promises: new Map(), former: undefined, wasNamed: false, roleByList: "current" };
 }
 
-function createRecorded(owner: Owner, config: WitnessConfig): Recorded {
+function createRecorded(owner: Owner, config: WitnessConfig): Fields<Recorded> {
   return {
     owner,
     config,

@@ -5,15 +5,14 @@
  */
 
 import { forgetProcess, noteFreedVotes } from "../election/reception.ts";
-import type { Ends } from "../input.ts";
-import { freeGone } from "../lease/mod.ts";
 import { depart } from "../membership/membership.ts";
 import { declareDead } from "../membership/suspicion.ts";
+import type { Boot } from "../message/message.ts";
 import type { WitnessState } from "./state.ts";
 
-/** Passes the host's word to the kernel, and removes the peers that are gone. */
-export function hearEnds({ membership, election }: WitnessState, ends: Ends): void {
-  for (const boot of freeGone(election.lease, ends)) {
+/** Removes the peers that are gone. */
+export function removeGone({ membership, election }: WitnessState, gone: readonly Boot[]): void {
+  for (const boot of gone) {
     noteFreedVotes(election);
     const peer = membership.byBoot.get(boot);
     if (peer === undefined) continue;

@@ -10,20 +10,11 @@ import { noteReport } from "../election/witness_news.ts";
 import { highestTermOf, isAbsurd, leaseLength } from "../lease/mod.ts";
 import type { Peer } from "../membership/peer.ts";
 import { cookieTo, send } from "../membership/sending.ts";
-import { hasSay, type Heard, type Membership } from "../membership/state.ts";
+import type { Heard, Membership } from "../membership/state.ts";
 import type { Mutable } from "../message/blank.ts";
 import { type Message, NO_COOKIE, type WithRecordStatus } from "../message/message.ts";
-import type { RecordStatus, WitnessRecord } from "../message/record.ts";
-import {
-  ageOf,
-  confirmByAnswer,
-  isKin,
-  noteStatus,
-  raiseFloor,
-  type SaidOfRecord,
-  sayRecord,
-  takeFromPeer,
-} from "../voters/mod.ts";
+import type { RecordStatus } from "../message/record.ts";
+import { ageOf, isKin, raiseFloor, type SaidOfRecord, sayRecord } from "../voters/mod.ts";
 import { periodOf } from "./reads.ts";
 import { isLeaving, type PeerStatus, statusOf, type WitnessState } from "./state.ts";
 
@@ -32,7 +23,10 @@ const RESEND = 1 / 4;
 /** Timeouts for which a peer with another record counts as heard. */
 const STILL_HEARD = 2;
 
-function mayHaveStatus(message: Message): message is Extract<Message, { kind: "ping" | "ack" | "claims" | "votes" }> {
+/** Whether a sender with a witness adds its status to such a message. */
+export function mayHaveStatus(
+  message: Message,
+): message is Extract<Message, { kind: "ping" | "ack" | "claims" | "votes" }> {
   const { kind } = message;
   return kind === "ping" || kind === "ack" || kind === "claims" || kind === "votes";
 }
@@ -62,11 +56,9 @@ export function dropsOtherKind(self: WitnessState | undefined, membership: Membe
 }
 
 /** Handles what a verified peer says about the record. Returns whether the election may go by the message. */
-export function hear(self: WitnessState, { peer, from, message, isNews, askedAt }: Heard): boolean {
-  const { recorded, membership, election, context, context: { now } } = self;
-  if (!hasSay(membership, peer)) return true;
+export function hear(self: WitnessState, { peer, message, isNews }: Heard): boolean {
+  const { recorded, election, context, context: { now } } = self;
   if (message.kind === "leave") takeTerm(self, message.highestTerm ?? 0);
-  if (message.kind === "record") takeRecord(self, message.record);
   if (!mayHaveStatus(message)) return true;
   const status = message.witness!;
   const known = isNews ? remember(self, peer, status) : statusOf(self, peer);
@@ -77,11 +69,9 @@ export function hear(self: WitnessState, { peer, from, message, isNews, askedAt 
   const isOtherRecord = lineage !== "" &&
     lineage !== (recorded.base === undefined ? recorded.record : recorded.base)?.lineage;
   if (isOtherRecord && isNews) noteOtherRecord(self, status);
-  noteStatus(recorded, from, status);
   if (!isKin(recorded, status)) return false;
   takeTerm(self, highestTerm);
   noteReport(election.witnessNews, status.age, context);
-  if (askedAt !== undefined) confirmByAnswer(context.voters, status, askedAt);
   return true;
 }
 
@@ -108,9 +98,9 @@ function noteOtherRecord(self: WitnessState, { lineage, age }: RecordStatus): vo
 }
 
 /** A first record comes from a peer only while the witness is silent. Only the witness can tell that it is this cluster's. */
-function takeRecord({ recorded, election, context: { now, config } }: WitnessState, record: WitnessRecord): void {
+export function acceptsRecord({ recorded, election, context: { now, config } }: WitnessState): boolean {
   const isSilent = recorded.base === undefined && now >= election.lease.startedAt + config.timeout;
-  if (recorded.record !== undefined || isSilent) takeFromPeer(recorded, record);
+  return recorded.record !== undefined || isSilent;
 }
 
 function remember(self: WitnessState, peer: Peer, status: RecordStatus): PeerStatus {

@@ -8,7 +8,7 @@ import { leadIn } from "../election/state.ts";
 import type { Ticket } from "../input.ts";
 import { writeRecord } from "../lease/mod.ts";
 import { isSameRecord, lists, type WitnessRecord } from "../message/record.ts";
-import { type Draft, sendRead, takeFromWitness } from "../voters/mod.ts";
+import { type Draft, sendRead } from "../voters/mod.ts";
 import { turnAmongPeers } from "./choice.ts";
 import { isLosingQuorum } from "./holders.ts";
 import { chooseWrite, owesEnd } from "./policy.ts";
@@ -73,12 +73,16 @@ function retryAfter(self: WitnessState, failures: number): number {
   return Math.min(TURN * timeout * 2 ** (failures - 1), RETRY_TIMEOUTS * timeout, periodOf(self));
 }
 
-/** Handles the end of a request: `stored` is undefined if it has failed. */
-export function takeAnswer(self: WitnessState, ticket: Ticket, stored: WitnessRecord | null | undefined): void {
-  const { recorded, recorded: { base }, context: { now } } = self;
+/** Handles the end of a request: `stored` is undefined if it has failed. `base` is the kernel's from before the answer. */
+export function takeAnswer(
+  self: WitnessState,
+  ticket: Ticket,
+  stored: WitnessRecord | null | undefined,
+  base: WitnessRecord | null | undefined,
+): void {
+  const { recorded, context: { now } } = self;
   const { sentAt, isWrite, adoptions } = ticket;
   if (stored !== undefined) {
-    takeFromWitness(recorded, stored, ticket);
     self.answeredAt = now;
     self.readAt = Math.max(self.readAt, sentAt.now);
     // Only a write and the read after it are open if the witness refuses writes alone. After more, it was away.

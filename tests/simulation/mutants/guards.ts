@@ -14,7 +14,7 @@ export const GUARDS: readonly Mutant[] = [
   },
   {
     bug: "a deferred claim still counts as in office",
-    changes: [{ of: "deferClaim", without: ["inOffice"] }, { of: "vote", swap: ["claims", "claims.concat(claimed)"] }],
+    changes: [{ of: "deferredClaim", without: ["inOffice"] }],
     byTests: "tests/core/vote_guards_test.ts",
   },
   {

@@ -5,16 +5,18 @@
  */
 
 import { createContext } from "../../../src/core/context.ts";
+import { fact } from "../../../src/core/fact.ts";
 import type { Instant, MemberConfig } from "../../../src/core/input.ts";
-import { createLeaseState, type LeaseState } from "../../../src/core/lease/mod.ts";
+import { createLeaseState, deliver, type LeaseState } from "../../../src/core/lease/mod.ts";
 import { newRecordStatus } from "../../../src/core/message/blank.ts";
+import type { Message } from "../../../src/core/message/message.ts";
 import type { RecordStatus } from "../../../src/core/message/record.ts";
-import { sayRecord } from "../../../src/core/voters/mod.ts";
+import { type Process, sayRecord } from "../../../src/core/voters/mod.ts";
 
 /** The options that the kernel reads. */
 export type KernelConfig = Pick<MemberConfig, "address" | "boot" | "timeout" | "drift"> & Partial<MemberConfig>;
 
-/** Starts a kernel. Its effects collect in `context.effects`, and its pooled messages last until `context.pool.reset()`. */
+/** Starts a kernel. Its effects last until the next `advance`, and its pooled messages until `context.pool.reset()`. */
 export function startKernel(
   options: KernelConfig,
   at: Instant,
@@ -34,7 +36,7 @@ export function startKernel(
     nonceSeed: [],
     ...options,
   };
-  return createLeaseState(createContext(config, at), {
+  return createLeaseState(fact(createContext(fact(config), at)), {
     isAlive: () => false,
     voted() {},
     won() {},
@@ -49,4 +51,10 @@ export function recordStatusOf({ context: { voters: { recorded } } }: LeaseState
   const status = newRecordStatus();
   sayRecord(recorded, status);
   return status;
+}
+
+/** Delivers a message to a kernel, and returns the kernel. */
+export function given(kernel: LeaseState, { address, boot }: Process, message: Message): LeaseState {
+  deliver(kernel, address, boot, fact(message));
+  return kernel;
 }

@@ -1,13 +1,15 @@
 /**
- * Pings that may still be answered.
+ * Pings that may still be answered. A lease can rest on their send times, because an ack confirms the record.
  *
  * @module
  */
 
 import { LIMITS } from "../../base/limits.ts";
+import { drawNonce, type Words } from "../util/nonce.ts";
+import type { Owner } from "./state.ts";
 
 /** A ping that may be answered. */
-export interface PendingPing {
+interface PendingPing {
   nonce: number;
   /** Monotonic ms. */
   sentAt: number;
@@ -27,8 +29,16 @@ export class PendingPings {
     return this.#slots.length;
   }
 
-  /** Returns a slot for the caller to fill with a new ping. At the limit, it reuses the oldest. */
-  add(): PendingPing {
+  /** Records a ping that is sent now or later, and returns its nonce. That is new, so no earlier ack can match. */
+  add({ now, wall }: Owner, stream: Words): number {
+    const slot = this.#nextSlot();
+    slot.sentAt = now;
+    slot.wall = wall;
+    return slot.nonce = drawNonce(stream);
+  }
+
+  /** At the limit, it reuses the oldest. */
+  #nextSlot(): PendingPing {
     let slot = this.#slots[0];
     for (let index = 1; index < this.#slots.length; index++) {
       const other = this.#slots[index]!;
@@ -41,7 +51,7 @@ export class PendingPings {
   }
 
   /** The ping with that nonce; undefined when there is none. */
-  find(nonce: number): PendingPing | undefined {
+  find(nonce: number): Readonly<PendingPing> | undefined {
     for (let index = 0; index < this.#slots.length; index++) {
       const slot = this.#slots[index]!;
       if (slot.nonce === nonce) return slot;
