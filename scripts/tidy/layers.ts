@@ -82,6 +82,7 @@ const ROOM =
 const ABOUT: Readonly<Record<string, readonly string[]>> = {
   "tests/docs": ["scripts/bench", "scripts/demo", "tests/support/simulate", "scripts/test", "tests/npm"],
   "tests/jobs": ["tests/witness"],
+  "tests/kernel": ["scripts/tidy"],
   "tests/kubernetes": ["tests/support/kubernetes"],
   "tests/model": ["tests/simulation"],
   "tests/nestjs": ["tests/recipes"],
