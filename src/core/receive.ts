@@ -1,6 +1,6 @@
 /**
  * Packet handling. Membership processes a packet first and passes its result to the election. The reply is sent last.
- * Only this file tells the kernel what a packet says.
+ * Only this file gives the kernel a packet's facts.
  *
  * @module
  */

@@ -14,7 +14,7 @@ export declare class Genuine {
   private readonly isGenuine: true;
 }
 
-/** What the kernel must believe, because it cannot check it. Only `../fact.ts` makes one, and policy never gets one. */
+/** What the kernel must believe, because it cannot check it. See `../fact.ts`. Policy never gets one. */
 export type Fact<Value> = Value & FactBrand;
 
 /** The public members of a type, without its brand. */
