@@ -48,6 +48,13 @@ for (const [title, election] of [["default election", DEFAULT_ELECTION], ["named
     assertEquals([winsAt(LEASE - 2), winsAt(LEASE)], [true, false]);
   });
 
+  Deno.test(`${title}: a candidate without votes gives up, and releases its term`, () => {
+    const candidate = new Candidate(election);
+    const { term } = candidate.request!.claims[0]!;
+    candidate.solo.advance(TIMEOUT + INTERVAL);
+    assert(candidate.releasedTo(candidate.voters[0]).includes(term));
+  });
+
   for (const event of [{ kind: "stall", stalled: true }, { kind: "close", graceful: true }] as const) {
     Deno.test(`${title}: a ${event.kind} ends the candidacy, and no other begins`, () => {
       const candidate = new Candidate(election);

@@ -117,7 +117,7 @@ Deno.test("support: a lease holder regains a vote below the term promised to a l
   assertEquals(solo.claim(loser, claimOf(20)), "stale-term", "the promised term should not decrease");
 });
 
-Deno.test("support: neither another list nor a removal ends a vote", () => {
+Deno.test("support: another list does not end a vote", () => {
   const [first, second, third] = [puppetOf(2), puppetOf(3), puppetOf(4)];
   const solo = voterOf(first, second, third);
   assertEquals(solo.claim(first, claimOf(10)), "granted");
@@ -127,6 +127,15 @@ Deno.test("support: neither another list nor a removal ends a vote", () => {
   assertEquals(solo.claim(second, claimOf(11)), "held");
   solo.advance(1);
   assertEquals(solo.claim(second, claimOf(12)), "granted");
+});
+
+Deno.test("support: the removal of its holder does not end a vote", () => {
+  const [first, second] = [puppetOf(2), puppetOf(3)];
+  const solo = voterOf(first, second);
+  assertEquals(solo.claim(first, claimOf(10)), "granted");
+  solo.introduce(Object.assign(first, puppetOf(4, { address: first.address, incarnation: 2 })));
+  solo.advance(TIMEOUT - 1);
+  assertEquals([solo.ids, solo.claim(second, claimOf(11))], [["m3", "m4"], "held"]);
 });
 
 Deno.test("support: the parts of a request are carried out once each, in any order", () => {

@@ -1,7 +1,7 @@
 /** Tests the guards that depend on who is listed, and on the terms of one election. */
 
 import { assert, assertEquals } from "@std/assert";
-import { addressOf, claimOf, INTERVAL, ofKind, puppetOf, Solo } from "./harness.ts";
+import { addressOf, claimOf, INTERVAL, ofKind, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 
 Deno.test("a voter refuses a new claim of a former voter that is no longer listed", () => {
   const [removed, other] = [puppetOf(2), puppetOf(3)];
@@ -32,4 +32,17 @@ Deno.test("each candidacy in a named election has a new term, also ahead of the 
   solo.input({ kind: "stall", stalled: true });
   solo.input({ kind: "stall", stalled: false });
   assert(ahead < first && first < termAfter(2 * INTERVAL));
+});
+
+Deno.test("a delisted leader's own vote does not count toward the quorum of the new list", () => {
+  const leadsWith = (granting: readonly number[]): boolean => {
+    const solo = new Solo([2, 3].map((n) => puppetOf(n, { eligible: false, grants: granting.includes(n) })));
+    solo.input({ kind: "peers", addresses: [1, 2, 3].map(addressOf), clusterSize: 3 });
+    solo.advance(TIMEOUT);
+    assert(solo.leads);
+    solo.input({ kind: "peers", addresses: [2, 3].map(addressOf), clusterSize: 2 });
+    solo.advance(TIMEOUT);
+    return solo.leads;
+  };
+  assertEquals([leadsWith([2, 3]), leadsWith([2])], [true, false]);
 });

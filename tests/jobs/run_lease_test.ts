@@ -46,6 +46,18 @@ Deno.test("a member that reaches no other runs its own schedule", async () => {
   assertEquals(member.isLeader(), false);
 });
 
+Deno.test("without an election, the token rises although the next runner's clock is behind", async () => {
+  await using scene = await cluster(1, { loss: 1 });
+  const [first, second, runs] = [scene.start(), scene.start(), []];
+  watched(runOnce(first, "migration", logged(scene, runs, first, 1e6)));
+  await scene.until(() => runs.length === 1);
+  await scene.kill([first]);
+  skew(second, -60 * SECOND);
+  watched(runOnce(second, "migration", logged(scene, runs, second)));
+  await scene.until(() => runs.length === 2);
+  assertGreater(runs[1].token, runs[0].token);
+});
+
 Deno.test("a run without a lease in the record is taken over only by the election's winner", async () => {
   await using scene = await running(1e6);
   scene.network.partition(...scene.members().map((member) => [member]));
