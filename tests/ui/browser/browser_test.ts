@@ -94,7 +94,8 @@ browserTest("the demo can cut off, pause and resign, and shows it", async (brows
 });
 
 browserTest("a recorded seed is played by keyboard, and shows each member's view", async (browser) => {
-  const { story } = recordSeed(7);
+  // Every 25th seed has no faults, so the first leader stays until the test has seen it.
+  const { story } = recordSeed(25);
   const server = serveStory(story, 0);
   try {
     const { page, trouble } = await openPage(browser, server.url, { width: 1280 });
