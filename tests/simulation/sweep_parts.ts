@@ -35,6 +35,7 @@ function testPart(from: number): void {
     ];
     for (const kind of kinds) assert((totals.faults[kind] ?? 0) > 0, `no ${kind} in ${PART} seeds`);
     assert(totals.elections > PART, `${totals.elections} elections`);
+    assert(totals.worst > 0, "the liveness checker should have seen an avoidable vacancy");
     assert(totals.handovers > 0, "no hand-over");
   });
 }

@@ -4,22 +4,19 @@
  * @module
  */
 
-import { FIRST_SEED_WITH_DISKS } from "../../support/simulate/world/disks.ts";
-import { seedsFrom } from "../../support/simulate/sweep.ts";
 import type { Mutant } from "./mutant.ts";
 
-const first = [...seedsFrom(FIRST_SEED_WITH_DISKS + 3, 300)];
 const byTests = "tests/core/durability_test.ts";
 
 export const DURABILITY: readonly Mutant[] = [
-  { bug: "saved votes are not restored", changes: [{ of: "restoreVote", instead: "() => {}" }], first },
+  { bug: "saved votes are not restored", changes: [{ of: "restoreVote", instead: "() => {}" }], byTests },
   {
     bug: "the saved term is not restored",
     changes: [{
       of: "loadState",
       instead: "(real, self, { saved }) => real(self, { saved: saved && { ...saved, term: 0 } })",
     }],
-    first,
+    byTests,
   },
   { bug: "a vote is sent before it is saved", changes: [{ of: "requireSave", without: ["isUrgent"] }], byTests },
   { bug: "a saved quarantine is skipped", changes: [{ of: "takeSnapshot", swap: ["max", "min"] }], byTests },

@@ -1,72 +1,76 @@
 /**
- * Weakened rules of the jobs, which the seeds with jobs find.
+ * Weakened rules of the jobs.
  *
  * @module
  */
 
-import type { Check } from "../../support/simulate/checkers/failure.ts";
 import type { Mutant } from "./mutant.ts";
 
-/** Only a failure of `check` counts as finding the bug. */
-export const JOBS: readonly (Mutant & { readonly check: Check })[] = [
+export const JOBS: readonly Mutant[] = [
   {
     bug: "a member without the lead takes over a run that has no lease in the record",
     changes: [{ of: "takeoverAfter", instead: "(real, record, isLeader) => real(record, isLeader || !record?.lease)" }],
-    check: "overlap",
-    first: [5_000_004],
+    byTests: "tests/jobs/run_lease_test.ts",
   },
   {
     bug: "the election's winner ignores a lease in the record",
     changes: [{ of: "takeoverAfter", instead: "(real, record, isLeader) => isLeader ? 0 : real(record, isLeader)" }],
-    check: "overlap",
-    first: [5_000_003],
+    byTests: "tests/jobs/run_lease_test.ts",
   },
   {
     bug: "a lease in the record is taken over after half of its time",
     changes: [{ of: "takeoverAfter", instead: "(real, ...args) => 0.5 * real(...args)" }],
-    check: "overlap",
-    first: [5_000_005],
+    byTests: "tests/jobs/run_lease_test.ts",
   },
   {
     bug: "a runner writes over the run of the member that took over from it",
     changes: [{ of: "JobStore.amend", without: ["isOwn", "isBehind"] }],
-    check: "repeat",
-    first: [5_000_063],
+    byTests: "tests/jobs/obstacles_test.ts",
   },
   {
     bug: "a token is not compared with the last one in the record",
     changes: [{ of: "tokenAfter", instead: "(real, last, runner, wanted) => wanted" }],
-    check: "token",
-    first: [5_000_033],
+    byTests: "tests/jobs/run_lease_test.ts",
   },
   {
-    bug: "a member with fencing claims a job without the lead",
+    bug: "a member that is ineligible or has fencing claims a job without the lead",
     changes: [{ of: "Turns.#untilBypass", without: ["mayBypass", "Infinity"] }],
-    check: "token",
-    first: [5_000_008],
+    byTests: "tests/jobs/obstacles_test.ts",
   },
   {
     bug: "a lost firing runs again although rerun is false",
     changes: [{ of: "Scheduler.#attemptAfter", without: ["rerun", "outcome"] }],
-    check: "repeat",
-    first: [5_000_003],
+    byTests: "tests/jobs/schedule_test.ts",
   },
   {
     bug: "a member forgets its finished runs when the store does",
     changes: [{ of: "isBehind", instead: "() => false" }],
-    check: "repeat",
-    first: [5_000_117],
+    byTests: "tests/jobs/store_faults_test.ts",
   },
   {
     bug: "work that returns after its signal has aborted counts as a success",
     changes: [{ of: "Run.#work", swap: ["aborted", "missing"] }],
-    check: "unfinished",
-    first: [5_000_007],
+    byTests: "tests/jobs/run_once_test.ts",
   },
   {
     bug: "firings are skipped without a warning",
     changes: [{ of: "reportSkip", instead: "() => {}" }],
-    check: "silence",
-    first: [5_000_002],
+    byTests: "tests/jobs/missed_test.ts",
+  },
+  // These show that the checks see what happens in a seed.
+  {
+    bug: "any run is taken over at once",
+    changes: [{ of: "takeoverAfter", instead: "() => 0" }],
+    search: { only: "jobs", check: "overlap" },
+  },
+  {
+    bug: "no run is ever taken over",
+    changes: [{ of: "takeoverAfter", instead: "(real, record) => isRunning(record) ? Infinity : 0" }],
+    search: { only: "jobs", check: "liveness" },
+  },
+  {
+    bug: "a run succeeds without its work",
+    changes: [{ of: "Run.#work", without: ["#limit", "work"] }],
+    search: { only: "jobs", check: "unfinished" },
   },
 ];

@@ -68,6 +68,7 @@ export const LEASES: readonly Mutant[] = [
     bug: "a vote from an ended epoch counts",
     first: [9],
     changes: [{ of: "acknowledge", swap: ["delete", "has"] }],
+    byTests: "tests/core/support_test.ts",
   },
   {
     bug: "support without a vote counts",
@@ -109,7 +110,7 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "the votes of members outside the voter set count",
-    crowd: true,
+    search: { only: "crowds" },
     changes: [
       {
         of: "countAnswer",
@@ -122,7 +123,7 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "a candidate counts its own vote, although it has none",
-    crowd: true,
+    search: { only: "crowds" },
     changes: [{
       of: "rebuild",
       instead:
@@ -149,7 +150,7 @@ export const LEASES: readonly Mutant[] = [
   {
     bug: "terms ignore those that were seen",
     changes: [{ of: "nextTerm", instead: "(real, self) => Math.floor(self.context.wall)" }],
-    first: [6],
+    byTests: "tests/core/election_test.ts",
   },
   {
     bug: "terms ignore the wall clock",
@@ -190,7 +191,11 @@ export const LEASES: readonly Mutant[] = [
     changes: [{ of: "findHeavier", without: ["aliveSince"] }],
     byTests: "tests/sweeps/preemption_test.ts",
   },
-  { bug: "nobody stands", changes: [{ of: "considerStanding", instead: "() => {}" }], first: [6] },
+  {
+    bug: "nobody stands",
+    changes: [{ of: "considerStanding", instead: "() => {}" }],
+    byTests: "tests/core/election_test.ts",
+  },
   {
     bug: "a stalled or closing member stands",
     changes: [{ of: "isEligible", instead: "(real, self) => self.context.config.eligible" }],
@@ -214,7 +219,6 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "leader hints are not relayed",
-    crowd: true,
     changes: [{ of: "sayLeader", instead: "() => undefined" }],
     byTests: "tests/sweeps/scale_election_test.ts",
   },
@@ -272,6 +276,6 @@ export const LEASES: readonly Mutant[] = [
   {
     bug: "a lease allows for 1 % of drift, whatever the option says",
     changes: [{ of: "leaseLength", instead: "(real, timeout, drift) => real(timeout, Math.min(drift, 0.01))" }],
-    first: [82, 128, 173],
+    byTests: "tests/core/voter_set_test.ts",
   },
 ];

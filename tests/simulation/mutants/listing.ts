@@ -14,7 +14,7 @@ export const LISTING: readonly Mutant[] = [
       instead:
         "(real, listed) => { const self = listed.owner.voters; const { role } = self; if (role === 'outgoing') self.role = 'current'; real(listed); self.role = role; }",
     }],
-    first: [11, 31, 34],
+    byTests: "tests/core/voter_lists_test.ts",
   },
   {
     bug: "a member does not notice that its list no longer names it",
@@ -25,7 +25,7 @@ export const LISTING: readonly Mutant[] = [
       },
       { of: "takeVoters", without: ["wasNamed"] },
     ],
-    first: [21, 104, 144],
+    byTests: "tests/core/non_voters_test.ts",
   },
   {
     bug: "a voter grants a new claim of a delisted member",

@@ -34,7 +34,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
   },
   {
     bug: "neither a later incarnation nor a sign of life refutes a suspicion",
-    crowd: true,
+    search: { only: "crowds" },
     changes: [{ of: "clearSuspicion", instead: "() => {}" }],
   },
   {

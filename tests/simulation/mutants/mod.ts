@@ -5,6 +5,7 @@
  */
 
 import { CANDIDACIES } from "./candidacies.ts";
+import { CHECKS } from "./checks.ts";
 import { DATAGRAMS } from "./datagrams.ts";
 import { DURABILITY } from "./durability.ts";
 import { GUARDS } from "./guards.ts";
@@ -33,4 +34,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...LISTS,
   ...DATAGRAMS,
   ...OUTAGES,
+  ...CHECKS,
 ];

@@ -7,6 +7,8 @@
  * @module
  */
 
+import type { Search } from "./search.ts";
+
 /** Identifies a function in the core, the wire layer or the jobs. */
 export interface Target {
   /** The function's name. A method includes its class, as in `Pool.next`. */
@@ -39,10 +41,8 @@ export type Change = Replacement | Omission | Confusion;
 export interface Mutant {
   readonly bug: string;
   readonly changes: readonly Change[];
-  /** The bug shows only in clusters too large for a full mesh, so only those seeds run. */
-  readonly crowd?: boolean;
-  /** Seeds to run first, because they are known to find the bug. If they no longer do, the others follow. */
-  readonly first?: readonly number[];
-  /** The test file or folder that finds the bug. Leave it out only if the first few seeds or walks find it. */
+  /** Narrows the simulator's search for a bug without `byTests`. */
+  readonly search?: Pick<Search, "from" | "only" | "check">;
+  /** The test file or folder that finds the bug. Leave it out only if a quarter of the seeds or more find it. */
   readonly byTests?: string;
 }

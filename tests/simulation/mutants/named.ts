@@ -55,12 +55,13 @@ export const NAMED: readonly Mutant[] = [
   {
     bug: "terms of named elections are never released",
     changes: [{ of: "sendQueuedReleases", instead: "() => {}" }],
-    first: [2],
+    byTests: "tests/core/candidacy_end_test.ts",
   },
   {
     bug: "a candidate of a named election never gives up",
     first: [2],
     changes: [{ of: "endExhausted", instead: "() => {}" }],
+    byTests: "tests/core/candidacy_end_test.ts",
   },
   {
     bug: "a member that is gone still leads named elections",
@@ -88,7 +89,7 @@ export const NAMED: readonly Mutant[] = [
   {
     bug: "a lead that was won out of turn is never rebalanced",
     changes: [{ of: "takeOffice", without: ["scheduleRebalance"] }],
-    first: [110],
+    byTests: "tests/core/named_standing_test.ts",
   },
   {
     bug: "standing aside in the default election blocks the named ones",
@@ -96,7 +97,7 @@ export const NAMED: readonly Mutant[] = [
       of: "mayStand",
       instead: "(real, self) => self.context.now >= self.default.retiredUntil && real(self)",
     }],
-    first: [42],
+    byTests: "tests/core/named_standing_test.ts",
   },
   {
     bug: "a backoff outlives the packet loss that caused it",

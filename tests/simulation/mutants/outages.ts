@@ -4,28 +4,26 @@
  * @module
  */
 
-import { FIRST_SEED_WITH_HOSTS } from "../../support/simulate/world/witness_plan.ts";
-import { seedsFrom } from "../../support/simulate/sweep.ts";
 import type { Mutant } from "./mutant.ts";
 
-const first = [...seedsFrom(FIRST_SEED_WITH_HOSTS, 40)];
+const byTests = "tests/witness/outage_test.ts";
 
 export const OUTAGES: readonly Mutant[] = [
   {
     bug: "voters on one machine get the long outage",
     changes: [{ of: "isSettled", without: ["isSameMachine"] }],
-    first,
+    byTests,
   },
-  { bug: "no set gets the long outage", changes: [{ of: "isSettled", instead: "() => false" }], first },
+  { bug: "no set gets the long outage", changes: [{ of: "isSettled", instead: "() => false" }], byTests },
   {
     bug: "the voters are chosen without regard to their machines",
     changes: [{ of: "spreadVoters", instead: "(real, nominees, count) => nominees.slice(0, count)" }],
-    first,
+    byTests,
   },
   {
     bug: "new members count as settled",
     changes: [{ of: "isSettled", instead: "(real, voters, uptimes) => real(voters, uptimes, 0)" }],
-    byTests: "tests/witness/outage_slow_test.ts",
+    byTests,
   },
   {
     bug: "every voter reads for itself",

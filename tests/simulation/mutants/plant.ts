@@ -8,7 +8,7 @@
 import { pathToFileURL } from "node:url";
 import { capture, type RunResult } from "../../support/harness/process.ts";
 import { edit } from "./edit.ts";
-import type { Change, Mutant } from "./mutant.ts";
+import type { Change } from "./mutant.ts";
 import type { Finding, Search } from "./search.ts";
 
 const ROOT = new URL("../../../", import.meta.url);
@@ -25,11 +25,6 @@ function sourcesIn(folder: string): [path: string, text: string][] {
 }
 
 const SOURCES = ["src/core", "src/wire", "src/jobs"].flatMap(sourcesIn);
-
-/** Names a mutant's bug and the functions that it changes. */
-export function titleOf({ bug, changes }: Mutant): string {
-  return `${bug} (${[...new Set(changes.map(({ of }) => of))].join(", ")})`;
-}
 
 /** Returns the new text of each changed file, by path. Throws unless each change fits exactly one function. */
 export function mutate(changes: readonly Change[]): ReadonlyMap<string, string> {
@@ -77,8 +72,8 @@ async function denoWith(
   }
 }
 
-/** Runs the simulator with the changes planted. Returns the first failure, or null if there is none. */
-export async function simulateWith(changes: readonly Change[], search: Search): Promise<Finding | null> {
+/** Runs the simulator with the changes planted, and returns its failures. */
+export async function simulateWith(changes: readonly Change[], search: Search): Promise<Finding[]> {
   const { ok, stdout, stderr } = await denoWith(changes, "run", [
     "--quiet",
     import.meta.resolve("./search.ts"),

@@ -1,4 +1,5 @@
 import { assertEquals } from "@std/assert";
+import { existsSync } from "node:fs";
 import { EQUIVALENT } from "./equivalent.ts";
 import { JOBS } from "./jobs.ts";
 import { MUTANTS } from "./mod.ts";
@@ -15,4 +16,9 @@ Deno.test("every mutant can still be planted", () => {
     }
   });
   assertEquals(stale, [], "mutants that no longer fit the code");
+});
+
+Deno.test("every test that a mutant names exists", () => {
+  const paths = new Set([...MUTANTS, ...JOBS].flatMap(({ byTests }) => byTests ?? []));
+  assertEquals([...paths].filter((path) => !existsSync(new URL(`../../../${path}`, import.meta.url))), []);
 });

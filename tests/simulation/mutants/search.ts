@@ -1,5 +1,5 @@
 /**
- * A program that runs seeds and walks until one fails, and prints that finding as JSON. It runs with a bug planted.
+ * A program that runs seeds and walks until enough fail, and prints those as JSON. It runs with a bug planted.
  *
  * @module
  */
@@ -10,38 +10,39 @@ import { FIRST_SEED_WITH_JOBS } from "../../support/simulate/jobs/plan.ts";
 import { runJobSeed } from "../../support/simulate/jobs/run_job_seed.ts";
 import { runSeed } from "../../support/simulate/run_seed.ts";
 import { isCrowd } from "../../support/simulate/faults/seed_plan.ts";
-import { seedsFrom } from "../../support/simulate/sweep.ts";
 import * as core from "../../../src/core/step.ts";
 import { playScene, type Scene, SCENES } from "../witness/scenes.ts";
 
 /** Where to look for a failure. */
 export interface Search {
-  /** Seeds to try before the others. */
-  readonly first?: readonly number[];
-  /** How many seeds to try, from 1 or from the first with jobs. */
+  /** The first seed, which sets the kind of cluster. */
+  readonly from?: number;
+  /** The most seeds to try. */
   readonly count?: number;
+  /** The search ends once this many seeds have failed. */
+  readonly enough?: number;
   /** A scene with a witness, to play instead of any seeds. */
   readonly scene?: keyof typeof SCENES;
-  /** By default each seed runs as a seed of the sweep and as a walk. */
+  /** By default each seed runs as a seed of the sweep and as a walk. Crowds are too large for a full mesh. */
   readonly only?: "walks" | "seeds" | "crowds" | "jobs";
   /** Ignores the failures of all other checks. */
   readonly check?: string;
 }
 
-/** The first failure of a search. */
+/** The failure of one seed or scene. */
 export interface Finding {
   readonly seed: number;
   readonly check: string;
   readonly text: string;
 }
 
-async function search({ first = [], count = 0, scene, only, check }: Search): Promise<Finding | null> {
+async function search({ from = 1, count = 0, enough = 1, scene, only, check }: Search): Promise<Finding[]> {
   if (scene !== undefined) {
     // The earlier checks would keep the scene from getting as far as two leaders.
     const setting: Scene = SCENES[scene];
     const witness = { ...setting.witness, checksLemma: check === "dropped-set" };
     const failure = playScene({ ...setting, checksInvariants: check === "invariant", witness });
-    return failure === undefined ? null : { seed: 0, check: failure.check, text: failure.message };
+    return failure === undefined ? [] : [{ seed: 0, check: failure.check, text: failure.message }];
   }
   const runs = {
     walks: [runWalk],
@@ -50,15 +51,18 @@ async function search({ first = [], count = 0, scene, only, check }: Search): Pr
     jobs: [(_: unknown, seed: number) => runJobSeed(seed)],
     all: [runWalk, runSeed],
   }[only ?? "all"];
-  for (const seed of [...first, ...seedsFrom(only === "jobs" ? FIRST_SEED_WITH_JOBS : 1, count)]) {
+  const found: Finding[] = [];
+  for (let seed = only === "jobs" ? FIRST_SEED_WITH_JOBS : from; count > 0 && found.length < enough; seed++) {
     if (only === "crowds" && !isCrowd(seed)) continue;
+    count--;
     for (const run of runs) {
       const { failure } = await run(core, seed, carryOf(seed));
       if (failure === undefined || (check !== undefined && failure.check !== check)) continue;
-      return { seed, check: failure.check, text: failure.text };
+      found.push({ seed, ...failure });
+      break;
     }
   }
-  return null;
+  return found;
 }
 
 if (import.meta.main) console.log(JSON.stringify(await search(JSON.parse(Deno.args[0]!))));

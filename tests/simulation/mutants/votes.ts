@@ -96,6 +96,11 @@ export const VOTES: readonly Mutant[] = [
     byTests: "tests/core/vote_guards_test.ts",
   },
   {
+    bug: "the quarantine ends when all voters are idle, though it is not until-idle",
+    changes: [{ of: "shortenQuarantine", without: ["hasVotes", "until-idle", "isAll"] }],
+    byTests: "tests/sweeps/forgotten_promises_test.ts",
+  },
+  {
     bug: "the quarantine ends when a single voter is idle",
     changes: [{ of: "shortenQuarantine", swap: ["every", "some"] }],
     byTests: "tests/core/voter_test.ts",
@@ -153,14 +158,18 @@ export const VOTES: readonly Mutant[] = [
       instead:
         "(real, self) => { for (const [boot, known] of self.lease.acceptor.supports) if (boot !== self.context.config.boot && !self.membership.byBoot.has(boot)) known.expiresAt = -Infinity; real(self); }",
     }],
-    first: [8],
+    byTests: "tests/core/support_test.ts",
   },
   {
     bug: "nobody ever gets a vote",
     changes: [{ of: "refusalOf", instead: "() => 'held'" }],
-    first: [6],
+    byTests: "tests/core/voter_test.ts",
   },
-  { bug: "a voter answers no request", changes: [{ of: "takeRequest", instead: "() => undefined" }], first: [6] },
+  {
+    bug: "a voter answers no request",
+    changes: [{ of: "takeRequest", instead: "() => undefined" }],
+    byTests: "tests/core/voter_test.ts",
+  },
   {
     bug: "a voter grants a lease longer than it promises",
     changes: [{ of: "support", without: ["lease", "timeout"] }],

@@ -4,7 +4,7 @@ import { WITNESS } from "../mutants/witness.ts";
 
 for (const { bug, changes, scene, check = "two-leaders" } of WITNESS) {
   Deno.test(`the scene of ${scene} finds: ${bug}`, async () => {
-    const found = await simulateWith(changes, { scene, check });
+    const [found] = await simulateWith(changes, { scene, check });
     assertEquals(found?.check, check, found?.text);
   });
 }
