@@ -13,6 +13,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
       of: "removalDue",
       instead: "(real, self, peer, { since }) => since + self.context.config.interval / 2",
     }],
+    byTests: "tests/core/suspicion_test.ts",
   },
   {
     bug: "one silent interval removes a member",
@@ -21,6 +22,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
       instead:
         "(real, self, peer, suspicion) => Math.min(real(self, peer, suspicion), peer.lastSign + 2.5 * self.context.config.interval)",
     }],
+    byTests: "tests/core/suspicion_test.ts",
   },
   {
     bug: "hearsay removes a member that was never asked",

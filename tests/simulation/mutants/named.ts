@@ -84,6 +84,7 @@ export const NAMED: readonly Mutant[] = [
   {
     bug: "a named lease is shared by candidacies that other voters have granted",
     changes: [{ of: "isGrantedBy", instead: "() => true" }],
+    byTests: "tests/core/shared_leases_test.ts",
   },
 
   {
