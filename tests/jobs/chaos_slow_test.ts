@@ -4,6 +4,7 @@ import { schedule } from "../../src/jobs/mod.ts";
 import { cluster, logged, SECOND, skew } from "./scene.ts";
 
 const FIRINGS = 1000;
+const RERUNS = 10;
 const PERIOD = 2 * SECOND;
 
 Deno.test(`${FIRINGS} firings under kills, deploys, partitions, outages and clocks 2 s apart`, async () => {
@@ -35,7 +36,8 @@ Deno.test(`${FIRINGS} firings under kills, deploys, partitions, outages and cloc
   ];
   scene.members().forEach(declare);
   const firings = () => [...new Set(runs.map(({ at }) => at))];
-  while (firings().length < FIRINGS) {
+  // How many faults hit a run is luck, so they go on until enough have.
+  while (firings().length < (runs.length - firings().length > RERUNS ? FIRINGS : 3 * FIRINGS)) {
     await scene.run((8 + 10 * nextRandom(random)) * SECOND);
     await pick(faults)();
   }
@@ -54,6 +56,6 @@ Deno.test(`${FIRINGS} firings under kills, deploys, partitions, outages and cloc
       `the runner before ${run.at} kept its lease`,
     );
   }
-  assertGreater(reruns, 10);
+  assertGreater(reruns, RERUNS);
   assertGreater(new Set(runs.map(({ member }) => member)).size, 20);
 });
