@@ -15,12 +15,12 @@ export function collecting(warnings) {
 }
 
 /** Runs `work` in an election of that kind. A shard has no `election`. */
-export function serve(kind, member, work, options = {}) {
+export function serve(kind, member, work, options = {}, name = "job") {
   if (kind === "shard") {
-    const spread = member.spread(["job"], { start: work }, options);
+    const spread = member.spread([name], { start: work }, options);
     return { leave: () => spread.close(), leads: () => spread.owned().length > 0 };
   }
-  const election = kind === "default" ? member : member.election("job", options);
+  const election = kind === "default" ? member : member.election(name, options);
   void election.whileLeading(work);
   return { election, leave: () => election.withdraw(), leads: () => election.isLeader() };
 }
