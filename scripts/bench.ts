@@ -4,7 +4,6 @@
  * @module
  */
 
-import { LOSS, PARTITION } from "./bench/latency/bad_network.ts";
 import { CALL, START } from "./bench/latency/calls.ts";
 import { STEADY, WITNESS } from "./bench/cost/steady.ts";
 import { type Effort, effortOf } from "./bench/effort.ts";
@@ -14,7 +13,6 @@ import { cells, COLUMNS, type Figure, type Section, unjudged } from "./bench/fig
 import { benchFootprint } from "./bench/cost/footprint.ts";
 import { LONE } from "./bench/latency/lone.ts";
 import { median, percentile } from "../tests/support/harness/statistics.ts";
-import { BLOCK, STOP } from "./bench/latency/pauses.ts";
 import { benchPeers } from "./bench/peers/peers.ts";
 import { benchRecovery } from "./bench/recovery/recovery.ts";
 import { benchSchedules } from "./bench/schedules/schedules.ts";
@@ -28,23 +26,7 @@ import { Arguments, readWanted } from "../tests/support/harness/wanted.ts";
 const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS];
 
 const SECTIONS: readonly Section[] = [
-  ...[
-    CALL,
-    START,
-    LONE,
-    COLD_START,
-    HAND_OVER,
-    CRASH,
-    STATE,
-    BLOCK,
-    STOP,
-    PARTITION,
-    LOSS,
-    STEADY,
-    WITNESS,
-    ELECTIONS,
-    MANY_LEADS,
-  ],
+  ...[CALL, START, LONE, COLD_START, HAND_OVER, CRASH, STATE, STEADY, WITNESS, ELECTIONS, MANY_LEADS],
   ...ON_REQUEST,
 ];
 
@@ -57,10 +39,10 @@ const USAGE = `Usage: deno task bench [--quick] [--smoke] [--only NAME]... [--js
        deno task bench --footprint [--help]
        deno task bench --elections [--quick] [--smoke]
 
-Measures on 127.0.0.1 with one process per member, in about fifteen minutes.
+Measures on 127.0.0.1 with one process per member, in under fifteen minutes.
 Exits with 0 if all targets are met, and with 1 otherwise.
 
-  --quick       fewer samples and shorter times, about five minutes
+  --quick       fewer samples and shorter times, under five minutes
   --smoke       ${SMOKE_HELP}
   --only NAME   runs one of ${NAMES.join(", ")}; repeatable
                 These run only when named: ${ON_REQUEST.map(({ name }) => name).join(", ")}

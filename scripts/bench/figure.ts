@@ -54,8 +54,8 @@ export function bounded(
 }
 
 /** A figure that has to be 0 every time. */
-export function zero(what: string, unit: string, values: readonly number[], note?: string): Figure {
-  return { what, unit, values, note, target: "0", met: values.length > 0 && values.every((value) => value === 0) };
+export function zero(what: string, unit: string, values: readonly number[]): Figure {
+  return { what, unit, values, target: "0", met: values.length > 0 && values.every((value) => value === 0) };
 }
 
 /** Returns the figure without its target. */

@@ -5,7 +5,7 @@ import { effortOf } from "../../scripts/bench/effort.ts";
 import { bounded, cells, digits, zero } from "../../scripts/bench/figure.ts";
 import { footprintCells, type Row } from "../../scripts/bench/cost/footprint.ts";
 import { percentile } from "../support/harness/statistics.ts";
-import { deafening, losing, parting, Relay } from "../support/harness/relay.ts";
+import { parting, Relay } from "../support/harness/relay.ts";
 
 Deno.test("bench: percentiles are by nearest rank", () => {
   const values = Array.from({ length: 100 }, (_, index) => 100 - index);
@@ -50,10 +50,10 @@ Deno.test("bench: the file has the raw values", () => {
 
 Deno.test("bench: arguments are read, and wrong ones refused with their value", () => {
   assertEquals(parseArguments([]), { help: false, effort: effortOf([]), only: [], json: undefined });
-  assertEquals(parseArguments(["--quick", "--only", "loss", "--only=call", "--json", "a.json"]), {
+  assertEquals(parseArguments(["--quick", "--only", "crash", "--only=call", "--json", "a.json"]), {
     help: false,
     effort: effortOf(["--quick"]),
-    only: ["loss", "call"],
+    only: ["crash", "call"],
     json: "a.json",
   });
   assertEquals(parseArguments(["-h"]).help, true);
@@ -91,20 +91,16 @@ Deno.test("bench: relayed datagrams come from the sender's advertised address", 
     if (one === undefined || other === undefined) throw new Error("No sockets");
     assertEquals(await sendThrough(one, other, second), { byte: 42, port: portOf(first) });
     assertEquals(await sendThrough(other, one, first), { byte: 42, port: portOf(second) });
-    assertEquals([relay.passed, relay.lost], [2, 0]);
+    assertEquals(relay.passed, 2);
   } finally {
     await relay.close();
     for (const socket of sockets) socket.close();
   }
 });
 
-Deno.test("bench: partitions, deafness and loss rates work as configured", () => {
+Deno.test("bench: a partition passes datagrams only within a side", () => {
   const parted = parting(new Set([0, 1]));
   assertEquals([parted(0, 1), parted(2, 4), parted(0, 2), parted(3, 1)], [true, true, false, false]);
-  const deaf = deafening(2);
-  assertEquals([deaf(0, 2), deaf(2, 0), deaf(0, 1)], [false, true, true]);
-  const counted = (share: number): number => Array.from({ length: 1000 }, losing(share)).filter(Boolean).length;
-  assertEquals([counted(0), counted(1)], [1000, 0]);
 });
 
 Deno.test("bench: a bound on p95 allows two outliers in fifty", () => {

@@ -29,7 +29,6 @@ export class Relay {
   /** By default, each datagram is delivered once without delay. */
   delays: Delays | undefined;
   passed = 0;
-  lost = 0;
   /** Copies beyond the first. */
   doubled = 0;
   /** Datagrams delivered out of order on their link. */
@@ -61,10 +60,7 @@ export class Relay {
   #pass(bytes: Uint8Array, { address, port }: RemoteInfo, to: number): void {
     const from = this.#members.findIndex((member) => member.port === port && member.host === address);
     const target = this.#members[to];
-    if (target === undefined || from === -1 || !this.passes(from, to)) {
-      this.lost += 1;
-      return;
-    }
+    if (target === undefined || from === -1 || !this.passes(from, to)) return;
     const number = this.passed++;
     const send = (): void => this.#sockets[from]?.send(new Uint8Array(bytes), target.port, target.host);
     if (this.delays === undefined) return send();
@@ -81,17 +77,7 @@ export class Relay {
   }
 }
 
-/** Drops each datagram independently with this probability. */
-export function losing(share: number): Passes {
-  return () => Math.random() >= share;
-}
-
 /** Partitions `side` from the other members. */
 export function parting(side: ReadonlySet<number>): Passes {
   return (from, to) => side.has(from) === side.has(to);
-}
-
-/** Drops all datagrams to a member. It can still send. */
-export function deafening(member: number): Passes {
-  return (_, to) => to !== member;
 }
