@@ -12,18 +12,19 @@ import { Stage } from "./demo/stage.ts";
 import { table } from "../tests/support/harness/table.ts";
 import { startPageDemo } from "./demo/ui.ts";
 import { DEFAULT_PORT } from "../tests/support/harness/serve_page.ts";
+import { Arguments, PORTS, readWanted } from "../tests/support/harness/wanted.ts";
 
 const USAGE = `Usage: deno task demo [--nodes N] [--ui [--port P]]
 
 Starts N processes (3 to 9, default 3) that elect a leader over UDP on 127.0.0.1, and then crashes, blocks,
 pauses and retires the leader. Takes about half a minute. Exits with 1 if a check fails.
 
-  --nodes N   number of members
+  --nodes N   number of members; at least 3, so that a majority survives a crash
   --ui        serves a page instead, with buttons to crash, block, pause and partition the members; until Ctrl-C
   --port P    the page's port on 127.0.0.1; default ${DEFAULT_PORT}, 0 for any
   --help      this text`;
 
-const NODES = { least: 3, most: 9 };
+const NODES = { least: 3, most: 9, whole: true };
 
 const TIMING = { interval: 200, timeout: 1000, stallTimeout: 2000, sampleEvery: 1, statusEvery: 100 };
 
@@ -31,41 +32,20 @@ const TIMING = { interval: 200, timeout: 1000, stallTimeout: 2000, sampleEvery: 
 const LIMIT = 90_000;
 
 /** Parsed command-line arguments. */
-export interface Arguments {
+export interface DemoArguments {
+  readonly help: boolean;
   readonly nodes: number;
   /** The UI's port, if the UI is enabled. */
   readonly page?: number;
 }
 
-function wholeNumber(name: string, value: string | undefined, { least, most }: typeof NODES, why: string): number {
-  if (value === undefined || !/^\d+$/.test(value) || Number(value) < least || Number(value) > most) {
-    const range = `from ${least}${why} to ${most}`;
-    throw new RangeError(`Cannot run the demo: "${name}" must be a whole number ${range}, got ${value ?? "nothing"}`);
-  }
-  return Number(value);
-}
-
 /** Parses the arguments. Throws a RangeError if they are invalid. */
-export function parseArguments(args: readonly string[]): Arguments | "help" {
-  let nodes = NODES.least;
-  let port: number | undefined;
-  let ui = false;
-  for (let index = 0; index < args.length; index++) {
-    const [name = "", joined] = (args[index] ?? "").split(/=(.*)/s);
-    if (name === "--help" || name === "-h") return "help";
-    if (name === "--ui" && joined === undefined) {
-      ui = true;
-      continue;
-    }
-    if (name !== "--nodes" && name !== "--port") {
-      throw new RangeError(`Cannot run the demo: unknown argument "${args[index]}"`);
-    }
-    const value = joined ?? args[++index];
-    if (name === "--nodes") nodes = wholeNumber(name, value, NODES, ", so that a majority survives a crash,");
-    else port = wholeNumber(name, value, { least: 0, most: 65_535 }, "");
-  }
-  if (!ui && port !== undefined) throw new RangeError(`Cannot run the demo: "--port" needs "--ui"`);
-  return ui ? { nodes, page: port ?? DEFAULT_PORT } : { nodes };
+export function parseArguments(args: readonly string[]): DemoArguments {
+  const given = new Arguments("run the demo", args, ["--ui"], ["--nodes", "--port"]);
+  const wanted = { help: given.help, nodes: given.number("--nodes", NODES) ?? NODES.least };
+  if (given.has("--ui")) return { ...wanted, page: given.number("--port", PORTS) ?? DEFAULT_PORT };
+  if (given.has("--port")) throw given.error(`"--port" needs "--ui"`);
+  return wanted;
 }
 
 /** Returns the summary table, with one row per act. */
@@ -172,17 +152,8 @@ async function serve(count: number, port: number): Promise<boolean> {
 }
 
 async function main(args: readonly string[]): Promise<number> {
-  let given: Arguments | "help";
-  try {
-    given = parseArguments(args);
-  } catch (error) {
-    console.error(`${error instanceof Error ? error.message : error}\n\n${USAGE}`);
-    return 2;
-  }
-  if (given === "help") {
-    console.log(USAGE);
-    return 0;
-  }
+  const given = readWanted(parseArguments, args, USAGE);
+  if (typeof given === "number") return given;
   const { nodes, page } = given;
   try {
     const held = page === undefined ? await perform(nodes, new Screen(STDOUT)) : await serve(nodes, page);

@@ -13,7 +13,7 @@ import { NPM } from "./npm/runtimes.ts";
 import { type Candidate, obstaclesOf } from "./release/checks.ts";
 import { stageJsr } from "./release/jsr.ts";
 import { publish, type Run } from "./release/publish.ts";
-import { readWanted } from "../tests/support/harness/wanted.ts";
+import { Arguments, readWanted } from "../tests/support/harness/wanted.ts";
 
 const USAGE = "Usage: deno task release [--dry-run | --publish] [--tag v1.2.3]";
 
@@ -25,18 +25,10 @@ interface Wanted {
 }
 
 function parse(args: readonly string[]): Wanted {
-  let [help, dryRun, publishes] = [false, false, false];
-  let tag: string | undefined;
-  for (let place = 0; place < args.length; place++) {
-    const arg = args[place];
-    if (arg === "--help") help = true;
-    else if (arg === "--dry-run") dryRun = true;
-    else if (arg === "--publish") publishes = true;
-    else if (arg === "--tag" && args[place + 1] !== undefined) tag = args[++place];
-    else throw new Error(`Unknown argument: ${arg}`);
-  }
-  if (dryRun && publishes) throw new Error("--dry-run and --publish exclude each other");
-  return { help, dryRun, publishes, tag };
+  const given = new Arguments("release", args, ["--dry-run", "--publish"], ["--tag"]);
+  const [dryRun, publishes] = [given.has("--dry-run"), given.has("--publish")];
+  if (dryRun && publishes) throw given.error("--dry-run and --publish exclude each other");
+  return { help: given.help, dryRun, publishes, tag: given.text("--tag") };
 }
 
 async function candidate(tag: string | undefined): Promise<Candidate> {

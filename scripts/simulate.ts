@@ -21,6 +21,7 @@ import { recordSeed, serveStory } from "../tests/support/simulate/ui.ts";
 import { runWithWorkers } from "../tests/support/simulate/workers.ts";
 import type { WorldPlan } from "../tests/support/simulate/world/world_plan.ts";
 import { DEFAULT_PORT } from "../tests/support/harness/serve_page.ts";
+import { Arguments, PORTS, readWanted } from "../tests/support/harness/wanted.ts";
 
 const USAGE = `Usage: deno task simulate [--explore] [--seeds N] [--from S] [--workers W]
        deno task simulate [--explore] --seed S [--verbose]
@@ -43,7 +44,10 @@ Simulates clusters with random faults in virtual time. Exits with 1 if a promise
   --fleet       measures a Deployment with a witness in each scene, once for each seed
   --scale       runs experiments with large clusters`;
 
+const WHOLE = { least: 0, most: Infinity, whole: true };
+
 interface Options {
+  help: boolean;
   seeds: number;
   from: number;
   seed: number | undefined;
@@ -58,65 +62,29 @@ interface Options {
 
 /** Reads the arguments of a sweep or a replay. Throws a RangeError for a wrong one. */
 export function parseArguments(args: readonly string[]): Options {
+  const switches = ["--verbose", "--ui", "--explore", "--fleet"];
+  const given = new Arguments("simulate", args, switches, ["--seeds", "--from", "--seed", "--workers", "--port"]);
   const options: Options = {
-    seeds: 500,
-    from: 0,
-    seed: undefined,
-    workers: 1,
-    verbose: false,
-    ui: false,
-    explore: false,
-    fleet: false,
-    port: DEFAULT_PORT,
+    help: given.help,
+    seeds: given.number("--seeds", WHOLE) ?? 500,
+    from: given.number("--from", WHOLE) ?? 0,
+    seed: given.number("--seed", WHOLE),
+    workers: given.number("--workers", WHOLE) ?? 1,
+    verbose: given.has("--verbose"),
+    ui: given.has("--ui"),
+    explore: given.has("--explore"),
+    fleet: given.has("--fleet"),
+    port: given.number("--port", PORTS) ?? DEFAULT_PORT,
   };
-  for (let index = 0; index < args.length; index++) {
-    const name = args[index];
-    if (isFlag(name)) {
-      options[FLAGS[name]] = true;
-      continue;
-    }
-    if (!isNumeric(name)) {
-      throw new RangeError(`Cannot simulate: unknown argument "${name}"\n${USAGE}`);
-    }
-    const value = Number(args[++index] ?? NaN);
-    if (!Number.isSafeInteger(value) || value < 0) {
-      throw new RangeError(
-        `Cannot simulate: "${name}" must be a whole number, got ${args[index] ?? "nothing"}\n${USAGE}`,
-      );
-    }
-    options[NUMERIC[name]] = value;
-  }
-  if (options.ui && options.seed === undefined) {
-    throw new RangeError(`Cannot simulate: "--ui" shows one seed, and needs "--seed"\n${USAGE}`);
-  }
-  if (options.ui && options.explore) {
-    throw new RangeError(`Cannot simulate: "--ui" cannot be combined with "--explore"\n${USAGE}`);
-  }
-  if (options.ui && hasJobs(options.seed!)) {
-    throw new RangeError(`Cannot simulate: "--ui" cannot show a seed with jobs\n${USAGE}`);
-  }
-  if (options.fleet && (options.explore || options.seed !== undefined || options.workers > 1 || options.seeds === 0)) {
-    throw new RangeError(`Cannot simulate: "--fleet" takes only "--from", and "--seeds" of at least 1\n${USAGE}`);
+  const { help, seeds, seed, workers, ui, explore, fleet } = options;
+  if (help) return options;
+  if (ui && seed === undefined) throw given.error(`"--ui" shows one seed, and needs "--seed"`);
+  if (ui && explore) throw given.error(`"--ui" cannot be combined with "--explore"`);
+  if (ui && hasJobs(seed!)) throw given.error(`"--ui" cannot show a seed with jobs`);
+  if (fleet && (explore || seed !== undefined || workers > 1 || seeds === 0)) {
+    throw given.error(`"--fleet" takes only "--from", and "--seeds" of at least 1`);
   }
   return options;
-}
-
-const FLAGS = { "--verbose": "verbose", "--ui": "ui", "--explore": "explore", "--fleet": "fleet" } as const;
-
-function isFlag(name: string | undefined): name is keyof typeof FLAGS {
-  return name !== undefined && Object.hasOwn(FLAGS, name);
-}
-
-const NUMERIC = {
-  "--seeds": "seeds",
-  "--from": "from",
-  "--seed": "seed",
-  "--workers": "workers",
-  "--port": "port",
-} as const;
-
-function isNumeric(name: string | undefined): name is keyof typeof NUMERIC {
-  return name !== undefined && Object.hasOwn(NUMERIC, name);
 }
 
 /** Serves one seed's page until interrupted. */
@@ -182,8 +150,7 @@ async function sweepAll({ seeds, from, workers, explore }: Options): Promise<boo
     }
     progress();
   };
-  if (workers > 1) await runWithWorkers(workers, { from, count: seeds, explore }, done);
-  else for (const seed of seedsFrom(from, seeds)) done(await outcomeOf(seed, explore));
+  await runWithWorkers(workers, explore ? "walk" : "seed", seedsFrom(from, seeds), done);
   print(totals, (performance.now() - began) / 1000, explore, !explore && hasJobs(from));
   return totals.failures.length === 0;
 }
@@ -214,17 +181,8 @@ function print(totals: Totals, seconds: number, explore: boolean, isOfJobs: bool
 
 async function main(args: readonly string[]): Promise<number> {
   if (args.includes("--scale")) return await simulateScale(args);
-  if (args.includes("--help")) {
-    console.log(USAGE);
-    return 0;
-  }
-  let options: Options;
-  try {
-    options = parseArguments(args);
-  } catch (error) {
-    console.error(error instanceof Error ? error.message : error);
-    return 2;
-  }
+  const options = readWanted(parseArguments, args, USAGE);
+  if (typeof options === "number") return options;
   const { seed, verbose, ui, explore, port } = options;
   if (options.fleet) return reportFleet([...seedsFrom(options.from, options.seeds)]) ? 0 : 1;
   if (seed === undefined) return await sweepAll(options) ? 0 : 1;

@@ -139,17 +139,22 @@ Deno.test("demo: untrusted text is escaped in a terminal and in a file", () => {
 });
 
 Deno.test("demo: arguments are read, and wrong ones refused with their value", () => {
-  assertEquals(parseArguments([]), { nodes: 3 });
-  assertEquals(parseArguments(["--nodes", "5"]), { nodes: 5 });
-  assertEquals(parseArguments(["--nodes=9"]), { nodes: 9 });
-  assertEquals(parseArguments(["--ui"]), { nodes: 3, page: 4041 });
-  assertEquals(parseArguments(["--ui", "--port", "0", "--nodes=4"]), { nodes: 4, page: 0 });
-  assertEquals(parseArguments(["--help"]), "help");
-  for (const value of ["2", "10", "-3", "3.5", "three", ""]) {
+  assertEquals(parseArguments([]), { help: false, nodes: 3 });
+  assertEquals(parseArguments(["--nodes", "5"]), { help: false, nodes: 5 });
+  assertEquals(parseArguments(["--nodes=9"]), { help: false, nodes: 9 });
+  assertEquals(parseArguments(["--ui"]), { help: false, nodes: 3, page: 4041 });
+  assertEquals(parseArguments(["--ui", "--port", "0", "--nodes=4"]), { help: false, nodes: 4, page: 0 });
+  assertEquals(parseArguments(["--help"]).help, true);
+  for (const value of ["2", "10", "-3", "3.5", "three", " "]) {
     assertThrows(() => parseArguments(["--nodes", value]), RangeError, `"--nodes" must be a whole number`);
   }
-  assertThrows(() => parseArguments(["--nodes"]), RangeError, "got nothing");
-  assertThrows(() => parseArguments(["--ui", "--port", "65536"]), RangeError, "from 0 to 65535, got 65536");
+  for (const rest of [[], [""], ["--ui"]]) {
+    assertThrows(() => parseArguments(["--nodes", ...rest]), RangeError, `"--nodes" needs a value`);
+  }
+  for (const wrong of ["--ui=no", "5", "-x", "--"]) {
+    assertThrows(() => parseArguments([wrong]), RangeError, `unknown argument "${wrong}"`);
+  }
+  assertThrows(() => parseArguments(["--ui", "--port", "65536"]), RangeError, `from 0 to 65535, got "65536"`);
   assertThrows(() => parseArguments(["--port", "80"]), RangeError, `needs "--ui"`);
   assertThrows(() => parseArguments(["--knots", "3"]), RangeError, `unknown argument "--knots"`);
 });
@@ -175,7 +180,7 @@ Deno.test("demo: --help prints usage, and an invalid value exits with 2", async 
   assertStringIncludes(help.stdout, "Usage: deno task demo [--nodes N]");
   const wrong = await capture(Deno.execPath(), ["run", "-A", "--quiet", "scripts/demo.ts", "--nodes", "0"]);
   assertEquals(wrong.code, 2);
-  assertStringIncludes(wrong.stderr, "got 0");
+  assertStringIncludes(wrong.stderr, `got "0"`);
 });
 
 Deno.test("demo: real processes elect, lose and replace a leader, and everything holds", async () => {

@@ -7,7 +7,6 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { parseArgs } from "node:util";
 import { currentNpm, OUTPUT } from "../../build_npm.ts";
 import { ROOT } from "../../../tests/support/harness/process.ts";
 import { SMOKE_HELP } from "../../../tests/support/harness/smoke.ts";
@@ -15,7 +14,7 @@ import { median } from "../../../tests/support/harness/statistics.ts";
 import { table } from "../../../tests/support/harness/table.ts";
 import { fetchRuntime, runtimeAt } from "../../npm/runtimes.ts";
 import { stageJsr } from "../../release/jsr.ts";
-import { readWanted } from "../../../tests/support/harness/wanted.ts";
+import { Arguments, readWanted } from "../../../tests/support/harness/wanted.ts";
 import { type Effort, effortOf } from "../effort.ts";
 import { playRound, type Sample, type Subject } from "./footprint/round.ts";
 
@@ -47,14 +46,12 @@ interface FootprintArguments {
 
 /** Parses the arguments. Throws if they are invalid. */
 export function parseFootprintArguments(args: readonly string[]): FootprintArguments {
-  const flag = { type: "boolean", default: false } as const;
-  const flags = { footprint: flag, quick: flag, smoke: flag };
-  const options = { ...flags, help: { ...flag, short: "h" }, against: { type: "string" } } as const;
-  const { help, against } = parseArgs({ args: [...args], options }).values;
+  const given = new Arguments("compare", args, ["--footprint", "--quick", "--smoke"], ["--against"]);
+  const against = given.text("--against");
   if (against !== undefined && !existsSync(resolve(against, PACKAGE))) {
-    throw new RangeError(`Cannot compare: "--against" must be a checkout that has ${PACKAGE}, got "${against}"`);
+    throw given.refusal("--against", `a checkout that has ${PACKAGE}`, against);
   }
-  return { help, effort: effortOf(args), against };
+  return { help: given.help, effort: effortOf(args), against };
 }
 
 /** A line of the table. */

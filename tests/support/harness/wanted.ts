@@ -4,6 +4,8 @@
  * @module
  */
 
+import { parseArgs } from "node:util";
+
 /** Returns the parsed arguments, or an exit code after printing the usage or an error. */
 export function readWanted<Wanted extends { readonly help: boolean }>(
   parse: (args: readonly string[]) => Wanted,
@@ -29,6 +31,9 @@ export interface Range {
   readonly whole: boolean;
 }
 
+/** A port, or 0 for any. */
+export const PORTS: Range = { least: 0, most: 65_535, whole: true };
+
 /** A command line of switches, and of options as `--name value` or `--name=value`. Bad ones throw a RangeError. */
 export class Arguments {
   readonly #verb: string;
@@ -37,15 +42,14 @@ export class Arguments {
   /** `verb` completes "Cannot ..." in errors. Every script has the switches `--help` and `-h`. */
   constructor(verb: string, args: readonly string[], switches: readonly string[], options: readonly string[]) {
     this.#verb = verb;
-    for (let index = 0; index < args.length; index++) {
-      const [name = "", joined] = (args[index] ?? "").split(/=(.*)/s);
-      const isSwitch = ["--help", "-h", ...switches].includes(name);
-      if (!isSwitch && !options.includes(name)) {
-        throw new RangeError(`Cannot ${verb}: unknown argument "${args[index]}"`);
-      }
-      const value = isSwitch ? name : joined ?? args[++index];
-      if (!value) throw new RangeError(`Cannot ${verb}: "${name}" needs a value`);
-      this.#given.set(name, [...this.all(name), value]);
+    const types = Object.fromEntries(options.map((name) => [name.slice(2), { type: "string" } as const]));
+    // Strict mode would call a negative number ambiguous, instead of out of range.
+    for (const token of parseArgs({ args: [...args], options: types, strict: false, tokens: true }).tokens) {
+      const { rawName: name = "", value = undefined } = token.kind === "option" ? token : {};
+      const isSwitch = value === undefined && ["--help", "-h", ...switches].includes(name);
+      if (!isSwitch && !options.includes(name)) throw this.error(`unknown argument "${args[token.index]}"`);
+      if (!isSwitch && (!value || value.startsWith("--"))) throw this.error(`"${name}" needs a value`);
+      this.#given.set(name, [...this.all(name), value ?? name]);
     }
   }
 
@@ -78,13 +82,17 @@ export class Arguments {
     return this.#given.get(name)?.flatMap((text) => text.split(",")).map((text) => this.#read(name, text, range));
   }
 
+  error(reason: string): RangeError {
+    return new RangeError(`Cannot ${this.#verb}: ${reason}`);
+  }
+
   refusal(name: string, expected: string, value: string): RangeError {
-    return new RangeError(`Cannot ${this.#verb}: "${name}" must be ${expected}, got "${value}"`);
+    return this.error(`"${name}" must be ${expected}, got "${value}"`);
   }
 
   #read(name: string, text: string, { least, most, whole }: Range): number {
     const value = Number(text.trim() === "" ? NaN : text);
-    if (value >= least && value <= most && (!whole || Number.isInteger(value))) return value;
+    if (value >= least && value <= most && (!whole || Number.isSafeInteger(value))) return value;
     const range = most === Infinity ? `of at least ${least}` : `from ${least} to ${most}`;
     throw this.refusal(name, `a ${whole ? "whole " : ""}number ${range}`, text);
   }

@@ -1,50 +1,52 @@
 /**
- * A sweep on several cores.
+ * Runs simulations on several cores.
  *
  * @module
  */
 
-import type { Outcome } from "./run_seed.ts";
+import * as core from "../../../src/core/step.ts";
+import type { Setting } from "./scale/experiment.ts";
+import { runSetting } from "./scale/experiments.ts";
+import { outcomeOf } from "./sweep.ts";
 
-/** A worker's assignment: `seed, seed + stride, ...` below `end`. */
-export interface Share {
-  readonly seed: number;
-  readonly stride: number;
-  readonly end: number;
-  /** Whether to run random walks. */
-  readonly explore: boolean;
-}
+/** What a worker can run. */
+export const TASKS = {
+  seed: (seed: number) => outcomeOf(seed, false),
+  walk: (seed: number) => outcomeOf(seed, true),
+  setting: (setting: Setting) => runSetting(core, setting),
+};
 
-/** The full range of seeds. */
-export interface Work {
-  readonly from: number;
-  readonly count: number;
-  readonly explore: boolean;
-}
+export type Task = keyof typeof TASKS;
+type Input<Name extends Task> = Parameters<typeof TASKS[Name]>[0];
+type Output<Name extends Task> = Awaited<ReturnType<typeof TASKS[Name]>>;
 
-/** Runs the seeds in workers and calls `done` for each. Rejects if a worker crashes. */
-export async function runWithWorkers(
+/** Runs a task on each input, and calls `done` as each finishes. One worker means this thread. Rejects if one throws. */
+export async function runWithWorkers<Name extends Task>(
   workers: number,
-  { from, count, explore }: Work,
-  done: (outcome: Outcome) => void,
+  task: Name,
+  inputs: IterableIterator<Input<Name>>,
+  done: (output: Output<Name>, input: Input<Name>) => void,
 ): Promise<void> {
-  const shares = Array.from({ length: workers }, (_, index): Share => {
-    return { seed: from + index, stride: workers, end: from + count, explore };
-  });
-  await Promise.all(shares.map((share) => runShare(share, done)));
+  await Promise.all(Array.from({ length: Math.max(1, workers) }, async () => {
+    let worker: Worker | undefined;
+    try {
+      for (const input of inputs) {
+        if (workers > 1) worker ??= new Worker(new URL("./worker.ts", import.meta.url), { type: "module" });
+        done(await (worker ? ask(worker, { task, input }) : TASKS[task](input as never)) as Output<Name>, input);
+      }
+    } finally {
+      worker?.terminate();
+    }
+  }));
 }
 
-function runShare(share: Share, done: (outcome: Outcome) => void): Promise<void> {
-  const worker = new Worker(new URL("./sweep_worker.ts", import.meta.url), { type: "module" });
-  return new Promise<void>((resolve, reject) => {
-    worker.onmessage = ({ data }: MessageEvent<Outcome | "done">): void => {
-      if (data !== "done") return done(data);
-      resolve();
-    };
+function ask(worker: Worker, message: object): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    worker.onmessage = ({ data }): void => resolve(data);
     worker.onerror = (event): void => {
       event.preventDefault();
-      reject(new Error(`A worker of the sweep crashed: ${event.message}`));
+      reject(new Error(`A worker crashed: ${event.message}`));
     };
-    worker.postMessage(share);
-  }).finally(() => worker.terminate());
+    worker.postMessage(message);
+  });
 }

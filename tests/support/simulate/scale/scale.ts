@@ -6,9 +6,9 @@
 
 import { SMOKE_NOTICE } from "../../harness/smoke.ts";
 import { parseScale, type ScaleArguments, USAGE } from "./arguments.ts";
-import type { Outcome } from "./experiment.ts";
+import type { Outcome, Setting } from "./experiment.ts";
 import { EXPERIMENTS } from "./experiments.ts";
-import { runAll } from "./pool.ts";
+import { runWithWorkers } from "../workers.ts";
 import { targetsOf, tell, tellSpeed, tellTarget, toJson } from "./report.ts";
 import { readWanted } from "../../harness/wanted.ts";
 
@@ -17,6 +17,22 @@ export async function simulateScale(args: readonly string[]): Promise<number> {
   const wanted = readWanted(parseScale, args, USAGE);
   if (typeof wanted === "number") return wanted;
   return await measure(wanted) ? 0 : 1;
+}
+
+/** Runs each setting once and returns the outcomes in input order. Calls `done` as each finishes. */
+export async function runAll(
+  settings: readonly Setting[],
+  workers: number,
+  done: (outcome: Outcome) => void,
+): Promise<Outcome[]> {
+  const outcomes: Outcome[] = [];
+  // The longest runs come first, so that no core idles at the end.
+  const queue = settings.toSorted((a, b) => b.members - a.members).values();
+  await runWithWorkers(workers, "setting", queue, (outcome, setting) => {
+    outcomes[settings.indexOf(setting)] = outcome;
+    done(outcome);
+  });
+  return outcomes;
 }
 
 async function measure({ smoke, only, workers, json, extent }: ScaleArguments): Promise<boolean> {
