@@ -9,13 +9,13 @@ module jobs {
   type Text = { isRunning: bool, runId: int, runner: Process, token: int, lease: Lease, renewals: int }
   type Swap = { writer: Process, base: Text, text: Text, sentAt: int }
 
-  /// A run is `Stopped` once its work has ended or was aborted, and `Withdrawn` if its work never began.
-  type Phase = Idle | Claiming | Working | Stopped | Withdrawn
+  /// A run is `Stopped` once its work has ended or was aborted.
+  type Phase = Idle | Claiming | Working | Stopped
 
   type Member = {
     id: Process, seen: Text, seenAt: int, phase: Phase,
-    // Its last write, the text that its claim replaced, and the store's answer to the write if that is on its way.
-    write: Swap, former: Text, answers: List[Text],
+    // Its last write, the store's answer if that is on its way, and its claims under which no work will begin.
+    write: Swap, answers: List[Text], unused: Set[Swap],
     // What its run counts on: the term of a lead, and a lease in the record.
     term: int, needsWinner: bool, leaseEnd: int, leaseLength: int,
   }
@@ -73,10 +73,10 @@ module jobs {
   /// Rule 3: the time counts from when the member first saw the text.
   def see(m: Member, text: Text): Member = if (text == m.seen) m else { ...m, seen: text, seenAt: now }
 
-  def send(w: World, m: Member, text: Text): World = {
-    val write = { writer: m.id, base: m.seen, text: text, sentAt: now }
+  pure def post(w: World, m: Member, write: Swap): World =
     { ...w.update({ ...m, write: write, answers: [] }), inFlight: w.inFlight.union(Set(write)) }
-  }
+
+  def send(w: World, m: Member, text: Text): World = w.post(m, { writer: m.id, base: m.seen, text: text, sentAt: now })
 
   /// Rule 7. `wanted` stands for the lead's token or the wall clock, and may be too low.
   def tokenAfter(last: Text, runner: Process, wanted: int): int = {
@@ -88,7 +88,7 @@ module jobs {
   def claim(w: World, m: Member, lease: Lease, wanted: int): World =
     if (m.phase == Working or not(w.mayReplace(m))) w
     else { ...w, runs: w.runs + 1 }.send(
-      { ...m, phase: Claiming, former: m.seen, term: w.termOf(m.id, now),
+      { ...m, phase: Claiming, term: w.termOf(m.id, now),
         needsWinner: false, leaseEnd: 0, leaseLength: 0 },
       { isRunning: true, runId: w.runs + 1, runner: m.id, token: tokenAfter(m.seen, m.id, wanted),
         lease: lease, renewals: 0 })
@@ -105,15 +105,29 @@ module jobs {
       if (not(keepsLease)) 0
       else if (lease != NoLease and weak("4 a lease counts before the answer")) now + lease.lengthOf()
       else m.leaseEnd
-    val after = { ...m, needsWinner: m.needsWinner and keepsLead, leaseEnd: leaseEnd }
+    val after = { ...m, needsWinner: m.needsWinner and keepsLead, leaseEnd: leaseEnd,
+      leaseLength: if (keepsLease) m.leaseLength else 0 }
     if (m.phase != Working or not(m.seesOwnRun()) or isShorter) w
     else w.send(after, { ...m.seen, lease: lease, renewals: renewals })
   }
 
-  /// Rules 1 and 8: writes the outcome of a run, or takes back a claim under which no work began.
+  /// Rules 4 and 8: a write that has met an earlier one of its run is sent again. Its lease counts from the first time.
+  def retry(w: World, m: Member): World =
+    if (m.write.base.runId == m.write.text.runId and m.seesOwnRun() and m.seen != m.write.text)
+      w.post(m, { ...m.write, base: m.seen })
+    else w
+
+  /// Rule 1: a member may give up a claim at any time before the work begins.
+  pure def abandon(w: World, m: Member): World =
+    if (m.phase == Claiming) w.update({ ...m, phase: Idle, unused: m.unused.union(Set(m.write)) }) else w
+
+  /// Rule 1: a member that sees any such claim restores the former record.
+  def withdraw(w: World, m: Member): World =
+    m.unused.filter(c => c.text == m.seen).fold(w, (_, c) => w.send({ ...m, phase: Idle }, c.base))
+
+  /// Rule 8.
   def finish(w: World, m: Member): World =
-    if (m.phase == Withdrawn and m.seesOwnRun()) w.send({ ...m, phase: Idle }, m.former)
-    else if (Set(Working, Stopped).contains(m.phase) and (m.seesOwnRun() or weak("8 an outcome replaces any text")))
+    if (Set(Working, Stopped).contains(m.phase) and (m.seesOwnRun() or weak("8 an outcome replaces any text")))
       w.send({ ...m, phase: Stopped }, { ...m.seen, isRunning: false, lease: NoLease })
     else w
 
@@ -138,7 +152,7 @@ module jobs {
       if (m.seen != text) w.update(m)
       else if (m.phase == Working) w.update(held)
       else if (m.phase != Claiming) w.update(m)
-      else if (not(w.isCovered(held, now))) w.update({ ...m, phase: Withdrawn })
+      else if (not(w.isCovered(held, now))) w.abandon(m)
       else {
         val least = w.lastBegun.token + (if (w.lastBegun.runner == p) 0 else 1)
         { ...w.update({ ...held, phase: Working }), lastBegun: text, tokenFell: w.tokenFell or text.token < least }
@@ -165,7 +179,7 @@ module jobs {
     world' = {
       members: PROCESSES.mapBy(p => {
         id: p, seen: EMPTY, seenAt: 0, phase: Idle, write: { writer: p, base: EMPTY, text: EMPTY, sentAt: 0 },
-        former: EMPTY, answers: [], term: 0, needsWinner: false, leaseEnd: 0, leaseLength: 0,
+        answers: [], unused: Set(), term: 0, needsWinner: false, leaseEnd: 0, leaseLength: 0,
       }),
       store: EMPTY, inFlight: Set(), runs: 0, lead: { holder: 0, term: 0, until: 0 },
       lastBegun: EMPTY, tokenFell: false,
@@ -187,7 +201,7 @@ module jobs {
 
   /// Most steps concern a run in progress and its rivals, because little else can go wrong.
   action step = {
-    nondet kind = 1.to(14).oneOf()
+    nondet kind = 1.to(16).oneOf()
     nondet p = PROCESSES.oneOf()
     nondet lease = LEASES.oneOf()
     nondet luck = 1.to(4).oneOf()
@@ -207,6 +221,8 @@ module jobs {
       else if (kind <= 11) world.elect(p).claim(m, lease, m.seen.token + ahead).carry(p, 3).poll()
       else if (kind == 12) world.update(m.see(world.store)).takeAnswer(p)
       else if (kind == 13) world.finish(m).carry(p, luck)
+      else if (kind == 14) (if (m.phase == Claiming) world.abandon(m) else world.withdraw(m)).carry(p, luck)
+      else if (kind == 15) world.retry(runner.see(world.store)).carry(runner.id, luck)
       else world.arrive(late),
       now)
   }

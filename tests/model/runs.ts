@@ -5,29 +5,11 @@
  */
 
 import { assert } from "@std/assert";
-import type { Change } from "../simulation/mutants/mutant.ts";
-import { failingTest } from "../simulation/mutants/plant.ts";
+import { type JobStep, replayJob } from "./jobs_replay.ts";
 import { holds, type Sampling, type Specification } from "./quint.ts";
-import type { Trace } from "./trace.ts";
+import { type Trace, tracesIn } from "./trace.ts";
 
-/** A change to `jobs.qnt` changes what a seed does. The long test then names new ones. */
-export const JOBS_SEEDS: Readonly<Record<string, number>> = {
-  "1 a write does not compare": 2,
-  "2 a lead that has ended is enough": 4,
-  "3 a shorter wait": 2,
-  "3 a text comes back": 44,
-  "3 leaderWaits serves any member": 14,
-  "4 a lease counts before the answer": 112,
-  "4 a lease counts from the answer": 168,
-  "4 a renewal may be shorter": 15,
-  "5 the lead counts until the answer": 81,
-  "5 the lease counts until the answer": 20,
-  "6 any later lead counts": 10,
-  "7 two runners share a token": 1,
-  "8 an outcome replaces any text": 1,
-};
-
-/** The same for the witness. Only their scripts find the weakenings that are missing here. */
+/** Only their scripts find the weakenings that are missing here. After a change, the long test names new seeds. */
 export const WITNESS_SEEDS: Readonly<Record<string, number>> = {
   "3 a vote need not be free": 4,
   "18 a voter is an address": 23,
@@ -65,6 +47,18 @@ export async function recordScripts(witness: Specification, folder: string): Pro
   }
 }
 
+/** The script of `jobs_runs.qnt`, and its random runs. */
+export const JOB_SCRIPT: Sampling = { seed: 1, runs: 1, steps: 150, init: "initEvents", step: "followScript" };
+export const JOB_RUNS: Sampling = { ...JOB_SCRIPT, runs: 6, step: "nextEvent" };
+
+/** Throws unless these runs of `jobs_runs.qnt` are safe, and the code agrees with them. */
+export function checkJobs(jobs: Specification, sampling: Sampling): Promise<void> {
+  return withFolder(async (folder) => {
+    assert(await holds(jobs, sampling, `${folder}/seed ${sampling.seed}`), `seed ${sampling.seed} is not safe`);
+    for (const trace of tracesIn<JobStep>(folder)) await replayJob(trace);
+  });
+}
+
 /** Calls `use` with a temporary folder. */
 export async function withFolder(use: (folder: string) => Promise<void>): Promise<void> {
   const folder = await Deno.makeTempDir();
@@ -72,16 +66,6 @@ export async function withFolder(use: (folder: string) => Promise<void>): Promis
     await use(folder);
   } finally {
     await Deno.remove(folder, { recursive: true });
-  }
-}
-
-/** Replays the traces in a folder on a kernel with these changes. Returns the first that fails. */
-export async function failingReplay(changes: readonly Change[], folder: string): Promise<string | undefined> {
-  Deno.env.set("MODEL_TRACES", folder);
-  try {
-    return await failingTest(changes, "tests/model/replay_folder.ts");
-  } finally {
-    Deno.env.delete("MODEL_TRACES");
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Reads the traces of `witness.qnt` from Quint's Informal Trace Format (ITF).
+ * Reads traces from Quint's Informal Trace Format (ITF), and has the types of those of `witness.qnt`.
  *
  * @module
  */
@@ -14,7 +14,9 @@ export interface Change {
   readonly renews: boolean;
 }
 
-type Tagged<Tag extends string, Value> = Tag extends string ? { readonly tag: Tag; readonly value: Value } : never;
+/** A variant of a sum type. */
+export type Tagged<Tag extends string, Value> = Tag extends string ? { readonly tag: Tag; readonly value: Value }
+  : never;
 
 /** The model's type of that name. */
 export type Event =
@@ -41,21 +43,23 @@ export interface Step {
 }
 
 /** One run. */
-export interface Trace {
+export interface Trace<State = Step> {
   readonly name: string;
-  readonly steps: readonly Step[];
+  readonly steps: readonly State[];
 }
 
-/** Turns integers into numbers, and sets and tuples into arrays. */
+/** Turns integers into numbers, sets and tuples into arrays, and maps into objects. */
 function revive(_key: string, value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if ("#bigint" in value) return Number(value["#bigint"]);
   if ("#set" in value) return value["#set"];
+  if ("#map" in value) return Object.fromEntries(value["#map"] as [string, unknown][]);
   return "#tup" in value ? value["#tup"] : value;
 }
 
 /** Returns the traces in a folder. */
-export function tracesIn(folder: string): Trace[] {
+export function tracesIn<State = Step>(folder: string): Trace<State>[] {
   const names = [...Deno.readDirSync(folder)].map(({ name }) => name).sort();
+  if (names.length === 0) throw new Error(`${folder} has no traces`);
   return names.map((name) => ({ name, steps: JSON.parse(Deno.readTextFileSync(`${folder}/${name}`), revive).states }));
 }
