@@ -25,11 +25,6 @@ export interface ClusterOptions {
   readonly images: readonly string[];
 }
 
-/** The name of a node's cgroups. */
-export function cgroupOf(name: string, node: number): string {
-  return `${name}_node${node}`;
-}
-
 /** A running cluster. */
 export class Cluster {
   readonly control: Control;
@@ -53,7 +48,7 @@ export class Cluster {
     await startDns(control, programs);
     const folderOf = (node: number): string => `${folder}/${nodeName(node)}`;
     const started = await Promise.all(nodes.map(async (number) => {
-      const cgroup = cgroupOf(name, number);
+      const cgroup = `${name}_${nodeName(number)}`;
       const options = { number, namespace: network.node(number), cgroup, control, folder: folderOf(number), programs };
       return [number, await Node.start(options, images)] as const;
     }));

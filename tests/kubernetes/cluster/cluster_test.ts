@@ -12,6 +12,8 @@ const NODES = [1, 2, 3];
 /** `short`, `all` or part of a scene's name. `nightly` is all scenes, unless this machine cannot run them. */
 const ASKED = Deno.env.get("DEMOCRACY_CLUSTER_SCENES");
 const SCENES = chosenScenes(ASKED === "nightly" ? "all" : ASKED || "short").map(({ name }) => name);
+/** In ms: 15 minutes for the images and the start, and two for each scene. */
+const TIME_LIMIT = (15 + 2 * SCENES.length) * 60_000;
 
 /** Runs the program in the control plane's namespace and yields its output lines. */
 async function* play(ground: Ground, task: Task): AsyncGenerator<Line> {
@@ -62,32 +64,32 @@ function printResults(lines: readonly Line[]): void {
 
 async function playAll(ground: Ground, programs: Programs, { step }: Deno.TestContext): Promise<void> {
   const folder = `${ground.folder}/images`;
+  const begun = performance.now();
   const images = await makeImages(folder, programs.pause);
+  console.log(`cluster: the images took ${Math.round((performance.now() - begun) / 1000)} s`);
   const cluster = { name: ground.name, folder: ground.folder, nodes: NODES, programs, images };
   const lines: Line[] = [];
   for await (const line of play(ground, { cluster, application: `${folder}/${APPLICATION}`, scenes: SCENES })) {
     lines.push(line);
     if (line.scene !== undefined) await step(line.scene, () => assert(line.failure === undefined, line.failure));
   }
-  // None of the library's code runs before the first scene.
-  if (lines[0]?.failure !== undefined) throw new UnavailableError(`the cluster does not start: ${lines[0].failure}`);
+  if (lines[0]?.failure !== undefined) throw new Error(`The cluster does not start: ${lines[0].failure}`);
   printResults(lines);
   assertEquals(lines.slice(1).map(({ scene }) => scene).sort(), SCENES.toSorted(), "every scene should report");
 }
 
-Deno.test("a cluster with kubelets", async (t) => {
-  assert(SCENES.length > 0, `DEMOCRACY_CLUSTER_SCENES should be short, all or part of a scene's name, got "${ASKED}"`);
-  let ground: Ground | undefined;
-  try {
-    const programs = await ensurePrograms((line) => console.log(`cluster: ${line}`));
-    ground = await Ground.take(NODES);
-    await playAll(ground, programs, t);
-  } catch (error) {
-    // Scenes that were requested explicitly must run.
-    if (!(error instanceof UnavailableError) || (ASKED && ASKED !== "nightly")) throw error;
-    console.log(`cluster: tests are skipped: ${error.message}`);
-    await t.step({ name: `the scenes (skipped: ${error.message.split("\n")[0]})`, ignore: true, fn() {} });
-  } finally {
-    await ground?.giveBack();
-  }
+assert(SCENES.length > 0, `DEMOCRACY_CLUSTER_SCENES should be short, all or part of a scene's name, got "${ASKED}"`);
+const programs = await ensurePrograms((line) => console.log(`cluster: ${line}`)).catch((error) => {
+  // Scenes that were requested explicitly must run.
+  if (!(error instanceof UnavailableError) || (ASKED && ASKED !== "nightly")) throw error;
+  return error;
 });
+
+if (programs instanceof UnavailableError) {
+  Deno.test(`a cluster with kubelets (skipped: ${programs.message.split("\n")[0]})`, { ignore: true }, () => {});
+} else {
+  Deno.test("a cluster with kubelets", { timeout: TIME_LIMIT }, async (t) => {
+    const ground = await Ground.take(NODES);
+    await playAll(ground, programs, t).finally(() => ground.giveBack());
+  });
+}

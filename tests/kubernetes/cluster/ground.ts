@@ -8,11 +8,9 @@
 import { capture } from "../../support/harness/process.ts";
 import { sleep } from "../../support/harness/waiting.ts";
 import { isLeftover, killIn, ownName, removeLeftovers } from "../../support/harness/leftovers.ts";
-import { UnavailableError } from "../../support/kubernetes/unavailable_error.ts";
-import { cgroupOf } from "./cluster.ts";
+import { removeCgroups } from "../../support/kubernetes/cgroups.ts";
+import { eventually } from "./eventually.ts";
 import { ClusterNetwork } from "./network.ts";
-import { removeCgroups } from "./node.ts";
-import { CGROUPS } from "../../support/kubernetes/cluster_programs.ts";
 import { restoreSysctls, saveSysctls } from "./sysctls.ts";
 
 const FOLDERS = "/tmp";
@@ -25,10 +23,8 @@ export class Ground {
   /** The prefix of all resource names. */
   readonly name: string = ownName();
   readonly network: ClusterNetwork;
-  readonly #nodes: readonly number[];
 
   private constructor(nodes: readonly number[]) {
-    this.#nodes = nodes;
     this.network = new ClusterNetwork(this.name, nodes);
   }
 
@@ -42,7 +38,7 @@ export class Ground {
       await ground.network.make();
     } catch (error) {
       await ground.giveBack();
-      throw new UnavailableError(`the network cannot be created: ${error}`, { cause: error });
+      throw error;
     }
     return ground;
   }
@@ -56,7 +52,7 @@ export class Ground {
   async giveBack(): Promise<void> {
     for (const namespace of this.network.all) await endAllIn(namespace);
     for (const namespace of this.network.all) await capture("ip", ["netns", "delete", namespace]);
-    for (const node of this.#nodes) await removeCgroups(cgroupOf(this.name, node));
+    await removeOnceEmpty((name) => name.startsWith(`${this.name}_`));
     await removeFolder(this.folder);
   }
 }
@@ -78,6 +74,10 @@ async function endAllIn(namespace: string): Promise<void> {
   }
 }
 
+async function removeOnceEmpty(matches: (cgroup: string) => boolean): Promise<void> {
+  await eventually("the cgroups can be removed", () => removeCgroups(matches).then(() => true));
+}
+
 async function removeFolder(folder: string): Promise<void> {
   await restoreSysctls(savedIn(folder));
   await Deno.remove(folder, { recursive: true });
@@ -86,11 +86,7 @@ async function removeFolder(folder: string): Promise<void> {
 /** Releases resources whose owning process has exited. */
 async function removeAbandoned(): Promise<void> {
   await removeLeftovers();
-  for await (const { name: hierarchy } of Deno.readDir(CGROUPS)) {
-    for await (const { name } of Deno.readDir(`${CGROUPS}/${hierarchy}`)) {
-      if (isLeftover(name)) await removeCgroups(name);
-    }
-  }
+  await removeOnceEmpty(isLeftover);
   for await (const { name } of Deno.readDir(FOLDERS)) {
     if (isLeftover(name) && name.endsWith(END)) await removeFolder(`${FOLDERS}/${name}`);
   }

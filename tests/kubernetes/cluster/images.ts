@@ -9,7 +9,6 @@ import { resolve } from "node:path";
 import { currentNpm } from "../../../scripts/build_npm.ts";
 import { capture, mustRun, ROOT } from "../../support/harness/process.ts";
 import { onPath } from "../../support/kubernetes/program_cache.ts";
-import { UnavailableError } from "../../support/kubernetes/unavailable_error.ts";
 import { INSTALL, NPM } from "../../../scripts/npm/runtimes.ts";
 import { docBlock } from "../../doc_pages.ts";
 import { copyProgram, packImage } from "./image.ts";
@@ -25,7 +24,7 @@ export const IMAGES = {
 /** The application's folder in the documented commands. */
 export const APPLICATION = "path/to/application";
 
-/** Builds the images in `folder` and resolves to their paths. Throws an `UnavailableError` if buildah cannot run here. */
+/** Builds the images in `folder` and resolves to their paths. */
 export async function makeImages(folder: string, pause: string): Promise<readonly string[]> {
   const app = `${folder}/${APPLICATION}`;
   const tarball = await currentNpm();
@@ -67,7 +66,7 @@ async function makeBases(folder: string): Promise<void> {
   await copyProgram(node, builder, "/bin/node");
   for (const program of ["/bin/sh", "/usr/bin/env"]) await copyProgram(program, builder);
   const npm = await Deno.realPath(await onPath(NPM) ?? NPM);
-  if (!npm.endsWith("/bin/npm-cli.js")) throw new UnavailableError(`${npm} is a wrapper, which no image can run`);
+  if (!npm.endsWith("/bin/npm-cli.js")) throw new Error(`${npm} is a wrapper, which no image can run`);
   await mustRun("cp", ["-r", resolve(npm, "../.."), `${builder}/npm`]);
   await Deno.symlink("/npm/bin/npm-cli.js", `${builder}/bin/npm`);
   const registry = (await capture(NPM, ["config", "get", "registry"])).stdout.trim();
@@ -78,11 +77,7 @@ async function makeBases(folder: string): Promise<void> {
     `npm_config_registry=${registry}`,
   ];
   await packImage(builder, `${builder}.tar`, { tag: tagOf("NODE"), entrypoint: [], user: "0:0", environment });
-  const load = `docker pull docker-archive:runtime.tar
-    docker run "$(docker from docker-archive:builder.tar)" npm --version`;
-  await withBuildah(folder, load).catch((cause) => {
-    throw new UnavailableError(`buildah cannot run npm in a container:\n${cause.message}`, { cause });
-  });
+  await withBuildah(folder, "docker pull docker-archive:runtime.tar; docker pull docker-archive:builder.tar");
 }
 
 async function makeDenoImage(folder: string, app: string): Promise<void> {

@@ -5,11 +5,11 @@
  * @module
  */
 
-import { capture, mustRun } from "../../support/harness/process.ts";
+import { capture } from "../../support/harness/process.ts";
 import { CONTROL, DNS_SERVICE, nodeAddress, nodeName, podSubnet } from "./addresses.ts";
-import { eventually } from "./eventually.ts";
+import { makeCgroup } from "../../support/kubernetes/cgroups.ts";
 import { Daemon } from "../../support/kubernetes/daemon.ts";
-import { CGROUPS, CNI_FOLDER, CONTROLLERS, type Programs } from "../../support/kubernetes/cluster_programs.ts";
+import { CNI_FOLDER, type Programs } from "../../support/kubernetes/cluster_programs.ts";
 
 /** The image that holds a pod's namespaces. */
 export const PAUSE = "registry.example/pause:1";
@@ -49,7 +49,7 @@ export class Node {
   /** Starts containerd, imports the images, and starts the kubelet. */
   static async start(options: NodeOptions, images: readonly string[]): Promise<Node> {
     await writeFiles(options);
-    await makeCgroups(options.cgroup);
+    await makeCgroup(options.cgroup);
     const node = new Node(options);
     await node.#init.until("containerd answers", async () => (await node.#ctr("version")).ok);
     for (const image of images) {
@@ -199,29 +199,4 @@ function cniConfig({ number, folder }: NodeOptions) {
     name: "pods",
     plugins: [{ type: "bridge", bridge: "cni0", isGateway: true, ipMasq: false, ipam }],
   };
-}
-
-/** Creates the root of the pods' cgroups in each hierarchy. */
-async function makeCgroups(name: string): Promise<void> {
-  for (const controller of CONTROLLERS) {
-    const folder = `${CGROUPS}/${controller}/${name}`;
-    await Deno.mkdir(folder, { recursive: true });
-    if (controller !== "cpuset") continue;
-    for (const file of ["cpuset.cpus", "cpuset.mems"]) {
-      await Deno.writeTextFile(`${folder}/${file}`, await Deno.readTextFile(`${CGROUPS}/cpuset/${file}`));
-    }
-  }
-}
-
-/**
- * Removes the cgroups once their processes have exited. Checks every hierarchy, because the container runtime uses
- * more of them than kubelet needs.
- */
-export async function removeCgroups(name: string): Promise<void> {
-  for await (const { name: hierarchy } of Deno.readDir(CGROUPS)) {
-    const folder = `${CGROUPS}/${hierarchy}/${name}`;
-    if (await Deno.stat(folder).catch(() => undefined) === undefined) continue;
-    const args = [folder, "-depth", "-type", "d", "-exec", "rmdir", "{}", "+"];
-    await eventually(`${folder} can be removed`, () => mustRun("find", args).then(() => true));
-  }
 }

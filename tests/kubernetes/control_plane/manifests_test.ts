@@ -1,14 +1,15 @@
 import { assertEquals } from "@std/assert";
 import { manifestOptions, manifestYaml } from "../../../src/cli/commands/manifests.ts";
 import { capture } from "../../support/harness/process.ts";
+import { obtain } from "../../support/kubernetes/build.ts";
+import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
+import { onPath } from "../../support/kubernetes/program_cache.ts";
 import { manifestVariants } from "../variants.ts";
-import { makeNamespace, planeTest } from "./plane.ts";
+import { available, BINARIES, makeNamespace, planeTest, skip } from "./plane.ts";
 
-planeTest("kubectl apply --dry-run=server accepts every variant of the manifests", async (plane, t) => {
-  if (!(await capture("kubectl", ["version", "--client"])).ok) {
-    console.log("control plane: the manifests are not applied: there is no kubectl on this machine");
-    return;
-  }
+const NAME = "kubectl apply --dry-run=server accepts every variant of the manifests";
+
+async function applyAll(kubectl: string, plane: ControlPlane, t: Deno.TestContext): Promise<void> {
   const folder = await Deno.makeTempDir({ prefix: "democracy_kubectl_" });
   const { ca, adminCertificate, adminKey } = plane.certificates;
   const connection = [
@@ -26,7 +27,7 @@ planeTest("kubectl apply --dry-run=server accepts every variant of the manifests
         await Deno.writeTextFile(`${folder}/all.yaml`, await manifestYaml(options));
         const apply = ["apply", "--dry-run=server", "-f", `${folder}/all.yaml`, ...connection];
         // Use an empty kubeconfig to avoid touching the user's own clusters.
-        const result = await capture("kubectl", apply, { env: { KUBECONFIG: `${folder}/none` }, timeout: 60_000 });
+        const result = await capture(kubectl, apply, { env: { KUBECONFIG: `${folder}/none` }, timeout: 60_000 });
         const permitted = options.discovery !== "dns" || options.lease !== undefined || options.witness !== undefined;
         const lines = result.stdout.trim().split("\n");
         assertEquals({ ok: result.ok, stderr: result.stderr, objects: lines.length }, {
@@ -40,4 +41,10 @@ planeTest("kubectl apply --dry-run=server accepts every variant of the manifests
   } finally {
     await Deno.remove(folder, { recursive: true });
   }
-});
+}
+
+const kubectl = BINARIES instanceof Error
+  ? BINARIES
+  : await onPath("kubectl") ?? await available((say) => obtain("kubectl", say));
+if (kubectl instanceof Error) skip(NAME, kubectl);
+else planeTest(NAME, (plane, t) => applyAll(kubectl, plane, t));

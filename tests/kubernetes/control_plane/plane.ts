@@ -9,38 +9,32 @@ import { ControlPlane } from "../../support/kubernetes/control_plane.ts";
 import type { Json } from "../../support/kubernetes/admin_client.ts";
 import { UnavailableError } from "../../support/kubernetes/unavailable_error.ts";
 
-async function availability() {
+/** Obtains programs before any test begins, so that a build counts against no time limit. Returns why it cannot. */
+export async function available<Found>(
+  obtain: (say: (line: string) => void) => Promise<Found>,
+): Promise<Found | UnavailableError> {
   try {
-    return { binaries: await ensureBinaries((line) => console.log(`control plane: ${line}`)), why: "" };
+    return await obtain((line) => console.log(`control plane: ${line}`));
   } catch (error) {
-    if (!(error instanceof UnavailableError)) throw error;
-    console.log(`control plane: tests are skipped: ${error.message}`);
-    return { binaries: undefined, why: error.message.split("\n")[0] };
+    if (error instanceof UnavailableError) return error;
+    throw error;
   }
 }
 
-const { binaries, why } = await availability();
+/** Registers a test that is skipped, with the reason in its name. */
+export function skip(name: string, { message }: UnavailableError): void {
+  Deno.test(`control plane: ${name} (skipped: ${message.split("\n")[0]})`, { ignore: true }, () => {});
+}
 
-/** Whether this machine can run a control plane. */
-export const HAS_CONTROL_PLANE: boolean = binaries !== undefined;
+/** etcd and kube-apiserver, or why this machine has none. */
+export const BINARIES = await available(ensureBinaries);
 
-/**
- * Registers a test with its own control plane, which is stopped afterwards. If none is available, skips the test and
- * adds the reason to its name.
- */
+/** Registers a test with its own control plane, which is stopped afterwards. */
 export function planeTest(name: string, body: (plane: ControlPlane, t: Deno.TestContext) => Promise<void>): void {
-  const title = `control plane: ${name}`;
-  if (binaries === undefined) {
-    Deno.test({ name: `${title} (skipped: ${why})`, ignore: true, fn: () => {} });
-    return;
-  }
-  Deno.test(title, async (t) => {
-    const plane = await ControlPlane.start(binaries);
-    try {
-      await body(plane, t);
-    } finally {
-      await plane.stop();
-    }
+  if (BINARIES instanceof UnavailableError) return skip(name, BINARIES);
+  Deno.test(`control plane: ${name}`, async (t) => {
+    const plane = await ControlPlane.start(BINARIES);
+    await body(plane, t).finally(() => plane.stop());
   });
 }
 

@@ -4,28 +4,16 @@
  * @module
  */
 
+import { ownName } from "../harness/leftovers.ts";
 import { capture } from "../harness/process.ts";
 import { ensureBinaries } from "./binaries.ts";
 import { obtain, wayTo } from "./build.ts";
+import { makeCgroup, removeCgroups } from "./cgroups.ts";
 import { isFile, onPath } from "./program_cache.ts";
 import { UnavailableError } from "./unavailable_error.ts";
 
 /** The directory of the CNI plugins in Debian's containernetworking-plugins package. */
 export const CNI_FOLDER = "/usr/lib/cni";
-/** The cgroup hierarchies that kubelet needs. */
-export const CONTROLLERS = [
-  "cpu",
-  "cpuacct",
-  "cpuset",
-  "memory",
-  "pids",
-  "devices",
-  "freezer",
-  "blkio",
-  "systemd",
-] as const;
-/** The root directory of the cgroup hierarchies. */
-export const CGROUPS = "/sys/fs/cgroup";
 
 const BUILT = ["kube-controller-manager", "kube-scheduler", "kubelet", "kubectl", "coredns", "pause"] as const;
 const INSTALLED = {
@@ -53,10 +41,9 @@ export async function refuseCluster(): Promise<void> {
       throw new UnavailableError(`there is no ${CNI_FOLDER}/${plugin}; containernetworking-plugins has it`);
     }
   }
-  for (const controller of CONTROLLERS) {
-    if (await canMake(`${CGROUPS}/${controller}`)) continue;
-    throw new UnavailableError(`cannot create a v1 cgroup in ${CGROUPS}/${controller}`);
-  }
+  await tryCgroup().catch((cause) => {
+    throw new UnavailableError(`cgroups cannot be created: ${cause}`, { cause });
+  });
   if (!(await Deno.readTextFile("/proc/filesystems")).includes("overlay")) {
     throw new UnavailableError("the kernel has no overlayfs");
   }
@@ -64,15 +51,9 @@ export async function refuseCluster(): Promise<void> {
   if (!apart.ok) throw new UnavailableError(`namespaces cannot be created: ${apart.stderr.trim()}`);
 }
 
-async function canMake(folder: string): Promise<boolean> {
-  const probe = `${folder}/democracy_probe_${Deno.pid}`;
-  try {
-    await Deno.mkdir(probe);
-    await Deno.remove(probe);
-    return true;
-  } catch {
-    return false;
-  }
+async function tryCgroup(): Promise<void> {
+  const probe = `${ownName()}_probe`;
+  await makeCgroup(probe).finally(() => removeCgroups((name) => name === probe));
 }
 
 /** Describes how each missing program would be obtained. Throws an `UnavailableError` if one cannot be. */
@@ -85,7 +66,8 @@ export async function waysToPrograms(): Promise<string[]> {
  */
 export async function ensurePrograms(say: (line: string) => void): Promise<Programs> {
   await refuseCluster();
-  const { etcd, apiserver } = await ensureBinaries(say);
+  // The download leaves a core free for the one program that is always built.
+  const [{ etcd, apiserver }] = await Promise.all([ensureBinaries(say), obtain("pause", say)]);
   const built = [];
   for (const program of BUILT) built.push([program, await obtain(program, say)]);
   return { ...Object.fromEntries(built), etcd, "kube-apiserver": apiserver };
