@@ -35,7 +35,9 @@ export async function makeImages(folder: string, pause: string): Promise<readonl
   await Promise.all([makeBases(folder), makeDenoImage(folder, app)]);
   await withBuildah(
     folder,
-    `${await docBlock("sh", "docker build")}
+    `docker pull docker-archive:runtime.tar
+    docker pull docker-archive:builder.tar
+    ${await docBlock("sh", "docker build")}
     docker push ${IMAGES.node} docker-archive:node.tar:${IMAGES.node}
     docker push ${IMAGES.sidecar} docker-archive:sidecar.tar:${IMAGES.sidecar}`,
   );
@@ -49,7 +51,7 @@ export async function makeImages(folder: string, pause: string): Promise<readonl
 /** Runs a script in which `docker` is buildah. It has no network, and its mounts and caches end with it. */
 async function withBuildah(folder: string, script: string): Promise<void> {
   const setup = `for folder in /run /var/lib; do mount -t tmpfs tmpfs $folder; done
-    docker() { buildah --root "$PWD/storage" --runroot /run/storage --storage-driver overlay "$@"; }`;
+    docker() { buildah --root /var/lib/storage --runroot /run/storage --storage-driver overlay "$@"; }`;
   const apart = ["--mount", "--net", "--pid", "--kill-child", "--mount-proc"];
   const env = { BUILDAH_ISOLATION: "chroot", TMPDIR: folder };
   await mustRun("unshare", [...apart, "sh", "-ec", `${setup}\n${script}`], { cwd: folder, env, timeout: 900_000 });
@@ -77,7 +79,6 @@ async function makeBases(folder: string): Promise<void> {
     `npm_config_registry=${registry}`,
   ];
   await packImage(builder, `${builder}.tar`, { tag: tagOf("NODE"), entrypoint: [], user: "0:0", environment });
-  await withBuildah(folder, "docker pull docker-archive:runtime.tar; docker pull docker-archive:builder.tar");
 }
 
 async function makeDenoImage(folder: string, app: string): Promise<void> {

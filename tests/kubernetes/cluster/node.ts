@@ -131,7 +131,8 @@ wait
 function containerdConfig(folder: string): string {
   const plugin = 'plugins."io.containerd.grpc.v1.cri"';
   return `version = 2
-root = "${folder}/containerd"
+# A tmpfs, which spares the imports their syncs.
+root = "/var/lib/containerd"
 state = "/run/containerd/state"
 disabled_plugins = [${
     ["snapshotter.v1.btrfs", "snapshotter.v1.zfs", "snapshotter.v1.devmapper", "snapshotter.v1.aufs", "internal.v1.opt"]
