@@ -13,6 +13,7 @@ import { freeAddresses } from "../support/harness/addresses.ts";
 import { QUICK } from "../support/harness/members.ts";
 import { until } from "../support/harness/waiting.ts";
 import type { Line } from "./member.ts";
+import { sendSignal } from "../support/harness/signals.ts";
 
 const MEMBER = fileURLToPath(new URL("./member.ts", import.meta.url));
 const IMPORT_MAP = fileURLToPath(new URL("../npm_only.import_map.json", import.meta.url));
@@ -64,11 +65,7 @@ export class MemberProcess {
   signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
     // Avoid `child.kill`: in Deno it sends at most one signal per process.
     if (this.#child.pid === undefined || this.#gone) return;
-    try {
-      process.kill(this.#child.pid, name);
-    } catch {
-      // The process has just exited.
-    }
+    sendSignal(this.#child.pid, name);
   }
 
   /** Closes the member and resolves to the exit code. */

@@ -4,6 +4,7 @@ import { docBlock, firstSteps } from "../doc_pages.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { freeAddresses } from "../support/harness/addresses.ts";
 import { until } from "../support/harness/waiting.ts";
+import { sendSignal } from "../support/harness/signals.ts";
 
 const IMPORT_MAP = fileURLToPath(new URL("../npm_only.import_map.json", import.meta.url));
 /** The programs get another home directory, but keep Deno's cache. */
@@ -53,7 +54,7 @@ class Program {
   }
 
   async kill(signal: Deno.Signal = "SIGKILL"): Promise<void> {
-    if (!this.#gone) this.#child.kill(signal);
+    sendSignal(this.#child, signal);
     await this.ended;
   }
 }

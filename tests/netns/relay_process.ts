@@ -8,6 +8,7 @@ import { IN_DENO } from "../support/harness/member_process.ts";
 import { readLines } from "../support/harness/lines.ts";
 import { capture, ROOT } from "../support/harness/process.ts";
 import type { Network } from "../support/harness/netns/network.ts";
+import { sendSignal } from "../support/harness/signals.ts";
 
 const PROGRAM = "tests/netns/relay_program.ts";
 const RELAY_ANSWER_TIME = 15_000;
@@ -73,7 +74,7 @@ export class RelayProcess {
   /** Stops the relay, and kills it if it does not exit in time. */
   async end(): Promise<void> {
     this.#stdin.close().catch(() => {});
-    const timer = setTimeout(() => this.#child.kill("SIGKILL"), RELAY_ANSWER_TIME);
+    const timer = setTimeout(() => sendSignal(this.#child, "SIGKILL"), RELAY_ANSWER_TIME);
     while (!(await this.#lines.next()).done);
     await this.#child.status;
     clearTimeout(timer);

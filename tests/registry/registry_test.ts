@@ -4,6 +4,7 @@ import { capture } from "../support/harness/process.ts";
 import { jsrFiles, stageJsr } from "../../scripts/release/jsr.ts";
 import { commandsLike } from "../doc_pages.ts";
 import { type Registry, startRegistry } from "./registry.ts";
+import { sendSignal } from "../support/harness/signals.ts";
 
 const { name, version } = JSON.parse(await Deno.readTextFile(new URL("../../deno.json", import.meta.url)));
 
@@ -62,7 +63,7 @@ async function stranger(specifier: string): Promise<Stranger> {
         stdout: "piped",
         stderr: "piped",
       }).spawn();
-      const timer = setTimeout(() => child.kill("SIGKILL"), LIMIT);
+      const timer = setTimeout(() => sendSignal(child, "SIGKILL"), LIMIT);
       const { code, stdout, stderr } = await child.output();
       clearTimeout(timer);
       const text = new TextDecoder();

@@ -12,6 +12,7 @@ import { readLines } from "../support/harness/lines.ts";
 import { capture, mustRun, type RunResult } from "../support/harness/process.ts";
 import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
 import { type Folder, temporaryFolder } from "../repository_copy.ts";
+import { sendSignal } from "../support/harness/signals.ts";
 
 /** The package's folder in a project. */
 export const PACKAGE = "node_modules/@polis/democracy";
@@ -148,7 +149,7 @@ export class Running implements AsyncDisposable {
   }
 
   signal(name: Deno.Signal): void {
-    if (!this.#isOver) this.#child.kill(name);
+    sendSignal(this.#child, name);
   }
 
   /** Sends the signal, and resolves to the exit code. */

@@ -5,6 +5,7 @@ import { freeAddresses } from "../support/harness/addresses.ts";
 import { sleep } from "../support/harness/waiting.ts";
 import { docBlock } from "../doc_pages.ts";
 import { type Tool, toolTest } from "../tools.ts";
+import { sendSignal } from "../support/harness/signals.ts";
 
 const HAPROXY: Tool = { program: "haproxy", probe: ["-v"], debian: "haproxy" };
 
@@ -134,7 +135,7 @@ await toolTest(
         for (let request = 0; request < 20; request++) assert([leader, undefined].includes(await answerer()));
       });
     } finally {
-      haproxy.kill("SIGKILL");
+      sendSignal(haproxy, "SIGKILL");
       await haproxy.status;
       await Promise.all(machines.map(({ sidecar }) => sidecar.kill()));
       await Promise.all(machines.map(({ application }) => application.shutdown()));

@@ -7,6 +7,7 @@ import { until } from "../support/harness/waiting.ts";
 import { docBlock } from "../doc_pages.ts";
 import { openPool } from "./postgres_clients.ts";
 import { eventually, serverTest } from "./support.ts";
+import { sendSignal } from "../support/harness/signals.ts";
 
 /** How long a step may take on a busy machine, in ms. */
 const LIMIT = 60_000;
@@ -51,14 +52,14 @@ class Replica implements AsyncDisposable {
 
   /** Sends SIGTERM, after which the process must exit by itself and without an error. */
   async stop(): Promise<void> {
-    this.#child.kill("SIGTERM");
+    sendSignal(this.#child, "SIGTERM");
     await until("the replica exits", () => this.#status !== undefined, LIMIT);
     assertEquals(this.#status?.code, 0, this.output);
     assert(!this.output.includes("ClosedError"), this.output);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.#status === undefined) this.#child.kill("SIGKILL");
+    sendSignal(this.#child, "SIGKILL");
     await this.#ended;
   }
 }

@@ -8,6 +8,7 @@ import { Conversation } from "../../../tests/support/harness/conversation.ts";
 import { readLines } from "../../../tests/support/harness/lines.ts";
 import { until } from "../../../tests/support/harness/waiting.ts";
 import type { Program } from "./contender.ts";
+import { sendSignal } from "../../../tests/support/harness/signals.ts";
 
 /** The result of a member's leadership check. */
 export interface Answer {
@@ -115,13 +116,13 @@ export class Rival {
   /** Sends a signal and returns the time in Unix ms. */
   signal(name: Deno.Signal): number {
     const at = Date.now();
-    this.#child.kill(name);
+    sendSignal(this.#child, name);
     return at;
   }
 
   /** Waits until the process is gone; kills it if it takes too long. */
   async gone(): Promise<void> {
-    const limit = setTimeout(() => this.#child.kill("SIGKILL"), FAREWELL);
+    const limit = setTimeout(() => sendSignal(this.#child, "SIGKILL"), FAREWELL);
     await this.#over;
     clearTimeout(limit);
     await this.#stdin.close().catch(() => {});
@@ -129,7 +130,7 @@ export class Rival {
 
   /** Kills the process and waits until it is gone. */
   async end(): Promise<void> {
-    if (!this.#hasEnded) this.#child.kill("SIGKILL");
+    sendSignal(this.#child, "SIGKILL");
     await this.gone();
   }
 

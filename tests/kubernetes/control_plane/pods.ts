@@ -5,6 +5,7 @@
  */
 
 import { capture, ROOT } from "../../support/harness/process.ts";
+import { sendSignal } from "../../support/harness/signals.ts";
 
 /** The runtime of a pod's program. */
 export type Runtime = "deno" | "node";
@@ -120,14 +121,14 @@ export class Pod {
   /** Stops the pod gracefully. */
   async stop(): Promise<void> {
     await this.#input.close().catch(() => {});
-    const timer = setTimeout(() => this.#child.kill("SIGKILL"), POD_TIME);
+    const timer = setTimeout(() => sendSignal(this.#child, "SIGKILL"), POD_TIME);
     await Promise.all([this.#child.status, this.#reading]);
     clearTimeout(timer);
   }
 
   /** Kills the pod to simulate a crash. */
   async kill(): Promise<void> {
-    this.#child.kill("SIGKILL");
+    sendSignal(this.#child, "SIGKILL");
     await Promise.all([this.#child.status, this.#reading]);
     await this.#input.abort().catch(() => {});
   }

@@ -9,6 +9,7 @@ import { capture } from "../../support/harness/process.ts";
 import { until } from "../../support/harness/waiting.ts";
 import type { Network } from "../../support/harness/netns/network.ts";
 import type { Task, Word } from "./member.ts";
+import { sendSignal } from "../../support/harness/signals.ts";
 
 const MEMBER = "tests/netns/field/member.ts";
 const WORKER = "src/worker/main.ts";
@@ -51,7 +52,7 @@ export async function startMute(network: Network, place: string): Promise<() => 
   const output = child.stdout.getReader();
   await output.read();
   return async () => {
-    child.kill("SIGKILL");
+    sendSignal(child, "SIGKILL");
     await child.status;
     await output.cancel();
   };
@@ -101,11 +102,7 @@ export class Actor {
 
   /** Kills the process with SIGKILL. */
   async kill(): Promise<void> {
-    try {
-      this.#child.kill("SIGKILL");
-    } catch {
-      // The process has already exited.
-    }
+    sendSignal(this.#child, "SIGKILL");
     await this.#child.status;
     await this.#read;
     await this.#child.stdin.close().catch(() => {});

@@ -12,6 +12,7 @@ import { type Server, startPostgres, startRedis } from "../../support/harness/se
 import { until } from "../../support/harness/waiting.ts";
 import { Network } from "../../support/harness/netns/network.ts";
 import type { Command, Driver, State, Task } from "./member.ts";
+import { sendSignal } from "../../support/harness/signals.ts";
 
 /** The member program. */
 export const APPLICATION = `${ROOT}/tests/netns/stores/member.ts`;
@@ -62,11 +63,7 @@ export class Instance {
   }
 
   async kill(): Promise<void> {
-    try {
-      this.#child.kill("SIGKILL");
-    } catch {
-      // The process has already exited.
-    }
+    sendSignal(this.#child, "SIGKILL");
     await this.#ended;
   }
 

@@ -7,6 +7,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
+import { sendSignal } from "./signals.ts";
 
 const CLI = fileURLToPath(new URL("../../../src/cli/mod.ts", import.meta.url));
 const IMPORT_MAP = fileURLToPath(new URL("../../npm_only.import_map.json", import.meta.url));
@@ -54,9 +55,9 @@ export class Command {
     return this.stdout.split("\n").slice(0, -1).filter((line) => line.startsWith("{")).map((line) => JSON.parse(line));
   }
 
-  signal(name: NodeJS.Signals): void {
+  signal(name: Deno.Signal): void {
     // Avoid `child.kill`, which sends at most one signal per process in Deno.
-    if (!this.#gone) process.kill(this.pid, name);
+    if (!this.#gone) sendSignal(this.pid, name);
   }
 
   /** Kills the process and waits for its exit. Its children may keep running. */

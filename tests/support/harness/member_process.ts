@@ -8,6 +8,7 @@ import { ROOT } from "./process.ts";
 import { Conversation } from "./conversation.ts";
 import { readLines } from "./lines.ts";
 import type { Answers, Command, Line, MemberStatus } from "./protocol.ts";
+import { sendSignal } from "./signals.ts";
 
 /** The known state of a process. */
 export type Condition = "starting" | "running" | "blocked" | "paused" | "killed" | "ended";
@@ -82,7 +83,7 @@ export class MemberProcess {
   signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
     if (this.condition === "killed" || this.condition === "ended") return;
     this.condition = name === "SIGKILL" ? "killed" : name === "SIGSTOP" ? "paused" : "running";
-    this.#child.kill(name);
+    sendSignal(this.#child, name);
   }
 
   /** Resolves when the process is gone. */

@@ -7,6 +7,7 @@
 import { freeAddresses } from "./addresses.ts";
 import { readLines } from "./lines.ts";
 import { capture, mustRun } from "./process.ts";
+import { sendSignal } from "./signals.ts";
 
 /** Postgres and PgBouncer refuse to run as root. */
 const NOBODY = 65_534;
@@ -111,11 +112,7 @@ export class Server implements AsyncDisposable {
   async stop(): Promise<void> {
     const running = this.#running;
     this.#running = undefined;
-    try {
-      running?.child.kill(this.#recipe.crash);
-    } catch {
-      // The process has already exited.
-    }
+    if (running !== undefined) sendSignal(running.child, this.#recipe.crash);
     await running?.ended;
   }
 

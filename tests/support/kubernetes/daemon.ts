@@ -5,6 +5,7 @@
  */
 
 import { sleep } from "../harness/waiting.ts";
+import { sendSignal } from "../harness/signals.ts";
 
 /** Maximum wait for a killed process to exit, in ms. */
 const STOP_TIMEOUT = 15_000;
@@ -48,11 +49,7 @@ export class Daemon {
 
   /** Kills the process and waits up to 15 s for it to exit. */
   async kill(): Promise<void> {
-    try {
-      this.#child.kill("SIGKILL");
-    } catch {
-      // The process has already exited.
-    }
+    sendSignal(this.#child, "SIGKILL");
     let timer: ReturnType<typeof setTimeout> | undefined;
     const late = new Promise<void>((resolve) => timer = setTimeout(resolve, STOP_TIMEOUT));
     await Promise.race([this.#child.status, late]);
