@@ -4,6 +4,7 @@
  * @module
  */
 
+import { RELEASES } from "../../tests/releases/releases.ts";
 import { REPOSITORY_VARIABLE } from "../npm/manifest.ts";
 
 /** A release candidate, as read from the files and git. */
@@ -23,11 +24,19 @@ export interface Candidate {
 /** Semantic Versioning 2, without build metadata, which no registry takes. */
 const VERSION = /^\d+\.\d+\.\d+(-[\da-z.-]+)?$/i;
 
+/** Returns why the next release cannot have this version, if so. */
+export function whyTaken(version: string): string | undefined {
+  const release = RELEASES.find((each) => each.version === version);
+  return release && `the release ${release.commit} already has the version ${version}: raise "version" in deno.json`;
+}
+
 /** Returns the problems that block the release. */
 export function obstaclesOf(candidate: Candidate): readonly string[] {
   const { version, outdated, changelog, tag, repository, changes } = candidate;
   const found: string[] = [];
   if (!VERSION.test(version)) found.push(`"version" in deno.json must be like 1.2.3, got "${version}"`);
+  const taken = whyTaken(version);
+  if (taken !== undefined) found.push(taken);
   if (outdated.length > 0) found.push(`run "deno task build:manifest" to update ${outdated.join(" and ")}`);
   if (tag !== undefined && tag !== `v${version}`) found.push(`the tag must be "v${version}", got "${tag}"`);
   const [, dated] = new RegExp(`^## \\[${version.replaceAll(".", "\\.")}\\] - (.*)$`, "m").exec(changelog) ?? [];

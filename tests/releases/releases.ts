@@ -4,22 +4,27 @@
  * @module
  */
 
+export type Kind = "postgres" | "redis" | "mysql" | "mongodb" | "denoKv" | "s3" | "kubernetes" | "local";
+
 /** A released commit. */
 export interface Release {
   readonly commit: string;
+  /** Its name. The first release has none, and 0.3.0 reports itself as 0.2.0. */
+  readonly version?: string;
   /** The major version of its wire format. */
   readonly wire: number;
   /** The programs in `consumers/` that use what this release added. */
   readonly consumers: readonly string[];
-  /** Whether it has witnesses and jobs. */
-  readonly hasRecords?: true;
+  /** The stores in which it keeps the records of witnesses and jobs. */
+  readonly stores?: readonly Kind[];
 }
 
 export const RELEASES: readonly Release[] = [
   { commit: "9639f21", wire: 1, consumers: ["one_election.mts"] },
-  { commit: "0f30aa5", wire: 2, consumers: ["many_elections.mts"] },
+  { commit: "0f30aa5", version: "0.1.0", wire: 2, consumers: ["many_elections.mts"] },
   {
     commit: "0becef5",
+    version: "0.2.0",
     wire: 2,
     consumers: [
       "hand_overs.mts",
@@ -29,6 +34,22 @@ export const RELEASES: readonly Release[] = [
       "watching_a_witness.mts",
       "witness.mts",
     ],
-    hasRecords: true,
+    stores: ["postgres", "redis", "kubernetes", "local"],
+  },
+  {
+    commit: "608ed1cf",
+    version: "0.3.0",
+    wire: 2,
+    consumers: [
+      "adaptive_outage.mts",
+      "job_control.mts",
+      "more_stores.mts",
+      "nestjs.mts",
+      "page.mts",
+      "postgres_table.mts",
+      "store_proofs.mts",
+      "store_urls.mts",
+    ],
+    stores: ["postgres", "redis", "mysql", "mongodb", "denoKv", "s3", "kubernetes", "local"],
   },
 ];

@@ -27,6 +27,7 @@ Deno.test("release: each problem is reported with its value", () => {
     [{ changelog: "## [1.2.2] - 2026-01-31" }, /CHANGELOG\.md must have a section "## \[1\.2\.3\]/],
     [{ changelog: "## [1.2.3] - unreleased" }, /a date like 2026-01-31, got "unreleased"/],
     [{ changelog: "## [1x2x3] - 2026-01-31" }, /must have a section/],
+    [{ version: "0.3.0", tag: "v0.3.0", changelog: "## [0.3.0] - 2026-01-31" }, /608ed1cf already has the version/],
     [{ repository: undefined }, /DEMOCRACY_REPOSITORY/],
     [{ changes: ["mod.ts"] }, /uncommitted changes: mod\.ts/],
   ];
