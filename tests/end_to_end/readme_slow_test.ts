@@ -20,7 +20,6 @@ class Program {
   stderr = "";
   readonly ended: Promise<Deno.CommandStatus>;
   readonly #child: Deno.ChildProcess;
-  #gone = false;
 
   constructor(file: string, address: string, home?: string) {
     const permissions = home === undefined ? ["--no-prompt", "--allow-net", "--allow-read"] : ["-A"];
@@ -35,10 +34,7 @@ class Program {
       this.#read(this.#child.stdout, (text) => this.stdout += text),
       this.#read(this.#child.stderr, (text) => this.stderr += text),
     ];
-    this.ended = Promise.all([this.#child.status, ...reading]).then(([status]) => {
-      this.#gone = true;
-      return status;
-    });
+    this.ended = Promise.all([this.#child.status, ...reading]).then(([status]) => status);
   }
 
   async #read(stream: ReadableStream<Uint8Array>, take: (text: string) => void): Promise<void> {

@@ -13,11 +13,11 @@ const COMMAND = "node_modules/.bin/democracy";
 const TOKEN = "let-me-in";
 const PATIENCE = 30_000;
 
-/** The help of each command. It decides what is asked of both packages. */
-export type Help = ReadonlyMap<string, string>;
+/** The help of each command. */
+type Help = ReadonlyMap<string, string>;
 
 /** Reads the help of each command. */
-export async function helpOf(project: Project): Promise<Help> {
+async function helpOf(project: Project): Promise<Help> {
   const { stdout } = await runIn(project, [COMMAND, "--help"]);
   const help = new Map([["democracy", stdout]]);
   for (const [, name = ""] of stdout.matchAll(/^ {2}(?!help)(\w+) \[/gmu)) {
@@ -26,7 +26,7 @@ export async function helpOf(project: Project): Promise<Help> {
   return help;
 }
 
-function helpFacts(help: Help): string[] {
+export function helpFacts(help: Help): string[] {
   return [...help].flatMap(([name, text]) => {
     const options = text.split(/^Examples:/mu)[0]!;
     const flags = options.matchAll(/^ {2}(?:-\w, )?(--[\w-]+)(?: ([<[]))?/gmu);
@@ -43,7 +43,7 @@ function helpFacts(help: Help): string[] {
 }
 
 /** The path and type of each field. */
-function jsonFacts(path: string, value: unknown): string[] {
+export function jsonFacts(path: string, value: unknown): string[] {
   if (value === null) return [path];
   if (typeof value !== "object") return [path, `${path}: ${typeof value}`];
   if (Array.isArray(value)) return [path, ...value.flatMap((item) => jsonFacts(`${path}[]`, item))];
@@ -52,7 +52,7 @@ function jsonFacts(path: string, value: unknown): string[] {
   return [path, ...Object.entries(value).flatMap(([name, field]) => jsonFacts(`${path}.${name}`, field))];
 }
 
-function metricFacts(text: string): string[] {
+export function metricFacts(text: string): string[] {
   const types = [...text.matchAll(/^# TYPE (.*)$/gmu)].map(([, metric]) => `metric ${metric}`);
   const labels = [...text.matchAll(/^(\w+)\{(.*)\} /gmu)]
     .flatMap(([, name, all]) => all!.match(/\w+(?==")/gu)!.map((label) => `metric ${name} has ${label}`));
@@ -174,12 +174,9 @@ async function otherFacts(project: Project, help: Help): Promise<string[]> {
   ];
 }
 
-/** Returns the facts of a project's package. `asked` is the release's help. */
-export async function factsOf(project: Project, asked: Help): Promise<Set<string>> {
-  const parts = await Promise.all([
-    sidecarFacts(project, asked),
-    execFacts(project),
-    helpOf(project).then(async (help) => [...helpFacts(help), ...await otherFacts(project, help)]),
-  ]);
-  return new Set(parts.flat());
+/** Returns the facts of a project's package. */
+export async function factsOf(project: Project): Promise<Set<string>> {
+  const help = await helpOf(project);
+  const parts = await Promise.all([sidecarFacts(project, help), execFacts(project), otherFacts(project, help)]);
+  return new Set([...helpFacts(help), ...parts.flat()]);
 }

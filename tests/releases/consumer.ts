@@ -5,12 +5,12 @@
  */
 
 import ts from "typescript";
-import { compilerOptions, publicNames } from "./declarations.ts";
+import { programOf, publicNames } from "./declarations.ts";
 import { type Project, runIn } from "./projects.ts";
 
 /** Returns the compiler's errors, and the failure of each consumer that does not run to its end. */
 export async function consumerBreaks(project: Project, consumers: readonly string[]): Promise<string[]> {
-  const program = ts.createProgram(consumers.map((name) => `${project.cwd}/${name}`), compilerOptions(project));
+  const program = programOf(project, consumers.map((name) => `${project.cwd}/${name}`));
   const breaks = ts.getPreEmitDiagnostics(program).map(({ file, start = 0, messageText }) =>
     `line ${file ? file.getLineAndCharacterOfPosition(start).line + 1 : "?"} of ${file?.fileName.split("/").at(-1)}: ` +
     ts.flattenDiagnosticMessageText(messageText, " ")

@@ -7,6 +7,8 @@
  * @module
  */
 
+import { mkdirSync } from "node:fs";
+import { dirname } from "node:path";
 import ts from "typescript";
 import { PACKAGE, type Project } from "./projects.ts";
 
@@ -16,7 +18,7 @@ type Flow = "gets" | "gives";
 const REVERSE = { gets: "gives", gives: "gets" } as const;
 
 /** The options of a strict Node project. */
-export function compilerOptions({ cwd }: Project): ts.CompilerOptions {
+function compilerOptions({ cwd }: Project): ts.CompilerOptions {
   return {
     strict: true,
     skipLibCheck: true,
@@ -28,6 +30,21 @@ export function compilerOptions({ cwd }: Project): ts.CompilerOptions {
   };
 }
 
+/** Parsing the standard library and Node's types is most of a program's cost. */
+const parsed = new Map<string, ts.SourceFile | undefined>();
+
+/** Returns the program of these files, which must not change afterwards. */
+export function programOf(project: Project, files: readonly string[]): ts.Program {
+  const options = compilerOptions(project);
+  const host = ts.createCompilerHost(options);
+  const { getSourceFile } = host;
+  host.getSourceFile = (path, ...rest) => {
+    if (!parsed.has(path)) parsed.set(path, getSourceFile(path, ...rest));
+    return parsed.get(path);
+  };
+  return ts.createProgram(files, options, host);
+}
+
 /** The package's entry points, as a program imports them. */
 function entriesOf({ cwd }: Project): string[] {
   const { name, exports } = JSON.parse(Deno.readTextFileSync(`${cwd}/${PACKAGE}/package.json`));
@@ -37,7 +54,7 @@ function entriesOf({ cwd }: Project): string[] {
 /** The declarations of several packages in one program. */
 class Declarations {
   readonly checker: ts.TypeChecker;
-  readonly #program: ts.Program;
+  readonly program: ts.Program;
   readonly #options: ts.CompilerOptions;
 
   constructor(projects: readonly Project[]) {
@@ -45,23 +62,21 @@ class Declarations {
     const files = projects.flatMap((project) =>
       entriesOf(project).flatMap((entry) => this.#fileOf(project, entry) ?? [])
     );
-    const host = ts.createCompilerHost(this.#options);
-    // The compiler would treat two packages of one name and version as the same.
-    host.readFile = (path) =>
-      ts.sys.readFile(path)?.replace(path.endsWith("package.json") ? '"version"' : /$^/u, '"_"');
-    this.#program = ts.createProgram(files, this.#options, host);
-    this.checker = this.#program.getTypeChecker();
+    this.program = programOf(projects[0]!, files);
+    this.checker = this.program.getTypeChecker();
   }
 
   #fileOf({ cwd }: Project, entry: string): string | undefined {
     const mode = ts.ModuleKind.ESNext;
-    return ts.resolveModuleName(entry, `${cwd}/main.mts`, this.#options, ts.sys, undefined, undefined, mode)
+    const file = ts.resolveModuleName(entry, `${cwd}/main.mts`, this.#options, ts.sys, undefined, undefined, mode)
       .resolvedModule?.resolvedFileName;
+    // A project inside another would fall back on the outer package.
+    return file?.startsWith(Deno.realPathSync(cwd)) ? file : undefined;
   }
 
   /** The exports of an entry point by name. Undefined if the package lacks the entry. */
   exportsOf(project: Project, entry: string): Map<string, ts.Symbol> | undefined {
-    const file = this.#program.getSourceFile(this.#fileOf(project, entry) ?? "");
+    const file = this.program.getSourceFile(this.#fileOf(project, entry) ?? "");
     const module = file && this.checker.getSymbolAtLocation(file);
     const resolve = (each: ts.Symbol) => each.flags & ts.SymbolFlags.Alias ? this.checker.getAliasedSymbol(each) : each;
     return module && new Map(this.checker.getExportsOfModule(module).map((each) => [each.name, resolve(each)]));
@@ -210,7 +225,7 @@ function fewest(results: readonly string[][]): string[] {
 
 /** Returns each change in today's declarations that could stop a program for the release from compiling. */
 export function typeBreaks(release: Project, today: Project): string[] {
-  const declarations = new Declarations([release, today]);
+  const declarations = new Declarations([today, release]);
   const { checker } = declarations;
   const comparison = new Comparison(checker);
   const meanings = [
@@ -229,6 +244,30 @@ export function typeBreaks(release: Project, today: Project): string[] {
     );
   });
   return [...new Set(breaks)];
+}
+
+/** Returns the texts of a package's declarations by path, without their documentation. */
+export function declarationsOf(project: Project): Record<string, string> {
+  const root = Deno.realPathSync(`${project.cwd}/${PACKAGE}`);
+  const { name, type, exports } = JSON.parse(Deno.readTextFileSync(`${root}/package.json`));
+  const texts: Record<string, string> = { "package.json": JSON.stringify({ name, type, exports }) };
+  const nested = ts.sys.readFile(`${root}/types/package.json`);
+  if (nested !== undefined) texts["types/package.json"] = nested;
+  for (const { fileName, text } of new Declarations([project]).program.getSourceFiles()) {
+    if (!fileName.startsWith(root)) continue;
+    texts[fileName.slice(root.length + 1)] = text
+      .replaceAll(/\/\*\*[^]*?\*\/\s*/gu, (comment) => comment.includes("@ignore") ? "/** @ignore */ " : "");
+  }
+  return texts;
+}
+
+/** Returns a project whose package has these texts. */
+export function projectOf(cwd: string, texts: Readonly<Record<string, string>>): Project {
+  for (const [path, text] of Object.entries(texts)) {
+    mkdirSync(dirname(`${cwd}/${PACKAGE}/${path}`), { recursive: true });
+    Deno.writeTextFileSync(`${cwd}/${PACKAGE}/${path}`, text);
+  }
+  return { cwd };
 }
 
 /** Returns the names that a consumer must use: all exports, the members of classes, the options and the events. */

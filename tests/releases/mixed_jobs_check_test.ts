@@ -3,11 +3,9 @@
 import { assertEquals } from "@std/assert";
 import { pathToFileURL } from "node:url";
 import { quiet } from "../support/harness/members.ts";
-import { mustRun } from "../support/harness/process.ts";
 import * as today from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { temporaryFolder } from "../repository_copy.ts";
-import { whyNoHistory } from "./projects.ts";
+import { treeOf, unless, whyNoHistory } from "./history.ts";
 
 const SECOND = 1000;
 const DECLARE = {
@@ -16,9 +14,7 @@ const DECLARE = {
 };
 
 async function loadRelease() {
-  using tree = temporaryFolder();
-  await mustRun("git", ["archive", "--output", `${tree.cwd}/tree.tar`, "0becef5", "src"]);
-  await mustRun("tar", ["-xf", "tree.tar"], tree);
+  using tree = await treeOf("0becef5", "src");
   const load = (folder) => import(pathToFileURL(`${tree.cwd}/src/${folder}/mod.ts`).href);
   return { ...await load("jobs"), ...await load("testing") };
 }
@@ -43,12 +39,7 @@ async function textsOfRun(declare) {
   return texts;
 }
 
-const why = await whyNoHistory();
-const ignore = why !== undefined;
-
-Deno.test(`0becef5 begins no run beside a lease in the record${ignore ? ` (skipped: ${why})` : ""}`, {
-  ignore,
-}, async () => {
+Deno.test(unless(await whyNoHistory(), "0becef5 begins no run beside a lease in the record"), async () => {
   const release = await loadRelease();
   const runsAfter = async (declare, text, ms) => {
     await using fake = new release.FakeDemocracy({ logger: quiet });

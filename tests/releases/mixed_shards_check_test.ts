@@ -2,13 +2,11 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { pathToFileURL } from "node:url";
-import { mustRun } from "../support/harness/process.ts";
 import { resignationFor } from "../support/harness/relocation.ts";
 import type { InputEvent } from "../../src/core/input.ts";
 import { createMember, type MemberState, step } from "../../src/core/step.ts";
 import { createWire, type Wire } from "../../src/wire/wire.ts";
-import { temporaryFolder } from "../repository_copy.ts";
-import { whyNoHistory } from "./projects.ts";
+import { treeOf, unless, whyNoHistory } from "./history.ts";
 
 const SHARDS = Array.from({ length: 12 }, (_, index) => `orders-${index}`);
 const ADDRESSES = [1, 2, 3].map((host) => `10.0.0.${host}:7000`);
@@ -28,9 +26,7 @@ interface Member {
 }
 
 async function loadRelease(): Promise<Code> {
-  using tree = temporaryFolder();
-  await mustRun("git", ["archive", "--output", `${tree.cwd}/tree.tar`, "0f30aa5", "src"]);
-  await mustRun("tar", ["-xf", "tree.tar"], tree);
+  using tree = await treeOf("0f30aa5", "src");
   const [core, wire] = await Promise.all(
     ["core/citizen.ts", "wire/wire.ts"].map((path) => import(pathToFileURL(`${tree.cwd}/src/${path}`).href)),
   );
@@ -113,12 +109,7 @@ class MixedCluster {
   }
 }
 
-const why = await whyNoHistory();
-const ignore = why !== undefined;
-
-Deno.test(`shards rest at each stage of an upgrade and a rollback${ignore ? ` (skipped: ${why})` : ""}`, {
-  ignore,
-}, async () => {
+Deno.test(unless(await whyNoHistory(), "shards rest at each stage of an upgrade and a rollback"), async () => {
   const release = await loadRelease();
   const cluster = new MixedCluster();
   for (const index of ADDRESSES.keys()) cluster.start(index, release);

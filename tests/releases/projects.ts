@@ -4,7 +4,7 @@
  * @module
  */
 
-import { assertMatch } from "@std/assert";
+import { createHash } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { currentNpm } from "../../scripts/build_npm.ts";
 import { cacheHome } from "../support/harness/cache.ts";
@@ -13,10 +13,19 @@ import { capture, mustRun, type RunResult } from "../support/harness/process.ts"
 import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
 import { type Folder, temporaryFolder } from "../repository_copy.ts";
 import { sendSignal } from "../support/harness/signals.ts";
+import { treeOf } from "./history.ts";
 
 /** The package's folder in a project. */
 export const PACKAGE = "node_modules/@polis/democracy";
-const CONSUMERS_NEED = ["kubernetes-models@4", "@types/node@20", "@nestjs/core@11"];
+export const FOR_CONSUMERS = ["kubernetes-models@4", "@types/node@20", "@nestjs/core@11"];
+/** The stores' drivers, and what the sources of the releases import. */
+export const FOR_MEMBERS = [
+  ...["pg@8", "ioredis@5", "mysql2@3", "mongodb@7", "@deno/kv@0.14", "@aws-sdk/client-s3@3"],
+  ...["@logtape/logtape@2", "croner@11", "devalue@5"],
+];
+/** The ms between two looks at a program's output. */
+export const POLL = 25;
+const CACHE = `${cacheHome()}/democracy-releases`;
 
 /** A project, and the Node that runs its programs. */
 export interface Project {
@@ -24,50 +33,26 @@ export interface Project {
   readonly node?: string;
 }
 
-/** Returns why this checkout has no releases to build, if so. */
-export async function whyNoHistory(): Promise<string | undefined> {
-  const { ok, stdout } = await capture("git", ["rev-parse", "--is-shallow-repository"]);
-  if (!ok) return "this is not a git checkout";
-  return stdout.trim() === "true" ? 'the clone is shallow; run "git fetch --unshallow"' : undefined;
+/** Keeps test files that run side by side from making the same thing at once. */
+async function locked<Value>(name: string, make: () => Promise<Value>): Promise<Value> {
+  mkdirSync(CACHE, { recursive: true });
+  using file = await Deno.open(`${CACHE}/${name}.lock`, { create: true, write: true });
+  await file.lock(true);
+  return await make();
 }
 
-/** Builds a commit's tarball with that commit's own script, once for each machine. */
-async function tarballOf(commit: string): Promise<string> {
-  const cached = `${cacheHome()}/democracy-releases/${commit}.tgz`;
-  if (existsSync(cached)) return cached;
-  using tree = temporaryFolder();
-  await mustRun("git", ["archive", "--output", `${tree.cwd}/tree.tar`, commit]);
-  await mustRun("tar", ["-xf", "tree.tar"], tree);
-  // Without JSR, every machine builds the same way.
-  await mustRun(Deno.execPath(), ["run", "--quiet", "-A", "scripts/build_npm.ts"], {
-    ...tree,
-    env: { JSR_URL: "file:///none/" },
+/** Installs these packages once for each machine, because they have thousands of files. Returns their `node_modules`. */
+function sharedModules(packages: readonly string[]): Promise<string> {
+  const name = createHash("sha256").update(String(packages)).digest("hex").slice(0, 16);
+  return locked(name, async () => {
+    const folder = `${CACHE}/${name}`;
+    if (!existsSync(folder)) {
+      const cwd = Deno.makeTempDirSync({ dir: CACHE });
+      await mustRun(NPM, [...INSTALL, "--prefix", cwd, ...packages], { cwd });
+      renameSync(cwd, folder);
+    }
+    return `${folder}/node_modules`;
   });
-  const name = readdirSync(`${tree.cwd}/npm`).find((each) => each.endsWith(".tgz"));
-  mkdirSync(`${cacheHome()}/democracy-releases`, { recursive: true });
-  cpSync(`${tree.cwd}/npm/${name}`, `${cached}.${Deno.pid}`);
-  renameSync(`${cached}.${Deno.pid}`, cached);
-  return cached;
-}
-
-async function projectWith(packages: readonly string[]): Promise<Folder> {
-  const project = temporaryFolder();
-  await Deno.writeTextFile(`${project.cwd}/package.json`, "{}");
-  await mustRun(NPM, [...INSTALL, ...packages], project);
-  return project;
-}
-
-const shared = new Map<string, Folder>();
-
-/** Installs these packages once, because they have thousands of files. Returns their `node_modules`. */
-async function sharedModules(packages: readonly string[]): Promise<string> {
-  const key = packages.join(" ");
-  if (!shared.has(key)) {
-    const project = await projectWith(packages);
-    globalThis.addEventListener("unload", () => project[Symbol.dispose]());
-    shared.set(key, project);
-  }
-  return `${shared.get(key)!.cwd}/node_modules`;
 }
 
 /** Links each package of `from` that `to` lacks. */
@@ -79,36 +64,58 @@ function linkPackages(from: string, to: string): void {
   }
 }
 
-/** Installs a commit's package, or today's, with `others`, and copies the test programs beside it. */
-export async function install(commit?: string, others: readonly string[] = CONSUMERS_NEED): Promise<Folder> {
-  const project = await projectWith([commit === undefined ? await currentNpm() : await tarballOf(commit)]);
-  linkPackages(await sharedModules(others), `${project.cwd}/node_modules`);
+/** Returns a project with the test programs, and an empty folder for the package. */
+function emptyProject(): Folder {
+  const project = temporaryFolder();
+  mkdirSync(`${project.cwd}/${PACKAGE}`, { recursive: true });
+  Deno.writeTextFileSync(`${project.cwd}/package.json`, "{}");
   for (const folder of ["consumers", "programs"]) {
     cpSync(new URL(folder, import.meta.url), project.cwd, { recursive: true });
   }
   return project;
 }
 
-/** Copies a project and breaks its package. Each edit replaces a pattern in all files, and must match somewhere. */
-export function withBreaks({ cwd }: Project, edits: readonly (readonly [RegExp, string])[]): Folder {
-  const copy = temporaryFolder();
-  rmSync(copy.cwd, { recursive: true });
-  cpSync(cwd, copy.cwd, { recursive: true, verbatimSymlinks: true });
-  const files = readdirSync(`${copy.cwd}/${PACKAGE}`, { recursive: true, encoding: "utf8" })
-    .filter((name) => /\.[cm]?[jt]s$/u.test(name)).map((name) => `${copy.cwd}/${PACKAGE}/${name}`);
-  for (const [pattern, replacement] of edits) {
-    const matching = files.filter((file) => Deno.readTextFileSync(file).search(pattern) !== -1);
-    if (matching.length === 0) throw new Error(`The planted break ${pattern} no longer fits the package`);
-    for (const file of matching) {
-      Deno.writeTextFileSync(file, Deno.readTextFileSync(file).replace(pattern, replacement));
-    }
+/** Installs a tarball, by default today's, with these lists of other packages. */
+export async function install(others: readonly string[][], tarball?: string): Promise<Folder> {
+  tarball ??= await locked("build", currentNpm);
+  const project = emptyProject();
+  const [cwd, modules] = [`${project.cwd}/${PACKAGE}`, `${project.cwd}/node_modules`];
+  await mustRun("tar", ["-xzf", tarball, "--strip-components=1"], { cwd });
+  const { bin, dependencies } = JSON.parse(Deno.readTextFileSync(`${cwd}/package.json`));
+  mkdirSync(`${modules}/.bin`);
+  symlinkSync(`${cwd}/${bin.democracy}`, `${modules}/.bin/democracy`);
+  for (const packages of [Object.entries(dependencies).map((each) => each.join("@")), ...others]) {
+    linkPackages(await sharedModules(packages), modules);
   }
-  return copy;
+  return project;
 }
 
-/** Asserts that a check has found each planted break. */
-export function assertFinds(breaks: readonly string[], ...wanted: RegExp[]): void {
-  for (const pattern of wanted) assertMatch(breaks.join("\n"), pattern);
+/** Makes a package of what a member needs from a release's sources. Its own build takes many times as long. */
+export async function bundleRelease(commit: string): Promise<Folder> {
+  const { build, stop } = await import("esbuild");
+  using tree = await treeOf(commit, "deno.json", "mod.ts", "src");
+  const [modules, project] = [await sharedModules(FOR_MEMBERS), emptyProject()];
+  const { name, exports } = JSON.parse(Deno.readTextFileSync(`${tree.cwd}/deno.json`));
+  // The library looks for its worker in `main.js`.
+  const files = Object.entries({
+    ".": "mod",
+    "./worker": "main",
+    "./jobs": "jobs",
+    "./witness": "witness",
+    "./kubernetes": "kubernetes",
+  })
+    .filter(([entry]) => entry in exports);
+  const outdir = `${project.cwd}/${PACKAGE}`;
+  await build({
+    ...{ bundle: true, splitting: true, platform: "node", format: "esm", target: "node20" } as const,
+    entryPoints: Object.fromEntries(files.map(([entry, file]) => [file, `${tree.cwd}/${exports[entry]}`])),
+    nodePaths: [modules],
+    outdir,
+  }).finally(stop);
+  const entries = Object.fromEntries(files.map(([entry, file]) => [entry, `./${file}.js`]));
+  Deno.writeTextFileSync(`${outdir}/package.json`, JSON.stringify({ name, type: "module", exports: entries }));
+  linkPackages(modules, `${project.cwd}/node_modules`);
+  return project;
 }
 
 /** Runs a program in the project to its end, with a temporary HOME. */
@@ -125,8 +132,9 @@ export async function runIn(
 export class Running implements AsyncDisposable {
   /** The lines of its standard output so far. */
   readonly lines: string[] = [];
+  /** Resolves to its exit code, once all its output is here. */
+  readonly ended: Promise<number>;
   readonly #child: Deno.ChildProcess;
-  readonly #ended: Promise<number>;
   readonly #home = temporaryFolder();
   #isOver = false;
   stderr = "";
@@ -141,7 +149,7 @@ export class Running implements AsyncDisposable {
       for await (const line of readLines(this.#child.stdout)) this.lines.push(line);
     })();
     const status = this.#child.status.finally(() => this.#isOver = true);
-    this.#ended = Promise.all([status, output, errors]).then(([{ code }]) => code);
+    this.ended = Promise.all([status, output, errors]).then(([{ code }]) => code);
   }
 
   get isOver(): boolean {
@@ -155,7 +163,7 @@ export class Running implements AsyncDisposable {
   /** Sends the signal, and resolves to the exit code. */
   end(name: Deno.Signal): Promise<number> {
     this.signal(name);
-    return this.#ended;
+    return this.ended;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -24,7 +24,9 @@ interface Lines {
   /** `waited` is the ms since the member's start. */
   readonly begin: Edge & { readonly waited: number };
   readonly end: Edge;
-  readonly firing: Firing;
+  readonly firing: Firing & { readonly waited: number };
+  /** What `jobAdmin` shows as the member closes: the paused jobs, and the start of each run in the schedule's history. */
+  readonly control: { readonly paused: readonly string[]; readonly history: readonly number[] };
   /** The work of `runOnce` runs. */
   readonly migration: { readonly attempt: number };
   /** `runOnce` has resolved. */
@@ -51,6 +53,8 @@ export interface Settings {
   readonly tick?: { readonly takes: number; readonly hangsAt?: number };
   /** The name of a second `runOnce`. */
   readonly newJob?: string;
+  /** Declares a second schedule, and pauses it. */
+  readonly pauses?: boolean;
   readonly [option: string]: unknown;
 }
 

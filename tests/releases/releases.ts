@@ -1,5 +1,5 @@
 /**
- * The released commits, oldest first. To add a release, add its line.
+ * The released commits, oldest first. To add a release, add its line and run `add.ts`.
  *
  * @module
  */
@@ -17,6 +17,8 @@ export interface Release {
   readonly consumers: readonly string[];
   /** The stores in which it keeps the records of witnesses and jobs. */
   readonly stores?: readonly Kind[];
+  /** Whether its jobs have histories and commands, and its schedules a lease in the record. */
+  readonly hasJobControl?: true;
 }
 
 export const RELEASES: readonly Release[] = [
@@ -51,5 +53,6 @@ export const RELEASES: readonly Release[] = [
       "store_urls.mts",
     ],
     stores: ["postgres", "redis", "mysql", "mongodb", "denoKv", "s3", "kubernetes", "local"],
+    hasJobControl: true,
   },
 ];

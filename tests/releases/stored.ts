@@ -1,19 +1,19 @@
 /**
- * Opens what a release stored. Each release writes its fixtures once, into `fixtures/`, where they are committed.
+ * Opens the Leases and the state file that a release left.
  *
  * @module
  */
 
-import { existsSync, mkdirSync, rmSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { existsSync, rmSync } from "node:fs";
 import { FakeApiServer, type Json } from "../kubernetes/fake/api_server.ts";
+import { fixturePath, readFixture, writeFixture } from "./fixtures.ts";
 import { type Project, runIn } from "./projects.ts";
 
 const LEASES = "/apis/coordination.k8s.io/v1/namespaces/shop/leases";
 /** The new leader's clock is this far behind, in ms, so that only the stored data keeps tokens from falling. */
 const BEHIND = 60_000;
 /** Votes count by address, so the port is fixed. It lies below those that other tests use. */
-const MEMBER = { source: "127.0.0.1:19411", interval: 100, timeout: 2000 };
+const MEMBER = { source: "127.0.0.1:19411", interval: 100, timeout: 2000, patience: 30_000 };
 
 interface StoredLease {
   readonly election?: string;
@@ -27,11 +27,6 @@ interface Led {
   readonly waited: number;
 }
 
-/** Returns the folder of a release's fixtures. */
-export function folderOf(commit: string): string {
-  return fileURLToPath(new URL(`fixtures/${commit}`, import.meta.url));
-}
-
 /** Runs a program that prints JSON. */
 async function ask<Answer>(project: Project, program: string, request: object): Promise<Answer> {
   const { ok, stdout, stderr } = await runIn(project, [program, JSON.stringify(request)]);
@@ -39,29 +34,23 @@ async function ask<Answer>(project: Project, program: string, request: object): 
   return JSON.parse(stdout);
 }
 
-/** Has the release write its fixtures unless they exist. Returns whether it did. */
-export async function writeFixtures(commit: string, release: Project, names: readonly string[]): Promise<boolean> {
-  const folder = folderOf(commit);
-  if (existsSync(`${folder}/leases.json`)) return false;
-  mkdirSync(folder, { recursive: true });
-  const write = (name: string, value: unknown) =>
-    Deno.writeTextFile(`${folder}/${name}`, `${JSON.stringify(value, null, 2)}\n`);
+/** Has the release write its Leases and its state file. `names` are its public names. */
+export async function writeTokens(commit: string, release: Project, names: readonly string[]): Promise<void> {
   await using api = await FakeApiServer.start();
   const leases = [];
   for (const election of names.includes("election") ? [undefined, "invoices", "Bücher/2"] : [undefined]) {
     const token = await ask(release, "lease.mjs", { options: api.options, term: Date.now(), election });
     leases.push({ election, token, lease: api.requests("write").at(-1)?.body });
   }
-  await write("leases.json", leases);
-  if (!names.includes("state")) return true;
-  const leads = await ask<Led[]>(release, "state.mjs", { ...MEMBER, state: `${folder}/state`, patience: 30_000 });
-  await write("tokens.json", Object.fromEntries(leads.map(({ name, token }) => [name, token])));
-  return true;
+  writeFixture(commit, "leases.json", leases);
+  if (!names.includes("state")) return;
+  const leads = await ask<Led[]>(release, "state.mjs", { ...MEMBER, state: fixturePath(commit, "state") });
+  writeFixture(commit, "tokens.json", Object.fromEntries(leads.map(({ name, token }) => [name, token])));
 }
 
 /** Returns each Lease of the release on which today's token would not be the next one. */
 export async function leaseBreaks(commit: string, today: Project): Promise<string[]> {
-  const stored: StoredLease[] = JSON.parse(await Deno.readTextFile(`${folderOf(commit)}/leases.json`));
+  const stored: StoredLease[] = readFixture(commit, "leases.json");
   await using api = await FakeApiServer.start();
   const breaks: string[] = [];
   for (const { election, token, lease } of stored) {
@@ -72,18 +61,22 @@ export async function leaseBreaks(commit: string, today: Project): Promise<strin
   return breaks;
 }
 
-/** Returns what today's code loses of the release's state file. It must lead within `patience` ms. */
-export async function stateBreaks(commit: string, today: Project, patience = 30_000): Promise<string[]> {
-  const folder = folderOf(commit);
-  if (!existsSync(`${folder}/state`)) return [];
-  const tokens: Record<string, number> = JSON.parse(await Deno.readTextFile(`${folder}/tokens.json`));
+/** Returns what today's code loses of the release's state file. */
+export async function stateBreaks(commit: string, today: Project): Promise<string[]> {
+  if (!existsSync(fixturePath(commit, "state"))) return [];
+  const tokens: Record<string, number> = readFixture(commit, "tokens.json");
   const state = `${today.cwd}/state`;
   rmSync(state, { force: true });
-  await Deno.copyFile(`${folder}/state`, state);
+  await Deno.copyFile(fixturePath(commit, "state"), state);
   // A member that does not trust the file would wait out this quarantine.
-  const request = { ...MEMBER, state, quarantine: 600_000, wall: tokens[""]! - BEHIND, patience };
+  const request = { ...MEMBER, state, quarantine: 600_000, wall: tokens[""]! - BEHIND };
   const leads = await ask<Led[]>(today, "state.mjs", request).catch((error: Error) => error);
   if (leads instanceof Error) return [`the state file does not open: ${leads.message}`];
+  return judgeState(tokens, leads);
+}
+
+/** Returns each stored token or vote that these leads have ignored. */
+export function judgeState(tokens: Readonly<Record<string, number>>, leads: readonly Led[]): string[] {
   return leads.flatMap(({ name, token, waited }) => [
     ...token > tokens[name]! ? [] : [`the token of "${name}" fell from ${tokens[name]} to ${token}`],
     ...waited >= MEMBER.timeout ? [] : [`the stored vote in "${name}" was not kept`],

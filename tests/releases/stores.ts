@@ -1,3 +1,4 @@
+/// <reference lib="deno.unstable" />
 /**
  * Fills and reads each kind of store without the package, so that a package that looks elsewhere finds nothing.
  *
@@ -5,19 +6,33 @@
  */
 
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  statfsSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { hostname } from "node:os";
 import { dirname } from "node:path";
-import { Redis } from "npm:ioredis@^5";
-import pg from "npm:pg@^8";
+import { startMongodb } from "../support/harness/mongodb_servers.ts";
+import { startMariadb } from "../support/harness/mysql_servers.ts";
+import { S3_LOGIN, startMinio } from "../support/harness/s3_servers.ts";
 import { missingServer, type Server, startPostgres, startRedis } from "../support/harness/servers.ts";
 import { FakeApiServer, type Json } from "../kubernetes/fake/api_server.ts";
 import { temporaryFolder } from "../repository_copy.ts";
+import type { Kind } from "./releases.ts";
 
-/** The packages that `programs/recorded.mjs` needs. */
-export const CLIENTS: readonly string[] = ["pg@8", "ioredis@5"];
-export const KINDS = ["postgres", "redis", "kubernetes", "local"] as const;
-export type Kind = typeof KINDS[number];
+const SERVED = {
+  postgres: { tool: "postgres", start: () => startPostgres({ settings: { fsync: "off" } }), open: openPostgres },
+  redis: { tool: "redis", start: () => startRedis({ settings: { databases: "999" } }), open: openRedis },
+  mysql: { tool: "mariadb", start: startMariadb, open: openMysql },
+  mongodb: { tool: "mongodb", start: startMongodb, open: openMongodb },
+  s3: { tool: "minio", start: startMinio, open: openS3 },
+} as const;
 
 const TABLE = "democracy_witness";
 const BOOT_ID = "/proc/sys/kernel/random/boot_id";
@@ -26,10 +41,12 @@ const BOOT_ID = "/proc/sys/kernel/random/boot_id";
 export interface Contents {
   /** The schema of the table in Postgres, unless it is `public`. */
   readonly schema?: string;
-  /** The definition of the table in Postgres. */
+  /** The definition of the table in Postgres or MySQL. */
   readonly columns?: string;
-  /** Rows, keys or files by name. A socket is `null`. */
+  /** Rows, documents, keys, objects or files by name. A socket is `null`. */
   readonly texts?: Readonly<Record<string, string | null>>;
+  /** The metadata of each object in S3. */
+  readonly metadata?: Readonly<Record<string, Record<string, string>>>;
   /** Leases by path. */
   readonly leases?: Readonly<Record<string, Json>>;
 }
@@ -43,41 +60,32 @@ export interface Store extends AsyncDisposable {
 
 /** Returns why there is no store of this kind, if so. */
 export async function whyNo(kind: Kind): Promise<string | undefined> {
-  return kind === "postgres" || kind === "redis" ? await missingServer(kind) : undefined;
+  if (kind === "denoKv") return "openKv" in Deno ? undefined : "Deno runs without --unstable-kv";
+  return kind === "kubernetes" || kind === "local" ? undefined : await missingServer(SERVED[kind].tool);
 }
 
 /** Opens stores. The servers start when they are first needed. */
 export class Stores implements AsyncDisposable {
-  #postgres: Promise<Server> | undefined;
-  #redis: Promise<Server> | undefined;
+  readonly #servers = new Map<Kind, Promise<Server>>();
   #opened = 0;
 
   /** Returns a new store with these contents. */
   async open(kind: Kind, contents: Contents = {}): Promise<Store> {
-    const number = ++this.#opened;
-    switch (kind) {
-      case "postgres":
-        return await openPostgres(await (this.#postgres ??= startPostgres()), number, contents);
-      case "redis":
-        return await openRedis(
-          await (this.#redis ??= startRedis({ settings: { databases: "999" } })),
-          number,
-          contents,
-        );
-      case "kubernetes":
-        return await openLeases(contents);
-      case "local":
-        return openDirectory(contents);
-    }
+    if (kind === "kubernetes") return await openLeases(contents);
+    if (kind === "local") return openDirectory(contents);
+    if (kind === "denoKv") return await openKv(contents);
+    if (!this.#servers.has(kind)) this.#servers.set(kind, SERVED[kind].start());
+    return await SERVED[kind].open(await this.#servers.get(kind)!, ++this.#opened, contents);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const server of [this.#postgres, this.#redis]) await (await server?.catch(() => {}))?.[Symbol.asyncDispose]();
+    for (const server of this.#servers.values()) await (await server?.catch(() => {}))?.[Symbol.asyncDispose]();
   }
 }
 
 /** Runs statements on a connection of their own, and returns the rows of a single one. */
 export async function query(url: string, text: string, values: unknown[] = []): Promise<string[][]> {
+  const { default: pg } = await import("npm:pg@^8");
   const client = new pg.Client(url);
   await client.connect();
   try {
@@ -121,6 +129,7 @@ async function readPostgres(url: string): Promise<Contents> {
 
 async function openRedis(server: Server, number: number, { texts = {} }: Contents): Promise<Store> {
   const url = `${server.url}/${number}`;
+  const { Redis } = await import("npm:ioredis@^5");
   const client = new Redis(url);
   for (const [key, text] of Object.entries(texts)) await client.set(key, text!);
   return {
@@ -130,6 +139,89 @@ async function openRedis(server: Server, number: number, { texts = {} }: Content
       return { texts: Object.fromEntries(await Promise.all(keys.map(async (key) => [key, await client.get(key)]))) };
     },
     [Symbol.asyncDispose]: async () => void await client.quit(),
+  };
+}
+
+async function openMysql(server: Server, number: number, { columns, texts = {} }: Contents): Promise<Store> {
+  const client = await (await import("npm:mysql2@^3/promise")).createConnection({ uri: server.url, rowsAsArray: true });
+  const rowsOf = async (text: string) => (await client.query(text))[0] as unknown as unknown[][];
+  const table = `store_${number}.${TABLE}`;
+  await client.query(`CREATE DATABASE store_${number}`);
+  if (columns !== undefined) {
+    await client.query(`CREATE TABLE ${table} ${columns}`);
+    await client.query(`INSERT INTO ${table} VALUES ?`, [Object.entries(texts)]);
+  }
+  return {
+    address: { kind: "mysql", url: new URL(`store_${number}`, server.url).href },
+    read: async () => ({
+      columns: String(await rowsOf(`SHOW CREATE TABLE ${table}`)).replace(/^[^(]*/u, ""),
+      texts: Object.fromEntries((await rowsOf(`SELECT * FROM ${table}`)).map((row) => row.map(String))),
+    }),
+    [Symbol.asyncDispose]: () => client.end(),
+  };
+}
+
+async function openMongodb(server: Server, number: number, { texts = {} }: Contents): Promise<Store> {
+  const { MongoClient } = await import("npm:mongodb@^7");
+  const url = new URL(`store_${number}`, server.url).href;
+  const client = new MongoClient(url);
+  const collection = client.db().collection<{ _id: string; text: string | null }>(TABLE);
+  for (const [_id, text] of Object.entries(texts)) await collection.insertOne({ _id, text });
+  return {
+    address: { kind: "mongodb", url },
+    read: async () => ({
+      texts: Object.fromEntries(await collection.find().map(({ _id, text }) => [_id, text]).toArray()),
+    }),
+    [Symbol.asyncDispose]: () => client.close(),
+  };
+}
+
+async function openS3({ host, port }: Server, number: number, { texts = {}, metadata }: Contents): Promise<Store> {
+  const { S3 } = await import("npm:@aws-sdk/client-s3@^3");
+  const config = {
+    endpoint: `http://${host}:${port}`,
+    region: "us-east-1",
+    credentials: { ...S3_LOGIN },
+    forcePathStyle: true,
+  };
+  const [client, Bucket] = [new S3(config), `store-${number}`];
+  await client.createBucket({ Bucket });
+  for (const [Key, text] of Object.entries(texts)) {
+    await client.putObject({ Bucket, Key, Body: text!, Metadata: metadata?.[Key] });
+  }
+  return {
+    address: { kind: "s3", config, bucket: Bucket },
+    async read() {
+      const found = { texts: Object(), metadata: Object() };
+      for (const { Key = "" } of (await client.listObjectsV2({ Bucket })).Contents ?? []) {
+        const { Body, Metadata } = await client.getObject({ Bucket, Key });
+        found.texts[Key] = await Body!.transformToString();
+        found.metadata[Key] = Metadata;
+      }
+      return found;
+    },
+    [Symbol.asyncDispose]: () => Promise.resolve(client.destroy()),
+  };
+}
+
+/** A name is a key as JSON, and a text is stored as bytes. */
+async function openKv({ texts = {} }: Contents): Promise<Store> {
+  const folder = temporaryFolder();
+  const path = `${folder.cwd}/kv.sqlite3`;
+  using kv = await Deno.openKv(path);
+  for (const [key, text] of Object.entries(texts)) await kv.set(JSON.parse(key), new TextEncoder().encode(text!));
+  return {
+    address: { kind: "denoKv", url: `denokv:${path}` },
+    async read() {
+      using kv = await Deno.openKv(path);
+      const entries = await Array.fromAsync(kv.list<Uint8Array>({ prefix: [] }));
+      return {
+        texts: Object.fromEntries(
+          entries.map(({ key, value }) => [JSON.stringify(key), new TextDecoder().decode(value)]),
+        ),
+      };
+    },
+    [Symbol.asyncDispose]: () => Promise.resolve(folder[Symbol.dispose]()),
   };
 }
 
@@ -146,9 +238,19 @@ async function openLeases({ leases = {} }: Contents): Promise<Store> {
   };
 }
 
+function digestOf(text: string): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, 16);
+}
+
+/** The kernel, device and file of a socket. A fixture has `ORIGIN` in their place. `local()` compares only the file. */
+function originOf(socket: string): string {
+  const { dev, ino, birthtimeMs, ctimeMs } = statSync(existsSync(socket) ? socket : dirname(socket), { bigint: true });
+  const type = statfsSync(dirname(socket)).type >>> 0;
+  return `${digestOf("")}.${dev}.${digestOf(`${type} ${ino} ${birthtimeMs || ctimeMs / 1000n}`)}`;
+}
+
 /** The end of an entry's name, which tells the machine. A fixture has `.bBOOT.hHOST` in its place. */
 function machineSuffix(): string {
-  const digestOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 16);
   return `.b${existsSync(BOOT_ID) ? digestOf(readFileSync(BOOT_ID, "utf8").trim()) : ""}.h${digestOf(hostname())}`;
 }
 
@@ -165,6 +267,10 @@ function openDirectory({ texts = {} }: Contents): Store {
       renameSync(`${directory}/socket`, path);
     }
   }
+  for (const name of Object.keys(texts).filter((each) => each.endsWith(".ORIGIN"))) {
+    const origin = originOf(`${directory}/${name.replace("origin.ORIGIN", "sock")}`);
+    renameSync(`${directory}/${name}`, `${directory}/${name.replace("ORIGIN", origin)}`);
+  }
   return {
     address: { kind: "local", directory },
     read() {
@@ -172,7 +278,7 @@ function openDirectory({ texts = {} }: Contents): Store {
         const status = statSync(`${directory}/${name}`);
         if (status.isDirectory()) return [];
         const text = status.isFile() ? readFileSync(`${directory}/${name}`, "utf8") : null;
-        return [[name.replace(machineSuffix(), ".bBOOT.hHOST"), text]];
+        return [[name.replace(machineSuffix(), ".bBOOT.hHOST").replace(/(?<=\.origin\.).*/u, "ORIGIN"), text]];
       });
       return Promise.resolve({ texts: Object.fromEntries(files) });
     },

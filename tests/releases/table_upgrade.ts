@@ -17,10 +17,10 @@ const PATIENCE = 60_000;
 /** Checks a move under a running member of the release, and a rollback on a database that today's package set up. */
 export async function holdTableStatements(release: Project, today: Project, stores: Stores): Promise<void> {
   const scenes = [
-    { first: release, next: [today, release], beginning: "BEGIN;\nCREATE SCHEMA" },
-    { first: today, next: [release, today], beginning: "CREATE VIEW public.democracy_witness" },
+    { first: release, next: [today, release], statements: await docBlock("sql", "BEGIN;\nCREATE SCHEMA") },
+    { first: today, next: [release, today], statements: await docBlock("sql", "CREATE VIEW public.democracy_witness") },
   ];
-  for (const [index, { first, next, beginning }] of scenes.entries()) {
+  for (const [index, { first, next, statements }] of scenes.entries()) {
     await using store = await stores.open("postgres");
     const url = String(store.address.url);
     if (index === 0) await query(url, "CREATE ROLE app LOGIN");
@@ -35,7 +35,7 @@ export async function holdTableStatements(release: Project, today: Project, stor
       await using member = new RecordedMember(project, asApp, settings);
       const isDone = (): boolean => member.said("begin").length > 0 && member.said("migrated").length > 0;
       await until("it leads and has migrated", isDone, PATIENCE).catch(() => assert(false, member.report));
-      if (turn === 0) await query(url, await docBlock("sql", beginning));
+      if (turn === 0) await query(url, statements);
       await member.end("SIGTERM");
       migrations.push(member.said("migration").length);
     }

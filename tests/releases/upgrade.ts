@@ -7,11 +7,12 @@
 import { freeAddresses } from "../support/harness/addresses.ts";
 import { until } from "../support/harness/waiting.ts";
 import { temporaryFolder } from "../repository_copy.ts";
-import { type Project, Running } from "./projects.ts";
+import { POLL, type Project, Running } from "./projects.ts";
 
 const SHARDS = Array.from({ length: 20 }, (_, index) => `shard-${index}`);
 /** Longer than any wait below, so a step fails if it needs a lease to expire. State files spare the quarantines. */
 const TIMEOUT = 60_000;
+const PATIENCE = 30_000;
 
 interface View {
   readonly type: "view";
@@ -41,18 +42,23 @@ function viewOf({ lines }: Running): View | undefined {
 }
 
 /** Waits until all agree on an owner for every election, and the leader has renewed its lease with these voters. */
-async function settle(step: string, members: readonly Running[], patience: number): Promise<void> {
+async function settle(step: string, members: readonly Running[]): Promise<void> {
   let least = Infinity;
-  await until(`every election has a leader after ${step}`, () => {
-    const views = members.map(viewOf);
-    const agree = views.every((view) =>
-      view?.isReady && view.members === members.length && !view.owners.includes(null) &&
-      String(view.owners) === String(views[0]?.owners)
-    );
-    const remaining = Math.max(...views.map((view) => view?.remaining ?? 0));
-    least = agree && remaining > 0 ? Math.min(least, remaining) : Infinity;
-    return remaining > least;
-  }, patience);
+  await until(
+    `every election has a leader after ${step}`,
+    () => {
+      const views = members.map(viewOf);
+      const agree = views.every((view) =>
+        view?.isReady && view.members === members.length && !view.owners.includes(null) &&
+        String(view.owners) === String(views[0]?.owners)
+      );
+      const remaining = Math.max(...views.map((view) => view?.remaining ?? 0));
+      least = agree && remaining > 0 ? Math.min(least, remaining) : Infinity;
+      return remaining > least;
+    },
+    PATIENCE,
+    POLL,
+  );
 }
 
 /** Returns each overlap of two leaderships, token that does not grow, and lease that expired. */
@@ -68,8 +74,8 @@ export function judge(edges: readonly Edge[]): string[] {
   });
 }
 
-/** Returns what went wrong. Each step must settle within `patience` ms. */
-export async function upgradeBreaks(release: Project, today: Project, patience = 30_000): Promise<string[]> {
+/** Returns what went wrong. */
+export async function upgradeBreaks(release: Project, today: Project): Promise<string[]> {
   using states = temporaryFolder();
   await using all = new AsyncDisposableStack();
   const peers = await freeAddresses(3);
@@ -92,15 +98,17 @@ export async function upgradeBreaks(release: Project, today: Project, patience =
   const members = peers.map((_, index) => start(release, index));
   const stalls: string[] = [];
   try {
-    await settle("the start", members, 30_000);
+    await settle("the start", members);
     for (const [way, project] of [["upgrade", today], ["rollback", release]] as const) {
       for (const index of members.keys()) {
         members[index]!.signal("SIGTERM");
         // The other two are the only quorum now. At the second member, they run different releases.
-        await settle(`m${index} left in the ${way}`, members.toSpliced(index, 1), patience);
-        await members[index]!.end("SIGCONT");
+        await settle(`m${index} left in the ${way}`, members.toSpliced(index, 1));
+        await until(`m${index} has exited in the ${way}`, () => members[index]!.isOver, PATIENCE, POLL);
+        const code = await members[index]!.ended;
+        if (code !== 0) throw new Error(`m${index} exited with ${code} in the ${way}`);
         members[index] = start(project, index);
-        await settle(`the ${way} of m${index}`, members, patience);
+        await settle(`the ${way} of m${index}`, members);
       }
     }
   } catch (error) {

@@ -7,7 +7,7 @@
 import { freeAddresses } from "../support/harness/addresses.ts";
 import { until } from "../support/harness/waiting.ts";
 import { temporaryFolder } from "../repository_copy.ts";
-import type { Project } from "./projects.ts";
+import { POLL, type Project } from "./projects.ts";
 import { type Firing, PERIOD, RecordedMember } from "./recorded_member.ts";
 import type { Store } from "./stores.ts";
 import { type Edge, judge } from "./upgrade.ts";
@@ -40,7 +40,8 @@ function edgesOf(member: RecordedMember): Edge[] {
   ];
 }
 
-function breaksAmong(members: readonly RecordedMember[]): string[] {
+/** Returns what went wrong, by what these members have said. */
+export function breaksAmong(members: readonly RecordedMember[]): string[] {
   const all = <Type extends Parameters<RecordedMember["said"]>[0]>(type: Type) =>
     members.flatMap((member) => member.said(type));
   const [migrations, hasStalled] = [all("migration"), all("stall").length > 0];
@@ -64,12 +65,11 @@ function agree(members: readonly RecordedMember[]): boolean {
   });
 }
 
-/** Returns what went wrong. With `sought`, it stops as soon as it has found all of those. */
+/** Returns what went wrong. */
 export async function witnessUpgradeBreaks(
   release: Project,
   today: Project,
   store: Store,
-  sought: readonly RegExp[] = [],
 ): Promise<string[]> {
   // The processes of one user on one machine share it.
   using home = temporaryFolder();
@@ -82,9 +82,7 @@ export async function witnessUpgradeBreaks(
     return started.at(-1)!;
   };
   const members: RecordedMember[] = [];
-  const isFound = (): boolean =>
-    sought.length > 0 && sought.every((pattern) => breaksAmong(started).some((text) => pattern.test(text)));
-  const wait = (what: string, isSo: () => boolean) => until(what, () => isSo() || isFound(), PATIENCE);
+  const wait = (what: string, isSo: () => boolean) => until(what, isSo, PATIENCE, POLL);
   const settle = async (step: string): Promise<void> => {
     await wait(`all agree after ${step}`, () => agree(members));
     const now = Date.now();
@@ -96,7 +94,7 @@ export async function witnessUpgradeBreaks(
     while (members.length < SIZE) members.push(await start(release));
     await settle("the start");
     for (const [way, project] of [["upgrade", today], ["rollback", release]] as const) {
-      for (let index = 0; index < SIZE && !isFound(); index++) {
+      for (let index = 0; index < SIZE; index++) {
         const leaving = members[index]!;
         leaving.signal("SIGTERM");
         await wait(`member ${index} has left in the ${way}`, () => leaving.isOver);

@@ -2,11 +2,12 @@
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 
-const { store, cluster, port, wall, tick, newJob, ...options } = JSON.parse(process.argv[2]);
+const { store, cluster, port, wall, tick, newJob, pauses, ...options } = JSON.parse(process.argv[2]);
+const realNow = Date.now;
 if (wall !== undefined) Date.now = () => wall + Math.round(performance.now());
 const { Democracy } = await import("@polis/democracy");
-const { runOnce, schedule } = await import("@polis/democracy/jobs");
-const { local, postgres, redis } = await import("@polis/democracy/witness");
+const { jobAdmin, runOnce, schedule } = await import("@polis/democracy/jobs");
+const { denoKv, local, mongodb, mysql, postgres, redis, s3 } = await import("@polis/democracy/witness");
 
 const say = (line) => console.log(JSON.stringify(line));
 // All processes of a machine share this clock.
@@ -20,6 +21,15 @@ const SET_UPS = {
   async redis({ url }) {
     const { Redis } = await import("ioredis");
     return { cluster, witness: redis(new Redis(url)) };
+  },
+  mysql: async ({ url }) => ({ cluster, witness: mysql(url, { driver: await import("mysql2") }) }),
+  mongodb: async ({ url }) => ({ cluster, witness: mongodb(url, { driver: await import("mongodb") }) }),
+  denoKv: ({ url }) => ({ cluster, witness: denoKv(url) }),
+  async s3({ config, bucket }) {
+    const driver = await import("@aws-sdk/client-s3");
+    // A signature needs the real time.
+    const client = new driver.S3Client({ ...config, systemClockOffset: realNow() - Date.now() });
+    return { cluster, witness: s3(client, { bucket, driver }) };
   },
   async kubernetes({ server, serviceAccount, namespace }) {
     const { kubernetes } = await import("@polis/democracy/kubernetes");
@@ -48,7 +58,9 @@ democracy.whileLeading(async ({ token, signal }) => {
   if (at !== undefined) say({ type: "end", name: "", token, at: Math.min(now(), deadline) });
 });
 
+if (pauses) schedule(democracy, "paused", "0 0 29 2 *", () => {});
 Promise.all([
+  pauses && jobAdmin(democracy).pause("paused"),
   runOnce(democracy, "migration", ({ attempt }) => say({ type: "migration", attempt })),
   newJob && runOnce(democracy, newJob, () => {}),
 ]).then(() => say({ type: "migrated" }), console.error);
@@ -56,7 +68,7 @@ Promise.all([
 if (tick !== undefined) {
   let firings = 0;
   schedule(democracy, "Bücher/tick", "* * * * * *", async ({ at, attempt, token }) => {
-    say({ type: "firing", due: Number(at), attempt, token, at: now() });
+    say({ type: "firing", due: Number(at), attempt, token, at: now(), waited: (now() - started) / 1000 });
     await (++firings === tick.hangsAt ? new Promise(() => {}) : sleep(tick.takes));
   }, { catchUp: "all", timezone: "Europe/Rome" });
 }
@@ -76,5 +88,10 @@ setInterval(() => {
 }, 50);
 process.once("SIGTERM", async () => {
   await democracy.close();
+  if (jobAdmin && tick && newJob) {
+    const admin = jobAdmin(democracy);
+    const paused = (await admin.list()).filter(({ isPaused }) => isPaused).map(({ name }) => name);
+    say({ type: "control", paused, history: (await admin.history("Bücher/tick")).map(({ startedAt }) => startedAt) });
+  }
   process.stdout.write("", () => process.exit());
 });

@@ -1,0 +1,28 @@
+/**
+ * The sources of a release, from the git history.
+ *
+ * @module
+ */
+
+import { capture, mustRun } from "../support/harness/process.ts";
+import { type Folder, temporaryFolder } from "../repository_copy.ts";
+
+/** Returns why this checkout lacks the releases, if so. */
+export async function whyNoHistory(): Promise<string | undefined> {
+  const { ok, stdout } = await capture("git", ["rev-parse", "--is-shallow-repository"]);
+  if (!ok) return "this is not a git checkout";
+  return stdout.trim() === "true" ? 'the clone is shallow; run "git fetch --unshallow"' : undefined;
+}
+
+/** Returns the options of a test or step that is skipped if there is a reason. */
+export function unless(why: string | undefined, name: string): { name: string; ignore: boolean } {
+  return { name: why === undefined ? name : `${name} (skipped: ${why})`, ignore: why !== undefined };
+}
+
+/** Unpacks these paths of a commit, or all. */
+export async function treeOf(commit: string, ...paths: string[]): Promise<Folder> {
+  const tree = temporaryFolder();
+  await mustRun("git", ["archive", "--output", `${tree.cwd}/tree.tar`, commit, ...paths]);
+  await mustRun("tar", ["-xf", "tree.tar"], tree);
+  return tree;
+}

@@ -1,0 +1,38 @@
+/** Opens what each release stored with today's package. */
+
+import { beside } from "./beside.ts";
+import { unless, whyNoHistory } from "./history.ts";
+import { bundleRelease, FOR_MEMBERS, install } from "./projects.ts";
+import { recordBreaks, scenesOf } from "./records.ts";
+import { RELEASES } from "./releases.ts";
+import { leaseBreaks, stateBreaks } from "./stored.ts";
+import { Stores, whyNo } from "./stores.ts";
+
+Deno.test(unless(await whyNoHistory(), "what a release stored opens whole"), async (t) => {
+  await using stack = new AsyncDisposableStack();
+  const [today, stores] = [stack.use(await install([FOR_MEMBERS])), stack.use(new Stores())];
+  const steps = [];
+  // The newest has the longest waits.
+  for (const release of RELEASES.filter((each) => each.stores).reverse()) {
+    const visitors = { today, release: stack.use(await bundleRelease(release.commit)) };
+    for (const kind of release.stores!) {
+      steps.push(
+        beside(
+          t,
+          await whyNo(kind),
+          `${release.commit}: its records in ${kind}, and today's after a rollback`,
+          async () => {
+            const scenes = scenesOf(release).filter((scene) => scene.kind === kind);
+            return (await Promise.all(scenes.map((scene) => recordBreaks(scene, stores, visitors)))).flat();
+          },
+        ),
+      );
+    }
+  }
+  // The state files name one port, so they take turns.
+  for (const { commit } of RELEASES) {
+    const find = async () => [...await leaseBreaks(commit, today), ...await stateBreaks(commit, today)];
+    await beside(t, undefined, `${commit}: its Leases and its state file`, find);
+  }
+  await Promise.all(steps);
+});
