@@ -37,7 +37,7 @@ export const PLACES = {
   ],
   /** The files of each take turns. */
   serial: ["tests/kubernetes/control_plane", "tests/netns"],
-  /** They keep two processors busy, and have only the background beside them. */
+  /** They need two processors at times, and have only the background beside them. */
   heavy: ["tests/docs/benchmarks_nightly_test.ts", "tests/kubernetes/cluster"],
   /** Nothing runs beside a flood: the sender needs one processor, and the member another to drain its socket. */
   alone: ["tests/end_to_end/flood_nightly_test.ts", "tests/end_to_end/flood_slow_test.ts"],
@@ -52,6 +52,8 @@ export const PLACES = {
     "tests/releases",
     "tests/stores/every_store_test.ts",
     "tests/local",
+    "tests/install_slow_test.ts",
+    "tests/nestjs",
   ],
 } as const;
 

@@ -12,7 +12,7 @@ import { runTestProcess, type TestProcess } from "./test_process.ts";
 
 const CORES = navigator.hardwareConcurrency;
 /** Tests in real time mostly wait, so there are more lanes than processors. */
-const LANES = Math.min(CORES + 1, 8);
+const LANES = Math.min(CORES + 2, 8);
 const MINUTE = 60_000;
 
 /** Describes `deno test` with these arguments. Each test has `limit` ms, and the process twice as long. */
@@ -65,9 +65,9 @@ export async function runFiles(files: readonly string[], flags: readonly string[
   const results = await run(alone, 1);
   hasForeground = first.length + rest.length + heavy.length > 0;
   const computed = run(background, CORES);
+  results.push(...await run(heavy, 1));
   // Nightly tests keep the processors busy.
   results.push(...await run([...first, ...rest], files.some((file) => groupOf(file) === "nightly") ? 1 : LANES));
-  results.push(...await run(heavy, 1));
   hasForeground = false;
   return [...results, ...await computed];
 }

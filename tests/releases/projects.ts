@@ -7,7 +7,7 @@
 import { createHash } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { currentNpm } from "../../scripts/build_npm.ts";
-import { cacheHome } from "../support/harness/cache.ts";
+import { cacheHome, lockFolder } from "../support/harness/cache.ts";
 import { readLines } from "../support/harness/lines.ts";
 import { capture, mustRun, type RunResult } from "../support/harness/process.ts";
 import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
@@ -33,26 +33,17 @@ export interface Project {
   readonly node?: string;
 }
 
-/** Keeps test files that run side by side from making the same thing at once. */
-async function locked<Value>(name: string, make: () => Promise<Value>): Promise<Value> {
-  mkdirSync(CACHE, { recursive: true });
-  using file = await Deno.open(`${CACHE}/${name}.lock`, { create: true, write: true });
-  await file.lock(true);
-  return await make();
-}
-
 /** Installs these packages once for each machine, because they have thousands of files. Returns their `node_modules`. */
-function sharedModules(packages: readonly string[]): Promise<string> {
-  const name = createHash("sha256").update(String(packages)).digest("hex").slice(0, 16);
-  return locked(name, async () => {
-    const folder = `${CACHE}/${name}`;
-    if (!existsSync(folder)) {
-      const cwd = Deno.makeTempDirSync({ dir: CACHE });
-      await mustRun(NPM, [...INSTALL, "--prefix", cwd, ...packages], { cwd });
-      renameSync(cwd, folder);
-    }
-    return `${folder}/node_modules`;
-  });
+async function sharedModules(packages: readonly string[]): Promise<string> {
+  const key = `${packages} before ${Deno.env.get("npm_config_before")}`;
+  const folder = `${CACHE}/${createHash("sha256").update(key).digest("hex").slice(0, 16)}`;
+  using _lock = await lockFolder(folder);
+  if (!existsSync(`${folder}/installed`)) {
+    const cwd = Deno.makeTempDirSync({ dir: folder });
+    await mustRun(NPM, [...INSTALL, "--prefix", cwd, ...packages], { cwd });
+    renameSync(cwd, `${folder}/installed`);
+  }
+  return `${folder}/installed/node_modules`;
 }
 
 /** Links each package of `from` that `to` lacks. */
@@ -77,7 +68,7 @@ function emptyProject(): Folder {
 
 /** Installs a tarball, by default today's, with these lists of other packages. */
 export async function install(others: readonly string[][], tarball?: string): Promise<Folder> {
-  tarball ??= await locked("build", currentNpm);
+  tarball ??= await currentNpm();
   const project = emptyProject();
   const [cwd, modules] = [`${project.cwd}/${PACKAGE}`, `${project.cwd}/node_modules`];
   await mustRun("tar", ["-xzf", tarball, "--strip-components=1"], { cwd });

@@ -1,4 +1,4 @@
-import { assert, assertEquals, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
 import { inspect } from "node:util";
 import { startMongodb, startReplicaSet } from "../support/harness/mongodb_servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
@@ -145,7 +145,9 @@ await serverTest(["mongodb"], "mongodb: a replica set", async (t) => {
     const cut = mongoWitness(hurried(client.db()));
     await eventually(() => cut.read("key", NEVER));
     await Promise.all(secondaries.map((server) => server.stop()));
-    const refuses = (call: Promise<unknown>) => assertRejects(() => call, Error, "time");
+    // The server has two wordings for a time limit, by where the command was when it ran out.
+    const refuses = async (call) =>
+      assertMatch((await assertRejects(() => call, Error)).message, /time|operation was interrupted/u);
     // These come first, since any entry in the oplog makes later writes wait.
     await Promise.all([cut.swap("key", "other", "new", NEVER), cut.swap("key", undefined, "new", NEVER)].map(refuses));
     await Promise.all([

@@ -30,11 +30,6 @@ export class PodStarter {
   /** Bundles the library into one JavaScript file, because Node cannot load TypeScript. */
   static async make(): Promise<PodStarter> {
     const folder = await Deno.makeTempDir({ prefix: "democracy_pods_" });
-    const node = await capture("node", ["--version"]);
-    if (!node.ok) {
-      console.log("control plane: there is no Node on this machine, pods run in Deno only");
-      return new PodStarter(folder, ["deno"]);
-    }
     const output = ["--platform", "deno", "-o", `${folder}/library.mjs`];
     const { ok, stderr } = await capture(Deno.execPath(), ["bundle", ...output, `${HERE}/entry.ts`]);
     if (!ok) throw new Error(`Cannot bundle the library for Node: ${stderr}`);

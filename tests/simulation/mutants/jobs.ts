@@ -25,7 +25,7 @@ export const JOBS: readonly Mutant[] = [
   {
     bug: "a runner writes over the run of the member that took over from it",
     changes: [{ of: "JobStore.amend", without: ["isOwn", "isBehind"] }],
-    byTests: "tests/jobs/obstacles_test.ts",
+    byTests: "tests/jobs/obstacles_slow_test.ts",
   },
   {
     bug: "a token is not compared with the last one in the record",
@@ -35,7 +35,7 @@ export const JOBS: readonly Mutant[] = [
   {
     bug: "a member that is ineligible or has fencing claims a job without the lead",
     changes: [{ of: "Turns.#untilBypass", without: ["mayBypass", "Infinity"] }],
-    byTests: "tests/jobs/obstacles_test.ts",
+    byTests: "tests/jobs/obstacles_slow_test.ts",
   },
   {
     bug: "a lost firing runs again although rerun is false",
@@ -45,7 +45,7 @@ export const JOBS: readonly Mutant[] = [
   {
     bug: "a member forgets its finished runs when the store does",
     changes: [{ of: "isBehind", instead: "() => false" }],
-    byTests: "tests/jobs/store_faults_test.ts",
+    byTests: "tests/jobs/store_faults_slow_test.ts",
   },
   {
     bug: "work that returns after its signal has aborted counts as a success",

@@ -6,7 +6,7 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const byTests = "tests/witness/outage_test.ts";
+const byTests = "tests/witness/outage_slow_test.ts";
 
 export const OUTAGES: readonly Mutant[] = [
   {

@@ -5,6 +5,7 @@
  */
 
 import { fileURLToPath } from "node:url";
+import { sendSignal } from "./signals.ts";
 
 /** The repository root, without a trailing slash. */
 export const ROOT: string = fileURLToPath(new URL("../../..", import.meta.url)).replace(/[\\/]$/, "");
@@ -55,7 +56,7 @@ function bound(child: Deno.ChildProcess, timeout: number | undefined): { stop():
   let timedOut = false;
   const timer = timeout === undefined ? undefined : setTimeout(() => {
     timedOut = true;
-    child.kill("SIGKILL");
+    sendSignal(child, "SIGKILL");
   }, timeout);
   return {
     stop(): boolean {

@@ -6,7 +6,7 @@
  */
 
 import { capture } from "../harness/process.ts";
-import { obtain, wayTo } from "./build.ts";
+import { obtain } from "./build.ts";
 import { cacheFolder, isFile, moveIntoPlace, onPath } from "./program_cache.ts";
 import { UnavailableError } from "./unavailable_error.ts";
 
@@ -45,17 +45,6 @@ async function findEtcd(): Promise<string | undefined> {
   throw new UnavailableError(
     "etcd is missing: install it, or set KUBEBUILDER_ASSETS to a folder with etcd and kube-apiserver",
   );
-}
-
-/**
- * Describes what {@linkcode ensureBinaries} would fetch or build, without doing it. Throws the same UnavailableError.
- */
-export async function whatIsMissing(): Promise<string[]> {
-  await refuse();
-  if (await assetsFolder() !== undefined) return [];
-  const missing: string[] = [];
-  if (await findEtcd() === undefined) missing.push("etcd is fetched from Debian's package");
-  return missing.concat(await wayTo("kube-apiserver") ?? []);
 }
 
 /**

@@ -87,24 +87,16 @@ const RECIPES = {
 /** A program that can be built here. */
 export type BuiltProgram = keyof typeof RECIPES;
 
-/**
- * Describes how a program would be obtained, or returns undefined if it is cached. Throws an UnavailableError if there
- * is no way.
- */
-export async function wayTo(program: BuiltProgram): Promise<string | undefined> {
-  if (await isFile(`${cacheFolder()}/${program}`)) return undefined;
-  if (await condaOffers(program)) return `${program} is installed from conda-forge`;
-  if (await onPath("go") !== undefined) return `${program} is built, once, in ${RECIPES[program].takes}`;
-  throw new UnavailableError(
-    `${program} is missing: install micromamba or Go, or set KUBEBUILDER_ASSETS to a folder with etcd and kube-apiserver`,
-  );
-}
-
 /** Returns a program's path: from the cache, from conda-forge, or else built. Throws an UnavailableError on failure. */
 export async function obtain(program: BuiltProgram, say: (line: string) => void): Promise<string> {
-  if (await wayTo(program) === undefined) return `${cacheFolder()}/${program}`;
+  if (await isFile(`${cacheFolder()}/${program}`)) return `${cacheFolder()}/${program}`;
   await Deno.mkdir(cacheFolder(), { recursive: true });
   const installed = await condaOffers(program) ? await installFromConda(program, say) : undefined;
+  if (installed === undefined && await onPath("go") === undefined) {
+    throw new UnavailableError(
+      `${program} is missing: install micromamba or Go, or set KUBEBUILDER_ASSETS to a folder with etcd and kube-apiserver`,
+    );
+  }
   return installed ?? await buildProgram(program, say);
 }
 

@@ -7,7 +7,7 @@
 import { ownName } from "../harness/leftovers.ts";
 import { capture } from "../harness/process.ts";
 import { ensureBinaries } from "./binaries.ts";
-import { obtain, wayTo } from "./build.ts";
+import { obtain } from "./build.ts";
 import { makeCgroup, removeCgroups } from "./cgroups.ts";
 import { isFile, onPath } from "./program_cache.ts";
 import { UnavailableError } from "./unavailable_error.ts";
@@ -30,7 +30,7 @@ const INSTALLED = {
 export type Programs = Readonly<Record<"etcd" | "kube-apiserver" | (typeof BUILT)[number], string>>;
 
 /** Throws an `UnavailableError` if this machine cannot run a cluster even with all programs built. */
-export async function refuseCluster(): Promise<void> {
+async function refuseCluster(): Promise<void> {
   if (Deno.build.os !== "linux") throw new UnavailableError(`kubelet runs on Linux, this is ${Deno.build.os}`);
   if (Deno.uid() !== 0) throw new UnavailableError("the user is not root");
   for (const [program, name] of Object.entries(INSTALLED)) {
@@ -54,11 +54,6 @@ export async function refuseCluster(): Promise<void> {
 async function tryCgroup(): Promise<void> {
   const probe = `${ownName()}_probe`;
   await makeCgroup(probe).finally(() => removeCgroups((name) => name === probe));
-}
-
-/** Describes how each missing program would be obtained. Throws an `UnavailableError` if one cannot be. */
-export async function waysToPrograms(): Promise<string[]> {
-  return (await Promise.all(BUILT.map(wayTo))).filter((way) => way !== undefined);
 }
 
 /**
