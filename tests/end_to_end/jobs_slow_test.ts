@@ -1,4 +1,4 @@
-/** Jobs among real processes whose clocks differ. `jobs_long_test.ts` has more firings and faults. */
+/** Jobs among real processes whose clocks differ. `jobs_nightly_test.ts` has more firings and faults. */
 
 import { assertEquals, assertGreaterOrEqual, assertThrows } from "@std/assert";
 import { deployInRun, killInRun } from "./jobs/faults.ts";

@@ -97,8 +97,8 @@ const LINES = [HEAD, ...CONTROLS, ...FORGED, ...WRITES];
 const core = readdirSync(`${ROOT}/src/core`, { recursive: true }).filter((name) => name.endsWith(".ts"))
   .map((name) => `src/core/${name.replaceAll("\\", "/")}`).sort()
   .map((path) => ({ path, text: Deno.readTextFileSync(`${ROOT}/${path}`) }));
-const program = programOf([...core, { path: "src/core/witness/planted.ts", text: LINES.join(";\n") }]);
-const planted = program.getSourceFile("/src/core/witness/planted.ts");
+const program = programOf([...core, { path: "src/core/witness/example.ts", text: LINES.join(";\n") }]);
+const planted = program.getSourceFile("/src/core/witness/example.ts");
 const errors = program.getSemanticDiagnostics(planted)
   .map(({ code, start }) => ({ code, line: LINES[planted.getLineAndCharacterOfPosition(start).line] }));
 

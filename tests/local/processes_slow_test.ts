@@ -1,4 +1,4 @@
-/** `local()` among real processes. The nightly `runtimes_long_test.ts` runs each scene in the remaining runtimes. */
+/** `local()` among real processes. `runtimes_slow_test.ts` runs each scene in the remaining runtimes. */
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { Folder } from "../../src/witness/proofs/folder.ts";

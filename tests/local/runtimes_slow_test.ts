@@ -1,4 +1,4 @@
-/** The scenes of `processes_test.ts` in Deno and Bun, and those that take half a minute. */
+/** The scenes of `processes_slow_test.ts` in Deno and Bun, and those that take half a minute. */
 
 import { assertLess } from "@std/assert";
 import { fetchRuntime } from "../../scripts/npm/runtimes.ts";

@@ -24,7 +24,10 @@ for (const [index, release] of RELEASES.entries()) {
   if (!["leases.json", "types.json", "command.json", ...scenesOf(release).map(fixtureOf)].some(lacks)) continue;
   using tree = await treeOf(commit);
   // Without JSR, every machine builds the same way.
-  await mustRun(Deno.execPath(), ["run", "-A", "scripts/build_npm.ts"], { ...tree, env: { JSR_URL: "file:///none/" } });
+  await mustRun(Deno.execPath(), ["run", "--quiet", "-A", "scripts/build_npm.ts"], {
+    ...tree,
+    env: { JSR_URL: "file:///none/" },
+  });
   const tarball = readdirSync(`${tree.cwd}/npm`).find((name) => name.endsWith(".tgz"));
   using project = await install([FOR_CONSUMERS, FOR_MEMBERS], `${tree.cwd}/npm/${tarball}`);
   if (lacks("leases.json")) {

@@ -5,7 +5,7 @@
  */
 
 import { assertEquals } from "@std/assert";
-import { unless } from "./history.ts";
+import { skipIf } from "../tools.ts";
 
 /** Runs a step beside others, unless `why` gives a reason. It fails with the breaks that it finds. */
 export function beside(
@@ -15,5 +15,5 @@ export function beside(
   find: () => Promise<string[]>,
 ): Promise<boolean> {
   const fn = async () => assertEquals(await find(), []);
-  return t.step({ ...unless(why, name), fn, sanitizeOps: false, sanitizeResources: false, sanitizeExit: false });
+  return t.step({ ...skipIf(why, name), fn, sanitizeOps: false, sanitizeResources: false, sanitizeExit: false });
 }

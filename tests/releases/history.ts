@@ -14,11 +14,6 @@ export async function whyNoHistory(): Promise<string | undefined> {
   return stdout.trim() === "true" ? 'the clone is shallow; run "git fetch --unshallow"' : undefined;
 }
 
-/** Returns the options of a test or step that is skipped if there is a reason. */
-export function unless(why: string | undefined, name: string): { name: string; ignore: boolean } {
-  return { name: why === undefined ? name : `${name} (skipped: ${why})`, ignore: why !== undefined };
-}
-
 /** Unpacks these paths of a commit, or all. */
 export async function treeOf(commit: string, ...paths: string[]): Promise<Folder> {
   const tree = temporaryFolder();

@@ -5,7 +5,8 @@ import { pathToFileURL } from "node:url";
 import { quiet } from "../support/harness/members.ts";
 import * as today from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { treeOf, unless, whyNoHistory } from "./history.ts";
+import { skipIf } from "../tools.ts";
+import { treeOf, whyNoHistory } from "./history.ts";
 
 const SECOND = 1000;
 const DECLARE = {
@@ -39,7 +40,7 @@ async function textsOfRun(declare) {
   return texts;
 }
 
-Deno.test(unless(await whyNoHistory(), "0becef5 begins no run beside a lease in the record"), async () => {
+Deno.test(skipIf(await whyNoHistory(), "0becef5 begins no run beside a lease in the record"), async () => {
   const release = await loadRelease();
   const runsAfter = async (declare, text, ms) => {
     await using fake = new release.FakeDemocracy({ logger: quiet });

@@ -6,7 +6,8 @@ import { resignationFor } from "../support/harness/relocation.ts";
 import type { InputEvent } from "../../src/core/input.ts";
 import { createMember, type MemberState, step } from "../../src/core/step.ts";
 import { createWire, type Wire } from "../../src/wire/wire.ts";
-import { treeOf, unless, whyNoHistory } from "./history.ts";
+import { skipIf } from "../tools.ts";
+import { treeOf, whyNoHistory } from "./history.ts";
 
 const SHARDS = Array.from({ length: 12 }, (_, index) => `orders-${index}`);
 const ADDRESSES = [1, 2, 3].map((host) => `10.0.0.${host}:7000`);
@@ -109,7 +110,7 @@ class MixedCluster {
   }
 }
 
-Deno.test(unless(await whyNoHistory(), "shards rest at each stage of an upgrade and a rollback"), async () => {
+Deno.test(skipIf(await whyNoHistory(), "shards rest at each stage of an upgrade and a rollback"), async () => {
   const release = await loadRelease();
   const cluster = new MixedCluster();
   for (const index of ADDRESSES.keys()) cluster.start(index, release);

@@ -8,7 +8,6 @@ import { factsOf } from "./command.ts";
 import { consumerBreaks, runConsumers, unusedNames } from "./consumer.ts";
 import { projectOf, typeBreaks } from "./declarations.ts";
 import { readFixture } from "./fixtures.ts";
-import { unless } from "./history.ts";
 import { FOR_CONSUMERS, install, type Project } from "./projects.ts";
 import { RELEASES } from "./releases.ts";
 
@@ -47,11 +46,8 @@ Deno.test("programs for every release keep working", async ({ step }) => {
     assertEquals(await lostFacts(today), []);
   });
   const oldest = await fetchRuntime("Node", OLDEST_NODE, OUTPUT);
-  await step({
-    ...unless(oldest ? undefined : "npm lacks it", `the consumers and the command run in Node ${OLDEST_NODE}`),
-    async fn() {
-      const old = { cwd: today.cwd, node: oldest?.program };
-      assertEquals([...await runConsumers(old, CONSUMERS), ...await lostFacts(old)], []);
-    },
+  await step(`the consumers and the command run in Node ${OLDEST_NODE}`, async () => {
+    const old = { cwd: today.cwd, node: oldest.program };
+    assertEquals([...await runConsumers(old, CONSUMERS), ...await lostFacts(old)], []);
   });
 });

@@ -1,14 +1,15 @@
 /** Opens what each release stored with today's package. */
 
 import { beside } from "./beside.ts";
-import { unless, whyNoHistory } from "./history.ts";
+import { skipIf } from "../tools.ts";
+import { whyNoHistory } from "./history.ts";
 import { bundleRelease, FOR_MEMBERS, install } from "./projects.ts";
 import { recordBreaks, scenesOf } from "./records.ts";
 import { RELEASES } from "./releases.ts";
 import { leaseBreaks, stateBreaks } from "./stored.ts";
 import { Stores, whyNo } from "./stores.ts";
 
-Deno.test(unless(await whyNoHistory(), "what a release stored opens whole"), async (t) => {
+Deno.test(skipIf(await whyNoHistory(), "what a release stored opens whole"), async (t) => {
   await using stack = new AsyncDisposableStack();
   const [today, stores] = [stack.use(await install([FOR_MEMBERS])), stack.use(new Stores())];
   const steps = [];

@@ -1,7 +1,8 @@
 /** Runs clusters in which today's package meets each release that has witnesses and jobs. */
 
 import { beside } from "./beside.ts";
-import { unless, whyNoHistory } from "./history.ts";
+import { skipIf } from "../tools.ts";
+import { whyNoHistory } from "./history.ts";
 import { bundleRelease, FOR_MEMBERS, install } from "./projects.ts";
 import { RELEASES } from "./releases.ts";
 import { Stores, whyNo } from "./stores.ts";
@@ -10,7 +11,7 @@ import { witnessUpgradeBreaks } from "./witness_upgrade.ts";
 
 const why = await whyNoHistory() ?? await whyNo("postgres");
 
-Deno.test(unless(why, "with Postgres, a rolling upgrade and the way back keep one leader"), async (t) => {
+Deno.test(skipIf(why, "with Postgres, a rolling upgrade and the way back keep one leader"), async (t) => {
   await using stack = new AsyncDisposableStack();
   const [today, stores] = [stack.use(await install([FOR_MEMBERS])), stack.use(new Stores())];
   const steps = [];

@@ -18,13 +18,11 @@ const POD_TIME = 30_000;
 
 /** Starts pods as local processes. */
 export class PodStarter {
-  /** The runtimes available on this machine. */
-  readonly runtimes: readonly Runtime[];
+  readonly runtimes: readonly Runtime[] = ["deno", "node"];
   readonly #folder: string;
 
-  private constructor(folder: string, runtimes: readonly Runtime[]) {
+  private constructor(folder: string) {
     this.#folder = folder;
-    this.runtimes = runtimes;
   }
 
   /** Bundles the library into one JavaScript file, because Node cannot load TypeScript. */
@@ -33,7 +31,7 @@ export class PodStarter {
     const output = ["--platform", "deno", "-o", `${folder}/library.mjs`];
     const { ok, stderr } = await capture(Deno.execPath(), ["bundle", ...output, `${HERE}/entry.ts`]);
     if (!ok) throw new Error(`Cannot bundle the library for Node: ${stderr}`);
-    return new PodStarter(folder, ["deno", "node"]);
+    return new PodStarter(folder);
   }
 
   /** Starts a pod with only `environment` and the variables that any process needs. */

@@ -1,5 +1,5 @@
 /**
- * Changes that look like bugs but cannot change what a member does. `plant_test.ts` checks that each still fits the code.
+ * Changes that look like bugs but cannot change what a member does. `plant_check_test.ts` checks that each still fits the code.
  *
  * @module
  */
