@@ -233,7 +233,12 @@ Deno.test("a call gets a new client while an earlier one is overdue, and the ear
   };
   const witness = new StoreConnection(parseWitness("redis://cache", "--witness"), () => connect, {}, () => now);
   await attachOf(witness)({ signal: NEVER, timeout: 200 });
-  const [first, second, third, fourth] = [0, 99, 100, 200].map((time) => (now = time, witness.read("k", NEVER)));
+  const calls = [];
+  for (now of [0, 99, 100, 200]) {
+    calls.push(witness.read("k", NEVER));
+    await Promise.resolve();
+  }
+  const [first, second, third, fourth] = calls;
   const closed = () => links.map(({ isClosed }) => isClosed);
   assertEquals(closed(), [false, false, false]);
   links[2].resolve("new");
@@ -244,4 +249,14 @@ Deno.test("a call gets a new client while an earlier one is overdue, and the ear
   assertEquals(closed(), [true, true, true]);
   links[1].reject(new Error("closed"));
   await assertRejects(() => third);
+});
+
+Deno.test("a burst of calls shares one client, however long the caller takes to make them", async () => {
+  let [now, links] = [0, 0];
+  const connect = () => (links++, { witness: { read: () => Promise.resolve("text") }, close() {} });
+  const witness = new StoreConnection(parseWitness("redis://cache", "--witness"), () => connect, {}, () => now);
+  await attachOf(witness)({ signal: NEVER, timeout: 200 });
+  await Promise.all([0, 1000, 2000].map((time) => (now = time, witness.read("k", NEVER))));
+  await witness.close();
+  assertEquals(links, 1);
 });

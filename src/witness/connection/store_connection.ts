@@ -103,7 +103,9 @@ export class StoreConnection implements Witness {
   }
 
   async #callOn<Result>(link: Link, signal: AbortSignal, call: (link: Link) => Promise<Result>): Promise<Result> {
-    const pending = { start: this.#now() };
+    // Nothing is sent while the caller is still making calls, so that time is not the server's.
+    const pending = { start: Infinity };
+    queueMicrotask(() => pending.start = this.#now());
     const calls = this.#calls.get(link) ?? new Set();
     this.#calls.set(link, calls.add(pending));
     try {
