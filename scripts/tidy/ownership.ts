@@ -136,6 +136,8 @@ function escapes(checker: ts.TypeChecker, node: ts.Expression, owner: Part): boo
   if (ts.isVariableDeclaration(parent)) return false;
   if (ts.isCallExpression(parent) && partOf(checker.getResolvedSignature(parent)?.declaration) === owner) return false;
   const type = checker.getContextualType(node)?.getNonNullableType();
+  // The members of a mapped type have no declaration.
+  if (type?.aliasSymbol?.name === "Mutable" && (owner === "lease" || owner === "voters")) return true;
   return type !== undefined && type.getProperties().some(({ name, valueDeclaration: member }) => {
     if (member === undefined || partOf(member) === owner) return false;
     if (!ts.isPropertySignature(member)) return MUTATORS.includes(name);

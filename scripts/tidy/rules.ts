@@ -54,6 +54,13 @@ function purity(file: Facts): Finding[] {
   );
 }
 
+function readOnly(file: Facts): Finding[] {
+  if (!/^src\/core\/(?!lease\/|voters\/)/.test(file.path)) return [];
+  return file.members.filter(({ name }) => name === "Object.assign").map((mark) =>
+    finding(file, mark, "read-only", "uses Object.assign, which writes read-only fields and copies the kernel's brands")
+  );
+}
+
 function runtime(file: Facts): Finding[] {
   if (RUNTIME_AWARE.test(file.path) || companionOf(file.path) !== undefined) return [];
   const marks: Mark[] = [
@@ -127,7 +134,7 @@ function sharedNames(files: readonly Facts[]): Finding[] {
 export function inspect(files: readonly Facts[]): Finding[] {
   const published = files.filter(({ path }) => isPublished(path));
   const found = [
-    ...published.flatMap((file) => [...purity(file), ...runtime(file), ...quiet(file)]),
+    ...published.flatMap((file) => [...purity(file), ...readOnly(file), ...runtime(file), ...quiet(file)]),
     ...files.flatMap((file) => [...layers(file), ...finished(file), ...sizes(file)]),
     ...circles(files),
     ...sharedNames(published),

@@ -51,6 +51,7 @@ const FORGERIES = [
   ["kernel.supportRequest($)", "lease", "{ ...lease, hasLeft: false }"],
   ["voters.sendWrite($, 'blank', 0)", "recorded", "{ ...recorded, baseAt: 0 }"],
   ["voters.retire($, '')", "context.voters.listed!", "{ ...context.voters.listed!, promises: new Map() }"],
+  ["peer.pings.add(context, $)", "membership.nonces.configured", "[...membership.nonces.configured]"],
   ["peer.pings.add($, membership.nonces.configured)", "context", "{ ...context, now: Infinity }"],
   ["context.effects.push($)", "{ kind: 'relocate' }", "{ kind: 'lead', leading: true, term: 1, ...view }"],
   ["context.effects.push($)", "{ kind: 'closed' }", "{ kind: 'lease', deadline: 1, wallDeadline: 1, ...view }"],

@@ -90,6 +90,7 @@ Deno.test("tidy: policy may not get around the read-only view of the context", (
     "const alias: Writable = context; alias.now = 0;",
     "const effects: number[] = context.effects; effects.push(2);",
     "function wipe(set: Set<string>) { set.clear(); } wipe(context.ends);",
+    "type Mutable<T> = { -readonly [K in keyof T]: T[K] }; ((_: Mutable<{ drift: number }>) => {})(context.config);",
   ];
   const access = "src/core/util/access.ts";
   const found = trespasses([

@@ -1,7 +1,7 @@
 /**
  * Votes and leases. This folder and `../voters` are the kernel: every rule that "at most one leader" rests on.
  *
- * Policy may ask and decide in any order, and may drop, delay or repeat a message. It passes no facts, but what it sends
+ * Policy may ask and decide in any order, and may drop, delay or repeat a message. It passes no `Fact`, but what it sends
  * must be what the kernel has built. A decision that would break a rule has no effect, or throws a `BrokenInvariant`
  * before it changes anything. `tests/kernel` makes such calls at random.
  *

@@ -9,7 +9,7 @@ declare class FactBrand {
   private readonly isFact: true;
 }
 
-/** Marks an object that only the kernel creates. */
+/** Marks an object that policy may neither create nor copy. */
 export declare class Genuine {
   private readonly isGenuine: true;
 }
@@ -22,7 +22,7 @@ export type Fields<Whole> = Pick<Whole, keyof Whole>;
 
 /**
  * A deeply read-only type. Like `readonly`, it refuses writes but not assignment to the writable type, so the kernel takes
- * it back without a cast. `deno task tidy` keeps other code from doing the same.
+ * it back without a cast. `deno task tidy` finds other code that does so directly.
  */
 export type View<Whole> = Whole extends string | number | boolean | null | undefined | ((...args: never) => unknown)
   ? Whole

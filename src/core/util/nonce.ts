@@ -5,10 +5,11 @@
  * @module
  */
 
+import type { Genuine } from "./access.ts";
 import type { SipKey } from "./siphash.ts";
 
-/** The state of Chris Doty-Humphrey's sfc32 (PractRand): three words and a counter. */
-export type Words = [number, number, number, number];
+/** The state of Chris Doty-Humphrey's sfc32 (PractRand): three words and a counter. A copy would repeat nonces. */
+export type Words = [number, number, number, number] & Genuine;
 
 /** Outputs to discard until every seed word has affected every bit. */
 const WARM_UP = 12;
@@ -30,7 +31,7 @@ export interface Nonces {
 export function createNonces(seed: readonly number[]): Nonces {
   const words = (from: number): Words => {
     const [a = 0, b = 0, c = 0, d = 1] = seed.slice(from, from + 4);
-    const state: Words = [a | 0, b | 0, c | 0, d | 0];
+    const state = [a | 0, b | 0, c | 0, d | 0] as Words;
     for (let i = 0; i < WARM_UP; i++) nextWord(state);
     return state;
   };

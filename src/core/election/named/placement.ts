@@ -40,7 +40,9 @@ export function placeShards(self: ElectionState, others: readonly Rival[], isExa
   const boots = members.map(({ boot }) => boot).join();
   const isDue = placement.isStale && (isExact || now >= placement.at + BETWEEN_PASSES * config.interval);
   if (!isDue && boots === placement.boots) return;
-  Object.assign(placement, { boots, at: now, isStale: false });
+  placement.boots = boots;
+  placement.at = now;
+  placement.isStale = false;
   for (const shard of placement.shards) shard.target = undefined;
   const declined = new Map(members.map((member) => [member, countDeclined(member)]));
   const ranked = rankedByPeers(self);
